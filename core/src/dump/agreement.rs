@@ -19,7 +19,7 @@ use crate::records::{LeaderRecoveryState, MetadataRecord};
 use crate::shown::Shown;
 
 /// The maximum length of a compared file. Each file is in memory as a whole, with its records.
-const MOST_BYTES: usize = 16 << 20;
+pub(crate) const MOST_BYTES: usize = 16 << 20;
 
 /// The reason why a comparison does not confirm that the files agree.
 #[derive(Debug, Clone, PartialEq, Eq)]

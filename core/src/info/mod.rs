@@ -4,6 +4,7 @@
 //! problem, that text is used.
 
 mod metadata;
+mod skipped;
 
 use alloc::format;
 use alloc::string::{String, ToString as _};
@@ -171,6 +172,9 @@ impl Info {
                 _ => join(path, name),
             };
             has_faults |= self.add_fault(&path, fault);
+        }
+        for (name, fault) in skipped::faults(directory) {
+            self.add_fault(&join(path, name), &fault);
         }
         let metadata = MetadataInfo::of(found, directory);
         if metadata.layout != Some(Layout::Krabka) {

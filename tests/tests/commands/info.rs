@@ -1,6 +1,7 @@
 //! The output of `info`, and its exit codes.
 
 use std::fs;
+use std::os::unix::fs::symlink;
 
 use krabka_format_tests::forms::Run;
 use krabka_format_tests::schema::assert_valid;
@@ -17,6 +18,10 @@ pub(crate) fn cases(suite: Suite) -> Suite {
         .case("info_names_each_kind_of_disagreement", disagreements)
         .case("info_names_a_voter_that_cannot_vote", lost_voter)
         .case("info_names_unreadable_files", not_reading)
+        .case(
+            "info_names_a_bootstrap_file_that_is_not_regular",
+            not_regular,
+        )
         .case("info_names_a_file_that_no_formatter_wrote", unusual)
         .case("info_notes_files_that_are_too_large", too_large)
         .case("info_names_the_metadata_log_to_be_removed", two_logs)
@@ -249,7 +254,14 @@ fn not_reading(context: &Context) {
     // A version, and the configuration of a topic that ends after its variant.
     let cut = "\0\0\u{4}\0\0\0\u{4}\0\0\0";
     let records = "a/bootstrap.records.bin";
-    for (name, bytes) in [(records, ""), (records, cut), (checkpoint, "x")] {
+    let manifest = "a/bootstrap.json";
+    for (name, bytes) in [
+        (records, ""),
+        (records, cut),
+        (checkpoint, "x"),
+        (manifest, ""),
+        (manifest, "{}"),
+    ] {
         let path = context.dir().join(name);
         let intact = fs::read(&path).expect("it was written");
         fs::write(&path, bytes).expect("it is written");
@@ -266,6 +278,35 @@ fn not_reading(context: &Context) {
         fs::write(&path, intact).expect("it is written");
     }
     info(context, &["a", "b"], &[]).assert_code(0);
+}
+
+/// Checks a directory and a dangling symbolic link in place of each bootstrap file.
+fn not_regular(context: &Context) {
+    format(context, &["a"], &[]);
+    format(context, &["b"], &["--kafka-layout", "-r=4.1"]);
+    for (directory, file) in [
+        ("a", "bootstrap.json"),
+        ("a", "bootstrap.records.bin"),
+        ("b", "bootstrap.checkpoint"),
+    ] {
+        let name = format!("{directory}/{file}");
+        let assert_named = || {
+            let run = info(context, &[directory], &[]);
+            run.assert_code(4)
+                .assert_stdout_contains(&context.path(&name));
+            run.assert_stdout_contains("not a regular file");
+        };
+        let path = context.dir().join(&name);
+        let intact = fs::read(&path).expect("it was written");
+        fs::remove_file(&path).expect("it is removed");
+        context.create(&name);
+        assert_named();
+        fs::remove_dir(&path).expect("it is removed");
+        symlink("nowhere", &path).expect("it is created");
+        assert_named();
+        fs::remove_file(&path).expect("it is removed");
+        context.write(&name, intact);
+    }
 }
 
 /// Checks a sound file with epoch 1. Kafka's formatter writes only epoch 0.
