@@ -460,18 +460,31 @@ fn entity(message: &Message) -> String {
 }
 
 /// Returns an access control entry, or null for a record that removes an entry.
+///
+/// A later Kafka can add operations and types of resources. An entry with an unknown code keeps the
+/// fields and the numbers of its record.
 fn access_control_entry(message: &Message) -> Json {
-    match metadata::from_message(message.clone()) {
-        Ok(Some(MetadataRecord::AccessControlEntry(entry))) => json!({
-            "principal": entry.principal,
-            "host": entry.host,
-            "operation": format!("{:?}", entry.operation),
-            "permission": format!("{:?}", entry.permission),
-            "resource": format!("{:?}:{}", entry.resource_type, entry.resource_name),
-            "pattern": format!("{:?}", entry.pattern_type),
-        }),
-        _ => Json::Null,
-    }
+    let record = metadata::from_message(message.clone());
+    let Ok(Some(MetadataRecord::AccessControlEntry(entry))) = record else {
+        let fields = [
+            "principal",
+            "host",
+            "operation",
+            "permissionType",
+            "resourceType",
+            "resourceName",
+            "patternType",
+        ];
+        return taken(message, &fields);
+    };
+    json!({
+        "principal": entry.principal,
+        "host": entry.host,
+        "operation": format!("{:?}", entry.operation),
+        "permission": format!("{:?}", entry.permission),
+        "resource": format!("{:?}:{}", entry.resource_type, entry.resource_name),
+        "pattern": format!("{:?}", entry.pattern_type),
+    })
 }
 
 /// Returns these fields of a message, or null if the message has none of them. A record that
@@ -576,6 +589,29 @@ mod tests {
         assert_eq!(quotas_after([&user, &client], 1.0, false), quotas(1.0));
         assert_eq!(quotas_after([&client, &user], 2.0, false), quotas(2.0));
         assert_eq!(quotas_after([&user, &client], 2.0, true), None);
+    }
+
+    /// The records follow Kafka's `AccessControlEntryRecord` and `RemoveAccessControlEntryRecord`.
+    #[test]
+    fn keeps_an_access_control_entry_with_an_unknown_operation() {
+        let (id, operation) = ([1; 16], 99);
+        let fields = b"\x02\x02t\x03\x07User:a\x02*";
+        let added = [&[1, 18, 0][..], &id, fields, &[operation, 3, 0]].concat();
+        let mut state = ClusterState::default();
+        state.add(0, &decode_metadata(Some(&added)).unwrap());
+        let expected = json!({"AQEBAQEBAQEBAQEBAQEBAQ": {
+            "principal": "User:a",
+            "host": "*",
+            "operation": 99,
+            "permissionType": 3,
+            "resourceType": 2,
+            "resourceName": "t",
+            "patternType": 3,
+        }});
+        assert_eq!(state.sections.get("accessControlEntries"), Some(&expected));
+        let removed = [&[1, 19, 0][..], &id, &[0]].concat();
+        state.add(1, &decode_metadata(Some(&removed)).unwrap());
+        assert_eq!(state.json(), "{}");
     }
 
     /// If a transaction begins within another one, Kafka's `MetadataBatchLoader` reports a fault. A
