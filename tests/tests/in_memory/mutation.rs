@@ -37,6 +37,10 @@ const EQUIVALENT: [(&str, &[&str]); 5] = [
             "standalone, two directories: sync_parent /d1",
             "static, one directory: sync_parent /d1",
             "static, three directories: sync_parent /d1",
+            "Kafka, static: sync_parent /d1",
+            "Kafka, a voter: sync_parent /d1",
+            "Kafka, after a run for krabka: sync_parent /d1",
+            "Kafka, resumed: sync_parent /d1",
         ],
     ),
     (
@@ -65,6 +69,10 @@ const EQUIVALENT: [(&str, &[&str]); 5] = [
             "resumed with one more directory: sync /d3",
             "resumed with one more directory: sync /d4",
             "killed after creating the second log directory: sync /x/d2",
+            "Kafka, static: sync /d2",
+            "Kafka, a voter: sync /d2",
+            "Kafka, resumed: sync /d3",
+            "Kafka, after a run for krabka: sync /d2",
         ],
     ),
     (
@@ -75,6 +83,7 @@ const EQUIVALENT: [(&str, &[&str]); 5] = [
             "resumed in another quorum mode: sync /d1 (2)",
             "resumed with another metadata log directory: sync /d3 (2)",
             "resumed with one more directory: sync /d1 (2)",
+            "Kafka, resumed: sync /d1 (2)",
         ],
     ),
     (
@@ -99,6 +108,8 @@ const EQUIVALENT: [(&str, &[&str]); 5] = [
             "resumed with one more directory: sync /d2",
             "interrupted while resuming: sync_file /d2/meta.properties",
             "interrupted while resuming: sync /d2",
+            "Kafka, resumed: sync_file /d2/meta.properties",
+            "Kafka, resumed: sync /d2",
         ],
     ),
     (

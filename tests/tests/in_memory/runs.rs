@@ -93,6 +93,7 @@ pub(crate) fn all() -> Vec<Run> {
     ]);
     runs.extend(resumed_otherwise());
     runs.extend(killed());
+    runs.extend(for_kafka());
     runs
 }
 
@@ -375,6 +376,46 @@ fn killed() -> [Run; 3] {
                 "/x",
                 "/x/d2",
             ],
+        },
+    ]
+}
+
+/// Returns runs with `--kafka-layout`, which writes `bootstrap.checkpoint`.
+fn for_kafka() -> [Run; 4] {
+    [
+        run(
+            "Kafka, static",
+            two,
+            &["--log-dir=/d1,/d2", "--kafka-layout", "-r4.1"],
+            &["/d1", "/d2"],
+        ),
+        run(
+            "Kafka, a voter",
+            two,
+            &["--log-dir=/d1,/d2", "--kafka-layout", "-r4.1", "-I", VOTERS],
+            &["/d1", "/d2"],
+        ),
+        Run {
+            name: "Kafka, resumed",
+            build: || {
+                disk()
+                    .file("/d1/bootstrap.checkpoint", [0; 12])
+                    .file("/d1/meta.properties.tmp", marker(1))
+                    .file("/d2/meta.properties", marker(2))
+                    .file("/d3/meta.properties.tmp", marker(3))
+            },
+            arguments: &["--log-dir=/d1,/d2,/d3", "--kafka-layout", "-r4.1", "-N"],
+            directories: &["/d1", "/d2", "/d3"],
+            leftovers: &[
+                "/d1/bootstrap.checkpoint",
+                "/d1/meta.properties.tmp",
+                "/d3/meta.properties.tmp",
+            ],
+        },
+        Run {
+            name: "Kafka, after a run for krabka",
+            arguments: &["--log-dir=/d1,/d2", "--kafka-layout", "-r4.1"],
+            ..interrupted()
         },
     ]
 }
