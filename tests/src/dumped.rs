@@ -4,7 +4,7 @@ use std::mem;
 
 use krabka_format_cli::render;
 use krabka_format_core::dump::{Diagnosis, Dump, Form, Options, Output, Verdict};
-use krabka_format_core::filesystem::{ErrorKind, Fault, Operation, ReadFile};
+use krabka_format_core::filesystem::{Directory, ErrorKind, Fault, Operation, ReadFile};
 
 /// Output of a dump.
 #[derive(Debug, Default, PartialEq, Eq)]
@@ -35,9 +35,20 @@ impl Dumped {
 
     /// Dumps a file of this name with these options.
     pub fn with(file: &mut dyn ReadFile, name: &str, options: &Options) -> Self {
+        Self::after(options, |dump, output| dump.file(name, file, output))
+    }
+
+    /// Dumps a directory of this path with these options.
+    pub fn of_directory(directory: &dyn Directory, path: &str, options: &Options) -> Self {
+        Self::after(options, |dump, output| {
+            dump.directory(path, directory, output);
+        })
+    }
+
+    fn after(options: &Options, read: impl FnOnce(&mut Dump<'_>, &mut Self)) -> Self {
         let mut dumped = Self::default();
         let mut dump = Dump::new(options);
-        dump.file(name, file, &mut dumped);
+        read(&mut dump, &mut dumped);
         dumped.code = dump.finish(&mut dumped).number();
         dumped
     }

@@ -58,19 +58,19 @@ pub(super) fn check(bytes: &[u8]) {
 }
 
 /// Checks that the exit code is 0 or 3, and that no line has control characters.
-fn assert_told(told: &Dumped) {
+pub(super) fn assert_told(told: &Dumped) {
     assert!([0, 3].contains(&told.code), "{told:?}");
     for line in told.lines.iter().chain(&told.diagnosis) {
         assert_shown(line);
     }
 }
 
-fn object(line: &str) -> Value {
+pub(super) fn object(line: &str) -> Value {
     serde_json::from_str(line).expect(line)
 }
 
 /// Corrects the checksum of each batch, up to the first invalid length.
-fn mend(file: &mut [u8]) {
+pub(super) fn mend(file: &mut [u8]) {
     let mut rest = file;
     while let Some(length) = rest.get(LENGTH) {
         let length = u32::from_be_bytes(length.try_into().expect("4 bytes"));

@@ -11,6 +11,7 @@ mod at_once;
 mod boot;
 mod command_line;
 mod compression;
+mod directories;
 mod dump;
 mod messages;
 mod properties;
@@ -33,11 +34,12 @@ pub struct Target {
 }
 
 /// Every target.
-pub const TARGETS: [Target; 16] = [
+pub const TARGETS: [Target; 17] = [
     Target::new("at_once", at_once::check),
     Target::new("boots", boot::check),
     Target::new("command_line", command_line::check),
     Target::new("compression", compression::check),
+    Target::new("directories", directories::check),
     Target::new("dump", dump::check),
     Target::new("features", values::features),
     Target::new("ids", values::ids),

@@ -4,9 +4,19 @@ use krabka_format_core::records::kafka::snapshot::Snapshot;
 use krabka_format_core::records::krabka::{read_records_file, records_file};
 
 use super::assert_shown;
+use super::dump::mend;
+
+/// Decodes the bytes as they are, and with correct checksums. A wrong checksum stops the decoder
+/// before it reads a record.
+pub(super) fn snapshots(bytes: &[u8]) {
+    check_snapshot(bytes);
+    let mut mended = bytes.to_vec();
+    mend(&mut mended);
+    check_snapshot(&mended);
+}
 
 /// Checks that an accepted snapshot is encoded to the same bytes.
-pub(super) fn snapshots(bytes: &[u8]) {
+fn check_snapshot(bytes: &[u8]) {
     match Snapshot::decode(bytes) {
         Ok(snapshot) => assert_eq!(snapshot.encode().as_deref(), Ok(bytes)),
         Err(error) => assert_shown(&error.to_string()),

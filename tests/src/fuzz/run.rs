@@ -4,7 +4,7 @@ use krabka_format_core::filesystem::ErrorKind;
 
 use super::assert_shown;
 use super::script::Script;
-use super::tree::{Tree, check_foreign, check_ids};
+use super::tree::{KAFKA, Tree, check_foreign, check_ids};
 use crate::memory::MemoryFilesystem;
 use crate::platform::MemoryPlatform;
 
@@ -65,6 +65,9 @@ fn run(disk: &MemoryFilesystem, arguments: &[&str]) -> u8 {
 /// Chooses a command over directories of a [`Tree`].
 pub(super) fn arguments(script: &mut Script) -> Vec<String> {
     let mut arguments: Vec<String> = vec!["--node-id=1".to_owned()];
+    if script.takes(KAFKA) {
+        arguments.extend(["--kafka-layout", "--release-version=4.1"].map(str::to_owned));
+    }
     let sets = [
         "/d1",
         "/d1,/d2",

@@ -32,6 +32,16 @@ impl<'a> Script<'a> {
         self.byte() % 2 == 1
     }
 
+    /// Takes the next byte only if it is `mark`, and returns whether it was.
+    ///
+    /// A longer list for [`choice`](Self::choice) changes the meaning of the whole corpus. A mark
+    /// adds a possibility, and inputs without the mark keep their meaning.
+    pub fn takes(&mut self, mark: u8) -> bool {
+        let rest = self.0.strip_prefix(&[mark]);
+        self.0 = rest.unwrap_or(self.0);
+        rest.is_some()
+    }
+
     /// Reads a byte as a length, and returns this number of bytes, or all that are left.
     pub fn bytes(&mut self) -> &'a [u8] {
         let length = usize::from(self.byte()).min(self.0.len());

@@ -10,10 +10,14 @@ use crate::memory::{Content, Contents, MemoryFilesystem};
 /// The log directories.
 pub(super) const DIRECTORIES: [&str; 4] = ["/d1", "/d2", "/x/d3", "/x/y/d4"];
 
+/// The mark that chooses Kafka's layout for a command, or `bootstrap.checkpoint` for a file.
+pub(super) const KAFKA: u8 = b'K';
+
 /// The names below a log directory that the formatter may write or remove while
 /// there is no `meta.properties`.
-const OURS: [&str; 5] = [
+const OURS: [&str; 6] = [
     "meta.properties.tmp",
+    "bootstrap.checkpoint",
     "bootstrap.json",
     "bootstrap.records.bin",
     "__cluster_metadata-0",
@@ -124,7 +128,11 @@ impl Tree {
                 "lost+found",
                 "a\n\u{1b}[2J",
             ];
-            let name = *script.choice(&names);
+            let name = if script.takes(KAFKA) {
+                "bootstrap.checkpoint"
+            } else {
+                *script.choice(&names)
+            };
             let node = match script.byte() % 6 {
                 0 | 1 => Node::File(written(name, marker(script))),
                 2 => Node::File(script.bytes().to_vec()),
@@ -167,7 +175,7 @@ fn written(name: &str, marker: Vec<u8>) -> Vec<u8> {
     match name.rsplit('/').next() {
         Some("bootstrap.json") => b"{\n  \"version\": 1,\n".to_vec(),
         Some("bootstrap.records.bin") => b"\0\0\x1e\0\0\0".to_vec(),
-        Some("00000000000000000000-0000000000.checkpoint") => vec![0; 12],
+        Some("bootstrap.checkpoint" | "00000000000000000000-0000000000.checkpoint") => vec![0; 12],
         _ => marker,
     }
 }

@@ -1,0 +1,169 @@
+//! A formatted log directory in which one file has any bytes, and each command that reads it.
+
+use std::sync::LazyLock;
+
+use krabka_format_cli::FormatInvocation;
+use krabka_format_core::dump::{Form, Options};
+use krabka_format_core::filesystem::Filesystem as _;
+use krabka_format_core::info::Info;
+
+use super::assert_shown;
+use super::dump::{assert_told, mend, object};
+use super::script::Script;
+use crate::dumped::Dumped;
+use crate::memory::{Content, Contents, MemoryFilesystem};
+use crate::platform::{MemoryPlatform, invocation};
+
+const DIRECTORY: &str = "/d";
+const MARKER: &str = "/d/meta.properties";
+
+/// The files that an input can replace or add.
+const FILES: [&str; 8] = [
+    MARKER,
+    "/d/bootstrap.json",
+    "/d/bootstrap.records.bin",
+    "/d/bootstrap.checkpoint",
+    "/d/__cluster_metadata-0/00000000000000000000-0000000000.checkpoint",
+    "/d/__cluster_metadata-0/00000000000000000021-0000000001.checkpoint",
+    "/d/__cluster_metadata-0/00000000000000000000.log",
+    "/d/orders-0/00000000000000000000.log",
+];
+
+/// A node in each layout, with a static and with a dynamic quorum.
+static NODES: LazyLock<[Node; 4]> = LazyLock::new(|| {
+    let voters = "-I1@c:9093:ERITFBUWFxgZGhscHR4fIA";
+    [
+        Node::format(&[]),
+        Node::format(&[voters]),
+        Node::format(&["--kafka-layout"]),
+        Node::format(&["--kafka-layout", voters]),
+    ]
+});
+
+/// A command line, and the files that it writes.
+struct Node {
+    command: FormatInvocation,
+    written: Contents,
+}
+
+impl Node {
+    fn format(flags: &[&str]) -> Self {
+        let common = [
+            "--log-dir",
+            DIRECTORY,
+            "--node-id=1",
+            "-tAQIDBAUGBwgJCgsMDQ4PEA",
+            "-r4.3",
+            "-g",
+        ];
+        let command = invocation(&[&common, flags].concat());
+        let disk = MemoryFilesystem::new();
+        assert_eq!(MemoryPlatform::new(&disk).execute(&command), 0);
+        let written = disk.contents();
+        Self { command, written }
+    }
+
+    fn disk(&self) -> MemoryFilesystem {
+        let mut disk = MemoryFilesystem::new();
+        for (path, content) in &self.written {
+            if let Content::File(bytes) = content {
+                disk = disk.file(path, bytes.clone());
+            }
+        }
+        disk
+    }
+}
+
+/// Checks that `dump`, `info` and a rerun agree, and that they change nothing.
+///
+/// The first four bytes choose the node, the file, whether checksums are corrected, and the last
+/// offset of the state. The other bytes are the file.
+pub(super) fn check(bytes: &[u8]) {
+    let (choices, file) = bytes.split_at(bytes.len().min(4));
+    let mut script = Script::new(choices);
+    let node = script.choice(&*NODES);
+    let path = *script.choice(&FILES);
+    let mut file = file.to_vec();
+    if script.flag() {
+        mend(&mut file);
+    }
+    let disk = node.disk().file(path, file);
+    let before = disk.snapshot();
+
+    let verdicts = verify(&disk, path);
+    check_records(&disk, &verdicts);
+    check_state(&disk, script.byte().checked_sub(1).map(i64::from));
+    let info = Info::look(&disk, &[DIRECTORY.to_owned()]);
+    for problem in &info.problems {
+        assert_shown(&problem.message);
+    }
+    if node.written.contains_key(path) && verdicts.code != 0 {
+        assert!(!info.problems.is_empty(), "{info:?}\n{verdicts:?}");
+    }
+
+    let mut rerun = MemoryPlatform::new(&disk);
+    let code = rerun.execute(&node.command);
+    assert!(
+        code == 0 || (code == 3 && path == MARKER),
+        "INV-5: {:?}",
+        rerun.stderr
+    );
+    for line in rerun.stdout.iter().chain(&rerun.stderr) {
+        assert_shown(line);
+    }
+    assert_eq!(disk.snapshot(), before, "INV-5");
+}
+
+/// Dumps the log directory in this form, with the options that `set` chooses.
+fn dump(disk: &MemoryFilesystem, form: Form, set: impl FnOnce(&mut Options)) -> Dumped {
+    let mut options = Options::default();
+    options.form = form;
+    set(&mut options);
+    let opened = disk.open(DIRECTORY).expect("it exists");
+    let dumped = Dumped::of_directory(opened.directory.as_ref(), DIRECTORY, &options);
+    assert_told(&dumped);
+    dumped
+}
+
+/// Returns the verdicts. The file must have exactly one, and the directory is sound only if the
+/// file is sound.
+fn verify(disk: &MemoryFilesystem, path: &str) -> Dumped {
+    let verdicts = dump(disk, Form::Verdict, |_| {});
+    let is_sound = |path: &str| {
+        let name = format!("{path}: ");
+        let lines = verdicts.lines.iter();
+        let found: Vec<&str> = lines.filter_map(|line| line.strip_prefix(&name)).collect();
+        assert_eq!(found.len(), 1, "{path}: {verdicts:?}");
+        found[0].starts_with("sound")
+    };
+    assert_eq!(is_sound(DIRECTORY), verdicts.code == 0, "{verdicts:?}");
+    assert!(is_sound(path) || verdicts.code != 0, "{verdicts:?}");
+    verdicts
+}
+
+/// Checks that the records are JSON, and that a sound directory has no record with a fault.
+fn check_records(disk: &MemoryFilesystem, verdicts: &Dumped) {
+    let records = dump(disk, Form::Json, |options| {
+        options.redact = true;
+        options.summary = true;
+    });
+    for line in &records.lines {
+        object(line);
+    }
+    assert!(
+        records.code == 0 || verdicts.code != 0,
+        "{records:?}\n{verdicts:?}"
+    );
+}
+
+/// Checks that the state is one JSON object, and that its text reports the same faults.
+fn check_state(disk: &MemoryFilesystem, last: Option<i64>) {
+    let [text, json] = [false, true].map(|as_json| {
+        dump(disk, Form::State, |options| {
+            options.filter.to = last;
+            options.state_as_json = as_json;
+        })
+    });
+    assert!(object(&json.lines.concat()).is_object(), "{json:?}");
+    assert_eq!((text.code, text.diagnosis), (json.code, json.diagnosis));
+}
