@@ -46,6 +46,10 @@ impl CheckedNode {
         }
     }
 
+    fn finding(&self, code: Code, message: impl Into<String>) -> Finding {
+        Finding::new(self.line, code, message)
+    }
+
     fn has_credentials(&self) -> bool {
         self.has_scram_file || !self.request.seed().credentials.is_empty()
     }
@@ -209,11 +213,8 @@ fn repeated<I: Ord + Copy + fmt::Display>(
             continue;
         };
         if let Some(line) = lines.insert(id, node.line) {
-            findings.push(Finding::new(
-                node.line,
-                code,
-                format!("line {line} has {name} {id} too. Give each node a different id."),
-            ));
+            let text = format!("line {line} has {name} {id} too. Give each node a different id.");
+            findings.push(node.finding(code, text));
         }
     }
     findings
@@ -229,8 +230,7 @@ fn cluster_ids(first: &CheckedNode, others: &[CheckedNode]) -> Vec<Finding> {
         })
     };
     let Some(expected) = id(first) else {
-        return Vec::from([Finding::new(
-            first.line,
+        return Vec::from([first.finding(
             Code::ClusterIdMissing,
             "there is no --cluster-id, so each node would generate a different id. Give all nodes \
              the same id: krabka-format random-uuid prints a new one.",
@@ -245,11 +245,8 @@ fn cluster_ids(first: &CheckedNode, others: &[CheckedNode]) -> Vec<Finding> {
                 Some(found) => format!("the cluster id is {}", Shown(&found)),
                 None => "there is no --cluster-id".into(),
             };
-            Finding::new(
-                node.line,
-                Code::ClusterIdMismatch,
-                format!("{found}, but line {} has {}.", first.line, Shown(&expected)),
-            )
+            let text = format!("{found}, but line {} has {}.", first.line, Shown(&expected));
+            node.finding(Code::ClusterIdMismatch, text)
         })
         .collect()
 }
@@ -271,8 +268,7 @@ fn quorum(first: &CheckedNode, others: &[CheckedNode]) -> Vec<Finding> {
     let of = |node: &CheckedNode| mode(node.request.quorum());
     let all = || core::iter::once(first).chain(others);
     let Some(founder) = all().find(|node| !node.joins()) else {
-        return Vec::from([Finding::new(
-            first.line,
+        return Vec::from([first.finding(
             Code::NoFirstVoter,
             "every node joins a quorum, but no node starts one. Give one node --standalone, or the \
              first controllers --initial-controllers.",
@@ -283,28 +279,22 @@ fn quorum(first: &CheckedNode, others: &[CheckedNode]) -> Vec<Finding> {
     for node in all().filter(|node| node.line != founder.line) {
         let may_join = node.joins() && (!is_static || node.request.layout() == Layout::Kafka);
         if of(node) != of(founder) && !may_join {
-            findings.push(Finding::new(
-                node.line,
-                Code::QuorumModesMixed,
-                format!(
-                    "the quorum mode is {}, but line {} has {}. These nodes would not form one \
-                     quorum.",
-                    of(node),
-                    founder.line,
-                    of(founder)
-                ),
-            ));
+            let text = format!(
+                "the quorum mode is {}, but line {} has {}. These nodes would not form one \
+                 quorum.",
+                of(node),
+                founder.line,
+                of(founder)
+            );
+            findings.push(node.finding(Code::QuorumModesMixed, text));
         } else if matches!(node.request.quorum(), Quorum::Standalone(_)) {
-            findings.push(Finding::new(
-                node.line,
-                Code::SeveralStandalone,
-                format!(
-                    "line {} has --standalone too, so each of these nodes would start its own \
-                     cluster. Keep --standalone on one line, and use --no-initial-controllers on \
-                     the others.",
-                    founder.line
-                ),
-            ));
+            let text = format!(
+                "line {} has --standalone too, so each of these nodes would start its own \
+                 cluster. Keep --standalone on one line, and use --no-initial-controllers on \
+                 the others.",
+                founder.line
+            );
+            findings.push(node.finding(Code::SeveralStandalone, text));
         }
     }
     findings
@@ -347,7 +337,7 @@ fn voters(nodes: &[CheckedNode]) -> Vec<Finding> {
         };
         let (line, expected) = *first.get_or_insert((node.line, voters));
         if let Some(message) = other_voters(voters, line, expected) {
-            findings.push(Finding::new(node.line, Code::VoterSetsDiffer, message));
+            findings.push(node.finding(Code::VoterSetsDiffer, message));
         }
     }
     let Some((line, voters)) = first else {
@@ -367,28 +357,22 @@ fn voters(nodes: &[CheckedNode]) -> Vec<Finding> {
             continue;
         };
         if node.joins() {
-            findings.push(Finding::new(
-                node.line,
-                Code::VoterSetsDiffer,
-                format!(
-                    "node {} is one of the --initial-controllers of line {line}: give this node \
-                     the same list.",
-                    voter.node_id
-                ),
-            ));
+            let text = format!(
+                "node {} is one of the --initial-controllers of line {line}: give this node \
+                 the same list.",
+                voter.node_id
+            );
+            findings.push(node.finding(Code::VoterSetsDiffer, text));
         }
         if let Some(listener) = node.request.controller_listener()
             && listener.address() != voter.endpoint.address()
         {
-            findings.push(Finding::new(
-                node.line,
-                Code::ListenerMismatch,
-                format!(
-                    "--controller-listener is {listener}, but --initial-controllers has {} for \
-                     node {}.",
-                    voter.endpoint, voter.node_id
-                ),
-            ));
+            let text = format!(
+                "--controller-listener is {listener}, but --initial-controllers has {} for \
+                 node {}.",
+                voter.endpoint, voter.node_id
+            );
+            findings.push(node.finding(Code::ListenerMismatch, text));
         }
     }
     findings
@@ -414,28 +398,22 @@ fn other_seeds(node: &CheckedNode, first: &CheckedNode) -> Option<Finding> {
     let lacks_some = !seeds_all_of(first, node);
     if node.joins() {
         return lacks_some.then(|| {
-            Finding::new(
-                node.line,
-                Code::SeedWithoutEffect,
-                format!(
-                    "some of the credentials or access control entries have no effect, since line \
-                     {} does not have them. Give them to the first controllers.",
-                    first.line
-                ),
-            )
+            let text = format!(
+                "some of the credentials or access control entries have no effect, since line \
+                 {} does not have them. Give them to the first controllers.",
+                first.line
+            );
+            node.finding(Code::SeedWithoutEffect, text)
         });
     }
     (lacks_some || !seeds_all_of(node, first)).then(|| {
-        Finding::new(
-            node.line,
-            Code::SeedsMismatch,
-            format!(
-                "the credentials or access control entries differ from those of line {}. Only \
-                 those of the first elected controller take effect. Give all nodes the same \
-                 credentials and entries.",
-                first.line
-            ),
-        )
+        let text = format!(
+            "the credentials or access control entries differ from those of line {}. Only \
+             those of the first elected controller take effect. Give all nodes the same \
+             credentials and entries.",
+            first.line
+        );
+        node.finding(Code::SeedsMismatch, text)
     })
 }
 
@@ -472,25 +450,19 @@ fn first_records(nodes: &[CheckedNode]) -> Vec<Finding> {
                 Layout::Kafka => ("--kafka-layout is given", "does not have it"),
                 Layout::Krabka => ("there is no --kafka-layout", "has it"),
             };
-            findings.push(Finding::new(
-                node.line,
-                Code::LayoutsMixed,
-                format!(
-                    "{found}, but line {} {expected}. Give the flag to all nodes if they run \
-                     Apache Kafka, and to none if they run krabka.",
-                    first.line
-                ),
-            ));
+            let text = format!(
+                "{found}, but line {} {expected}. Give the flag to all nodes if they run \
+                 Apache Kafka, and to none if they run krabka.",
+                first.line
+            );
+            findings.push(node.finding(Code::LayoutsMixed, text));
         }
         if let Some((feature, found, expected)) = other_level(node, first) {
-            findings.push(Finding::new(
-                node.line,
-                Code::FeaturesMismatch,
-                format!(
-                    "{feature} is {found}, but line {} has {expected}.",
-                    first.line
-                ),
-            ));
+            let text = format!(
+                "{feature} is {found}, but line {} has {expected}.",
+                first.line
+            );
+            findings.push(node.finding(Code::FeaturesMismatch, text));
         }
         findings.extend(other_seeds(node, first));
     }

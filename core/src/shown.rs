@@ -1,7 +1,8 @@
 //! Untrusted text, escaped for messages.
 
 use alloc::format;
-use alloc::string::String;
+use alloc::string::{String, ToString as _};
+use alloc::vec::Vec;
 use core::fmt;
 
 use crate::java::text::is_blank;
@@ -29,18 +30,9 @@ pub const NOT_SHOWN: &str = "(not shown, since it may be a secret)";
 
 /// A refused value of the command line, escaped like [`Shown`]. A value that looks like a
 /// credential is hidden: a user may have passed a credential to the wrong flag.
-#[derive(Debug, Clone, Copy)]
+#[derive(Debug, Clone, Copy, derive_more::Display)]
+#[display("{}", Shown(if looks_like_a_credential(_0) { NOT_SHOWN } else { _0 }))]
 pub struct Refused<'a>(pub &'a str);
-
-impl fmt::Display for Refused<'_> {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        if looks_like_a_credential(self.0) {
-            f.write_str(NOT_SHOWN)
-        } else {
-            write!(f, "{}", Shown(self.0))
-        }
-    }
-}
 
 /// Returns whether text looks like a SCRAM credential, or like its password part. Blanks do not
 /// count, since a credential may have them around its keys.
@@ -49,9 +41,26 @@ pub fn looks_like_a_credential(text: &str) -> bool {
     text.contains("scram") || text.contains("password=")
 }
 
-/// Returns a number with its noun, in the singular or the plural.
-pub(crate) fn counted(count: u64, one: &str, several: &str) -> String {
-    format!("{count} {}", if count == 1 { one } else { several })
+/// Returns the singular or the plural, for this number of things.
+#[doc(hidden)]
+pub fn noun<'a>(count: impl TryInto<u8>, one: &'a str, several: &'a str) -> &'a str {
+    if matches!(count.try_into(), Ok(1)) {
+        one
+    } else {
+        several
+    }
+}
+
+/// Returns a number with its noun.
+#[doc(hidden)]
+pub fn counted(count: impl TryInto<u8> + Copy + fmt::Display, one: &str, several: &str) -> String {
+    format!("{count} {}", noun(count, one, several))
+}
+
+/// Escapes texts, and separates them by commas.
+pub(crate) fn joined(texts: impl IntoIterator<Item: AsRef<str>>) -> String {
+    let shown = texts.into_iter().map(|one| Shown(one.as_ref()).to_string());
+    shown.collect::<Vec<_>>().join(", ")
 }
 
 /// Returns whether a character can do harm on a terminal: it is a control character, ends a line,
@@ -67,7 +76,6 @@ pub(crate) fn is_harmful(character: char) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use alloc::string::ToString as _;
 
     #[test]
     fn escapes_control_characters() {

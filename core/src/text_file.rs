@@ -1,7 +1,7 @@
 //! Text files as editors and shells save them: their encodings and their line ends.
 
 use alloc::vec::Vec;
-use core::{fmt, iter};
+use core::iter;
 
 use zeroize::Zeroizing;
 
@@ -18,6 +18,8 @@ const BYTE_ORDER_MARK: &[u8] = "\u{feff}".as_bytes();
 /// assert!(file.lines().eq([(1, &b"a"[..]), (2, b"b")]));
 /// # Ok::<(), krabka_format_core::text_file::EncodingError>(())
 /// ```
+#[derive(derive_more::Debug)]
+#[debug("TextFile {{ .. }}")]
 pub struct TextFile(Zeroizing<Vec<u8>>);
 
 /// The reason why a file cannot be decoded, and the place.
@@ -110,11 +112,5 @@ impl TextFile {
             };
             Some(line.strip_prefix(BYTE_ORDER_MARK).unwrap_or(line))
         }))
-    }
-}
-
-impl fmt::Debug for TextFile {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("TextFile").finish_non_exhaustive()
     }
 }

@@ -48,6 +48,7 @@ mod with_guest {
         form: &mut dyn Form,
         console: &mut dyn Console,
     ) -> Ended {
+        let ask = |job, console: &mut dyn Console| answer(inputs, job, caller, console);
         let ended = match invocation {
             Invocation::Format(_) if has_records => {
                 let usage = Usage::new("--sandbox takes no records from the caller");
@@ -67,27 +68,10 @@ mod with_guest {
                     sandbox::run(inputs, task).map(Ended::from)
                 }
             }
-            Invocation::Dump(invocation) => {
-                answer(inputs, Job::Task(Task::Dump(invocation)), caller, console)
-            }
-            Invocation::Info(invocation) => answer(
-                inputs,
-                Job::Task(Task::Look(&invocation.paths)),
-                caller,
-                console,
-            ),
-            Invocation::Doctor(invocation) => answer(
-                inputs,
-                Job::Examine(&invocation.question.paths),
-                caller,
-                console,
-            ),
-            Invocation::Quorum(invocation) => answer(
-                inputs,
-                Job::Examine(&invocation.directories),
-                caller,
-                console,
-            ),
+            Invocation::Dump(dump) => ask(Job::Task(Task::Dump(dump)), console),
+            Invocation::Info(info) => ask(Job::Task(Task::Look(&info.paths)), console),
+            Invocation::Doctor(doctor) => ask(Job::Examine(&doctor.question.paths), console),
+            Invocation::Quorum(quorum) => ask(Job::Examine(&quorum.directories), console),
             Invocation::Check(invocation) => match read_nodes(invocation, form, console) {
                 Ok(bytes) => {
                     let inputs = reading_stdin(inputs, &invocation.file);
@@ -95,7 +79,7 @@ mod with_guest {
                 }
                 Err(code) => Ok(code.into()),
             },
-            _ => answer(inputs, Job::Task(Task::Answer(Vec::new())), caller, console),
+            _ => ask(Job::Task(Task::Answer(Vec::new())), console),
         };
         ended.unwrap_or_else(|error| {
             let text = error.to_string();
@@ -125,11 +109,17 @@ mod with_guest {
         caller: Caller,
         console: &mut dyn Console,
     ) -> Result<Ended, SandboxError> {
-        let code = match caller {
-            Caller::Program => sandbox::run_job(inputs, job),
-            Caller::Library => answer_quietly(inputs, job, console),
-        };
-        code.map(Ended::from)
+        if caller == Caller::Program {
+            return sandbox::run_job(inputs, job).map(Ended::from);
+        }
+        let (code, printed) = sandbox::run_job_quietly(inputs, job)?;
+        for (stream, bytes) in [
+            (Stream::Stdout, printed.stdout),
+            (Stream::Stderr, printed.stderr),
+        ] {
+            console.print_all(&render::printed(stream, &String::from_utf8_lossy(&bytes)));
+        }
+        Ok(code.into())
     }
 
     /// Reports why the guest did not do its task.
@@ -185,21 +175,6 @@ mod with_guest {
             Styled::quiet(console, invocation.is_quiet()).print_all(&lines);
         }
         Ok(Ended::new(report.exit_code(), Some(report)))
-    }
-
-    fn answer_quietly(
-        inputs: &Inputs,
-        job: Job<'_>,
-        console: &mut dyn Console,
-    ) -> Result<ExitCode, SandboxError> {
-        let (code, printed) = sandbox::run_job_quietly(inputs, job)?;
-        for (stream, bytes) in [
-            (Stream::Stdout, printed.stdout),
-            (Stream::Stderr, printed.stderr),
-        ] {
-            console.print_all(&render::printed(stream, &String::from_utf8_lossy(&bytes)));
-        }
-        Ok(code)
     }
 }
 

@@ -148,16 +148,12 @@ impl Console for Vec<Line> {
 }
 
 /// A console that applies `--codes` and `--quiet` to each line, and passes the line on.
+#[derive(derive_more::Debug)]
+#[debug("Styled {{ .. }}")]
 pub struct Styled<'a> {
     console: &'a mut dyn Console,
     codes: bool,
     quiet: bool,
-}
-
-impl std::fmt::Debug for Styled<'_> {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.debug_struct("Styled").finish_non_exhaustive()
-    }
 }
 
 impl<'a> Styled<'a> {

@@ -152,7 +152,7 @@ pub fn check(
         cluster_id,
         node_id: settings.node_id,
         unix_seconds: now_ms.div_euclid(1000),
-        taken: taken(findings),
+        taken: findings.survey.directory_ids().collect(),
         entropy,
         steps: Steps::default(),
         directories: Vec::new(),
@@ -191,15 +191,6 @@ fn require_formatted_metadata(findings: &Findings) -> Result<(), BootError> {
             Err(BootError::NotFormatted { path: path.clone() })
         }
     }
-}
-
-/// Returns the directory ids in use, which must not be generated again.
-fn taken(findings: &Findings) -> BTreeSet<DirectoryId> {
-    findings
-        .survey
-        .formatted()
-        .filter_map(|(_, properties)| properties.directory_id())
-        .collect()
 }
 
 /// The state of [`check`] while it plans the files to write.

@@ -7,7 +7,6 @@
 //!
 //! The memory of a dump is bounded, except that [`Form::State`] holds the state that it prints.
 
-mod fields;
 mod filter;
 mod judge;
 mod options;
@@ -38,6 +37,8 @@ pub use time::parse_time;
 pub use verified::{FileState, Verified, VerifiedFile};
 
 /// A dump of several files.
+#[derive(derive_more::Debug)]
+#[debug("Dump {{ options: {options:?}, .. }}")]
 pub struct Dump<'a> {
     options: &'a Options,
     purpose: Purpose,
@@ -46,14 +47,6 @@ pub struct Dump<'a> {
     /// The log directories that were verified.
     directories: Vec<DirectoryFacts>,
     wait: Option<Wait<'a>>,
-}
-
-impl core::fmt::Debug for Dump<'_> {
-    fn fmt(&self, f: &mut core::fmt::Formatter<'_>) -> core::fmt::Result {
-        f.debug_struct("Dump")
-            .field("options", self.options)
-            .finish_non_exhaustive()
-    }
 }
 
 impl<'a> Dump<'a> {

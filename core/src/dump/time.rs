@@ -1,8 +1,11 @@
 //! Times of records, in milliseconds since the epoch and in the format of RFC 3339.
 
+use alloc::vec::Vec;
 use core::fmt;
 
-use crate::java::properties::{LAST_SECOND, SECONDS_A_DAY, civil_from_days};
+use time::{Date, Month, UtcDateTime};
+
+use crate::java::number::parse_digits;
 
 /// A time in milliseconds, printed in the format of RFC 3339. Outside the years 1970 to 9999, the
 /// number of milliseconds is printed.
@@ -11,21 +14,11 @@ pub(crate) struct IsoTime(pub(crate) i64);
 
 impl fmt::Display for IsoTime {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let seconds = self.0.div_euclid(1000);
-        if !(0..=LAST_SECOND).contains(&seconds) {
+        let (0.., Ok(time)) = (self.0, UtcDateTime::from_unix_timestamp(self.0 / 1000)) else {
             return write!(f, "{}", self.0);
-        }
-        let seconds = seconds.unsigned_abs();
-        let (year, month, day) = civil_from_days(seconds / SECONDS_A_DAY);
-        write!(
-            f,
-            "{year}-{:02}-{day:02}T{:02}:{:02}:{:02}.{:03}Z",
-            month.saturating_add(1),
-            seconds / 3600 % 24,
-            seconds / 60 % 60,
-            seconds % 60,
-            self.0.rem_euclid(1000),
-        )
+        };
+        let (date, (hour, minute, second), ms) = (time.date(), time.as_hms(), self.0 % 1000);
+        write!(f, "{date}T{hour:02}:{minute:02}:{second:02}.{ms:03}Z")
     }
 }
 
@@ -59,7 +52,7 @@ pub fn parse_time(text: &str) -> Option<i64> {
 /// Parses a time as [`parse_time`] does, and also returns how it is written.
 pub(super) fn parse_spelled(text: &str) -> Option<(i64, Spelling)> {
     let text = text.trim();
-    if let Some(ms) = digits_of(text) {
+    if let Some(ms) = parse_digits(text) {
         return Some((ms, Spelling::Number));
     }
     // Kafka's logs have their times in brackets.
@@ -76,112 +69,59 @@ pub(super) fn parse_spelled(text: &str) -> Option<(i64, Spelling)> {
     if zone.is_empty() {
         return Some((ms, Spelling::WithoutZone));
     }
-    let offset_ms = offset(zone.trim_start())?.checked_mul(1000)?;
+    let offset_ms = offset_ms(zone.trim_start())?;
     Some((ms.checked_sub(offset_ms)?, Spelling::WithZone))
 }
 
 /// Returns the time at which a date begins in UTC.
 fn midnight_ms(date: &str) -> Option<i64> {
-    let [year, month, day] = numbers(date, '-', [4, 2, 2])?;
-    days_to(year, month, day)?
-        .checked_mul(i64::try_from(SECONDS_A_DAY).ok()?)?
-        .checked_mul(1000)
+    let (year, rest) = date.split_once('-').filter(|(year, _)| year.len() == 4)?;
+    let [month, day] = pairs(rest, '-')?;
+    let year = parse_digits(year).filter(|year| *year >= 1970)?;
+    let date = Date::from_calendar_date(year, Month::try_from(month).ok()?, day).ok()?;
+    date.midnight().as_utc().unix_timestamp().checked_mul(1000)
 }
 
-/// Parses `12:00`, or `12:00:00` with or without a fraction.
+/// Parses `12:00`, or `12:00:00` with or without a fraction. A leap second is allowed.
 fn time_of_day_ms(text: &str) -> Option<i64> {
     let (whole, fraction) = text.split_once(['.', ',']).unwrap_or((text, "0"));
-    let [hour, minute, second] = match numbers(text, ':', [2, 2]) {
-        Some([hour, minute]) => [hour, minute, 0],
-        None => numbers(whole, ':', [2, 2, 2])?,
+    let short = pairs(text, ':').map(|[hour, minute]| [hour, minute, 0]);
+    let [hour @ ..24, minute @ ..60, second @ ..=60] = short.or(pairs(whole, ':'))? else {
+        return None;
     };
-    if hour >= 24 || minute >= 60 || second > 60 {
-        return None;
-    }
-    hour.checked_mul(3600)?
-        .checked_add(minute.checked_mul(60)?)?
-        .checked_add(second)?
-        .checked_mul(1000)?
-        .checked_add(milliseconds(fraction)?)
+    let is_fraction = !fraction.is_empty() && fraction.bytes().all(|byte| byte.is_ascii_digit());
+    let ms = is_fraction.then(|| parse_digits(&alloc::format!("{fraction:0<3.3}")))??;
+    let parts = [(hour, 3_600_000), (minute, 60_000), (second, 1000)];
+    parts.iter().try_fold(ms, |sum: i64, (count, each)| {
+        sum.checked_add(i64::from(*count).checked_mul(*each)?)
+    })
 }
 
-/// Parses numbers separated by `between`. `digits` has the length of each number.
-fn numbers<const N: usize>(text: &str, between: char, digits: [usize; N]) -> Option<[i64; N]> {
-    let mut parts = text.split(between);
-    let mut found = [0; N];
-    for (number, digits) in found.iter_mut().zip(digits) {
-        let part = parts.next().filter(|part| part.len() == digits)?;
-        *number = digits_of(part)?;
-    }
-    parts.next().is_none().then_some(found)
+/// Parses `N` numbers of two digits each, separated by `between`.
+fn pairs<const N: usize>(text: &str, between: char) -> Option<[u8; N]> {
+    let pair = |part: &str| parse_digits(part).filter(|_| part.len() == 2);
+    let numbers: Option<Vec<u8>> = text.split(between).map(pair).collect();
+    numbers?.try_into().ok()
 }
 
-fn digits_of(text: &str) -> Option<i64> {
-    let is_number = text.bytes().all(|byte| byte.is_ascii_digit());
-    is_number.then(|| text.parse().ok()).flatten()
-}
-
-/// Returns the milliseconds of a fraction of a second. Further digits are cut off.
-fn milliseconds(fraction: &str) -> Option<i64> {
-    let is_number = fraction.bytes().all(|byte| byte.is_ascii_digit());
-    if fraction.is_empty() || !is_number {
-        return None;
-    }
-    let mut digits = fraction
-        .bytes()
-        .map(|digit| i64::from(digit.saturating_sub(b'0')));
-    let mut next = || digits.next().unwrap_or(0);
-    next()
-        .checked_mul(100)?
-        .checked_add(next().checked_mul(10)?)?
-        .checked_add(next())
-}
-
-/// Returns the offset of a time zone from UTC, in seconds.
-fn offset(zone: &str) -> Option<i64> {
+/// Returns the offset of a time zone from UTC, in milliseconds.
+fn offset_ms(zone: &str) -> Option<i64> {
     if let "Z" | "z" | "UTC" = zone {
         return Some(0);
     }
     let (sign, time) = zone.split_at_checked(1)?;
-    let (hours, minutes) = match time.split_at_checked(2)? {
-        (hours, "") => (hours, "00"),
-        (hours, rest) => (hours, rest.strip_prefix(':').unwrap_or(rest)),
+    let (hours, rest) = time.split_at_checked(2)?;
+    let minutes = if rest.is_empty() {
+        "00"
+    } else {
+        rest.strip_prefix(':').unwrap_or(rest)
     };
-    let part = |text: &str, end| {
-        let number = digits_of(text).filter(|number| *number < end);
-        number.filter(|_| text.len() == 2)
-    };
-    let (hours, minutes) = (part(hours, 24)?, part(minutes, 60)?);
-    let seconds = hours
-        .checked_mul(60)?
-        .checked_add(minutes)?
-        .checked_mul(60)?;
+    let ms = time_of_day_ms(&[hours, ":", minutes].concat()).filter(|_| minutes.len() == 2)?;
     match sign {
-        "+" => Some(seconds),
-        "-" => Some(seconds.wrapping_neg()),
+        "+" => Some(ms),
+        "-" => ms.checked_neg(),
         _ => None,
     }
-}
-
-/// Returns the number of days from 1970-01-01 to a date in the years 1970 to 9999, if there is
-/// such a date. This is the inverse of [`civil_from_days`].
-fn days_to(year: i64, month: i64, day: i64) -> Option<i64> {
-    let wanted = (
-        u64::try_from(year).ok()?,
-        u64::try_from(month.checked_sub(1)?).ok()?,
-        u64::try_from(day).ok()?,
-    );
-    let last = LAST_SECOND.unsigned_abs() / SECONDS_A_DAY;
-    let (mut low, mut high) = (0, last);
-    while low < high {
-        let middle = low.midpoint(high);
-        if civil_from_days(middle) < wanted {
-            low = middle.saturating_add(1);
-        } else {
-            high = middle;
-        }
-    }
-    (civil_from_days(low) == wanted).then(|| i64::try_from(low).ok())?
 }
 
 #[cfg(test)]

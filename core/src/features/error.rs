@@ -1,12 +1,11 @@
 //! The errors of requested features.
 
 use alloc::string::String;
-use core::fmt;
 
 use super::feature::Feature;
 use super::metadata_version::MetadataVersion;
 use crate::Code;
-use crate::shown::Refused;
+use crate::shown::{Refused, joined};
 
 /// The reason why the requested features are refused. The messages are Kafka's, apart from
 /// [`Repeated`](Self::Repeated) and the two messages about the quorum, which are krabka's
@@ -18,7 +17,7 @@ pub enum FeatureError {
     #[error(
         "Unknown metadata.version '{}'. Supported metadata.version are: {}",
         Refused(.given),
-        Joined(.latest.up_to())
+        joined(.latest.up_to().map(MetadataVersion::name))
     )]
     UnknownRelease {
         /// The release as it was given.
@@ -52,7 +51,7 @@ pub enum FeatureError {
     #[error(
         "Unsupported feature: {}. Supported features are: {}",
         Refused(.name),
-        Joined(Feature::BY_NAME.iter().copied().filter(|feature| feature.is_listed_by_kafka()))
+        joined(Feature::BY_NAME.iter().filter(|one| one.is_listed_by_kafka()).map(|one| one.name()))
     )]
     UnsupportedFeature {
         /// The name that was given.
@@ -98,19 +97,6 @@ pub enum FeatureError {
         /// The lowest level that the other feature must have.
         minimum: i16,
     },
-}
-
-/// A list of items, separated by commas.
-struct Joined<I>(I);
-
-impl<I: Iterator<Item: fmt::Display> + Clone> fmt::Display for Joined<I> {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        for (position, item) in self.0.clone().enumerate() {
-            let separator = if position == 0 { "" } else { ", " };
-            write!(f, "{separator}{item}")?;
-        }
-        Ok(())
-    }
 }
 
 impl FeatureError {

@@ -1,7 +1,10 @@
 //! The features of a cluster, their levels and their dependencies (KIP-584, KIP-1022).
 
-use core::fmt;
+use alloc::format;
+use alloc::string::String;
 use core::ops::RangeInclusive;
+
+use derive_more::Display;
 
 use super::metadata_version::MetadataVersion;
 
@@ -10,8 +13,9 @@ use super::metadata_version::MetadataVersion;
 ///
 /// Kafka's features are `org.apache.kafka.server.common.Feature.PRODUCTION_FEATURES` and
 /// metadata.version.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Display)]
 #[non_exhaustive]
+#[display("{}", self.name())]
 pub enum Feature {
     /// `metadata.version`: the format of the metadata records.
     MetadataVersion,
@@ -67,6 +71,15 @@ impl Feature {
             Self::EligibleLeaderReplicasVersion => "eligible.leader.replicas.version",
             Self::KRaftVersion => "kraft.version",
             Self::KrabkaVersion => "krabka.version",
+        }
+    }
+
+    /// Returns the text of a level. That of metadata.version also has the name of the version.
+    #[doc(hidden)]
+    pub fn at(self, level: i16) -> String {
+        match MetadataVersion::from_feature_level(level) {
+            Some(version) if self == Self::MetadataVersion => format!("{self}={level} ({version})"),
+            _ => format!("{self}={level}"),
         }
     }
 
@@ -129,12 +142,6 @@ impl Feature {
             Self::EligibleLeaderReplicasVersion if level >= 1 => Some((Self::MetadataVersion, 23)),
             _ => None,
         }
-    }
-}
-
-impl fmt::Display for Feature {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(self.name())
     }
 }
 

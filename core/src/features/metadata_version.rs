@@ -2,9 +2,9 @@
 //! `org.apache.kafka.server.common.MetadataVersion`).
 
 use alloc::string::String;
-use core::fmt;
 use core::str::FromStr;
 
+use derive_more::Display;
 use serde::de::Error as _;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
@@ -12,7 +12,9 @@ use crate::shown::Refused;
 
 /// A metadata.version, from 3.3-IV3 (level 7) to 4.5-IV0 (level 34). Versions are ordered
 /// by level.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Display, derive_more::Debug)]
+#[display("{}", self.name())]
+#[debug("{} ({})", self.name(), self.feature_level())]
 pub struct MetadataVersion(&'static Row);
 
 /// A row of the table. Rows are ordered by their first field, which is unique.
@@ -142,18 +144,6 @@ impl<'de> Deserialize<'de> for MetadataVersion {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         let text = String::deserialize(deserializer)?;
         text.parse().map_err(D::Error::custom)
-    }
-}
-
-impl fmt::Display for MetadataVersion {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(self.name())
-    }
-}
-
-impl fmt::Debug for MetadataVersion {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{} ({})", self.name(), self.feature_level())
     }
 }
 

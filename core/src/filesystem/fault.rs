@@ -1,76 +1,111 @@
 //! The errors of one operation on the file system.
 
 use alloc::string::String;
-use core::fmt;
+
+use derive_more::Display;
 
 use crate::Code;
-use crate::shown::Shown;
+use crate::shown::{Shown, joined};
 
 /// The reason why an operation failed. Except for [`Other`](Self::Other), the texts are the core's
 /// own: every form of the program prints them on every platform.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, Display)]
 #[non_exhaustive]
 pub enum ErrorKind {
     /// There is no such entry.
+    #[display("no such file or directory")]
     NotFound,
     /// There is an entry of that name already.
+    #[display("it already exists")]
     AlreadyExists,
     /// The operation is not permitted, by the file system or by the sandbox.
+    #[display("permission denied")]
     PermissionDenied,
     /// A component of the path is not a directory.
+    #[display("not a directory")]
     NotADirectory,
     /// The entry is a directory, but a file was expected.
+    #[display("is a directory")]
     IsADirectory,
     /// The entry is not a regular file.
+    #[display("not a regular file")]
     NotARegularFile,
     /// The directory to be removed is not empty.
+    #[display("the directory is not empty")]
     DirectoryNotEmpty,
     /// The name is longer than the file system allows.
+    #[display("the file name is too long")]
     NameTooLong,
     /// The name cannot be used on this platform.
+    #[display("the name is not valid")]
     InvalidName,
     /// The path has too many symbolic links.
+    #[display("too many levels of symbolic links")]
     TooManyLinks,
     /// A directory holds as many directories as the file system allows.
+    #[display("its parent directory cannot hold more directories")]
     TooManyDirectories,
     /// The path has a dangling symbolic link.
+    #[display("its path has a dangling symbolic link")]
     DanglingLink,
     /// The file system is full.
+    #[display("no space left on the device")]
     NoSpace,
     /// The user's quota is used up.
+    #[display("the disk quota is exceeded")]
     QuotaExceeded,
     /// The file system is mounted read-only.
+    #[display("the file system is read-only")]
     ReadOnly,
     /// The file is larger than the caller or the platform allows.
+    #[display("the file is too large")]
     FileTooLarge,
     /// The device failed.
+    #[display("input/output error")]
     InputOutput,
     /// The file system is damaged.
+    #[display("the file system is damaged")]
     Damaged,
     /// The file system no longer knows the file or directory behind the handle.
+    #[display("stale file handle")]
     StaleHandle,
     /// The file system did not answer in time.
+    #[display("timed out")]
     TimedOut,
     /// The program or the host that serves the file system is gone.
+    #[display("the file system is not connected")]
     NotConnected,
     /// The device is gone.
+    #[display("no such device")]
     NoDevice,
     /// The process or the system has too many files open.
+    #[display("too many open files")]
     TooManyOpenFiles,
     /// The system has no memory left for the operation.
+    #[display("out of memory")]
     OutOfMemory,
     /// The entry is in use.
+    #[display("the resource is busy")]
     Busy,
     /// A signal interrupted the operation.
+    #[display("interrupted")]
     Interrupted,
     /// The platform does not have this operation.
+    #[display("not supported by this platform")]
     Unsupported,
     /// No preopened directory contains the path.
+    #[display(
+        "it is not in a preopened directory (preopened: {}{}); give the runtime a directory \
+         above it, e.g. --dir HOST_DIR::GUEST_DIR",
+        joined(preopened),
+        if preopened.is_empty() { "none" } else { "" }
+    )]
     NotPreopened {
         /// The names of the preopened directories.
         preopened: alloc::vec::Vec<String>,
     },
     /// Anything else, in the platform's words.
+    #[display("{}", Shown(_0))]
     Other(String),
 }
 
@@ -105,57 +140,10 @@ impl ErrorKind {
     }
 }
 
-impl fmt::Display for ErrorKind {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(match self {
-            Self::NotFound => "no such file or directory",
-            Self::AlreadyExists => "it already exists",
-            Self::PermissionDenied => "permission denied",
-            Self::NotADirectory => "not a directory",
-            Self::IsADirectory => "is a directory",
-            Self::NotARegularFile => "not a regular file",
-            Self::DirectoryNotEmpty => "the directory is not empty",
-            Self::NameTooLong => "the file name is too long",
-            Self::InvalidName => "the name is not valid",
-            Self::TooManyLinks => "too many levels of symbolic links",
-            Self::TooManyDirectories => "its parent directory cannot hold more directories",
-            Self::DanglingLink => "its path has a dangling symbolic link",
-            Self::NoSpace => "no space left on the device",
-            Self::QuotaExceeded => "the disk quota is exceeded",
-            Self::ReadOnly => "the file system is read-only",
-            Self::FileTooLarge => "the file is too large",
-            Self::InputOutput => "input/output error",
-            Self::Damaged => "the file system is damaged",
-            Self::StaleHandle => "stale file handle",
-            Self::TimedOut => "timed out",
-            Self::NotConnected => "the file system is not connected",
-            Self::NoDevice => "no such device",
-            Self::TooManyOpenFiles => "too many open files",
-            Self::OutOfMemory => "out of memory",
-            Self::Busy => "the resource is busy",
-            Self::Interrupted => "interrupted",
-            Self::Unsupported => "not supported by this platform",
-            Self::NotPreopened { preopened } => return not_preopened(f, preopened),
-            Self::Other(text) => return write!(f, "{}", Shown(text)),
-        })
-    }
-}
-
-fn not_preopened(f: &mut fmt::Formatter<'_>, preopened: &[String]) -> fmt::Result {
-    f.write_str("it is not in a preopened directory (preopened: ")?;
-    for (index, name) in preopened.iter().enumerate() {
-        let comma = if index == 0 { "" } else { ", " };
-        write!(f, "{comma}{}", Shown(name))?;
-    }
-    if preopened.is_empty() {
-        f.write_str("none")?;
-    }
-    f.write_str("); give the runtime a directory above it, e.g. --dir HOST_DIR::GUEST_DIR")
-}
-
 /// The operation that failed. Its text fits between "cannot" and the path.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Display)]
 #[non_exhaustive]
+#[display(rename_all = "lowercase")]
 pub enum Operation {
     /// Opening a directory or a file.
     Open,
@@ -177,23 +165,6 @@ pub enum Operation {
     Rename,
     /// Removing an entry.
     Remove,
-}
-
-impl fmt::Display for Operation {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(match self {
-            Self::Open => "open",
-            Self::Inspect => "inspect",
-            Self::List => "list",
-            Self::Read => "read",
-            Self::Create => "create",
-            Self::Write => "write",
-            Self::Sync => "sync",
-            Self::Lock => "lock",
-            Self::Rename => "rename",
-            Self::Remove => "remove",
-        })
-    }
 }
 
 /// A failed operation, as an implementation of [`Directory`](super::Directory) reports it.

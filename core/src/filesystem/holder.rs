@@ -1,14 +1,20 @@
 //! The holder of a lock.
 
 use alloc::boxed::Box;
-use core::fmt;
+use alloc::string::String;
+
+use derive_more::Display;
 
 use crate::shown::Shown;
 
 /// The holder of a lock. Its text fits after "is locked by".
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, Display)]
 pub enum Holder {
     /// A process that the platform can identify.
+    #[display(
+        "process {id}{}",
+        name.as_ref().map_or(String::new(), |name| alloc::format!(" ({})", Shown(name)))
+    )]
     Process {
         /// The process id.
         id: u32,
@@ -17,20 +23,8 @@ pub enum Holder {
     },
     /// A process that the platform cannot identify, such as one in another container or on
     /// another machine.
+    #[display("another process")]
     Unknown,
-}
-
-impl fmt::Display for Holder {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Process { id, name: None } => write!(f, "process {id}"),
-            Self::Process {
-                id,
-                name: Some(name),
-            } => write!(f, "process {id} ({})", Shown(name)),
-            Self::Unknown => f.write_str("another process"),
-        }
-    }
 }
 
 #[cfg(test)]

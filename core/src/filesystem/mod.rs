@@ -29,6 +29,7 @@ pub use holder::Holder;
 pub use nearest::{Nearest, nearest};
 pub use path::{clean, components, join, join_all};
 pub use read_file::ReadFile;
+pub(crate) use read_file::fill;
 pub use room::Room;
 
 /// A file system that opens log directories by the path that the user gave.

@@ -36,6 +36,18 @@ pub trait ReadFile: core::fmt::Debug {
     }
 }
 
+/// Fills a buffer, and returns the number of bytes. There are fewer only if the file ends.
+pub(crate) fn fill(file: &mut dyn ReadFile, buffer: &mut [u8]) -> Result<usize, Fault> {
+    let mut filled = 0;
+    while let Some(room @ [_, ..]) = buffer.get_mut(filled..) {
+        match file.read(room)? {
+            0 => break,
+            length => filled = filled.saturating_add(length),
+        }
+    }
+    Ok(filled)
+}
+
 /// Reads bytes in memory. Each read removes its bytes from the front of the slice.
 impl ReadFile for &[u8] {
     fn size(&self) -> u64 {

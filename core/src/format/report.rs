@@ -340,19 +340,12 @@ impl Report {
 
     /// Adds a note.
     pub(super) fn add_note(&mut self, note: &Note) {
-        self.notes.push(Remark {
-            code: note.code(),
-            message: note.to_string(),
-        });
+        self.notes.push(remark(note));
     }
 
     /// Adds notes from before this report began. They become the first notes.
     pub fn add_notes_before(&mut self, notes: &[Note]) {
-        let added = notes.iter().map(|note| Remark {
-            code: note.code(),
-            message: note.to_string(),
-        });
-        self.notes.splice(..0, added);
+        self.notes.splice(..0, notes.iter().map(remark));
     }
 
     /// Adds the reason why a log directory cannot be read.
@@ -412,6 +405,11 @@ impl Report {
         let error = self.error.as_ref();
         error.map_or(ExitCode::Success, |error| error.exit_code)
     }
+}
+
+fn remark(note: &Note) -> Remark {
+    let (code, message) = (note.code(), note.to_string());
+    Remark { code, message }
 }
 
 impl DirectoryReport {

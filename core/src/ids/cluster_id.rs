@@ -1,9 +1,9 @@
 //! The id of a cluster.
 
 use alloc::string::{String, ToString as _};
-use core::fmt;
 use core::str::FromStr;
 
+use derive_more::Display;
 use serde::{Deserialize, Serialize};
 use sha2::{Digest as _, Sha256};
 use thiserror::Error;
@@ -17,7 +17,9 @@ use crate::shown::looks_like_a_credential;
 ///
 /// Kafka accepts any string as a cluster id, and compares the strings. krabka stores 16
 /// bytes, and compares the bytes. Reserved ids are accepted, as in Kafka.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[derive(
+    Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Display,
+)]
 #[serde(transparent)]
 pub struct ClusterId(pub Uuid);
 
@@ -54,12 +56,6 @@ impl FromStr for ClusterId {
     /// Reads an id as [`parse_given`](Self::parse_given) does.
     fn from_str(text: &str) -> Result<Self, InvalidClusterId> {
         Self::parse_given(text)
-    }
-}
-
-impl fmt::Display for ClusterId {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        fmt::Display::fmt(&self.0, f)
     }
 }
 

@@ -1,9 +1,9 @@
 //! The id of a log directory (KIP-858).
 
 use alloc::collections::BTreeSet;
-use core::fmt;
 use core::str::FromStr;
 
+use derive_more::Display;
 use serde::{Deserialize, Serialize};
 use thiserror::Error;
 
@@ -15,7 +15,9 @@ use super::uuid::Uuid;
 ///
 /// A file may contain a reserved id. The id is refused when the directories of a node are
 /// compared ([`DirectoryId::is_reserved`]).
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[derive(
+    Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Display,
+)]
 #[serde(transparent)]
 pub struct DirectoryId(pub Uuid);
 
@@ -74,12 +76,6 @@ impl FromStr for DirectoryId {
     /// Reads an id as [`parse_given`](Self::parse_given) does.
     fn from_str(text: &str) -> Result<Self, InvalidDirectoryId> {
         Self::parse_given(text)
-    }
-}
-
-impl fmt::Display for DirectoryId {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        fmt::Display::fmt(&self.0, f)
     }
 }
 

@@ -1,7 +1,6 @@
 //! Ids as they are given on the command line.
 
 use alloc::string::String;
-use core::fmt;
 
 use thiserror::Error;
 
@@ -15,7 +14,7 @@ use crate::shown::Shown;
     "`{}` is neither an id of 22 characters in base64url ({cause}), \
      nor a hyphenated UUID of 36 characters{}",
     Shown(text),
-    Advice(text)
+    Slip::of(text).map_or(String::new(), |slip| alloc::format!(": {slip}"))
 )]
 pub struct NotAnId {
     /// The text.
@@ -23,18 +22,6 @@ pub struct NotAnId {
     /// The reason why the text is not an id in Kafka's form.
     #[source]
     pub cause: UuidError,
-}
-
-/// The advice after a refusal, if the text has a common mistake.
-struct Advice<'a>(&'a str);
-
-impl fmt::Display for Advice<'_> {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match Slip::of(self.0) {
-            Some(slip) => write!(f, ": {slip}"),
-            None => Ok(()),
-        }
-    }
 }
 
 /// Parses an id in Kafka's form or in the hyphenated form, which earlier releases of krabka

@@ -1,12 +1,13 @@
 //! The id of a node.
 
-use core::fmt;
-
+use derive_more::Display;
 use serde::{Deserialize, Serialize};
 use thiserror::Error;
 
 /// The id of a node: `node.id`, 0 to 2147483647.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[derive(
+    Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Display,
+)]
 #[serde(into = "i32", try_from = "i32")]
 pub struct NodeId(i32);
 
@@ -46,12 +47,6 @@ impl TryFrom<i32> for NodeId {
 
     fn try_from(id: i32) -> Result<Self, NegativeNodeId> {
         Self::new(id)
-    }
-}
-
-impl fmt::Display for NodeId {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        fmt::Display::fmt(&self.0, f)
     }
 }
 

@@ -1,8 +1,9 @@
 //! The common mistakes in texts that are not ids.
 
-use core::fmt;
+use derive_more::Display;
 
 use super::uuid::Uuid;
+use crate::shown::noun;
 
 /// The number of characters of an id.
 const LENGTH: usize = 22;
@@ -15,15 +16,25 @@ const MAX_MISSING: usize = 3;
 const WORD: usize = 6;
 
 /// A common mistake in a text that is not an id.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, Display)]
 pub(super) enum Slip {
     /// The text is empty.
+    #[display("it is empty, like a variable that is not set")]
     Unset,
     /// The text is a variable or a command that no shell has expanded.
+    #[display(
+        "no shell has expanded this text: leave out single quotes, or if no shell reads the \
+         command, write the id itself"
+    )]
     NotExpanded,
     /// The text is an id in another form, or contains an id and other characters around it.
+    #[display("give {_0}")]
     OtherForm(Uuid),
     /// The text looks like an id, but this many characters are missing.
+    #[display(
+        "{_0} {} missing: copy the whole id, and put it in single quotes",
+        noun(*_0, "character is", "characters are")
+    )]
     Cut(usize),
 }
 
@@ -71,24 +82,6 @@ fn in_another_form(text: &str) -> Option<Uuid> {
     }
     let base64url = id.trim_end_matches('=').replace('+', "-").replace('/', "_");
     Uuid::parse(&base64url).ok()
-}
-
-impl fmt::Display for Slip {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Unset => f.write_str("it is empty, like a variable that is not set"),
-            Self::NotExpanded => f.write_str(
-                "no shell has expanded this text: leave out single quotes, or if no shell reads \
-                 the command, write the id itself",
-            ),
-            Self::OtherForm(id) => write!(f, "give {id}"),
-            Self::Cut(missing) => write!(
-                f,
-                "{missing} character{} missing: copy the whole id, and put it in single quotes",
-                if *missing == 1 { " is" } else { "s are" },
-            ),
-        }
-    }
 }
 
 #[cfg(test)]

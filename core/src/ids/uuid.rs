@@ -1,12 +1,12 @@
 //! Kafka's `org.apache.kafka.common.Uuid`: 16 bytes, written as unpadded
 //! base64url.
 
-use alloc::string::String;
-use core::fmt;
+use alloc::string::{String, ToString as _};
 use core::str::FromStr;
 
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
+use derive_more::Display;
 use serde::de::Error as _;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use thiserror::Error;
@@ -29,7 +29,9 @@ const MOST_DRAWS: u32 = 64;
 
 /// An id of 16 bytes, in network order. Its text is Kafka's: 22 characters of unpadded base64url
 /// (`Uuid.toString`). Ids are ordered by their bytes.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Display, derive_more::Debug)]
+#[display("{}", URL_SAFE_NO_PAD.encode(_0))]
+#[debug("{self}")]
 pub struct Uuid([u8; 16]);
 
 impl FromStr for Uuid {
@@ -169,29 +171,11 @@ impl Uuid {
         for _ in 0..MOST_DRAWS {
             let drawn = uuid::Builder::from_random_bytes(entropy.draw()?).into_uuid();
             let id = Self(drawn.into_bytes());
-            if !id.begins_with_hyphen() && !refuse(&id) {
+            if !id.to_string().starts_with('-') && !refuse(&id) {
                 return Ok(id);
             }
         }
         Err(EntropyError::Unfit)
-    }
-
-    /// Returns whether the text of this id begins with `-`, like an option on a command
-    /// line.
-    fn begins_with_hyphen(&self) -> bool {
-        URL_SAFE_NO_PAD.encode(self.0).starts_with('-')
-    }
-}
-
-impl fmt::Display for Uuid {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&URL_SAFE_NO_PAD.encode(self.0))
-    }
-}
-
-impl fmt::Debug for Uuid {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        fmt::Display::fmt(self, f)
     }
 }
 
@@ -207,7 +191,6 @@ fn prefix_of_units(text: &str, units: usize) -> String {
 mod tests {
     use super::*;
     use alloc::format;
-    use alloc::string::ToString as _;
     use alloc::vec::Vec;
 
     /// Inputs, and the results of Kafka on Java 17.

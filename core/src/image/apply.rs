@@ -9,6 +9,7 @@ use alloc::vec::Vec;
 use super::error::Conflict;
 use super::partition::Update;
 use super::{AccessControl, Configured, Grouped, Metadata, Registration, Token, key};
+use crate::ids::Uuid;
 use crate::records::ScramMechanism;
 use crate::records::kafka::FieldError;
 use crate::records::kafka::control::endpoint;
@@ -61,24 +62,24 @@ impl Metadata {
     fn of_topics(&mut self, kind: i16, fields: &mut Struct, rules: &Rules) -> Result<(), Conflict> {
         match kind {
             key::TOPIC => {
-                let name = fields.string("name")?;
+                let name: String = fields.take("name")?;
                 let exists = self.topics.named(&name).is_some();
                 if !(exists && rules.is_krabka) {
                     let is_held = rules.topic.as_ref().is_none_or(|topic| *topic == name);
                     self.topics
-                        .create(name.clone(), fields.uuid("topicId")?, is_held);
+                        .create(name.clone(), fields.take("topicId")?, is_held);
                 }
                 if exists {
                     return Err(Conflict::TopicExists(name));
                 }
             }
             key::REMOVE_TOPIC => {
-                let name = self.topics.remove(fields.uuid("topicId")?)?;
+                let name = self.topics.remove(fields.take("topicId")?)?;
                 self.configurations.remove(&(Configured::Topic, name));
             }
-            key::CLEAR_ELR => self.topics.clear_eligible(fields.string("topicName")?)?,
+            key::CLEAR_ELR => self.topics.clear_eligible(fields.take("topicName")?)?,
             key::CONFIG => {
-                let owner = fields.string("resourceName")?;
+                let owner: String = fields.take("resourceName")?;
                 let configured = match fields.int("resourceType")? {
                     2 if rules.is_krabka
                         && rules.has_log
@@ -92,7 +93,7 @@ impl Metadata {
                     32 => Configured::Group,
                     _ => Configured::Unknown,
                 };
-                let (name, value) = (fields.string("name")?, fields.nullable_string("value"));
+                let (name, value) = (fields.take("name")?, fields.take("value").ok());
                 set(&mut self.configurations, (configured, owner), name, value);
             }
             _ => {}
@@ -107,21 +108,23 @@ impl Metadata {
         rules: &mut Rules,
     ) -> Result<(), Conflict> {
         match kind {
-            key::FEATURE_LEVEL => match (fields.string("name")?, fields.int("featureLevel")?) {
-                // Only a control record sets this level.
-                (name, _) if name == "kraft.version" => {}
-                (name, 0) => _ = self.features.remove(&name),
-                (name, level) => _ = self.features.insert(name, level),
-            },
+            key::FEATURE_LEVEL => {
+                match (fields.take::<String>("name")?, fields.int("featureLevel")?) {
+                    // Only a control record sets this level.
+                    (name, _) if name == "kraft.version" => {}
+                    (name, 0) => _ = self.features.remove(&name),
+                    (name, level) => _ = self.features.insert(name, level),
+                }
+            }
             key::REGISTER_BROKER => {
                 rules.recognise(fields)?;
                 let broker = Registration {
                     epoch: fields.int("brokerEpoch")?,
-                    endpoints: fields.parts("endPoints", endpoint)?,
-                    rack: fields.nullable_string("rack"),
+                    endpoints: fields.each("endPoints", endpoint)?,
+                    rack: fields.take("rack").ok(),
                     is_fenced: is_set(fields, "fenced"),
                     is_shutting_down: is_set(fields, "inControlledShutdown"),
-                    directories: fields.uuids("logDirs")?,
+                    directories: fields.each("logDirs", Ok)?,
                 };
                 self.brokers.insert(fields.int("brokerId")?, broker);
             }
@@ -144,14 +147,14 @@ impl Metadata {
                 let fenced = fields.code("fenced", from(-1))?;
                 broker.is_shutting_down |= fields.code("inControlledShutdown", from(0))? == 1;
                 broker.is_fenced = fenced == 1 || fenced == 0 && broker.is_fenced;
-                let directories = fields.uuids("logDirs")?;
+                let directories = fields.each("logDirs", Ok)?;
                 if !directories.is_empty() {
                     broker.directories = directories;
                 }
             }
             key::REGISTER_CONTROLLER => {
                 rules.recognise(fields)?;
-                let endpoints = fields.parts("endPoints", |mut part| {
+                let endpoints = fields.each("endPoints", |mut part: Struct| {
                     part.code("securityProtocol", |code| {
                         matches!(code, 0..=3).then_some(())
                     })?;
@@ -185,7 +188,8 @@ impl Metadata {
             key::USER_SCRAM_CREDENTIAL | key::REMOVE_USER_SCRAM_CREDENTIAL => {
                 let mechanism = ScramMechanism::from_code(fields.int("mechanism")?);
                 let mechanism = mechanism.map_or("unknown mechanism", ScramMechanism::name);
-                let (user, iterations) = (fields.string("name")?, fields.int("iterations").ok());
+                let user: String = fields.take("name")?;
+                let iterations = fields.int("iterations").ok();
                 let former = set(&mut self.users, user.clone(), mechanism.into(), iterations);
                 if former.or(iterations).is_none() && !rules.is_krabka {
                     return Err(Conflict::Absent("such credential of the user", user));
@@ -193,18 +197,18 @@ impl Metadata {
             }
             key::ACCESS_CONTROL_ENTRY => {
                 let entry = AccessControl {
-                    principal: fields.string("principal")?,
-                    host: fields.string("host")?,
+                    principal: fields.take("principal")?,
+                    host: fields.take("host")?,
                     operation: fields.int("operation")?,
                     permission_type: fields.int("permissionType")?,
                     resource_type: fields.int("resourceType")?,
-                    resource_name: fields.string("resourceName")?,
+                    resource_name: fields.take("resourceName")?,
                     pattern_type: fields.int("patternType")?,
                 };
-                self.access_control.insert(fields.uuid("id")?, entry);
+                self.access_control.insert(fields.take("id")?, entry);
             }
             key::REMOVE_ACCESS_CONTROL_ENTRY => {
-                let id = fields.uuid("id")?;
+                let id: Uuid = fields.take("id")?;
                 let absent = || Conflict::Absent("access control entry", id.to_string());
                 self.access_control.remove(&id).ok_or_else(absent)?;
             }
@@ -216,7 +220,7 @@ impl Metadata {
                 set(
                     &mut self.quotas,
                     entity(fields)?,
-                    fields.string("key")?,
+                    fields.take("key")?,
                     value,
                 );
             }
@@ -224,12 +228,14 @@ impl Metadata {
                 let names = ["owner", "requester", "renewers"].map(|name| fields.field(name));
                 names.into_iter().flatten().try_for_each(check_principals)?;
                 let token = Token {
-                    owner: fields.string("owner")?,
+                    owner: fields.take("owner")?,
                     expiration_timestamp: fields.int("expirationTimestamp")?,
                 };
-                self.tokens.insert(fields.string("tokenId")?, token);
+                self.tokens.insert(fields.take("tokenId")?, token);
             }
-            key::REMOVE_DELEGATION_TOKEN => drop(self.tokens.remove(&fields.string("tokenId")?)),
+            key::REMOVE_DELEGATION_TOKEN => {
+                self.tokens.remove(&fields.take::<String>("tokenId")?);
+            }
             _ => {}
         }
         Ok(())
@@ -239,7 +245,9 @@ impl Metadata {
 impl Rules {
     /// Learns from the features that a node supports whether it is krabka.
     fn recognise(&mut self, registration: &mut Struct) -> Result<(), FieldError> {
-        let names = registration.parts("features", |mut feature| feature.string("name"))?;
+        let names = registration.each("features", |mut feature: Struct| {
+            feature.take::<String>("name")
+        })?;
         if !names.is_empty() {
             self.is_krabka = names.iter().any(|name| name == "krabka.version");
         }
@@ -268,8 +276,9 @@ fn is_set(fields: &Struct, name: &str) -> bool {
 
 /// Returns the entity of a quota. The order of its parts in the record does not matter.
 fn entity(fields: &mut Struct) -> Result<String, FieldError> {
-    let parts = fields.parts("entity", |mut part| {
-        let (kind, name) = (part.string("entityType")?, part.string("entityName"));
+    let parts = fields.each("entity", |mut part: Struct| {
+        let kind: String = part.take("entityType")?;
+        let name = part.take::<String>("entityName");
         let text = format!("{kind}={}", name.as_deref().unwrap_or("<default>"));
         Ok((kind, text))
     })?;

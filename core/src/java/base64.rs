@@ -1,15 +1,19 @@
 //! Java's base64 decoder, `java.util.Base64.Decoder`, as Kafka uses it.
 //!
-//! The `base64` crate is used to encode, but it cannot replace this decoder. Kafka's messages
-//! contain the error texts of Java's decoder. The crate cannot be configured to follow Java's rules
-//! either. With optional padding, the crate also accepts one `=` where Java requires two. The tests
-//! compare with the results of Java 17.
+//! The crate `base64` only gets a text that has passed Java's checks: Kafka's messages have Java's
+//! error texts, and the crate would accept one `=` where Java requires two. The tests compare with
+//! the results of Java 17.
 
 use alloc::vec::Vec;
-use core::fmt;
 
+use base64::engine::general_purpose::{GeneralPurpose, GeneralPurposeConfig, NO_PAD};
+use base64::{Engine as _, alphabet};
 use thiserror::Error;
 use zeroize::Zeroizing;
+
+const LENIENT: GeneralPurposeConfig = NO_PAD.with_decode_allow_trailing_bits(true);
+static STANDARD: GeneralPurpose = GeneralPurpose::new(&alphabet::STANDARD, LENIENT);
+static URL: GeneralPurpose = GeneralPurpose::new(&alphabet::URL_SAFE, LENIENT);
 
 /// The 64 characters of an encoded text.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -27,8 +31,12 @@ pub enum Base64Error {
     /// The text is a single character.
     #[error("Input byte[] should at least have 2 bytes for base64 bytes")]
     TooShort,
-    /// A character that is not in the alphabet.
-    #[error("Illegal base64 character {}", SignedHex(*.0))]
+    /// A character that is not in the alphabet. Java prints it as a signed byte: `3a`, `-17`.
+    #[error(
+        "Illegal base64 character {}{:x}",
+        if .0.is_ascii() { "" } else { "-" },
+        .0.cast_signed().unsigned_abs()
+    )]
     IllegalCharacter(u8),
     /// The last unit has only one character, whose six bits are not enough for a byte.
     #[error("Last unit does not have enough valid bits")]
@@ -50,38 +58,23 @@ pub enum Base64Error {
 /// `IllegalArgumentException`.
 pub fn decode(text: &str, alphabet: Alphabet) -> Result<Vec<u8>, Base64Error> {
     // `String.getBytes(ISO_8859_1)` replaces characters that it can't encode with `?`.
-    let mut bytes = room_for(text.len());
+    // The text may be a salted password. A buffer that grows would leave a copy of it behind.
+    let mut bytes = Zeroizing::new(Vec::with_capacity(text.len()));
     bytes.extend(text.chars().map(|c| u8::try_from(c).unwrap_or(b'?')));
     if bytes.len() == 1 {
         return Err(Base64Error::TooShort);
     }
-    let mut sextets = room_for(bytes.len());
-    for &byte in bytes.iter().take_while(|&&byte| byte != b'=') {
-        sextets.push(sextet(byte, alphabet).ok_or(Base64Error::IllegalCharacter(byte))?);
+    let (engine, last) = match alphabet {
+        Alphabet::Standard => (&STANDARD, b"+/"),
+        Alphabet::Url => (&URL, b"-_"),
+    };
+    let digits = bytes.split(|byte| *byte == b'=').next().unwrap_or_default();
+    let is_illegal = |byte: &&u8| !byte.is_ascii_alphanumeric() && !last.contains(byte);
+    if let Some(byte) = digits.iter().find(is_illegal) {
+        return Err(Base64Error::IllegalCharacter(*byte));
     }
-    check_ending(&bytes, sextets.len())?;
-    let mut decoded = Vec::with_capacity(sextets.len());
-    decoded.extend(sextets.chunks(4).flat_map(join_unit));
-    Ok(decoded)
-}
-
-/// Creates a buffer that is overwritten when it is dropped, since it may hold a salted
-/// password. The buffer must not grow, because that would leave a copy of its contents in
-/// memory.
-fn room_for(length: usize) -> Zeroizing<Vec<u8>> {
-    Zeroizing::new(Vec::with_capacity(length))
-}
-
-/// Returns the six bits that a character stands for.
-fn sextet(byte: u8, alphabet: Alphabet) -> Option<u8> {
-    match (byte, alphabet) {
-        (b'A'..=b'Z', _) => Some(byte.wrapping_sub(b'A')),
-        (b'a'..=b'z', _) => Some(byte.wrapping_sub(b'a').wrapping_add(26)),
-        (b'0'..=b'9', _) => Some(byte.wrapping_sub(b'0').wrapping_add(52)),
-        (b'+', Alphabet::Standard) | (b'-', Alphabet::Url) => Some(62),
-        (b'/', Alphabet::Standard) | (b'_', Alphabet::Url) => Some(63),
-        _ => None,
-    }
+    check_ending(&bytes, digits.len())?;
+    engine.decode(digits).or(Err(Base64Error::NotEnoughBits))
 }
 
 /// Checks that the text ends after the `decoded` characters, or after the padding that
@@ -99,29 +92,6 @@ fn check_ending(bytes: &[u8], decoded: usize) -> Result<(), Base64Error> {
     }
     let position = bytes.len().saturating_sub(rest.len());
     Err(Base64Error::IncorrectEndingByte(position))
-}
-
-/// Returns the bytes of a unit of up to four sextets: one byte fewer than there are
-/// sextets.
-fn join_unit(unit: &[u8]) -> impl Iterator<Item = u8> + use<> {
-    let bits = unit
-        .iter()
-        .chain(&[0; 4])
-        .take(4)
-        .fold(0_u32, |bits, &sextet| bits << 6 | u32::from(sextet));
-    let [_, bytes @ ..] = bits.to_be_bytes();
-    bytes.into_iter().take(unit.len().saturating_sub(1))
-}
-
-/// Java's `Integer.toString(b, 16)` of a `byte`, which is signed: `3a`, `-17`.
-struct SignedHex(u8);
-
-impl fmt::Display for SignedHex {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let signed = self.0.cast_signed();
-        let sign = if signed < 0 { "-" } else { "" };
-        write!(f, "{sign}{:x}", signed.unsigned_abs())
-    }
 }
 
 #[cfg(test)]

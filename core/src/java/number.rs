@@ -18,6 +18,13 @@ pub(crate) fn parse_i16(text: &str) -> Option<i16> {
     text.parse().ok()
 }
 
+/// Parses a number that has only decimal digits, without a sign.
+pub(crate) fn parse_digits<T: core::str::FromStr>(text: &str) -> Option<T> {
+    text.parse()
+        .ok()
+        .filter(|_| text.bytes().all(|byte| byte.is_ascii_digit()))
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -1,6 +1,5 @@
 //! Text as Java's `String` trims and decodes it.
 
-use alloc::borrow::ToOwned as _;
 use alloc::string::String;
 
 /// Returns whether `String.trim` drops this character: a space, or a character with a lower
@@ -17,13 +16,6 @@ pub(crate) fn trim(text: &str) -> &str {
 /// Decodes UTF-8 as Java's `new String(bytes, UTF_8)` does: malformed bytes become U+FFFD.
 /// The bytes of an encoded surrogate together become a single U+FFFD.
 pub(crate) fn decode_utf8(bytes: &[u8]) -> String {
-    match core::str::from_utf8(bytes) {
-        Ok(valid) => valid.to_owned(),
-        Err(_) => replace_malformed(bytes),
-    }
-}
-
-fn replace_malformed(bytes: &[u8]) -> String {
     let mut text = String::new();
     let mut rest = bytes;
     loop {

@@ -63,7 +63,7 @@ fn read_records(
     let mut index = 0_i64;
     while window.left() > 0 && report.goes_on(window.position()) {
         let position = window.position();
-        let length = window.peek(4)?.try_into();
+        let length = window.peek(4)?.try_into().map(u32::from_le_bytes);
         if window.has_shrunk() {
             return Ok(());
         }
@@ -71,7 +71,6 @@ fn read_records(
             report.seeded_damage(Some(position), index, "truncated length prefix");
             return Ok(());
         };
-        let length = u32::from_le_bytes(length);
         let size = usize::try_from(length).unwrap_or(usize::MAX);
         if u64::from(length).saturating_add(4) > window.left() || size > MOST_RECORD_BYTES {
             report.seeded_damage(Some(position), index, "truncated record body");

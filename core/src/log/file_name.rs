@@ -91,16 +91,9 @@ pub(crate) fn snapshot_id(name: &str) -> Option<(i64, i32)> {
 
 /// Normalises a path as Java's `File` does: without repeated or trailing slashes.
 pub(crate) fn java_path(path: &str) -> alloc::string::String {
-    let mut spelled = alloc::string::String::new();
-    for character in path.chars() {
-        if character != '/' || !spelled.ends_with('/') {
-            spelled.push(character);
-        }
-    }
-    if spelled.len() > 1 && spelled.ends_with('/') {
-        spelled.pop();
-    }
-    spelled
+    let names: alloc::vec::Vec<_> = path.split('/').filter(|name| !name.is_empty()).collect();
+    let root = if path.starts_with('/') { "/" } else { "" };
+    [root, &names.join("/")].concat()
 }
 
 /// Returns the last component of a path, or an empty string if the path does not show it, as in

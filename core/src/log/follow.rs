@@ -5,7 +5,6 @@ use alloc::boxed::Box;
 use alloc::format;
 use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
-use core::fmt;
 
 use super::file_name::{file_name, is_segment};
 use super::order::{files, metadata_log};
@@ -26,6 +25,8 @@ const COMPARED_BYTES: usize = 64 * 1024;
 
 /// A growing segment. Its end is reached when the next segment exists, when the node removes
 /// records from this segment, or when `wait` returns false.
+#[derive(derive_more::Debug)]
+#[debug("Growing")]
 struct Growing<'a> {
     file: Box<dyn ReadFile>,
     reopen: Reopen<'a>,
@@ -40,26 +41,7 @@ struct Growing<'a> {
     is_truncated: bool,
 }
 
-impl<'a> Growing<'a> {
-    fn new(
-        file: Box<dyn ReadFile>,
-        reopen: Reopen<'a>,
-        has_next: &'a dyn Fn() -> Result<bool, Fault>,
-        wait: Wait<'a>,
-    ) -> Self {
-        Self {
-            file,
-            reopen,
-            has_next,
-            wait,
-            position: 0,
-            last: Vec::new(),
-            has_caught_up: false,
-            is_complete: false,
-            is_truncated: false,
-        }
-    }
-
+impl Growing<'_> {
     /// Returns whether the node has removed the last bytes that were read. It may have written
     /// others in their place.
     fn lacks_last_bytes(&self) -> Result<bool, Fault> {
@@ -72,12 +54,6 @@ impl<'a> Growing<'a> {
         let length = self.last.len();
         file.skip(self.position.saturating_sub(to_u64(length)))?;
         Ok(Window::new(file.as_mut(), None).peek(length)? != self.last)
-    }
-}
-
-impl fmt::Debug for Growing<'_> {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("Growing").finish_non_exhaustive()
     }
 }
 
@@ -166,7 +142,17 @@ impl Scan<'_> {
     ) -> Result<Option<String>, Fault> {
         let name = file_name(path);
         let has_next = || Ok(next_segment(directory, name)?.is_some());
-        let mut growing = Growing::new(open()?, open, &has_next, wait);
+        let mut growing = Growing {
+            file: open()?,
+            reopen: open,
+            has_next: &has_next,
+            wait,
+            position: 0,
+            last: Vec::new(),
+            has_caught_up: false,
+            is_complete: false,
+            is_truncated: false,
+        };
         self.file(None, path, &mut growing);
         if growing.is_truncated {
             let text = format!(

@@ -4,6 +4,8 @@ use alloc::format;
 use alloc::string::String;
 use core::fmt;
 
+use derive_more::Display;
+
 use super::left_out::LeftOut;
 use crate::Code;
 use crate::filesystem::Fault;
@@ -12,8 +14,9 @@ use crate::shown::{Shown, counted};
 
 /// The result for a file or a directory that the user named, or that the dump found in a directory.
 /// Its text is the line that `--verify` prints.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, Display)]
 #[non_exhaustive]
+#[display("{}: {}", Shown(path), self.outcome())]
 pub struct Verdict {
     /// The path, as it was named or found.
     pub path: String,
@@ -37,10 +40,16 @@ pub enum State {
 }
 
 /// The content of a sound file or directory.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, Display)]
 #[non_exhaustive]
 pub enum Contents {
     /// Batches of records.
+    #[display(
+        "sound{extent}, {} in {}{}",
+        counted(*records, "record", "records"),
+        counted(*batches, "batch", "batches"),
+        offsets.map_or(String::new(), |(first, last)| format!(", offsets {first} to {last}"))
+    )]
     Log {
         /// The kind of the log.
         log: Log,
@@ -54,8 +63,10 @@ pub enum Contents {
         extent: Extent,
     },
     /// krabka's bootstrap records.
+    #[display("sound, {}", counted(*_0, "record", "records"))]
     Records(u64),
     /// krabka's bootstrap records in JSON, with a cluster id.
+    #[display("sound, {}, cluster {}", counted(*records, "record", "records"), Shown(cluster_id))]
     Manifest {
         /// The number of records.
         records: u64,
@@ -63,6 +74,12 @@ pub enum Contents {
         cluster_id: String,
     },
     /// `meta.properties`.
+    #[display(
+        "sound, node {node_id} of cluster {}{}",
+        Shown(cluster_id),
+        refused_by_krabka.as_ref()
+            .map_or(String::new(), |why| format!("; krabka refuses it: {why}"))
+    )]
     MetaProperties {
         /// The id of the node.
         node_id: i32,
@@ -72,15 +89,18 @@ pub enum Contents {
         refused_by_krabka: Option<String>,
     },
     /// The number of files that were read in a directory and below it.
+    #[display("sound, {}", counted(*_0, "file", "files"))]
     Files(u64),
 }
 
 /// The extent to which a log was read.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Display)]
 pub enum Extent {
     /// The log was read to its end.
+    #[display("")]
     Whole,
     /// The log was read to the end of the last whole batch within `--max-bytes`.
+    #[display(" up to byte {position} of {size}")]
     UpTo {
         /// The end of that batch.
         position: u64,
@@ -89,6 +109,7 @@ pub enum Extent {
     },
     /// The log was read to the end that the file had when it was opened. The file has grown since
     /// then.
+    #[display(" up to byte {size} of a file that grows")]
     Growing {
         /// The size that the file had when it was opened.
         size: u64,
@@ -224,65 +245,6 @@ impl Verdict {
             State::Damaged(findings) => format!("{findings}{left_out}"),
             State::NotRead(why) => format!("not read: {why}{left_out}"),
             State::Unreadable(_) => format!("cannot be read{left_out}"),
-        }
-    }
-}
-
-impl fmt::Display for Verdict {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}: {}", Shown(&self.path), self.outcome())
-    }
-}
-
-impl fmt::Display for Contents {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("sound")?;
-        match self {
-            Self::Log {
-                records,
-                batches,
-                offsets,
-                extent,
-                ..
-            } => {
-                let records = counted(*records, "record", "records");
-                let batches = counted(*batches, "batch", "batches");
-                write!(f, "{extent}, {records} in {batches}")?;
-                match offsets {
-                    Some((first, last)) => write!(f, ", offsets {first} to {last}"),
-                    None => Ok(()),
-                }
-            }
-            Self::Records(records) => write!(f, ", {}", counted(*records, "record", "records")),
-            Self::Manifest {
-                records,
-                cluster_id,
-            } => {
-                let records = counted(*records, "record", "records");
-                write!(f, ", {records}, cluster {}", Shown(cluster_id))
-            }
-            Self::MetaProperties {
-                node_id,
-                cluster_id,
-                refused_by_krabka,
-            } => {
-                write!(f, ", node {node_id} of cluster {}", Shown(cluster_id))?;
-                match refused_by_krabka {
-                    Some(why) => write!(f, "; krabka refuses it: {why}"),
-                    None => Ok(()),
-                }
-            }
-            Self::Files(files) => write!(f, ", {}", counted(*files, "file", "files")),
-        }
-    }
-}
-
-impl fmt::Display for Extent {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Whole => Ok(()),
-            Self::UpTo { position, size } => write!(f, " up to byte {position} of {size}"),
-            Self::Growing { size } => write!(f, " up to byte {size} of a file that grows"),
         }
     }
 }

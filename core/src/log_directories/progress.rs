@@ -1,17 +1,23 @@
 //! The progress of a run while it changes the log directories.
 
 use alloc::string::{String, ToString as _};
-use core::fmt;
+
+use derive_more::Display;
 
 use crate::features::MetadataVersion;
 use crate::layout::DirectoryKind;
 use crate::shown::Shown;
 
 /// The start of a change of a log directory. If Kafka has a text for the change, that text is used.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, Display)]
 #[non_exhaustive]
 pub enum Progress {
     /// The directory is formatted.
+    #[display(
+        "Formatting {} {} with metadata.version {metadata_version}.",
+        kind.description(),
+        Shown(path)
+    )]
     Formatting {
         /// The kind of the directory.
         kind: DirectoryKind,
@@ -21,34 +27,17 @@ pub enum Progress {
         metadata_version: MetadataVersion,
     },
     /// The directory gets its missing `meta.properties`.
+    #[display("Writing {}", Shown(path))]
     WritingMetaProperties {
         /// The path of the file.
         path: String,
     },
     /// The `meta.properties` of the directory gets a `directory.id`.
+    #[display("Rewriting {}", Shown(path))]
     RewritingMetaProperties {
         /// The path of the file.
         path: String,
     },
-}
-
-impl fmt::Display for Progress {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Formatting {
-                kind,
-                path,
-                metadata_version,
-            } => write!(
-                f,
-                "Formatting {} {} with metadata.version {metadata_version}.",
-                kind.description(),
-                Shown(path),
-            ),
-            Self::WritingMetaProperties { path } => write!(f, "Writing {}", Shown(path)),
-            Self::RewritingMetaProperties { path } => write!(f, "Rewriting {}", Shown(path)),
-        }
-    }
 }
 
 /// A listener for the progress of a run. Closures implement it.

@@ -14,6 +14,12 @@ use crate::meta_properties;
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Place(pub(crate) usize);
 
+impl Place {
+    pub(crate) fn path(self, places: &[PlaceOrigin]) -> &str {
+        places.get(self.0).map_or("", |origin| &origin.path)
+    }
+}
+
 /// The path of a place, and the source of its handle.
 #[derive(Debug, Clone, PartialEq, Eq)]
 #[non_exhaustive]
@@ -271,7 +277,7 @@ impl Steps {
 
     fn below(&mut self, parent: Place, name: &str, role: Role) -> Place {
         self.place(PlaceOrigin {
-            path: join(self.path(parent), name),
+            path: join(parent.path(&self.places), name),
             handle: Handle::Below {
                 parent,
                 name: name.into(),
@@ -445,12 +451,6 @@ impl Steps {
         let place = Place(self.places.len());
         self.places.push(origin);
         place
-    }
-
-    fn path(&self, place: Place) -> &str {
-        self.places
-            .get(place.0)
-            .map_or("", |origin| origin.path.as_str())
     }
 
     fn touch(&mut self, directory: Place) {

@@ -5,7 +5,7 @@
 //! that wasn't synced is empty, or has a prefix of its content, zeros, or both
 //! (`docs/DURABILITY.md`). So a file is recognised if its first bytes fit one of these cases.
 
-use crate::filesystem::{Directory, ErrorKind, Fault, FsError, ReadFile, join};
+use crate::filesystem::{Directory, ErrorKind, Fault, FsError, ReadFile, fill, join};
 use crate::layout::{BOOTSTRAP_CHECKPOINT, BOOTSTRAP_MANIFEST, BOOTSTRAP_RECORDS, ZERO_CHECKPOINT};
 use crate::meta_properties::TEMPORARY_FILE_NAME;
 
@@ -117,14 +117,7 @@ pub(crate) fn is_left(path: &str, directory: &dyn Directory, name: &str) -> Resu
 pub fn reads_as_left(name: &str, file: &mut dyn ReadFile) -> Result<bool, Fault> {
     // Missing bytes are zeros here, as after a crash.
     let mut beginning = [0; TELLING_BYTES];
-    let mut unread = beginning.as_mut_slice();
-    while !unread.is_empty() {
-        let length = file.read(unread)?;
-        if length == 0 {
-            break;
-        }
-        unread = unread.get_mut(length..).unwrap_or_default();
-    }
+    fill(file, &mut beginning)?;
     Ok(can_be_left(name, &beginning))
 }
 

@@ -8,7 +8,8 @@ use core::cell::RefCell;
 
 use super::small_files::Refusal;
 use crate::filesystem::{
-    Directory, Entry, EntryKind, ErrorKind, Fault, Filesystem, FsError, Operation, ReadFile, join,
+    Directory, Entry, EntryKind, ErrorKind, Fault, Filesystem, FsError, Operation, ReadFile, fill,
+    join,
 };
 use crate::log::order::{list_at_most, no_directory};
 
@@ -202,16 +203,4 @@ pub(super) fn whole(file: &mut dyn ReadFile) -> Result<Vec<u8>, Fault> {
     let length = fill(file, &mut bytes)?;
     bytes.truncate(length);
     Ok(bytes)
-}
-
-/// Fills a buffer, and returns the number of bytes. There are fewer only if the file ends.
-pub(super) fn fill(file: &mut dyn ReadFile, buffer: &mut [u8]) -> Result<usize, Fault> {
-    let mut filled = 0;
-    while let Some(room @ [_, ..]) = buffer.get_mut(filled..) {
-        match file.read(room)? {
-            0 => break,
-            length => filled = filled.saturating_add(length),
-        }
-    }
-    Ok(filled)
 }

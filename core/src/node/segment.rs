@@ -3,9 +3,9 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::folder::{Folder, fill, whole};
+use super::folder::{Folder, whole};
 use super::partition::{PartitionFiles, segment_file};
-use crate::filesystem::{Fault, ReadFile, join};
+use crate::filesystem::{Fault, ReadFile, fill, join};
 use crate::log::Output;
 use crate::records::kafka::log::{Walk, to_u64, walk};
 

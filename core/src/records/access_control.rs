@@ -52,6 +52,8 @@ macro_rules! coded {
                 match code { $($code => Some(Self::$variant),)+ _ => None }
             }
 
+
+
             /// Returns krabka's variant index.
             pub const fn index(self) -> u32 {
                 match self { $(Self::$variant => $index,)+ }

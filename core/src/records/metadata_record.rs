@@ -3,11 +3,9 @@
 use alloc::collections::BTreeMap;
 use alloc::string::String;
 use alloc::vec::Vec;
-use core::fmt;
 
 use super::access_control::AccessControlEntry;
 use super::client_quota::ClientQuota;
-use super::undisclosed::Undisclosed;
 use crate::ids::Uuid;
 use crate::ordered;
 
@@ -50,42 +48,24 @@ pub struct FeatureLevel {
 }
 
 /// Kafka's `UserScramCredentialRecord`, krabka's `V1ScramCredential`
-/// (RFC 5802). Its [`Debug`](fmt::Debug) form shows no key material.
-#[derive(Clone, PartialEq, Eq)]
+/// (RFC 5802). Its `Debug` form shows no key material.
+#[derive(Clone, PartialEq, Eq, derive_more::Debug)]
 pub struct ScramCredential {
     /// The user's name.
     pub user: String,
     /// The hash function.
     pub mechanism: ScramMechanism,
     /// The salt of the user's password.
+    #[debug("<{} bytes>", salt.len())]
     pub salt: Vec<u8>,
     /// `H(HMAC(salted password, "Client Key"))`.
+    #[debug("<{} bytes>", stored_key.len())]
     pub stored_key: Vec<u8>,
     /// `HMAC(salted password, "Server Key")`.
+    #[debug("<{} bytes>", server_key.len())]
     pub server_key: Vec<u8>,
     /// The number of hash iterations, at most 2³¹ − 1 in Kafka's encoding.
     pub iterations: u32,
-}
-
-impl fmt::Debug for ScramCredential {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Self {
-            user,
-            mechanism,
-            salt,
-            stored_key,
-            server_key,
-            iterations,
-        } = self;
-        f.debug_struct("ScramCredential")
-            .field("user", user)
-            .field("mechanism", mechanism)
-            .field("salt", &Undisclosed(salt))
-            .field("stored_key", &Undisclosed(stored_key))
-            .field("server_key", &Undisclosed(server_key))
-            .field("iterations", iterations)
-            .finish()
-    }
 }
 
 /// The hash function of a SCRAM credential.

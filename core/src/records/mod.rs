@@ -22,7 +22,6 @@ mod metadata_record;
 #[cfg(test)]
 mod testing;
 mod topic_config;
-mod undisclosed;
 
 pub use access_control::{
     AccessControlEntry, AclOperation, AclPermission, PatternType, ResourceType,

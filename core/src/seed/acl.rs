@@ -2,6 +2,7 @@
 
 use alloc::collections::BTreeMap;
 use alloc::string::String;
+use core::fmt;
 use core::str::FromStr;
 
 use super::is_mistaken_for_comma;
@@ -12,6 +13,10 @@ use crate::shown::Refused;
 
 /// The keys of a specification.
 const KEYS: [&str; 5] = ["principal", "host", "operation", "permission", "resource"];
+
+/// The values that krabka's formatter takes: none about delegation tokens or users.
+const OPERATIONS: &[AclOperation] = AclOperation::ALL.split_at(12).0;
+const RESOURCE_TYPES: &[ResourceType] = ResourceType::ALL.split_at(4).0;
 
 /// The reason why an ACL specification is refused. The messages are krabka's, except for
 /// [`SecondEntry`](Self::SecondEntry).
@@ -122,8 +127,16 @@ impl AclSpecification {
             match key {
                 "principal" => principal = Some(value.into()),
                 "host" => host = Some(value.into()),
-                "operation" => operation = Some(parse_operation(value)?),
-                "permission" => permission = Some(parse_permission(value)?),
+                "operation" => {
+                    operation = Some(named(OPERATIONS, value, AclError::UnknownOperation)?);
+                }
+                "permission" => {
+                    permission = Some(named(
+                        AclPermission::ALL,
+                        value,
+                        AclError::UnknownPermission,
+                    )?);
+                }
                 "resource" => resource = Some(parse_resource(value)?),
                 _ => return Err(AclError::UnknownKey(key.into())),
             }
@@ -200,60 +213,26 @@ fn is_overrun(name: &str) -> bool {
         || later.any(|word| has_key(word) || word.starts_with("User:"))
 }
 
-fn parse_operation(text: &str) -> Result<AclOperation, AclError> {
-    Ok(match text {
-        "All" => AclOperation::All,
-        "Read" => AclOperation::Read,
-        "Write" => AclOperation::Write,
-        "Create" => AclOperation::Create,
-        "Delete" => AclOperation::Delete,
-        "Alter" => AclOperation::Alter,
-        "Describe" => AclOperation::Describe,
-        "ClusterAction" => AclOperation::ClusterAction,
-        "DescribeConfigs" => AclOperation::DescribeConfigs,
-        "AlterConfigs" => AclOperation::AlterConfigs,
-        "IdempotentWrite" => AclOperation::IdempotentWrite,
-        "TwoPhaseCommit" => AclOperation::TwoPhaseCommit,
-        _ => return Err(AclError::UnknownOperation(text.into())),
-    })
-}
-
-fn parse_permission(text: &str) -> Result<AclPermission, AclError> {
-    match text {
-        "Allow" => Ok(AclPermission::Allow),
-        "Deny" => Ok(AclPermission::Deny),
-        _ => Err(AclError::UnknownPermission(text.into())),
-    }
+/// Finds a value by its name.
+fn named<T: Copy + fmt::Debug>(
+    all: &[T],
+    text: &str,
+    error: fn(String) -> AclError,
+) -> Result<T, AclError> {
+    let found = all.iter().find(|one| alloc::format!("{one:?}") == text);
+    found.copied().ok_or_else(|| error(text.into()))
 }
 
 fn parse_resource(text: &str) -> Result<Resource, AclError> {
     let (kind, rest) = text.split_once(':').ok_or(AclError::NoResourceName)?;
     let (name, pattern) = rest.split_once(':').unwrap_or((rest, "Literal"));
     // The pattern is checked before the type.
-    let pattern = parse_pattern(pattern)?;
+    let pattern = named(PatternType::ALL, pattern, AclError::UnknownPattern)?;
     Ok(Resource {
-        kind: parse_resource_type(kind)?,
+        kind: named(RESOURCE_TYPES, kind, AclError::UnknownResourceType)?,
         name: name.into(),
         pattern,
     })
-}
-
-fn parse_pattern(text: &str) -> Result<PatternType, AclError> {
-    match text {
-        "Literal" => Ok(PatternType::Literal),
-        "Prefixed" => Ok(PatternType::Prefixed),
-        _ => Err(AclError::UnknownPattern(text.into())),
-    }
-}
-
-fn parse_resource_type(text: &str) -> Result<ResourceType, AclError> {
-    match text {
-        "Topic" => Ok(ResourceType::Topic),
-        "Group" => Ok(ResourceType::Group),
-        "Cluster" => Ok(ResourceType::Cluster),
-        "TransactionalId" => Ok(ResourceType::TransactionalId),
-        _ => Err(AclError::UnknownResourceType(text.into())),
-    }
 }
 
 #[cfg(test)]

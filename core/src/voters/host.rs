@@ -12,6 +12,8 @@ use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 use core::net::{IpAddr, Ipv4Addr, Ipv6Addr};
 
+use crate::java::number::parse_digits;
+
 /// The longest text that Java parses as an IPv4 literal.
 const LONGEST_IPV4: usize = 15;
 
@@ -41,7 +43,13 @@ pub fn recorded_host(host: &str) -> String {
         (Some(IpAddr::V4(address)), None) => address.to_string(),
         (Some(IpAddr::V6(address)), None) => in_full(&address),
         (Some(IpAddr::V6(address)), Some(scope)) if !scope.is_empty() => {
-            format!("{}%{}", in_full(&address), recorded_scope(scope))
+            // A number that fits an `int` loses its leading zeros.
+            let number = parse_digits(scope).map(|number: i32| number.to_string());
+            format!(
+                "{}%{}",
+                in_full(&address),
+                number.as_deref().unwrap_or(scope)
+            )
         }
         _ => host.to_owned(),
     }
@@ -125,7 +133,7 @@ fn parse_ipv4(text: &str) -> Option<Ipv4Addr> {
     if text.len() > LONGEST_IPV4 {
         return None;
     }
-    let numbers: Vec<u64> = text.split('.').map(parse_decimal).collect::<Option<_>>()?;
+    let numbers: Vec<u64> = text.split('.').map(parse_digits).collect::<Option<_>>()?;
     let (last, leading) = numbers.split_last()?;
     if leading.len() > 3 {
         return None;
@@ -141,25 +149,12 @@ fn parse_ipv4(text: &str) -> Option<Ipv4Addr> {
     Some(Ipv4Addr::from(bytes))
 }
 
-fn parse_decimal(text: &str) -> Option<u64> {
-    let only_digits = text.bytes().all(|byte| byte.is_ascii_digit());
-    only_digits.then(|| text.parse().ok()).flatten()
-}
-
 /// Prints all eight groups without leading zeros, as Java does.
 fn in_full(address: &Ipv6Addr) -> String {
     address
         .segments()
         .map(|group| format!("{group:x}"))
         .join(":")
-}
-
-/// Rewrites a scope as Java does: a number that fits an `int` loses its leading zeros.
-fn recorded_scope(scope: &str) -> String {
-    match parse_decimal(scope).map(i32::try_from) {
-        Some(Ok(number)) => number.to_string(),
-        _ => scope.to_owned(),
-    }
 }
 
 #[cfg(test)]

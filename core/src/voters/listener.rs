@@ -9,6 +9,7 @@ use core::str::FromStr;
 use super::host::{parse_ip, parse_ipv6, split_scope};
 use super::listener_name::ListenerName;
 use super::voter_set::Endpoint;
+use crate::java::number::parse_digits;
 use crate::shown::Shown;
 
 /// The value of `--controller-listener`: the host at which the other voters
@@ -107,10 +108,10 @@ impl ControllerListener {
         } else {
             host
         };
-        Ok(Self {
-            host: host.to_owned(),
-            port: parse_port(port)?,
-        })
+        match (host.to_owned(), parse_digits(port)) {
+            (host, Some(port @ 1..)) => Ok(Self { host, port }),
+            _ => Err(ControllerListenerError::InvalidPort { port: port.into() }),
+        }
     }
 
     /// Returns the endpoint that is recorded for this node.
@@ -140,19 +141,13 @@ impl FromStr for ControllerListener {
 
 fn split_plain(text: &str) -> Result<(&str, &str), ControllerListenerError> {
     if text.contains("://") {
-        return Err(ControllerListenerError::ListenerName {
-            text: text.to_owned(),
-        });
+        return Err(ControllerListenerError::ListenerName { text: text.into() });
     }
     let Some((host, port)) = text.split_once(':') else {
-        return Err(ControllerListenerError::NoPort {
-            text: text.to_owned(),
-        });
+        return Err(ControllerListenerError::NoPort { text: text.into() });
     };
     if port.contains(':') {
-        return Err(ControllerListenerError::NoBrackets {
-            text: text.to_owned(),
-        });
+        return Err(ControllerListenerError::NoBrackets { text: text.into() });
     }
     if host
         .bytes()
@@ -160,9 +155,7 @@ fn split_plain(text: &str) -> Result<(&str, &str), ControllerListenerError> {
     {
         Ok((host, port))
     } else {
-        Err(ControllerListenerError::InvalidHost {
-            host: host.to_owned(),
-        })
+        Err(ControllerListenerError::InvalidHost { host: host.into() })
     }
 }
 
@@ -171,9 +164,7 @@ fn split_bracketed<'a>(
     bracketed: &'a str,
 ) -> Result<(&'a str, &'a str), ControllerListenerError> {
     let Some((host, port)) = bracketed.split_once("]:") else {
-        return Err(ControllerListenerError::BracketNotClosed {
-            text: text.to_owned(),
-        });
+        return Err(ControllerListenerError::BracketNotClosed { text: text.into() });
     };
     let (literal, scope) = split_scope(host);
     let scope_is_plain = scope.is_none_or(|scope| {
@@ -185,24 +176,12 @@ fn split_bracketed<'a>(
     if parse_ipv6(literal).is_some() && scope_is_plain {
         Ok((host, port))
     } else {
-        Err(ControllerListenerError::NotIpv6 {
-            host: host.to_owned(),
-        })
+        Err(ControllerListenerError::NotIpv6 { host: host.into() })
     }
 }
 
 fn is_every_interface(host: &str) -> bool {
     host.is_empty() || parse_ip(host).is_some_and(|address| IpAddr::is_unspecified(&address))
-}
-
-fn parse_port(text: &str) -> Result<u16, ControllerListenerError> {
-    let only_digits = text.bytes().all(|byte| byte.is_ascii_digit());
-    match text.parse() {
-        Ok(port @ 1..) if only_digits => Ok(port),
-        _ => Err(ControllerListenerError::InvalidPort {
-            port: text.to_owned(),
-        }),
-    }
 }
 
 #[cfg(test)]

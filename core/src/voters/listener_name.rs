@@ -2,14 +2,15 @@
 
 use alloc::borrow::ToOwned as _;
 use alloc::string::String;
-use core::fmt;
 use core::str::FromStr;
+
+use derive_more::Display;
 
 use crate::shown::Shown;
 
 /// A listener name, upper-cased as Kafka's `ListenerName.normalised` does. It
 /// contains no blanks, control characters or commas.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, Display)]
 pub struct ListenerName(String);
 
 /// The reason why a text is not a listener name.
@@ -68,12 +69,6 @@ impl Default for ListenerName {
     /// Returns `CONTROLLER`, the name that Kafka's own configurations use.
     fn default() -> Self {
         Self("CONTROLLER".to_owned())
-    }
-}
-
-impl fmt::Display for ListenerName {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&self.0)
     }
 }
 

@@ -6,6 +6,7 @@ use alloc::collections::btree_map::{self, Entry};
 use alloc::string::String;
 use core::fmt;
 
+use derive_more::Display;
 use serde::{Deserialize, Serialize};
 
 use super::host::recorded_host;
@@ -56,10 +57,11 @@ impl fmt::Display for Endpoint {
     }
 }
 
-/// A voter of the metadata quorum (KIP-853).
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+/// A voter of the metadata quorum (KIP-853). Its text is that in `--initial-controllers`.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, Display)]
 #[serde(rename_all = "camelCase")]
 #[non_exhaustive]
+#[display("{node_id}@{endpoint}:{directory_id}")]
 pub struct Voter {
     /// The node id, 0 to 2147483647.
     pub node_id: i32,
@@ -77,18 +79,6 @@ impl Voter {
             directory_id,
             endpoint,
         }
-    }
-}
-
-/// `ID@HOST:PORT:DIRECTORY_ID`, as in `--initial-controllers`.
-impl fmt::Display for Voter {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Self {
-            node_id,
-            directory_id,
-            endpoint,
-        } = self;
-        write!(f, "{node_id}@{endpoint}:{directory_id}")
     }
 }
 

@@ -1,19 +1,30 @@
-//! Batches whose records have time stamps and headers. The core's `Record` has no such fields, so
-//! these types encode and decode themselves.
-
-use std::fmt;
+//! Batches whose records have time stamps and headers. The core's `Record` has no such fields.
 
 use krabka_format_core::records::crc32c;
-use krabka_format_core::records::kafka::batch::{Attributes, Compression, HEADER_LENGTH};
+use krabka_format_core::records::kafka::batch::{
+    self, Attributes, BatchHeader, Compression, HEADER_LENGTH, Reader, UNCHECKED_LENGTH, int,
+    write_part, write_signed,
+};
 use krabka_format_core::records::kafka::{EncodeError, FieldError};
 
-use super::wire::{Reader, write_varint};
-
-const MAGIC: u8 = 2;
-/// The bytes that the length of a batch does not count.
-const PREFIX_LENGTH: usize = 12;
-/// The bytes that the checksum does not cover.
-const UNCHECKED_LENGTH: usize = 21;
+/// Copies the fields that all kinds of batch have into a batch of another type.
+macro_rules! with_header {
+    ($to:path, $from:expr, $records:expr) => {{
+        use $to as To;
+        To {
+            base_offset: $from.base_offset,
+            partition_leader_epoch: $from.partition_leader_epoch,
+            attributes: $from.attributes,
+            last_offset_delta: $from.last_offset_delta,
+            base_timestamp_ms: $from.base_timestamp_ms,
+            max_timestamp_ms: $from.max_timestamp_ms,
+            producer_id: $from.producer_id,
+            producer_epoch: $from.producer_epoch,
+            base_sequence: $from.base_sequence,
+            records: $records,
+        }
+    }};
+}
 
 /// A record batch.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -110,29 +121,7 @@ impl Batch {
     ///
     /// [`EncodeError::FieldTooLong`] for what exceeds Java's `int`.
     pub fn encode(&self) -> Result<Vec<u8>, EncodeError> {
-        let mut checked = Vec::new();
-        checked.extend_from_slice(&self.attributes.0.to_be_bytes());
-        checked.extend_from_slice(&self.last_offset_delta.to_be_bytes());
-        checked.extend_from_slice(&self.base_timestamp_ms.to_be_bytes());
-        checked.extend_from_slice(&self.max_timestamp_ms.to_be_bytes());
-        checked.extend_from_slice(&self.producer_id.to_be_bytes());
-        checked.extend_from_slice(&self.producer_epoch.to_be_bytes());
-        checked.extend_from_slice(&self.base_sequence.to_be_bytes());
-        checked.extend_from_slice(&int("records", self.records.len())?.to_be_bytes());
-        for record in &self.records {
-            record.encode_to(&mut checked)?;
-        }
-
-        let size = checked.len().saturating_add(UNCHECKED_LENGTH);
-        let length = int("batchLength", size.saturating_sub(PREFIX_LENGTH))?;
-        let mut out = Vec::with_capacity(size);
-        out.extend_from_slice(&self.base_offset.to_be_bytes());
-        out.extend_from_slice(&length.to_be_bytes());
-        out.extend_from_slice(&self.partition_leader_epoch.to_be_bytes());
-        out.extend_from_slice(&MAGIC.to_be_bytes());
-        out.extend_from_slice(&crc32c(&checked).to_be_bytes());
-        out.append(&mut checked);
-        Ok(out)
+        with_header!(batch::Batch, self, Vec::new()).encode_with(&self.records, Record::encode_to)
     }
 
     /// Decodes the batch at the beginning of `bytes`, and returns what follows
@@ -144,101 +133,59 @@ impl Batch {
     /// Those of [`BatchError`].
     pub fn decode(bytes: &[u8]) -> Result<(Self, &[u8]), BatchError> {
         let left = bytes.len();
-        let (mut batch, frame) =
-            read_header(&mut Reader(bytes)).map_err(|_| BatchError::TruncatedHeader(left))?;
-        if frame.magic != MAGIC {
-            return Err(BatchError::Magic(frame.magic));
+        let header = BatchHeader::read(bytes).or(Err(BatchError::TruncatedHeader(left)))?;
+        if header.magic != 2 {
+            return Err(BatchError::Magic(header.magic.cast_unsigned()));
         }
-        let size = i64::from(frame.length).saturating_add(12);
-        let size = usize::try_from(size)
-            .ok()
-            .filter(|size| *size >= HEADER_LENGTH)
-            .ok_or(BatchError::Length(size))?;
+        let stated = i64::from(header.length).saturating_add(12);
+        let size = header.size().ok_or(BatchError::Length(stated))?;
         let (bytes, rest) = bytes
             .split_at_checked(size)
             .ok_or(BatchError::Truncated { size, left })?;
         let covered = bytes.get(UNCHECKED_LENGTH..).unwrap_or_default();
-        let (stored, computed) = (frame.checksum, crc32c(covered));
+        let (stored, computed) = (header.checksum, crc32c(covered));
         if stored != computed {
             return Err(BatchError::Checksum { stored, computed });
         }
-        if let Some(compression) = batch.attributes.compression() {
+        if let Some(compression) = header.attributes.compression() {
             return Err(BatchError::Compressed(compression));
         }
-        batch.records = read_records(bytes.get(HEADER_LENGTH..).unwrap_or_default(), frame.count)?;
-        Ok((batch, rest))
+        let records = read_records(bytes.get(HEADER_LENGTH..).unwrap_or_default(), header.count)?;
+        Ok((with_header!(Batch, header, records), rest))
     }
-}
-
-/// The fields of a header that [`Batch`] does not keep.
-struct Frame {
-    length: i32,
-    magic: u8,
-    checksum: u32,
-    count: i32,
-}
-
-fn read_header(reader: &mut Reader<'_>) -> Result<(Batch, Frame), FieldError> {
-    let base_offset = i64::from_be_bytes(reader.chunk()?);
-    let length = i32::from_be_bytes(reader.chunk()?);
-    let partition_leader_epoch = i32::from_be_bytes(reader.chunk()?);
-    let [magic] = reader.chunk()?;
-    let checksum = u32::from_be_bytes(reader.chunk()?);
-    let batch = Batch {
-        base_offset,
-        partition_leader_epoch,
-        attributes: Attributes(i16::from_be_bytes(reader.chunk()?)),
-        last_offset_delta: i32::from_be_bytes(reader.chunk()?),
-        base_timestamp_ms: i64::from_be_bytes(reader.chunk()?),
-        max_timestamp_ms: i64::from_be_bytes(reader.chunk()?),
-        producer_id: i64::from_be_bytes(reader.chunk()?),
-        producer_epoch: i16::from_be_bytes(reader.chunk()?),
-        base_sequence: i32::from_be_bytes(reader.chunk()?),
-        records: Vec::new(),
-    };
-    let count = i32::from_be_bytes(reader.chunk()?);
-    Ok((
-        batch,
-        Frame {
-            length,
-            magic,
-            checksum,
-            count,
-        },
-    ))
 }
 
 fn read_records(bytes: &[u8], count: i32) -> Result<Vec<Record>, BatchError> {
     if count < 0 {
         return Err(BatchError::Count(count));
     }
-    let mut reader = Reader(bytes);
+    let mut reader = Reader::new(bytes);
     let mut records = Vec::new();
     for index in 0..count {
-        if reader.0.is_empty() {
+        if reader.rest().is_empty() {
             return Err(BatchError::MissingRecords);
         }
         let in_record = |source| BatchError::Record { index, source };
         let mut body = read_part(&mut reader, "length")
             .and_then(|body| body.ok_or(FieldError::Null("length")))
-            .map(Reader)
+            .map(Reader::new)
             .map_err(in_record)?;
         records.push(Record::read(&mut body).map_err(in_record)?);
-        let left = body.0.len();
+        let left = body.rest().len();
         if left > 0 {
             return Err(BatchError::RecordLength { index, left });
         }
     }
-    if reader.0.is_empty() {
+    if reader.rest().is_empty() {
         Ok(records)
     } else {
         Err(BatchError::RemainingRecords)
     }
 }
 
-/// A record of a batch. Its [`Debug`](fmt::Debug) form shows of key and value
+/// A record of a batch. Its `Debug` form shows of key and value
 /// the length only: they may be a credential.
-#[derive(Clone, PartialEq, Eq, Default)]
+#[derive(Clone, PartialEq, Eq, Default, derive_more::Debug)]
 #[deprecated(note = "use `records::kafka::batch` to write, and `Snapshot::decode` to read")]
 pub struct Record {
     /// The attributes, of which none is in use.
@@ -248,24 +195,13 @@ pub struct Record {
     /// The offset, less the batch's base offset.
     pub offset_delta: i32,
     /// The key.
+    #[debug("{:?}", key.as_ref().map(Vec::len))]
     pub key: Option<Vec<u8>>,
     /// The value.
+    #[debug("{:?}", value.as_ref().map(Vec::len))]
     pub value: Option<Vec<u8>>,
     /// The headers.
     pub headers: Vec<Header>,
-}
-
-impl fmt::Debug for Record {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("Record")
-            .field("attributes", &self.attributes)
-            .field("timestamp_delta", &self.timestamp_delta)
-            .field("offset_delta", &self.offset_delta)
-            .field("key_length", &self.key.as_ref().map(Vec::len))
-            .field("value_length", &self.value.as_ref().map(Vec::len))
-            .field("headers", &self.headers)
-            .finish()
-    }
 }
 
 /// A header of a record.
@@ -287,11 +223,11 @@ impl Record {
     pub fn encode_to(&self, out: &mut Vec<u8>) -> Result<(), EncodeError> {
         let mut body = Vec::new();
         body.extend_from_slice(&self.attributes.to_be_bytes());
-        write_varint(&mut body, self.timestamp_delta);
-        write_varint(&mut body, self.offset_delta);
+        write_signed(&mut body, self.timestamp_delta);
+        write_signed(&mut body, self.offset_delta);
         write_part(&mut body, "key", self.key.as_deref())?;
         write_part(&mut body, "value", self.value.as_deref())?;
-        write_varint(&mut body, int("headers", self.headers.len())?);
+        write_signed(&mut body, int("headers", self.headers.len())?);
         for Header { key, value } in &self.headers {
             write_part(&mut body, "headerKey", Some(key))?;
             write_part(&mut body, "headerValue", value.as_deref())?;
@@ -301,7 +237,7 @@ impl Record {
 
     fn read(body: &mut Reader<'_>) -> Result<Self, FieldError> {
         Ok(Self {
-            attributes: i8::from_be_bytes(body.chunk()?),
+            attributes: body.i8()?,
             timestamp_delta: body.varlong()?,
             offset_delta: body.varint()?,
             key: read_part(body, "key")?.map(<[u8]>::to_vec),
@@ -328,21 +264,6 @@ fn read_headers(body: &mut Reader<'_>) -> Result<Vec<Header>, FieldError> {
         .collect()
 }
 
-/// Writes a part of a record: its length as a zigzag varint, −1 for none.
-fn write_part(
-    out: &mut Vec<u8>,
-    field: &'static str,
-    part: Option<&[u8]>,
-) -> Result<(), EncodeError> {
-    let Some(part) = part else {
-        write_varint(out, -1);
-        return Ok(());
-    };
-    write_varint(out, int(field, part.len())?);
-    out.extend_from_slice(part);
-    Ok(())
-}
-
 fn read_part<'a>(
     reader: &mut Reader<'a>,
     field: &'static str,
@@ -357,9 +278,4 @@ fn read_part<'a>(
             }),
         },
     }
-}
-
-/// A length as Java's `int`.
-fn int(field: &'static str, length: usize) -> Result<i32, EncodeError> {
-    i32::try_from(length).map_err(|_| EncodeError::FieldTooLong(field))
 }

@@ -12,7 +12,6 @@ mod platform;
 mod run;
 #[cfg(test)]
 mod tests;
-mod wire;
 
 pub use platform::{InputFiles, LegacyPlatform, ThisProcess};
 pub use run::{run_request, run_request_on};

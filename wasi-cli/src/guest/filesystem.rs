@@ -81,6 +81,13 @@ impl PreopenedFilesystem {
         Some((self.preopens.get(number)?, place))
     }
 
+    /// Returns the preopened directory of a file, and the path below it.
+    fn file(&self, path: &str, operation: Operation) -> Result<(&Preopen, String), Fault> {
+        refuse_empty(path, operation)?;
+        let (preopen, place) = self.place(path).ok_or(self.not_preopened(operation))?;
+        Ok((preopen, join_all(".", &place.below)))
+    }
+
     fn not_preopened(&self, operation: Operation) -> Fault {
         let names = self.preopens.iter().map(|preopen| preopen.name.clone());
         let preopened = names.collect();
@@ -100,12 +107,8 @@ impl Filesystem for PreopenedFilesystem {
 
 impl InputFiles for PreopenedFilesystem {
     fn read_input_file(&self, path: &str, most_bytes: usize) -> Result<Vec<u8>, Fault> {
-        refuse_empty(path, Operation::Read)?;
+        let (preopen, below) = self.file(path, Operation::Read)?;
         let cannot_read = |errno: Errno| fault(Operation::Read, &errno.into());
-        let (preopen, place) = self
-            .place(path)
-            .ok_or_else(|| self.not_preopened(Operation::Read))?;
-        let below = join_all(".", &place.below);
         // Different runtimes return different errors for reading a directory.
         let found = statat(preopen.handle, &below, AtFlags::empty()).map_err(cannot_read)?;
         if file_type(&found) == FileType::Directory {
@@ -122,11 +125,7 @@ impl InputFiles for PreopenedFilesystem {
 
     /// Opens only regular files: for a pipe, wasmtime waits for the other end.
     fn open_input_file(&self, path: &str) -> Result<Box<dyn ReadFile>, Fault> {
-        refuse_empty(path, Operation::Open)?;
-        let (preopen, place) = self
-            .place(path)
-            .ok_or_else(|| self.not_preopened(Operation::Open))?;
-        let below = join_all(".", &place.below);
+        let (preopen, below) = self.file(path, Operation::Open)?;
         let found = statat(preopen.handle, &below, AtFlags::empty());
         let found = found.map_err(|errno| match errno {
             // The sandbox opens the file to get its status. With this number, it

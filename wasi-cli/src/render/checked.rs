@@ -2,9 +2,9 @@
 
 use krabka_format_core::Code;
 use krabka_format_core::check::{Checked, Finding};
-use krabka_format_core::shown::Shown;
+use krabka_format_core::shown::{Shown, counted};
 
-use super::{Line, noun};
+use super::Line;
 
 /// Returns a line for each finding. If nothing is wrong, the last line says so.
 pub(crate) fn checked(checked: &Checked) -> Vec<Line> {
@@ -14,14 +14,13 @@ pub(crate) fn checked(checked: &Checked) -> Vec<Line> {
         .iter()
         .all(|finding| finding.code.is_note())
     {
-        let noun = noun(checked.nodes, "node", "nodes");
+        let nodes = counted(checked.nodes, "node", "nodes");
         let unread = match checked.unread_files {
             0 => "",
             _ => " No file of credentials was read.",
         };
         lines.push(Line::stdout(format!(
-            "{} {noun} checked: nothing is wrong.{unread}",
-            checked.nodes
+            "{nodes} checked: nothing is wrong.{unread}"
         )));
     }
     lines

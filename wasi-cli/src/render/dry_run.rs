@@ -8,7 +8,6 @@ use krabka_format_core::layout::Layout;
 use krabka_format_core::log_directories::Foresight;
 use krabka_format_core::shown::Shown;
 
-use super::features::named;
 use super::{Line, run};
 
 /// Returns the lines of a dry run. If there is no plan, the lines show the settings and the state
@@ -76,7 +75,7 @@ fn features(report: &Report, lines: &mut Vec<String>) {
         let Some(level) = report.features.get(feature.name()) else {
             continue;
         };
-        lines.push(format!("  {}", named(feature, *level)));
+        lines.push(format!("  {}", feature.at(*level)));
     }
 }
 

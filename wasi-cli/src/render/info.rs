@@ -6,7 +6,6 @@ use krabka_format_core::info::{DirectoryInfo, Info, MetadataInfo};
 use krabka_format_core::log_directories::DirectoryState;
 use krabka_format_core::shown::Shown;
 
-use super::features::named;
 use super::{Line, noun};
 
 /// Returns the lines of the answer.
@@ -112,7 +111,7 @@ fn formatted_with(metadata: &MetadataInfo, lines: &mut Vec<String>) {
         None => lines.push("  Features: not known".to_owned()),
         Some(features) => lines.extend(features.iter().map(|(name, level)| {
             let shown = match Feature::from_name(name) {
-                Some(feature) => named(feature, *level),
+                Some(feature) => feature.at(*level),
                 None => format!("{}={level}", Shown(name)),
             };
             format!("  Feature: {shown}")

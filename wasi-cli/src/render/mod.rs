@@ -23,7 +23,7 @@ use std::fmt::Display;
 use krabka_format_core::dump::Diagnosis;
 use krabka_format_core::filesystem::{ErrorKind, Fault, Operation};
 use krabka_format_core::format::{Event, Failure, Note, Refusal, Remark, Report};
-use krabka_format_core::shown::Shown;
+use krabka_format_core::shown::{Shown, noun};
 use krabka_format_core::{Code, ExitCode};
 
 use crate::usage::Usage;
@@ -253,11 +253,6 @@ pub(crate) fn lost_lines(kind: &ErrorKind, has_formatted: bool) -> Vec<Line> {
         fault.code().retry().map(Line::stderr)
     };
     std::iter::once(lost_output(kind)).chain(retry).collect()
-}
-
-/// Returns the noun for this number of things.
-fn noun<'a>(count: usize, one: &'a str, several: &'a str) -> &'a str {
-    if count == 1 { one } else { several }
 }
 
 /// Returns the line for the answer to a question.

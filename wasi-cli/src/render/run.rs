@@ -1,10 +1,10 @@
 //! The lines of a run that formats.
 
-use krabka_format_core::format::{DirectoryState, Report, RunResult, Seeded};
+use krabka_format_core::format::{DirectoryState, Report, RunResult, Seeded, SeededCredential};
 use krabka_format_core::log_directories::Progress;
-use krabka_format_core::shown::Shown;
+use krabka_format_core::shown::{Shown, counted};
 
-use super::{Line, noun};
+use super::Line;
 
 /// Returns Kafka's line for a directory that cannot be read.
 pub(super) fn ignored(path: &str) -> Line {
@@ -61,45 +61,30 @@ pub(super) fn end(report: &Report) -> Vec<Line> {
 }
 
 fn summary(report: &Report) -> String {
-    let count = report.planned();
-    let noun = noun(count, "directory", "directories");
+    let directories = counted(report.planned(), "log directory", "log directories");
     let records = match report.seeded.records {
         0 => String::new(),
-        1 => " (1 seed record)".to_owned(),
-        records => format!(" ({records} seed records)"),
+        records => format!(" ({})", counted(records, "seed record", "seed records")),
     };
-    format!(
-        "Formatted {count} log {noun} with cluster id {}{records}.",
-        Shown(report.cluster_id_text.as_deref().unwrap_or_default())
-    )
+    let id = Shown(report.cluster_id_text.as_deref().unwrap_or_default());
+    format!("Formatted {directories} with cluster id {id}{records}.")
 }
 
 /// Returns one text about the seeded credentials, and one text about the seeded access control
 /// entries. The first text has the number of credentials and the users. The second text has the
 /// number of entries and the principals.
 pub(super) fn seeds(seeded: &Seeded) -> impl Iterator<Item = String> {
-    let credentials = seeded.credentials.iter();
-    let credentials =
-        credentials.map(|one| format!("{} ({})", Shown(&one.user), Shown(&one.mechanism)));
-    let entries = seeded.access_control_entries.iter();
-    let entries = entries.map(|principal| Shown(principal).to_string());
-    [
-        counted(
-            "SCRAM credential",
-            "SCRAM credentials",
-            &credentials.collect::<Vec<_>>(),
-        ),
-        counted(
-            "access control entry",
-            "access control entries",
-            &entries.collect::<Vec<_>>(),
-        ),
-    ]
-    .into_iter()
-    .flatten()
-}
-
-fn counted(one: &str, several: &str, whom: &[String]) -> Option<String> {
-    let noun = noun(whom.len(), one, several);
-    (!whom.is_empty()).then(|| format!("{} {noun}: {}", whom.len(), whom.join(", ")))
+    let user = |one: &SeededCredential| format!("{} ({})", one.user, one.mechanism);
+    let users: Vec<_> = seeded.credentials.iter().map(user).collect();
+    let text = |whom: &[String], one, several| {
+        let count = counted(whom.len(), one, several);
+        (!whom.is_empty()).then(|| format!("{count}: {}", Shown(&whom.join(", "))))
+    };
+    let entries = &seeded.access_control_entries;
+    let credentials = text(&users, "SCRAM credential", "SCRAM credentials");
+    credentials.into_iter().chain(text(
+        entries,
+        "access control entry",
+        "access control entries",
+    ))
 }

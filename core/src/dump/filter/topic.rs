@@ -1,11 +1,10 @@
 //! Finds the records about a topic. Most of these records have the id of the topic, not its name.
 
 use alloc::collections::BTreeSet;
+use alloc::string::String;
 
-use crate::dump::fields::{id, number, text};
 use crate::ids::Uuid;
 use crate::log::content::Content;
-use crate::records::kafka::schema::Message;
 use crate::records::{MetadataRecord, ResourceType};
 
 /// The maximum number of ids to keep in a set. A topic that is deleted and created again gets a new
@@ -34,8 +33,7 @@ impl TopicIds {
     pub(super) fn is_seeded_for(&mut self, topic: &str, record: &MetadataRecord) -> bool {
         match record {
             MetadataRecord::Topic(created) if created.name == topic => {
-                learn(&mut self.topics, Some(created.topic_id));
-                true
+                learn(&mut self.topics, Some(created.topic_id))
             }
             MetadataRecord::Partition(partition) => partition.topic == topic,
             MetadataRecord::TopicConfig(config) => config.topic == topic,
@@ -51,36 +49,26 @@ impl TopicIds {
         let Content::Metadata(message) = content else {
             return false;
         };
-        let names = |field| text(message, field) == Some(topic);
+        let names = |field| message.get::<String>(field).map(String::as_str) == Some(topic);
+        let is_of = |kind: i64| message.get("resourceType") == Some(&kind) && names("resourceName");
+        let id = |field| message.get::<Uuid>(field).copied();
         match message.type_name() {
-            "TOPIC_RECORD" => {
-                let is_it = names("name");
-                learn(&mut self.topics, id(message, "topicId").filter(|_| is_it));
-                is_it
-            }
-            "CONFIG_RECORD" => {
-                number(message, "resourceType") == Some(TOPIC_CONFIG) && names("resourceName")
-            }
+            "TOPIC_RECORD" => names("name") && learn(&mut self.topics, id("topicId")),
+            "CONFIG_RECORD" => is_of(TOPIC_CONFIG),
             "ACCESS_CONTROL_ENTRY_RECORD" => {
-                let is_it = is_of_topics(message) && names("resourceName");
-                learn(&mut self.entries, id(message, "id").filter(|_| is_it));
-                is_it
+                is_of(ResourceType::Topic.code().into()) && learn(&mut self.entries, id("id"))
             }
             "REMOVE_ACCESS_CONTROL_ENTRY_RECORD" => {
-                id(message, "id").is_some_and(|id| self.entries.contains(&id))
+                id("id").is_some_and(|id| self.entries.contains(&id))
             }
             "CLEAR_ELR_RECORD" => names("topicName"),
-            _ => id(message, "topicId").is_some_and(|id| self.topics.contains(&id)),
+            _ => id("topicId").is_some_and(|id| self.topics.contains(&id)),
         }
     }
 }
 
-fn learn(ids: &mut BTreeSet<Uuid>, id: Option<Uuid>) {
-    if ids.len() < MOST_IDS {
-        ids.extend(id);
-    }
-}
-
-fn is_of_topics(entry: &Message) -> bool {
-    number(entry, "resourceType") == Some(i64::from(ResourceType::Topic.code()))
+/// Keeps an id if there is room. Returns true, since its record is about the topic.
+fn learn(ids: &mut BTreeSet<Uuid>, id: Option<Uuid>) -> bool {
+    ids.extend(id.filter(|_| ids.len() < MOST_IDS));
+    true
 }

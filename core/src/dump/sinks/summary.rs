@@ -7,7 +7,6 @@ use alloc::vec::Vec;
 
 use serde_json::json;
 
-use crate::dump::fields::{id, number, text};
 use crate::ids::Uuid;
 use crate::json::{encoded, object};
 use crate::log::content::Content;
@@ -70,24 +69,27 @@ impl Sink for Summary {
         }
         match content {
             Content::Control(ControlType::LeaderChange, message) => {
-                if let Some(leader) = number(message, "leaderId") {
+                if let Some(leader) = message.get::<i64>("leaderId").copied() {
                     self.leader(epoch, leader);
                 }
             }
             Content::Metadata(message) => match message.type_name() {
                 "REGISTER_BROKER_RECORD" if self.has_room(self.brokers.len()) => {
-                    self.brokers.extend(number(message, "brokerId"));
+                    self.brokers.extend(message.get::<i64>("brokerId").copied());
                 }
                 "UNREGISTER_BROKER_RECORD" => {
-                    number(message, "brokerId").map(|broker| self.brokers.remove(&broker));
+                    message
+                        .get::<i64>("brokerId")
+                        .copied()
+                        .map(|broker| self.brokers.remove(&broker));
                 }
                 "TOPIC_RECORD" => {
-                    if let Some(id) = id(message, "topicId") {
-                        self.topic(id, text(message, "name").unwrap_or_default());
+                    if let Some(id) = message.get("topicId").copied() {
+                        self.topic(id, message.get("name").map_or("", String::as_str));
                     }
                 }
                 "REMOVE_TOPIC_RECORD" => {
-                    if let Some(id) = id(message, "topicId") {
+                    if let Some(id) = message.get("topicId").copied() {
                         self.remove_topic(id);
                     }
                 }
@@ -230,12 +232,9 @@ fn array(elements: impl Iterator<Item = serde_json::Value>) -> String {
 fn list(what: &str, entries: impl ExactSizeIterator<Item = String>) -> String {
     let count = entries.len();
     let printed: Vec<String> = entries.take(MOST_PRINTED).collect();
-    let more = count.saturating_sub(printed.len());
-    let more = if more > 0 {
-        format!(" and {more} more")
-    } else {
-        String::new()
-    };
-    let colon = if count > 0 { ": " } else { "" };
-    format!("{what}: {count}{colon}{}{more}", printed.join(", "))
+    match (printed.join(", "), count.saturating_sub(MOST_PRINTED)) {
+        _ if count == 0 => format!("{what}: 0"),
+        (printed, 0) => format!("{what}: {count}: {printed}"),
+        (printed, more) => format!("{what}: {count}: {printed} and {more} more"),
+    }
 }

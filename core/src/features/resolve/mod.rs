@@ -101,10 +101,12 @@ fn resolve_up_to(
     let given = by_name(&settings.features)?;
     // The levels that came with 4.4 need that release: a node of 4.3 does not start with them.
     let is_of_4_4 = metadata_version > MetadataVersion::LATEST_PRODUCTION;
-    check_levels(
-        &given,
-        settings.unstable || is_of_4_4 || settings.kafka.is_some(),
-    )?;
+    let unstable = settings.unstable || is_of_4_4 || settings.kafka.is_some();
+    // As in Kafka, the level of kraft.version is checked after the quorum mode. So a static quorum
+    // refuses an unknown level with the same error as level 1.
+    for (feature, level) in given.iter().filter(|one| one.0 != Feature::KRaftVersion) {
+        check_level(*feature, *level, unstable)?;
+    }
     let mut levels = without_repeats(given)?;
     if let Some(kafka) = settings.kafka {
         hold_to(kafka, metadata_version, &mut levels)?;
@@ -203,16 +205,6 @@ fn by_name(features: &[(String, i16)]) -> Result<Vec<(Feature, i16)>, FeatureErr
                 .ok_or_else(|| FeatureError::UnsupportedFeature { name: name.clone() })
         })
         .collect()
-}
-
-/// Checks the levels of all features except kraft.version. As in Kafka, the level of kraft.version
-/// is checked after the quorum mode. So a static quorum refuses an unknown level with the same
-/// error as level 1.
-fn check_levels(given: &[(Feature, i16)], unstable: bool) -> Result<(), FeatureError> {
-    given
-        .iter()
-        .filter(|(feature, _)| *feature != Feature::KRaftVersion)
-        .try_for_each(|(feature, level)| check_level(*feature, *level, unstable))
 }
 
 fn check_level(feature: Feature, level: i16, unstable: bool) -> Result<(), FeatureError> {

@@ -1,8 +1,10 @@
 //! The notes about the id of the cluster.
 
 use alloc::borrow::ToOwned as _;
+use alloc::format;
 use alloc::string::{String, ToString as _};
-use core::fmt;
+
+use derive_more::Display;
 
 use super::Note;
 use crate::Code;
@@ -30,15 +32,27 @@ const SAMPLES: [&str; 10] = [
 ];
 
 /// A note about the id of the cluster.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, Display)]
 #[non_exhaustive]
 pub enum ClusterIdNote {
     /// The id is not written in the spelling in which it was given.
+    #[display(
+        "cluster id {} is written as {id}. Kafka nodes compare cluster ids as text: format the \
+         Kafka nodes of this cluster with {id} too. This node will not join nodes that \
+         kafka-storage formatted with the given text.",
+        Shown(&given.text),
+        id = given.id
+    )]
     Respelled {
         /// The id, and its text.
         given: GivenClusterId,
     },
     /// The formatted directories have another spelling of the id than the new ones.
+    #[display(
+        "the cluster id is {found} in the formatted directories, but {written} in the new ones. \
+         A Kafka node does not start with two spellings: for Kafka, set cluster.id={found} in the \
+         meta.properties of the new directories."
+    )]
     SpelledTwice {
         /// The text in the formatted directories.
         found: String,
@@ -46,17 +60,29 @@ pub enum ClusterIdNote {
         written: String,
     },
     /// The id is generated, and the other nodes need the same id.
+    #[display(
+        "without --cluster-id, {}: nodes of different clusters cannot form a quorum.",
+        others_need(*id)
+    )]
     Generated {
         /// The id. `None` in a dry run.
         id: Option<ClusterId>,
     },
     /// A new cluster gets an id that many other clusters have.
+    #[display(
+        "cluster id {id} is a sample from documentation, so many clusters have it. Give a new \
+         cluster an id of its own: krabka-format random-uuid prints a new one."
+    )]
     Sample {
         /// The id.
         id: ClusterId,
     },
     /// A new node gets a text that spells no id.
     #[non_exhaustive]
+    #[display(
+        "the cluster id is written as it was given, and every node of the cluster needs the same \
+         text. If an id was meant: {cause}."
+    )]
     Text {
         /// The reason why the text is no id.
         cause: NotAnId,
@@ -74,45 +100,13 @@ impl ClusterIdNote {
     }
 }
 
-impl fmt::Display for ClusterIdNote {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Respelled { given } => write!(
-                f,
-                "cluster id {} is written as {}. Kafka nodes compare cluster ids as text: format \
-                 the Kafka nodes of this cluster with {} too. This node will not join nodes that \
-                 kafka-storage formatted with the given text.",
-                Shown(&given.text),
-                given.id,
-                given.id,
-            ),
-            Self::SpelledTwice { found, written } => write!(
-                f,
-                "the cluster id is {found} in the formatted directories, but {written} in the new \
-                 ones. A Kafka node does not start with two spellings: for Kafka, set \
-                 cluster.id={found} in the meta.properties of the new directories.",
-            ),
-            Self::Generated { id: Some(id) } => write!(
-                f,
-                "without --cluster-id, this node gets the new cluster id {id}. Format the other \
-                 nodes with --cluster-id {id}: nodes of different clusters cannot form a quorum.",
-            ),
-            Self::Generated { id: None } => f.write_str(
-                "without --cluster-id, each node gets a new cluster id. Format all nodes with the \
-                 same --cluster-id: nodes of different clusters cannot form a quorum.",
-            ),
-            Self::Text { cause } => write!(
-                f,
-                "the cluster id is written as it was given, and every node of the cluster needs \
-                 the same text. If an id was meant: {cause}.",
-            ),
-            Self::Sample { id } => write!(
-                f,
-                "cluster id {id} is a sample from documentation, so many clusters have it. Give a \
-                 new cluster an id of its own: krabka-format random-uuid prints a new one.",
-            ),
-        }
-    }
+fn others_need(id: Option<ClusterId>) -> String {
+    let any = "each node gets a new cluster id. Format all nodes with the same --cluster-id";
+    id.map_or(any.into(), |id| {
+        format!(
+            "this node gets the new cluster id {id}. Format the other nodes with --cluster-id {id}"
+        )
+    })
 }
 
 pub(super) fn respelled(request: &Request) -> Option<Note> {

@@ -3,7 +3,7 @@
 use alloc::string::String;
 use core::fmt;
 
-use crate::shown::Shown;
+use crate::shown::{Shown, joined};
 
 /// The maximum number of names in a sentence.
 const MAX_NAMED: usize = 5;
@@ -15,21 +15,15 @@ pub(super) struct Listed<'a>(pub(super) &'a [String]);
 
 impl fmt::Display for Listed<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let more = self.0.len().saturating_sub(MAX_NAMED);
-        let named = self.0.iter().take(MAX_NAMED);
-        let last = named.len().saturating_sub(1);
-        for (index, name) in named.enumerate() {
-            f.write_str(match index {
-                0 => "",
-                index if index == last && more == 0 => " and ",
-                _ => ", ",
-            })?;
-            write!(f, "{}", Shown(name))?;
+        match (self.0.split_at_checked(MAX_NAMED), self.0) {
+            (Some((named, more @ [_, ..])), _) => {
+                write!(f, "{} and {} more", joined(named), more.len())
+            }
+            (_, [first @ .., last]) if !first.is_empty() => {
+                write!(f, "{} and {}", joined(first), Shown(last))
+            }
+            (_, names) => f.write_str(&joined(names)),
         }
-        if more > 0 {
-            write!(f, " and {more} more")?;
-        }
-        Ok(())
     }
 }
 

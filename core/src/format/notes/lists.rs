@@ -2,7 +2,8 @@
 
 use alloc::string::String;
 use alloc::vec::Vec;
-use core::fmt;
+
+use derive_more::Display;
 
 use super::Note;
 use crate::Code;
@@ -11,17 +12,27 @@ use crate::seed::is_mistaken_for_comma;
 use crate::shown::{Refused, Shown};
 
 /// A note about a value that looks like a list, but counts as one thing.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, Display)]
 #[non_exhaustive]
 pub enum ListNote {
     /// The path of a log directory looks like several paths.
     #[non_exhaustive]
+    #[display(
+        "'{}' is taken as one log directory. To name several, separate them with commas in \
+         --log-dir.",
+        Shown(path)
+    )]
     Paths {
         /// The path.
         path: String,
     },
     /// The principal or the resource of an access control entry looks like more than a name.
     #[non_exhaustive]
+    #[display(
+        "'{}' of --add-acl number {number} is taken as one name, exactly as it is spelled. Give \
+         one --add-acl for each name, without blanks around the name.",
+        Refused(name)
+    )]
     Names {
         /// The position of the entry on the command line, from 1.
         number: usize,
@@ -30,6 +41,11 @@ pub enum ListNote {
     },
     /// A credential has different values for one key.
     #[non_exhaustive]
+    #[display(
+        "the SCRAM credential of {} has '{key}' more than once, and only the last value counts. \
+         Give each credential its own --add-scram, or its own line in the file.",
+        Refused(user)
+    )]
     CredentialKey {
         /// The user.
         user: String,
@@ -38,6 +54,10 @@ pub enum ListNote {
     },
     /// An access control entry has different values for one key.
     #[non_exhaustive]
+    #[display(
+        "--add-acl number {number} has '{key}' more than once, and only the last value counts. \
+         Give one --add-acl for each value."
+    )]
     EntryKey {
         /// The position of the entry on the command line, from 1.
         number: usize,
@@ -51,36 +71,6 @@ impl ListNote {
         match self {
             Self::Paths { .. } | Self::Names { .. } => Code::ListAsOneValue,
             Self::CredentialKey { .. } | Self::EntryKey { .. } => Code::KeyRepeated,
-        }
-    }
-}
-
-impl fmt::Display for ListNote {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Paths { path } => write!(
-                f,
-                "'{}' is taken as one log directory. To name several, separate them with commas \
-                 in --log-dir.",
-                Shown(path),
-            ),
-            Self::Names { number, name } => write!(
-                f,
-                "'{}' of --add-acl number {number} is taken as one name, exactly as it is \
-                 spelled. Give one --add-acl for each name, without blanks around the name.",
-                Refused(name),
-            ),
-            Self::CredentialKey { user, key } => write!(
-                f,
-                "the SCRAM credential of {} has '{key}' more than once, and only the last value \
-                 counts. Give each credential its own --add-scram, or its own line in the file.",
-                Refused(user),
-            ),
-            Self::EntryKey { number, key } => write!(
-                f,
-                "--add-acl number {number} has '{key}' more than once, and only the last value \
-                 counts. Give one --add-acl for each value.",
-            ),
         }
     }
 }

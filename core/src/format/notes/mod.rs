@@ -10,12 +10,14 @@
 //! | `cluster_id`, `voters`, `seed`, `lists`, `differences` | the notes about these subjects, and their texts |
 //! | `listed` | names in a sentence |
 
+use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
-use core::fmt;
+
+use derive_more::Display;
 
 use crate::log_directories::{EnclosingLogDirectory, MisplacedLog};
-use crate::shown::Shown;
+use crate::shown::{Shown, noun};
 use crate::voters::{Endpoint, ListenerName};
 use crate::{Code, Finding};
 
@@ -40,8 +42,10 @@ pub use on_request::notes_on_request;
 pub use seed::SeedNote;
 pub use voters::VoterNote;
 
+const EMPTY_IT: &str = " Before the first start of the node, empty it to format it again.";
+
 /// A note, with one variant for each cause. Its text is one line, without "Note: ".
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, Display)]
 #[non_exhaustive]
 pub enum Note {
     /// About the id of the cluster.
@@ -51,11 +55,20 @@ pub enum Note {
     /// About the credentials and the access control entries that are seeded.
     Seed(SeedNote),
     /// The quorum mode does not record the address of the controller listener.
+    #[display(
+        "--controller-listener {endpoint} has no effect, since only --standalone records it. \
+         Leave it out, or give --standalone if this node is the only voter."
+    )]
     ControllerListenerUnused {
         /// The address.
         endpoint: Endpoint,
     },
     /// The quorum mode does not record the name of the controller listener.
+    #[display(
+        "--controller-listener-name {} has no effect, since no voter is recorded. Leave it out, \
+         or give --standalone or --initial-controllers.",
+        Shown(name.as_str())
+    )]
     ControllerListenerNameUnused {
         /// The name.
         name: ListenerName,
@@ -63,6 +76,12 @@ pub enum Note {
     /// A data directory holds a metadata log.
     MetadataLogElsewhere(MisplacedLog),
     /// Two spellings of one log directory were given, and Kafka's broker does not start with both.
+    #[display(
+        "{} and {} are the same log directory. A Kafka broker does not start with both \
+         spellings: use only one in log.dirs and metadata.log.dir.",
+        Shown(first),
+        Shown(second)
+    )]
     LogDirectorySpelledTwice {
         /// The first spelling.
         first: String,
@@ -70,11 +89,21 @@ pub enum Note {
         second: String,
     },
     /// All readable directories are formatted already, but others cannot be read.
+    #[display(
+        "{} cannot be read, so it is not known whether {} formatted.",
+        Listed(paths),
+        noun(paths.len(), "it is", "they are")
+    )]
     NotLookedAt {
         /// The directories that cannot be read.
         paths: Vec<String>,
     },
     /// The request differs from the content of a formatted metadata log directory.
+    #[display(
+        "{} was formatted {difference}{}",
+        Shown(path),
+        if difference.needs_a_format() { EMPTY_IT } else { "" }
+    )]
     Difference {
         /// The directory.
         path: String,
@@ -83,16 +112,36 @@ pub enum Note {
     },
     /// The request has records to seed, but the metadata log directory is formatted
     /// already. Its first records are not known.
+    #[display(
+        "the metadata log directory is formatted already, so the credentials, access control \
+         entries and records that were given have no effect."
+    )]
     SeedWithoutEffect,
     /// A directory to be formatted is inside a log directory.
+    #[display(
+        "a directory to be formatted lies inside {path}, {}. A Kafka broker on {path} does not \
+         start if a subdirectory is not a partition.",
+        outer.node_id
+            .map_or("a node's log directory".into(), |id| format!("a log directory of node {id}")),
+        path = Shown(&outer.path)
+    )]
     InsideLogDirectory {
         /// The enclosing log directory.
         outer: EnclosingLogDirectory,
     },
     /// A directory was not synced. Either the platform cannot sync directories, or this user may
     /// not open the directory.
+    #[display(
+        "directories cannot be synced here. The files are synced, but a power failure can undo \
+         the last changes of their names."
+    )]
     DirectoriesNotSynced,
     /// Every user of the machine can read the file of credentials.
+    #[display(
+        "every user of this machine can read the credentials in {}. Allow only its owner to read \
+         it: chmod 600.",
+        Shown(path)
+    )]
     ScramFileExposed {
         /// The path, as it was given.
         path: String,
@@ -104,6 +153,10 @@ pub enum Note {
     /// A [`Difference`](Self::Difference) that only a new format would end, in log directories that
     /// may hold data.
     #[non_exhaustive]
+    #[display(
+        "{} was formatted {difference} Keep it: the log directories may hold data.",
+        Shown(path)
+    )]
     DifferenceBesideData {
         /// The directory.
         path: String,
@@ -148,89 +201,6 @@ impl Note {
                 Self::ClusterId(ClusterIdNote::Generated { id: None })
             }
             other => other,
-        }
-    }
-}
-
-impl fmt::Display for Note {
-    #[expect(clippy::too_many_lines, reason = "an arm for each note")]
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::ClusterId(note) => write!(f, "{note}"),
-            Self::Voters(note) => write!(f, "{note}"),
-            Self::Seed(note) => write!(f, "{note}"),
-            Self::List(note) => write!(f, "{note}"),
-            Self::ControllerListenerUnused { endpoint } => write!(
-                f,
-                "--controller-listener {endpoint} has no effect, since only --standalone records \
-                 it. Leave it out, or give --standalone if this node is the only voter.",
-            ),
-            Self::ControllerListenerNameUnused { name } => write!(
-                f,
-                "--controller-listener-name {} has no effect, since no voter is recorded. Leave it \
-                 out, or give --standalone or --initial-controllers.",
-                Shown(name.as_str()),
-            ),
-            Self::MetadataLogElsewhere(misplaced) => write!(f, "{misplaced}"),
-            Self::LogDirectorySpelledTwice { first, second } => write!(
-                f,
-                "{} and {} are the same log directory. A Kafka broker does not start with both \
-                 spellings: use only one in log.dirs and metadata.log.dir.",
-                Shown(first),
-                Shown(second),
-            ),
-            Self::NotLookedAt { paths } => write!(
-                f,
-                "{} cannot be read, so it is not known whether {} formatted.",
-                Listed(paths),
-                if paths.len() == 1 {
-                    "it is"
-                } else {
-                    "they are"
-                },
-            ),
-            Self::Difference { path, difference } => {
-                write!(f, "{} was formatted {difference}", Shown(path))?;
-                if difference.needs_a_format() {
-                    f.write_str(
-                        " Before the first start of the node, empty it to format it again.",
-                    )?;
-                }
-                Ok(())
-            }
-            Self::DifferenceBesideData { path, difference } => write!(
-                f,
-                "{} was formatted {difference} Keep it: the log directories may hold data.",
-                Shown(path),
-            ),
-            Self::Finding(finding) => write!(f, "{finding}"),
-            Self::SeedWithoutEffect => f.write_str(
-                "the metadata log directory is formatted already, so the credentials, access \
-                 control entries and records that were given have no effect.",
-            ),
-            Self::InsideLogDirectory { outer } => {
-                let path = Shown(&outer.path);
-                write!(f, "a directory to be formatted lies inside {path}, ")?;
-                match outer.node_id {
-                    Some(node_id) => write!(f, "a log directory of node {node_id}")?,
-                    None => f.write_str("a node's log directory")?,
-                }
-                write!(
-                    f,
-                    ". A Kafka broker on {path} does not start if a subdirectory is not a partition."
-                )
-            }
-            Self::DirectoriesNotSynced => f.write_str(
-                "directories cannot be synced here. The files are synced, but a power failure can \
-                 undo the last changes of their names.",
-            ),
-            Self::ScramFileExposed { path } => write!(
-                f,
-                "every user of this machine can read the credentials in {}. Allow only its \
-                 owner to read it: chmod 600.",
-                Shown(path),
-            ),
-            Self::Refused(value) => write!(f, "{value}"),
         }
     }
 }

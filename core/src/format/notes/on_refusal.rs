@@ -4,7 +4,8 @@
 use alloc::borrow::ToOwned as _;
 use alloc::format;
 use alloc::string::String;
-use core::fmt;
+
+use derive_more::Display;
 
 use super::Note;
 use crate::Code;
@@ -15,10 +16,11 @@ use crate::shown::{Refused, Shown, looks_like_a_credential};
 use crate::voters::refused_voter;
 
 /// The value of the command line that was refused.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, Display)]
 #[non_exhaustive]
 pub enum RefusedValue {
     /// A value that is shown.
+    #[display("the refused value is '{}' of {flag}.", Refused(value))]
     Of {
         /// The flag.
         flag: &'static str,
@@ -27,6 +29,7 @@ pub enum RefusedValue {
     },
     /// A value that may hold a secret. Only its position among the values of the flag is
     /// shown.
+    #[display("the refused value is number {number} of {flag}.")]
     Nth {
         /// The flag.
         flag: &'static str,
@@ -34,6 +37,11 @@ pub enum RefusedValue {
         number: usize,
     },
     /// A value that is not stable yet.
+    #[display(
+        "{flag} {} is not stable yet. --unstable-feature-versions-enable allows it: check that \
+         the nodes accept it too.",
+        Refused(value)
+    )]
     Unstable {
         /// The flag.
         flag: &'static str,
@@ -41,6 +49,7 @@ pub enum RefusedValue {
         value: String,
     },
     /// A value that needs a later release.
+    #[display("{} needs --release-version {release} or later.", Shown(what))]
     NeedsRelease {
         /// The flag, with its value. A value that may hold a secret is left out.
         what: String,
@@ -55,32 +64,6 @@ impl RefusedValue {
             Self::Of { .. } | Self::Nth { .. } => Code::RefusedValue,
             Self::Unstable { .. } => Code::RefusedUnstableValue,
             Self::NeedsRelease { .. } => Code::RefusedForTheRelease,
-        }
-    }
-}
-
-impl fmt::Display for RefusedValue {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Of { flag, value } => {
-                write!(f, "the refused value is '{}' of {flag}.", Refused(value))
-            }
-            Self::Nth { flag, number } => {
-                write!(f, "the refused value is number {number} of {flag}.")
-            }
-            Self::Unstable { flag, value } => write!(
-                f,
-                "{flag} {} is not stable yet. --unstable-feature-versions-enable allows it: \
-                 check that the nodes accept it too.",
-                Refused(value),
-            ),
-            Self::NeedsRelease { what, release } => {
-                write!(
-                    f,
-                    "{} needs --release-version {release} or later.",
-                    Shown(what)
-                )
-            }
         }
     }
 }

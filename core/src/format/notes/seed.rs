@@ -1,10 +1,12 @@
 //! The notes about credentials and access control entries that are recorded, but do not have the
 //! effect that their author expects.
 
+use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
-use core::fmt;
 use core::net::{IpAddr, Ipv6Addr};
+
+use derive_more::Display;
 
 use super::Note;
 use crate::Code;
@@ -21,13 +23,24 @@ const CLUSTER: &str = "kafka-cluster";
 /// addresses.
 const FIRST_WITH_RANGES: i16 = 32;
 
+const ANY_ADDRESS: &str = "the IP address of a client, or * for all clients";
+
 /// A note about a credential or an access control entry.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, Display)]
 #[non_exhaustive]
 pub enum SeedNote {
     /// A credential is for a user without a name.
+    #[display(
+        "a SCRAM credential has an empty user name. No client can log in with it: give \
+         name=USER."
+    )]
     NoUser,
     /// The principal of an entry has no type.
+    #[display(
+        "the principal '{}' of --add-acl number {number} has no type, and Kafka's authorizer \
+         fails on it. Give TYPE:NAME, such as User:alice.",
+        Shown(principal)
+    )]
     NoPrincipalType {
         /// The position of the entry on the command line, from 1.
         number: usize,
@@ -35,6 +48,11 @@ pub enum SeedNote {
         principal: String,
     },
     /// The host of an entry is neither `*` nor an IP address as Java spells it.
+    #[display(
+        "the host '{}' of --add-acl number {number} matches no client. Give {}.",
+        Shown(host),
+        spelled.as_ref().map_or(ANY_ADDRESS.into(), |one| format!("{one}, as Kafka spells it"))
+    )]
     NoClientAddress {
         /// The position of the entry on the command line, from 1.
         number: usize,
@@ -45,6 +63,11 @@ pub enum SeedNote {
     },
     /// The host of an entry is a range of addresses, and the `metadata.version` allows brokers that
     /// do not support ranges (KIP-1276).
+    #[display(
+        "the host '{}' of --add-acl number {number} is a range of addresses. Brokers before \
+         Kafka 4.4 match no client with it. Give single addresses, or * for all clients.",
+        Shown(host)
+    )]
     AddressRange {
         /// The position of the entry on the command line, from 1.
         number: usize,
@@ -52,6 +75,11 @@ pub enum SeedNote {
         host: String,
     },
     /// The resource of an entry has an empty name. Kafka's own tools refuse such an entry.
+    #[display(
+        "the resource of --add-acl number {number} has no name, so it matches {}. Give the name \
+         of the resource, or * for all resources of the type.",
+        if *pattern_type == PatternType::Literal { "nothing" } else { "every resource of the type" }
+    )]
     NoResource {
         /// The position of the entry on the command line, from 1.
         number: usize,
@@ -59,6 +87,11 @@ pub enum SeedNote {
         pattern_type: PatternType,
     },
     /// An entry is about a cluster that Kafka does not know.
+    #[display(
+        "the resource 'Cluster:{}' of --add-acl number {number} has no effect. Give \
+         Cluster:{CLUSTER}, whatever the id of the cluster is.",
+        Shown(name)
+    )]
     OtherCluster {
         /// The position of the entry on the command line, from 1.
         number: usize,
@@ -76,63 +109,6 @@ impl SeedNote {
             Self::AddressRange { .. } => Code::EntryForAddressRange,
             Self::NoResource { .. } => Code::EntryWithoutResource,
             Self::OtherCluster { .. } => Code::EntryForNoCluster,
-        }
-    }
-}
-
-impl fmt::Display for SeedNote {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::NoUser => f.write_str(
-                "a SCRAM credential has an empty user name. No client can log in with it: give \
-                 name=USER.",
-            ),
-            Self::NoPrincipalType { number, principal } => write!(
-                f,
-                "the principal '{}' of --add-acl number {number} has no type, and Kafka's \
-                 authorizer fails on it. Give TYPE:NAME, such as User:alice.",
-                Shown(principal),
-            ),
-            Self::NoClientAddress {
-                number,
-                host,
-                spelled,
-            } => {
-                let host = Shown(host);
-                write!(
-                    f,
-                    "the host '{host}' of --add-acl number {number} matches no client. "
-                )?;
-                match spelled {
-                    Some(spelled) => write!(f, "Give {spelled}, as Kafka spells it."),
-                    None => f.write_str("Give the IP address of a client, or * for all clients."),
-                }
-            }
-            Self::AddressRange { number, host } => write!(
-                f,
-                "the host '{}' of --add-acl number {number} is a range of addresses. Brokers \
-                 before Kafka 4.4 match no client with it. Give single addresses, or * for all \
-                 clients.",
-                Shown(host),
-            ),
-            Self::NoResource {
-                number,
-                pattern_type,
-            } => write!(
-                f,
-                "the resource of --add-acl number {number} has no name, so it matches {}. Give \
-                 the name of the resource, or * for all resources of the type.",
-                match pattern_type {
-                    PatternType::Literal => "nothing",
-                    PatternType::Prefixed => "every resource of the type",
-                },
-            ),
-            Self::OtherCluster { number, name } => write!(
-                f,
-                "the resource 'Cluster:{}' of --add-acl number {number} has no effect. Give \
-                 Cluster:{CLUSTER}, whatever the id of the cluster is.",
-                Shown(name),
-            ),
         }
     }
 }

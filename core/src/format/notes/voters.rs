@@ -5,7 +5,8 @@ use alloc::collections::BTreeMap;
 use alloc::format;
 use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
-use core::fmt;
+
+use derive_more::Display;
 
 use super::Note;
 use super::listed::Listed;
@@ -16,10 +17,15 @@ use crate::shown::Shown;
 use crate::voters::{Endpoint, Voter, VoterSet, is_host, is_own_machine};
 
 /// A note about the voters that are recorded.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, Display)]
 #[non_exhaustive]
 pub enum VoterNote {
     /// Several voters have the same directory id.
+    #[display(
+        "voters {} of --initial-controllers have the same directory id {directory_id}. Give each \
+         the id of its own directory.",
+        Listed(voters)
+    )]
     SameDirectoryId {
         /// The node ids of these voters.
         voters: Vec<String>,
@@ -27,6 +33,11 @@ pub enum VoterNote {
         directory_id: DirectoryId,
     },
     /// Several voters have the same address.
+    #[display(
+        "voters {} of --initial-controllers have the same address {endpoint}. Give each the \
+         address that its controller listens on.",
+        Listed(voters)
+    )]
     SameAddress {
         /// The node ids of these voters.
         voters: Vec<String>,
@@ -34,17 +45,31 @@ pub enum VoterNote {
         endpoint: Endpoint,
     },
     /// This node is not one of the voters.
+    #[display(
+        "node {node_id} is not one of the voters of --initial-controllers. Add it to them, or \
+         give --no-initial-controllers if it is a broker or joins the voters later."
+    )]
     NotAVoter {
         /// The id of this node.
         node_id: NodeId,
     },
     /// A voter has an address by which each machine reaches only itself. This node is not the only
     /// voter.
+    #[display(
+        "--initial-controllers has {}. By such an address, each machine reaches only itself. \
+         Unless all nodes run on one machine, give hosts that every node can resolve.",
+        Listed(voters)
+    )]
     OwnMachine {
         /// Each voter, and its host.
         voters: Vec<String>,
     },
     /// The host of a voter is neither a host name nor an IP address.
+    #[display(
+        "voter {node_id} of {flag} has the host '{}', which is neither a host name nor an IP \
+         address. No node finds the voter: correct the host.",
+        Shown(host)
+    )]
     NoHost {
         /// The flag that has the host.
         flag: &'static str,
@@ -54,6 +79,10 @@ pub enum VoterNote {
         host: String,
     },
     /// The port of a voter is 0.
+    #[display(
+        "voter {node_id} of --initial-controllers has port 0, on which nothing listens. Give the \
+         port of its controller."
+    )]
     NoPort {
         /// The node id of the voter.
         node_id: i32,
@@ -69,55 +98,6 @@ impl VoterNote {
             Self::OwnMachine { .. } => Code::VotersOnOwnMachine,
             Self::NoHost { .. } => Code::VoterWithoutHost,
             Self::NoPort { .. } => Code::VoterWithoutPort,
-        }
-    }
-}
-
-impl fmt::Display for VoterNote {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::SameDirectoryId {
-                voters,
-                directory_id,
-            } => write!(
-                f,
-                "voters {} of --initial-controllers have the same directory id {directory_id}. \
-                 Give each the id of its own directory.",
-                Listed(voters),
-            ),
-            Self::SameAddress { voters, endpoint } => write!(
-                f,
-                "voters {} of --initial-controllers have the same address {endpoint}. Give each \
-                 the address that its controller listens on.",
-                Listed(voters),
-            ),
-            Self::NotAVoter { node_id } => write!(
-                f,
-                "node {node_id} is not one of the voters of --initial-controllers. Add it to them, \
-                 or give --no-initial-controllers if it is a broker or joins the voters later.",
-            ),
-            Self::OwnMachine { voters } => write!(
-                f,
-                "--initial-controllers has {}. By such an address, each machine reaches only \
-                 itself. Unless all nodes run on one machine, give hosts that every node can \
-                 resolve.",
-                Listed(voters),
-            ),
-            Self::NoHost {
-                flag,
-                node_id,
-                host,
-            } => write!(
-                f,
-                "voter {node_id} of {flag} has the host '{}', which is neither a host name nor an \
-                 IP address. No node finds the voter: correct the host.",
-                Shown(host),
-            ),
-            Self::NoPort { node_id } => write!(
-                f,
-                "voter {node_id} of --initial-controllers has port 0, on which nothing listens. \
-                 Give the port of its controller.",
-            ),
         }
     }
 }

@@ -4,7 +4,6 @@
 use alloc::borrow::ToOwned as _;
 use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
-use core::fmt::Write as _;
 
 use alloc::{format, vec};
 use sha2::{Digest as _, Sha256};
@@ -257,7 +256,10 @@ impl Contents {
             name,
             size_bytes: bytes.len(),
             readers,
-            sha256: hexadecimal(&Sha256::digest(bytes)),
+            sha256: Sha256::digest(bytes)
+                .0
+                .map(|byte| format!("{byte:02x}"))
+                .concat(),
         };
         let bootstrap = self.bootstrap.iter().map(|file| {
             let name = match file.name {
@@ -314,15 +316,6 @@ impl Contents {
         let name = meta_properties::TEMPORARY_FILE_NAME;
         steps.write_file(place, name, self.marker.clone());
     }
-}
-
-fn hexadecimal(bytes: &[u8]) -> String {
-    let mut text = String::with_capacity(bytes.len().saturating_mul(2));
-    for byte in bytes {
-        // Writing to memory doesn't fail.
-        write!(text, "{byte:02x}").ok();
-    }
-    text
 }
 
 /// Returns the control records of a dynamic quorum. If the voters are not known, their record is

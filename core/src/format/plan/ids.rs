@@ -132,10 +132,7 @@ fn metadata_directory_id(
 
 /// Returns the directory ids that a generated id must not repeat.
 fn taken(request: &Request, survey: &Survey) -> BTreeSet<DirectoryId> {
-    let formatted = survey
-        .formatted()
-        .filter_map(|(_, properties)| properties.directory_id());
-    let mut taken: BTreeSet<DirectoryId> = ordered::tree(formatted.chain(request.directory_id));
+    let mut taken: BTreeSet<_> = ordered::tree(survey.directory_ids().chain(request.directory_id));
     if let Quorum::InitialControllers(voters) = &request.quorum {
         taken.extend(voters.iter().map(|voter| DirectoryId(voter.directory_id)));
     }

@@ -53,9 +53,7 @@ impl Plan {
 
     /// Returns the path of a directory that a step refers to.
     pub fn path(&self, place: Place) -> &str {
-        self.places
-            .get(place.0)
-            .map_or("", |origin| origin.path.as_str())
+        place.path(&self.places)
     }
 }
 

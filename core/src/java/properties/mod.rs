@@ -6,6 +6,5 @@ mod reader;
 mod writer;
 
 pub use date::{LAST_SECOND, java_date};
-pub(crate) use date::{SECONDS_A_DAY, civil_from_days};
 pub use reader::{PropertiesError, load, load_with_lines};
 pub use writer::store;

@@ -312,10 +312,7 @@ impl<'a> Run<'a> {
     }
 
     pub(super) fn path(&self, place: Place) -> String {
-        self.places
-            .get(place.0)
-            .map(|origin| origin.path.clone())
-            .unwrap_or_default()
+        place.path(self.places).into()
     }
 }
 

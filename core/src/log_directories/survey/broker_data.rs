@@ -13,7 +13,7 @@ use crate::layout::{
 };
 use crate::ordered;
 use crate::partition_name::PartitionName;
-use crate::shown::Shown;
+use crate::shown::{counted, joined};
 
 /// The maximum number of topics in a message.
 const MOST_TOPICS: usize = 5;
@@ -86,16 +86,9 @@ impl fmt::Display for BrokerData {
         if self.more {
             f.write_str("at least ")?;
         }
-        let noun = if self.partitions == 1 {
-            "partition"
-        } else {
-            "partitions"
-        };
-        write!(f, "{} {noun} of ", self.partitions)?;
-        for (index, topic) in self.topics.iter().take(MOST_TOPICS).enumerate() {
-            let comma = if index == 0 { "" } else { ", " };
-            write!(f, "{comma}{}", Shown(topic))?;
-        }
+        let count = counted(self.partitions, "partition", "partitions");
+        let topics = joined(self.topics.iter().take(MOST_TOPICS));
+        write!(f, "{count} of {topics}")?;
         if self.more || self.topics.len() > MOST_TOPICS {
             f.write_str(" and more")?;
         }

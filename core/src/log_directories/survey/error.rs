@@ -10,7 +10,7 @@ use crate::Code;
 use crate::filesystem::{Entry, FsError, Holder, join};
 use crate::layout::{BROKER_LOCK, LOST_AND_FOUND};
 use crate::meta_properties::FILE_NAME;
-use crate::shown::Shown;
+use crate::shown::{Shown, joined};
 
 /// The maximum number of foreign entries that a refusal names.
 const MOST_NAMED: usize = 5;
@@ -141,15 +141,11 @@ impl fmt::Display for ForeignDirectory {
                 Shown(&self.path)
             );
         }
+        let (path, names) = (Shown(&self.path), joined(&self.entries));
         write!(
             f,
-            "Log directory {} is not empty, and has no meta.properties: it holds ",
-            Shown(&self.path)
+            "Log directory {path} is not empty, and has no meta.properties: it holds {names}"
         )?;
-        for (index, name) in self.entries.iter().enumerate() {
-            let comma = if index == 0 { "" } else { ", " };
-            write!(f, "{comma}{}", Shown(name))?;
-        }
         if self.more {
             f.write_str(" and more")?;
         }

@@ -183,6 +183,11 @@ impl Survey {
             })
     }
 
+    /// Lists the directory ids in use, which must not be generated again.
+    pub(crate) fn directory_ids(&self) -> impl Iterator<Item = crate::ids::DirectoryId> {
+        self.formatted().filter_map(|(_, one)| one.directory_id())
+    }
+
     /// Returns whether the cluster id of a formatted directory has exactly this text.
     pub(crate) fn has_cluster_id(&self, text: &str) -> bool {
         self.formatted()

@@ -125,12 +125,12 @@ fn record(control_type: ControlType, mut fields: Struct) -> Result<ControlRecord
             level: fields.int("kRaftVersion")?,
         },
         ControlType::KRaftVoters => ControlRecord::KRaftVoters {
-            voters: fields.parts("voters", voter)?,
+            voters: fields.each("voters", voter)?,
         },
         ControlType::LeaderChange => ControlRecord::LeaderChange(LeaderChange {
             leader_id: fields.node_id("leaderId")?,
-            voters: fields.parts("voters", voter_id)?,
-            granting_voters: fields.parts("grantingVoters", voter_id)?,
+            voters: fields.each("voters", voter_id)?,
+            granting_voters: fields.each("grantingVoters", voter_id)?,
         }),
     })
 }
@@ -149,11 +149,11 @@ fn voter_value(voter: &VoterRecord) -> Result<Value, EncodeError> {
 }
 
 fn voter(mut fields: Struct) -> Result<VoterRecord, FieldError> {
-    let mut feature = fields.part("kRaftVersionFeature")?;
+    let mut feature: Struct = fields.take("kRaftVersionFeature")?;
     Ok(VoterRecord {
         voter_id: fields.node_id("voterId")?,
-        directory_id: fields.uuid("voterDirectoryId")?,
-        endpoints: fields.parts("endpoints", endpoint)?,
+        directory_id: fields.take("voterDirectoryId")?,
+        endpoints: fields.each("endpoints", endpoint)?,
         kraft_version_min: feature.int("minSupportedVersion")?,
         kraft_version_max: feature.int("maxSupportedVersion")?,
     })
@@ -169,8 +169,8 @@ fn endpoint_value(endpoint: &VoterEndpoint) -> Value {
 
 pub(crate) fn endpoint(mut fields: Struct) -> Result<VoterEndpoint, FieldError> {
     Ok(VoterEndpoint {
-        name: fields.string("name")?,
-        host: fields.string("host")?,
+        name: fields.take("name")?,
+        host: fields.take("host")?,
         port: fields.int("port")?,
     })
 }

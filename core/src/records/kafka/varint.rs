@@ -12,10 +12,11 @@ pub(crate) fn write_unsigned(out: &mut Vec<u8>, value: u32) {
     write_bits(out, u64::from(value));
 }
 
-/// Writes a zigzag 32-bit integer, 1 to 5 bytes.
-pub(crate) fn write_signed(out: &mut Vec<u8>, value: i32) {
-    let zigzag = (value << 1) ^ (value >> 31);
-    write_unsigned(out, zigzag.cast_unsigned());
+/// Writes a zigzag integer: 1 to 5 bytes for 32 bits, and up to 10 for 64 bits.
+#[doc(hidden)]
+pub fn write_signed(out: &mut Vec<u8>, value: impl Into<i64>) {
+    let value: i64 = value.into();
+    write_bits(out, ((value << 1) ^ (value >> 63)).cast_unsigned());
 }
 
 /// Reads an unsigned 32-bit integer and steps over it. As in Kafka, the bits beyond the

@@ -25,44 +25,20 @@ const UUID_LENGTH: usize = 16;
 const NO_NODE: u64 = u64::MAX;
 
 /// A writer of the fields of a payload.
+#[derive(Default)]
 pub(crate) struct Writer {
     out: Vec<u8>,
 }
 
 impl Writer {
-    /// Creates an empty writer.
-    pub(crate) const fn new() -> Self {
-        Self { out: Vec::new() }
-    }
-
     /// Returns the bytes that were written.
     pub(crate) fn into_bytes(self) -> Vec<u8> {
         self.out
     }
 
-    /// Writes a 16-bit integer.
-    pub(crate) fn i16(&mut self, value: i16) {
-        self.out.extend_from_slice(&value.to_le_bytes());
-    }
-
-    /// Writes a 32-bit integer.
-    pub(crate) fn i32(&mut self, value: i32) {
-        self.out.extend_from_slice(&value.to_le_bytes());
-    }
-
-    /// Writes an unsigned 32-bit integer, or the index of a variant.
-    pub(crate) fn u32(&mut self, value: u32) {
-        self.out.extend_from_slice(&value.to_le_bytes());
-    }
-
-    /// Writes a 64-bit integer.
-    pub(crate) fn i64(&mut self, value: i64) {
-        self.out.extend_from_slice(&value.to_le_bytes());
-    }
-
-    /// Writes a 64-bit floating-point number.
-    pub(crate) fn f64(&mut self, value: f64) {
-        self.out.extend_from_slice(&value.to_le_bytes());
+    /// Writes a number, or the index of a variant, from its little-endian bytes.
+    pub(crate) fn number<const N: usize>(&mut self, bytes: [u8; N]) {
+        self.out.extend_from_slice(&bytes);
     }
 
     /// Writes an optional value. `write` writes the value itself.

@@ -9,7 +9,6 @@ mod tests;
 
 use alloc::string::String;
 use alloc::vec::Vec;
-use core::fmt;
 use core::str::FromStr;
 
 use zeroize::Zeroizing;
@@ -36,15 +35,18 @@ const MOST_ITERATIONS: u32 = 16_384;
 
 /// A requested SCRAM credential: a user and a secret.
 ///
-/// Its [`Debug`](fmt::Debug) form shows only the mechanism and the iterations. The buffers
+/// Its `Debug` form shows only the mechanism and the iterations. The buffers
 /// of the secret are overwritten when they are dropped. The text that was parsed is not
 /// overwritten: only the caller can do this.
-#[derive(Clone, PartialEq, Eq)]
+#[derive(Clone, PartialEq, Eq, derive_more::Debug)]
 pub struct ScramSpecification {
+    #[debug(skip)]
     user: String,
     mechanism: ScramMechanism,
+    #[debug(skip)]
     secret: Secret,
     iterations: u32,
+    #[debug(skip)]
     repeated: RepeatedKey,
 }
 
@@ -196,15 +198,6 @@ impl ScramSpecification {
                 keys::derive_keys(self.mechanism, salted_password)
             }
         }
-    }
-}
-
-impl fmt::Debug for ScramSpecification {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("ScramSpecification")
-            .field("mechanism", &self.mechanism)
-            .field("iterations", &self.iterations)
-            .finish_non_exhaustive()
     }
 }
 

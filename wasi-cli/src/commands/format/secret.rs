@@ -1,13 +1,13 @@
 //! Text of the command line that may hold a secret.
 
 use std::convert::Infallible;
-use std::fmt;
 use std::str::FromStr;
 
 use zeroize::Zeroizing;
 
 /// Text that is never shown, and that is overwritten when it is dropped.
-#[derive(Clone)]
+#[derive(Clone, derive_more::Debug)]
+#[debug("(not shown)")]
 pub(crate) struct SecretText(Zeroizing<String>);
 
 impl SecretText {
@@ -25,11 +25,5 @@ impl FromStr for SecretText {
 
     fn from_str(text: &str) -> Result<Self, Infallible> {
         Ok(Self::new(text))
-    }
-}
-
-impl fmt::Debug for SecretText {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("(not shown)")
     }
 }

@@ -12,32 +12,35 @@ pub const HEADER_LENGTH: usize = 61;
 pub(crate) const PREFIX_LENGTH: usize = 12;
 
 /// The number of bytes at the beginning of a batch that the checksum does not cover.
-pub(crate) const UNCHECKED_LENGTH: usize = 21;
+#[doc(hidden)]
+pub const UNCHECKED_LENGTH: usize = 21;
 
 /// The magic of every batch of a metadata log.
 pub(crate) const MAGIC: i8 = 2;
 
 /// The header of a batch.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) struct BatchHeader {
-    pub(crate) base_offset: i64,
-    pub(crate) length: i32,
-    pub(crate) partition_leader_epoch: i32,
-    pub(crate) magic: i8,
-    pub(crate) checksum: u32,
-    pub(crate) attributes: Attributes,
-    pub(crate) last_offset_delta: i32,
-    pub(crate) base_timestamp_ms: i64,
-    pub(crate) max_timestamp_ms: i64,
-    pub(crate) producer_id: i64,
-    pub(crate) producer_epoch: i16,
-    pub(crate) base_sequence: i32,
-    pub(crate) count: i32,
+#[doc(hidden)]
+pub struct BatchHeader {
+    pub base_offset: i64,
+    pub length: i32,
+    pub partition_leader_epoch: i32,
+    pub magic: i8,
+    pub checksum: u32,
+    pub attributes: Attributes,
+    pub last_offset_delta: i32,
+    pub base_timestamp_ms: i64,
+    pub max_timestamp_ms: i64,
+    pub producer_id: i64,
+    pub producer_epoch: i16,
+    pub base_sequence: i32,
+    pub count: i32,
 }
 
+#[doc(hidden)]
 impl BatchHeader {
     /// Reads the header at the beginning of `bytes`.
-    pub(crate) fn read(bytes: &[u8]) -> Result<Self, FieldError> {
+    pub fn read(bytes: &[u8]) -> Result<Self, FieldError> {
         let header: [u8; HEADER_LENGTH] = Reader::new(bytes).chunk()?;
         let mut reader = Reader::new(&header);
         Ok(Self {
@@ -59,7 +62,7 @@ impl BatchHeader {
 
     /// Returns the size of the whole batch, or `None` if the stated length is too small for
     /// a header.
-    pub(crate) fn size(&self) -> Option<usize> {
+    pub fn size(&self) -> Option<usize> {
         usize::try_from(self.length)
             .ok()
             .and_then(|length| length.checked_add(PREFIX_LENGTH))

@@ -3,7 +3,8 @@
 //! The lengths and deltas in the records are zigzag varints.
 
 use alloc::vec::Vec;
-use core::fmt;
+
+use derive_more::Display;
 
 use super::error::EncodeError;
 use crate::records::crc::crc32c;
@@ -11,10 +12,11 @@ use crate::records::crc::crc32c;
 mod header;
 mod record;
 
-pub use header::HEADER_LENGTH;
-pub(crate) use header::{BatchHeader, MAGIC, PREFIX_LENGTH, UNCHECKED_LENGTH};
-pub use record::Record;
-use record::int;
+pub use header::{BatchHeader, HEADER_LENGTH, UNCHECKED_LENGTH};
+pub(crate) use header::{MAGIC, PREFIX_LENGTH};
+pub use record::{Record, int, write_part};
+// The deprecated batches of the crate `krabka-format` are made of the same parts.
+pub use super::{message::Reader, varint::write_signed};
 
 /// The maximum size of a batch in a metadata log or a snapshot, including its header
 /// (`KafkaRaftClient.MAX_BATCH_SIZE_BYTES`).
@@ -92,7 +94,8 @@ impl Attributes {
 }
 
 /// The compression of a batch's records.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Display)]
+#[display(rename_all = "lowercase")]
 pub enum Compression {
     /// gzip.
     Gzip,
@@ -103,19 +106,8 @@ pub enum Compression {
     /// Zstandard.
     Zstd,
     /// A codec that Kafka does not have.
+    #[display("the unknown codec {_0}")]
     Unknown(i16),
-}
-
-impl fmt::Display for Compression {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(match self {
-            Self::Gzip => "gzip",
-            Self::Snappy => "snappy",
-            Self::Lz4 => "lz4",
-            Self::Zstd => "zstd",
-            Self::Unknown(id) => return write!(f, "the unknown codec {id}"),
-        })
-    }
 }
 
 impl Batch {
@@ -125,6 +117,16 @@ impl Batch {
     ///
     /// [`EncodeError::FieldTooLong`] if a length exceeds Java's `int`.
     pub fn encode(&self) -> Result<Vec<u8>, EncodeError> {
+        self.encode_with(&self.records, Record::encode_to)
+    }
+
+    /// Encodes the batch with other records.
+    #[doc(hidden)]
+    pub fn encode_with<R>(
+        &self,
+        records: &[R],
+        encode: fn(&R, &mut Vec<u8>) -> Result<(), EncodeError>,
+    ) -> Result<Vec<u8>, EncodeError> {
         let mut checked = Vec::new();
         checked.extend_from_slice(&self.attributes.0.to_be_bytes());
         checked.extend_from_slice(&self.last_offset_delta.to_be_bytes());
@@ -133,9 +135,9 @@ impl Batch {
         checked.extend_from_slice(&self.producer_id.to_be_bytes());
         checked.extend_from_slice(&self.producer_epoch.to_be_bytes());
         checked.extend_from_slice(&self.base_sequence.to_be_bytes());
-        checked.extend_from_slice(&int("records", self.records.len())?.to_be_bytes());
-        for record in &self.records {
-            record.encode_to(&mut checked)?;
+        checked.extend_from_slice(&int("records", records.len())?.to_be_bytes());
+        for record in records {
+            encode(record, &mut checked)?;
         }
 
         let size = checked.len().saturating_add(UNCHECKED_LENGTH);

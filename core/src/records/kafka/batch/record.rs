@@ -1,34 +1,25 @@
 //! The records of a batch. The record, its key and its value each begin with their length,
 //! which is a zigzag varint.
 
+use alloc::format;
 use alloc::vec::Vec;
-use core::fmt;
 
 use crate::records::kafka::error::EncodeError;
 use crate::records::kafka::varint;
-use crate::records::undisclosed::Undisclosed;
 
 /// A record of a batch. It has no headers, and its time stamp is that of the batch. Its
-/// [`Debug`](fmt::Debug) form shows only the lengths of key and value, because they may
+/// `Debug` form shows only the lengths of key and value, because they may
 /// contain a credential.
-#[derive(Clone, PartialEq, Eq, Default)]
+#[derive(Clone, PartialEq, Eq, Default, derive_more::Debug)]
 pub struct Record {
     /// The offset, less the batch's base offset.
     pub offset_delta: i32,
     /// The key.
+    #[debug("{}", key.as_ref().map_or("None".into(), |v| format!("Some(<{} bytes>)", v.len())))]
     pub key: Option<Vec<u8>>,
     /// The value.
+    #[debug("{}", value.as_ref().map_or("None".into(), |v| format!("Some(<{} bytes>)", v.len())))]
     pub value: Option<Vec<u8>>,
-}
-
-impl fmt::Debug for Record {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("Record")
-            .field("offset_delta", &self.offset_delta)
-            .field("key", &self.key.as_deref().map(Undisclosed))
-            .field("value", &self.value.as_deref().map(Undisclosed))
-            .finish()
-    }
 }
 
 impl Record {
@@ -51,7 +42,8 @@ impl Record {
 
 /// Writes a part of a record: its length as a zigzag varint, then its bytes. The length of
 /// `None` is −1.
-fn write_part(
+#[doc(hidden)]
+pub fn write_part(
     out: &mut Vec<u8>,
     field: &'static str,
     part: Option<&[u8]>,
@@ -66,6 +58,7 @@ fn write_part(
 }
 
 /// Converts a length to Java's `int`.
-pub(super) fn int(field: &'static str, length: usize) -> Result<i32, EncodeError> {
+#[doc(hidden)]
+pub fn int(field: &'static str, length: usize) -> Result<i32, EncodeError> {
     i32::try_from(length).map_err(|_| EncodeError::FieldTooLong(field))
 }

@@ -4,15 +4,14 @@
 use alloc::boxed::Box;
 use alloc::vec::Vec;
 
-use crc::{CRC_32_ISO_HDLC, Crc, Digest};
+use crc::Digest;
 use miniz_oxide::inflate::stream::{InflateState, inflate};
 use miniz_oxide::{DataFormat, MZError, MZFlush, MZStatus};
 
 use super::Decode;
 use super::error::DecompressError;
+use crate::records::crc::CRC_32;
 use crate::records::kafka::message::{FieldError, Reader};
-
-static CRC_32: Crc<u32> = Crc::<u32>::new(&CRC_32_ISO_HDLC);
 
 const MAGIC: [u8; 2] = [0x1f, 0x8b];
 const DEFLATE: u8 = 8;

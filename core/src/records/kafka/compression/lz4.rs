@@ -5,8 +5,8 @@ use alloc::vec::Vec;
 
 use twox_hash::XxHash32;
 
+use super::Decode;
 use super::error::DecompressError;
-use super::{Decode, repeat};
 use crate::records::kafka::message::{FieldError, Reader};
 
 const MAGIC: u32 = 0x184d_2204;
@@ -21,8 +21,8 @@ const VERSION: u8 = 1;
 /// The bit in a block's size that marks an uncompressed block.
 const IS_PLAIN: u32 = 1 << 31;
 
-/// The minimum length of a match. The stored lengths do not include it.
-const LEAST_MATCH: usize = 4;
+/// The maximum number of bytes that one byte of a block can decompress to.
+const MOST_PER_BYTE: usize = 255;
 
 /// The frame of a batch. As in Kafka, bytes after the frame are not read.
 pub(super) struct Frame<'a> {
@@ -95,45 +95,10 @@ impl Decode for Frame<'_> {
             out.extend_from_slice(block);
             return Ok(true);
         }
-        let end = out.len().saturating_add(max);
-        decompress(block, end, out)
-            .map(|()| true)
-            .ok_or(DecompressError::Lz4)
+        let most = max.min(size.saturating_mul(MOST_PER_BYTE));
+        out.extend(lz4_flex::block::decompress(block, most).or(Err(DecompressError::Lz4))?);
+        Ok(true)
     }
-}
-
-/// Decompresses a block, which must not make `out` longer than `end`. A block
-/// consists of sequences: literals, then a match. The last sequence has no
-/// match.
-fn decompress(block: &[u8], end: usize, out: &mut Vec<u8>) -> Option<()> {
-    let begin = out.len();
-    let mut block = Reader::new(block);
-    loop {
-        let [token] = block.chunk().ok()?;
-        let literals = length(&mut block, token >> 4)?;
-        out.extend_from_slice(block.raw(literals).ok()?);
-        if block.rest().is_empty() {
-            return (out.len() <= end).then_some(());
-        }
-        let distance = usize::from(block.chunk().map(u16::from_le_bytes).ok()?);
-        let length = length(&mut block, token & 0x0f)?.saturating_add(LEAST_MATCH);
-        if length > end.saturating_sub(out.len()) {
-            return None;
-        }
-        repeat(out, begin, distance, length)?;
-    }
-}
-
-/// Reads the rest of a length. `first` is the part of the length in the token.
-fn length(block: &mut Reader<'_>, first: u8) -> Option<usize> {
-    let mut length = usize::from(first);
-    let mut goes_on = first == 0x0f;
-    while goes_on {
-        let [more] = block.chunk().ok()?;
-        length = length.saturating_add(usize::from(more));
-        goes_on = more == u8::MAX;
-    }
-    Some(length)
 }
 
 fn number(rest: &mut Reader<'_>) -> Result<u32, DecompressError> {

@@ -2,12 +2,11 @@
 //! members, the blocks of snappy-java, LZ4 frames and Zstandard frames.
 //!
 //! A [`Decompressor`] yields one part at a time, so its memory is bounded, however large
-//! the decompressed records are. Libraries read DEFLATE and Zstandard; the blocks of Snappy
-//! and LZ4 are simple enough to read here.
+//! the decompressed records are. Libraries read the blocks, except those of Snappy: its
+//! library needs `std`.
 
 use alloc::boxed::Box;
 use alloc::vec::Vec;
-use core::fmt;
 
 use super::batch::Compression;
 
@@ -27,6 +26,8 @@ pub use error::DecompressError;
 pub const MAX_HELD_BYTES: usize = 32 << 20;
 
 /// A decompressor of the records of one batch.
+#[derive(derive_more::Debug)]
+#[debug("Decompressor {{ .. }}")]
 pub struct Decompressor<'a>(Box<dyn Decode + 'a>);
 
 /// The interface that every codec implements.
@@ -60,27 +61,4 @@ impl<'a> Decompressor<'a> {
     pub fn next_part(&mut self, out: &mut Vec<u8>) -> Result<bool, DecompressError> {
         self.0.next_part(out)
     }
-}
-
-impl fmt::Debug for Decompressor<'_> {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("Decompressor").finish_non_exhaustive()
-    }
-}
-
-/// Copies `length` bytes to the end of `out`. The copied bytes begin `distance` bytes
-/// before the end. If `distance` is less than `length`, these bytes are repeated. Returns
-/// `None` if `distance` is 0 or reaches back beyond the position `block`.
-fn repeat(out: &mut Vec<u8>, block: usize, distance: usize, length: usize) -> Option<()> {
-    let from = out.len().checked_sub(distance)?;
-    if distance == 0 || from < block {
-        return None;
-    }
-    let mut left = length;
-    while left > 0 {
-        let part = left.min(out.len().saturating_sub(from));
-        out.extend_from_within(from..from.saturating_add(part));
-        left = left.saturating_sub(part);
-    }
-    Some(())
 }

@@ -4,8 +4,8 @@
 use alloc::vec::Vec;
 
 use super::error::DecompressError;
-use super::{Decode, MAX_HELD_BYTES, repeat};
-use crate::records::kafka::message::{FieldError, Reader};
+use super::{Decode, MAX_HELD_BYTES};
+use crate::records::kafka::message::Reader;
 
 /// The magic of a snappy-java stream. Two version numbers follow the magic in the header.
 const MAGIC: &[u8; 8] = b"\x82SNAPPY\0";
@@ -63,7 +63,7 @@ impl Decode for Blocks<'_> {
             return Ok(false);
         };
         let mut block = Reader::new(block);
-        let length = block.unsigned_varint().map_err(corrupt)?;
+        let length = block.unsigned_varint().or(Err(DecompressError::Snappy))?;
         let length = usize::try_from(length).unwrap_or(usize::MAX);
         if length > block.rest().len().saturating_mul(MOST_PER_BYTE) {
             return Err(DecompressError::Snappy);
@@ -71,93 +71,58 @@ impl Decode for Blocks<'_> {
         if length > MAX_HELD_BYTES {
             return Err(DecompressError::TooMuchMemory);
         }
-        decompress(&mut block, length, out).map(|()| true)
+        decompress(&mut block, length, out).ok_or(DecompressError::Snappy)?;
+        Ok(true)
     }
 }
 
-/// Decompresses a block to `length` bytes.
-fn decompress(
-    block: &mut Reader<'_>,
-    length: usize,
-    out: &mut Vec<u8>,
-) -> Result<(), DecompressError> {
-    let begin = out.len();
+/// Decompresses a block to `length` bytes. Each element begins with a tag, whose two lowest bits
+/// tell a literal from three kinds of copy.
+fn decompress(block: &mut Reader<'_>, length: usize, out: &mut Vec<u8>) -> Option<()> {
+    let (begin, end) = (out.len(), out.len().checked_add(length)?);
     out.reserve(length);
-    while !block.rest().is_empty() {
-        let element = Element::read(block).map_err(corrupt)?;
-        let left = length.saturating_sub(out.len().saturating_sub(begin));
-        let is_whole = match element {
-            Element::Literal(bytes) => {
-                let fits = bytes.len() <= left;
-                if fits {
-                    out.extend_from_slice(bytes);
-                }
-                fits
-            }
-            Element::Copy { distance, length } => {
-                length <= left && repeat(out, begin, distance, length).is_some()
-            }
+    while let Some(tag) = number(block, 1) {
+        let upper = tag >> 2;
+        let (distance, length) = match (tag & 3, upper.checked_sub(59)) {
+            (0, Some(bytes @ 1..)) => (None, number(block, bytes)?),
+            (0, _) => (None, upper),
+            (1, _) => (
+                Some((upper >> 3 << 8) | number(block, 1)?),
+                (upper & 7).saturating_add(3),
+            ),
+            (2, _) => (Some(number(block, 2)?), upper),
+            _ => (Some(number(block, 4)?), upper),
         };
-        if !is_whole {
-            return Err(DecompressError::Snappy);
+        let length = length
+            .checked_add(1)
+            .filter(|length| *length <= end.saturating_sub(out.len()))?;
+        match distance {
+            None => out.extend_from_slice(block.raw(length).ok()?),
+            Some(distance) => repeat(out, begin, distance, length)?,
         }
     }
-    if out.len() == begin.saturating_add(length) {
-        Ok(())
-    } else {
-        Err(DecompressError::Snappy)
+    (out.len() == end).then_some(())
+}
+
+/// Copies `length` bytes to the end of `out`. The copied bytes begin `distance` bytes
+/// before the end. If `distance` is less than `length`, these bytes are repeated. Returns
+/// `None` if `distance` is 0 or reaches back beyond the position `block`.
+fn repeat(out: &mut Vec<u8>, block: usize, distance: usize, length: usize) -> Option<()> {
+    let from = out.len().checked_sub(distance)?;
+    if distance == 0 || from < block {
+        return None;
     }
-}
-
-/// An element of a block.
-enum Element<'a> {
-    Literal(&'a [u8]),
-    Copy { distance: usize, length: usize },
-}
-
-impl<'a> Element<'a> {
-    /// Reads an element. It begins with a tag, whose two lowest bits are the kind of the
-    /// element.
-    fn read(block: &mut Reader<'a>) -> Result<Self, FieldError> {
-        let tag = number::<1>(block)?;
-        let upper = tag >> 2;
-        Ok(match tag & 3 {
-            0 => {
-                let length = match upper {
-                    60 => number::<1>(block)?,
-                    61 => number::<2>(block)?,
-                    62 => number::<3>(block)?,
-                    63 => number::<4>(block)?,
-                    length => length,
-                };
-                Self::Literal(block.raw(length.saturating_add(1))?)
-            }
-            1 => Self::Copy {
-                distance: (upper >> 3 << 8) | number::<1>(block)?,
-                length: (upper & 7).saturating_add(4),
-            },
-            2 => Self::Copy {
-                distance: number::<2>(block)?,
-                length: upper.saturating_add(1),
-            },
-            _ => Self::Copy {
-                distance: number::<4>(block)?,
-                length: upper.saturating_add(1),
-            },
-        })
+    let mut left = length;
+    while left > 0 {
+        let part = left.min(out.len().saturating_sub(from));
+        out.extend_from_within(from..from.saturating_add(part));
+        left = left.saturating_sub(part);
     }
+    Some(())
 }
 
-/// Reads a little-endian number of `N` bytes, four at most.
-fn number<const N: usize>(block: &mut Reader<'_>) -> Result<usize, FieldError> {
-    let bytes: [u8; N] = block.chunk()?;
-    let number = bytes
-        .iter()
-        .rev()
-        .fold(0_u32, |number, byte| (number << 8) | u32::from(*byte));
-    Ok(usize::try_from(number).unwrap_or(usize::MAX))
-}
-
-fn corrupt(_: FieldError) -> DecompressError {
-    DecompressError::Snappy
+/// Reads a little-endian number of four bytes at most.
+fn number(block: &mut Reader<'_>, bytes: usize) -> Option<usize> {
+    let bytes = block.raw(bytes).ok()?.iter().rev();
+    Some(bytes.fold(0, |number, byte| (number << 8) | usize::from(*byte)))
 }

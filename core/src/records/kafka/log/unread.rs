@@ -1,7 +1,5 @@
 //! Batches whose checksum is checked, but whose records are not read.
 
-use crc::{CRC_32_ISO_HDLC, Crc, Table};
-
 use super::Log;
 use super::batch::{Batch, Prefix};
 use super::damage::{LogDamage, Unread};
@@ -9,11 +7,8 @@ use super::expected::Expected;
 use super::visitor::Visitor;
 use super::window::{Window, to_u64};
 use crate::filesystem::Fault;
-use crate::records::crc::crc32c_append;
+use crate::records::crc::{CRC_32, crc32c_append};
 use crate::records::kafka::batch::UNCHECKED_LENGTH;
-
-/// The checksum of messages of magic 0 and 1.
-static CRC_32: Crc<u32, Table<1>> = Crc::<u32, Table<1>>::new(&CRC_32_ISO_HDLC);
 
 /// The position of the checksum in a message of magic 0 or 1. The checksum covers all bytes
 /// after it.

@@ -25,10 +25,10 @@ pub(crate) trait Visitor {
     fn damage(&mut self, position: u64, offset: i64, damage: LogDamage);
 
     /// Reports that bytes which are not read as a batch may contain records.
-    fn hidden(&mut self);
+    fn hidden(&mut self) {}
 
     /// Reports the number of bytes at the end of the file that are not a batch.
-    fn trailing(&mut self, bytes: u64);
+    fn trailing(&mut self, _bytes: u64) {}
 
     /// Returns whether to continue. The reader calls this before each batch, and again before it
     /// reads the records of the batch.

@@ -4,20 +4,17 @@
 use alloc::boxed::Box;
 use alloc::vec::Vec;
 
-use crc::{CRC_32_ISO_HDLC, Crc};
-
 use super::batch::{LENGTH_TO_MAGIC, Prefix};
 use super::damage::LogDamage;
 use super::window::to_u64;
 use crate::filesystem::{Fault, ReadFile};
-use crate::records::crc::crc32c_append;
+use crate::records::crc::{CRC_32, crc32c_append};
 use crate::records::kafka::batch::{BatchHeader, HEADER_LENGTH, MAGIC, UNCHECKED_LENGTH};
 
 /// The size of one read. It fits into the processor's cache.
 const PART_BYTES: usize = 256 << 10;
 
-/// The checksum of the formats before Kafka 0.11. It covers the magic and what follows.
-static OLD_CRC: Crc<u32> = Crc::<u32>::new(&CRC_32_ISO_HDLC);
+/// The checksum of the formats before Kafka 0.11 covers the magic and what follows.
 const OLD_UNCHECKED_LENGTH: usize = 16;
 
 /// The batches of a segment, from some position on.
@@ -209,7 +206,7 @@ impl Bytes<'_> {
         }
         let front = self.peek(OLD_UNCHECKED_LENGTH)?.get(..OLD_UNCHECKED_LENGTH);
         let stored = front.and_then(<[u8]>::last_chunk).copied();
-        let (unchecked, mut digest) = (to_u64(OLD_UNCHECKED_LENGTH), OLD_CRC.digest());
+        let (unchecked, mut digest) = (to_u64(OLD_UNCHECKED_LENGTH), CRC_32.digest());
         self.consume(unchecked, |_| ())?;
         self.consume(size.saturating_sub(unchecked), |part| digest.update(part))?;
         Ok((stored.map_or(0, u32::from_be_bytes), digest.finalize()))

@@ -7,7 +7,7 @@
 
 mod reader;
 
-pub(crate) use reader::Reader;
+pub use reader::Reader;
 
 /// The longest string of a message, in bytes of UTF-8.
 pub(crate) const MAX_STRING: usize = 0x7fff;

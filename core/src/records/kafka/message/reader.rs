@@ -6,23 +6,26 @@ use crate::records::kafka::varint;
 
 /// A reader of numbers, ids and bytes. It checks every length against the
 /// remaining bytes before it uses the length.
-pub(crate) struct Reader<'a> {
+#[doc(hidden)]
+#[derive(Debug)]
+pub struct Reader<'a> {
     rest: &'a [u8],
 }
 
+#[doc(hidden)]
 impl<'a> Reader<'a> {
     /// Creates a reader at the beginning of `bytes`.
-    pub(crate) const fn new(bytes: &'a [u8]) -> Self {
+    pub const fn new(bytes: &'a [u8]) -> Self {
         Self { rest: bytes }
     }
 
     /// Returns the bytes that are not read yet.
-    pub(crate) const fn rest(&self) -> &'a [u8] {
+    pub const fn rest(&self) -> &'a [u8] {
         self.rest
     }
 
     /// Reads `length` bytes as they are.
-    pub(crate) fn raw(&mut self, length: usize) -> Result<&'a [u8], FieldError> {
+    pub fn raw(&mut self, length: usize) -> Result<&'a [u8], FieldError> {
         let (bytes, rest) = self
             .rest
             .split_at_checked(length)
@@ -45,7 +48,7 @@ impl<'a> Reader<'a> {
     }
 
     /// Reads an 8-bit integer.
-    pub(crate) fn i8(&mut self) -> Result<i8, FieldError> {
+    pub fn i8(&mut self) -> Result<i8, FieldError> {
         self.chunk().map(i8::from_be_bytes)
     }
 
@@ -89,13 +92,13 @@ impl<'a> Reader<'a> {
 
     /// Reads a zigzag 32-bit varint.
     #[inline]
-    pub(crate) fn varint(&mut self) -> Result<i32, FieldError> {
+    pub fn varint(&mut self) -> Result<i32, FieldError> {
         varint::read_signed(&mut self.rest)
     }
 
     /// Reads a zigzag 64-bit varint.
     #[inline]
-    pub(crate) fn varlong(&mut self) -> Result<i64, FieldError> {
+    pub fn varlong(&mut self) -> Result<i64, FieldError> {
         varint::read_signed_long(&mut self.rest)
     }
 }

@@ -1,6 +1,7 @@
 //! The settings of a topic, as Kafka's `ConfigRecord`.
 
 use alloc::borrow::Cow;
+use alloc::string::String;
 
 use crate::records::kafka::error::EncodeError;
 use crate::records::kafka::message::FieldError;
@@ -50,8 +51,8 @@ pub(super) fn set(fields: &mut Struct, config: &TopicConfig) -> Result<(), Encod
 /// removes a setting.
 pub(super) fn read(mut fields: Struct) -> Result<MetadataRecord, FieldError> {
     fields.code("resourceType", |code| (code == TOPIC).then_some(()))?;
-    let topic = fields.string("resourceName")?;
-    let setting = (fields.string("name")?, fields.string("value")?);
+    let topic: String = fields.take("resourceName")?;
+    let setting: (String, String) = (fields.take("name")?, fields.take("value")?);
     Ok(MetadataRecord::TopicConfig(TopicConfig::new(
         topic,
         [setting],

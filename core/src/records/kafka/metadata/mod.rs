@@ -128,8 +128,8 @@ fn set_topic(fields: &mut Struct, topic: &Topic) {
 
 fn topic(mut fields: Struct) -> Result<MetadataRecord, FieldError> {
     Ok(MetadataRecord::Topic(Topic {
-        name: fields.string("name")?,
-        topic_id: fields.uuid("topicId")?,
+        name: fields.take("name")?,
+        topic_id: fields.take("topicId")?,
         partitions: 0,
         replication_factor: 0,
     }))
@@ -149,11 +149,11 @@ fn set_scram(fields: &mut Struct, credential: &ScramCredential) -> Result<(), En
 
 fn scram(mut fields: Struct) -> Result<MetadataRecord, FieldError> {
     Ok(MetadataRecord::ScramCredential(ScramCredential {
-        user: fields.string("name")?,
+        user: fields.take("name")?,
         mechanism: fields.code("mechanism", ScramMechanism::from_code)?,
-        salt: fields.bytes("salt")?,
-        stored_key: fields.bytes("storedKey")?,
-        server_key: fields.bytes("serverKey")?,
+        salt: fields.take("salt")?,
+        stored_key: fields.take("storedKey")?,
+        server_key: fields.take("serverKey")?,
         iterations: fields.count("iterations")?,
     }))
 }
@@ -165,7 +165,7 @@ fn set_feature(fields: &mut Struct, feature: &FeatureLevel) {
 
 fn feature(mut fields: Struct) -> Result<MetadataRecord, FieldError> {
     Ok(MetadataRecord::FeatureLevel(FeatureLevel {
-        name: fields.string("name")?,
+        name: fields.take("name")?,
         level: fields.int("featureLevel")?,
     }))
 }
@@ -183,12 +183,12 @@ fn set_acl(fields: &mut Struct, entry: &AccessControlEntry) {
 
 fn acl(mut fields: Struct) -> Result<MetadataRecord, FieldError> {
     Ok(MetadataRecord::AccessControlEntry(AccessControlEntry {
-        id: fields.uuid("id")?,
+        id: fields.take("id")?,
         resource_type: fields.code("resourceType", ResourceType::from_code)?,
-        resource_name: fields.string("resourceName")?,
+        resource_name: fields.take("resourceName")?,
         pattern_type: fields.code("patternType", PatternType::from_code)?,
-        principal: fields.string("principal")?,
-        host: fields.string("host")?,
+        principal: fields.take("principal")?,
+        host: fields.take("host")?,
         operation: fields.code("operation", AclOperation::from_code)?,
         permission: fields.code("permissionType", AclPermission::from_code)?,
     }))
@@ -210,13 +210,13 @@ fn set_quota(fields: &mut Struct, quota: &ClientQuota) {
 
 fn quota(mut fields: Struct) -> Result<MetadataRecord, FieldError> {
     Ok(MetadataRecord::ClientQuota(ClientQuota {
-        entity: fields.parts("entity", |mut part| {
+        entity: fields.each("entity", |mut part: Struct| {
             Ok(QuotaEntity {
-                entity_type: part.string("entityType")?,
-                name: part.nullable_string("entityName"),
+                entity_type: part.take("entityType")?,
+                name: part.take("entityName").ok(),
             })
         })?,
-        key: fields.string("key")?,
+        key: fields.take("key")?,
         value: match (fields.field("remove"), fields.field("value")) {
             (Some(Value::Bool(false)), Some(Value::Float(value))) => Some(*value),
             _ => None,
@@ -268,9 +268,15 @@ fn partition(mut fields: Struct) -> Result<MetadataRecord, FieldError> {
         leader @ 0.. => Some(leader),
         value => return Err(FieldError::Negative { field, value }),
     };
+    let mut nullable = |field| {
+        let is_null = fields.field(field) == Some(&Value::Null);
+        (!is_null).then(|| fields.node_ids(field)).transpose()
+    };
     Ok(MetadataRecord::Partition(Partition {
+        eligible_leader_replicas: nullable("eligibleLeaderReplicas")?,
+        last_known_elr: nullable("lastKnownElr")?,
         topic: String::new(),
-        topic_id: fields.uuid("topicId")?,
+        topic_id: fields.take("topicId")?,
         partition: fields.int("partitionId")?,
         leader,
         leader_recovery_state: fields
@@ -281,9 +287,7 @@ fn partition(mut fields: Struct) -> Result<MetadataRecord, FieldError> {
         isr: fields.node_ids("isr")?,
         adding_replicas: fields.node_ids("addingReplicas")?,
         removing_replicas: fields.node_ids("removingReplicas")?,
-        directories: fields.uuids("directories")?,
-        eligible_leader_replicas: fields.nullable_node_ids("eligibleLeaderReplicas")?,
-        last_known_elr: fields.nullable_node_ids("lastKnownElr")?,
+        directories: fields.each("directories", Ok)?,
     }))
 }
 

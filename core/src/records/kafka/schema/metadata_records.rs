@@ -195,18 +195,9 @@ static REMOVE_DELEGATION_TOKEN: Schema = record(26, "REMOVE_DELEGATION_TOKEN_REC
     field("tokenId", String),
 ]);
 
-static CONTROLLER_ENDPOINT: Part = part("ControllerEndpoint", &[
-    field("name", String),
-    field("host", String),
-    field("port", Uint16),
-    field("securityProtocol", Int16),
-]);
+static CONTROLLER_ENDPOINT: Part = part("ControllerEndpoint", BROKER_ENDPOINT.fields);
 
-static CONTROLLER_FEATURE: Part = part("ControllerFeature", &[
-    field("name", String),
-    field("minSupportedVersion", Int16),
-    field("maxSupportedVersion", Int16),
-]);
+static CONTROLLER_FEATURE: Part = part("ControllerFeature", BROKER_FEATURE.fields);
 
 static REGISTER_CONTROLLER: Schema = record(27, "REGISTER_CONTROLLER_RECORD", 0, &[
     field("controllerId", Int32),

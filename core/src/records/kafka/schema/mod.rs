@@ -139,6 +139,14 @@ impl Message {
         self.body.field(name)
     }
 
+    /// Returns the value of a field, if it has this type.
+    pub(crate) fn get<'a, T>(&'a self, name: &str) -> Option<&'a T>
+    where
+        &'a T: TryFrom<&'a Value>,
+    {
+        self.field(name)?.try_into().ok()
+    }
+
     /// Appends the message as JSON: an object of its fields, without its type.
     pub fn write_json(&self, out: &mut String) {
         json::write_object(out, &self.body, self.version);

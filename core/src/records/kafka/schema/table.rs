@@ -141,11 +141,7 @@ pub(super) const fn record(
 
 /// Creates the schema of a control record's value.
 pub(super) const fn control(name: &'static str, highest: i16, fields: &'static [Field]) -> Schema {
-    Schema {
-        api_key: -1,
-        highest,
-        body: part(name, fields),
-    }
+    record(-1, name, highest, fields)
 }
 
 /// Creates the schema of a struct inside a message.

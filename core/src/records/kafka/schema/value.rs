@@ -4,49 +4,42 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::fmt;
 
+use derive_more::{From, TryInto};
+
 use super::table::{Default, Field, Kind, Part};
 use crate::ids::Uuid;
-use crate::records::undisclosed::Undisclosed;
 
-/// The value of a field. The [`Debug`](fmt::Debug) form of bytes shows only their number,
+/// The value of a field. The `Debug` form of bytes shows only their number,
 /// because they may be key material.
-#[derive(Clone, PartialEq)]
+#[derive(Clone, PartialEq, From, TryInto, derive_more::Debug)]
 #[non_exhaustive]
+#[try_into(owned, ref)]
 pub enum Value {
     /// Null. Only some fields may be null.
+    #[try_into(ignore)]
     Null,
     /// Kafka's `bool`.
     Bool(bool),
     /// Kafka's `int8` to `int64`, and `uint16`.
+    #[from(i8, i16, u16, i32, i64)]
     Int(i64),
     /// Kafka's `float64`.
     Float(f64),
     /// Kafka's `uuid`.
+    #[from]
     Uuid(Uuid),
     /// Kafka's `string`.
+    #[from(&str)]
     String(String),
     /// Kafka's `bytes`.
+    #[from(&[u8])]
+    #[debug("<{} bytes>", _0.len())]
     Bytes(Vec<u8>),
     /// An array.
-    Array(Vec<Self>),
+    Array(Vec<Value>),
     /// A struct.
+    #[from]
     Struct(Struct),
-}
-
-impl fmt::Debug for Value {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Null => f.write_str("Null"),
-            Self::Bool(value) => fmt::Debug::fmt(value, f),
-            Self::Int(value) => fmt::Debug::fmt(value, f),
-            Self::Float(value) => fmt::Debug::fmt(value, f),
-            Self::Uuid(value) => fmt::Debug::fmt(value, f),
-            Self::String(value) => fmt::Debug::fmt(value, f),
-            Self::Bytes(value) => fmt::Debug::fmt(&Undisclosed(value), f),
-            Self::Array(value) => fmt::Debug::fmt(value, f),
-            Self::Struct(value) => fmt::Debug::fmt(value, f),
-        }
-    }
 }
 
 /// The fields of a message, or of a struct inside a message. Every field of the schema has

@@ -120,10 +120,6 @@ impl Visitor for Reading {
         self.fail(SnapshotError::Log { position, damage });
     }
 
-    fn hidden(&mut self) {}
-
-    fn trailing(&mut self, _bytes: u64) {}
-
     fn goes_on(&mut self, _position: u64) -> bool {
         self.error.is_none()
     }

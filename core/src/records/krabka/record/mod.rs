@@ -33,7 +33,7 @@ const LAST: u32 = 31;
 ///
 /// [`EncodeError::SequenceTooLong`], [`EncodeError::NegativeNodeId`].
 pub fn encode(record: &MetadataRecord) -> Result<Vec<u8>, EncodeError> {
-    let mut writer = Writer::new();
+    let mut writer = Writer::default();
     match record {
         MetadataRecord::Topic(topic) => write_topic(&mut writer, topic)?,
         MetadataRecord::Partition(partition) => write_partition(&mut writer, partition)?,
@@ -49,9 +49,9 @@ pub fn encode(record: &MetadataRecord) -> Result<Vec<u8>, EncodeError> {
 
 /// Encodes the payload of [`MetadataRecord::FeaturesEpoch`].
 pub(in crate::records) fn encode_epoch(epoch: i64) -> Vec<u8> {
-    let mut writer = Writer::new();
-    writer.u32(FEATURES_EPOCH);
-    writer.i64(epoch);
+    let mut writer = Writer::default();
+    writer.number(u32::to_le_bytes(FEATURES_EPOCH));
+    writer.number(i64::to_le_bytes(epoch));
     writer.into_bytes()
 }
 
@@ -87,11 +87,11 @@ pub(crate) fn decode_if_seeded(payload: &[u8]) -> Result<Option<MetadataRecord>,
 }
 
 fn write_topic(writer: &mut Writer, topic: &Topic) -> Result<(), EncodeError> {
-    writer.u32(TOPIC);
+    writer.number(u32::to_le_bytes(TOPIC));
     writer.string(&topic.name)?;
     writer.uuid(topic.topic_id);
-    writer.i32(topic.partitions);
-    writer.i16(topic.replication_factor);
+    writer.number(i32::to_le_bytes(topic.partitions));
+    writer.number(i16::to_le_bytes(topic.replication_factor));
     Ok(())
 }
 
@@ -108,17 +108,17 @@ fn read_topic(reader: &mut Reader<'_>) -> Result<Topic, DecodeError> {
 const NO_LEADER: i32 = 0;
 
 fn write_partition(writer: &mut Writer, partition: &Partition) -> Result<(), EncodeError> {
-    writer.u32(PARTITION);
+    writer.number(u32::to_le_bytes(PARTITION));
     writer.string(&partition.topic)?;
-    writer.i32(partition.partition);
+    writer.number(i32::to_le_bytes(partition.partition));
     writer.node_id(partition.leader.unwrap_or(NO_LEADER))?;
     writer.node_ids(&partition.replicas)?;
     writer.node_ids(&partition.isr)?;
-    writer.i32(partition.leader_epoch);
+    writer.number(i32::to_le_bytes(partition.leader_epoch));
     writer.node_ids(&partition.adding_replicas)?;
     writer.node_ids(&partition.removing_replicas)?;
     writer.uuids(&partition.directories)?;
-    writer.i32(partition.partition_epoch);
+    writer.number(i32::to_le_bytes(partition.partition_epoch));
     Ok(())
 }
 
@@ -145,37 +145,24 @@ fn read_partition(reader: &mut Reader<'_>) -> Result<Partition, DecodeError> {
     Ok(partition)
 }
 
-/// Returns the index of a SCRAM mechanism in krabka's `SaslMechanism`.
-const fn mechanism_index(mechanism: ScramMechanism) -> u32 {
-    match mechanism {
-        ScramMechanism::Sha256 => 1,
-        ScramMechanism::Sha512 => 2,
-    }
-}
-
-const fn mechanism_from_index(index: u32) -> Option<ScramMechanism> {
-    match index {
-        1 => Some(ScramMechanism::Sha256),
-        2 => Some(ScramMechanism::Sha512),
-        _ => None,
-    }
-}
-
 fn write_scram(writer: &mut Writer, credential: &ScramCredential) -> Result<(), EncodeError> {
-    writer.u32(SCRAM_CREDENTIAL);
+    writer.number(u32::to_le_bytes(SCRAM_CREDENTIAL));
     writer.string(&credential.user)?;
-    writer.u32(mechanism_index(credential.mechanism));
+    // krabka's `SaslMechanism` has Kafka's numbers.
+    writer.number(i32::to_le_bytes(credential.mechanism.code().into()));
     writer.bytes(&credential.salt)?;
     writer.bytes(&credential.stored_key)?;
     writer.bytes(&credential.server_key)?;
-    writer.u32(credential.iterations);
+    writer.number(u32::to_le_bytes(credential.iterations));
     Ok(())
 }
 
 fn read_scram(reader: &mut Reader<'_>) -> Result<ScramCredential, DecodeError> {
     Ok(ScramCredential {
         user: reader.string()?,
-        mechanism: reader.variant("the SCRAM mechanism", mechanism_from_index)?,
+        mechanism: reader.variant("the SCRAM mechanism", |index| {
+            ScramMechanism::from_code(index.try_into().ok()?)
+        })?,
         salt: reader.bytes()?,
         stored_key: reader.bytes()?,
         server_key: reader.bytes()?,
@@ -184,14 +171,14 @@ fn read_scram(reader: &mut Reader<'_>) -> Result<ScramCredential, DecodeError> {
 }
 
 fn write_acl(writer: &mut Writer, entry: &AccessControlEntry) -> Result<(), EncodeError> {
-    writer.u32(ACCESS_CONTROL_ENTRY);
-    writer.u32(entry.resource_type.index());
+    writer.number(u32::to_le_bytes(ACCESS_CONTROL_ENTRY));
+    writer.number(u32::to_le_bytes(entry.resource_type.index()));
     writer.string(&entry.resource_name)?;
-    writer.u32(entry.pattern_type.index());
+    writer.number(u32::to_le_bytes(entry.pattern_type.index()));
     writer.string(&entry.principal)?;
     writer.string(&entry.host)?;
-    writer.u32(entry.operation.index());
-    writer.u32(entry.permission.index());
+    writer.number(u32::to_le_bytes(entry.operation.index()));
+    writer.number(u32::to_le_bytes(entry.permission.index()));
     Ok(())
 }
 
@@ -209,9 +196,9 @@ fn read_acl(reader: &mut Reader<'_>) -> Result<AccessControlEntry, DecodeError> 
 }
 
 fn write_feature(writer: &mut Writer, feature: &FeatureLevel) -> Result<(), EncodeError> {
-    writer.u32(FEATURE_LEVEL);
+    writer.number(u32::to_le_bytes(FEATURE_LEVEL));
     writer.string(&feature.name)?;
-    writer.i16(feature.level);
+    writer.number(i16::to_le_bytes(feature.level));
     Ok(())
 }
 
@@ -223,7 +210,7 @@ fn read_feature(reader: &mut Reader<'_>) -> Result<FeatureLevel, DecodeError> {
 }
 
 fn write_config(writer: &mut Writer, config: &TopicConfig) -> Result<(), EncodeError> {
-    writer.u32(TOPIC_CONFIG);
+    writer.number(u32::to_le_bytes(TOPIC_CONFIG));
     writer.string(&config.topic)?;
     writer.sequence(config.overrides.iter(), |writer, (name, value)| {
         writer.string(name)?;
@@ -238,14 +225,14 @@ fn read_config(reader: &mut Reader<'_>) -> Result<TopicConfig, DecodeError> {
 }
 
 fn write_quota(writer: &mut Writer, quota: &ClientQuota) -> Result<(), EncodeError> {
-    writer.u32(CLIENT_QUOTA);
+    writer.number(u32::to_le_bytes(CLIENT_QUOTA));
     writer.sequence(quota.entity.iter(), |writer, part| {
         writer.string(&part.entity_type)?;
         writer.option(part.name.as_deref(), Writer::string)
     })?;
     writer.string(&quota.key)?;
     writer.option(quota.value, |writer, value| {
-        writer.f64(value);
+        writer.number(f64::to_le_bytes(value));
         Ok(())
     })
 }

@@ -85,6 +85,20 @@ impl GuestDirectory {
         self
     }
 
+    /// Returns another handle on this directory, with a list and created files of its own.
+    fn again(&self) -> Result<Self, Error> {
+        Ok(Self {
+            directory: Arc::clone(&self.directory),
+            grant: Arc::clone(&self.grant),
+            seal: self.seal.clone(),
+            above: self.above.clone(),
+            handle: self.another_handle()?,
+            listing: Listing::default(),
+            created: Mutex::default(),
+            locks: Arc::clone(&self.locks),
+        })
+    }
+
     fn another_handle(&self) -> Result<OpenHandle, Error> {
         self.handle.allowances().open()
     }
@@ -105,18 +119,9 @@ impl GuestDirectory {
 
     /// Opens a directory to list it, or to reach its entries.
     fn enter(&self, name: &str) -> Result<Self, Error> {
-        let handle = self.another_handle()?;
+        let again = self.again()?;
         if name == ITSELF {
-            return Ok(Self {
-                directory: Arc::clone(&self.directory),
-                grant: Arc::clone(&self.grant),
-                seal: self.seal.clone(),
-                above: self.above.clone(),
-                handle,
-                listing: Listing::default(),
-                created: Mutex::default(),
-                locks: Arc::clone(&self.locks),
-            });
+            return Ok(again);
         }
         if name == ABOVE_ITSELF {
             return Err(Error::perm());
@@ -137,10 +142,7 @@ impl GuestDirectory {
             directory,
             grant,
             above,
-            handle,
-            listing: Listing::default(),
-            created: Mutex::default(),
-            locks: Arc::clone(&self.locks),
+            ..again
         })
     }
 
@@ -148,7 +150,7 @@ impl GuestDirectory {
     fn enter_above(&self, levels: usize) -> Result<Self, Error> {
         self.require(ABOVE_ITSELF, Operation::Enter)?;
         let above = self.above.get(levels..).ok_or_else(Error::perm)?;
-        let handle = self.another_handle()?;
+        let again = self.again()?;
         let mut directory = Arc::clone(&self.directory);
         for _ in 0..levels {
             directory = Arc::new(ambient::open_parent(&directory).map_err(error)?);
@@ -158,10 +160,7 @@ impl GuestDirectory {
             grant: self.grant.below(ABOVE_ITSELF),
             seal: Seal::default(),
             above: above.to_vec(),
-            handle,
-            listing: Listing::default(),
-            created: Mutex::default(),
-            locks: Arc::clone(&self.locks),
+            ..again
         })
     }
 
