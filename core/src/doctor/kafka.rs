@@ -1,6 +1,7 @@
 //! Reads a node in the order of Apache Kafka's start, one partition at a time.
 
 use alloc::format;
+use alloc::vec::Vec;
 
 use super::{Entry, Examination};
 use crate::Code;
@@ -42,18 +43,20 @@ pub(super) fn examine(start: &Start<'_>, reader: &mut SegmentReader<'_>, answer:
         .filter(|(at, _)| start.loads(*at))
         .filter(is_used)
     {
-        answer.extend(directories::checkpoints(start, number, disk));
+        let mut tell = |finding| answer.add(markers::if_loaded(start, number, finding));
+        directories::checkpoints(start, number, disk)
+            .into_iter()
+            .for_each(&mut tell);
         for (name, parsed) in disk.directories() {
-            let Some(parsed) = parsed else {
-                answer.add(directories::foreign_name(start, number, name));
-                continue;
+            let findings = match parsed {
+                Some(parsed) => {
+                    partition(start, &mut census, reader, (number, disk), (name, parsed))
+                }
+                None => directories::foreign_name(start, (number, disk), name)
+                    .into_iter()
+                    .collect(),
             };
-            let mut walk = Partitions {
-                start,
-                census: &mut census,
-                answer,
-            };
-            walk.partition(reader, (number, disk), name, parsed);
+            findings.into_iter().for_each(&mut tell);
         }
     }
     for (number, disk) in start
@@ -102,12 +105,12 @@ fn metadata(start: &Start<'_>, reader: &mut SegmentReader<'_>, answer: &mut Exam
     let file = node::bootstrap_file(&disk.folder, BOOTSTRAP_CHECKPOINT, reader.output);
     answer.extend(file.and_then(|file| raft::bootstrap_file(start, &file)));
     let path = join(&facts.path, METADATA_PARTITION);
+    let has_entry = disk.folder.kind(METADATA_PARTITION).is_some();
     match start.log {
         Some(log) => answer.extend(raft::judge(start, log)),
-        None if disk.folder.kind(METADATA_PARTITION).is_some() => {
+        None if has_entry || disk.folder.dangles(METADATA_PARTITION) => {
             let is_seen = !disk.folder.obstacles.borrow().hide_something();
-            let text = format!("{} is not a directory, so the node stops", Shown(&path));
-            answer.extend(is_seen.then(|| Fails.of(Code::NotADirectory, text).file(&path)));
+            return answer.extend(is_seen.then(|| raft::no_directory(&path, !has_entry)));
         }
         None => {}
     }
@@ -148,75 +151,65 @@ fn metadata(start: &Start<'_>, reader: &mut SegmentReader<'_>, answer: &mut Exam
     answer.add(finding.file(&path));
 }
 
-struct Partitions<'a, 's> {
-    start: &'a Start<'s>,
-    census: &'a mut Census<'s>,
-    answer: &'a mut Examination,
-}
-
-impl<'s> Partitions<'_, 's> {
-    fn partition(
-        &mut self,
-        reader: &mut SegmentReader<'_>,
-        (number, disk): (usize, &Disk<'_>),
-        name: &'s str,
-        parsed: PartitionName<'s>,
-    ) {
-        let start = self.start;
-        let is_served = matches!(parsed.state, PartitionState::Live | PartitionState::Future);
-        let (files, segments, obstacles) = match disk.folder.enter(name) {
-            Ok(folder) => {
-                let files = PartitionFiles::observe(&folder);
-                let is_read = parsed.state != PartitionState::Deleted;
-                let segments = is_read.then(|| reader.read(&folder, &files));
-                (files, segments.unwrap_or_default(), folder.obstacles.take())
-            }
-            Err(error) => (
-                PartitionFiles::default(),
-                [].into(),
-                Obstacles::of(error, disk.folder.user()),
-            ),
-        };
-        let place = Place {
-            disk: number,
-            name,
-            replica: start
-                .replica(parsed.topic, parsed.partition)
-                .filter(|_| is_served),
-            files: &files,
-        };
-        self.answer.extend(files::judge(start, &place));
-        let path = join(start.path(number), name);
-        self.answer
-            .extend(directories::obstacles(start, number, &path, &obstacles));
-        if obstacles.hide_something() {
-            return self.census.add_unread(number, name, parsed);
+fn partition<'s>(
+    start: &Start<'s>,
+    census: &mut Census<'s>,
+    reader: &mut SegmentReader<'_>,
+    (number, disk): (usize, &Disk<'_>),
+    (name, parsed): (&'s str, PartitionName<'s>),
+) -> Vec<Finding> {
+    let is_served = matches!(parsed.state, PartitionState::Live | PartitionState::Future);
+    let (files, segments, obstacles) = match disk.folder.enter(name) {
+        Ok(folder) => {
+            let files = PartitionFiles::observe(&folder);
+            let is_read = parsed.state != PartitionState::Deleted;
+            let segments = is_read.then(|| reader.read(&folder, &files));
+            (files, segments.unwrap_or_default(), folder.obstacles.take())
         }
-        let has_bytes = segments.iter().any(|segment| segment.size > 0);
-        let end = segments
-            .last()
-            .filter(|_| has_bytes)
-            .map_or(0, |last| Segment::end(last).max(1));
-        let is_compared = is_served && !start.is_running;
-        let standing = is_compared.then(|| self.census.add(start, &place, (name, parsed), end));
-        let is_stray = matches!(&standing, Some(Some(one)) if one.code == Code::StrayPartition);
-        self.answer.extend(standing.flatten());
-        // The checkpoints of a name are those of the live log.
-        let checkpointed =
-            self.census
-                .checkpointed(start, number, (parsed.topic, parsed.partition));
-        let is_live = parsed.state == PartitionState::Live && !is_stray;
-        let log = PartitionLog {
-            start,
-            place: &place,
-            segments: &segments,
-            checkpointed: checkpointed.filter(|_| is_live).unwrap_or_default(),
-            is_clean: disk.is_clean,
-        };
-        // A broker loads the logs that it does not serve too, so they can stop it.
-        self.answer.extend(
-            log.judge()
-                .filter(|one| is_live || one.consequence == Fails),
-        );
+        Err(error) => (
+            PartitionFiles::default(),
+            [].into(),
+            Obstacles::of(error, disk.folder.user()),
+        ),
+    };
+    let place = Place {
+        disk: number,
+        name,
+        replica: start
+            .replica(parsed.topic, parsed.partition)
+            .filter(|_| is_served),
+        files: &files,
+    };
+    let mut findings = files::judge(start, &place);
+    let path = join(start.path(number), name);
+    findings.extend(directories::obstacles(start, number, &path, &obstacles));
+    if obstacles.hide_something() {
+        census.add_unread(number, name, parsed);
+        return findings;
     }
+    let has_bytes = segments.iter().any(|segment| segment.size > 0);
+    let end = segments
+        .last()
+        .filter(|_| has_bytes)
+        .map_or(0, |last| Segment::end(last).max(1));
+    let is_compared = is_served && !start.is_running;
+    let standing = is_compared.then(|| census.add(start, &place, (name, parsed), end));
+    let is_stray = matches!(&standing, Some(Some(one)) if one.code == Code::StrayPartition);
+    findings.extend(standing.flatten());
+    // The checkpoints of a name are those of the live log.
+    let checkpointed = census.checkpointed(start, number, (parsed.topic, parsed.partition));
+    let is_live = parsed.state == PartitionState::Live && !is_stray;
+    let log = PartitionLog {
+        start,
+        place: &place,
+        segments: &segments,
+        checkpointed: checkpointed.filter(|_| is_live).unwrap_or_default(),
+        is_clean: disk.is_clean,
+    };
+    // A broker loads the logs that it does not serve too, so they can stop it.
+    findings.extend(
+        log.judge()
+            .filter(|one| is_live || one.consequence == Fails),
+    );
+    findings
 }

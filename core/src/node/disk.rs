@@ -74,6 +74,7 @@ impl<'a> Disk<'a> {
             let handle = Some(folder.handle.as_ref());
             *facts = DirectoryFacts::new(&facts.path, state, handle, Depth::Seed);
         }
+        folder.doubt_links(|name| name == BROKER_LOCK);
         let has_lock = folder.kind(BROKER_LOCK).is_some();
         if has_lock {
             folder.check_access(Some(BROKER_LOCK), true);
@@ -92,7 +93,7 @@ impl<'a> Disk<'a> {
             folder,
         };
         for name in CHECKPOINTS {
-            let read = disk.folder.parse(name, |bytes| {
+            let read = disk.folder.checkpoint(name, |bytes| {
                 for (topic, partition, offset) in small_files::offsets(bytes)? {
                     let key = partition_key(topic, partition);
                     let entry = disk.offsets.entry(key).or_default();

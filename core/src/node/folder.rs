@@ -7,6 +7,7 @@ use alloc::vec::Vec;
 use core::cell::RefCell;
 
 use super::small_files::Refusal;
+use crate::filesystem::ErrorKind::{DanglingLink, NotADirectory, NotFound, TooManyLinks};
 use crate::filesystem::{
     Directory, Entry, EntryKind, ErrorKind, Fault, Filesystem, FsError, Operation, ReadFile, fill,
     join,
@@ -54,7 +55,7 @@ impl Obstacles {
     fn add(&mut self, error: FsError, user: Option<u32>) {
         match error.fault.kind {
             // A running node removes files. A name that is not UTF-8 cannot be opened.
-            ErrorKind::NotFound if !error.path.contains(char::REPLACEMENT_CHARACTER) => {}
+            NotFound if !error.path.contains(char::REPLACEMENT_CHARACTER) => {}
             ErrorKind::PermissionDenied => _ = self.denied.get_or_insert((error.path, user)),
             _ => _ = self.fault.get_or_insert(error),
         }
@@ -76,7 +77,7 @@ impl<'a> Folder<'a> {
     pub(crate) fn open(files: Files<'a>, path: &str) -> Result<Self, Fault> {
         let opened = files.filesystem.open(path)?;
         if !opened.missing.is_empty() {
-            return Err(Fault::new(Operation::Open, ErrorKind::NotFound));
+            return Err(Fault::new(Operation::Open, NotFound));
         }
         Self::list(files, opened.directory, path.into())
     }
@@ -93,7 +94,7 @@ impl<'a> Folder<'a> {
             match (files.open_linked)(&path).map_err(|fault| fault.kind) {
                 Ok(_) => entry.kind = EntryKind::File,
                 Err(ErrorKind::IsADirectory) => entry.kind = EntryKind::Directory,
-                Err(ErrorKind::NotFound | ErrorKind::DanglingLink) => return false,
+                Err(NotFound | DanglingLink | TooManyLinks | NotADirectory) => return false,
                 Err(_) => obstacles.add(no_directory(entry.kind).at(path), None),
             }
             true
@@ -123,6 +124,24 @@ impl<'a> Folder<'a> {
         self.linked
             .binary_search_by(|one| (**one).cmp(name))
             .is_ok()
+    }
+
+    /// Returns whether an entry is a link that leads nowhere.
+    pub(crate) fn dangles(&self, name: &str) -> bool {
+        self.is_linked(name) && self.kind(name).is_none()
+    }
+
+    /// Notes dangling links in place of files that Kafka creates. Whether it can create their
+    /// targets is not seen.
+    pub(super) fn doubt_links(&self, is_created: impl Fn(&str) -> bool) {
+        for name in self
+            .linked
+            .iter()
+            .filter(|name| is_created(name) && self.dangles(name))
+        {
+            let error = Fault::new(Operation::Open, DanglingLink).at(join(&self.path, name));
+            self.obstacles.borrow_mut().add(error, None);
+        }
     }
 
     pub(crate) fn kind(&self, name: &str) -> Option<EntryKind> {
@@ -175,6 +194,18 @@ impl<'a> Folder<'a> {
             return Some(Err(Refusal::Io("Is a directory")));
         }
         self.with(name, whole).map(|bytes| parse(&bytes))
+    }
+
+    /// Parses a checkpoint. Kafka creates a missing one, but not through a link.
+    pub(super) fn checkpoint<T>(
+        &self,
+        name: &str,
+        parse: impl FnOnce(&[u8]) -> Result<T, Refusal>,
+    ) -> Option<Result<T, Refusal>> {
+        let dangling = self
+            .dangles(name)
+            .then_some(Err(Refusal::Io("NoSuchFileException")));
+        dangling.or_else(|| self.parse(name, parse))
     }
 
     /// Checks that the user may read an entry, or the directory itself, and perhaps write it.

@@ -88,13 +88,14 @@ impl PartitionFiles {
                 .directories
                 .extend(each.filter(|(offset, suffix)| segment_file(*offset, suffix) == name));
         }
+        folder.doubt_links(|name| name.ends_with("index"));
         files.blocks_epochs = folder.kind(NEW_EPOCHS) == Some(EntryKind::Directory);
         // Kafka finishes a compaction if none of its files has the earlier suffix any more.
         let finished = swaps.into_iter().filter(|(offset, _)| *offset < cleaned);
         let finished = finished.map(|(offset, name)| (offset, name.into()));
         files.segments.extend(finished);
         files.topic_id = folder.parse(PARTITION_METADATA, small_files::topic_id);
-        files.first_epoch = folder.parse(LEADER_EPOCHS, small_files::first_epoch);
+        files.first_epoch = folder.checkpoint(LEADER_EPOCHS, small_files::first_epoch);
         files
     }
 }

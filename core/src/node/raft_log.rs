@@ -7,6 +7,7 @@ use alloc::vec::Vec;
 
 use super::folder::{Folder, Obstacles};
 use super::partition::PartitionFiles;
+use super::segment::has_later_transactions;
 use super::small_files::{QuorumState, Refusal};
 use crate::filesystem::{EntryKind, ErrorKind, Fault, FsError, Operation, join};
 use crate::ids::Uuid;
@@ -47,6 +48,8 @@ pub(crate) struct RaftLog {
     /// The result for the latest snapshot.
     pub(crate) snapshot: Option<Replayed>,
     pub(crate) records: Records,
+    /// The segments whose transaction index Kafka refuses.
+    pub(crate) wrong_transactions: Vec<i64>,
 }
 
 /// A file that was replayed.
@@ -146,6 +149,9 @@ impl RaftLog {
             if records.cut.is_none() && *base > records.end {
                 records.gaps.push((records.end, *base));
                 records.end = *base;
+            }
+            if has_later_transactions(folder, *base, &mut Vec::new()) {
+                log.wrong_transactions.push(*base);
             }
             records.segment = Some(*base);
             records.read(folder, name, output);

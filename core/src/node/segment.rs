@@ -124,8 +124,7 @@ impl<'a> SegmentReader<'a> {
         batches.take_if(|_| self.is_deep || !fits && from != Some(0));
         segment.batches = batches.unwrap_or_else(|| self.whole(folder, &mut segment, &index));
         segment.by_index = tail;
-        let is_later = |file: &mut dyn ReadFile| has_later_version(file, &mut self.buffer);
-        if folder.with(&segment_file(base, "txnindex"), is_later) == Some(true) {
+        if has_later_transactions(folder, base, &mut self.buffer) {
             segment.wrong_index = Some("txnindex");
         }
         segment
@@ -237,7 +236,14 @@ fn times_fit(bytes: &[u8], offsets: i64) -> bool {
     })
 }
 
-/// Returns whether an entry of a transaction index has a version that Kafka does not know.
+/// Returns whether an entry of a transaction index has a version that Kafka does not know. Without
+/// the index of the offsets, Kafka builds this index anew.
+pub(super) fn has_later_transactions(folder: &Folder<'_>, base: i64, buffer: &mut Vec<u8>) -> bool {
+    let is_later = |file: &mut dyn ReadFile| has_later_version(file, buffer);
+    folder.with(&segment_file(base, "txnindex"), is_later) == Some(true)
+        && folder.kind(&segment_file(base, "index")).is_some()
+}
+
 fn has_later_version(file: &mut dyn ReadFile, buffer: &mut Vec<u8>) -> Result<bool, Fault> {
     const PART_BYTES: usize = 1024 * ABORTED_BYTES;
     buffer.resize(buffer.len().max(PART_BYTES), 0);

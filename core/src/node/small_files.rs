@@ -147,13 +147,20 @@ impl QuorumState {
         }
         let state = Self::deserialize(&mut json()).or(Err(INCOMPLETE))?;
         let is_whole = match (state.version, &state.voted_directory_id) {
-            (0, _) => state.cluster_id.is_some() && state.applied_offset.is_some(),
+            (0, _) => {
+                state.cluster_id.is_some()
+                    && state.applied_offset.is_some()
+                    && state.current_voters.is_some()
+            }
             (1, Some(id)) => Uuid::parse(id).is_ok(),
             _ => false,
         };
         if state.leader_epoch == i32::MAX {
             // No election can follow, and no leader is accepted.
             return Err(Refusal::Crash(""));
+        }
+        if state.leader_id < -1 {
+            return Err(Refusal::Crash("Illegal leader Id"));
         }
         is_whole.then_some(state).ok_or(INCOMPLETE)
     }

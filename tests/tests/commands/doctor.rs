@@ -17,7 +17,7 @@ const OURS: [Form; 2] = [Form::Native, Form::Sandboxed];
 const NO_PERMISSIONS: &str = "WASI shows neither permissions nor locks";
 
 /// The states whose verdict is not what the node did, because the disk does not show it.
-const NOT_SHOWN: [(&str, &str, &str); 9] = [
+const NOT_SHOWN: [(&str, &str, &str); 12] = [
     // Without a metadata log, nothing says whether the node is the only voter.
     ("states", "metadata-log-removed", "unknown"),
     ("more", "metadata-log-empty", "unknown"),
@@ -25,6 +25,10 @@ const NOT_SHOWN: [(&str, &str, &str); 9] = [
     ("replicated", "metadata-log-removed", "unknown"),
     ("random", "149-unclean-truncate-rename", "unknown"),
     ("random", "181-unclean-foreign-remove", "unknown"),
+    ("more", "metadata-log-nested", "unknown"),
+    // The node creates the target of such a link if it can.
+    ("more", "lock-dangling-link", "unknown"),
+    ("more", "index-dangling-link", "unknown"),
     // This is the disk of a new controller, byte for byte.
     ("controller", "metadata-log-removed", "starts"),
     // This is the disk of a node that has lost the records up to the checkpoint.
@@ -164,7 +168,7 @@ fn recorded(context: &Context, table: &str) {
         let known = NOT_SHOWN
             .iter()
             .find(|known| (known.0, known.1) == (table, name));
-        let is_linked = ["ln -s ../", " nowhere "]
+        let is_linked = ["ln -s ../", " nowhere", "ln -s users-0"]
             .iter()
             .any(|link| command.contains(link));
         let expected = match known {

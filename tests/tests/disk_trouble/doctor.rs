@@ -1,5 +1,5 @@
-//! `doctor` on full and read-only disks. The verdicts are those of the real nodes in
-//! `tests/kafka/tests/doctor/full.rs`.
+//! `doctor` on full and read-only disks. `tests/kafka/tests/doctor/full.rs` starts real nodes on
+//! full ones.
 
 use krabka_format_tests::forms::Unavailable;
 use krabka_format_tests::golden::unpack;

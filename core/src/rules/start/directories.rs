@@ -8,25 +8,44 @@ use super::{Start, about};
 use crate::Code;
 use crate::filesystem::{ErrorKind, join};
 use crate::layout::{
-    CLEANER_OFFSETS, HIGH_WATERMARKS, LOG_START_OFFSETS, LOST_AND_FOUND, METADATA_PARTITION,
+    CLEAN_SHUTDOWN, CLEANER_OFFSETS, HIGH_WATERMARKS, LOG_START_OFFSETS, LOST_AND_FOUND,
+    METADATA_PARTITION,
 };
+use crate::meta_properties::FILE_NAME;
 use crate::node::{Disk, Obstacles, Refusal};
 use crate::rules::Consequence::{Fails, Harm, Note, Unknown};
 use crate::rules::{Finding, shell};
 use crate::shown::Shown;
 
 /// Judges a directory whose name is not that of a partition.
-pub(crate) fn foreign_name(start: &Start<'_>, disk: usize, name: &str) -> Finding {
+pub(crate) fn foreign_name(
+    start: &Start<'_>,
+    (disk, listed): (usize, &Disk<'_>),
+    name: &str,
+) -> Option<Finding> {
     let directory = start.path(disk);
+    if name == FILE_NAME {
+        return None; // it has a finding of its own
+    }
+    if name == CLEAN_SHUTDOWN {
+        // A broker removes it before it looks at the names.
+        listed.folder.enter(name).ok()?.entries.first()?;
+        let path = join(directory, name);
+        let finding = start.offline(disk, Code::IsADirectory, &path, "cannot be removed");
+        return Some(
+            finding
+                .remedy("Move it away.")
+                .command(shell::move_aside(directory, name)),
+        );
+    }
     let text = "is a directory whose name is not TOPIC-PARTITION, so a broker stops";
     if disk == 0 && start.log.is_none() && name.starts_with(METADATA_PARTITION) {
         let [from, to] = [name, METADATA_PARTITION].map(|name| shell::path(&join(directory, name)));
         let remedy = "It looks like the missing metadata log. Give it its name back. If you put it \
                       aside on purpose, move it out of the log directory instead.";
         let finding = about(Fails, Code::ForeignName, &join(directory, name), text);
-        return finding
-            .remedy(remedy)
-            .command(format!("test ! -e {to} && mv {from} {to}"));
+        let command = format!("test ! -e {to} && mv {from} {to}");
+        return Some(finding.remedy(remedy).command(command));
     }
     let remedy = if name == LOST_AND_FOUND {
         "Move it out of the log directory. A check of the file system creates it again: a log \
@@ -34,10 +53,10 @@ pub(crate) fn foreign_name(start: &Start<'_>, disk: usize, name: &str) -> Findin
     } else {
         "Move it out of the log directory. The node does not use it."
     };
-    about(Fails, Code::ForeignName, &join(directory, name), text)
+    let finding = about(Fails, Code::ForeignName, &join(directory, name), text)
         .logs("is not in the form of topic-partition")
-        .remedy(remedy)
-        .command(shell::move_aside(directory, name))
+        .remedy(remedy);
+    Some(finding.command(shell::move_aside(directory, name)))
 }
 
 /// Judges the checkpoints of offsets.

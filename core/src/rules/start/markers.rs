@@ -13,7 +13,7 @@ use crate::layout::METADATA_PARTITION;
 use crate::log_directories::{EnsembleError, State, Unreadable};
 use crate::meta_properties::{FILE_NAME, MetaPropertiesError};
 use crate::node::{DirectoryFacts, Obstacles};
-use crate::rules::Consequence::{Fails, Note};
+use crate::rules::Consequence::{Fails, Harm, Note};
 use crate::rules::{Finding, identity, shell};
 
 const NO_MARKER: &str = "meta.properties";
@@ -40,6 +40,25 @@ pub(crate) fn judge(start: &Start<'_>, assigned: &Assigned) -> Vec<Finding> {
         findings.extend((0..start.disks.len()).filter_map(|disk| markers.changed_id(disk)));
     }
     findings
+}
+
+/// Tones down a finding in a data directory whose `meta.properties` cannot be read. Kafka loads
+/// nothing there, so the finding cannot stop the node until that file is mended.
+pub(crate) fn if_loaded(start: &Start<'_>, disk: usize, mut finding: Finding) -> Finding {
+    let is_offline = match start.node.directories.get(disk).map(|one| &one.state) {
+        Some(State::Unreadable(Unreadable::MetaProperties { cause, .. })) => {
+            !matches!(cause, MetaPropertiesError::Start(_))
+        }
+        state => matches!(state, Some(State::Unreadable(_))),
+    };
+    if is_offline && disk > 0 {
+        finding.consequence = finding.consequence.min(Harm);
+        finding
+            .text
+            .push_str(". This applies once the directory is online again");
+        finding = finding.logs("");
+    }
+    finding
 }
 
 struct Markers<'a> {

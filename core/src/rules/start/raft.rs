@@ -23,6 +23,11 @@ pub(crate) fn judge(start: &Start<'_>, log: &RaftLog) -> Vec<Finding> {
     };
     let mut findings = files::judge(start, &place);
     findings.extend(quorum_state(start, log));
+    findings.extend(
+        log.wrong_transactions
+            .iter()
+            .map(|base| transactions(start, log, *base)),
+    );
     if let Some(finding) = super::directories::obstacles(start, 0, &log.path, &log.obstacles) {
         findings.push(finding);
     }
@@ -41,6 +46,29 @@ pub(crate) fn judge(start: &Start<'_>, log: &RaftLog) -> Vec<Finding> {
         findings.extend(first.or_else(|| cut(start, log)));
     }
     findings
+}
+
+fn transactions(start: &Start<'_>, log: &RaftLog, base: i64) -> Finding {
+    let name = segment_file(base, "txnindex");
+    let text = "is damaged, so the node stops";
+    about(Fails, Code::WrongIndex, &join(&log.path, &name), text)
+        .logs("Unexpected aborted transaction version")
+        .remedy("Move it away. A metadata log needs no such file.")
+        .command(shell::move_aside(start.path(0), &in_metadata_log(&name)))
+}
+
+/// Judges an entry that has the name of the metadata log, but is no directory.
+pub(crate) fn no_directory(path: &str, is_dangling: bool) -> Finding {
+    let (fault, remedy) = if is_dangling {
+        (
+            "is a link that leads nowhere",
+            "Mount the disk that it leads to.",
+        )
+    } else {
+        ("is not a directory", "Bring the directory back.")
+    };
+    let text = format!("{fault}, so the node stops");
+    about(Fails, Code::NotADirectory, path, &text).remedy(remedy)
 }
 
 fn quorum_state(start: &Start<'_>, log: &RaftLog) -> Option<Finding> {

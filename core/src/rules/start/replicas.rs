@@ -17,14 +17,20 @@ use crate::rules::Consequence::{Fails, Harm, Note};
 use crate::rules::{Finding, shell};
 use crate::shown::Shown;
 
+/// A topic, the number of a partition, and whether it is a future log.
+type Key<'a> = (&'a str, i32, bool);
+
+/// The disk, the name and the end offset of a directory.
+type Found<'a> = (usize, &'a str, i64);
+
 /// The partitions that were found so far.
 #[derive(Debug, Default)]
 pub(crate) struct Census<'a> {
-    /// The disk, the name and the end offset of each directory, by topic, number and whether it is
-    /// a future log.
-    found: BTreeMap<(&'a str, i32, bool), (usize, &'a str, i64)>,
+    found: BTreeMap<Key<'a>, Found<'a>>,
     /// The partitions with a directory that a broker is deleting.
     deleted: BTreeSet<(&'a str, i32)>,
+    /// The directories that a broker loads for the id of another topic than their name has.
+    misnamed: BTreeSet<(usize, &'a str)>,
     pub(crate) assigned: Assigned,
 }
 
@@ -89,27 +95,50 @@ impl<'a> Census<'a> {
             parsed.partition,
             parsed.state == PartitionState::Future,
         );
-        if !is_kept {
-            // Its own finding stands for a directory that has the name of a replica.
-            if place.replica.is_some() && end > 0 {
-                self.add_unread(place.disk, name, parsed);
-            }
-            let is_listed = self
-                .checkpointed(start, place.disk, (key.0, key.1))
-                .is_some();
-            return stray(start, place, id, is_listed).filter(|_| end > 0);
-        }
         let directory = place.replica.and_then(|replica| replica.directory);
         let this = (place.disk, name, end);
-        let Some(other) = self.found.insert(key, this).filter(|(.., end)| *end >= 0) else {
+        // Kafka asks the metadata by the id and the number alone.
+        let topic = id.and_then(|id| start.image()?.metadata.topics.with_id(id));
+        let is_loaded = topic.is_some_and(|topic| start.replica(&topic.name, key.1).is_some());
+        let is_counted = is_kept || is_loaded && (end > 0 || place.replica.is_none());
+        self.misnamed
+            .extend((is_counted && !is_kept).then_some((place.disk, name)));
+        let other = is_counted.then(|| self.found.insert(key, this)).flatten();
+        if let Some(other) = other.filter(|(.., end)| *end >= 0) {
+            return Some(self.duplicate(start, key, [other, this], directory));
+        }
+        if is_kept {
             if let (Some(id), false) = (directory, key.2) {
                 let count = self.assigned.entry((place.disk, id)).or_default();
                 *count = count.saturating_add(1);
             }
             return None;
+        }
+        if place.replica.is_some() && end > 0 {
+            if let Some(finding) = second_copy(start, place, key).filter(|_| !is_loaded) {
+                return Some(finding);
+            }
+            // Its own finding stands for a directory that has the name of a replica.
+            self.add_unread(place.disk, name, parsed);
+        }
+        let is_listed = self
+            .checkpointed(start, place.disk, (key.0, key.1))
+            .is_some();
+        stray(start, place, id, is_listed).filter(|_| end > 0)
+    }
+
+    /// Judges two directories that a broker loads for one partition.
+    fn duplicate(
+        &mut self,
+        start: &Start<'_>,
+        key: Key<'a>,
+        [other, this]: [Found<'a>; 2],
+        directory: Option<Uuid>,
+    ) -> Finding {
+        let rank = |(disk, name, end): &Found<'a>| {
+            let is_named = !self.misnamed.contains(&(*disk, name));
+            (is_named, *end, start.directory_id(*disk) == directory)
         };
-        let rank =
-            |(disk, _, end): &(usize, &str, i64)| (*end, start.directory_id(*disk) == directory);
         let (kept, moved) = if rank(&other) >= rank(&this) {
             (other, this)
         } else {
@@ -123,10 +152,15 @@ impl<'a> Census<'a> {
             Shown(&kept_path),
             kept.2
         );
-        let finding = about(Fails, Code::DuplicatePartition, &path, &text)
+        let remedy = if self.misnamed.contains(&(moved.0, moved.1)) {
+            "Move this directory away. It has the id of another topic."
+        } else {
+            "Move this copy away, which is not the longer one. The node serves the other."
+        };
+        about(Fails, Code::DuplicatePartition, &path, &text)
             .logs("Duplicate log directories")
-            .remedy("Move this copy away, which is not the longer one. The node serves the other.");
-        Some(finding.command(shell::move_aside(start.path(moved.0), moved.1)))
+            .remedy(remedy)
+            .command(shell::move_aside(start.path(moved.0), moved.1))
     }
 
     /// Judges each replica in the metadata that no disk has.
@@ -186,8 +220,8 @@ impl<'a> Census<'a> {
         let end = listed.and_then(|(_, entry)| entry.recovery_point.max(entry.high_watermark));
         let had = match end {
             Some(end @ 1..) => format!(", although it reached offset {end}"),
-            // After a kill, the broker may not have created it yet.
-            None if on.is_clean && on.offsets.is_empty() => String::new(),
+            // After a kill, the broker may not have created it yet. But each start leaves checkpoints.
+            None if on.offsets.is_empty() && (on.is_clean || !on.is_brokers()) => String::new(),
             _ => return None,
         };
         let text = format!("is missing{had}. The node creates it again, without records");
@@ -199,13 +233,35 @@ impl<'a> Census<'a> {
     }
 }
 
+/// Judges a directory without the id of its topic, if the partition has another directory. With
+/// that id, both would be loaded, and the broker would stop.
+fn second_copy(
+    start: &Start<'_>,
+    place: &Place<'_>,
+    (topic, index, _): Key<'_>,
+) -> Option<Finding> {
+    let name = partition_key(topic, index);
+    let (disk, _) = start.listed().find(|(at, disk)| {
+        (*at, &*name) != (place.disk, place.name)
+            && start.loads(*at)
+            && disk.folder.kind(&name) == Some(EntryKind::Directory)
+    })?;
+    let text = format!(
+        "lacks the id of its topic, and the partition also has {}. Kafka renames this directory \
+         to -stray",
+        Shown(&join(start.path(disk), &name))
+    );
+    let is_readable = !matches!(place.files.topic_id, Some(Err(_)));
+    is_readable.then(|| about(Note, Code::StrayPartition, &place.path(start), &text))
+}
+
 /// Looks for an entry that keeps Kafka from creating a missing partition.
 fn in_the_way(start: &Start<'_>, disk: usize, name: &str) -> Option<Finding> {
     let folder = &start.disks.get(disk)?.as_ref()?.folder;
     let (fault, remedy) = match folder.kind(name) {
         Some(EntryKind::Directory) => return None,
         Some(_) => ("is not a directory", "Bring the directory back."),
-        None if folder.is_linked(name) => (
+        None if folder.dangles(name) => (
             "is a link that leads nowhere",
             "Mount the disk that it leads to.",
         ),

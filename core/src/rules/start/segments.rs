@@ -76,7 +76,6 @@ impl PartitionLog<'_> {
             (Some((offset, fault)), _) => (*offset, fault),
             (None, rest) => (segment.end(), rest.as_ref()?),
         };
-        let copy = shell::copy_aside(self.directory(), &self.entry(&segment.name));
         let text = format!("is damaged at offset {offset}: {fault}");
         if self.start.is_running {
             let is_closed = next.is_some() && damage.is_some();
@@ -118,6 +117,34 @@ impl PartitionLog<'_> {
                     .command(shell::copy_aside(self.directory(), self.place.name)),
             });
         }
+        self.trusted(segment, next, fault, &text)
+    }
+
+    /// Judges damage in a segment that Kafka does not check at the start.
+    fn trusted(
+        &self,
+        segment: &Segment,
+        next: Option<&Segment>,
+        fault: &LogDamage,
+        text: &str,
+    ) -> Option<Finding> {
+        let (path, rest) = (self.path(&segment.name), &segment.batches.rest);
+        let copy = shell::copy_aside(self.directory(), &self.entry(&segment.name));
+        // After a kill, Kafka reads the log from its latest snapshot of the producers on.
+        let from = self.place.files.reached.unwrap_or(0);
+        if !self.is_clean && segment.batches.throws() && next.is_some_and(|next| next.base > from) {
+            let text = format!("{text}. A broker stops when it looks for the producers there");
+            let index = self.entry(&segment_file(segment.base, "index"));
+            let finding = about(Fails, Code::DamagedBatch, &path, &text)
+                .logs("smaller than minimum record overhead")
+                .remedy(
+                    "Copy the segment, and move its index away. Kafka then cuts it at the damage.",
+                );
+            return Some(finding.command(format!(
+                "{copy} && {}",
+                shell::move_aside(self.directory(), &index)
+            )));
+        }
         let tail = segment.by_index.as_ref().filter(|_| next.is_none());
         if let Some(tail) = tail.filter(|tail| tail.rest.is_some() && rest.is_some()) {
             let mut finding = partitions::torn_tail(self.directory(), &path);
@@ -141,7 +168,7 @@ impl PartitionLog<'_> {
             .checkpointed
             .log_start
             .is_some_and(|start| segment.end() <= start);
-        (!is_harmless && !is_deleted).then(|| self.unreadable(&path, &text))
+        (!is_harmless && !is_deleted).then(|| self.unreadable(&path, text))
     }
 
     fn unreadable(&self, path: &str, text: &str) -> Finding {
