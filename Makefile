@@ -1,7 +1,7 @@
 # Builds, tests and packages krabka-format. `make help` lists the main targets.
 
 .PHONY: help run test test-release test-runtimes test-kafka test-kafka-releases build
-.PHONY: test-krabka test-doctor test-recovery
+.PHONY: test-node test-krabka test-doctor test-recovery
 .PHONY: wasm wasm-target dist check-dist check-packages check-reproducible size bench lint fuzz clean
 .PHONY: advisories check-compatible dist-here
 
@@ -17,6 +17,7 @@ SHARED := --release --locked --workspace
 help:
 	@echo "make run ARGS='…'   build what is missing, and run krabka-format with these arguments"
 	@echo "make test           run the test suites that need no JVM"
+	@echo "make test-node      run only the suites that depend on the runtime, in Node.js"
 	@echo "make test-release   run some of the test suites on the release build"
 	@echo "make test-runtimes  run the .wasm in a dozen WASI runtimes"
 	@echo "make test-kafka     compare krabka-format with Apache Kafka; needs a JDK and Maven"
@@ -50,6 +51,10 @@ wasm: build
 test: build
 	scripts/test-tools || test -z "$$CI"
 	$(CARGO) test $(SHARED) --no-fail-fast --exclude krabka-format-kafka-tests
+
+test-node: build
+	KRABKA_FORMAT_FORMS=native,node $(CARGO) test $(SHARED) --no-fail-fast \
+		--test wasi --test golden_bytes --test same_in_all_forms --test disk_trouble --test smoke
 
 # Tests the programs that `scripts/dist` packs into dist/. The binary is static, and more optimised
 # than the binary of `make test`. The `.wasm` is optimised for size. The suite `smoke` does not run

@@ -12,7 +12,7 @@ jobs:
         with:
           # The checks compare with the latest release.
           fetch-depth: 0
-      - run: sudo --preserve-env=PATH,HOME .ci/run
+      - run: sudo --preserve-env=PATH,HOME KRABKA_FORMAT_FORMS=native,sandboxed,node,wasmtime .ci/run
   dist:
     runs-on: ubuntu-24.04
     timeout-minutes: 60
