@@ -131,6 +131,11 @@ impl<'a> Folder<'a> {
         self.is_linked(name) && self.kind(name).is_none()
     }
 
+    /// Returns whether an entry has this name, even if it is a link that leads nowhere.
+    pub(crate) fn has(&self, name: &str) -> bool {
+        self.kind(name).is_some() || self.is_linked(name)
+    }
+
     /// Notes dangling links in place of files that Kafka creates. Whether it can create their
     /// targets is not seen.
     pub(super) fn doubt_links(&self, is_created: impl Fn(&str) -> bool) {

@@ -32,6 +32,8 @@ pub(crate) const NEW_EPOCHS: &str = "leader-epoch-checkpoint.tmp";
 #[derive(Debug, Default)]
 pub(crate) struct PartitionFiles {
     pub(crate) topic_id: Option<Result<Uuid, Refusal>>,
+    /// True if anything has the name of the file with the topic id.
+    pub(crate) has_id_entry: bool,
     /// The offset at which the first leader epoch begins.
     pub(crate) first_epoch: Option<Result<Option<i64>, Refusal>>,
     /// The files whose names should begin with an offset, but do not.
@@ -94,6 +96,7 @@ impl PartitionFiles {
         let finished = swaps.into_iter().filter(|(offset, _)| *offset < cleaned);
         let finished = finished.map(|(offset, name)| (offset, name.into()));
         files.segments.extend(finished);
+        files.has_id_entry = folder.has(PARTITION_METADATA);
         files.topic_id = folder.parse(PARTITION_METADATA, small_files::topic_id);
         files.first_epoch = folder.checkpoint(LEADER_EPOCHS, small_files::first_epoch);
         files

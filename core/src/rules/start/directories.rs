@@ -9,7 +9,7 @@ use crate::Code;
 use crate::filesystem::{ErrorKind, join};
 use crate::layout::{
     CLEAN_SHUTDOWN, CLEANER_OFFSETS, HIGH_WATERMARKS, LOG_START_OFFSETS, LOST_AND_FOUND,
-    METADATA_PARTITION,
+    METADATA_PARTITION, TEMPORARY_MARKER,
 };
 use crate::meta_properties::FILE_NAME;
 use crate::node::{Disk, Obstacles, Refusal};
@@ -53,8 +53,14 @@ pub(crate) fn foreign_name(
     } else {
         "Move it out of the log directory. The node does not use it."
     };
+    // Before it looks at the names, a node writes a missing directory id through this file.
+    let line = if name == TEMPORARY_MARKER && start.directory_id(disk).is_none() {
+        "Is a directory"
+    } else {
+        "is not in the form of topic-partition"
+    };
     let finding = about(Fails, Code::ForeignName, &join(directory, name), text)
-        .logs("is not in the form of topic-partition")
+        .logs(line)
         .remedy(remedy);
     Some(finding.command(shell::move_aside(directory, name)))
 }

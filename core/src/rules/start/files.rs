@@ -30,8 +30,8 @@ impl Place<'_> {
     /// Adds the remedy that gives the directory the id of its topic.
     pub(super) fn with_topic_id(&self, start: &Start<'_>, finding: Finding, id: Uuid) -> Finding {
         let lines = ["version: 0".into(), format!("topic_id: {id}")];
-        let (entry, exists) = (join(self.name, PARTITION_METADATA), &self.files.topic_id);
-        let command = shell::write(start.path(self.disk), &entry, exists.is_some(), &lines);
+        let (entry, exists) = (join(self.name, PARTITION_METADATA), self.files.has_id_entry);
+        let command = shell::write(start.path(self.disk), &entry, exists, &lines);
         let remedy = "Write the file with the id that the topic has in the metadata. If the records \
                       are those of an earlier topic of this name, the node then serves them.";
         finding.remedy(remedy).command(command)

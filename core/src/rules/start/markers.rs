@@ -17,6 +17,7 @@ use crate::rules::Consequence::{Fails, Harm, Note};
 use crate::rules::{Finding, identity, shell};
 
 const NO_MARKER: &str = "meta.properties";
+const UNREAD_MARKER: &str = "Error while reading meta.properties file";
 
 /// Judges the identity of all directories.
 pub(crate) fn judge(start: &Start<'_>, assigned: &Assigned) -> Vec<Finding> {
@@ -138,7 +139,7 @@ impl Markers<'_> {
         ]);
         lines.extend(id.map(|id| format!("directory.id={id}")));
         let listed = start.disks.get(disk).and_then(Option::as_ref);
-        let exists = listed.is_some_and(|one| one.folder.kind(FILE_NAME).is_some());
+        let exists = listed.is_some_and(|one| one.folder.has(FILE_NAME));
         let remedy = if id.is_some() {
             "Write meta.properties with the directory id that the metadata has for this disk."
         } else {
@@ -180,7 +181,7 @@ impl Markers<'_> {
                     }
                     _ => start
                         .offline(disk, shared.code, &marker, &text)
-                        .logs("Error while reading meta.properties file"),
+                        .logs(UNREAD_MARKER),
                 })
             }
             State::Unreadable(Unreadable::File(error)) => match error.fault.kind {
@@ -188,9 +189,11 @@ impl Markers<'_> {
                     .offline(disk, shared.code, path, "is not a directory")
                     .logs("Not a directory")
                     .remedy("Check the path and the mount of the disk."),
-                ErrorKind::NotARegularFile => {
-                    rewritten(start.offline(disk, shared.code, &marker, "is not a regular file"))
-                }
+                ErrorKind::NotARegularFile => rewritten(
+                    start
+                        .offline(disk, shared.code, &marker, "is not a regular file")
+                        .logs(UNREAD_MARKER),
+                ),
                 ErrorKind::PermissionDenied => {
                     let user = start.listed().find_map(|(_, one)| one.folder.user());
                     let obstacles = Obstacles {

@@ -108,7 +108,11 @@ impl PartitionLog<'_> {
                 return Some(about(Note, Code::CutAtStart, &path, &text));
             }
             let finding = loss(self.place.replica, Code::CutAtStart, &path, &text);
-            let finding = finding.logs("Found invalid messages in log segment");
+            let finding = match fault {
+                // To Kafka, the file merely ends there.
+                LogDamage::Torn { .. } | LogDamage::Trailing(_) => finding,
+                _ => finding.logs("Found invalid messages in log segment"),
+            };
             let remedy = "Copy the partition before the start, since Kafka removes the rest.";
             return Some(match finding.consequence {
                 Note => finding,
