@@ -23,8 +23,8 @@ mod with_guest {
         Console, Ended, Form, FormatInvocation, Inputs, Invocation, Styled, Usage,
         prepare_for_sandbox, print_usage, read_nodes, succeed,
     };
+    use krabka_format_core::Code;
     use krabka_format_core::format::{Report, RunOptions};
-    use krabka_format_core::{Code, ExitCode};
     use krabka_format_sandbox as sandbox;
     use krabka_format_sandbox::{Job, SandboxError, Task};
 
