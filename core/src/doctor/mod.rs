@@ -10,7 +10,9 @@ use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 
 use crate::filesystem::{EntryKind, Filesystem};
-use crate::layout::{BROKER_FILES, Layout, METADATA_PARTITION, PARTITION_FILES, TEMPORARY_MARKER};
+use crate::layout::{
+    BROKER_FILES, CLEAN_SHUTDOWN, Layout, METADATA_PARTITION, PARTITION_FILES, TEMPORARY_MARKER,
+};
 use crate::log::{Output, order};
 use crate::log_directories::{SurveyError, observe};
 use crate::node::{Depth, Disk, Files, NodeFacts, RaftLog, SegmentReader};
@@ -53,6 +55,12 @@ pub fn reads_file(name: &str) -> bool {
         || is_checkpoint
         || is_index
         || name == TEMPORARY_MARKER
+}
+
+/// Returns whether [`examine`] may enter a directory with this name, although it is no partition.
+#[doc(hidden)]
+pub fn enters_other(name: &str) -> bool {
+    name == CLEAN_SHUTDOWN
 }
 
 /// Reads the disks of a node, and judges them. `output` only gets the progress.

@@ -173,6 +173,8 @@ fn recorded(context: &Context, table: &str) {
             .any(|link| command.contains(link));
         let expected = match known {
             Some((.., verdict)) => verdict,
+            // Two metadata logs stop a node, whatever the link leads to.
+            None if name == "metadata-log-link-on-d2" => node,
             // The sandbox follows no link.
             None if context.form() == Form::Sandboxed && is_linked => "unknown",
             None => node,

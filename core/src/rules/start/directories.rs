@@ -29,8 +29,18 @@ pub(crate) fn foreign_name(
     }
     if name == CLEAN_SHUTDOWN {
         // A broker removes it before it looks at the names.
-        listed.folder.enter(name).ok()?.entries.first()?;
         let path = join(directory, name);
+        match listed.folder.enter(name) {
+            Ok(folder) => folder.entries.first()?,
+            Err(error) => {
+                return obstacles(
+                    start,
+                    disk,
+                    &path,
+                    &Obstacles::of(error, listed.folder.user()),
+                );
+            }
+        };
         let finding = start.offline(disk, Code::IsADirectory, &path, "cannot be removed");
         return Some(
             finding

@@ -146,7 +146,9 @@ impl ToDump {
             _ if name.contains('/') || name == ABOVE_ITSELF => &[],
             Self::Node if name == ITSELF => &[List, Probe, Foresee],
             Self::NodePartition if name == ITSELF => &[List, Probe],
-            Self::Node if reads_directory(name, Form::Verdict) => &[Inspect, Enter, Probe],
+            Self::Node if reads_directory(name, Form::Verdict) || doctor::enters_other(name) => {
+                &[Inspect, Enter, Probe]
+            }
             Self::Node | Self::NodePartition if doctor::reads_file(name) => &[Inspect, Read, Probe],
             Self::Node | Self::NodePartition => &[Inspect, Probe],
             _ if name == ITSELF => &[List],
