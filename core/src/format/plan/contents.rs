@@ -4,6 +4,7 @@
 use alloc::borrow::ToOwned as _;
 use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
+use core::fmt::Write as _;
 
 use alloc::{format, vec};
 use sha2::{Digest as _, Sha256};
@@ -256,10 +257,7 @@ impl Contents {
             name,
             size_bytes: bytes.len(),
             readers,
-            sha256: Sha256::digest(bytes)
-                .0
-                .map(|byte| format!("{byte:02x}"))
-                .concat(),
+            sha256: hexadecimal(&Sha256::digest(bytes)),
         };
         let bootstrap = self.bootstrap.iter().map(|file| {
             let name = match file.name {
@@ -371,4 +369,13 @@ fn with_feature_levels(
         })
         .chain(seed.iter().cloned())
         .collect()
+}
+
+fn hexadecimal(bytes: &[u8]) -> String {
+    let mut text = String::with_capacity(bytes.len().saturating_mul(2));
+    for byte in bytes {
+        // Writing to memory doesn't fail.
+        write!(text, "{byte:02x}").ok();
+    }
+    text
 }
