@@ -326,6 +326,10 @@ codes! {
     TemporaryLogDirectory "temporary-log-directory" Note;
     ListenerNamesDiffer "listener-names-differ" Directory;
     LocalhostAmongHosts "localhost-among-hosts" Directory;
+    // What concerns other nodes
+    BrokerWithoutDisk "broker-without-disk" Note;
+    VotersChanged "voters-changed" Note;
+    FoundingOver "founding-over" Note;
 }
 
 impl Code {

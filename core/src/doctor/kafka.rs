@@ -14,7 +14,7 @@ use crate::rules::Consequence::{Fails, Harm, Note, Unknown};
 use crate::rules::start::files::{self, Place};
 use crate::rules::start::replicas::Census;
 use crate::rules::start::segments::PartitionLog;
-use crate::rules::start::{STALE_START, Start, directories, markers, raft};
+use crate::rules::start::{Start, directories, markers, raft};
 use crate::rules::{Finding, bootstrap, partitions, placement};
 use crate::shown::Shown;
 
@@ -142,11 +142,8 @@ fn metadata(start: &Start<'_>, reader: &mut SegmentReader<'_>, answer: &mut Exam
         Code::MetadataLogMissing if !start.is_observer() && start.voters.is_empty() => Unknown,
         _ => finding.consequence,
     };
-    if let (Code::MetadataLogMissing, Some(remedy)) = (finding.code, &mut finding.remedy) {
-        remedy.extend([" ", STALE_START]);
-        if finding.consequence == Unknown {
-            remedy.push_str(" If the node is only a broker, give --roles broker.");
-        }
+    if let (Unknown, Some(remedy)) = (finding.consequence, &mut finding.remedy) {
+        remedy.push_str(" If the node is only a broker, give --roles broker.");
     }
     answer.add(finding.file(&path));
 }

@@ -10,7 +10,8 @@ use super::small_files::QuorumState;
 use super::{Depth, DirectoryFacts, Disk, Files, RaftLog};
 use crate::filesystem::{Fault, FsError, join};
 use crate::ids::Uuid;
-use crate::layout::{METADATA_PARTITION, QUORUM_STATE};
+use crate::layout::{Layout, METADATA_PARTITION, QUORUM_STATE};
+use crate::log::Output;
 use crate::log_directories::{State, Unreadable};
 use crate::meta_properties::MetaProperties;
 use crate::records::kafka::batch::BatchHeader;
@@ -53,6 +54,8 @@ pub(crate) struct Replica {
     /// The file at which the reading ended early, and whether more than a torn end is damaged.
     pub(crate) damage: Option<(String, bool)>,
     pub(crate) fault: Option<FsError>,
+    /// The offset after the latest `LeaderChange` that a metadata record of its epoch follows.
+    active_from: i64,
 }
 
 /// How two logs differ where both have records.
@@ -142,6 +145,7 @@ impl Replica {
             leaders: VecDeque::new(),
             damage: None,
             fault: None,
+            active_from: 0,
         };
         let has_log = |disk: &Disk<'_>| disk.folder.kind(METADATA_PARTITION).is_some();
         let disk = disk.filter(|disk| has_log(disk) && replica.facts.properties().is_some());
@@ -221,6 +225,12 @@ impl Replica {
         if end >= self.end {
             (self.end, self.last_time_ms) = (end, Some(time_ms));
         }
+        if let Some(change) = self.leaders.back()
+            && change.epoch == epoch
+            && !header.attributes.is_control()
+        {
+            self.active_from = change.offset.saturating_add(1);
+        }
         for (offset, record) in control_records(header, bytes) {
             match record {
                 ControlRecord::KRaftVoters { voters: to } => {
@@ -252,6 +262,24 @@ impl Replica {
                 _ => {}
             }
         }
+    }
+
+    /// Returns the offset before which the disk shows all records to be committed.
+    ///
+    /// A snapshot has only committed records. And a controller of Kafka writes nothing before the
+    /// first record of its epoch is committed (`KafkaRaftClient.maybeFireLeaderChange`).
+    pub(crate) fn committed_to(&self) -> i64 {
+        match self.facts.layout {
+            Some(Layout::Krabka) => self.snapshot.0,
+            _ => self.snapshot.0.max(self.active_from),
+        }
+    }
+
+    /// Reads the log again, and replays it.
+    pub(crate) fn replay(&self, files: Files<'_>, output: &mut dyn Output) -> Option<RaftLog> {
+        let directory = Folder::open(files, &self.facts.path).ok()?;
+        let folder = directory.enter(METADATA_PARTITION).ok()?;
+        Some(RaftLog::observe(&folder, output))
     }
 
     /// Returns the latest voter set of a dynamic quorum.

@@ -7,14 +7,17 @@ use alloc::format;
 use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 
-use crate::doctor::{Effect, Entry, OpenLinked};
+use crate::doctor::{Effect, Entry, OpenLinked, Question, examine};
 use crate::dump::IsoTime;
 use crate::filesystem::Filesystem;
 use crate::format::SCHEMA;
 use crate::ids::Uuid;
+use crate::log::verdict::Verdict;
+use crate::log::{Diagnosis, Output};
 use crate::node::{Change, Files, Replica, Replicas};
 use crate::rules::Finding;
-use crate::rules::quorum::{Given, Key, Quorum, cluster_id, recovery};
+use crate::rules::quorum::recovery::{self, Replayed};
+use crate::rules::quorum::{Given, Key, Quorum, brokers, cluster_id};
 use crate::shown::Shown;
 use crate::{Code, ExitCode};
 
@@ -29,26 +32,32 @@ pub fn describe(
     filesystem: &dyn Filesystem,
     open_linked: OpenLinked<'_>,
 ) -> Description {
-    let replicas = Replicas::observe(
-        Files {
-            filesystem,
-            open_linked,
-        },
-        paths,
-    );
+    let files = Files {
+        filesystem,
+        open_linked,
+    };
+    let replicas = Replicas::observe(files, paths);
     let quorum = Quorum::of(&replicas);
-    let findings = quorum.judge();
+    let best = quorum.members.first().map(|(_, one)| *one);
+    let log = best.and_then(|best| best.replay(files, &mut Silent::default()));
+    let image = log.as_ref().and_then(|log| log.records.replay.image().ok());
+    let metadata = image.map(|image| &image.metadata);
+    let mut findings = quorum.judge();
+    findings.extend(metadata.and_then(|metadata| brokers::judge(&quorum, metadata)));
     let given = replicas.all.iter().enumerate();
     let given = given.filter(|(_, one)| cluster_id(one).is_some());
     let mut nodes: Vec<Row> = given.map(|one| row(&quorum, one, &findings)).collect();
     nodes.extend(quorum.missing().into_iter().map(|key| Row::new(key, true)));
     nodes.sort_by_key(|row| (row.status != "Leader", !row.voter, row.node_id));
     let can_elect = quorum.can_elect();
-    let recovery = (can_elect == Some(false)).then(|| recovery(&quorum, &findings));
+    let recovery = (can_elect == Some(false)).then(|| {
+        let mut survivors = quorum.survivors().into_iter();
+        let unfit = survivors.find_map(|(_, survivor)| unfit(survivor, files));
+        recovery(&quorum, &findings, &Replayed { metadata, unfit })
+    });
     let mut findings: Vec<Entry> = findings.into_iter().map(Entry::of).collect();
     findings.sort_by_key(|one| one.consequence);
     let has = |effect| findings.iter().any(|one| one.consequence == effect);
-    let best = quorum.members.first().map(|(_, one)| *one);
     Description {
         schema: SCHEMA,
         exit_code: match (
@@ -155,13 +164,48 @@ fn changes(best: &Replica) -> Vec<Changed> {
     changes
 }
 
-fn recovery(quorum: &Quorum<'_>, findings: &[Finding]) -> Recovery {
+/// Returns what `doctor` finds against a start of a voter's controller.
+fn unfit(voter: &Replica, files: Files<'_>) -> Option<String> {
+    let question = Question {
+        paths: [voter.facts.path.clone()].into(),
+        roles: Some((false, true)),
+        ..Question::default()
+    };
+    let output = &mut Silent::default();
+    let answer = examine(&question, files.filesystem, files.open_linked, output);
+    // These notes count on a leader that has the whole log. The survivor is to be that leader.
+    let is_incomplete = |code| matches!(code, Code::SegmentsOverlap | Code::SnapshotDamaged);
+    let mut findings = answer.findings.into_iter();
+    let found =
+        findings.find(|entry| entry.consequence != Effect::Note || is_incomplete(entry.code));
+    found.map(|entry| entry.message.trim_end_matches('.').into())
+}
+
+/// An output for a replay whose findings the rules report.
+#[derive(Default)]
+struct Silent(String);
+
+impl Output for Silent {
+    fn text(&mut self) -> &mut String {
+        &mut self.0
+    }
+
+    fn end_line(&mut self) {
+        self.0.clear();
+    }
+
+    fn verdict(&mut self, _: &Verdict) {}
+
+    fn diagnosis(&mut self, _: &Diagnosis) {}
+}
+
+fn recovery(quorum: &Quorum<'_>, findings: &[Finding], replayed: &Replayed<'_>) -> Recovery {
     let best = quorum
         .survivors()
         .first()
         .map(|(_, one)| *one)
         .filter(|one| one.end.1 > 0);
-    let planned = recovery::plan(quorum, findings);
+    let planned = recovery::plan(quorum, findings, replayed);
     let step = |(text, nodes, command)| Step {
         text,
         nodes,

@@ -6,6 +6,7 @@ pub(crate) mod bootstrap;
 mod finding;
 pub(crate) mod identity;
 pub(crate) mod partitions;
+pub(crate) mod peers;
 pub(crate) mod placement;
 pub(crate) mod quorum;
 mod shell;

@@ -4,6 +4,7 @@ use alloc::format;
 
 use super::finding::Consequence::{Harm, Note};
 use super::finding::Finding;
+use super::peers;
 use crate::Code;
 use crate::filesystem::join;
 use crate::layout::{CLEAN_SHUTDOWN, Layout, METADATA_PARTITION};
@@ -54,9 +55,8 @@ pub(crate) fn judge(node: &NodeFacts, planned: Option<NewLog>) -> Option<Finding
                  not serve these partitions: Kafka renames them to -stray"
             ));
             let remedy = format!(
-                "Do not start it yet. Bring back the disk with the metadata log. Or, if other \
-                 controllers have the log, move {path} away and format it with \
-                 --no-initial-controllers."
+                "Do not start it yet. Bring back the disk with the metadata log. If the cluster has \
+                 other controllers, move {path} away, and run doctor."
             );
             Note.of(Code::NewClusterBesidePartitions, text)
                 .remedy(remedy)
@@ -72,11 +72,13 @@ pub(crate) fn judge(node: &NodeFacts, planned: Option<NewLog>) -> Option<Finding
         }
         NewLog::MayFetch => {
             let text = but(&format!("{path} has no metadata log that knows them"));
-            Note.of(Code::MetadataLogMissing, text).remedy(format!(
-                "A broker fetches the log from the controllers. If no other controller has it, do \
-                 not start this node: it fails, or stops serving these partitions. Keep the \
-                 directories, and bring back {METADATA_PARTITION}."
-            ))
+            let keep = format!("Keep the directories, and bring back {METADATA_PARTITION}.");
+            // No cluster of krabka has tried another way.
+            Note.of(Code::MetadataLogMissing, text)
+                .remedy(match node.broker {
+                    Layout::Kafka => format!("{keep} {}", peers::fetch_metadata_log()),
+                    Layout::Krabka => keep,
+                })
         }
         NewLog::Supplied => return None,
     })

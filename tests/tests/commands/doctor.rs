@@ -17,7 +17,7 @@ const OURS: [Form; 2] = [Form::Native, Form::Sandboxed];
 const NO_PERMISSIONS: &str = "WASI shows neither permissions nor locks";
 
 /// The states whose verdict is not what the node did, because the disk does not show it.
-const NOT_SHOWN: [(&str, &str, &str); 12] = [
+const NOT_SHOWN: [(&str, &str, &str); 14] = [
     // Without a metadata log, nothing says whether the node is the only voter.
     ("states", "metadata-log-removed", "unknown"),
     ("more", "metadata-log-empty", "unknown"),
@@ -26,6 +26,9 @@ const NOT_SHOWN: [(&str, &str, &str); 12] = [
     ("random", "149-unclean-truncate-rename", "unknown"),
     ("random", "181-unclean-foreign-remove", "unknown"),
     ("more", "metadata-log-nested", "unknown"),
+    // These nodes started beside running replicas. After a cold start, such a node can erase those.
+    ("replicated", "partition-removed", "unknown"),
+    ("replicated", "partition-metadata-missing", "unknown"),
     // The node creates the target of such a link if it can.
     ("more", "lock-dangling-link", "unknown"),
     ("more", "index-dangling-link", "unknown"),
@@ -324,12 +327,12 @@ fn others(context: &Context) {
     let codes: Vec<&Value> = findings(&answer).iter().map(|one| &one["code"]).collect();
     assert_eq!(
         codes,
-        ["quorum-state", "epoch-checkpoint", "partition-missing"]
+        ["quorum-state", "partition-missing", "epoch-checkpoint"]
     );
     assert!(findings(&answer).iter().all(|one| one["command"].is_null()));
-    let missing = &findings(&answer)[2];
-    assert_eq!(missing["consequence"], "note");
-    assert!(missing.to_string().contains("will be fetched again"));
+    let missing = &findings(&answer)[1];
+    assert_eq!(missing["consequence"], "unknown");
+    assert!(missing.to_string().contains("Keep this node down"));
 }
 
 fn thousand(context: &Context) {

@@ -18,6 +18,10 @@ pub(crate) fn cases(suite: Suite) -> Suite {
         .case("quorum_finds_disks_that_are_not_of_one_quorum", findings)
         .case("quorum_tells_a_tail_from_a_conflict", records)
         .case("quorum_prints_commands_only_if_they_are_safe", recovery)
+        .case("quorum_prints_no_steps_for_lost_brokers", lost_brokers)
+        .case("quorum_prints_no_steps_for_a_log_that_does_not_load", unfit)
+        .case("quorum_warns_of_a_broker_without_a_disk", without_disk)
+        .case("quorum_finds_a_cluster_that_new_voters_founded", grown)
         .case("quorum_says_where_static_voters_are_from", fixed)
 }
 
@@ -106,10 +110,11 @@ fn findings(context: &Context) {
         assert_eq!(ask(context, &ALL, 3).1, code);
     }
     disks(context, "two-standalone");
-    assert_eq!(ask(context, &["n1", "n2"], 3).1, "founded-separately");
+    let separate = "founded-separately broker-without-disk";
+    assert_eq!(ask(context, &["n1", "n2"], 3).1, separate);
     // Retention removes the beginning of a log.
     shell("rm n2/__cluster_metadata-0/*.checkpoint", context.dir());
-    assert_eq!(ask(context, &["n2", "n1"], 3).1, "founded-separately");
+    assert_eq!(ask(context, &["n2", "n1"], 3).1, separate);
     quorum(context, &["n1"; 101]).assert_code(2);
 }
 
@@ -167,15 +172,77 @@ fn recovery(context: &Context) {
 
     // Node 1 founded the quorum alone, and is one of two voters.
     disks(context, "voters-changed");
-    let refused = ask(context, &["n2"], 0).0["recovery"]["refused"].take();
+    let refused = ask(context, &["n2", "n4"], 0).0["recovery"]["refused"].take();
     assert!(
         refused.as_str().unwrap().contains("once a majority"),
         "{refused}"
     );
     assert_eq!(
-        ask(context, &["n1"], 0).0["recovery"]["refused"],
+        ask(context, &["n1", "n4"], 0).0["recovery"]["refused"],
         Value::Null
     );
+}
+
+/// Unpacks the metadata log directories of three killed nodes that are each broker and controller.
+fn combined(context: &Context) {
+    unpack("used-disks/cl-kill.tar.gz", context.dir());
+    shell("rm -r n?/d2 n?/d1/*/*index", context.dir());
+}
+
+fn assert_no_steps(answer: &Value, why: &str) {
+    assert_eq!(answer["recovery"]["steps"], json!([]), "{answer:#}");
+    let refused = answer["recovery"]["refused"].as_str().unwrap();
+    assert!(refused.contains(why), "{refused}");
+}
+
+/// On these three combined nodes, steps that format two of them erase the records of the third.
+fn lost_brokers(context: &Context) {
+    combined(context);
+    for survivor in ["n1/d1", "n2/d1", "n3/d1"] {
+        assert_no_steps(&ask(context, &[survivor], 0).0, "are brokers too");
+    }
+    let [_, _, follower] = roles(&disks(context, "three-leader-killed"));
+    assert_no_steps(&ask(context, &[follower], 0).0, "These brokers may have");
+}
+
+/// A real node hangs on an empty last segment after a gap, and stops on the other two.
+fn unfit(context: &Context) {
+    for change in [
+        ": > __cluster_metadata-0/00000000000000000099.log",
+        "echo x > __cluster_metadata-0/partition.metadata",
+        ": > bootstrap.checkpoint",
+    ] {
+        let [_, _, follower] = roles(&disks(context, "three-leader-killed"));
+        shell(&format!("cd {follower} && {change}"), context.dir());
+        assert_no_steps(
+            &ask(context, &[follower, "n4"], 0).0,
+            "may not load its log",
+        );
+    }
+}
+
+fn without_disk(context: &Context) {
+    combined(context);
+    let all = ["n1/d1", "n2/d1", "n3/d1"];
+    assert!(!ask(context, &all, 0).1.contains("broker-without-disk"));
+    shell("rm -r n3/d1/__cluster_metadata-0", context.dir());
+    for given in [&all[..2], &all] {
+        let (answer, codes) = ask(context, given, 0);
+        assert_eq!(answer["canElect"], true);
+        assert!(codes.contains("broker-without-disk"), "{answer:#}");
+        assert!(
+            answer.to_string().contains("have no metadata: 3."),
+            "{answer:#}"
+        );
+    }
+}
+
+/// Node 1 was the only voter of a static quorum. Nodes 2 and 3 were added, and started without it.
+fn grown(context: &Context) {
+    unpack("quorums/grown-voters.tar.gz", context.dir());
+    let (answer, codes) = ask(context, &["split/n1", "split/n2", "split/n3"], 3);
+    assert_eq!(codes, "founded-separately");
+    assert_eq!(answer["findings"][0]["path"], "split/n1");
 }
 
 fn fixed(context: &Context) {

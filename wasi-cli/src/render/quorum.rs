@@ -1,5 +1,6 @@
 //! The lines of `quorum`.
 
+use krabka_format_core::Code;
 use krabka_format_core::quorum::{Description, Recovery, Row};
 use krabka_format_core::shown::Shown;
 
@@ -63,7 +64,12 @@ pub(crate) fn description(answer: &Description) -> Vec<Line> {
         "They are those of {} of {all} voters.",
         all.saturating_sub(missing)
     );
+    let mut codes = answer.findings.iter().map(|finding| finding.code);
+    let lacks_brokers = codes.any(|code| code == Code::BrokerWithoutDisk);
     lines.push(Line::stdout(match answer.can_elect {
+        Some(true) if lacks_brokers => {
+            format!("The given disks can elect a leader. {count} Mind the brokers without a disk.")
+        }
         Some(true) => format!("The given disks can elect a leader. {count}"),
         Some(false) => format!("The given disks cannot elect a leader. {count}"),
         None if all == 0 => "No given disk has the voters.".into(),
@@ -120,9 +126,8 @@ fn recovery(recovery: &Recovery) -> Vec<String> {
     lines.extend(
         [
             "",
-            "Go on only if the other voters' disks are lost for good, and all brokers' directories were given.",
-            "Later records, if there were any, are lost. Brokers rename the partitions of lost topics to -stray.",
-            "If a lost voter is a broker too, first copy the partitions on its other disks: it may rename them.",
+            "Go on only if the other voters' disks are lost for good, and no broker has lost a disk.",
+            "Changes of the metadata that only the lost disks had are gone.",
         ]
         .map(String::from),
     );

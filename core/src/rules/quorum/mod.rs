@@ -1,5 +1,6 @@
 //! Whether the metadata logs of several nodes form one quorum, and can elect a leader.
 
+pub(crate) mod brokers;
 pub(crate) mod recovery;
 
 use alloc::collections::BTreeSet;
@@ -9,6 +10,7 @@ use alloc::vec::Vec;
 use core::cmp::Reverse;
 
 use super::Consequence::{Fails, Harm, Note, Unknown};
+use super::peers::REPLACE_VOTER;
 use super::{Finding, identity, shell};
 use crate::Code;
 use crate::ids::Uuid;
@@ -189,14 +191,8 @@ impl<'a> Quorum<'a> {
         for (place, &(at, one)) in self.members.iter().enumerate() {
             let mut earlier = self.members.iter().take(place);
             let pair = earlier.find_map(|other| self.pair((at, one), *other));
-            let tail = self.beyond((at, one), (best_at, best)).map(|offset| {
-                let text = format!(
-                    "{} has an uncommitted tail from offset {offset} on. A leader with the log of {} cuts it",
-                    named(one),
-                    named(best)
-                );
-                Note.of(Code::UncommittedTail, text)
-            });
+            let beyond = self.beyond((at, one), (best_at, best));
+            let tail = beyond.map(|offset| tail(one, best, offset));
             let found = match pair {
                 Some(finding) => [Some(finding.remedy(KEEP)), None],
                 None => [self.other_directory(one), tail],
@@ -266,12 +262,10 @@ impl<'a> Quorum<'a> {
             named(one),
             one.directory_id()
         );
-        Some(Harm.of(Code::NotAVoter, text).remedy(
+        Some(Harm.of(Code::NotAVoter, text).remedy(format!(
             "If this is the voter's own disk, and only meta.properties was written anew, set \
-             directory.id in that file to the id of the voter set. If it is a new disk, wait for a \
-             leader, and replace the voter with kafka-metadata-quorum: remove-controller, then \
-             add-controller.",
-        ))
+             directory.id in that file to the id of the voter set. {REPLACE_VOTER}"
+        )))
     }
 
     /// Looks for voters without records that can elect one of themselves.
@@ -288,7 +282,7 @@ impl<'a> Quorum<'a> {
             listed(empty.iter().map(|(_, one)| one.node_id())),
             named(best)
         );
-        let remedy = "Do not start them. Run this command without their directories: it prints a safe order.";
+        let remedy = "Do not start them, and keep all directories.";
         holds.then(|| about(Fails.of(Code::EmptyMajority, text), best).remedy(remedy))
     }
 
@@ -318,6 +312,31 @@ impl<'a> Quorum<'a> {
 
 const KEEP: &str =
     "Check the mounts, and keep both directories. Start only the nodes that belong to the cluster.";
+
+/// Judges the records from `offset` on, which the most up-to-date log lacks.
+///
+/// Raft never elects a leader without the committed records. But voters that have lost their logs,
+/// or never had them, do not know that: the most up-to-date log is then that of another cluster.
+fn tail(replica: &Replica, best: &Replica, offset: i64) -> Finding {
+    let (holder, leader) = (named(replica), named(best));
+    if offset >= replica.committed_to() {
+        let text = format!(
+            "{holder} has a tail from offset {offset} on, and nothing shows that it was committed. A \
+             leader with the log of {leader} cuts it"
+        );
+        return Note.of(Code::UncommittedTail, text);
+    }
+    let (code, cause) = match offset {
+        0 => (Code::FoundedSeparately, "founded another cluster"),
+        _ => (Code::LogsConflict, "elected a leader"),
+    };
+    let text = format!(
+        "{holder} has committed records from offset {offset} on, which {leader} lacks: voters without \
+         them have {cause}. If these nodes meet, those records and their topics are lost"
+    );
+    let remedy = "Do not start these nodes together, and keep all their directories.";
+    Fails.of(code, text).remedy(remedy)
+}
 
 fn about(finding: Finding, replica: &Replica) -> Finding {
     finding.file(&replica.facts.path)

@@ -2,6 +2,8 @@
 //!
 //! An empty node grants every vote. So the nodes without the whole log must never be a majority by
 //! themselves: neither of the present voters, nor of earlier ones that they meet in a part of the log.
+//!
+//! The steps bring back the metadata alone. So there are none if a broker has lost its disk.
 
 use alloc::format;
 use alloc::string::String;
@@ -11,6 +13,7 @@ use super::{Given, Key, Quorum, cluster_id, keys, listed, named};
 use crate::Code;
 use crate::filesystem::join;
 use crate::ids::{GivenClusterId, Uuid};
+use crate::image::Metadata;
 use crate::layout::{Layout, METADATA_PARTITION, QUORUM_STATE};
 use crate::node::Replica;
 use crate::rules::{Consequence, Finding, shell};
@@ -18,12 +21,25 @@ use crate::rules::{Consequence, Finding, shell};
 /// A step: what to do, the nodes that it is about, and the command.
 pub(crate) type Step = (String, Vec<i32>, Option<String>);
 
+/// What a replay of the logs shows.
+pub(crate) struct Replayed<'a> {
+    /// The metadata of the most up-to-date log, if it was replayed to its end.
+    pub(crate) metadata: Option<&'a Metadata>,
+    /// The first surviving voter whose log would not load as it is, and the reason.
+    pub(crate) unfit: Option<String>,
+}
+
 /// Returns the steps, or the reason why no order is safe.
-pub(crate) fn plan(quorum: &Quorum<'_>, findings: &[Finding]) -> Result<Vec<Step>, String> {
+pub(crate) fn plan(
+    quorum: &Quorum<'_>,
+    findings: &[Finding],
+    replayed: &Replayed<'_>,
+) -> Result<Vec<Step>, String> {
     let survivors = quorum.survivors();
     let best = survivors.first().filter(|(_, one)| one.end.1 > 0);
     let best = *best.ok_or("No voter with records was given.")?;
     refuse(quorum, best, &survivors, findings)?;
+    refuse_for_brokers(quorum, best, replayed)?;
     let [first, later, anew] = waves(quorum, best.1, &survivors)?;
     let mut steps: Vec<Step> = Vec::new();
     for (_, one) in quorum.members.iter().filter(|(_, one)| one.end.1 > 0) {
@@ -153,14 +169,53 @@ fn refuse(
             "has a voter's node id, and more records than the survivor. Check its directory id first"
         } else if Some(one.known_epoch()) > epoch {
             "knows a later epoch than the survivors. A new leader could use that epoch again, for other records"
-        } else if beyond.is_some_and(|offset| offset < one.snapshot.0) {
-            "has a snapshot with committed records that no survivor has"
+        } else if beyond.is_some() && one.end > best.1.end {
+            // A broker on a shorter log dies, and renames the partitions of later topics to -stray.
+            "has records that no survivor has"
         } else if one.end >= best.1.end && keys(one.voters()) != keys(best.1.voters()) {
             "has later voters than the survivor"
         } else {
             continue;
         };
         return Err(format!("{} {why}.", named(one)));
+    }
+    Ok(())
+}
+
+/// Refuses unless every broker is seen to have its disk.
+///
+/// A broker that comes back empty is still in the ISR. After a cold start, the controller makes the
+/// broker that it fences last the leader (`ReplicationControlManager.maybeFenceOneStaleBroker`), and
+/// the sound replicas then drop their records.
+fn refuse_for_brokers(
+    quorum: &Quorum<'_>,
+    (_, survivor): Given<'_>,
+    replayed: &Replayed<'_>,
+) -> Result<(), String> {
+    if let Some(why) = &replayed.unfit {
+        return Err(format!("A survivor may not load its log: {why}."));
+    }
+    let metadata = replayed
+        .metadata
+        .ok_or_else(|| format!("The log of {} cannot be replayed.", named(survivor)))?;
+    let lost = quorum.missing().into_iter().map(|(id, _)| id);
+    let combined: Vec<i32> = lost
+        .filter(|id| metadata.brokers.contains_key(id))
+        .collect();
+    if !combined.is_empty() {
+        return Err(format!(
+            "These lost voters are brokers too: {}. If one comes back empty, it can become a leader, \
+             and the survivors then drop their records. Keep every disk as it is.",
+            listed(combined.into_iter())
+        ));
+    }
+    let unseen = super::brokers::without_disk(quorum, metadata);
+    if !unseen.is_empty() {
+        return Err(format!(
+            "These brokers may have records that no survivor has, or may have lost their own: {}. \
+             Their metadata logs are not among the given ones.",
+            listed(unseen.into_iter())
+        ));
     }
     Ok(())
 }

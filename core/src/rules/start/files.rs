@@ -11,6 +11,7 @@ use crate::ids::Uuid;
 use crate::layout::{LEADER_EPOCHS, METADATA_PARTITION, PARTITION_METADATA};
 use crate::node::{NEW_EPOCHS, PartitionFiles, Refusal, segment_file};
 use crate::rules::Consequence::Fails;
+use crate::rules::peers::{self, Peers};
 use crate::rules::{Finding, shell};
 
 /// The directory of a partition, or of the metadata log.
@@ -70,21 +71,21 @@ pub(crate) fn judge(start: &Start<'_>, place: &Place<'_>) -> Vec<Finding> {
     findings.extend(directories(start, place));
     if let Some(Err(refusal)) = &files.first_epoch {
         let finding = refused(LEADER_EPOCHS, Code::EpochCheckpoint, refusal);
-        let is_alone = match place.replica {
+        let others = place.replica.map(|replica| replica.peers);
+        let is_alone = match others {
             _ if is_metadata => start.is_only_voter() || start.is_observer(),
-            Some(replica) => replica.is_only,
+            Some(others) => others == Peers::None,
             None => start.is_only_voter(),
         };
+        // Without its epochs, a replica may keep records that the others have dropped.
         findings.push(if is_alone {
             let remedy =
                 "Move it away. Kafka then knows only the leader epochs that it finds again.";
             finding.remedy(remedy).command(aside(LEADER_EPOCHS))
+        } else if is_metadata {
+            start.with_fresh_log(finding)
         } else {
-            finding.remedy(
-                "Without its epochs, a replica may keep records that the others have dropped. \
-                 Check that another node leads this log and is in sync. Then move the whole \
-                 directory of this log away, and the node fetches it again.",
-            )
+            finding.remedy(peers::refetch(others.unwrap_or(Peers::Behind)))
         });
     }
     let finding = match &files.topic_id {
@@ -101,10 +102,7 @@ pub(crate) fn judge(start: &Start<'_>, place: &Place<'_>) -> Vec<Finding> {
         None if start.is_only_voter() => finding
             .remedy("Move the directory away: the metadata has no such replica on this node.")
             .command(shell::move_aside(directory, place.name)),
-        None => finding.remedy(
-            "Copy the file from another replica of the topic. Without it, the node gives up the \
-             partition.",
-        ),
+        None => finding.remedy(peers::COPY_TOPIC_ID),
     });
     findings
 }

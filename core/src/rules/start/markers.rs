@@ -14,7 +14,7 @@ use crate::log_directories::{EnsembleError, State, Unreadable};
 use crate::meta_properties::{FILE_NAME, MetaPropertiesError};
 use crate::node::{DirectoryFacts, Obstacles};
 use crate::rules::Consequence::{Fails, Harm, Note};
-use crate::rules::{Finding, identity, shell};
+use crate::rules::{Finding, identity, peers, shell};
 
 const NO_MARKER: &str = "meta.properties";
 const UNREAD_MARKER: &str = "Error while reading meta.properties file";
@@ -214,8 +214,8 @@ impl Markers<'_> {
         if disk == 0 && start.listed().any(|(_, one)| one.has_partitions()) {
             return finding.fails().remedy(format!(
                 "It should have {METADATA_PARTITION}, since the other directories have partitions. \
-                 Check the mount. Format it only if other controllers have the log, and not with \
-                 --standalone: in an empty cluster, Kafka renames every partition to -stray."
+                 Check the mount. {}",
+                peers::replace_metadata_disk()
             ));
         }
         let paths: Vec<&str> = (0..start.disks.len()).map(|one| start.path(one)).collect();
@@ -229,7 +229,10 @@ impl Markers<'_> {
         else {
             return match finding.remedy {
                 Some(_) => finding,
-                None => finding.remedy("Check the mount, then format it with --ignore-formatted."),
+                None => finding.remedy(
+                    "Check the mount, then format it with --ignore-formatted. If it replaces a lost \
+                     disk, first give the disks of the other nodes to krabka-format quorum.",
+                ),
             };
         };
         // Every release writes the same data directory.
@@ -242,7 +245,7 @@ impl Markers<'_> {
             shell::word(&format!("--log-dir={}", paths.join(","))),
         );
         let remedy = "If its disk is merely not mounted, mount it. Otherwise, add it to the node as \
-                      a new, empty log directory.";
+                      a new, empty log directory, and run doctor again.";
         finding.remedy(remedy).command(command)
     }
 
@@ -309,10 +312,7 @@ impl Markers<'_> {
                 return Some(self.with_marker(finding, disk, Some(voter)));
             }
             let text = format!("{text}. The node follows the log, but does not vote");
-            return Some(about(Note, Code::NotAVoter, &path, &text).remedy(
-                "If the other voters have a leader, replace this voter with kafka-metadata-quorum: \
-                 remove-controller, then add-controller.",
-            ));
+            return Some(about(Note, Code::NotAVoter, &path, &text).remedy(peers::REPLACE_VOTER));
         }
         let former = self.known_id(disk).filter(|id| Some(*id) != own)?;
         // A disk keeps its id if partitions of another one are moved into it.

@@ -7,22 +7,22 @@ pub(crate) mod markers;
 pub(crate) mod raft;
 pub(crate) mod replicas;
 pub(crate) mod segments;
+mod voters;
 
 use alloc::collections::BTreeMap;
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::finding::Consequence::{Fails, Harm, Note};
+use super::finding::Consequence::{Fails, Harm, Unknown};
 use super::finding::{Consequence, Finding};
-use super::shell;
+use super::peers::{self, Peers};
 use crate::Code;
 use crate::filesystem::join;
 use crate::ids::Uuid;
 use crate::image::{ClusterImage, Configured, List, Partition, Topic};
 use crate::layout::METADATA_PARTITION;
 use crate::node::{Disk, NodeFacts, RaftLog};
-use crate::partition_name::PartitionName;
 use crate::shown::Shown;
 
 /// The line with which Kafka gives up a log directory.
@@ -30,10 +30,6 @@ const STOPS_SERVING: &str = "Stopping serving replicas in dir";
 
 /// The line with which Kafka stops on a batch whose offset lies outside its segment.
 const SPLIT_FAILS: &str = "Split operation is only permitted";
-
-/// What real brokers did in some starts without a metadata log.
-pub(crate) const STALE_START: &str = "A broker without the log may begin with the controllers' last snapshot, and rename the \
-     partitions of later topics to -stray.";
 
 /// A node that is to start: its facts, and what is assumed about it.
 pub(crate) struct Start<'a> {
@@ -64,8 +60,7 @@ pub(crate) struct Replica<'a> {
     pub(crate) topic: &'a Topic,
     /// The id of the log directory, if the metadata names one.
     pub(crate) directory: Option<Uuid>,
-    pub(crate) is_only: bool,
-    pub(crate) has_others_in_sync: bool,
+    pub(crate) peers: Peers,
 }
 
 impl<'a> Start<'a> {
@@ -120,8 +115,7 @@ impl<'a> Start<'a> {
         Some(Replica {
             topic,
             directory: directory.filter(|id| !id.is_reserved()),
-            is_only: replicas.len() == 1,
-            has_others_in_sync: partition.list(List::Isr).iter().any(|other| *other != id),
+            peers: Peers::of(partition, id),
         })
     }
 
@@ -148,31 +142,12 @@ impl<'a> Start<'a> {
         about(consequence, code, path, &text).logs(STOPS_SERVING)
     }
 
-    /// Adds a remedy that moves the metadata log away, if the node only keeps a copy.
+    /// Adds the remedy for a metadata log that cannot be mended in place.
     fn with_fresh_log(&self, finding: Finding) -> Finding {
-        if !self.is_observer() {
-            return finding.remedy(
-                "Whether this controller may drop its log depends on the others: check that a \
-                 majority of the voters has a sound log without it. If it is the only voter, bring \
-                 the files back from a backup, or from a broker's copy of the log.",
-            );
+        if self.is_only_voter() {
+            return finding.remedy("Keep the log, and bring its files back from a backup.");
         }
-        // The race of STALE_START costs nothing that other replicas have.
-        let mut names = self.listed().flat_map(|(_, disk)| disk.directories());
-        let is_safe = |(_, name): (&str, Option<PartitionName<'_>>)| {
-            let replica = |name: PartitionName<'_>| self.replica(name.topic, name.partition);
-            name.is_none_or(|name| replica(name).is_some_and(|one| one.has_others_in_sync))
-        };
-        if !names.all(is_safe) {
-            return finding.remedy(format!(
-                "Move the metadata log away, and put a copy of another broker's in its place, \
-                 taken while that broker is stopped. {STALE_START}"
-            ));
-        }
-        let remedy = "Move the metadata log away. The broker then fetches all of it from the \
-                      controllers, so check that they still have it.";
-        let command = shell::move_aside(self.path(0), METADATA_PARTITION);
-        finding.remedy(remedy).command(command)
+        finding.remedy(peers::replace_metadata_log())
     }
 }
 
@@ -182,19 +157,23 @@ fn about(consequence: Consequence, code: Code, path: &str, text: &str) -> Findin
     finding.file(path)
 }
 
-/// Describes records that a replica lacks. Other replicas in sync make up for them.
+/// Describes records that a replica lacks. The finding has a remedy if there are other replicas.
+///
+/// Whether the records come back depends on who leads, which this disk does not show.
 fn loss(replica: Option<Replica<'_>>, code: Code, path: &str, text: &str) -> Finding {
-    if replica.is_some_and(|replica| replica.has_others_in_sync) {
-        let text = format!("{text}. Other replicas are in sync, so the data will be fetched again");
-        let remedy = "If the whole cluster is down, start one of those nodes first.";
-        return about(Note, code, path, &text).remedy(remedy);
+    let peers = replica.map_or(Peers::None, |replica| replica.peers);
+    let (consequence, end) = if peers.any_in_sync() {
+        let end = "The disks of the other replicas were not seen. If this one becomes the leader, \
+                   they drop the records that it lacks";
+        (Unknown, end)
+    } else {
+        (Harm, "No other replica is in sync")
+    };
+    let finding = about(consequence, code, path, &format!("{text}. {end}"));
+    match peers {
+        Peers::None => finding,
+        _ => finding.remedy(peers::refill(peers)),
     }
-    about(
-        Harm,
-        code,
-        path,
-        &format!("{text}. No other replica is in sync"),
-    )
 }
 
 /// Returns the path of a file of the metadata log, below its log directory.

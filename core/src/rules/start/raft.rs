@@ -12,7 +12,7 @@ use crate::layout::{BOOTSTRAP_CHECKPOINT, METADATA_PARTITION, QUORUM_STATE};
 use crate::log::verdict::State;
 use crate::node::{RaftLog, Refusal, Replayed, segment_file};
 use crate::rules::Consequence::{Fails, Harm, Note, Unknown};
-use crate::rules::{Finding, bootstrap, shell};
+use crate::rules::{Finding, bootstrap, peers, shell};
 
 pub(crate) fn judge(start: &Start<'_>, log: &RaftLog) -> Vec<Finding> {
     let place = Place {
@@ -23,6 +23,7 @@ pub(crate) fn judge(start: &Start<'_>, log: &RaftLog) -> Vec<Finding> {
     };
     let mut findings = files::judge(start, &place);
     findings.extend(quorum_state(start, log));
+    findings.extend(super::voters::judge(start, log));
     findings.extend(
         log.wrong_transactions
             .iter()
@@ -87,10 +88,7 @@ fn quorum_state(start: &Start<'_>, log: &RaftLog) -> Option<Finding> {
                       this node.";
         return Some(finding.remedy(remedy).command(command));
     }
-    Some(finding.remedy(
-        "The file has this node's vote: without it, the node could vote twice in one epoch. Check \
-         with kafka-metadata-quorum that the other voters have a leader. Only then move it away.",
-    ))
+    Some(finding.remedy(peers::forget_vote()))
 }
 
 /// Adds the remedy for a latest snapshot that is useless: an earlier state may lead to the same.
@@ -233,6 +231,14 @@ fn cut(start: &Start<'_>, log: &RaftLog) -> Option<Finding> {
         log.latest_snapshot().map_or(0, |one| one.0),
     );
     let fetched = "The node fetches them again from the leader, if another controller has them";
+    // With its shorter log, this voter could help to elect one that lacks committed records.
+    let after_others = |finding: Finding| {
+        if start.is_only_voter() || start.is_observer() {
+            finding
+        } else {
+            finding.remedy(peers::start_last())
+        }
+    };
     let Some(cut) = &log.records.cut else {
         let end = log.records.end.max(from);
         let reached = log
@@ -248,7 +254,7 @@ fn cut(start: &Start<'_>, log: &RaftLog) -> Option<Finding> {
             "has lost its records from offset {end} to {}. {rest}",
             reached.saturating_sub(1)
         );
-        return Some(about(Note, code, &log.path, &text));
+        return Some(after_others(about(Note, code, &log.path, &text)));
     };
     let path = join(&log.path, log.files.segments.get(&cut.segment)?);
     let offset = cut.offset;
@@ -287,8 +293,11 @@ fn cut(start: &Start<'_>, log: &RaftLog) -> Option<Finding> {
                 .command(moves.collect::<Vec<_>>().join(" && ")),
         );
     }
-    if consequence == Note {
+    if cut.lost == 0 {
         return Some(finding);
+    }
+    if consequence == Note {
+        return Some(after_others(finding));
     }
     let remedy = "Copy the log before the start, since Kafka removes the rest. krabka-format dump \
                   shows the records, so that you can repeat the changes.";

@@ -14,7 +14,7 @@ use crate::layout::PARTITION_METADATA;
 use crate::node::{Checkpointed, partition_key};
 use crate::partition_name::{PartitionName, PartitionState};
 use crate::rules::Consequence::{Fails, Harm, Note};
-use crate::rules::{Finding, shell};
+use crate::rules::{Finding, peers, shell};
 use crate::shown::Shown;
 
 /// A topic, the number of a partition, and whether it is a future log.
@@ -55,7 +55,12 @@ impl<'a> Census<'a> {
     ) -> Option<Checkpointed> {
         let disk = start.disks.get(disk)?.as_ref()?;
         let mut entry = *disk.offsets.get(&partition_key(topic, index))?;
-        let is_new = entry.recovery_point.is_none() || self.deleted.contains(&(topic, index));
+        let has_snapshot = start
+            .log
+            .and_then(|log| log.latest_snapshot())
+            .is_some_and(|(end, _)| end > 0);
+        let is_new = entry.recovery_point.is_none() && has_snapshot
+            || self.deleted.contains(&(topic, index));
         if is_new && !disk.is_clean {
             entry.high_watermark = None;
         }
@@ -274,7 +279,7 @@ fn in_the_way(start: &Start<'_>, disk: usize, name: &str) -> Option<Finding> {
         fault,
     );
     Some(finding.logs("FileAlreadyExistsException").remedy(format!(
-        "{remedy} Or move the entry away: the node then creates the partition without its records."
+        "{remedy} Or move the entry away, and run doctor again: the partition then has no records."
     )))
 }
 
@@ -293,11 +298,11 @@ fn future_beside(start: &Start<'_>, disk: usize, name: &str) -> Finding {
     .command(shell::move_aside(start.path(disk), name))
 }
 
-/// Adds advice to a loss that no other replica makes up for.
+/// Adds advice to a loss that no other replica can make up for.
 pub(super) fn with_advice(finding: Finding, advice: &str) -> Finding {
-    match finding.consequence {
-        Note => finding,
-        _ => finding.remedy(advice),
+    match finding.remedy {
+        Some(_) => finding,
+        None => finding.remedy(advice),
     }
 }
 
@@ -329,8 +334,8 @@ fn stray(
             let finding = loss(place.replica, code, &file, &format!("{fault}. {RENAMED}"));
             let finding = finding.logs(if id.is_none() { LINE } else { "" });
             let owner = id.and_then(|id| start.image()?.metadata.topics.with_id(id));
-            Some(match (finding.consequence, owner) {
-                (Note, _) => finding,
+            Some(match (replica.peers.any_in_sync(), owner) {
+                (true, _) => finding,
                 (_, Some(_)) => finding.remedy(
                     "Another topic has that id, so these may be its records. Find out whether the \
                      directory was renamed or only this file was replaced, and undo that.",
@@ -340,7 +345,7 @@ fn stray(
         }
         (None, None, _) if log.is_none() => {
             let finding = about(Harm, code, &file, &format!("is missing. {RENAMED}")).logs(LINE);
-            Some(finding.remedy("Copy the file from another replica of the topic."))
+            Some(finding.remedy(peers::COPY_TOPIC_ID))
         }
         _ if !start.is_only_voter() => {
             let text = format!(

@@ -12,7 +12,7 @@ use crate::layout::{CLEAN_SHUTDOWN, LOG_START_OFFSETS};
 use crate::node::{Checkpointed, Segment, segment_file};
 use crate::records::kafka::log::{LogDamage, Walk};
 use crate::rules::Consequence::{Fails, Harm, Note};
-use crate::rules::{Finding, partitions, shell};
+use crate::rules::{Finding, partitions, peers, shell};
 
 const FROM_BACKUP: &str = "Before the start, bring the segments back from a backup.";
 
@@ -114,9 +114,9 @@ impl PartitionLog<'_> {
                 _ => finding.logs("Found invalid messages in log segment"),
             };
             let remedy = "Copy the partition before the start, since Kafka removes the rest.";
-            return Some(match finding.consequence {
-                Note => finding,
-                _ => finding
+            return Some(match finding.remedy {
+                Some(_) => finding,
+                None => finding
                     .remedy(remedy)
                     .command(shell::copy_aside(self.directory(), self.place.name)),
             });
@@ -186,17 +186,10 @@ impl PartitionLog<'_> {
 
     /// Adds the remedy for damage that Kafka does not notice, and so does not mend.
     fn with_refetch(&self, finding: Finding, otherwise: &str) -> Finding {
-        if self
-            .place
-            .replica
-            .is_some_and(|replica| replica.has_others_in_sync)
-        {
-            return finding.remedy(
-                "Check that another replica is still in sync and sound. Then move this partition \
-                 out of the log directory, and the data will be fetched again.",
-            );
+        match self.place.replica.map(|replica| replica.peers) {
+            Some(others) if others.any_in_sync() => finding.remedy(peers::refetch(others)),
+            _ => finding.remedy(otherwise),
         }
-        finding.remedy(otherwise)
     }
 
     fn index(&self, segment: &Segment, next: Option<&Segment>) -> Option<Finding> {

@@ -215,7 +215,7 @@ fn voters_change(release: Release) {
     let answer = site.ask("n1 n2");
     assert_eq!(
         (codes(&answer), &answer["exitCode"]),
-        (vec!["founded-separately"], &json!(3))
+        (vec!["founded-separately", "broker-without-disk"], &json!(3))
     );
 }
 
@@ -253,7 +253,7 @@ fn empty_static_voters_elect_one_of_themselves() {
     assert!(
         codes(&site.ask("n?"))
             .iter()
-            .any(|code| ["logs-conflict", "uncommitted-tail"].contains(code))
+            .any(|code| ["logs-conflict", "founded-separately"].contains(code))
     );
 }
 
