@@ -26,7 +26,12 @@ pub struct Refusal {
 impl Client {
     /// Starts the JVM. Its log is in `directory`.
     pub fn start(release: Release, directory: &Path) -> Self {
-        let command = java::program(release, directory, "Client");
+        Self::of(release, directory, "Client")
+    }
+
+    /// Starts another program of `tests/kafka/java` that answers in the same form.
+    pub fn of(release: Release, directory: &Path, program: &str) -> Self {
+        let command = java::program(release, directory, program);
         Self(Resident::start(command, &directory.join("client.log")))
     }
 

@@ -123,6 +123,11 @@ impl Settings {
         )
     }
 
+    /// Returns all keys and their values.
+    pub fn properties(&self) -> &BTreeMap<String, String> {
+        &self.properties
+    }
+
     /// Returns the node id.
     pub fn id(&self) -> u32 {
         self.id

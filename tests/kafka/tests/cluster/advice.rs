@@ -1,0 +1,361 @@
+//! Follows printed advice, one sentence after another.
+
+use std::collections::BTreeMap;
+use std::fs;
+
+use krabka_format_kafka_tests::cluster::until;
+use serde_json::{Value, json};
+
+use crate::cluster::{Cluster, Quorum, VOTERS};
+use crate::ledger::{Ledger, Partition};
+
+const LOG: &str = "d1/__cluster_metadata-0";
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Step {
+    /// A reason, or a condition that holds in every trial.
+    Nothing,
+    StartOthers,
+    Wait,
+    CheckTopics,
+    CheckReplica,
+    Elect,
+    CopyPartition,
+    CopyTopicId,
+    DropPartition,
+    DropLog,
+    DropVote,
+    CopyLog,
+    Format,
+    ReplaceVoter,
+    StartLast,
+}
+
+/// Every sentence of the advice about other nodes.
+const SENTENCES: [(&str, Step); 26] = [
+    (
+        "Keep this node down, and start all nodes whose disks are whole",
+        Step::StartOthers,
+    ),
+    (
+        "Wait until they serve, and kafka-topics --describe shows this node as the leader of no \
+         partition",
+        Step::Wait,
+    ),
+    (
+        "Go on only if it shows every topic that the cluster had: other voters may have founded a \
+         new one",
+        Step::CheckTopics,
+    ),
+    (
+        "Go on only if another node leads it, and krabka-format dump --verify finds that replica \
+         sound",
+        Step::CheckReplica,
+    ),
+    (
+        "If a damaged partition then has no leader, run kafka-leader-election --election-type \
+         unclean for it",
+        Step::Elect,
+    ),
+    (
+        "If a damaged partition then has no leader, hold no unclean election: it may choose a \
+         replica that is behind",
+        Step::Nothing,
+    ),
+    (
+        "Instead, compare the last batches of its replicas with kafka-dump-log, by leader epoch and \
+         then by offset",
+        Step::Nothing,
+    ),
+    (
+        "If another replica is ahead, move this node's directory of the partition away, and copy \
+         the latest one in its place",
+        Step::CopyPartition,
+    ),
+    (
+        "Before the start, copy the file from another replica of the topic",
+        Step::CopyTopicId,
+    ),
+    (
+        "Then move the partition out of this node's log directory",
+        Step::DropPartition,
+    ),
+    (
+        "Then move __cluster_metadata-0 out of the log directory",
+        Step::DropLog,
+    ),
+    ("Then move the file away", Step::DropVote),
+    (
+        "Unless another node leads each partition of this node, give it a copy of another node's \
+         __cluster_metadata-0, without quorum-state: a broker without the log may rename partitions \
+         to -stray",
+        Step::CopyLog,
+    ),
+    (
+        "Format the new disk with --ignore-formatted, in a dynamic quorum also with \
+         --no-initial-controllers, and never with --standalone or --initial-controllers",
+        Step::Format,
+    ),
+    (
+        "If it is a new disk, wait until the node runs and the other voters have a leader",
+        Step::Nothing,
+    ),
+    (
+        "Then replace the voter with kafka-metadata-quorum: remove-controller, then add-controller",
+        Step::ReplaceVoter,
+    ),
+    ("Start this node last", Step::StartLast),
+    (
+        "Without the file, the node could vote twice in one epoch",
+        Step::Nothing,
+    ),
+    (
+        "It should have __cluster_metadata-0, since the other directories have partitions",
+        Step::Nothing,
+    ),
+    ("Check the mount", Step::Nothing),
+    ("If the disk is lost, go on as follows", Step::Nothing),
+    (
+        "For each such node that has lost its disks, go on as follows",
+        Step::Nothing,
+    ),
+    (
+        "Keep the directories, and bring back __cluster_metadata-0",
+        Step::Nothing,
+    ),
+    (
+        "If it is lost, and the cluster has other controllers, go on as follows",
+        Step::Nothing,
+    ),
+    (
+        "If the node is only a broker, give --roles broker",
+        Step::Nothing,
+    ),
+    (
+        "If this is the voter's own disk, and only meta.properties was written anew, set \
+         directory.id in that file to the id of the voter set",
+        Step::Nothing,
+    ),
+];
+
+/// The remedy of one finding.
+#[derive(Debug)]
+pub(crate) struct Advice {
+    steps: Vec<Step>,
+    paths: Vec<String>,
+}
+
+impl Advice {
+    /// Returns the remedies of an answer that involve other nodes. Panics on an unknown sentence.
+    pub(crate) fn of(answer: &Value) -> Vec<Self> {
+        let find = |sentence: &str| {
+            let known = SENTENCES.iter().find(|(text, _)| *text == sentence);
+            known.map(|(_, step)| *step)
+        };
+        let advice = |finding: &Value| {
+            let remedy = finding["remedy"].as_str()?;
+            let sentences = remedy.trim_end_matches('.').split(". ");
+            let steps: Vec<Option<Step>> = sentences.map(find).collect();
+            let acts = |step: &Option<Step>| step.is_some_and(|step| step != Step::Nothing);
+            steps.iter().any(acts).then(|| Self {
+                steps: Option::from_iter(steps)
+                    .unwrap_or_else(|| panic!("no trial has followed all of: {remedy}")),
+                paths: serde_json::from_value(finding["paths"].clone()).unwrap(),
+            })
+        };
+        let findings = answer["findings"].as_array().unwrap();
+        findings.iter().filter_map(advice).collect()
+    }
+}
+
+/// An operator with one damaged node.
+pub(crate) struct Operator<'a> {
+    pub(crate) cluster: &'a mut Cluster,
+    pub(crate) ledger: &'a mut Ledger,
+    pub(crate) node: u32,
+    /// What was done besides starting nodes, for the table.
+    pub(crate) done: Vec<&'static str>,
+}
+
+impl Operator<'_> {
+    /// Follows the advice, and starts the node. Returns false if a condition says not to go on.
+    pub(crate) fn follow(&mut self, all: &[Advice]) -> bool {
+        let steps = all.iter().flat_map(|advice| {
+            let steps = advice.steps.iter();
+            steps.map(|step| (*step, &advice.paths[..]))
+        });
+        for (step, paths) in steps {
+            if !self.take(step, paths) {
+                return false;
+            }
+        }
+        self.cluster.start(&self.cluster.nodes());
+        true
+    }
+
+    fn take(&mut self, step: Step, paths: &[String]) -> bool {
+        let node = self.node;
+        match step {
+            Step::Nothing | Step::StartLast => {}
+            Step::StartOthers => self.cluster.start(&self.others()),
+            Step::Wait => until("other leaders", || {
+                let mut all = self.ledger.describe(self.cluster).into_values();
+                all.all(|row| row.leader() != Some(node)).then_some(())
+            }),
+            Step::CheckTopics => {
+                let shown = self.ledger.describe(self.cluster);
+                return shown.keys().eq(&self.ledger.partitions);
+            }
+            Step::CheckReplica => return self.damaged(paths).iter().all(|row| self.is_sound(row)),
+            Step::Elect => self.elect(paths),
+            Step::CopyPartition => {
+                for name in self.leaderless(paths) {
+                    self.copy_partition(&name);
+                }
+            }
+            Step::CopyTopicId => {
+                for path in paths {
+                    let (name, other) = (partition_in(path).unwrap(), self.other_broker());
+                    self.run(&format!(
+                        "cp ../n{other}/d?/{name}/partition.metadata {path}"
+                    ));
+                }
+            }
+            Step::DropPartition => {
+                for name in self.damaged(paths).into_keys() {
+                    self.run(&format!("mv d?/{name} $(mktemp -dp .)"));
+                }
+            }
+            Step::DropLog => self.run(&format!("mv {LOG} $(mktemp -dp .)")),
+            Step::DropVote => self.run(&format!("mv {LOG}/quorum-state $(mktemp -dp .)")),
+            Step::CopyLog if self.leaderless(&[]).is_empty() => {}
+            Step::CopyLog => self.copy_log(),
+            Step::Format if self.cluster.quorum == Quorum::Static => {
+                self.cluster.format(node, "-g")
+            }
+            Step::Format => self.cluster.format(node, "-g -N"),
+            Step::ReplaceVoter => self.replace_voter(),
+        }
+        true
+    }
+
+    fn others(&self) -> Vec<u32> {
+        let all = self.cluster.nodes().into_iter();
+        all.filter(|id| *id != self.node).collect()
+    }
+
+    fn other_broker(&self) -> u32 {
+        let mut brokers = self.cluster.brokers().into_iter();
+        brokers.find(|id| *id != self.node).unwrap()
+    }
+
+    /// Runs a script in the folder of the node.
+    fn run(&self, script: &str) {
+        let script = format!("set -e; cd n{}; {script}", self.node);
+        self.cluster.home.bash(&script).says(0, "");
+    }
+
+    /// Returns the partitions that the paths name, or else all those of the node.
+    fn damaged(&mut self, paths: &[String]) -> BTreeMap<String, Partition> {
+        let named: Vec<&str> = paths.iter().filter_map(|path| partition_in(path)).collect();
+        let mut all = self.ledger.describe(self.cluster);
+        all.retain(|name, row| {
+            row.replicas.contains(&self.node) && (named.is_empty() || named.contains(&&**name))
+        });
+        all
+    }
+
+    fn leaderless(&mut self, paths: &[String]) -> Vec<String> {
+        let mut damaged = self.damaged(paths);
+        damaged.retain(|_, row| row.leader().is_none());
+        damaged.into_keys().collect()
+    }
+
+    fn is_sound(&self, (name, row): (&String, &Partition)) -> bool {
+        let verify = |leader| format!("krabka-format dump --verify n{leader}/d?/{name}");
+        let leader = row.leader();
+        leader.is_some_and(|leader| self.cluster.home.bash(&verify(leader)).exit == 0)
+    }
+
+    fn elect(&mut self, paths: &[String]) {
+        for name in self.leaderless(paths) {
+            let partition = json!({"partition": name});
+            self.ledger.call(self.cluster, "electUnclean", &partition);
+            self.done.push("election");
+        }
+        until("the elected leaders", || {
+            self.leaderless(paths).is_empty().then_some(())
+        });
+    }
+
+    fn copy_partition(&mut self, name: &str) {
+        let replica = |id: u32| {
+            let folders = ["d1", "d2"].map(|disk| {
+                let node = self.cluster.directory(id);
+                format!("{node}/{disk}/{name}")
+            });
+            let mut folders = folders.into_iter();
+            folders.find_map(|folder| Some((last_batch(&folder)?, folder)))
+        };
+        let own = replica(self.node).map(|(end, _)| end);
+        let latest = self.others().into_iter().filter_map(replica).max();
+        if let Some((_, folder)) = latest.filter(|(end, _)| Some(*end) > own) {
+            self.run(&format!(
+                "to=d1; for d in d1 d2; do
+                     if [ -e $d/{name} ]; then to=$d; mv $d/{name} $(mktemp -dp .); fi
+                 done; cp -a {folder} $to"
+            ));
+            self.done.push("copied partition");
+        }
+    }
+
+    fn copy_log(&mut self) {
+        let other = self.other_broker();
+        self.run(&format!(
+            "cp -a ../n{other}/{LOG} d1; rm -f {LOG}/quorum-state"
+        ));
+        self.done.push("copied log");
+    }
+
+    fn replace_voter(&mut self) {
+        self.cluster.start(&self.cluster.nodes());
+        let (node, id) = (self.node, self.node.to_string());
+        let voters = self.ledger.call(self.cluster, "quorum", &json!({}));
+        let former = format!("-d={}", voters[&id]["directoryId"].as_str().unwrap());
+        let remove = ["remove-controller", "-i", &id, &former];
+        self.cluster.metadata_quorum(node, &remove);
+        self.cluster.metadata_quorum(node, &["add-controller"]);
+        let now = self.ledger.call(self.cluster, "quorum", &json!({}));
+        assert_eq!(now.as_object().unwrap().len(), VOTERS.len(), "{now}");
+        assert_ne!(now[&id]["directoryId"], voters[&id]["directoryId"]);
+        self.done.push("replaced voter");
+    }
+}
+
+fn partition_in(path: &str) -> Option<&str> {
+    let is_partition = |name: &&str| name.starts_with("ledger-") || name.starts_with("__consumer_");
+    path.split('/').find(is_partition)
+}
+
+/// The end of a replica. The greater one is the later one.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct End {
+    leader_epoch: u32,
+    last_offset: u32,
+}
+
+/// Reads the header of the last whole batch, as `kafka-dump-log` prints it.
+fn last_batch(folder: &str) -> Option<End> {
+    let bytes = fs::read(format!("{folder}/00000000000000000000.log")).ok()?;
+    let (mut rest, mut last) = (&bytes[..], None);
+    let number = |batch: &[u8], at: usize| u32::from_be_bytes(batch[at..][..4].try_into().unwrap());
+    while rest.len() > 12
+        && let Some(batch) = rest.split_off(..12 + number(rest, 8) as usize)
+    {
+        last = Some(End {
+            leader_epoch: number(batch, 12),
+            last_offset: number(batch, 4) + number(batch, 23),
+        });
+    }
+    last
+}

@@ -1,0 +1,221 @@
+//! The nodes of a cluster, each in a JVM that is used again after a stop.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::thread;
+
+use krabka_format_kafka_tests::cluster::{Host, Phase, Settings, tool, until};
+use krabka_format_kafka_tests::release::Release;
+use krabka_format_tests::storage::Home;
+use serde_json::{Value, json};
+
+pub(crate) const VOTERS: [u32; 3] = [1, 2, 3];
+pub(crate) const CLUSTER_ID: &str = "gTBb85_WRXu6oQgq-brTQw";
+
+/// The roles of the nodes.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Roles {
+    /// Each voter is a broker too.
+    Combined,
+    /// Nodes 4 to 6 are the brokers.
+    Dedicated,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Quorum {
+    Static,
+    Dynamic,
+}
+
+/// Settings that make a node small, and a cold start short.
+const SMALL: [(&str, &str); 15] = [
+    ("auto.create.topics.enable", "false"),
+    ("background.threads", "2"),
+    ("broker.heartbeat.interval.ms", "500"),
+    ("broker.session.timeout.ms", "6000"),
+    ("controller.quorum.fetch.timeout.ms", "4000"),
+    ("initial.broker.registration.timeout.ms", "300000"),
+    ("log.cleaner.dedupe.buffer.size", "2097152"),
+    ("log.index.size.max.bytes", "65536"),
+    // The log rests between changes, so that all nodes end at one offset.
+    ("metadata.max.idle.interval.ms", "0"),
+    ("num.io.threads", "2"),
+    ("num.network.threads", "1"),
+    ("offsets.topic.num.partitions", "1"),
+    ("offsets.topic.replication.factor", "3"),
+    ("replica.fetch.backoff.ms", "200"),
+    ("replica.high.watermark.checkpoint.interval.ms", "500"),
+];
+
+struct Member {
+    settings: Settings,
+    host: Host,
+}
+
+/// Node `N` has the log directories `nN/d1`, with the metadata log, and `nN/d2`.
+pub(crate) struct Cluster {
+    pub(crate) release: Release,
+    pub(crate) roles: Roles,
+    pub(crate) quorum: Quorum,
+    members: BTreeMap<u32, Member>,
+    running: BTreeSet<u32>,
+    pub(crate) home: Home,
+}
+
+impl Cluster {
+    /// Formats the nodes.
+    pub(crate) fn new(release: Release, roles: Roles, quorum: Quorum) -> Self {
+        let home = Home::of(release.version());
+        let last = if roles == Roles::Combined { 3 } else { 6 };
+        let member = |id| Member {
+            settings: match (roles, id) {
+                (Roles::Combined, _) => Settings::combined(id, home.path()),
+                (Roles::Dedicated, 1..=3) => Settings::controller(id, home.path()),
+                (Roles::Dedicated, _) => Settings::broker(id, home.path()),
+            },
+            host: Host::new(release, &home.path().join(format!("node-{id}.log"))),
+        };
+        let mut cluster = Self {
+            release,
+            roles,
+            quorum,
+            members: (1..=last).map(|id| (id, member(id))).collect(),
+            running: BTreeSet::new(),
+            home,
+        };
+        for id in cluster.nodes() {
+            cluster.configure(id);
+        }
+        let founder = |id| format!("{}:{id}QIDBAUGBwgJCgsMDQ4PEA", cluster.voter(id));
+        let founders = format!("-I {}", VOTERS.map(founder).join(","));
+        for id in cluster.nodes() {
+            let flags = match (quorum, id) {
+                (Quorum::Static, _) => "",
+                (Quorum::Dynamic, 1..=3) => &founders,
+                (Quorum::Dynamic, _) => "-N",
+            };
+            cluster.format(id, flags);
+        }
+        cluster
+    }
+
+    fn voter(&self, id: u32) -> String {
+        format!("{id}@{}", self.members[&id].settings.controller_address())
+    }
+
+    fn configure(&mut self, id: u32) {
+        let addresses = VOTERS.map(|id| self.members[&id].settings.controller_address());
+        let voters = VOTERS.map(|id| self.voter(id)).join(",");
+        let [first, second] = ["d1", "d2"].map(|disk| format!("{}/{disk}", self.directory(id)));
+        let settings = &mut self.members.get_mut(&id).unwrap().settings;
+        settings.log_directories(&[&first, &second]);
+        match self.quorum {
+            Quorum::Dynamic => settings.bootstrap(&addresses),
+            Quorum::Static => settings
+                .unset("controller.quorum.bootstrap.servers")
+                .set("controller.quorum.voters", &voters),
+        };
+        for (key, value) in SMALL {
+            settings.set(key, value);
+        }
+        // Without a quorum, a controlled shutdown waits for five minutes.
+        settings.set("controlled.shutdown.enable", "false");
+        settings.write();
+    }
+
+    pub(crate) fn format(&self, id: u32, flags: &str) {
+        let command = format!("kafka-storage format -t {CLUSTER_ID} -c node-{id}.properties");
+        self.home.bash(&format!("{command} {flags}")).says(0, "");
+    }
+
+    /// Returns the folder with the log directories of a node.
+    pub(crate) fn directory(&self, id: u32) -> String {
+        format!("{}/n{id}", self.home.path().display())
+    }
+
+    pub(crate) fn nodes(&self) -> Vec<u32> {
+        self.members.keys().copied().collect()
+    }
+
+    pub(crate) fn brokers(&self) -> [u32; 3] {
+        match self.roles {
+            Roles::Combined => VOTERS,
+            Roles::Dedicated => [4, 5, 6],
+        }
+    }
+
+    pub(crate) fn set(&mut self, id: u32, key: &str, value: &str) {
+        self.members.get_mut(&id).unwrap().settings.set(key, value);
+    }
+
+    /// Starts those of the nodes that do not run, and waits until all running nodes serve.
+    pub(crate) fn start(&mut self, ids: &[u32]) {
+        for (id, member) in &mut self.members {
+            if ids.contains(id) && self.running.insert(*id) {
+                member.host.start(member.settings.properties());
+            }
+        }
+        for id in &self.running {
+            let host = &mut self.members.get_mut(id).unwrap().host;
+            until(&format!("node {id} to serve"), || match host.phase() {
+                Phase::Ended => panic!("node {id} has ended:\n{}", troubles(&host.log())),
+                phase => (phase == Phase::Ready).then_some(()),
+            });
+        }
+    }
+
+    /// Shuts nodes down at the same time. Returns whether all shutdowns were complete.
+    pub(crate) fn stop(&mut self, ids: &[u32]) -> bool {
+        self.running.retain(|id| !ids.contains(id));
+        thread::scope(|scope| {
+            let members = self.members.iter_mut().filter(|(id, _)| ids.contains(id));
+            let stops = members.map(|(_, member)| scope.spawn(|| member.host.stop()));
+            let stops: Vec<_> = stops.collect();
+            stops.into_iter().all(|stop| stop.join().unwrap())
+        })
+    }
+
+    pub(crate) fn kill(&mut self, ids: &[u32]) {
+        for id in ids {
+            self.running.remove(id);
+            self.members.get_mut(id).unwrap().host.kill();
+        }
+    }
+
+    /// Returns the configuration of a client of the running brokers.
+    pub(crate) fn client(&self) -> Value {
+        let brokers = self.brokers().into_iter();
+        let running = brokers.filter(|id| self.running.contains(id));
+        let servers = running.map(|id| self.members[&id].settings.client_address());
+        json!({"bootstrap.servers": servers.collect::<Vec<_>>().join(",")})
+    }
+
+    fn controllers(&self) -> String {
+        let running = VOTERS.into_iter().filter(|id| self.running.contains(id));
+        let addresses = running.map(|id| self.members[&id].settings.controller_address());
+        addresses.collect::<Vec<_>>().join(",")
+    }
+
+    /// Returns the configuration of a client of the running controllers.
+    pub(crate) fn controller_client(&self) -> Value {
+        json!({"bootstrap.controllers": self.controllers()})
+    }
+
+    /// Runs `kafka-metadata-quorum` with the configuration of a controller.
+    pub(crate) fn metadata_quorum(&self, id: u32, command: &[&str]) {
+        let (controllers, file) = (self.controllers(), format!("node-{id}.properties"));
+        let mut arguments = vec!["--bootstrap-controller", &controllers];
+        if command[0] == "add-controller" {
+            arguments.extend(["--command-config", &file]);
+        }
+        arguments.extend(command);
+        let home = self.home.path();
+        tool::succeed(self.release, home, tool::METADATA_QUORUM, &arguments);
+    }
+}
+
+/// Returns the last lines of a log that are not routine.
+fn troubles(log: &str) -> String {
+    let is_routine = |line: &&str| line.contains(" INFO ") || line.contains(" = ");
+    let lines: Vec<&str> = log.lines().filter(|line| !is_routine(line)).collect();
+    lines[lines.len().saturating_sub(40)..].join("\n")
+}
