@@ -1,6 +1,10 @@
 # Runs three nodes of Apache Kafka, each a controller and a broker. Whenever a pod starts, an init
 # container formats its volume. If the volume is formatted already, this changes nothing. The ordinal
 # of the pod is the node id. docs/KUBERNETES.md lists what to replace.
+#
+# Run this once, just before the first apply. Empty volumes found the cluster only until that time:
+#
+#   kubectl create configmap kafka-founding --from-literal=until="$(date -u -d '+1 hour' +%FT%TZ)"
 apiVersion: v1
 kind: Secret
 metadata:
@@ -17,6 +21,8 @@ data:
     process.roles=broker,controller
     log.dirs=/data/node
     controller.quorum.bootstrap.servers=kafka-0.kafka:9093,kafka-1.kafka:9093,kafka-2.kafka:9093
+    # A node on a new volume takes the place of its former self among the voters.
+    controller.quorum.auto.join.enable=true
     listeners=CLIENT://:9092,CONTROLLER://:9093,INTERNAL://:9094
     listener.security.protocol.map=CLIENT:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT,INTERNAL:PLAINTEXT
     controller.listener.names=CONTROLLER
@@ -86,8 +92,13 @@ spec:
             - --log-dir=/data/node
             - --cluster-id=4L6g3nShT-eMCtK--X86sw
             - --initial-controllers=0@kafka-0.kafka:9093:4znU-ou9Taa06bmEJxsjnw,1@kafka-1.kafka:9093:MvDxzVmcRsaTz33bUuRU6A,2@kafka-2.kafka:9093:07R5amHmR32VDA6jHkGbTA
+            # Later, an empty volume only joins. Two lost volumes would otherwise found a new cluster.
+            - --found-until=$(FOUND_UNTIL)
             - --add-scram-file=/run/secrets/first-users/scram
           env:
+            - name: FOUND_UNTIL
+              valueFrom:
+                configMapKeyRef: {name: kafka-founding, key: until}
             - name: ORDINAL
               valueFrom:
                 fieldRef:
@@ -102,7 +113,7 @@ spec:
             - {name: data, mountPath: /data}
             - {name: first-users, mountPath: /run/secrets/first-users, readOnly: true}
         # An optional gate: the pod does not start on a disk on which the node would fail, or lose
-        # data. `kubectl logs POD -c doctor` then has the remedy.
+        # data. `kubectl logs POD -c doctor` then has the remedy. `--ignore CODE` accepts a loss.
         # - name: doctor
         #   image: krabka-format:latest
         #   args: [doctor, "--roles=broker,controller", /data/node]

@@ -2,6 +2,10 @@
 # container formats its volume. If the volume is formatted already, this changes nothing. The ordinal
 # of the pod is the node id. docs/KUBERNETES.md lists what to replace.
 #
+# Run this once, just before the first apply. Empty volumes found the cluster only until that time:
+#
+#   kubectl create configmap controller-founding --from-literal=until="$(date -u -d '+1 hour' +%FT%TZ)"
+#
 # The listeners ask for no login. The first user is for a SASL listener, which needs the broker's
 # --config-file instead of --listen-addr and --advertised-listener.
 apiVersion: v1
@@ -56,8 +60,13 @@ spec:
             - --log-dir=/data/node
             - --cluster-id=5L6g3nShT-eMCtK--X86sw
             - --initial-controllers=0@controller-0.controller:9093:4znU-ou9Taa06bmEJxsjnw,1@controller-1.controller:9093:MvDxzVmcRsaTz33bUuRU6A,2@controller-2.controller:9093:07R5amHmR32VDA6jHkGbTA
+            # Later, an empty volume only joins. Two lost volumes would otherwise found a new cluster.
+            - --found-until=$(FOUND_UNTIL)
             - --add-scram-file=/run/secrets/first-users/scram
           env:
+            - name: FOUND_UNTIL
+              valueFrom:
+                configMapKeyRef: {name: controller-founding, key: until}
             - name: ORDINAL
               valueFrom:
                 fieldRef:
@@ -75,11 +84,12 @@ spec:
         - name: controller
           image: krabka:latest
           args:
-            # The ids, the directory and the voters have to be those of the init container.
+            # The ids and the directory have to be those of the init container.
             - --broker-id=$(ORDINAL)
             - --log-dir=/data/node
             - --cluster-id=5L6g3nShT-eMCtK--X86sw
-            - --controller-quorum-voters=0@controller-0.controller:9093,1@controller-1.controller:9093,2@controller-2.controller:9093
+            # Not --controller-quorum-voters, which gives a node on an empty volume a vote.
+            - --controller-bootstrap-servers=controller-0.controller:9093,controller-1.controller:9093,controller-2.controller:9093
             - --process-roles=controller,broker
             # By default, these two listen only on the loopback interface.
             - --listen-addr=0.0.0.0:9092

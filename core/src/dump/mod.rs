@@ -33,7 +33,7 @@ pub use crate::records::kafka::log::{Log, Unread};
 pub use filter::{Filter, GivenTime};
 pub use options::{Form, Options, reads_directory};
 pub(crate) use time::IsoTime;
-pub use time::parse_time;
+pub use time::{parse_time, parse_zoned_time};
 pub use verified::{FileState, Verified, VerifiedFile};
 
 /// A dump of several files.

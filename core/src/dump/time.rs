@@ -49,6 +49,13 @@ pub fn parse_time(text: &str) -> Option<i64> {
     parse_spelled(text).map(|(ms, _)| ms)
 }
 
+/// Parses a time as [`parse_time`] does, but only one that names its zone.
+#[doc(hidden)]
+pub fn parse_zoned_time(text: &str) -> Option<i64> {
+    let (ms, spelling) = parse_spelled(text)?;
+    (spelling == Spelling::WithZone).then_some(ms)
+}
+
 /// Parses a time as [`parse_time`] does, and also returns how it is written.
 pub(super) fn parse_spelled(text: &str) -> Option<(i64, Spelling)> {
     let text = text.trim();

@@ -13,6 +13,7 @@
 //! | `error` | the reasons why a run fails |
 
 mod error;
+mod founding;
 mod notes;
 mod plan;
 mod report;

@@ -172,6 +172,7 @@ impl Settings {
             ignore_formatted: self.ignore_formatted,
             layout: self.layout,
             like_kafka_storage: self.like_kafka_storage && self.layout == Layout::Kafka,
+            is_late_founder: false,
             seed: Seed::default(),
         };
         request.check_directory_id()?;
@@ -330,6 +331,8 @@ pub struct Request {
     pub(super) ignore_formatted: bool,
     pub(super) layout: Layout,
     pub(super) like_kafka_storage: bool,
+    /// True if the node joins only because the time for founding has passed.
+    pub(super) is_late_founder: bool,
     pub(super) seed: Seed,
 }
 

@@ -32,6 +32,9 @@ pub struct RunOptions {
     /// The notes on the input of the request, such as a file of credentials. These notes are
     /// reported first.
     pub notes: Vec<Note>,
+    /// The last time at which the run records first voters, in milliseconds since the epoch. Later,
+    /// it formats a node that joins, with a new directory id. The platform's clock decides.
+    pub found_until_ms: Option<i64>,
 }
 
 /// The system that a run uses: entropy, a clock and a file system.
@@ -73,7 +76,8 @@ pub fn run(
     platform: &mut dyn Platform,
     tell: &mut dyn FnMut(Event<'_>),
 ) -> Result<Report, Box<FailedRun>> {
-    Run::new(request, options, tell).end(|run| {
+    let joiner = request.after_founding(options, platform);
+    Run::new(joiner.as_ref().unwrap_or(request), options, tell).end(|run| {
         options.notes.iter().for_each(|note| run.note(note));
         run.format(platform)
     })
@@ -108,7 +112,8 @@ pub fn check_outside(
     if observed.as_mut().is_ok_and(is_free) {
         return Ok(());
     }
-    let run = Run::new(request, options, tell);
+    let joiner = request.after_founding(options, platform);
+    let run = Run::new(joiner.as_ref().unwrap_or(request), options, tell);
     let decided = run.end(|run| {
         // `tell` has received these notes already, so they are only added to the report.
         for note in &options.notes {

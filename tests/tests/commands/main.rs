@@ -9,6 +9,7 @@ mod check;
 mod doctor;
 mod examples;
 mod features;
+mod founding;
 mod info;
 mod joiners;
 mod kafka_disks;
@@ -52,6 +53,7 @@ fn main() -> ExitCode {
         quorum::cases,
         examples::cases,
         features::cases,
+        founding::cases,
         info::cases,
         joiners::cases,
         kafka_disks::cases,

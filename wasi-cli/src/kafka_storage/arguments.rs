@@ -38,6 +38,7 @@ pub(super) enum Flag {
     InitialControllers,
     // Kafka lacks the flags from here on.
     AddScramFile,
+    FoundUntil,
     DryRun,
     Json,
     Deep,
@@ -90,6 +91,7 @@ impl Command {
                     Flag::NoInitialControllers,
                     Flag::InitialControllers,
                     Flag::AddScramFile,
+                    Flag::FoundUntil,
                     Flag::DryRun,
                     Json,
                     KafkaVersion,
@@ -119,6 +121,7 @@ impl Flag {
             Self::NoInitialControllers => ("--no-initial-controllers", "-N", ""),
             Self::InitialControllers => ("--initial-controllers", "-I", "INITIAL_CONTROLLERS"),
             Self::AddScramFile => ("--add-scram-file", "", "FILE"),
+            Self::FoundUntil => ("--found-until", "", "TIME"),
             Self::DryRun => ("--dry-run", "", ""),
             Self::Json => ("--json", "", ""),
             Self::Deep => ("--deep", "", ""),

@@ -21,7 +21,7 @@ use krabka_format_core::{Code, ExitCode, doctor};
 use super::arguments::{Arguments, Flag};
 use super::config::{BOOTSTRAP_SERVERS, Config, VOTERS};
 use super::{Call, Refusal, java, questions, release};
-use crate::commands::format::{FormatInvocation, Prepared, prepare};
+use crate::commands::format::{FormatInvocation, Prepared, found_until, prepare};
 use crate::ending::close;
 use crate::render;
 
@@ -41,6 +41,12 @@ pub(super) fn run(call: &mut Call<'_>) -> Result<ExitCode, Refusal> {
     let scram_file = call.arguments.get(Flag::AddScramFile);
     let mut invocation = FormatInvocation::of(settings, scram, scram_file, call.inputs)
         .map_err(|usage| Refusal::new(Code::Usage, usage.text))?;
+    if let Some(time) = call.arguments.get(Flag::FoundUntil) {
+        let usage = |why| Refusal::new(Code::Usage, format!("argument --found-until: {why}"));
+        found_until::check(&invocation.settings.quorum)
+            .map_err(|why| Refusal::new(Code::Usage, why))?;
+        invocation.options.found_until_ms = Some(found_until::parse(time).map_err(usage)?);
+    }
     invocation.options.dry_run = call.arguments.has(Flag::DryRun);
     let Prepared {
         request, options, ..

@@ -35,6 +35,7 @@ const fn effect(flag: Flag) -> &'static str {
         Flag::NoInitialControllers => "This controller joins a dynamic quorum later",
         Flag::InitialControllers => "The first voters: ID@HOST:PORT:DIRECTORY_ID,…",
         Flag::AddScramFile => "A file of credentials, one per line; - for standard input",
+        Flag::FoundUntil => "After this time, an empty directory joins instead of founding",
         Flag::DryRun => "Print what would be written, and change nothing",
         Flag::Json => "Print one JSON object",
         Flag::Deep => "Read every batch and index",

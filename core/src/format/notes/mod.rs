@@ -165,6 +165,13 @@ pub enum Note {
     },
     /// About a value that looks like a list.
     List(ListNote),
+    /// The run formats a node that joins, since the time for founding has passed.
+    #[display(
+        "the time of --found-until has passed, so this node joins the quorum with a new directory \
+         id, and has no vote yet. If it replaces a lost disk and the other nodes are down, give \
+         their disks to krabka-format quorum before it starts."
+    )]
+    FoundingOver,
 }
 
 impl Note {
@@ -175,6 +182,7 @@ impl Note {
             Self::Voters(note) => note.code(),
             Self::Seed(note) => note.code(),
             Self::List(note) => note.code(),
+            Self::FoundingOver => Code::FoundingOver,
             Self::ControllerListenerUnused { .. } => Code::ControllerListenerUnused,
             Self::ControllerListenerNameUnused { .. } => Code::ControllerListenerNameUnused,
             Self::MetadataLogElsewhere(_) => Code::MetadataLogElsewhere,

@@ -17,6 +17,8 @@ use crate::rules::{Consequence, Finding, bootstrap, placement};
 pub fn notes_on_plan(request: &Request, survey: &Survey, plan: &Plan) -> Vec<Note> {
     let node = NodeFacts::observe(survey, Depth::Seed);
     let mut notes = Vec::new();
+    let is_late = request.is_late_founder && plan.formats_metadata();
+    notes.extend(is_late.then_some(Note::FoundingOver));
     notes.extend(cluster_id::spelled_twice(survey, plan));
     notes.extend(cluster_id::generated(request, plan));
     if survey.formatted().next().is_none() {

@@ -8,6 +8,7 @@ use std::collections::BTreeMap;
 use std::fs::{self, Permissions};
 use std::os::unix::fs::PermissionsExt as _;
 use std::path::{Path, PathBuf};
+use std::process::Command;
 
 use serde::Deserialize as _;
 use serde_json::Value;
@@ -38,6 +39,8 @@ pub struct StatefulSet {
     directory: PathBuf,
     /// For each pod, the local port of each port that its main container declares.
     ports: Vec<BTreeMap<String, u16>>,
+    /// The time in the `ConfigMap` that the manifest's first comment creates.
+    found_until: String,
 }
 
 impl StatefulSet {
@@ -52,7 +55,9 @@ impl StatefulSet {
             objects,
             directory: directory.to_owned(),
             ports: Vec::new(),
+            found_until: String::new(),
         };
+        set.found_until = set.create_founding(file);
         set.assert_pods_find_each_other();
         for _ in 0..set.spec["replicas"].as_u64().expect("a number") {
             let declared = list(&set.main()["ports"]).iter();
@@ -63,6 +68,33 @@ impl StatefulSet {
             set.create_volumes(pod);
         }
         set
+    }
+
+    /// Runs the command in the first comment, with `echo` in place of `kubectl`.
+    fn create_founding(&self, file: &str) -> String {
+        let manifest = fs::read_to_string(repository().join("deploy").join(file));
+        let manifest = manifest.expect("the manifest was read before");
+        let mut lines = manifest.lines();
+        let command = lines.find_map(|line| line.strip_prefix("#   kubectl "));
+        let script = format!("echo {}", command.expect("the manifest has the command"));
+        let output = Command::new("sh").args(["-c", &script]).output();
+        let words = String::from_utf8(output.expect("sh starts").stdout).expect("it is UTF-8");
+        let variables = list(&self.init()["env"]).iter();
+        let mut sources =
+            variables.filter_map(|variable| variable["valueFrom"].get("configMapKeyRef"));
+        let source = sources
+            .next()
+            .expect("the init container reads a ConfigMap");
+        let (name, key) = (text(&source["name"]), text(&source["key"]));
+        let time = words.strip_prefix(&format!("create configmap {name} --from-literal={key}="));
+        time.expect("the command creates that ConfigMap")
+            .trim()
+            .into()
+    }
+
+    /// Acts as if the time for founding had passed.
+    pub fn end_founding(&mut self) {
+        self.found_until = "2020-01-01T00:00:00Z".into();
     }
 
     /// Returns the number of pods.
@@ -106,7 +138,9 @@ impl StatefulSet {
         let mut local = String::new();
         for piece in given.split_inclusive(SEPARATORS) {
             let word = piece.trim_end_matches(SEPARATORS);
-            if word.starts_with('/') {
+            if word == self.found_until {
+                local.push_str(word);
+            } else if word.starts_with('/') {
                 local.push_str(&self.local_path(pod, container, word));
             } else {
                 local.push_str(self.local_address(pod, word).as_deref().unwrap_or(word));
@@ -174,6 +208,7 @@ impl StatefulSet {
         let mut argument = argument.to_owned();
         for variable in list(&container["env"]) {
             let value = match variable["valueFrom"]["fieldRef"]["fieldPath"].as_str() {
+                None if variable["valueFrom"].is_object() => self.found_until.clone(),
                 None => text(&variable["value"]).to_owned(),
                 Some("metadata.name") => self.pod_name(pod),
                 Some("metadata.namespace") => NAMESPACE.to_owned(),

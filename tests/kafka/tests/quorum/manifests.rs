@@ -6,6 +6,8 @@
 
 use std::collections::BTreeMap;
 use std::fs;
+use std::thread::sleep;
+use std::time::Duration;
 
 use krabka_format_kafka_tests::cluster::manifest::{self, StatefulSet};
 use krabka_format_kafka_tests::cluster::{Client, Node, until};
@@ -22,7 +24,8 @@ const RELEASE: Release = Release::V4_3_1;
 #[test]
 fn the_pods_of_kafka_form_a_quorum_and_keep_a_record_when_they_restart() {
     let context = Context::new(Form::Native);
-    let set = formatted(&context, KAFKA);
+    let mut set = formatted(&context, KAFKA);
+    set.end_founding();
     assert_eq!(set.main()["image"], format!("apache/kafka:{RELEASE}"));
     assert_eq!(
         set.main()["command"],
@@ -64,16 +67,63 @@ fn the_pods_of_kafka_form_a_quorum_and_keep_a_record_when_they_restart() {
         wait_for_replicas(&mut client, &admin);
     }
     assert_quorum(&set, &mut client, &admin);
+    assert_eq!(
+        client.succeed(&admin, "consume", read.clone()),
+        json!(["one"])
+    );
+
+    // Pod 0 loses its volume while the others run, and becomes a voter again by itself.
+    restarted.pop().expect("pod 0 runs").kill();
+    until("pod 0 to be fenced", || {
+        (client.call(&admin, "brokers", json!({})).ok()? == json!([1, 2])).then_some(())
+    });
+    let directory_id = replace_volume(&context, &set, 0);
+    restarted.push(start(0).ready());
+    until("the new voter", || {
+        let quorum = client.call(&admin, "describeQuorum", json!({})).ok()?;
+        (quorum["voters"]["0"] == directory_id).then_some(())
+    });
+    wait_for_replicas(&mut client, &admin);
     assert_eq!(client.succeed(&admin, "consume", read), json!(["one"]));
+
+    // Two lost volumes found no cluster, and the third node keeps its partition.
     drop(restarted);
+    for pod in [1, 2] {
+        replace_volume(&context, &set, pod);
+    }
+    let nodes = [1, 2, 0].map(start);
+    for node in &nodes {
+        until("Raft", || {
+            node.log().contains("Completed transition to").then_some(())
+        });
+    }
+    // Founders elect a leader within a few timeouts of Raft, which are at most two seconds.
+    sleep(Duration::from_secs(10));
+    for node in &nodes {
+        assert!(!node.log().contains("Completed transition to Leader"));
+    }
+    assert!(set.volume(0, "data").join("node/orders-0").is_dir());
+}
+
+/// Empties the volume of a pod, runs its init container, and returns the new directory id.
+fn replace_volume(context: &Context, set: &StatefulSet, pod: usize) -> String {
+    let directory = set.volume(pod, "data").join("node");
+    fs::remove_dir_all(&directory).expect("the pod has run");
+    let run = context.run(&set.arguments(pod, set.init()));
+    run.assert_code(0)
+        .assert_stderr_contains("--found-until has passed");
+    assert_rerun_changes_nothing(context, set, pod);
+    let written = context.meta_properties(directory.to_str().expect("it is UTF-8"));
+    assert_ne!(directory_ids(set)[pod.to_string()], written["directory.id"]);
+    written["directory.id"].clone()
 }
 
 /// No krabka broker runs here. The names of its flags are those of its documentation.
 #[test]
 fn the_pods_of_krabka_give_the_broker_what_the_init_container_formatted() {
     let context = Context::new(Form::Native);
-    let set = formatted(&context, KRABKA);
-    let voters = [0, 1, 2].map(|pod| format!("{pod}@{}", set.address(pod, "9093")));
+    let mut set = formatted(&context, KRABKA);
+    let controllers = [0, 1, 2].map(|pod| set.address(pod, "9093"));
     for pod in 0..set.replicas() {
         let arguments = set.arguments(pod, set.main());
         let broker = pairs(arguments.iter().map(String::as_str));
@@ -84,13 +134,19 @@ fn the_pods_of_krabka_give_the_broker_what_the_init_container_formatted() {
         assert_eq!(broker["--listen-addr"], set.address(pod, "9092"));
         assert_eq!(broker["--advertised-listener"], set.address(pod, "9092"));
         assert_eq!(broker["--controller-listen-addr"], set.address(pod, "9093"));
-        assert_eq!(broker["--controller-quorum-voters"], voters.join(","));
+        assert_eq!(
+            broker["--controller-bootstrap-servers"],
+            controllers.join(",")
+        );
+        assert!(!broker.contains_key("--controller-quorum-voters"));
         assert_eq!(
             directory_ids(&set)[pod.to_string()],
             written["directory.id"]
         );
         assert_rerun_changes_nothing(&context, &set, pod);
     }
+    set.end_founding();
+    replace_volume(&context, &set, 1);
 }
 
 #[test]

@@ -8,8 +8,8 @@ use krabka_format_core::features::parse_feature_argument;
 use krabka_format_core::ids::{DirectoryId, GivenClusterId, NodeId};
 use krabka_format_core::voters::{ControllerListener, ListenerName};
 
-use super::help;
 use super::secret::SecretText;
+use super::{found_until, help};
 use crate::form::Inputs;
 use crate::habits::FORMAT;
 use crate::usage::Usage;
@@ -99,6 +99,11 @@ pub(crate) struct Arguments {
     /// Dynamic quorum: this node is not one of the first voters
     #[arg(short = 'N', long, help_heading = "Quorum")]
     pub(crate) no_initial_controllers: bool,
+
+    /// Record first voters only until this time, such as 2026-01-31T12:00:00Z. Later, an empty
+    /// directory joins the quorum, so that lost disks cannot found a new cluster
+    #[arg(long, value_name = "TIME", value_parser = found_until::parse, conflicts_with = "directory_id", help_heading = "Quorum")]
+    pub(crate) found_until: Option<i64>,
 
     /// The address of this node's controller listener, as HOST:PORT or [IPv6]:PORT; recorded by
     /// --standalone

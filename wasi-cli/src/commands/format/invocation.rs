@@ -11,6 +11,7 @@ use krabka_format_core::layout::Layout;
 use krabka_format_core::shown::Shown;
 
 use super::arguments::{Arguments, NegativeNumber, command_alone, matches};
+use super::found_until;
 use super::secret::SecretText;
 use crate::commands::directories::{log_directories, metadata_log_directory};
 use crate::form::Inputs;
@@ -72,6 +73,10 @@ impl FormatInvocation {
             Arguments::from_arg_matches(matches).map_err(|error| Usage::of_clap(error, inputs))?;
         let mut options = options(inputs)?;
         options.dry_run = arguments.dry_run;
+        options.found_until_ms = arguments.found_until;
+        if arguments.found_until.is_some() {
+            found_until::check(&quorum(&arguments)).map_err(Usage::new)?;
+        }
         Ok(Self {
             options,
             json: arguments.json,

@@ -1,6 +1,7 @@
 //! `krabka-format [format]`: formats log directories.
 
 mod arguments;
+pub(crate) mod found_until;
 mod help;
 mod invocation;
 mod prepare;

@@ -1,0 +1,23 @@
+//! The value of `--found-until`, which both programs take.
+
+use krabka_format_core::dump::parse_zoned_time;
+use krabka_format_core::format::QuorumSettings;
+
+/// Parses the time. Without a zone, it could be off by more hours than a first start takes.
+pub(crate) fn parse(text: &str) -> Result<i64, &'static str> {
+    parse_zoned_time(text).ok_or(
+        "it must be a time with its zone, such as 2026-01-31T12:00:00Z. \
+         `date -u -d '+1 hour' +%FT%TZ` prints one",
+    )
+}
+
+/// Refuses the flag where it could only seem to protect the quorum.
+pub(crate) fn check(quorum: &QuorumSettings) -> Result<(), &'static str> {
+    match quorum {
+        QuorumSettings::Static => Err(
+            "--found-until needs a dynamic quorum. In a static quorum, every empty disk of a voter \
+             has a vote, and no format changes that",
+        ),
+        _ => Ok(()),
+    }
+}
