@@ -6,7 +6,6 @@ use std::process::ExitCode;
 use krabka_format_tests::forms::{Form, Invocation, Run};
 use krabka_format_tests::suite::{Context, Suite};
 
-const FOREIGN: [Form; 2] = [Form::Node, Form::Wasmtime];
 const REASON: &str = "nothing is preopened for a form of the native binary";
 
 const CLUSTER_ID: &str = "AQIDBAUGBwgJCgsMDQ4PEA";
@@ -44,7 +43,7 @@ fn main() -> ExitCode {
     ];
     let mut suite = Suite::new();
     for (name, case) in cases {
-        suite = suite.case_in(&FOREIGN, REASON, name, case);
+        suite = suite.case_in(&Form::FOREIGN, REASON, name, case);
     }
     suite
         .case_in(

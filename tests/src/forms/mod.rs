@@ -27,6 +27,12 @@ impl Form {
     /// Every form.
     pub const ALL: [Self; 4] = [Self::Native, Self::Sandboxed, Self::Node, Self::Wasmtime];
 
+    /// The forms that run the guest.
+    pub const GUESTS: [Self; 3] = [Self::Sandboxed, Self::Node, Self::Wasmtime];
+
+    /// The forms in which a WASI runtime from outside this project runs the guest.
+    pub const FOREIGN: [Self; 2] = [Self::Node, Self::Wasmtime];
+
     /// Returns the form's name, as in the names of trials and in `KRABKA_FORMAT_FORMS`.
     pub const fn name(self) -> &'static str {
         match self {

@@ -19,9 +19,13 @@
 //! `KRABKA_FORMAT_FORMS=native,node` leaves the other forms out. If a form
 //! can't be run here, its trials are listed as ignored, with the reason. In
 //! continuous integration (`CI` set and not empty), these trials fail.
+//!
+//! A large suite runs only a [sample](Suite::sampled_in) in its slower forms.
+//! `KRABKA_FORMAT_ALL_CASES=1` runs every case in every form.
 
 mod context;
 mod failure;
+mod sample;
 
 use std::collections::BTreeMap;
 use std::env;
@@ -31,11 +35,16 @@ use std::sync::Arc;
 use libtest_mimic::{Arguments, Failed, Trial};
 
 use crate::forms::{Form, Unavailable, in_ci};
+use sample::Sample;
 
 pub use context::Context;
+pub use sample::ALL_CASES_VARIABLE;
 
 /// The variable that names the forms to run, separated by commas.
 pub const FORMS_VARIABLE: &str = "KRABKA_FORMAT_FORMS";
+
+/// The kind of a trial that the sample leaves out, which is printed beside its name.
+const NOT_IN_THE_SAMPLE: &str = "not in the sample";
 
 /// Cases, and the forms in which they are run.
 #[derive(Debug)]
@@ -43,6 +52,7 @@ pub struct Suite {
     /// The forms to run, each with the reason if it is unavailable.
     forms: BTreeMap<Form, Result<(), Unavailable>>,
     in_ci: bool,
+    sample: Sample,
     trials: Vec<Trial>,
 }
 
@@ -57,6 +67,27 @@ impl Suite {
         Self::of(forms.into_iter().map(available).collect(), in_ci())
     }
 
+    /// Creates a suite that runs every case natively, and a sample of the cases in `forms`. The
+    /// other trials are listed as ignored. [`ALL_CASES_VARIABLE`] runs them too.
+    ///
+    /// # Panics
+    /// If `forms` has the native form, or [`FORMS_VARIABLE`] names an unknown form.
+    pub fn sampled_in(forms: &[Form]) -> Self {
+        let suite = Self::new();
+        if sample::all_cases_are_wanted() {
+            return suite;
+        }
+        suite.with_sample(Sample::in_forms(forms))
+    }
+
+    fn with_sample(mut self, sample: Sample) -> Self {
+        // Without the native form, a case that the sample leaves out would not run at all.
+        if self.forms.get(&Form::Native).is_some_and(Result::is_ok) {
+            self.sample = sample;
+        }
+        self
+    }
+
     fn of(forms: BTreeMap<Form, Result<(), Unavailable>>, in_ci: bool) -> Self {
         if !in_ci {
             say_skipped(&forms);
@@ -64,6 +95,7 @@ impl Suite {
         Self {
             forms,
             in_ci,
+            sample: Sample::default(),
             trials: Vec::new(),
         }
     }
@@ -111,10 +143,12 @@ impl Suite {
             }
             let (form, case) = (*form, Arc::clone(&case));
             let trial_name = format!("{form}::{name}");
+            let run = move || failure::of(|| case(&Context::new(form)));
             let trial = match available.as_ref().and(needed.as_ref()) {
-                Ok(()) => Trial::test(trial_name, move || {
-                    failure::of(|| case(&Context::new(form)))
-                }),
+                Ok(()) if self.sample.leaves_out(form, name, forms) => Trial::test(trial_name, run)
+                    .with_ignored_flag(true)
+                    .with_kind(NOT_IN_THE_SAMPLE),
+                Ok(()) => Trial::test(trial_name, run),
                 Err(unavailable) if self.in_ci => failing(trial_name, &unavailable.to_string()),
                 Err(unavailable) => ignored(trial_name, unavailable.missing),
             };
@@ -156,6 +190,7 @@ impl Suite {
     /// Runs the cases that this process's arguments select. A case fails if it
     /// panics.
     pub fn run(self) -> ExitCode {
+        say_left_out(&self.trials);
         libtest_mimic::run(&Arguments::from_args(), self.trials).exit_code()
     }
 }
@@ -203,6 +238,18 @@ fn say_skipped(forms: &BTreeMap<Form, Result<(), Unavailable>>) {
         if let Err(unavailable) = available {
             eprintln!("SKIPPED the {form} form: {unavailable}");
         }
+    }
+}
+
+#[expect(clippy::print_stderr, reason = "a sample is always reported")]
+fn say_left_out(trials: &[Trial]) {
+    let is_left_out = |trial: &&Trial| trial.kind() == NOT_IN_THE_SAMPLE;
+    let (left_out, all) = (trials.iter().filter(is_left_out).count(), trials.len());
+    if left_out > 0 {
+        eprintln!(
+            "SAMPLED: {left_out} of the suite's {all} trials are left out, none of them native; \
+             {ALL_CASES_VARIABLE}=1 runs them"
+        );
     }
 }
 
@@ -323,6 +370,29 @@ mod tests {
         // The case gets only the two wanted forms. Its assertion expects all forms, so it
         // fails.
         assert_eq!(outcome(suite(&Form::ALL, true), &[]), (0, 1, 0));
+    }
+
+    /// Returns a suite with one case, and a sample in the forms of the guest. The CRC-32C of the
+    /// case's name is the check value 0xE3069283, which leaves 3 of 8: the number of wasmtime.
+    fn sampled(available: &[Form]) -> Suite {
+        Suite::of(forms(available), false)
+            .with_sample(Sample::in_forms(&Form::GUESTS))
+            .case("123456789", |_| {})
+    }
+
+    #[test]
+    fn lists_the_trials_that_the_sample_leaves_out() {
+        let suite = sampled(&Form::ALL);
+        let kinds: Vec<&str> = suite.trials.iter().map(Trial::kind).collect();
+        assert_eq!(kinds, ["", NOT_IN_THE_SAMPLE, NOT_IN_THE_SAMPLE, ""]);
+        assert_eq!(outcome(suite, &[]), (2, 0, 2));
+        let all = outcome(sampled(&Form::ALL), &["--include-ignored"]);
+        assert_eq!(all, (4, 0, 0));
+    }
+
+    #[test]
+    fn takes_no_sample_without_the_native_form() {
+        assert_eq!(outcome(sampled(&Form::GUESTS), &[]), (3, 0, 1));
     }
 
     #[test]

@@ -21,7 +21,7 @@ mod scripts;
 
 use std::process::ExitCode;
 
-use krabka_format_tests::forms::Run;
+use krabka_format_tests::forms::{Form, Run};
 use krabka_format_tests::suite::{Context, Suite};
 
 /// The cluster id that the cases share.
@@ -63,6 +63,8 @@ fn main() -> ExitCode {
         scripts::cases,
     ]
     .into_iter()
-    .fold(Suite::new(), |suite, cases| cases(suite))
+    .fold(Suite::sampled_in(&Form::FOREIGN), |suite, cases| {
+        cases(suite)
+    })
     .run()
 }

@@ -24,10 +24,11 @@ mod values;
 
 use std::process::ExitCode;
 
+use krabka_format_tests::forms::Form;
 use krabka_format_tests::suite::Suite;
 
 fn main() -> ExitCode {
-    let suite = Suite::new();
+    let suite = Suite::sampled_in(&Form::GUESTS);
     let suite = command_line::cases(suite);
     let suite = values::cases(suite);
     let suite = identity::cases(suite);

@@ -25,6 +25,7 @@ mod support;
 
 use std::process::ExitCode;
 
+use krabka_format_tests::forms::Form;
 use krabka_format_tests::suite::Suite;
 
 fn main() -> ExitCode {
@@ -43,6 +44,8 @@ fn main() -> ExitCode {
         states::cases,
     ]
     .into_iter()
-    .fold(Suite::new(), |suite, cases| cases(suite))
+    .fold(Suite::sampled_in(&Form::GUESTS), |suite, cases| {
+        cases(suite)
+    })
     .run()
 }

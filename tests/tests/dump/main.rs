@@ -29,6 +29,7 @@ mod unreadable;
 
 use std::process::ExitCode;
 
+use krabka_format_tests::forms::Form;
 use krabka_format_tests::suite::Suite;
 
 fn main() -> ExitCode {
@@ -55,6 +56,8 @@ fn main() -> ExitCode {
         unreadable::cases,
     ]
     .into_iter()
-    .fold(Suite::new(), |suite, cases| cases(suite))
+    .fold(Suite::sampled_in(&Form::FOREIGN), |suite, cases| {
+        cases(suite)
+    })
     .run()
 }

@@ -17,6 +17,7 @@ mod support;
 
 use std::process::ExitCode;
 
+use krabka_format_tests::forms::Form;
 use krabka_format_tests::suite::Suite;
 
 fn main() -> ExitCode {
@@ -30,6 +31,8 @@ fn main() -> ExitCode {
         readers::cases,
     ]
     .into_iter()
-    .fold(Suite::new(), |suite, cases| cases(suite))
+    .fold(Suite::sampled_in(&Form::GUESTS), |suite, cases| {
+        cases(suite)
+    })
     .run()
 }

@@ -1,0 +1,79 @@
+//! The sample: which cases of a large suite also run in the slower forms.
+
+use std::env;
+
+use crate::forms::Form;
+
+/// The variable that switches sampling off, if it is set and not empty.
+pub const ALL_CASES_VARIABLE: &str = "KRABKA_FORMAT_ALL_CASES";
+
+/// A sampled form runs about one of this many cases.
+const CASES_PER_SAMPLED_CASE: u32 = 8;
+
+/// The forms that run only a sample of the cases. By default, there are none.
+#[derive(Debug, Default)]
+pub(super) struct Sample {
+    forms: Vec<Form>,
+}
+
+impl Sample {
+    /// Creates a sample for `forms`.
+    pub(super) fn in_forms(forms: &[Form]) -> Self {
+        assert!(
+            !forms.contains(&Form::Native),
+            "the native form runs every case"
+        );
+        Self {
+            forms: forms.to_vec(),
+        }
+    }
+
+    /// Returns whether `form` leaves out the case `name`, which was written for `case_forms`.
+    ///
+    /// Only the name decides, so a failure repeats, and a new case moves no other.
+    pub(super) fn leaves_out(&self, form: Form, name: &str, case_forms: &[Form]) -> bool {
+        // A case without the native form, or without any foreign one, tests what is special
+        // about its forms.
+        let is_general =
+            case_forms.contains(&Form::Native) && case_forms.iter().any(|form| form.is_foreign());
+        // Each form gets other cases than the others.
+        let is_drawn = crc32c::crc32c(name.as_bytes()) % CASES_PER_SAMPLED_CASE == form as u32;
+        self.forms.contains(&form) && is_general && !is_drawn
+    }
+}
+
+/// Returns whether [`ALL_CASES_VARIABLE`] asks for every case in every form.
+pub(super) fn all_cases_are_wanted() -> bool {
+    env::var_os(ALL_CASES_VARIABLE).is_some_and(|value| !value.is_empty())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Returns how many of 800 cases for `case_forms` run in `form`.
+    fn count_run(sample: &Sample, form: Form, case_forms: &[Form]) -> usize {
+        (0..800)
+            .filter(|number| !sample.leaves_out(form, &format!("case_{number}"), case_forms))
+            .count()
+    }
+
+    #[test]
+    fn runs_about_an_eighth_in_each_sampled_form() {
+        let sample = Sample::in_forms(&Form::FOREIGN);
+        for form in Form::FOREIGN {
+            let count = count_run(&sample, form, &Form::ALL);
+            assert!((70..=130).contains(&count), "{form}: {count}");
+        }
+        assert_eq!(count_run(&sample, Form::Native, &Form::ALL), 800);
+        assert_eq!(count_run(&sample, Form::Sandboxed, &Form::ALL), 800);
+    }
+
+    #[test]
+    fn keeps_the_cases_that_are_about_their_forms() {
+        let sample = Sample::in_forms(&Form::GUESTS);
+        assert_eq!(count_run(&sample, Form::Node, &Form::FOREIGN), 800);
+        let ours = [Form::Native, Form::Sandboxed];
+        assert_eq!(count_run(&sample, Form::Sandboxed, &ours), 800);
+    }
+}
