@@ -5,8 +5,11 @@ use serde_json::Value;
 
 use crate::golden;
 
-/// Checks a value against the schema of this name, which must describe every field. If a schema of
-/// this name was released, checks the value against that one too.
+/// The released commits that have schemas.
+const RELEASES: [&str; 2] = ["7f3c32c", "838b5b4f"];
+
+/// Checks a value against the schema of this name, which must describe every field. Also checks the
+/// value against each released schema of this name.
 ///
 /// # Panics
 /// If the value does not match.
@@ -17,9 +20,11 @@ pub fn assert_valid(name: &str, value: &Value) {
     let mut present = read(&path);
     close(&mut present);
     validate(&path, present, value);
-    let path = format!("released/schema/{name}.schema.json");
-    if golden::exists(&path) {
-        validate(&path, read(&path), value);
+    for release in RELEASES {
+        let path = format!("released/schema/{release}/{name}.schema.json");
+        if golden::exists(&path) {
+            validate(&path, read(&path), value);
+        }
     }
 }
 

@@ -8,15 +8,23 @@ use serde_json::{Value, json};
 use crate::{CLUSTER, typed};
 
 pub(crate) fn cases(suite: Suite) -> Suite {
-    suite.case("released_directories_open_whole", |context| {
-        unpack("released/directories.tar.gz", context.dir());
-        let runs = std::fs::read_to_string(context.path("runs.tsv")).expect("it was packed");
-        assert_eq!(runs.lines().count(), 13);
-        for row in runs.lines() {
-            let (name, line) = row.split_once('\t').expect("two columns");
-            opens_whole(context, name, &line.replace(name, &format!("@/{name}")));
-        }
-    })
+    suite
+        .case("released_directories_open_whole", |context| {
+            all_open_whole(context, "released/directories.tar.gz", 13);
+        })
+        .case("released_directories_of_838b5b4f_open_whole", |context| {
+            all_open_whole(context, "released/838b5b4f.tar.gz", 8);
+        })
+}
+
+fn all_open_whole(context: &Context, archive: &str, run_count: usize) {
+    unpack(archive, context.dir());
+    let runs = std::fs::read_to_string(context.path("runs.tsv")).expect("it was packed");
+    assert_eq!(runs.lines().count(), run_count);
+    for row in runs.lines() {
+        let (name, line) = row.split_once('\t').expect("two columns");
+        opens_whole(context, name, &line.replace(name, &format!("@/{name}")));
+    }
 }
 
 fn opens_whole(context: &Context, name: &str, line: &str) {
@@ -44,7 +52,8 @@ fn opens_whole(context: &Context, name: &str, line: &str) {
     let notes: Vec<_> = notes
         .filter(|code| *code != "directories-not-synced")
         .collect();
-    let is_old_joiner = name.ends_with("joiner") && !name.contains("kafka");
+    // These releases wrote no `VotersRecord` for a controller that joins in krabka's layout.
+    let is_old_joiner = ["dbacac2-joiner", "7f3c32c-joiner"].contains(&name);
     assert_eq!(
         notes,
         Vec::from_iter(is_old_joiner.then_some("voters-record-missing")),
