@@ -1,32 +1,38 @@
 # Builds, tests and packages krabka-format. `make help` lists the main targets.
 
-.PHONY: help run test test-release test-runtimes test-kafka test-kafka-releases build
-.PHONY: test-node test-krabka test-doctor test-recovery
-.PHONY: wasm wasm-target dist check-dist check-packages check-reproducible size bench lint fuzz clean
-.PHONY: advisories check-compatible dist-here
+.PHONY: help run build wasm wasm-target clean
+.PHONY: test test-release test-runtimes test-krabka
+.PHONY: test-kafka test-kafka-releases test-doctor test-recovery test-cluster
+.PHONY: lint lint-format lint-clippy lint-guest lint-docs lint-scripts lint-packages advisories
+.PHONY: check-compatible check-consumers check-semver
+.PHONY: check-release dist dist-here check-dist check-packages check-reproducible
+.PHONY: size bench fuzz
 
 CARGO ?= cargo
 # The latest release.
-RELEASED := 7f3c32c
+RELEASED := 838b5b4f
 TARGET := $(or $(CARGO_TARGET_DIR),target)
 WASM := $(TARGET)/krabka-format.wasm
 GUEST := $(TARGET)/guest/wasm32-wasip1/wasm/krabka-format-guest.wasm
+MACHINE := $(shell uname -m)
+DIST_BINARY := $(CURDIR)/target/dist/$(MACHINE)-unknown-linux-gnu/dist/krabka-format
 # Another choice of packages would give the dependencies other features, and compile them again.
 SHARED := --release --locked --workspace
 
 help:
 	@echo "make run ARGS='…'   build what is missing, and run krabka-format with these arguments"
 	@echo "make test           run the test suites that need no JVM"
-	@echo "make test-node      run only the suites that depend on the runtime, in Node.js"
 	@echo "make test-release   run some of the test suites on the release build"
 	@echo "make test-runtimes  run the .wasm in a dozen WASI runtimes"
 	@echo "make test-kafka     compare krabka-format with Apache Kafka; needs a JDK and Maven"
 	@echo "make test-kafka-releases  start nodes of four Kafka releases on formatted directories"
 	@echo "make test-doctor    compare doctor with real nodes on every recorded state of a disk"
 	@echo "make test-recovery  follow the steps of 'quorum' after a lost majority, ten times a release"
+	@echo "make test-cluster   follow every advice that involves other nodes on real clusters"
 	@echo "make test-krabka    read the written records with krabka's own crates"
 	@echo "make wasm           build $(WASM)"
 	@echo "make dist           build the files of a release into dist/"
+	@echo "make check-release  run the checks that only a release needs; needs root"
 	@echo "make check-dist     unpack and run the files in dist/; needs root"
 	@echo "make check-packages build a program that uses only the packed crates"
 	@echo "make check-reproducible   build dist/ again in another folder, and compare the files"
@@ -52,15 +58,22 @@ test: build
 	scripts/test-tools || test -z "$$CI"
 	$(CARGO) test $(SHARED) --no-fail-fast --exclude krabka-format-kafka-tests
 
-test-node: build
-	KRABKA_FORMAT_FORMS=native,node $(CARGO) test $(SHARED) --no-fail-fast \
-		--test wasi --test golden_bytes --test same_in_all_forms --test disk_trouble --test smoke
+# The checks that .ci/run leaves out, for this machine's architecture. With CI set, a missing tool
+# fails a test instead of skipping it. The runtimes get the .wasm of the release, as users do.
+check-release: export CI = true
+check-release:
+	scripts/require chromium=chromium skopeo=skopeo strace=strace valgrind=valgrind
+	KRABKA_FORMAT_ALL_CASES=1 $(MAKE) test
+	$(MAKE) test-release
+	scripts/check-dist
+	scripts/instructions $(DIST_BINARY)
+	$(MAKE) test-runtimes GUEST="$$(echo dist/krabka-format-*[0-9].wasm)"
+	$(MAKE) check-packages
 
 # Tests the programs that `scripts/dist` packs into dist/. The binary is static, and more optimised
 # than the binary of `make test`. The `.wasm` is optimised for size. The suite `smoke` does not run
 # this `.wasm`: it needs the guest that the binary embeds.
-MACHINE := $(shell uname -m)
-test-release: export KRABKA_FORMAT_BIN = $(CURDIR)/target/dist/$(MACHINE)-unknown-linux-gnu/dist/krabka-format
+test-release: export KRABKA_FORMAT_BIN = $(DIST_BINARY)
 test-release: dist-here
 	$(CARGO) test $(SHARED) --test smoke --test storage
 	for wasm in $(CURDIR)/dist/krabka-format-*.wasm; do \
@@ -81,7 +94,7 @@ test-runtimes: build
 # Not part of `make test`: these tests need a JVM, and fetch Apache Kafka.
 test-kafka: build
 	scripts/kafka 3.9.1 4.3.1 4.4.0
-	$(CARGO) test $(SHARED) --no-fail-fast --test conformance --test quorum --test doctor --test swap
+	$(CARGO) test $(SHARED) --no-fail-fast --test conformance --test quorum --test doctor --test swap --test cluster
 
 # Starts about a thousand nodes, and prints how often doctor was right. It is not part of CI.
 # tests/kafka/tests/doctor/main.rs lists the variables that choose a part.
@@ -93,6 +106,11 @@ test-doctor: build
 test-recovery: build
 	scripts/kafka
 	$(CARGO) test $(SHARED) --test quorum -- --ignored dead::
+
+# It is not part of CI, which runs the suite's other tests.
+test-cluster: build
+	scripts/kafka 3.9.1 4.4.0
+	$(CARGO) test $(SHARED) --test cluster -- --ignored --nocapture
 
 # Also starts nodes of older releases. This takes some minutes, and is not part of CI.
 test-kafka-releases: build
@@ -133,29 +151,45 @@ bench: build
 	scripts/bench-large $(TARGET)/release/krabka-format
 	scripts/bench-doctor $(TARGET)/release/krabka-format
 
-# The scripts for an interpreter that were added since the latest release.
-new_scripts = $$(git diff --name-only --diff-filter=A $(RELEASED) -- scripts | xargs grep -l '^.!/.*$(1)')
-lint: wasm-target
-	$(CARGO) fmt --check
-	KRABKA_FORMAT_SKIP_GUEST=1 $(CARGO) clippy --release --locked --workspace --all-targets -- -D warnings
-	$(CARGO) clippy --release --locked -p krabka-format-cli --target wasm32-wasip1 -- -D warnings
-	KRABKA_FORMAT_SKIP_GUEST=1 RUSTDOCFLAGS="-D warnings" $(CARGO) doc --release --locked --workspace --no-deps
-	$(CARGO) fmt --check $(KRABKA)
-	$(CARGO) metadata --locked --manifest-path tests/fuzz/Cargo.toml --format-version 1 >/dev/null
-	scripts/no-std-check
-	shellcheck $(call new_scripts,bash)
-	"$$(scripts/tool ruff)" check --no-cache --extend-select B,I,UP $(call new_scripts,python)
-	"$$(scripts/tool ruff)" format --no-cache --check $(call new_scripts,python)
-	"$$(scripts/tool mypy)" --strict --scripts-are-modules --cache-dir $(TARGET)/mypy $(call new_scripts,python)
-	"$$(scripts/tool cargo-deny)" --workspace --locked check licenses bans sources
+lint: lint-format lint-clippy lint-guest lint-docs lint-scripts lint-packages
 	@echo "lint: advisories were NOT checked: 'make advisories' does that, with a current database"
+
+lint-format:
+	$(CARGO) fmt --check
+	$(CARGO) fmt --check $(KRABKA)
+
+lint-clippy:
+	KRABKA_FORMAT_SKIP_GUEST=1 $(CARGO) clippy $(SHARED) --all-targets --keep-going -- -D warnings
+
+lint-guest: wasm-target
+	$(CARGO) clippy --release --locked -p krabka-format-cli --target wasm32-wasip1 -- -D warnings
+	scripts/no-std-check
+
+lint-docs:
+	KRABKA_FORMAT_SKIP_GUEST=1 RUSTDOCFLAGS="-D warnings" $(CARGO) doc $(SHARED) --no-deps --keep-going
+
+# The Python scripts that commit 7f3c32c had have no type annotations. All later ones are checked.
+TYPED_PYTHON = $$(git diff --name-only --diff-filter=A 7f3c32c -- scripts | xargs grep -l '^.!/.*python')
+lint-scripts:
+	shellcheck .ci/run $$(grep -rl '^.!/.*bash' scripts)
+	"$$(scripts/tool ruff)" check --no-cache --extend-select B,I,UP $(TYPED_PYTHON)
+	"$$(scripts/tool ruff)" format --no-cache --check $(TYPED_PYTHON)
+	"$$(scripts/tool mypy)" --strict --scripts-are-modules --cache-dir $(TARGET)/mypy $(TYPED_PYTHON)
+
+lint-packages:
+	$(CARGO) metadata --locked --manifest-path tests/fuzz/Cargo.toml --format-version 1 >/dev/null
+	"$$(scripts/tool cargo-deny)" --workspace --locked check licenses bans sources
 
 # Needs the network: an old database would miss the advisories that matter.
 advisories:
 	"$$(scripts/tool cargo-deny)" --workspace --locked check advisories
 
-check-compatible: build
+check-compatible: check-consumers check-semver
+
+check-consumers: build
 	scripts/check-consumers
+
+check-semver:
 	scripts/check-semver $(RELEASED)
 
 FUZZ := runs

@@ -12,7 +12,13 @@ jobs:
         with:
           # The checks compare with the latest release.
           fetch-depth: 0
-      - run: sudo --preserve-env=PATH,HOME KRABKA_FORMAT_FORMS=native,sandboxed,node,wasmtime .ci/run
+      - run: sudo --preserve-env=PATH,HOME .ci/run
+  check-release:
+    runs-on: ubuntu-latest
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v7
+      - run: sudo --preserve-env=PATH,HOME make check-release
   dist:
     runs-on: ubuntu-24.04
     timeout-minutes: 60
