@@ -40,7 +40,7 @@ impl Comparison {
         let disagree = |what: String| println!("disagreement: {release} {state}: {what}");
         let disk = Disk::of(state);
         let (report, plain) = (Report::deep(&disk), Report::ask(&disk, &[]));
-        let node = judge.confirmed(state.node, || Disk::of(state));
+        let node = judge.trial(&disk);
         if let Some(recorded) = state.node.filter(|recorded| *recorded != node.verdict) {
             disagree(format!("the table has {recorded}, the node {node}"));
         }
@@ -93,12 +93,9 @@ impl Comparison {
 
 /// Returns what the node does after the remedy, or else what is wrong with the remedy.
 fn remedied(judge: &mut Judge, state: &State, before: &Outcome) -> Result<Verdict, String> {
-    let report = remedy::apply(&Disk::of(state))?;
-    let after = judge.confirmed(report.verdict(), || {
-        let disk = Disk::of(state);
-        remedy::apply(&disk).expect("the commands have succeeded before");
-        disk
-    });
+    let disk = Disk::of(state);
+    let report = remedy::apply(&disk)?;
+    let after = judge.trial(&disk);
     if after.verdict > before.verdict || after.read < before.read {
         return Err(format!(
             "the node {after}, which is worse: before, it {before}"

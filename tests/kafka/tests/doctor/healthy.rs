@@ -69,7 +69,6 @@ fn no_alarm_under_load(release: Release) {
     let mut node = disk.nodes().remove(0);
     node.remove("controlled.shutdown.enable");
     let mut judge = Judge::new(release);
-    judge.patience = 4;
     let log_dirs: Vec<&str> = node["log.dirs"].split(',').collect();
     let mut load = Load::start(judge.directory(), client_port(&node).unwrap(), &log_dirs);
     let mut count = 0;
@@ -124,7 +123,6 @@ fn a_running_node_is_named_and_is_no_alarm() {
     };
     assert!(!is_named());
     let mut judge = Judge::new(Release::V4_3_1);
-    judge.patience = 3;
     judge.start(&disk);
     judge.assert_ready();
     assert!(is_named());

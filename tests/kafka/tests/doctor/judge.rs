@@ -24,7 +24,27 @@ const WRITTEN: &str = "written after the start";
 const PAUSE: Duration = Duration::from_millis(100);
 
 /// The time in which a ready node writes its checkpoints and runs its first periodic tasks.
-const SETTLING: Duration = Duration::from_millis(700);
+const SETTLING: Duration = Duration::from_secs(2);
+
+// A trial counts once, so no limit may be one that a healthy node reaches on a busy machine. Only
+// a node that hangs, or refuses a partition, makes a trial last as long as a limit.
+
+/// The limit for a start.
+const START: Duration = Duration::from_mins(3);
+
+/// The limit for a ready node to serve a partition, if it is alone, and if it has to catch up.
+pub(crate) const SERVICE: Duration = Duration::from_secs(20);
+const REPLICATION: Duration = Duration::from_mins(2);
+
+/// A partition is asked at least this many times. Unlike a limit, that slows down with the machine.
+const LEAST_ROUNDS: u32 = 20;
+
+/// A broker's limits in milliseconds. A heartbeat must be answered before the next is due.
+const LIMITS: [(&str, u32); 3] = [
+    ("initial.broker.registration.timeout.ms", 60_000),
+    ("broker.heartbeat.interval.ms", 1_000),
+    ("broker.session.timeout.ms", 9_000),
+];
 
 /// What a node did.
 #[derive(Debug, Clone)]
@@ -64,9 +84,7 @@ impl Service {
 pub(crate) struct Judge {
     pub(crate) host: Host,
     peers: Host,
-    probe: Probe,
-    /// The factor for all time limits.
-    pub(crate) patience: u32,
+    pub(crate) probe: Probe,
     directory: TempDir,
 }
 
@@ -77,7 +95,6 @@ impl Judge {
             host: Host::new(release, &directory.path().join("node.log")),
             peers: Host::new(release, &directory.path().join("peers.log")),
             probe: Probe::start(directory.path()),
-            patience: 1,
             directory,
         }
     }
@@ -85,23 +102,6 @@ impl Judge {
     /// Returns the directory of the logs.
     pub(crate) fn directory(&self) -> &Path {
         self.directory.path()
-    }
-
-    /// Judges the disk that `disk` makes. An unexpected verdict or a timeout may be due to a busy
-    /// machine, so the result of a second trial with longer time limits counts then.
-    pub(crate) fn confirmed(
-        &mut self,
-        expected: Option<Verdict>,
-        disk: impl Fn() -> Disk,
-    ) -> Outcome {
-        let outcome = self.trial(&disk());
-        if Some(outcome.verdict) == expected && !log::is_timeout(&outcome.fatal_line) {
-            return outcome;
-        }
-        self.patience = 3;
-        let outcome = self.trial(&disk());
-        self.patience = 1;
-        outcome
     }
 
     /// Starts the nodes of a disk, reads and writes every partition, and stops the nodes.
@@ -138,21 +138,15 @@ impl Judge {
     /// Starts the nodes of a disk, and returns their settings.
     pub(crate) fn start(&mut self, disk: &Disk) -> Vec<Properties> {
         let mut nodes = disk.nodes();
-        let registration = if nodes.len() == 1 { 8_000 } else { 20_000 };
         for (index, node) in nodes.iter_mut().enumerate().rev() {
-            let (host, limit) = match index {
-                0 => (&mut self.host, registration * self.patience),
-                _ => (&mut self.peers, 600_000),
-            };
-            for (key, milliseconds) in [
-                ("initial.broker.registration.timeout.ms", limit),
-                // A heartbeat must be answered before the next is due.
-                ("broker.heartbeat.interval.ms", 200 * self.patience),
-                ("broker.session.timeout.ms", 3_000 * self.patience),
-            ] {
-                node.insert(key.to_owned(), milliseconds.to_string());
+            node.extend(LIMITS.map(|(key, limit)| (key.to_owned(), limit.to_string())));
+            if index == 0 {
+                self.host.start(node);
+            } else {
+                // A peer waits for the node under judgement, however long that takes.
+                node.insert(LIMITS[0].0.to_owned(), "600000".to_owned());
+                self.peers.start(node);
             }
-            host.start(node);
         }
         nodes
     }
@@ -169,8 +163,8 @@ impl Judge {
     }
 
     /// Returns whether the node becomes ready.
-    fn wait_until_ready(&mut self) -> bool {
-        let deadline = self.deadline(45);
+    pub(crate) fn wait_until_ready(&mut self) -> bool {
+        let deadline = Instant::now() + START;
         while self.host.phase() == Phase::Starting && Instant::now() < deadline {
             sleep(PAUSE);
         }
@@ -182,11 +176,18 @@ impl Judge {
     fn services(&mut self, nodes: &[Properties]) -> Vec<Service> {
         let port = nodes.iter().find_map(client_port).expect("a broker");
         let is_broker = client_port(&nodes[0]).is_some();
-        let deadline = self.deadline(if nodes.len() == 1 { 3 } else { 20 });
+        let deadline = Instant::now()
+            + if nodes.len() == 1 {
+                SERVICE
+            } else {
+                REPLICATION
+            };
         let mut services = vec![Service::default(); PARTITIONS.len()];
         sleep(SETTLING);
+        let mut rounds = 0;
         loop {
-            let is_last = Instant::now() > deadline;
+            rounds += 1;
+            let is_last = rounds >= LEAST_ROUNDS && Instant::now() > deadline;
             for (partition, service) in PARTITIONS.into_iter().zip(&mut services) {
                 // A broker goes on serving topics that its controller has lost.
                 if is_broker || self.probe.controller_has(port, partition) {
@@ -214,10 +215,6 @@ impl Judge {
         service.read = (0..RECORDS).filter(is_read).count();
         service.read_back = values.iter().any(|value| value == WRITTEN);
         service.error = error.or(refusal);
-    }
-
-    fn deadline(&self, seconds: u64) -> Instant {
-        Instant::now() + Duration::from_secs(seconds) * self.patience
     }
 }
 

@@ -8,11 +8,6 @@ const UNREGISTERED: &str = "unable to register with the controller quorum";
 /// The fatal line of a node that neither exits nor becomes ready.
 pub(crate) const NEVER_READY: &str = "never ready";
 
-/// Returns whether a time limit has ended the trial with this fatal line.
-pub(crate) fn is_timeout(fatal_line: &str) -> bool {
-    fatal_line.contains(UNREGISTERED) || fatal_line.contains(NEVER_READY)
-}
-
 /// Returns why a node has exited.
 pub(crate) fn fatal_line(log: &str) -> String {
     let reasons = ["Shutdown broker because", UNREGISTERED];

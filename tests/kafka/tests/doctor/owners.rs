@@ -54,7 +54,7 @@ fn a_partition_of_root_stops_the_node_of_another_user() {
         ("d2/users-0", Verdict::Degraded),
     ] {
         let disk = || with_a_partition_of_root(partition);
-        let node = judge.confirmed(Some(expected), disk);
+        let node = judge.trial(&disk());
         assert_eq!(node.verdict, expected, "{node}");
         let report = ask(&disk());
         assert_eq!(report.verdict(), Some(expected), "{report}");
@@ -62,14 +62,12 @@ fn a_partition_of_root_stops_the_node_of_another_user() {
         let is_logged = foretold.iter().any(|line| log::has(&node.log, line));
         assert!(is_logged, "{foretold:?}, but the node {node}");
 
-        let node = judge.confirmed(Some(Verdict::Starts), || {
-            let disk = disk();
-            for command in ask(&disk).commands() {
-                remedy::run(&disk, command).unwrap();
-            }
-            assert_eq!(ask(&disk).verdict(), Some(Verdict::Starts));
-            disk
-        });
+        let disk = disk();
+        for command in ask(&disk).commands() {
+            remedy::run(&disk, command).unwrap();
+        }
+        assert_eq!(ask(&disk).verdict(), Some(Verdict::Starts));
+        let node = judge.trial(&disk);
         assert_eq!(node.verdict, Verdict::Starts, "{node}");
     }
 }
