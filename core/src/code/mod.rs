@@ -330,6 +330,11 @@ codes! {
     BrokerWithoutDisk "broker-without-disk" Note;
     VotersChanged "voters-changed" Note;
     FoundingOver "founding-over" Note;
+    // What doctor finds on used disks
+    AbortedRecordsServed "aborted-records-served" Finding;
+    CleanerDies "cleaner-dies" Finding;
+    StrayDirectory "stray-directory" Note;
+    ObserverLeftOut "observer-left-out" Note;
 }
 
 impl Code {

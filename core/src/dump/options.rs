@@ -1,7 +1,7 @@
 //! The options of a dump.
 
 use super::filter::Filter;
-use crate::layout::METADATA_PARTITION;
+use crate::layout::{METADATA_PARTITION, OBSERVER};
 use crate::partition_name::PartitionName;
 use crate::records::kafka::log::Log;
 
@@ -47,5 +47,10 @@ pub enum Form {
 
 /// Returns whether a dump in this form reads the sub-directories with this name.
 pub fn reads_directory(name: &str, form: Form) -> bool {
-    name == METADATA_PARTITION || form == Form::Verdict && PartitionName::parse(name).is_some()
+    match form {
+        _ if name == METADATA_PARTITION => true,
+        Form::Verdict => PartitionName::parse(name).is_some(),
+        Form::State => name == OBSERVER,
+        Form::Text | Form::Json => false,
+    }
 }

@@ -1,16 +1,13 @@
 //! The content of a record: metadata, a control record, or the data of a topic.
 
 use super::damage::Damage;
-use crate::records::kafka::control::{self, ControlError};
+use crate::records::kafka::control::{self, ABORT, COMMIT, ControlError};
 use crate::records::kafka::log::{Batch, Log, Record};
 use crate::records::kafka::message::Reader;
 use crate::records::kafka::schema::{
     ControlType, EncodedMessage, Message, PayloadError, decode_control, decode_metadata,
+    later_version,
 };
-
-/// The types of the markers at the end of a transaction.
-const ABORT: i16 = 0;
-const COMMIT: i16 = 1;
 
 /// The content of a record, or the reason why it cannot be decoded.
 #[derive(Debug)]
@@ -117,6 +114,18 @@ impl Content {
             Self::EndOfTransaction { .. } | Self::Data => None,
         }
     }
+}
+
+/// Returns the fault of a record whose version is above all known ones, whether or not it decodes.
+pub(super) fn of_later_version(batch: &Batch, record: &Record<'_>) -> Option<Damage> {
+    let (schema, version) = if batch.header.attributes.is_control() {
+        let schema = ControlType::from_code(control::type_code(record.key).ok()?)?.schema();
+        let version = Reader::new(record.value?).i16().ok()?;
+        (version > 0 && !schema.has_version(version)).then_some((schema, version))?
+    } else {
+        later_version(record.value?)?
+    };
+    Some(Damage::Version(schema.type_name(), version))
 }
 
 /// Reads the coordinator's epoch from a marker (`EndTransactionMarker.deserializeValue`).

@@ -56,12 +56,13 @@ pub(crate) enum Damage {
 
 impl Damage {
     /// If a later Kafka may have written the record, returns why it is not read. Kafka gives each
-    /// new type a higher number than all others.
+    /// new type and version a higher number than all others.
     pub(super) fn of_later_kafka(&self) -> Option<NotRead> {
         match *self {
             Self::Payload(PayloadError::UnknownType(id)) if metadata_records::is_later(id) => {
                 Some(NotRead::LaterType(id))
             }
+            Self::Version(name, version @ 0..) => Some(NotRead::LaterVersion { name, version }),
             Self::ControlType(id @ 0..) => Some(NotRead::LaterControlType(id)),
             _ => None,
         }

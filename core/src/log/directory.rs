@@ -3,14 +3,15 @@
 use alloc::format;
 use alloc::string::String;
 
-use super::file_name::is_segment;
-use super::order::{list, metadata_log, to_read};
+use super::Purpose;
+use super::file_name::{FileKind, is_segment};
+use super::order::{files, list, metadata_log, to_read};
 use super::output::Diagnosis;
 use super::recognition::by_listing;
 use super::scan::Scan;
 use crate::Code;
-use crate::filesystem::{Directory, join};
-use crate::layout::METADATA_PARTITION;
+use crate::filesystem::{Directory, EntryKind, join};
+use crate::layout::{METADATA_PARTITION, OBSERVER};
 use crate::records::kafka::log::Log;
 use crate::shown::Shown;
 
@@ -24,6 +25,7 @@ impl Scan<'_> {
                 let names = to_read(entries);
                 count = count.saturating_add(names.len());
                 is_followed |= self.entries(log, path, directory, &names);
+                count = count.saturating_add(self.observed(path, directory, &names));
             }
             Err(fault) => return self.unreadable(&fault.at(path)),
         }
@@ -33,6 +35,7 @@ impl Scan<'_> {
             Ok(Some((partition, names))) => {
                 count = count.saturating_add(names.len());
                 is_followed |= self.entries(None, &below, partition.as_ref(), &names);
+                count = count.saturating_add(self.observed(&below, partition.as_ref(), &names));
             }
             Err(fault) => return self.unreadable(&fault.at(below)),
         }
@@ -47,6 +50,41 @@ impl Scan<'_> {
                 .diagnosis(&Diagnosis::new(Code::NothingInIt, note));
         } else if let Some(wait) = self.wait.filter(|_| !is_followed) {
             self.await_segment(path, directory, wait);
+        }
+    }
+
+    /// For the state, reads the snapshots of a krabka node that is only a broker, and returns their
+    /// number. `read` has the files beside their directory. A log among those is a controller's, which
+    /// never loads these snapshots (krabka's `ObserverStore`).
+    fn observed(&mut self, path: &str, directory: &dyn Directory, read: &[String]) -> usize {
+        let is_there = || matches!(directory.lookup(OBSERVER), Ok(Some(EntryKind::Directory)));
+        if self.purpose != Purpose::Replay || !is_there() {
+            return 0;
+        }
+        let path = join(path, OBSERVER);
+        let is_of_log = |name: &String| {
+            is_segment(name) || matches!(FileKind::of(name), FileKind::Checkpoint(Some((1.., _))))
+        };
+        if read.iter().any(is_of_log) {
+            let text = format!(
+                "{} is left out: the state is that of the log beside it. Name the directory alone \
+                 for its own state",
+                Shown(&path)
+            );
+            self.output
+                .diagnosis(&Diagnosis::new(Code::ObserverLeftOut, text));
+            return 0;
+        }
+        let opened = directory.open_directory(OBSERVER);
+        match opened.and_then(|observer| Ok((files(observer.as_ref())?, observer))) {
+            Ok((names, observer)) => {
+                self.entries(None, &path, observer.as_ref(), &names);
+                names.len()
+            }
+            Err(fault) => {
+                self.unreadable(&fault.at(path));
+                0
+            }
         }
     }
 

@@ -2,7 +2,7 @@
 
 use alloc::format;
 
-use super::content::{Content, undecoded};
+use super::content::{Content, of_later_version, undecoded};
 use super::damage::Damage;
 use super::file_name::{FileKind, file_name, is_without_records, java_path};
 use super::recognition::recognise;
@@ -215,6 +215,8 @@ impl Visitor for Reading<'_, '_> {
             None
         };
         if let Some(damage) = damage {
+            let later = of_later_version(batch, record).filter(|_| batch.is_valid);
+            let damage = later.unwrap_or(damage);
             self.report.record_damage(batch, record.offset, &damage);
         }
     }

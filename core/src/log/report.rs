@@ -73,8 +73,8 @@ impl Report<'_> {
         }
     }
 
-    /// Notes a record that cannot be decoded. If the checksum is right, a type of a later Kafka is
-    /// not a fault, but it leaves the file without a verdict.
+    /// Notes a record that cannot be decoded. If the checksum is right, a type or version of a later
+    /// Kafka is not a fault, but it leaves the file without a verdict.
     pub(super) fn record_damage(&mut self, batch: &Batch, offset: i64, damage: &Damage) {
         let Some(why) = damage.of_later_kafka().filter(|_| batch.is_valid) else {
             return self.damage_at(batch.position, offset, damage);

@@ -190,6 +190,15 @@ pub enum NotRead {
     /// The same for a control record.
     #[error("unknown type of control record {0}")]
     LaterControlType(i16),
+    /// A batch with the right checksum has a record whose version is above all known ones.
+    #[error("version {version} of {name} is not known: a later Kafka may have written it")]
+    #[non_exhaustive]
+    LaterVersion {
+        /// The name of the record's type.
+        name: &'static str,
+        /// The version.
+        version: i16,
+    },
 }
 
 impl NotRead {
@@ -207,6 +216,7 @@ impl NotRead {
             Self::Batches { why, .. } => why.code(),
             Self::OtherRecord(_) | Self::LaterType(_) => Code::RecordType,
             Self::LaterControlType(_) => Code::ControlRecordType,
+            Self::LaterVersion { .. } => Code::RecordVersion,
             Self::NotCompared => Code::NotCompared,
             Self::Files { .. } => Code::FilesNotRead,
         }
@@ -231,6 +241,7 @@ impl NotRead {
             | Self::OtherRecord(_)
             | Self::LaterType(_)
             | Self::LaterControlType(_)
+            | Self::LaterVersion { .. }
             | Self::NotCompared => true,
         }
     }

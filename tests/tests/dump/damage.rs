@@ -23,6 +23,7 @@ pub(crate) fn cases(suite: Suite) -> Suite {
             last_offsets,
         )
         .plain("a_type_of_a_later_kafka_is_not_damage", later_type)
+        .plain("a_version_of_a_later_kafka_is_not_damage", later_version)
         .plain("a_wrong_leader_epoch_is_one_fault", wrong_epoch)
         .plain("reports_every_fault_with_kafkas_text", kafkas_text)
         .plain("reads_every_prefix_of_a_log_to_its_last_batch", prefixes)
@@ -87,6 +88,23 @@ fn later_type() {
         let kafkas = format!("Unknown metadata id {api_key}");
         assert!(text.lines[3].ends_with(&kafkas), "{text:?}");
         assert_eq!((verdict.code, text.code), (3, 3));
+    }
+}
+
+/// Type 20 is `NoOpRecord`, whose only version is 0. A later version may have further fields.
+fn later_version() {
+    let not_known = "not read: version 1 of NO_OP_RECORD is not known";
+    for (version, fields, flip, expected) in [
+        (1, &[0][..], 0, not_known),
+        (1, &[7, 7, 0], 0, not_known),
+        (1, &[0], 1, "damaged, 2 faults"),
+        (0, &[7, 7, 0], 0, "damaged, 1 fault"),
+    ] {
+        let mut bytes = batch_of(&[[&[1, 20, version], fields].concat()]);
+        bytes[17] ^= flip; // the checksum
+        let verdict = Dumped::of(&bytes, SEGMENT, Form::Verdict);
+        assert!(verdict.lines[0].contains(expected), "{verdict:?}");
+        assert_eq!(verdict.code, 3);
     }
 }
 

@@ -20,6 +20,7 @@ pub(crate) fn cases(suite: Suite) -> Suite {
         .case("the_state_combines_the_latest_snapshot_and_the_log", latest)
         .case("the_state_leaves_out_the_logs_of_topics", topics)
         .case("the_state_includes_a_damaged_metadata_log", damaged_copy)
+        .case("the_state_of_a_krabka_broker_is_in_observer", observer)
         .case("the_state_lacks_a_removed_secret", removed_secret)
         .case("a_compressed_batch_cannot_fill_the_memory", compressed)
 }
@@ -56,6 +57,31 @@ pub(crate) fn state(context: &Context, arguments: &[&str]) -> Value {
     let state = serde_json::from_str(&run.stdout).expect("it is JSON");
     schema::assert_valid("state", &state);
     state
+}
+
+/// A krabka node that is only a broker keeps its snapshots in `observer`. A controller never loads
+/// them.
+fn observer(context: &Context) {
+    let name = put(context, "4.2.0");
+    let snapshot = golden::bytes(&format!("metadata-logs/4.2.0/{name}"));
+    context.write(
+        &format!("d/__cluster_metadata-0/observer/{name}"),
+        &snapshot,
+    );
+    context.write(
+        &format!("4.2.0/__cluster_metadata-0/observer/{name}"),
+        &snapshot,
+    );
+    context.write(&name, &snapshot);
+    let expected = state(context, &[&context.path(&name)]);
+    assert!(expected["topics"].is_object(), "{expected}");
+    for path in ["d", "d/__cluster_metadata-0"] {
+        assert_eq!(state(context, &[&context.path(path)]), expected, "{path}");
+    }
+    context
+        .run(&["dump", "--state", &context.path("4.2.0")])
+        .assert_code(0)
+        .assert_stderr_contains("observer is left out");
 }
 
 /// Compresses the records of a batch with Snappy, as runs of equal bytes.

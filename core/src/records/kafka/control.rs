@@ -102,6 +102,10 @@ pub fn decode(key: Option<&[u8]>, value: Option<&[u8]>) -> Result<ControlRecord,
     Ok(record(control_type, message.into_body())?)
 }
 
+/// The types of the markers at the end of a transaction.
+pub(crate) const ABORT: i16 = 0;
+pub(crate) const COMMIT: i16 = 1;
+
 /// Returns the code of the type in a key (`ControlRecordType.parseTypeId`).
 pub(crate) fn type_code(key: Option<&[u8]>) -> Result<i16, ControlError> {
     let key = key.ok_or(ControlError::NoKey)?;

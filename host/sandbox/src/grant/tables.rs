@@ -123,6 +123,8 @@ pub(crate) enum ToDump {
     LogDirectory(Form),
     /// The directory of a partition, in a log directory.
     Partition,
+    /// The directory of the metadata log, for the state. krabka keeps snapshots below it.
+    StateLog,
     /// A log directory that `doctor` examines.
     Node,
     /// The directory of a partition, in such a log directory.
@@ -134,6 +136,7 @@ impl ToDump {
     pub(super) const fn below(self) -> Self {
         match self {
             Self::Node => Self::NodePartition,
+            Self::LogDirectory(Form::State) => Self::StateLog,
             _ => Self::Partition,
         }
     }
@@ -154,6 +157,9 @@ impl ToDump {
             _ if name == ITSELF => &[List],
             _ if reads_file(name) => &FILE_TO_READ,
             Self::LogDirectory(form) if reads_directory(name, form) => &[Inspect, Enter],
+            Self::StateLog if name != METADATA_PARTITION && reads_directory(name, Form::State) => {
+                &[Inspect, Enter]
+            }
             _ => &[],
         }
     }

@@ -28,7 +28,7 @@ use super::error::EncodeError;
 pub(crate) use encoded::EncodedMessage;
 pub(crate) use json::write_string;
 pub(crate) use model::{node_id, node_ids};
-pub(crate) use payload::Frame;
+pub(crate) use payload::{Frame, later_version};
 pub(crate) use table::Schema;
 
 pub use control_type::ControlType;

@@ -111,6 +111,14 @@ pub(super) fn schema(api_key: i16) -> Option<&'static Schema> {
     schemas.find(|schema| schema.api_key == api_key)
 }
 
+/// Returns the schema and the version of a metadata record whose version is above all known ones.
+/// Such a record may have fields that the known versions lack, so it need not decode.
+pub(crate) fn later_version(payload: &[u8]) -> Option<(&'static Schema, i16)> {
+    let Frame { api_key, version } = Frame::read(&mut Reader::new(payload)).ok()?;
+    let schema = schema(api_key).filter(|schema| version > schema.highest)?;
+    Some((schema, version))
+}
+
 /// Decodes the value of a control record as `kafka-dump-log` of Kafka 4.4.0 does: always as
 /// version 0, and without checking for bytes after the message. [`Message::version`]
 /// returns the version that the value states.

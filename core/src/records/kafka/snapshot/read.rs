@@ -8,7 +8,7 @@ use crate::records::control_record::ControlRecord;
 use crate::records::kafka::log::{
     self, Batch, Expected, Log, LogDamage, Record, Unread, Visitor, Window,
 };
-use crate::records::kafka::schema::decode_metadata;
+use crate::records::kafka::schema::{decode_metadata, later_version};
 use crate::records::kafka::{control, metadata};
 use crate::records::metadata_record::MetadataRecord;
 
@@ -133,8 +133,12 @@ fn control_record(record: &Record<'_>) -> Result<ControlRecord, SnapshotError> {
 
 fn metadata_record(record: &Record<'_>) -> Result<(MetadataRecord, i16), SnapshotError> {
     let offset = record.offset;
-    let message = decode_metadata(record.value)
-        .map_err(|source| SnapshotError::Metadata { offset, source })?;
+    let message = decode_metadata(record.value).map_err(|source| {
+        match record.value.and_then(later_version) {
+            Some(_) => SnapshotError::OtherRecord(offset),
+            None => SnapshotError::Metadata { offset, source },
+        }
+    })?;
     let version = message.version();
     if let Some(epoch) = record.value.and_then(metadata::epoch::decode) {
         return Ok((epoch, version));
