@@ -34,6 +34,8 @@ pub struct Examination {
     pub findings: Vec<Entry>,
     /// What the verdict does not cover.
     pub not_read: Vec<String>,
+    #[serde(skip)]
+    pub(super) ignored: Vec<Code>,
 }
 
 /// What a node does at its next start.
@@ -112,12 +114,15 @@ pub struct Entry {
     pub remedy: Option<String>,
     /// The remedy for `sh`, with one line for each path.
     pub command: Option<String>,
+    /// True if the user accepts these findings, so that they do not count for the exit code.
+    #[serde(skip_serializing_if = "core::ops::Not::not")]
+    pub ignored: bool,
     #[serde(skip)]
     needs_only_a_format: bool,
 }
 
 impl Examination {
-    pub(super) const fn new() -> Self {
+    pub(super) const fn new(ignored: Vec<Code>) -> Self {
         Self {
             schema: SCHEMA,
             verdict: Verdict::Starts,
@@ -125,6 +130,7 @@ impl Examination {
             assumed: None,
             findings: Vec::new(),
             not_read: Vec::new(),
+            ignored,
         }
     }
 
@@ -167,19 +173,24 @@ impl Examination {
                 .filter(|line| seen.insert(String::from(*line)))
                 .collect();
             entry.command = (!new.is_empty()).then(|| new.join("\n"));
+            entry.ignored = matches!(entry.consequence, Effect::Degraded | Effect::Unknown)
+                && self.ignored.contains(&entry.code);
         }
-        let mut alarms = self
-            .findings
-            .iter()
-            .filter(|one| one.consequence != Effect::Note);
-        (self.verdict, self.exit_code) = match alarms.clone().next().map(|one| one.consequence) {
-            None | Some(Effect::Note) => (Verdict::Starts, ExitCode::Success),
-            Some(Effect::Degraded) => (Verdict::Degraded, ExitCode::Directory),
-            Some(Effect::Unknown) => (Verdict::Unknown, ExitCode::Write),
-            _ if alarms.all(|one| one.needs_only_a_format) => {
-                (Verdict::Fails, ExitCode::NotFormatted)
+        self.verdict = match self.findings.first().map(|entry| entry.consequence) {
+            None | Some(Effect::Note) => Verdict::Starts,
+            Some(Effect::Degraded) => Verdict::Degraded,
+            Some(Effect::Unknown) => Verdict::Unknown,
+            Some(Effect::Fails) => Verdict::Fails,
+        };
+        let is_alarm = |entry: &&Entry| entry.consequence != Effect::Note && !entry.ignored;
+        let mut alarms = self.findings.iter().filter(is_alarm);
+        self.exit_code = match alarms.clone().next().map(|entry| entry.consequence) {
+            None | Some(Effect::Note) => ExitCode::Success,
+            Some(Effect::Unknown) => ExitCode::Write,
+            Some(Effect::Fails) if alarms.all(|entry| entry.needs_only_a_format) => {
+                ExitCode::NotFormatted
             }
-            Some(Effect::Fails) => (Verdict::Fails, ExitCode::Directory),
+            Some(Effect::Degraded | Effect::Fails) => ExitCode::Directory,
         };
         self
     }
@@ -212,6 +223,7 @@ impl Entry {
             kafka_logs: details.log_line,
             remedy: finding.remedy,
             command: details.command,
+            ignored: false,
             needs_only_a_format: finding.consequence == Consequence::NeedsFormat,
         }
     }

@@ -12,9 +12,9 @@ use crate::node::{self, Disk, MetadataLog, Obstacles, PartitionFiles, Segment, S
 use crate::partition_name::{PartitionName, PartitionState};
 use crate::rules::Consequence::{Fails, Harm, Note, Unknown};
 use crate::rules::start::files::{self, Place};
-use crate::rules::start::replicas::Census;
+use crate::rules::start::replicas::{self, Census};
 use crate::rules::start::segments::PartitionLog;
-use crate::rules::start::{Start, directories, markers, raft};
+use crate::rules::start::{Start, cleaner, directories, gaps, markers, raft};
 use crate::rules::{Finding, bootstrap, partitions, placement};
 use crate::shown::Shown;
 
@@ -29,7 +29,9 @@ pub(super) fn examine(start: &Start<'_>, reader: &mut SegmentReader<'_>, answer:
     let is_missing = |one: &Entry| one.code == Code::MetadataLogMissing;
     let may_wait = answer.findings.iter().any(is_missing) && !start.is_observer();
     let early = answer.findings.len();
+    let ignored = answer.ignored.clone();
     let mut census = Census::new(start);
+    let mut of_copies = Vec::new();
     let mut is_all_seen = start.log.is_some_and(|log| !log.obstacles.hide_something());
     // The finding on a directory that no node has used covers its entries.
     let is_used = |(number, disk): &(usize, &Disk<'_>)| {
@@ -50,15 +52,23 @@ pub(super) fn examine(start: &Start<'_>, reader: &mut SegmentReader<'_>, answer:
         for (name, parsed) in disk.directories() {
             let findings = match parsed {
                 Some(parsed) => {
-                    partition(start, &mut census, reader, (number, disk), (name, parsed))
+                    let place = (number, disk);
+                    partition(start, &mut census, reader, &ignored, place, (name, parsed))
                 }
                 None => directories::foreign_name(start, (number, disk), name)
                     .into_iter()
                     .collect(),
             };
-            findings.into_iter().for_each(&mut tell);
+            let has_it = |(_, disk): &(usize, &Disk<'_>)| disk.folder.has(name);
+            if parsed.is_some() && start.listed().filter(has_it).count() > 1 {
+                let loaded = |finding| markers::if_loaded(start, number, finding);
+                of_copies.extend(findings.into_iter().map(loaded));
+            } else {
+                findings.into_iter().for_each(&mut tell);
+            }
         }
     }
+    answer.extend(replicas::without_moved(of_copies));
     for (number, disk) in start
         .listed()
         .filter(|(at, _)| *at == 0 || start.loads(*at))
@@ -75,6 +85,7 @@ pub(super) fn examine(start: &Start<'_>, reader: &mut SegmentReader<'_>, answer:
     if is_all_seen && start.is_broker && !start.is_running {
         census.missing(start, &mut |finding| answer.add(finding));
     }
+    answer.extend(cleaner::judge(start));
     if may_wait {
         // A broker loads its partitions only once a controller has answered.
         let later = answer.findings.iter_mut().skip(early);
@@ -119,7 +130,7 @@ fn metadata(start: &Start<'_>, reader: &mut SegmentReader<'_>, answer: &mut Exam
         .is_some_and(|log| log.records.end > 0 || log.start() > 0);
     if facts.bootstrap.log != Ok(MetadataLog::Written) && !start.is_observer() {
         let missing = bootstrap::missing_file(facts).filter(|_| !disk.is_brokers());
-        answer.extend(missing);
+        answer.extend(missing.map(|finding| without_voters(start, facts, finding)));
         answer.extend(placement::judge(start.node));
     }
     let Some(mut finding) = partitions::judge(start.node, None) else {
@@ -148,27 +159,39 @@ fn metadata(start: &Start<'_>, reader: &mut SegmentReader<'_>, answer: &mut Exam
     answer.add(finding.file(&path));
 }
 
+/// A formatter creates the directory of the metadata log for the zero checkpoint. Without that file,
+/// the node is no voter (`KRaftControlRecordStateMachine`), unless its configuration names some.
+fn without_voters(
+    start: &Start<'_>,
+    facts: &node::DirectoryFacts,
+    mut finding: Finding,
+) -> Finding {
+    let is_used = |(_, disk): (usize, &Disk<'_>)| disk.is_brokers() || disk.has_partitions();
+    let is_new = facts.bootstrap.log == Ok(MetadataLog::Empty) && !start.listed().any(is_used);
+    if !is_new || !start.voters.is_empty() {
+        return finding;
+    }
+    finding.text.push_str(
+        ". It stops or never serves, unless other controllers have a leader or its configuration \
+         has controller.quorum.voters",
+    );
+    finding.fails()
+}
+
 fn partition<'s>(
     start: &Start<'s>,
     census: &mut Census<'s>,
     reader: &mut SegmentReader<'_>,
+    ignored: &[Code],
     (number, disk): (usize, &Disk<'_>),
     (name, parsed): (&'s str, PartitionName<'s>),
 ) -> Vec<Finding> {
     let is_served = matches!(parsed.state, PartitionState::Live | PartitionState::Future);
-    let (files, segments, obstacles) = match disk.folder.enter(name) {
-        Ok(folder) => {
-            let files = PartitionFiles::observe(&folder);
-            let is_read = parsed.state != PartitionState::Deleted;
-            let segments = is_read.then(|| reader.read(&folder, &files));
-            (files, segments.unwrap_or_default(), folder.obstacles.take())
-        }
-        Err(error) => (
-            PartitionFiles::default(),
-            [].into(),
-            Obstacles::of(error, disk.folder.user()),
-        ),
-    };
+    let entered = disk.folder.enter(name);
+    let files = entered
+        .as_ref()
+        .map(PartitionFiles::observe)
+        .unwrap_or_default();
     let place = Place {
         disk: number,
         name,
@@ -176,6 +199,23 @@ fn partition<'s>(
             .replica(parsed.topic, parsed.partition)
             .filter(|_| is_served),
         files: &files,
+    };
+    let checkpointed = census.checkpointed(start, number, (parsed.topic, parsed.partition));
+    let (segments, obstacles) = match entered {
+        Ok(folder) => {
+            let is_read = parsed.state != PartitionState::Deleted;
+            let mut segments = if is_read {
+                reader.read(&folder, &files)
+            } else {
+                Vec::new()
+            };
+            if parsed.state == PartitionState::Live && !start.is_running {
+                let from = gaps::cleaned_to(start, &place, checkpointed.unwrap_or_default());
+                reader.look_for_holes(&folder, &mut segments, from);
+            }
+            (segments, folder.obstacles.take())
+        }
+        Err(error) => (Vec::new(), Obstacles::of(error, disk.folder.user())),
     };
     let mut findings = files::judge(start, &place);
     let path = join(start.path(number), name);
@@ -189,12 +229,14 @@ fn partition<'s>(
         .last()
         .filter(|_| has_bytes)
         .map_or(0, |last| Segment::end(last).max(1));
+    if parsed.state == PartitionState::Stray {
+        findings.push(replicas::renamed(start, &place, parsed.topic, end));
+    }
     let is_compared = is_served && !start.is_running;
     let standing = is_compared.then(|| census.add(start, &place, (name, parsed), end));
     let is_stray = matches!(&standing, Some(Some(one)) if one.code == Code::StrayPartition);
     findings.extend(standing.flatten());
     // The checkpoints of a name are those of the live log.
-    let checkpointed = census.checkpointed(start, number, (parsed.topic, parsed.partition));
     let is_live = parsed.state == PartitionState::Live && !is_stray;
     let log = PartitionLog {
         start,
@@ -204,9 +246,28 @@ fn partition<'s>(
         is_clean: disk.is_clean,
     };
     // A broker loads the logs that it does not serve too, so they can stop it.
-    findings.extend(
-        log.judge()
-            .filter(|one| is_live || one.consequence == Fails),
-    );
+    let mut all = log.judge();
+    all.retain(|finding| is_live || finding.consequence == Fails);
+    findings.extend(worst(all, ignored));
     findings
+}
+
+/// Returns the first of the sorted findings of a log, which stands for the others. If the user
+/// accepts it, the first with each further code counts too.
+fn worst(sorted: Vec<Finding>, ignored: &[Code]) -> Vec<Finding> {
+    let mut chosen: Vec<Finding> = Vec::new();
+    for finding in sorted {
+        let is_accepted =
+            |last: &Finding| last.consequence != Fails && ignored.contains(&last.code);
+        if chosen
+            .last()
+            .is_some_and(|last| !is_accepted(last) || finding.consequence == Note)
+        {
+            break;
+        }
+        if chosen.iter().all(|other| other.code != finding.code) {
+            chosen.push(finding);
+        }
+    }
+    chosen
 }

@@ -1,5 +1,5 @@
-//! A node of krabka. Only the rules apply that its source or the specification shows: those of
-//! `info`, and that a damaged batch cannot be served.
+//! A node of krabka. Only the rules apply that its source shows: those of `info`, that of
+//! `quorum-state`, and that a damaged batch cannot be served.
 
 use alloc::format;
 use alloc::string::ToString as _;
@@ -8,12 +8,14 @@ use super::Examination;
 use crate::Code;
 use crate::filesystem::{EntryKind, join};
 use crate::ids::NodeId;
-use crate::layout::{LOST_AND_FOUND, METADATA_PARTITION};
+use crate::layout::{LOST_AND_FOUND, METADATA_PARTITION, QUORUM_STATE};
 use crate::log::verdict;
 use crate::log_directories::State;
-use crate::node::{DirectoryFacts, Disk, MetadataLog, PartitionFiles, RaftLog, SegmentReader};
+use crate::node::{
+    DirectoryFacts, Disk, MetadataLog, PartitionFiles, QuorumState, RaftLog, SegmentReader,
+};
 use crate::partition_name::{PartitionName, PartitionState};
-use crate::rules::Consequence::{Harm, Note, Unknown};
+use crate::rules::Consequence::{Fails, Harm, Note, Unknown};
 use crate::rules::start::Start;
 use crate::rules::{Finding, agreement, bootstrap, identity, partitions, placement};
 use crate::shown::Shown;
@@ -63,6 +65,7 @@ pub(super) fn examine(start: &Start<'_>, reader: &mut SegmentReader<'_>, answer:
             answer.add(finding);
         }
     }
+    answer.extend(quorum_state(start));
     answer.extend(start.log.and_then(metadata_log));
     for (_, disk) in start.listed() {
         segments(disk, reader, answer);
@@ -86,6 +89,19 @@ fn state(number: usize, facts: &DirectoryFacts) -> Option<Finding> {
         finding.consequence = Unknown;
     }
     Some(finding)
+}
+
+/// Judges `quorum-state`. A controller refuses a file that it cannot parse, also an empty one, since
+/// the file has its vote (`load_quorum_state`). A node that is only a broker does not open it.
+fn quorum_state(start: &Start<'_>) -> Option<Finding> {
+    let disk = start.disks.first()?.as_ref()?;
+    let folder = disk.folder.enter(METADATA_PARTITION).ok()?;
+    let suits = folder.parse(QUORUM_STATE, |bytes| Ok(QuorumState::suits_krabka(bytes)))?;
+    let path = join(&folder.path, QUORUM_STATE);
+    let text = format!("{} is damaged, so a controller stops", Shown(&path));
+    let consequence = if start.is_observer() { Note } else { Fails };
+    let finding = consequence.of(Code::QuorumState, text).file(&path);
+    (suits != Ok(true)).then_some(finding)
 }
 
 fn metadata_log(log: &RaftLog) -> Option<Finding> {

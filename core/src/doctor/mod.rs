@@ -9,6 +9,7 @@ mod krabka;
 use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 
+use crate::Code;
 use crate::filesystem::{EntryKind, Filesystem};
 use crate::layout::{
     BROKER_FILES, CLEAN_SHUTDOWN, Layout, METADATA_PARTITION, PARTITION_FILES, TEMPORARY_MARKER,
@@ -41,15 +42,19 @@ pub struct Question {
     pub voters: Vec<i32>,
     /// True if every batch and every index is read.
     pub is_deep: bool,
+    /// The codes of the findings that the user accepts. They do not count for the exit code, unless
+    /// the node fails.
+    pub ignored: Vec<Code>,
 }
 
 /// Returns whether [`examine`] may read a file with this name.
 #[doc(hidden)]
 pub fn reads_file(name: &str) -> bool {
     let is_checkpoint = BROKER_FILES.contains(&name) && name.ends_with("-checkpoint");
-    let is_index = [".index", ".index.swap", ".timeindex", ".txnindex"]
+    let unswapped = name.strip_suffix(".swap").unwrap_or(name);
+    let is_index = [".index", ".timeindex", ".txnindex"]
         .iter()
-        .any(|end| name.ends_with(end));
+        .any(|end| unswapped.ends_with(end));
     order::reads_file(name)
         || PARTITION_FILES.contains(&name)
         || is_checkpoint
@@ -70,7 +75,7 @@ pub fn examine(
     open_linked: OpenLinked<'_>,
     output: &mut dyn Output,
 ) -> Examination {
-    let mut answer = Examination::new();
+    let mut answer = Examination::new(question.ignored.clone());
     let survey = match observe(filesystem, &question.paths, Layout::Kafka) {
         Ok(survey) => survey,
         Err(error) => {

@@ -22,7 +22,8 @@ pub(crate) struct Checkpointed {
     pub(crate) recovery_point: Option<i64>,
     pub(crate) high_watermark: Option<i64>,
     pub(crate) log_start: Option<i64>,
-    pub(crate) is_compacted: bool,
+    /// The offset up to which the log cleaner has compacted the log.
+    pub(crate) cleaned_to: Option<i64>,
 }
 
 /// A log directory that could be listed.
@@ -101,7 +102,7 @@ impl<'a> Disk<'a> {
                         RECOVERY_POINTS => entry.recovery_point = Some(offset),
                         HIGH_WATERMARKS => entry.high_watermark = Some(offset),
                         LOG_START_OFFSETS => entry.log_start = Some(offset),
-                        _ => entry.is_compacted = true,
+                        _ => entry.cleaned_to = Some(offset),
                     }
                 }
                 Ok(())

@@ -3,11 +3,14 @@
 mod bootstrap;
 mod disk;
 mod folder;
+mod indexes;
 mod partition;
 mod raft_log;
 mod replicas;
 mod segment;
 mod small_files;
+mod topic_history;
+mod transactions;
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -28,6 +31,7 @@ pub(crate) use raft_log::{RaftLog, Replayed, bootstrap_file};
 pub(crate) use replicas::{Change, Parting, Replica, Replicas};
 pub(crate) use segment::{Segment, SegmentReader};
 pub(crate) use small_files::{QuorumState, Refusal, partition_key};
+pub(crate) use transactions::Check;
 
 /// The log directories of one node.
 #[derive(Debug, Default)]

@@ -1,6 +1,6 @@
 //! The names and the small files in the directory of a partition (`UnifiedLog`, `LogLoader`).
 
-use alloc::collections::BTreeMap;
+use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -46,6 +46,14 @@ pub(crate) struct PartitionFiles {
     pub(crate) segments: BTreeMap<i64, String>,
     /// The offset of the latest snapshot of producers. The log has once been that long.
     pub(crate) reached: Option<i64>,
+    /// The offsets of the segments of which only an index is left.
+    pub(crate) orphans: BTreeSet<i64>,
+    /// The lowest offset of a segment that Kafka has begun to delete.
+    pub(crate) retired: Option<i64>,
+    /// True if a compaction or a deletion has left files with a further suffix.
+    pub(crate) has_leftovers: bool,
+    /// The offset from which on a compaction has not finished its files.
+    unfinished: Option<i64>,
 }
 
 /// Returns the name that Kafka gives a file of a segment.
@@ -57,7 +65,7 @@ impl PartitionFiles {
     pub(crate) fn observe(folder: &Folder<'_>) -> Self {
         let mut files = Self::default();
         let shows_access = folder.check_access(None, true);
-        let (mut swaps, mut cleaned) = (Vec::new(), i64::MAX);
+        let mut swaps = Vec::new();
         for name in folder.names(EntryKind::File) {
             let suffix = name.rsplit_once('.').map_or("", |(_, suffix)| suffix);
             // These two are read below.
@@ -65,7 +73,9 @@ impl PartitionFiles {
                 let is_written = WRITTEN.contains(&suffix) || name == NEW_EPOCHS;
                 folder.check_access(Some(name), is_written);
             }
+            files.has_leftovers |= ["cleaned", "swap", "deleted"].contains(&suffix);
             if !NUMBERED.contains(&suffix) {
+                files.retired = files.retired.into_iter().chain(retired(folder, name)).min();
                 continue;
             }
             let Some(offset) = name.split('.').next().and_then(|one| one.parse().ok()) else {
@@ -76,7 +86,8 @@ impl PartitionFiles {
                 // If the name is spelled otherwise, Kafka creates the segment that it names.
                 "log" => drop(files.segments.insert(offset, segment_file(offset, "log"))),
                 "snapshot" => files.reached = files.reached.max(Some(offset)),
-                "cleaned" => cleaned = cleaned.min(offset),
+                "index" | "timeindex" => _ = files.orphans.insert(offset),
+                "cleaned" => files.unfinished = files.unfinished.into_iter().chain([offset]).min(),
                 "swap" if name == segment_file(offset, "log.swap") => swaps.push((offset, name)),
                 _ => {}
             }
@@ -92,13 +103,36 @@ impl PartitionFiles {
         }
         folder.doubt_links(|name| name.ends_with("index"));
         files.blocks_epochs = folder.kind(NEW_EPOCHS) == Some(EntryKind::Directory);
-        // Kafka finishes a compaction if none of its files has the earlier suffix any more.
-        let finished = swaps.into_iter().filter(|(offset, _)| *offset < cleaned);
-        let finished = finished.map(|(offset, name)| (offset, name.into()));
-        files.segments.extend(finished);
+        swaps.retain(|(offset, _)| files.is_finished(*offset));
+        let swaps = swaps
+            .into_iter()
+            .map(|(offset, name)| (offset, name.into()));
+        files.segments.extend(swaps);
+        files
+            .orphans
+            .retain(|base| !files.segments.contains_key(base));
         files.has_id_entry = folder.has(PARTITION_METADATA);
         files.topic_id = folder.parse(PARTITION_METADATA, small_files::topic_id);
         files.first_epoch = folder.checkpoint(LEADER_EPOCHS, small_files::first_epoch);
         files
     }
+
+    /// Kafka finishes a compaction if none of its files has the earlier suffix any more.
+    fn is_finished(&self, base: i64) -> bool {
+        self.unfinished.is_none_or(|unfinished| base < unfinished)
+    }
+
+    /// Returns the name of the file that Kafka renames to an index of a segment, if there is one.
+    pub(super) fn swapped(&self, folder: &Folder<'_>, base: i64, suffix: &str) -> Option<String> {
+        let name = format!("{base:020}.{suffix}.swap");
+        (self.is_finished(base) && folder.kind(&name).is_some()).then_some(name)
+    }
+}
+
+/// Returns the offset of a segment that Kafka has renamed in order to delete it. If an index has
+/// both names, compaction has put another segment in its place.
+fn retired(folder: &Folder<'_>, name: &str) -> Option<i64> {
+    let base = name.strip_suffix(".log.deleted")?.parse().ok()?;
+    let has = |suffix| folder.has(&segment_file(base, suffix));
+    (!has("timeindex") || !has("timeindex.deleted")).then_some(base)
 }

@@ -1,16 +1,15 @@
 //! The metadata log as Kafka loads it (`KafkaRaftLog`): it cuts the log at the first damage, and
 //! replays the latest snapshot and the rest of the log.
 
-use alloc::collections::BTreeSet;
 use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 
 use super::folder::{Folder, Obstacles};
-use super::partition::PartitionFiles;
-use super::segment::has_later_transactions;
+use super::partition::{PartitionFiles, segment_file};
 use super::small_files::{QuorumState, Refusal};
+use super::topic_history::TopicHistory;
+use super::transactions::{Check, TransactionIndex};
 use crate::filesystem::{EntryKind, ErrorKind, Fault, FsError, Operation, join};
-use crate::ids::Uuid;
 use crate::image::{Replay, key};
 use crate::layout::QUORUM_STATE;
 use crate::log::content::{Content, undecoded};
@@ -94,8 +93,7 @@ pub(crate) struct Records {
     pub(crate) hidden_to: Option<i64>,
     /// The first file that was not understood, and the reason.
     pub(crate) not_known: Option<(String, String)>,
-    /// The ids of the topics that the replayed records delete.
-    pub(crate) deleted_topics: BTreeSet<Uuid>,
+    pub(crate) topics: TopicHistory,
     /// The voters of the last election.
     pub(crate) electors: Vec<i32>,
     /// The offset after the last batch that Kafka keeps.
@@ -150,7 +148,11 @@ impl RaftLog {
                 records.gaps.push((records.end, *base));
                 records.end = *base;
             }
-            if has_later_transactions(folder, *base, &mut Vec::new()) {
+            // Without the index of the offsets, Kafka builds this index anew.
+            let aborted = TransactionIndex::read(folder, &segment_file(*base, "txnindex"), *base);
+            if aborted.check == Check::Throws
+                && folder.kind(&segment_file(*base, "index")).is_some()
+            {
                 log.wrong_transactions.push(*base);
             }
             records.segment = Some(*base);
@@ -328,8 +330,14 @@ impl Sink for Records {
                 }
                 _ => {}
             }
-        } else if kind == Some(key::REMOVE_TOPIC) {
-            self.deleted_topics.extend(value.uuid().ok());
+        } else if let (Some(key::REMOVE_TOPIC), Ok(id)) = (kind, value.uuid()) {
+            self.topics.delete(id, self.replay.image().ok());
+        } else if kind == Some(key::TOPIC)
+            && self.segment.is_some()
+            && let Some(topic) = content().message()
+            && let (Some(name), Some(id)) = (topic.get::<String>("name"), topic.get("topicId"))
+        {
+            self.topics.create(name, *id);
         }
         self.replay.add(batch, record, is_readable);
         while let Some(rejected) = self.replay.rejected.pop_front() {

@@ -2,15 +2,17 @@
 
 use alloc::string::String;
 use alloc::vec::Vec;
+use core::ops::{ControlFlow, RangeInclusive};
 
 use super::folder::{Folder, whole};
+use super::indexes::{
+    IndexEntry, index_entry, last_entry, last_used_entry, time_entries, times_fit,
+};
 use super::partition::{PartitionFiles, segment_file};
-use crate::filesystem::{Fault, ReadFile, fill, join};
+use super::transactions::{Audit, Check, Open, TransactionIndex};
+use crate::filesystem::join;
 use crate::log::Output;
-use crate::records::kafka::log::{Walk, to_u64, walk};
-
-/// The size of an entry of a transaction index (`AbortedTxn`).
-const ABORTED_BYTES: usize = 34;
+use crate::records::kafka::log::{Visited, Walk, walk};
 
 /// The size up to which a whole segment costs a disk no more than its tail.
 const SHORT_BYTES: u64 = 16 << 10;
@@ -30,12 +32,32 @@ pub(crate) struct Segment {
     pub(crate) batches: Walk,
     /// The suffix of an index that does not fit the segment.
     pub(crate) wrong_index: Option<&'static str>,
+    /// The offset in the last entry of the index.
+    pub(crate) last_indexed: Option<i64>,
+    /// The same for the time index. It is read only if the segment may have lost its end.
+    pub(crate) last_timed: Option<i64>,
+    /// What Kafka does with the index of aborted transactions.
+    pub(crate) aborts: Check,
+    /// True if that index ends inside an entry.
+    pub(crate) has_torn_aborts: bool,
+    /// The offsets of an aborted transaction that this index lacks.
+    pub(crate) unlisted_abort: Option<RangeInclusive<i64>>,
 }
 
 impl Segment {
     /// Returns the offset after the last whole batch.
     pub(crate) fn end(&self) -> i64 {
         self.batches.end.unwrap_or(self.base)
+    }
+
+    /// The cleaner writes a time index for each swap. Without one, the old index shows what the
+    /// swap replaces.
+    fn read_last_time(&mut self, folder: &Folder<'_>, files: &PartitionFiles) {
+        let name = files.swapped(folder, self.base, "timeindex");
+        let name = name.unwrap_or_else(|| segment_file(self.base, "timeindex"));
+        let bytes = folder.with(&name, whole).unwrap_or_default();
+        let last = time_entries(&bytes).last();
+        self.last_timed = last.map(|entry| self.base.saturating_add(entry.relative));
     }
 }
 
@@ -45,6 +67,12 @@ pub(crate) struct SegmentReader<'a> {
     is_deep: bool,
     pub(crate) output: &'a mut dyn Output,
     buffer: Vec<u8>,
+    /// The transaction index of the present segment.
+    aborted: TransactionIndex,
+    /// The transactions that are open where that segment begins, as far as they were seen.
+    open: Open,
+    /// The result of the latest walk through it.
+    audit: Audit,
 }
 
 /// The part of a segment to read, by its first position.
@@ -53,10 +81,9 @@ enum Part {
     From(u64),
     /// The same, but a short segment is read whole.
     Tail(u64),
+    /// The batches up to the first that leaves out offsets.
+    UpToAHole,
 }
-
-/// An entry of an offset index: an offset relative to the segment, and a position before it.
-type IndexEntry = (i32, i32);
 
 impl<'a> SegmentReader<'a> {
     pub(crate) fn new(is_deep: bool, output: &'a mut dyn Output) -> Self {
@@ -64,36 +91,90 @@ impl<'a> SegmentReader<'a> {
             is_deep,
             output,
             buffer: Vec::new(),
+            aborted: TransactionIndex::default(),
+            open: Open::new(),
+            audit: Audit::default(),
         }
     }
 
     /// Reads the segments that Kafka loads.
     pub(crate) fn read(&mut self, folder: &Folder<'_>, files: &PartitionFiles) -> Vec<Segment> {
         let mut segments: Vec<Segment> = Vec::new();
+        self.open.clear();
         for (base, name) in &files.segments {
-            let replaces = |last: &Segment| last.name.ends_with("swap") && *base < last.end();
-            if !segments.last().is_some_and(replaces) {
-                segments.push(self.segment(folder, *base, name));
+            if let Some(last) = segments.last_mut() {
+                if last.name.ends_with("swap") && *base < last.end() {
+                    continue;
+                }
+                if last.end() < *base {
+                    // A marker may have been among the missing offsets.
+                    self.open.clear();
+                    last.read_last_time(folder, files);
+                }
             }
+            segments.push(self.segment(folder, files, *base, name));
+        }
+        if let Some(last) = segments.last_mut()
+            && last.last_indexed >= Some(last.end())
+        {
+            last.read_last_time(folder, files);
         }
         segments
     }
 
-    fn segment(&mut self, folder: &Folder<'_>, base: i64, name: &str) -> Segment {
-        let index = segment_file(
-            base,
-            if name.ends_with("swap") {
-                "index.swap"
-            } else {
-                "index"
-            },
-        );
+    /// Reads the neighbours of each gap from the offset `from` on, until batches show that compaction
+    /// has passed it. The tails alone may not show that.
+    pub(crate) fn look_for_holes(
+        &mut self,
+        folder: &Folder<'_>,
+        segments: &mut [Segment],
+        from: i64,
+    ) {
+        let mut rest = if self.is_deep { &mut [] } else { segments };
+        while let [.., segment, next] = rest {
+            if (from..next.base).contains(&segment.end()) {
+                for neighbour in [&mut *segment, &mut *next] {
+                    if !neighbour.batches.has_holes {
+                        let found = self.walk(folder, neighbour, Part::UpToAHole, &mut |_| ());
+                        neighbour.batches.has_holes = found.has_holes;
+                    }
+                    if neighbour.batches.has_holes {
+                        return;
+                    }
+                }
+            } else if next.batches.has_holes {
+                return;
+            }
+            rest = rest.split_last_mut().map_or(&mut [], |(_, before)| before);
+        }
+    }
+
+    fn segment(
+        &mut self,
+        folder: &Folder<'_>,
+        files: &PartitionFiles,
+        base: i64,
+        name: &str,
+    ) -> Segment {
+        // With a swap, Kafka deletes the indexes of the segment that it replaces (`LogLoader.load`).
+        let index_file = |suffix| {
+            let plain = || (!name.ends_with("swap")).then(|| segment_file(base, suffix));
+            let swapped = files.swapped(folder, base, suffix);
+            swapped.or_else(plain).unwrap_or_default()
+        };
+        let index = index_file("index");
+        self.aborted = TransactionIndex::read(folder, &index_file("txnindex"), base);
         let mut segment = Segment {
             name: name.into(),
             base,
             has_index: folder.kind(&index).is_some(),
+            has_torn_aborts: self.aborted.is_torn,
             ..Segment::default()
         };
+        // Without the index of the offsets, Kafka builds all indexes anew, and checks none.
+        if segment.has_index {
+            segment.aborts = self.aborted.check;
+        }
         let last = folder.with(&index, last_entry).flatten();
         let (relative, position) = last.filter(|(relative, _)| *relative > 0).unwrap_or((0, 0));
         // A node gives the index of an active segment its full size at once, in zeros.
@@ -101,14 +182,16 @@ impl<'a> SegmentReader<'a> {
             Some((0, 0)) => folder.with(&index, last_used_entry).unwrap_or((0, 0)),
             _ => (relative, position),
         };
+        segment.last_indexed = (relative > 0).then(|| base.saturating_add(relative.into()));
         let from = u64::try_from(position).ok();
         let mut is_reached = from == Some(0);
-        let mut visit = |position, _| is_reached |= Some(position) == from;
+        let mut visit = |batch: &Visited<'_>| is_reached |= Some(batch.position) == from;
         let mut batches =
             from.map(|from| self.walk(folder, &mut segment, Part::Tail(from), &mut visit));
+        let mut audit = core::mem::take(&mut self.audit);
         let mut tail = match from {
             Some(from) if !is_reached && segment.size <= SHORT_BYTES => {
-                Some(self.walk(folder, &mut segment, Part::From(from), &mut |_, _| ()))
+                Some(self.walk(folder, &mut segment, Part::From(from), &mut |_| ()))
             }
             _ => batches.clone(),
         };
@@ -121,12 +204,21 @@ impl<'a> SegmentReader<'a> {
         let fits = tail
             .as_ref()
             .is_some_and(|tail| tail.end.is_some() && tail.damage.is_none());
-        batches.take_if(|_| self.is_deep || !fits && from != Some(0));
-        segment.batches = batches.unwrap_or_else(|| self.whole(folder, &mut segment, &index));
+        let is_doubted = !fits || segment.has_torn_aborts || segment.aborts == Check::Recovers;
+        batches.take_if(|_| self.is_deep || is_doubted && from != Some(0));
+        segment.batches = batches.unwrap_or_else(|| {
+            let batches = self.whole(folder, &mut segment, [&index, &index_file("timeindex")]);
+            audit = core::mem::take(&mut self.audit);
+            batches
+        });
         segment.by_index = tail;
-        if has_later_transactions(folder, base, &mut self.buffer) {
-            segment.wrong_index = Some("txnindex");
+        // Damage may have hidden a marker.
+        if segment.batches.damage.is_some() {
+            audit = Audit::default();
+        } else if segment.batches.rest.is_some() {
+            audit.open.clear();
         }
+        (self.open, segment.unlisted_abort) = (audit.open, audit.unlisted);
         segment
     }
 
@@ -135,29 +227,40 @@ impl<'a> SegmentReader<'a> {
         folder: &Folder<'_>,
         segment: &mut Segment,
         part: Part,
-        visit: &mut dyn FnMut(u64, i64),
+        visit: &mut dyn FnMut(&Visited<'_>),
     ) -> Walk {
         let path = self.is_deep.then(|| join(&folder.path, &segment.name));
         let read = folder.with(&segment.name, |file| {
             let size = file.size();
             segment.size = size;
             let from = match part {
+                Part::UpToAHole => 0,
                 Part::Tail(_) if size <= SHORT_BYTES => 0,
                 Part::Tail(from) | Part::From(from) => from,
             };
-            let mut visit = |position, offset| {
+            self.audit = Audit::default();
+            if from == 0 {
+                self.audit.open.clone_from(&self.open);
+            }
+            let mut visit = |batch: &Visited<'_>| {
                 if let Some(path) = &path {
-                    self.output.progress(path, position, size);
+                    self.output.progress(path, batch.position, size);
                 }
-                visit(position, offset);
+                self.audit.add(batch, &self.aborted);
+                visit(batch);
+                match part {
+                    Part::UpToAHole if batch.has_holes => ControlFlow::Break(()),
+                    _ => ControlFlow::Continue(()),
+                }
             };
             walk(file, (segment.base, from), &mut self.buffer, &mut visit)
         });
         read.unwrap_or_default()
     }
 
-    /// Reads all batches, and compares the indexes with them.
-    fn whole(&mut self, folder: &Folder<'_>, segment: &mut Segment, index: &str) -> Walk {
+    /// Reads all batches, and compares the indexes of the offsets and of the times with them.
+    fn whole(&mut self, folder: &Folder<'_>, segment: &mut Segment, names: [&str; 2]) -> Walk {
+        let [index, times] = names;
         let bytes = folder.with(index, whole).unwrap_or_default();
         let entries = bytes.as_chunks().0.iter().map(|entry| index_entry(*entry));
         let mut entries: Vec<IndexEntry> = entries.filter(|(_, at)| *at != 0).collect();
@@ -167,20 +270,19 @@ impl<'a> SegmentReader<'a> {
         // The lowest offset whose entry leads into a batch, or behind that offset.
         let mut wrong: Option<i32> = None;
         let mut note =
-            |relative: i32| wrong = Some(wrong.map_or(relative, |one| one.min(relative)));
+            |relative: i32| wrong = Some(wrong.map_or(relative, |lowest| lowest.min(relative)));
         let mut entries = entries.into_iter().peekable();
-        let batches = self.walk(folder, segment, Part::From(0), &mut |position, first| {
-            let position = i64::try_from(position).unwrap_or(i64::MAX);
+        let batches = self.walk(folder, segment, Part::From(0), &mut |batch| {
+            let position = i64::try_from(batch.position).unwrap_or(i64::MAX);
             while let Some((relative, at)) = entries.next_if(|(_, at)| i64::from(*at) <= position) {
-                if i64::from(at) != position || offset(relative) < first {
+                if i64::from(at) != position || offset(relative) < batch.first {
                     note(relative);
                 }
             }
         });
         entries.for_each(|(relative, _)| note(relative));
         let end = batches.end.unwrap_or(base);
-        let times = segment_file(base, "timeindex");
-        let times = self.is_deep.then(|| folder.with(&times, whole)).flatten();
+        let times = self.is_deep.then(|| folder.with(times, whole)).flatten();
         if wrong.is_some_and(|relative| offset(relative) < end) {
             segment.wrong_index = Some("index");
         } else if times.is_some_and(|times| !times_fit(&times, end.saturating_sub(base))) {
@@ -188,75 +290,4 @@ impl<'a> SegmentReader<'a> {
         }
         batches
     }
-}
-
-fn index_entry(entry: [u8; 8]) -> IndexEntry {
-    let number = |half: Option<&[u8; 4]>| half.copied().map_or(0, i32::from_be_bytes);
-    (number(entry.first_chunk()), number(entry.last_chunk()))
-}
-
-fn last_entry(file: &mut dyn ReadFile) -> Result<Option<IndexEntry>, Fault> {
-    let Some(before) = (file.size() / 8).checked_sub(1) else {
-        return Ok(None);
-    };
-    file.skip(before.saturating_mul(8))?;
-    let mut entry = [0; 8];
-    fill(file, &mut entry)?;
-    Ok(Some(index_entry(entry)))
-}
-
-/// Returns the entry before the first one of zeros.
-fn last_used_entry(file: &mut dyn ReadFile) -> Result<IndexEntry, Fault> {
-    let (mut last, mut part) = ((0, 0), [0; 4096]);
-    loop {
-        let length = fill(file, &mut part)?;
-        for entry in part.get(..length).unwrap_or_default().as_chunks().0 {
-            match index_entry(*entry) {
-                entry @ (1.., 1..) => last = entry,
-                _ => return Ok(last),
-            }
-        }
-        if length < part.len() {
-            return Ok(last);
-        }
-    }
-}
-
-/// Returns whether the times of a time index rise, and its offsets are below `offsets`.
-fn times_fit(bytes: &[u8], offsets: i64) -> bool {
-    let entries = bytes.as_chunks::<12>().0.iter();
-    let mut used = entries.take_while(|entry| **entry != [0; 12]);
-    let mut before = i64::MIN;
-    used.all(|[time @ .., a, b, c, d]| {
-        let (time, offset) = (
-            i64::from_be_bytes(*time),
-            i32::from_be_bytes([*a, *b, *c, *d]),
-        );
-        core::mem::replace(&mut before, time) <= time && (0..offsets).contains(&offset.into())
-    })
-}
-
-/// Returns whether an entry of a transaction index has a version that Kafka does not know. Without
-/// the index of the offsets, Kafka builds this index anew.
-pub(super) fn has_later_transactions(folder: &Folder<'_>, base: i64, buffer: &mut Vec<u8>) -> bool {
-    let is_later = |file: &mut dyn ReadFile| has_later_version(file, buffer);
-    folder.with(&segment_file(base, "txnindex"), is_later) == Some(true)
-        && folder.kind(&segment_file(base, "index")).is_some()
-}
-
-fn has_later_version(file: &mut dyn ReadFile, buffer: &mut Vec<u8>) -> Result<bool, Fault> {
-    const PART_BYTES: usize = 1024 * ABORTED_BYTES;
-    buffer.resize(buffer.len().max(PART_BYTES), 0);
-    let part = buffer.get_mut(..PART_BYTES).unwrap_or_default();
-    let mut left = file.size();
-    while left >= to_u64(ABORTED_BYTES) {
-        let length = fill(file, part)?;
-        let entries = part.get(..length).unwrap_or_default();
-        let mut entries = entries.as_chunks::<ABORTED_BYTES>().0.iter();
-        if entries.any(|[high, low, ..]| i16::from_be_bytes([*high, *low]) > 0) {
-            return Ok(true);
-        }
-        left = left.saturating_sub(to_u64(PART_BYTES));
-    }
-    Ok(false)
 }

@@ -1,5 +1,6 @@
 //! The small files that Kafka reads at each start, parsed as Kafka parses them.
 
+use alloc::collections::BTreeMap;
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -163,6 +164,25 @@ impl QuorumState {
             return Err(Refusal::Crash("Illegal leader Id"));
         }
         is_whole.then_some(state).ok_or(INCOMPLETE)
+    }
+
+    /// Returns whether krabka parses the file (`load_quorum_state`). Unlike Kafka, it takes all of
+    /// it for one value, and refuses a field that it does not know or that the version lacks.
+    pub(crate) fn suits_krabka(bytes: &[u8]) -> bool {
+        let Ok(state) = serde_json::from_slice::<Self>(bytes) else {
+            return false;
+        };
+        let fields = serde_json::from_slice::<BTreeMap<String, IgnoredAny>>(bytes);
+        let is_whole = match (state.version, fields.map(|fields| fields.len())) {
+            (0, Ok(7)) => {
+                state.cluster_id.is_some()
+                    && state.applied_offset == Some(0)
+                    && state.current_voters.is_some()
+            }
+            (1, Ok(5)) => state.voted_directory_id.is_some(),
+            _ => false,
+        };
+        is_whole && state.leader_epoch >= 0
     }
 
     /// Returns the voters, which only the file of a static quorum lists.

@@ -64,6 +64,15 @@ pub(crate) fn move_aside(log_directory: &str, entry: &str) -> String {
     aside("mv", log_directory, entry)
 }
 
+/// Does what [`move_aside`] does, unless the command of another finding has done it.
+pub(crate) fn move_aside_if_there(log_directory: &str, entry: &str) -> String {
+    let (file, aside) = (
+        path(&join(log_directory, entry)),
+        move_aside(log_directory, entry),
+    );
+    format!("if [ -e {file} ]; then {aside}; fi")
+}
+
 /// Copies an entry into a new directory beside its log directory.
 pub(crate) fn copy_aside(log_directory: &str, entry: &str) -> String {
     aside("cp -pRL", log_directory, entry)

@@ -2,9 +2,9 @@
 
 use clap::builder::{PossibleValuesParser, TypedValueParser as _};
 use clap::{Parser, value_parser};
-use krabka_format_core::ExitCode;
 use krabka_format_core::doctor::{Examination, Question, examine};
 use krabka_format_core::layout::Layout;
+use krabka_format_core::{Code, ExitCode};
 
 use super::directories::DirectoryArguments;
 use super::dump::Printer;
@@ -50,9 +50,19 @@ pub(crate) struct DoctorArguments {
     #[arg(long, value_name = "ID", allow_hyphen_values = true)]
     cluster_id: Option<String>,
 
+    /// Accept the findings with this code: unless the node fails, they do not count for the exit
+    /// code. Repeatable, or separated by commas
+    #[arg(long, value_name = "CODE", value_delimiter = ',', value_parser = ignored_code)]
+    ignore: Vec<Code>,
+
     /// Print one JSON object
     #[arg(long)]
     json: bool,
+}
+
+/// Parses a value of `--ignore`.
+pub(crate) fn ignored_code(name: &str) -> Result<Code, &'static str> {
+    Code::from_name(name).ok_or("there is no such code: --json shows the code of each finding")
 }
 
 const LONG_END: &str = "\
@@ -63,7 +73,7 @@ Example:
   krabka-format doctor /data/1 /data/2
 
 Exit codes:
-  0  starts
+  0  starts, or --ignore accepts all findings
   1  fails, but only a format is needed
   2  the command line does not parse
   3  fails, or degraded: the node comes up, but loses or cannot serve data
@@ -89,6 +99,7 @@ impl DoctorInvocation {
         question.node_id = arguments.node_id;
         question.cluster_id = arguments.cluster_id;
         question.is_deep = arguments.deep;
+        question.ignored = arguments.ignore;
         let json = arguments.json;
         Ok(Self { question, json })
     }

@@ -42,6 +42,7 @@ pub(super) enum Flag {
     DryRun,
     Json,
     Deep,
+    Ignore,
     KafkaVersion,
     Version,
 }
@@ -100,7 +101,10 @@ impl Command {
             Some(Self::VersionMapping) => (&[], &[Help, Release, KafkaVersion]),
             Some(Self::FeatureDependencies) => (&[Feature], &[Help, KafkaVersion]),
             Some(Self::RandomUuid) => (&[], &[Help, KafkaVersion]),
-            Some(Self::Doctor) => (&[Config], &[Help, Flag::ClusterId, Flag::Deep, Json]),
+            Some(Self::Doctor) => (
+                &[Config],
+                &[Help, Flag::ClusterId, Flag::Deep, Flag::Ignore, Json],
+            ),
             Some(Self::Check) => (&[], &[Help, Json]),
         }
     }
@@ -125,6 +129,7 @@ impl Flag {
             Self::DryRun => ("--dry-run", "", ""),
             Self::Json => ("--json", "", ""),
             Self::Deep => ("--deep", "", ""),
+            Self::Ignore => ("--ignore", "", "CODE"),
             Self::KafkaVersion => ("--kafka-version", "", "VERSION"),
             Self::Version => ("--version", "", ""),
         }

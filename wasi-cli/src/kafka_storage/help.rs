@@ -39,6 +39,7 @@ const fn effect(flag: Flag) -> &'static str {
         Flag::DryRun => "Print what would be written, and change nothing",
         Flag::Json => "Print one JSON object",
         Flag::Deep => "Read every batch and index",
+        Flag::Ignore => "Accept the findings with this code, unless the node fails; repeatable",
         Flag::KafkaVersion => {
             "The Kafka to stand in for; by default that of the jars, or KAFKA_VERSION"
         }

@@ -31,6 +31,16 @@ pub(super) fn doctor(call: &mut Call<'_>) -> Result<ExitCode, Refusal> {
     let mut question = question(&Config::of(call)?);
     question.cluster_id = call.arguments.get(Flag::ClusterId).map(Into::into);
     question.is_deep = call.arguments.has(Flag::Deep);
+    for name in call
+        .arguments
+        .all(Flag::Ignore)
+        .flat_map(|list| list.split(','))
+    {
+        let refusal = |why| Refusal::new(Code::Usage, format!("--ignore {}: {why}", Shown(name)));
+        question
+            .ignored
+            .push(doctor::ignored_code(name).map_err(refusal)?);
+    }
     let json = call.arguments.has(Flag::Json);
     Ok(doctor::run(
         &DoctorInvocation { question, json },

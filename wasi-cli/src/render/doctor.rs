@@ -22,7 +22,9 @@ pub(crate) fn examination(answer: &Examination) -> Vec<Line> {
 
 /// Returns the lines of a finding, and an empty line.
 pub(super) fn entry(entry: &Entry) -> Vec<Line> {
-    let mut first = Line::stdout(format!("{}: {}", entry.consequence.name(), entry.message));
+    let ignored = if entry.ignored { " (ignored)" } else { "" };
+    let consequence = entry.consequence.name();
+    let mut first = Line::stdout(format!("{consequence}{ignored}: {}", entry.message));
     first.code = Some(entry.code);
     let details = details(entry).into_iter().map(Line::stdout);
     [first]

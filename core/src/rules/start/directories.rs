@@ -92,7 +92,7 @@ pub(crate) fn checkpoints(start: &Start<'_>, number: usize, disk: &Disk<'_>) -> 
                 about(Harm, code, &path, text).logs(line)
             }
             Refusal::Crash(line) if *name == CLEANER_OFFSETS => {
-                about(Note, code, &path, "is damaged, so no topic is compacted").logs(line)
+                about(Harm, code, &path, "is damaged, so no topic is compacted").logs(line)
             }
             Refusal::Crash(line) => {
                 about(Note, code, &path, "is damaged, so Kafka leaves it out").logs(line)

@@ -1,12 +1,15 @@
 //! Whether a node starts, and what it loses. The rules for Apache Kafka follow its start-up code,
 //! and each file names the classes.
 
+pub(crate) mod cleaner;
 pub(crate) mod directories;
 pub(crate) mod files;
+pub(crate) mod gaps;
 pub(crate) mod markers;
 pub(crate) mod raft;
 pub(crate) mod replicas;
 pub(crate) mod segments;
+mod transactions;
 mod voters;
 
 use alloc::collections::BTreeMap;
@@ -127,6 +130,12 @@ impl<'a> Start<'a> {
         let own = || default(&format!("{}", self.node_id?));
         let found = get(Configured::Topic, topic, key).or_else(own);
         found.or_else(|| default("")).map(String::as_str)
+    }
+
+    /// Returns whether the metadata lets the log cleaner compact a topic.
+    pub(crate) fn compacts(&self, topic: &str) -> bool {
+        let policy = self.setting(topic, "cleanup.policy");
+        policy.is_some_and(|policy| policy.contains("compact"))
     }
 
     /// Describes a fault for which Kafka takes a log directory offline (`LogDirFailureChannel`).

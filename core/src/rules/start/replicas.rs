@@ -4,9 +4,10 @@
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::format;
 use alloc::string::String;
+use alloc::vec::Vec;
 
 use super::files::Place;
-use super::{Assigned, Replica, Start, about, loss};
+use super::{Assigned, Replica, Start, about, cleaner, loss};
 use crate::Code;
 use crate::filesystem::{EntryKind, join};
 use crate::ids::Uuid;
@@ -29,6 +30,8 @@ pub(crate) struct Census<'a> {
     found: BTreeMap<Key<'a>, Found<'a>>,
     /// The partitions with a directory that a broker is deleting.
     deleted: BTreeSet<(&'a str, i32)>,
+    /// The partitions with a directory that has the suffix `-stray`.
+    strays: BTreeSet<(&'a str, i32)>,
     /// The directories that a broker loads for the id of another topic than their name has.
     misnamed: BTreeSet<(usize, &'a str)>,
     pub(crate) assigned: Assigned,
@@ -36,17 +39,22 @@ pub(crate) struct Census<'a> {
 
 impl<'a> Census<'a> {
     pub(crate) fn new(start: &Start<'a>) -> Self {
-        let names = start.listed().flat_map(|(_, disk)| disk.directories());
-        let deleted = names.filter_map(|(_, name)| name);
-        let deleted = deleted.filter(|name| name.state == PartitionState::Deleted);
+        let with = |state| {
+            let names = start.listed().flat_map(|(_, disk)| disk.directories());
+            let names = names.filter_map(|(_, name)| name.filter(|name| name.state == state));
+            names.map(|name| (name.topic, name.partition)).collect()
+        };
         Self {
-            deleted: deleted.map(|name| (name.topic, name.partition)).collect(),
+            deleted: with(PartitionState::Deleted),
+            strays: with(PartitionState::Stray),
             ..Self::default()
         }
     }
 
-    /// Returns the entries of a disk's checkpoints for a partition. A broker writes the high
-    /// watermarks every few seconds, so after a kill they may be those of a deleted topic.
+    /// Returns the entries of a disk's checkpoints for a partition. They have only its name, so after
+    /// a kill they may be those of a deleted topic. A broker writes the high watermarks every few
+    /// seconds, and the recovery points once it has renamed the old directory
+    /// (`LogManager.asyncDelete`).
     pub(crate) fn checkpointed(
         &self,
         start: &Start<'_>,
@@ -55,14 +63,20 @@ impl<'a> Census<'a> {
     ) -> Option<Checkpointed> {
         let disk = start.disks.get(disk)?.as_ref()?;
         let mut entry = *disk.offsets.get(&partition_key(topic, index))?;
-        let has_snapshot = start
-            .log
-            .and_then(|log| log.latest_snapshot())
-            .is_some_and(|(end, _)| end > 0);
-        let is_new = entry.recovery_point.is_none() && has_snapshot
-            || self.deleted.contains(&(topic, index));
-        if is_new && !disk.is_clean {
+        if disk.is_clean {
+            return Some(entry);
+        }
+        let is_successor = start.log.zip(start.replica(topic, index));
+        let is_successor = is_successor
+            .is_some_and(|(log, replica)| log.records.topics.is_successor(replica.topic.id));
+        let is_deleted = self.deleted.contains(&(topic, index));
+        // A log that lacks its beginning does not show every deletion.
+        let is_new = entry.recovery_point.is_none() && start.log.is_some_and(|log| log.start() > 0);
+        if is_new || is_deleted || is_successor {
             entry.high_watermark = None;
+        }
+        if is_successor && (is_deleted || self.strays.contains(&(topic, index))) {
+            entry.recovery_point = None;
         }
         Some(entry)
     }
@@ -157,15 +171,24 @@ impl<'a> Census<'a> {
             Shown(&kept_path),
             kept.2
         );
-        let remedy = if self.misnamed.contains(&(moved.0, moved.1)) {
+        let mut remedy = String::from(if self.misnamed.contains(&(moved.0, moved.1)) {
             "Move this directory away. It has the id of another topic."
         } else {
             "Move this copy away, which is not the longer one. The node serves the other."
-        };
+        });
+        let mut command = shell::move_aside(start.path(moved.0), moved.1);
+        let left = self.checkpointed(start, moved.0, (key.0, key.1));
+        if !key.2 && moved.0 != kept.0 && left.is_some_and(|entry| entry.cleaned_to.is_some()) {
+            remedy.push_str(
+                " Move the log cleaner's checkpoint away too: the cleaner dies on the entry that is \
+                 left. Compaction begins again at the first segment.",
+            );
+            command.extend([" && ", &cleaner::forget(start, moved.0)]);
+        }
         about(Fails, Code::DuplicatePartition, &path, &text)
             .logs("Duplicate log directories")
             .remedy(remedy)
-            .command(shell::move_aside(start.path(moved.0), moved.1))
+            .command(command)
     }
 
     /// Judges each replica in the metadata that no disk has.
@@ -260,6 +283,51 @@ fn second_copy(
     is_readable.then(|| about(Note, Code::StrayPartition, &place.path(start), &text))
 }
 
+/// Leaves out the findings within the copies that the remedy for a duplicate moves away. Their
+/// commands would find no file.
+pub(crate) fn without_moved(mut findings: Vec<Finding>) -> Vec<Finding> {
+    let is_duplicate = |finding: &Finding| finding.code == Code::DuplicatePartition;
+    let duplicates = findings.iter().filter(|finding| is_duplicate(finding));
+    let moved: BTreeSet<String> = duplicates
+        .filter_map(|finding| finding.details.file.clone())
+        .collect();
+    findings.retain(|finding| {
+        let file = finding.details.file.as_deref().unwrap_or_default();
+        let parent = file.rsplit_once('/').map_or("", |(parent, _)| parent);
+        is_duplicate(finding) || !moved.contains(file) && !moved.contains(parent)
+    });
+    findings
+}
+
+/// Describes a directory that an earlier start has renamed to `-stray`. `end` is its end offset.
+pub(crate) fn renamed(start: &Start<'_>, place: &Place<'_>, topic: &str, end: i64) -> Finding {
+    let id = place.files.topic_id.clone().and_then(Result::ok);
+    let topics = start.image().map(|image| &image.metadata.topics);
+    let known = id.and_then(|id| topics?.with_id(id));
+    let is_deleted = id
+        .zip(start.log)
+        .is_some_and(|(id, log)| log.records.topics.is_deleted(id));
+    let reason = match id {
+        _ if is_deleted => "The topic was deleted",
+        None => "It has no topic id",
+        Some(_) if known.is_some() => "This node's metadata has that topic",
+        Some(_) => "This node's metadata has no topic with its id",
+    };
+    let content = match end {
+        0 => "no records".into(),
+        end => format!("records up to offset {}", end.saturating_sub(1)),
+    };
+    let text = format!(
+        "has {content} of the topic {}. Kafka has set it aside, and neither serves nor deletes it. \
+         {reason}",
+        Shown(topic)
+    );
+    about(Note, Code::StrayDirectory, &place.path(start), &text).remedy(
+        "If topics are missing, keep it: it may have their only records. krabka-format dump \
+         --deep-iteration lists them.",
+    )
+}
+
 /// Looks for an entry that keeps Kafka from creating a missing partition.
 fn in_the_way(start: &Start<'_>, disk: usize, name: &str) -> Option<Finding> {
     let folder = &start.disks.get(disk)?.as_ref()?.folder;
@@ -319,7 +387,7 @@ fn stray(
     let log = start.log.filter(|log| log.records.has_metadata_version());
     let is_deleted = id
         .zip(log)
-        .is_some_and(|(id, log)| log.records.deleted_topics.contains(&id));
+        .is_some_and(|(id, log)| log.records.topics.is_deleted(id));
     let file = join(&path, PARTITION_METADATA);
     match (place.replica, id, &place.files.topic_id) {
         (.., Some(Err(_))) => None,

@@ -1,20 +1,20 @@
 //! The segments of a partition (`LogLoader.recoverLog`, `LogSegment`).
 
 use alloc::format;
-use alloc::string::{String, ToString as _};
+use alloc::string::String;
+use alloc::vec::Vec;
 
 use super::files::Place;
-use super::replicas::with_advice;
 use super::{SPLIT_FAILS, Start, about, loss};
 use crate::Code;
 use crate::filesystem::join;
-use crate::layout::{CLEAN_SHUTDOWN, LOG_START_OFFSETS};
-use crate::node::{Checkpointed, Segment, segment_file};
+use crate::layout::CLEAN_SHUTDOWN;
+use crate::node::{Check, Checkpointed, Segment, segment_file};
 use crate::records::kafka::log::{LogDamage, Walk};
 use crate::rules::Consequence::{Fails, Harm, Note};
 use crate::rules::{Finding, partitions, peers, shell};
 
-const FROM_BACKUP: &str = "Before the start, bring the segments back from a backup.";
+pub(super) const FROM_BACKUP: &str = "Before the start, bring the segments back from a backup.";
 
 /// The log of a partition, and what its log directory says about it.
 pub(crate) struct PartitionLog<'a> {
@@ -26,22 +26,31 @@ pub(crate) struct PartitionLog<'a> {
 }
 
 impl PartitionLog<'_> {
-    /// Returns the worst finding. The others often have the same cause.
-    pub(crate) fn judge(&self) -> Option<Finding> {
-        let next = self.segments.iter().skip(1).map(Some).chain([None]);
-        let pairs = self.segments.iter().zip(next);
-        let each = pairs.flat_map(|(segment, next)| {
+    /// Returns the findings, the worst first. They often have the same cause.
+    pub(crate) fn judge(&self) -> Vec<Finding> {
+        let compacted_to = self.compacted_to();
+        let each = self.pairs().flat_map(|(segment, next)| {
             [
                 self.batches(segment, next),
                 self.index(segment, next),
-                self.gap(segment, next),
+                self.gap(segment, next, compacted_to),
             ]
         });
-        let all = each.chain([self.ends()]).flatten();
-        all.min_by_key(|finding| core::cmp::Reverse(finding.consequence))
+        let mut all: Vec<Finding> = each
+            .chain([self.ends(), self.transactions()])
+            .flatten()
+            .collect();
+        all.sort_by_key(|finding| core::cmp::Reverse(finding.consequence));
+        all
     }
 
-    fn path(&self, name: &str) -> String {
+    /// Lists the segments, each with the one after it.
+    pub(super) fn pairs(&self) -> impl Iterator<Item = (&Segment, Option<&Segment>)> {
+        let next = self.segments.iter().skip(1).map(Some).chain([None]);
+        self.segments.iter().zip(next)
+    }
+
+    pub(super) fn path(&self, name: &str) -> String {
         join(&self.place.path(self.start), name)
     }
 
@@ -49,25 +58,21 @@ impl PartitionLog<'_> {
         join(self.place.name, name)
     }
 
-    fn directory(&self) -> &str {
+    pub(super) fn directory(&self) -> &str {
         self.start.path(self.place.disk)
     }
 
-    fn setting(&self, key: &str) -> &str {
-        let topic = self.place.replica.map_or("", |replica| &replica.topic.name);
-        self.start.setting(topic, key).unwrap_or_default()
-    }
-
     /// Returns the offset that the log is known to have reached.
-    fn reached(&self) -> i64 {
+    pub(super) fn reached(&self) -> i64 {
         let entry = self.checkpointed;
         entry.recovery_point.max(entry.high_watermark).unwrap_or(0)
     }
 
     /// Returns whether Kafka reads a segment at the start, and cuts it at the first damage.
-    fn is_recovered(&self, segment: &Segment, next: Option<&Segment>) -> bool {
+    pub(super) fn is_recovered(&self, segment: &Segment, next: Option<&Segment>) -> bool {
         let from = self.checkpointed.recovery_point.unwrap_or(0);
-        !segment.has_index || !self.is_clean && next.is_none_or(|next| next.base > from)
+        let is_rebuilt = !segment.has_index || segment.aborts == Check::Recovers;
+        is_rebuilt || !self.is_clean && next.is_none_or(|next| next.base > from)
     }
 
     fn batches(&self, segment: &Segment, next: Option<&Segment>) -> Option<Finding> {
@@ -157,14 +162,8 @@ impl PartitionLog<'_> {
                 finding.text = about(Fails, finding.code, &path, &text).text;
                 finding = finding.fails().logs("smaller than minimum record overhead");
             }
-            let marker = join(self.directory(), CLEAN_SHUTDOWN);
-            let (marker, aside) = (
-                shell::path(&marker),
-                shell::move_aside(self.directory(), CLEAN_SHUTDOWN),
-            );
-            return Some(
-                finding.command(format!("{copy} && if [ -e {marker} ]; then {aside}; fi")),
-            );
+            let aside = shell::move_aside_if_there(self.directory(), CLEAN_SHUTDOWN);
+            return Some(finding.command(format!("{copy} && {aside}")));
         }
         // Consumers step over bytes that are too few for the length of a batch.
         let is_harmless = matches!(fault, LogDamage::Trailing(..12));
@@ -185,7 +184,7 @@ impl PartitionLog<'_> {
     }
 
     /// Adds the remedy for damage that Kafka does not notice, and so does not mend.
-    fn with_refetch(&self, finding: Finding, otherwise: &str) -> Finding {
+    pub(super) fn with_refetch(&self, finding: Finding, otherwise: &str) -> Finding {
         match self.place.replica.map(|replica| replica.peers) {
             Some(others) if others.any_in_sync() => finding.remedy(peers::refetch(others)),
             _ => finding.remedy(otherwise),
@@ -202,7 +201,7 @@ impl PartitionLog<'_> {
         let throws = found.is_none_or(Walk::throws) && !segment.batches.throws();
         let end = found.and_then(|walk| walk.end).unwrap_or(segment.base);
         let (suffix, consequence, effect) = match segment.wrong_index {
-            Some("txnindex") => ("txnindex", Fails, "A broker stops"),
+            _ if segment.aborts == Check::Throws => ("txnindex", Fails, "A broker stops"),
             _ if misleads && throws => ("index", Fails, "A broker stops"),
             _ if misleads && end < segment.end() => (
                 "index",
@@ -222,111 +221,32 @@ impl PartitionLog<'_> {
         let name = segment_file(segment.base, suffix);
         let text = format!("does not fit its segment. {effect}");
         let finding = about(consequence, Code::WrongIndex, &self.path(&name), &text);
-        let aside = |name: &str| shell::move_aside(self.directory(), &self.entry(name));
-        let mut command = shell::copy_aside(self.directory(), &self.entry(&segment.name));
-        let index = segment_file(segment.base, "index");
-        // Kafka builds all indexes of a segment that lacks the one of the offsets.
-        for name in [
-            Some(&name),
-            Some(&index).filter(|one| **one != name && segment.has_index),
-        ] {
-            command.extend(name.map(|name| format!(" && {}", aside(name))));
+        Some(self.with_rebuild(finding, &[segment], suffix))
+    }
+
+    /// Adds the remedy that moves an index of some segments away. Kafka builds all indexes of a
+    /// segment that lacks the one of the offsets (`LogLoader.loadSegmentFiles`).
+    pub(super) fn with_rebuild(
+        &self,
+        finding: Finding,
+        segments: &[&Segment],
+        suffix: &str,
+    ) -> Finding {
+        let mut commands = Vec::new();
+        for segment in segments {
+            let aside = |suffix| {
+                let name = segment_file(segment.base, suffix);
+                shell::move_aside(self.directory(), &self.entry(&name))
+            };
+            commands.push(shell::copy_aside(
+                self.directory(),
+                &self.entry(&segment.name),
+            ));
+            commands.push(aside(suffix));
+            commands.extend((suffix != "index" && segment.has_index).then(|| aside("index")));
         }
         let remedy = "Move the index away, and Kafka builds it again. It would cut the segment at a \
                       damaged batch, so keep a copy.";
-        Some(finding.remedy(remedy).command(command))
-    }
-
-    fn gap(&self, segment: &Segment, next: Option<&Segment>) -> Option<Finding> {
-        let (end, next) = (segment.end(), next?);
-        let path = self.path(&next.name);
-        if self.start.is_running || segment.batches.damage.is_some() {
-            return None;
-        }
-        if end > next.base {
-            let text = format!(
-                "begins at offset {}, but the segment before it goes on to {end}. Kafka may hide \
-                 the records between them",
-                next.base
-            );
-            let finding = about(Harm, Code::SegmentsOverlap, &path, &text);
-            if next.size > 0 {
-                return Some(self.with_refetch(
-                    finding,
-                    "Find out which of the two files is a copy, and move it away.",
-                ));
-            }
-            return Some(finding.remedy("It has no records: move the file with this offset away."));
-        }
-        let is_compacted =
-            self.checkpointed.is_compacted || self.setting("cleanup.policy").contains("compact");
-        let is_deleted = self
-            .checkpointed
-            .log_start
-            .is_some_and(|start| next.base <= start);
-        let is_after_all = self.is_clean && (1..=end).contains(&self.reached());
-        if end == next.base || is_compacted || is_deleted || is_after_all {
-            return None;
-        }
-        let last = next.base.saturating_sub(1);
-        let text = format!(
-            "lacks the records at offsets {end} to {last}, and nothing shows that it was compacted. \
-             Consumers skip them"
-        );
-        let finding = about(
-            Harm,
-            Code::RecordsMissing,
-            &self.place.path(self.start),
-            &text,
-        );
-        Some(self.with_refetch(finding, FROM_BACKUP))
-    }
-
-    /// Compares the first and the last offset with the checkpoints.
-    fn ends(&self) -> Option<Finding> {
-        let (path, reached) = (self.place.path(self.start), self.reached());
-        let log_start = self.checkpointed.log_start.unwrap_or(0);
-        let end = self.segments.last().map_or(log_start, Segment::end);
-        let first = self.segments.first().map_or(end, |segment| segment.base);
-        let replica = self.place.replica;
-        if self.start.is_running {
-            None
-        } else if end < log_start && end >= reached && end > first {
-            let text = format!(
-                "ends at offset {end}, but {LOG_START_OFFSETS} lets it begin at {log_start}. Kafka \
-                 deletes all its segments"
-            );
-            let finding =
-                about(Harm, Code::StartBeyondEnd, &path, &text).logs("Deleting all segments");
-            let remedy =
-                "Move the checkpoint away. Records that clients have deleted may be served again.";
-            let file = shell::path(&join(self.directory(), LOG_START_OFFSETS));
-            let aside = shell::move_aside(self.directory(), LOG_START_OFFSETS);
-            Some(
-                finding
-                    .remedy(remedy)
-                    .command(format!("if [ -e {file} ]; then {aside}; fi")),
-            )
-        } else if end.max(log_start) < reached {
-            let text = format!(
-                "ends at offset {end}, but its checkpoint has {reached}. The node goes on without the rest"
-            );
-            Some(with_advice(
-                loss(replica, Code::PartitionShort, &path, &text),
-                FROM_BACKUP,
-            ))
-        } else {
-            // Retention also shortens the list of epochs, but a kill may come before that.
-            let begin = self.place.files.first_epoch.clone()?.ok()??.max(log_start);
-            let is_local = !self
-                .setting("remote.storage.enable")
-                .trim()
-                .eq_ignore_ascii_case("true");
-            (self.is_clean && is_local && begin < first && !self.segments.is_empty()).then(|| {
-                let last = first.saturating_sub(1).to_string();
-                let text = format!("lacks its first records, at offsets {begin} to {last}");
-                self.with_refetch(about(Harm, Code::RecordsMissing, &path, &text), FROM_BACKUP)
-            })
-        }
+        finding.remedy(remedy).command(commands.join(" && "))
     }
 }

@@ -1,15 +1,18 @@
 //! Steps from batch to batch as a node does (`FileLogInputStream`): it trusts each length, and
-//! opens no record. Unlike the reader, it shows where a node would stop.
+//! opens only markers. Unlike the reader, it shows where a node would stop.
 
 use alloc::boxed::Box;
 use alloc::vec::Vec;
+use core::ops::ControlFlow;
 
 use super::batch::{LENGTH_TO_MAGIC, Prefix};
 use super::damage::LogDamage;
+use super::records::Records;
 use super::window::to_u64;
 use crate::filesystem::{Fault, ReadFile};
 use crate::records::crc::{CRC_32, crc32c_append};
 use crate::records::kafka::batch::{BatchHeader, HEADER_LENGTH, MAGIC, UNCHECKED_LENGTH};
+use crate::records::kafka::control;
 
 /// The size of one read. It fits into the processor's cache.
 const PART_BYTES: usize = 256 << 10;
@@ -26,6 +29,20 @@ pub(crate) struct Walk {
     pub(crate) rest: Option<LogDamage>,
     /// The first whole batch that is damaged: the offset that was due there, and the fault.
     pub(crate) damage: Option<(i64, LogDamage)>,
+    /// True if sound batches leave out offsets, as only compaction makes them do.
+    pub(crate) has_holes: bool,
+}
+
+/// A whole batch that a walk has stepped over.
+pub(crate) struct Visited<'a> {
+    pub(crate) position: u64,
+    pub(crate) first: i64,
+    /// The header, unless the batch is damaged or has an old format.
+    pub(crate) header: Option<&'a BatchHeader>,
+    /// True if it is the marker of an aborted transaction.
+    pub(crate) aborts: bool,
+    /// True if this batch or one before it leaves out offsets.
+    pub(crate) has_holes: bool,
 }
 
 impl Walk {
@@ -36,12 +53,12 @@ impl Walk {
 }
 
 /// Walks from the position `from` to the size that the file had when it was opened. `base` is the
-/// offset in its name. `visit` gets the position and the first offset of each batch.
+/// offset in its name. `visit` gets each batch, and may end the walk.
 pub(crate) fn walk(
     file: &mut dyn ReadFile,
     (base, from): (i64, u64),
     buffer: &mut Vec<u8>,
-    visit: &mut dyn FnMut(u64, i64),
+    visit: &mut dyn FnMut(&Visited<'_>) -> ControlFlow<()>,
 ) -> Result<Walk, Fault> {
     let size = file.size();
     buffer.resize(PART_BYTES, 0);
@@ -70,6 +87,10 @@ pub(crate) fn walk(
             break;
         };
         let header = header.filter(|one| one.magic >= MAGIC && one.size().is_some());
+        let aborts = match &header {
+            Some(header) if header.attributes.is_control() => bytes.aborts(header)?,
+            _ => false,
+        };
         let (stored, computed) = bytes.checksums(length, header.as_ref())?;
         let (first, due) = (prefix.base_offset, walk.end.unwrap_or(base));
         // An old message has the offset of its last record.
@@ -85,11 +106,27 @@ pub(crate) fn walk(
                 found: first,
             })
         };
+        let is_sound = damage.is_none();
         if walk.damage.is_none() {
             walk.damage = damage.map(|damage| (due, damage));
+            // The offset that is due in the middle of a file is not known.
+            let skips = first > due && (walk.end.is_some() || from == 0);
+            let is_thinned = header.as_ref().is_some_and(|header| {
+                header.count <= header.last_offset_delta || header.attributes.has_delete_horizon()
+            });
+            walk.has_holes |= is_sound && (skips || is_thinned);
         }
-        visit(position, header.map_or(due, |_| first));
         walk.end = Some(last.saturating_add(1));
+        let visited = Visited {
+            position,
+            first: if header.is_some() { first } else { due },
+            header: header.as_ref().filter(|_| is_sound),
+            aborts,
+            has_holes: walk.has_holes,
+        };
+        if visit(&visited).is_break() {
+            break;
+        }
         position = position.saturating_add(length);
     }
     Ok(walk)
@@ -178,6 +215,17 @@ impl Bytes<'_> {
             };
         }
         Ok(self.buffer.get(self.held.clone()).unwrap_or_default())
+    }
+
+    /// Returns whether the next batch, a control batch, is the marker of an aborted transaction.
+    fn aborts(&mut self, header: &BatchHeader) -> Result<bool, Fault> {
+        let size = header.size().unwrap_or_default();
+        let held = self.peek(size.min(PART_BYTES))?;
+        let bytes = held.get(HEADER_LENGTH..size).unwrap_or_default();
+        Ok(Records::plain(header, bytes).is_ok_and(|mut records| {
+            let record = records.next().ok().flatten();
+            record.is_some_and(|record| control::type_code(record.key) == Ok(control::ABORT))
+        }))
     }
 
     /// Hands the next bytes to `take`, in parts.
