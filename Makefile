@@ -100,7 +100,7 @@ test-kafka: build
 # tests/kafka/tests/doctor/main.rs lists the variables that choose a part.
 test-doctor: build
 	scripts/kafka 3.9.1 4.1.1 4.3.1 4.4.0
-	$(CARGO) test $(SHARED) --test doctor -- --ignored --nocapture --test-threads=1 agreement:: full:: healthy::
+	$(CARGO) test $(SHARED) --test doctor -- --ignored --nocapture --test-threads=1 agreement:: full:: healthy:: used::
 
 # It is not part of CI, which recovers once.
 test-recovery: build

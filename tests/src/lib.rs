@@ -44,3 +44,4 @@ pub mod schema;
 pub mod storage;
 pub mod suite;
 pub mod tree;
+pub mod used_disks;

@@ -8,8 +8,11 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -17,11 +20,13 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.ControlRecordType;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.requests.AbstractResponse;
@@ -72,6 +77,8 @@ public final class Probe {
                 probe.write(call.get("write").textValue());
             } else if (call.has("create")) {
                 probe.validateCreation();
+            } else if (call.has("committed")) {
+                probe.readCommitted(values);
             } else {
                 probe.read(values);
             }
@@ -86,11 +93,39 @@ public final class Probe {
         long position = earliest();
         for (long before = -1; position > before;) {
             before = position;
-            for (var batch : fetch(position).batches()) {
+            for (var batch : FetchResponse.recordsOrFail(fetch(position, false)).batches()) {
                 batch.ensureValid();
                 for (var record : batch) {
                     if (record.offset() >= position && !batch.isControlBatch()) {
                         values.add(StandardCharsets.UTF_8.decode(record.value()).toString());
+                    }
+                }
+                position = Math.max(position, batch.nextOffset());
+            }
+        }
+    }
+
+    /** Lists the offsets of the records that a consumer with read_committed gets (CompletedFetch). */
+    private void readCommitted(List<String> offsets) throws IOException {
+        long position = earliest();
+        for (long before = -1; position > before;) {
+            before = position;
+            var answer = fetch(position, true);
+            var aborted = new ArrayList<>(Objects.requireNonNullElse(answer.abortedTransactions(), List.of()));
+            Set<Long> aborting = new HashSet<>();
+            for (var batch : FetchResponse.recordsOrFail(answer).batches()) {
+                batch.ensureValid();
+                aborted.stream().filter(txn -> txn.firstOffset() <= batch.lastOffset())
+                    .forEach(txn -> aborting.add(txn.producerId()));
+                aborted.removeIf(txn -> txn.firstOffset() <= batch.lastOffset());
+                for (var record : batch) {
+                    if (batch.isControlBatch()) {
+                        if (ControlRecordType.parse(record.key()) == ControlRecordType.ABORT) {
+                            aborting.remove(batch.producerId());
+                        }
+                    } else if (record.offset() >= position
+                        && !(batch.isTransactional() && aborting.contains(batch.producerId()))) {
+                        offsets.add(Long.toString(record.offset()));
                     }
                 }
                 position = Math.max(position, batch.nextOffset());
@@ -108,14 +143,14 @@ public final class Probe {
         return answer.offset();
     }
 
-    private MemoryRecords fetch(long offset) throws IOException {
+    private FetchResponseData.PartitionData fetch(long offset, boolean committed) throws IOException {
         var asked = new FetchRequestData.FetchPartition()
             .setPartition(partition).setFetchOffset(offset).setPartitionMaxBytes(1 << 20);
-        var request = new FetchRequestData().setTopics(List.of(
+        var request = new FetchRequestData().setIsolationLevel((byte) (committed ? 1 : 0)).setTopics(List.of(
             new FetchRequestData.FetchTopic().setTopic(topic).setPartitions(List.of(asked))));
         var answer = ((FetchResponse) send(request, 12)).data().responses().get(0).partitions().get(0);
         Errors.forCode(answer.errorCode()).maybeThrow();
-        return (MemoryRecords) FetchResponse.recordsOrFail(answer);
+        return answer;
     }
 
     private void write(String value) throws IOException {

@@ -13,7 +13,7 @@ use serde_json::Value;
 
 use crate::{CLUSTER, typed};
 
-const OURS: [Form; 2] = [Form::Native, Form::Sandboxed];
+pub(crate) const OURS: [Form; 2] = [Form::Native, Form::Sandboxed];
 const NO_PERMISSIONS: &str = "WASI shows neither permissions nor locks";
 
 /// The states whose verdict is not what the node did, because the disk does not show it.
@@ -92,12 +92,12 @@ pub(crate) fn cases(mut suite: Suite) -> Suite {
 }
 
 /// Runs `doctor` in the directory of the case, which a foreign runtime gets whole.
-fn doctor(context: &Context, arguments: &[&str]) -> Run {
+pub(crate) fn doctor(context: &Context, arguments: &[&str]) -> Run {
     let invocation = context.invocation(&[&["doctor"], arguments].concat());
     invocation.preopened(context.dir(), ".").run()
 }
 
-fn json(context: &Context, arguments: &[&str]) -> Value {
+pub(crate) fn json(context: &Context, arguments: &[&str]) -> Value {
     let run = doctor(context, &[&["--json"], arguments].concat());
     let answer: Value = serde_json::from_str(&run.stdout).unwrap_or_else(|_| panic!("{run}"));
     let code = answer["exitCode"].as_i64().expect("a number");
@@ -105,12 +105,12 @@ fn json(context: &Context, arguments: &[&str]) -> Value {
     answer
 }
 
-fn findings(answer: &Value) -> &[Value] {
+pub(crate) fn findings(answer: &Value) -> &[Value] {
     answer["findings"].as_array().expect("an array")
 }
 
 /// Runs the commands of all findings that are not notes. No file may be lost.
-fn remedy(context: &Context, answer: &Value) {
+pub(crate) fn remedy(context: &Context, answer: &Value) {
     let contents = || -> BTreeSet<String> {
         let mut find = Command::new("sh");
         find.args([

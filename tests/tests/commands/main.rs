@@ -7,6 +7,7 @@
 mod advice;
 mod check;
 mod doctor;
+mod doctor_findings;
 mod examples;
 mod features;
 mod founding;
@@ -18,6 +19,7 @@ mod one_answer;
 mod quorum;
 mod released;
 mod scripts;
+mod used_disks;
 
 use std::process::ExitCode;
 
@@ -50,6 +52,7 @@ fn main() -> ExitCode {
         advice::cases,
         check::cases,
         doctor::cases,
+        doctor_findings::cases,
         quorum::cases,
         examples::cases,
         features::cases,
@@ -61,6 +64,7 @@ fn main() -> ExitCode {
         one_answer::cases,
         released::cases,
         scripts::cases,
+        used_disks::cases,
     ]
     .into_iter()
     .fold(Suite::sampled_in(&Form::FOREIGN), |suite, cases| {

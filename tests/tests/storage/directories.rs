@@ -68,6 +68,21 @@ fn refuses_accidents_and_changes_nothing() {
 }
 
 #[test]
+fn doctor_lets_an_operator_accept_a_loss() {
+    let home = node(&[STATIC, "log.dirs=d1,d2\n"]);
+    golden::node_state("partition-removed", home.path());
+    let doctor = |flags: &str| {
+        home.bash(&format!(
+            "kafka-storage doctor -c server.properties {flags}"
+        ))
+    };
+    doctor("").says(3, "degraded: ");
+    doctor("--ignore partition-missing --ignore=wrong-index,cleaner-dies")
+        .says(0, "degraded (ignored): ");
+    doctor("--ignore everything").says(2, "there is no such code");
+}
+
+#[test]
 fn doctor_takes_the_directories_and_the_id_from_the_file() {
     let home = node(&[STATIC, "log.dirs=d1,d2\n"]);
     golden::node_state("clean", home.path());

@@ -29,6 +29,15 @@ impl Probe {
         self.call(port, partition, json!({}))
     }
 
+    /// Does what [`read`](Self::read) does with `read_committed`, and returns the records' offsets.
+    pub fn read_committed(
+        &mut self,
+        port: u16,
+        partition: Partition,
+    ) -> (Vec<String>, Option<String>) {
+        self.call(port, partition, json!({"committed": true}))
+    }
+
     /// Writes a record with `value` as its key and value. Returns the name of the error, if any.
     pub fn write(&mut self, port: u16, partition: Partition, value: &str) -> Option<String> {
         self.call(port, partition, json!({"write": value})).1

@@ -10,6 +10,8 @@
 //! | `REMEDIES=no` | do not try the printed commands |
 //! | `JUDGES=3` | the number of trials at the same time |
 //!
+//! `used.rs` does the same for `tests/data/used-disks/more.tsv`, whose rows `USED='NAME…'` chooses.
+//!
 //! The other ignored tests write the data. To add a state, add a row with a name and a command,
 //! and run this program with `--ignored record::`.
 #![allow(
@@ -32,4 +34,5 @@ mod record;
 mod remedy;
 mod report;
 mod table;
+mod used;
 mod workers;

@@ -1,0 +1,54 @@
+//! The tables in `tests/data/used-disks`: changes to disks of real nodes, and what the nodes did.
+
+use std::path::Path;
+
+use crate::golden;
+
+/// A row of a table.
+#[derive(Debug, Clone)]
+pub struct UsedState {
+    /// The name of the row.
+    pub name: String,
+    /// The archive of the disk.
+    pub archive: String,
+    /// The shell command that changes the unpacked disk.
+    pub command: String,
+    /// The arguments with which `doctor` has to see the change.
+    pub arguments: Vec<String>,
+    /// What the node did: `starts`, `degraded` or `fails`.
+    pub node: String,
+}
+
+impl UsedState {
+    /// Returns the rows of the table `states` or `more`.
+    pub fn all(table: &str) -> Vec<Self> {
+        let text = golden::text(&format!("used-disks/{table}.tsv"));
+        let row = |line: &str| {
+            let columns: Vec<&str> = line.split('\t').collect();
+            let [name, archive, _, command, arguments, node] = columns[..] else {
+                panic!("{table} has a row without six columns: {line}");
+            };
+            Self {
+                name: name.into(),
+                archive: archive.into(),
+                command: command.into(),
+                arguments: arguments.split(' ').map(Into::into).collect(),
+                node: node.into(),
+            }
+        };
+        text.lines().skip(1).map(row).collect()
+    }
+
+    /// Returns the row with this name, from either table.
+    pub fn named(name: &str) -> Self {
+        let mut all = ["states", "more"].into_iter().flat_map(Self::all);
+        let state = all.find(|state| state.name == name);
+        state.unwrap_or_else(|| panic!("there is no state {name}"))
+    }
+
+    /// Unpacks the disk into a directory, and changes it.
+    pub fn unpack(&self, into: &Path) {
+        golden::unpack(&format!("used-disks/{}", self.archive), into);
+        golden::shell(&self.command, into);
+    }
+}

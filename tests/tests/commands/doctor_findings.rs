@@ -1,0 +1,129 @@
+//! What `doctor` says besides its verdict, and `--ignore`.
+
+use std::fs;
+
+use krabka_format_tests::golden::{node_state, shell};
+use krabka_format_tests::schema::assert_valid;
+use krabka_format_tests::suite::{Context, Suite};
+use krabka_format_tests::used_disks::UsedState;
+use serde_json::Value;
+
+use crate::doctor::{doctor, findings, json, remedy};
+use crate::{CLUSTER, typed};
+
+pub(crate) fn cases(suite: Suite) -> Suite {
+    suite
+        .case("doctor_lets_an_operator_accept_a_loss", accepts)
+        .case("doctor_hides_no_loss_behind_an_accepted_one", hides_nothing)
+        .case("doctor_names_the_stray_directories", strays)
+        .case("doctor_keeps_the_log_cleaner_alive", cleaner)
+        .case("doctor_expects_no_lone_founder_to_start", founder)
+        .case("doctor_reads_quorum_state_as_krabka_does", krabka)
+        .case(
+            "doctor_takes_retention_before_a_kill_for_no_loss",
+            retention,
+        )
+}
+
+fn codes(answer: &Value) -> Vec<&Value> {
+    findings(answer)
+        .iter()
+        .map(|finding| &finding["code"])
+        .collect()
+}
+
+fn accepts(context: &Context) {
+    node_state("partition-removed", context.dir());
+    doctor(context, &["--ignore=records-missing", "d1", "d2"]).assert_code(3);
+    doctor(context, &["--ignore=partition-mising", "d1", "d2"]).assert_code(2);
+    let arguments = ["--ignore=foreign-name,partition-missing", "d1", "d2"];
+    doctor(context, &arguments)
+        .assert_code(0)
+        .assert_stdout_contains("degraded (ignored): ");
+    let answer = json(context, &arguments);
+    assert_valid("doctor", &answer);
+    assert_eq!(answer["verdict"], "degraded");
+    assert_eq!(findings(&answer)[0]["ignored"], true);
+    // A node that stops is no loss to accept.
+    context.create("d1/lost+found");
+    doctor(context, &arguments).assert_code(3);
+}
+
+fn hides_nothing(context: &Context) {
+    UsedState::named("txnindex-removed").unpack(context.dir());
+    shell("rm d2/tx-0/*23.*", context.dir());
+    let [gap, aborted] = [
+        "--ignore=records-missing",
+        "--ignore=aborted-records-served",
+    ];
+    doctor(context, &[gap, "d1", "d2"]).assert_code(3);
+    doctor(context, &[aborted, "d1", "d2"]).assert_code(3);
+    let answer = json(context, &[gap, aborted, "d1", "d2"]);
+    assert_eq!(
+        codes(&answer),
+        ["records-missing", "aborted-records-served"]
+    );
+    assert_eq!(answer["exitCode"], 0);
+}
+
+fn strays(context: &Context) {
+    node_state("stray-suffix-dir", context.dir());
+    doctor(context, &["d1", "d2"])
+        .assert_code(0)
+        .assert_stdout_contains("-stray has records up to offset 29 of the topic old");
+}
+
+/// `tests/kafka/tests/doctor/used.rs` starts a node after the same commands.
+fn cleaner(context: &Context) {
+    UsedState::named("killed-during-dir-move").unpack(context.dir());
+    remedy(context, &json(context, &["d1", "d2"]));
+    doctor(context, &["d1", "d2"]).assert_code(0);
+    assert!(!context.dir().join("d2/cleaner-offset-checkpoint").exists());
+}
+
+/// Kafka 4.3.1 finds no controller to register with, and exits.
+fn founder(context: &Context) {
+    let flags = "--kafka-layout -r4.3 -s --controller-listener=h:1 --node-id=1 --log-dir=@/a";
+    typed(context, &format!("{flags} -t {CLUSTER}")).assert_code(0);
+    shell("rm a/__cluster_metadata-0/*.checkpoint", context.dir());
+    assert_eq!(json(context, &["a"])["verdict"], "fails");
+}
+
+/// The fields are those that krabka's `save_quorum_state` writes.
+fn krabka(context: &Context) {
+    let flags = format!("-s --controller-listener=h:1 --node-id=1 -t {CLUSTER} --log-dir=@/a");
+    typed(context, &flags).assert_code(0);
+    let election = r#""leaderId":1,"leaderEpoch":2,"votedId":1"#;
+    let dynamic = format!(r#"{election},"votedDirectoryId":"{CLUSTER}","data_version":1"#);
+    let voters = r#""appliedOffset":0,"currentVoters":[{"voterId":1}],"data_version":0"#;
+    for (text, verdict) in [
+        (format!("{{{dynamic}}}"), "starts"),
+        (format!("{{\n{dynamic}\n}}\n"), "starts"),
+        (
+            format!(r#"{{"clusterId":"c",{election},{voters}}}"#),
+            "starts",
+        ),
+        (String::new(), "fails"),
+        (format!("{{{dynamic}"), "fails"),
+        (format!("{{{dynamic}}}\0\0"), "fails"),
+        (format!(r#"{{{dynamic},"more":1}}"#), "fails"),
+        (format!(r#"{{{election},"data_version":2}}"#), "fails"),
+    ] {
+        context.write("a/__cluster_metadata-0/quorum-state", &text);
+        assert_eq!(json(context, &["a"])["verdict"], verdict, "{text}");
+    }
+    doctor(context, &["--roles=broker", "a"]).assert_code(0);
+}
+
+/// Kafka has renamed the first segments of `ret-0`, but not yet written its shorter list of epochs.
+fn retention(context: &Context) {
+    UsedState::named("rich-killed").unpack(context.dir());
+    fs::write(
+        context.path("d1/ret-0/leader-epoch-checkpoint"),
+        "0\n1\n0 0\n",
+    )
+    .expect("it is written");
+    doctor(context, &["d1", "d2"]).assert_code(0);
+    shell("rm d1/ret-0/*.deleted", context.dir());
+    assert_eq!(codes(&json(context, &["d1", "d2"]))[0], "records-missing");
+}

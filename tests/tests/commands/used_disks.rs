@@ -1,0 +1,77 @@
+//! `doctor` against what real nodes did on the disks of `tests/data/used-disks`.
+
+use krabka_format_tests::schema::assert_valid;
+use krabka_format_tests::suite::{Context, Suite};
+use krabka_format_tests::used_disks::UsedState;
+
+use crate::doctor::{OURS, findings, json};
+
+/// The rows whose disks are sound. Only the release that is to start decides them, and `doctor` is
+/// not told the release.
+const NEED_THE_RELEASE: [&str; 2] = [
+    // Kafka 4.1 does not know the `metadata.version` of 4.3.
+    "downgrade-4.1",
+    // Kafka 4 refuses a `segment.bytes` below 1 MiB, which Kafka 3.9 has stored.
+    "upgrade-small-segment-bytes",
+];
+
+pub(crate) fn cases(suite: Suite) -> Suite {
+    const SLOW: &str = "the same guest takes long to start elsewhere";
+    suite
+        .case_in(&OURS, SLOW, "doctor_agrees_on_used_disks", |context| {
+            agrees(context, "states")
+        })
+        .case_in(&OURS, SLOW, "doctor_agrees_on_large_segments", |context| {
+            agrees(context, "more")
+        })
+        .case_in(
+            &OURS,
+            SLOW,
+            "doctor_gives_no_alarm_on_any_replica",
+            replicas,
+        )
+}
+
+/// Asks with the arguments of each row, and also with `--deep`.
+fn agrees(context: &Context, table: &str) {
+    let mut wrong = Vec::new();
+    for state in UsedState::all(table) {
+        let context = &Context::new(context.form());
+        state.unpack(context.dir());
+        let is_open = NEED_THE_RELEASE.contains(&state.name.as_str());
+        let expected = if is_open { "starts" } else { &state.node };
+        let given: Vec<&str> = state.arguments.iter().map(String::as_str).collect();
+        let deep = (!given.contains(&"--deep")).then(|| [&["--deep"], &given[..]].concat());
+        for arguments in deep.into_iter().chain([given]) {
+            let answer = json(context, &arguments);
+            assert_valid("doctor", &answer);
+            if answer["verdict"] != expected {
+                wrong.push(format!(
+                    "{} {arguments:?}: {expected}, but {answer}",
+                    state.name
+                ));
+            }
+        }
+    }
+    assert!(wrong.is_empty(), "{wrong:#?}");
+}
+
+/// A follower has the gaps of a topic that was compacted earlier, but no entry of the cleaner.
+fn replicas(context: &Context) {
+    for archive in ["cl", "cl-kill"] {
+        let context = &Context::new(context.form());
+        krabka_format_tests::golden::unpack(&format!("used-disks/{archive}.tar.gz"), context.dir());
+        for node in ["n1", "n2", "n3"] {
+            let [first, second] = ["d1", "d2"].map(|disk| format!("{node}/{disk}"));
+            for flags in [&[][..], &["--deep"]] {
+                let answer = json(context, &[flags, &[&first, &second]].concat());
+                assert_eq!(answer["verdict"], "starts", "{archive}: {answer:#}");
+                assert!(
+                    findings(&answer)
+                        .iter()
+                        .all(|finding| finding["code"] != "records-missing")
+                );
+            }
+        }
+    }
+}
