@@ -40,7 +40,11 @@ impl PartitionLog<'_> {
             .chain([self.ends(), self.transactions()])
             .flatten()
             .collect();
-        all.sort_by_key(|finding| core::cmp::Reverse(finding.consequence));
+        // Within one log, a harm that is certain says more than one that depends on other nodes.
+        all.sort_by_key(|finding| {
+            let is_certain = matches!(finding.consequence, Fails | Harm);
+            core::cmp::Reverse((is_certain, finding.consequence))
+        });
         all
     }
 

@@ -11,7 +11,7 @@ use crate::workers;
 
 /// One state of each kind, none of which depends on a race in the node.
 const SAMPLE: [&str; 13] = [
-    "replicated/partition-removed",
+    "replicated/quorum-state-missing",
     "broker/quorum-state-empty",
     "controller/lost-found",
     "states/unclean-shutdown",
