@@ -72,6 +72,11 @@ const FORMAT: &str = "Format the new disk with --ignore-formatted, in a dynamic 
 
 const LAST: &str = "Start this node last.";
 
+/// The controller learns that a copy is in another directory only after the node has started, and
+/// elects nobody then (`ReplicationControlManager.handleAssignReplicasToDirs`).
+const LAST_WITH_COPIES: &str =
+    "Start this node last. If a partition then still has no leader, start the node a second time.";
+
 /// For a voter of a dynamic quorum that has another directory id.
 pub(crate) const REPLACE_VOTER: &str = "If it is a new disk, wait until the node runs and the other \
     voters have a leader. Then replace the voter with kafka-metadata-quorum: remove-controller, then \
@@ -81,16 +86,17 @@ pub(crate) const REPLACE_VOTER: &str = "If it is a new disk, wait until the node
 pub(crate) const COPY_TOPIC_ID: &str =
     "Before the start, copy the file from another replica of the topic.";
 
-const fn find_leader(peers: Peers) -> &'static str {
+/// Returns the last steps for a node that lacks records.
+fn find_leaders(peers: Peers) -> String {
     match peers {
-        Peers::None | Peers::InSync => ELECT,
-        Peers::Mixed | Peers::Behind => COPY_PARTITION,
+        Peers::None | Peers::InSync => [ELECT, LAST].join(" "),
+        Peers::Mixed | Peers::Behind => [COPY_PARTITION, LAST_WITH_COPIES].join(" "),
     }
 }
 
 /// Returns the advice for a replica that lacks its last records, or all of them.
 pub(crate) fn refill(peers: Peers) -> String {
-    [OTHERS_FIRST, find_leader(peers), LAST].join(" ")
+    [OTHERS_FIRST, &find_leaders(peers)].join(" ")
 }
 
 /// Returns the advice for a replica with damage that Kafka does not mend.
@@ -105,14 +111,20 @@ pub(crate) fn refetch(peers: Peers) -> String {
 
 /// Returns the advice for a broker that has lost all its disks.
 pub(crate) fn replace_broker(peers: Peers) -> String {
-    [OTHERS_FIRST, SAME_CLUSTER, FORMAT, find_leader(peers), LAST].join(" ")
+    [OTHERS_FIRST, SAME_CLUSTER, FORMAT, &find_leaders(peers)].join(" ")
 }
 
 /// Returns the advice for a node that has lost the disk with its metadata log. Nothing on the other
 /// disks says which replicas were in sync.
 pub(crate) fn replace_metadata_disk() -> String {
     let lost = "If the disk is lost, go on as follows.";
-    let steps = [SAME_CLUSTER, FORMAT, COPY_PARTITION, COPY_LOG, LAST];
+    let steps = [
+        SAME_CLUSTER,
+        FORMAT,
+        COPY_PARTITION,
+        COPY_LOG,
+        LAST_WITH_COPIES,
+    ];
     [lost, OTHERS_FIRST, &steps.join(" ")].join(" ")
 }
 

@@ -29,10 +29,11 @@ enum Step {
     Format,
     ReplaceVoter,
     StartLast,
+    StartAgain,
 }
 
 /// Every sentence of the advice about other nodes.
-const SENTENCES: [(&str, Step); 26] = [
+const SENTENCES: [(&str, Step); 27] = [
     (
         "Keep this node down, and start all nodes whose disks are whole",
         Step::StartOthers,
@@ -105,6 +106,10 @@ const SENTENCES: [(&str, Step); 26] = [
         Step::ReplaceVoter,
     ),
     ("Start this node last", Step::StartLast),
+    (
+        "If a partition then still has no leader, start the node a second time",
+        Step::StartAgain,
+    ),
     (
         "Without the file, the node could vote twice in one epoch",
         Step::Nothing,
@@ -190,13 +195,23 @@ impl Operator<'_> {
             }
         }
         self.cluster.start(&self.cluster.nodes());
+        let may_start_again = all
+            .iter()
+            .any(|advice| advice.steps.contains(&Step::StartAgain));
+        // Ten looks take three seconds, in which the node reports its directories.
+        if may_start_again && (0..10).all(|_| !self.leaderless(&[]).is_empty()) {
+            self.cluster.stop(&[self.node]);
+            self.cluster.start(&[self.node]);
+            self.done.push("second start");
+        }
         true
     }
 
     fn take(&mut self, step: Step, paths: &[String]) -> bool {
         let node = self.node;
         match step {
-            Step::Nothing | Step::StartLast => {}
+            // Several findings may have steps. The node starts after all of them.
+            Step::Nothing | Step::StartLast | Step::StartAgain => {}
             Step::StartOthers => self.cluster.start(&self.others()),
             Step::Wait => until("other leaders", || {
                 let mut all = self.ledger.describe(self.cluster).into_values();

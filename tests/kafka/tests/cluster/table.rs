@@ -156,7 +156,7 @@ impl Base {
     }
 }
 
-/// The case of CI. Node 3 is the one that the controller fences last.
+/// The case of CI.
 #[test]
 fn a_node_without_its_partitions_erases_nothing() {
     Base::new(
@@ -166,7 +166,7 @@ fn a_node_without_its_partitions_erases_nothing() {
         History::Killed,
     )
     .lost_majority()
-    .advice(&[Damage::PartitionsRemoved], &[3])
+    .advice(&[Damage::PartitionsRemoved], &[2])
     .assert_passed();
 }
 
