@@ -2,8 +2,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::thread;
+use std::time::{Duration, Instant};
 
-use krabka_format_kafka_tests::cluster::{Host, Phase, Settings, tool, until};
+use krabka_format_kafka_tests::cluster::{Host, Phase, Settings, tool};
 use krabka_format_kafka_tests::release::Release;
 use krabka_format_tests::storage::Home;
 use serde_json::{Value, json};
@@ -30,7 +31,8 @@ pub(crate) enum Quorum {
 const SMALL: [(&str, &str); 15] = [
     ("auto.create.topics.enable", "false"),
     ("background.threads", "2"),
-    ("broker.heartbeat.interval.ms", "500"),
+    // A heartbeat must be answered before the next is due, also on a busy machine.
+    ("broker.heartbeat.interval.ms", "1500"),
     ("broker.session.timeout.ms", "6000"),
     ("controller.quorum.fetch.timeout.ms", "4000"),
     ("initial.broker.registration.timeout.ms", "300000"),
@@ -156,10 +158,16 @@ impl Cluster {
         }
         for id in &self.running {
             let host = &mut self.members.get_mut(id).unwrap().host;
-            until(&format!("node {id} to serve"), || match host.phase() {
-                Phase::Ended => panic!("node {id} has ended:\n{}", troubles(&host.log())),
-                phase => (phase == Phase::Ready).then_some(()),
-            });
+            let deadline = Instant::now() + Duration::from_mins(3);
+            while host.phase() == Phase::Starting && Instant::now() < deadline {
+                thread::sleep(Duration::from_millis(200));
+            }
+            let serves = host.phase() == Phase::Ready;
+            assert!(
+                serves,
+                "node {id} does not serve:\n{}",
+                troubles(&host.log())
+            );
         }
     }
 
