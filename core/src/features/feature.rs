@@ -107,7 +107,9 @@ impl Feature {
                     ..=MetadataVersion::latest(unstable).feature_level()
             }
             Self::ShareVersion if unstable => 0..=2,
-            Self::TransactionVersion | Self::KrabkaVersion => 0..=2,
+            Self::TransactionVersion => 0..=2,
+            // No level of krabka.version needs another record or feature when formatting.
+            Self::KrabkaVersion => 0..=3,
             Self::GroupVersion
             | Self::ShareVersion
             | Self::StreamsVersion
@@ -183,7 +185,7 @@ mod tests {
             (Feature::StreamsVersion, 0..=1, 0..=1),
             (Feature::EligibleLeaderReplicasVersion, 0..=1, 0..=1),
             (Feature::KRaftVersion, 0..=1, 0..=1),
-            (Feature::KrabkaVersion, 0..=2, 0..=2),
+            (Feature::KrabkaVersion, 0..=3, 0..=3),
         ] {
             assert_eq!(feature.levels(false), stable, "{feature}");
             assert_eq!(feature.levels(true), testing, "{feature}");

@@ -88,10 +88,10 @@ pub(crate) fn cases(suite: Suite) -> Suite {
         })
         .case("feature_checks_are_in_kafkas_order", in_order)
         .case("krabka_version_is_accepted_and_not_listed", |context| {
-            let run = context.run(&[COMMON, &["--dry-run", "-f", "krabka.version=2"]].concat());
-            run.assert_code(0).assert_stdout_contains("  krabka.version=2\n");
-            let message = "No feature:krabka.version with feature level 3";
-            assert_refused(context, &["-f", "krabka.version=3"], message);
+            let run = context.run(&[COMMON, &["--dry-run", "-f", "krabka.version=3"]].concat());
+            run.assert_code(0).assert_stdout_contains("  krabka.version=3\n");
+            let message = "No feature:krabka.version with feature level 4";
+            assert_refused(context, &["-f", "krabka.version=4"], message);
         })
 }
 

@@ -188,7 +188,7 @@ fn a_level_that_a_feature_does_not_have_is_refused() {
         ("", "eligible.leader.replicas.version", 2),
         ("", "share.version", 2),
         ("-u", "share.version", 3),
-        ("", "krabka.version", 3),
+        ("", "krabka.version", 4),
         ("", "kraft.version", 2),
         ("", "kraft.version", -1),
     ] {
