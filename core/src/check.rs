@@ -123,6 +123,7 @@ impl Checked {
     /// requests. If a run would refuse any line, the nodes are not compared.
     pub fn of(nodes: &[CheckedNode], refused: Vec<Finding>) -> Self {
         let mut findings = refused;
+        findings.extend(nodes.iter().filter_map(later_release));
         findings.extend(nodes.iter().filter_map(nested_log_directories));
         if findings.is_empty() {
             findings = compare(nodes);
@@ -171,9 +172,16 @@ impl Checked {
     }
 }
 
+/// Returns the fault of a node whose first run would be refused for its release.
+fn later_release(node: &CheckedNode) -> Option<Finding> {
+    let error = node.request.later_release.clone()?;
+    Some(Finding::refused(node.line, &error.into()))
+}
+
 /// Returns the fault of a node with a log directory inside another.
 fn nested_log_directories(node: &CheckedNode) -> Option<Finding> {
-    let error = refuse_nested_paths(node.request.log_directories()).err()?;
+    let request = &node.request;
+    let error = refuse_nested_paths(request.log_directories(), request.nesting.outer).err()?;
     Some(Finding::refused(node.line, &error.into()))
 }
 

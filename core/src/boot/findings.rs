@@ -8,8 +8,8 @@ use crate::ids::NodeId;
 use crate::layout::{LOST_AND_FOUND, Layout, METADATA_PARTITION};
 use crate::log_directories::unfinished::is_left;
 use crate::log_directories::{
-    State, Survey, SurveyError, SurveyedDirectory, Unreadable, directory_set, observe_paths,
-    refuse_unreachable, unmarked_state,
+    Nesting, State, Survey, SurveyError, SurveyedDirectory, Unreadable, directory_set,
+    observe_paths, refuse_unreachable, unmarked_state,
 };
 use crate::meta_properties::TEMPORARY_FILE_NAME;
 
@@ -63,7 +63,7 @@ pub fn observe(
         Some(settings.metadata_log_directory.clone()),
         settings.log_directories.clone(),
     );
-    let mut survey = observe_paths(filesystem, &paths, Layout::Krabka)?;
+    let mut survey = observe_paths(filesystem, &paths, Layout::Krabka, Nesting::default())?;
     for data_directory in survey.directories.iter_mut().skip(1) {
         ignore_lost_and_found(data_directory);
     }

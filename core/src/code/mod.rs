@@ -111,6 +111,7 @@ codes! {
     AccessControlEntriesNotSeeded "access-control-entries-not-seeded" Note;
     RecordsNotSeeded "records-not-seeded" Note;
     SeedWithoutEffect "seed-without-effect" Note;
+    NeedsLaterKafka "needs-later-kafka" Note;
     InsideLogDirectory "inside-log-directory" Note;
     DirectoriesNotSynced "directories-not-synced" Note;
     ScramFileExposed "scram-file-exposed" Note;
@@ -322,6 +323,7 @@ codes! {
     // kafka-storage
     ServerProperties "server-properties" USAGE;
     ValueAsTyped "value-as-typed" Note;
+    RefusalWaived "refusal-waived" Note;
     ForeignKept "foreign-kept" Note;
     TemporaryLogDirectory "temporary-log-directory" Note;
     ListenerNamesDiffer "listener-names-differ" Directory;

@@ -16,19 +16,52 @@ impl KafkaRelease {
 
     /// Returns the release with these numbers, if its levels are known.
     pub fn new(major: u16, minor: u16) -> Option<Self> {
-        let name = alloc::format!("{major}.{minor}");
-        let stable = Self::LATEST.stable.find_release(&name)?;
+        Self::named(&alloc::format!("{major}.{minor}"))
+    }
+
+    /// Returns the release with a name such as `4.1`, if its levels are known.
+    pub(crate) fn named(name: &str) -> Option<Self> {
+        let stable = Self::LATEST.stable.find_release(name)?;
         Some(Self { stable })
     }
 
-    /// Returns the latest `metadata.version` that the release accepts. The unstable levels of
-    /// releases before 4.3 got other meanings later, so they are left out.
+    /// Returns whether a text such as `4.5` or `5.0-IV1` names a release after the latest known one.
+    pub fn is_later(text: &str) -> bool {
+        let numbers = |text: &str| {
+            let mut numbers = text.split(['.', '-']).map(str::parse::<u16>);
+            numbers.next()?.ok().zip(numbers.next()?.ok())
+        };
+        numbers(text) > numbers(Self::LATEST.name())
+    }
+
+    /// Returns the name, such as `4.1`.
+    pub fn name(self) -> &'static str {
+        self.stable.release()
+    }
+
+    /// Returns whether this is the release with the name `first`, or a later one.
+    pub fn is_since(self, first: &str) -> bool {
+        self.stable.find_release(first).is_some()
+    }
+
+    /// Returns the latest `metadata.version` that the release accepts (`latestProduction` or
+    /// `latestTesting` of its `MetadataVersion`).
     pub fn latest(self, unstable: bool) -> MetadataVersion {
-        match self.stable {
-            MetadataVersion::LATEST_PRODUCTION if unstable => MetadataVersion::LATEST_IN_KAFKA_4_3,
-            MetadataVersion::STABLE_IN_KAFKA_4_4 if unstable => MetadataVersion::LATEST_TESTING,
-            stable => stable,
-        }
+        let testing = match self.name() {
+            _ if !unstable => None,
+            "3.8" => Some(21),
+            "3.9" => Some(23),
+            "4.0" => Some(26),
+            "4.1" => Some(29),
+            "4.2" => Some(30),
+            "4.3" => Some(31),
+            "4.4" => Some(34),
+            // Earlier releases lack `unstable.feature.versions.enable`.
+            _ => None,
+        };
+        testing
+            .and_then(MetadataVersion::from_feature_level)
+            .unwrap_or(self.stable)
     }
 
     /// Parses the value of `--release-version`. An unstable version needs its whole name.
@@ -39,31 +72,42 @@ impl KafkaRelease {
         let latest = self.latest(unstable);
         let named = latest
             .find_release(text)
-            .filter(|one| text.starts_with(one.name()));
+            .filter(|version| text.starts_with(version.name()));
         let given = text.into();
         (self.stable.find_release(text).or(named))
             .ok_or(FeatureError::UnknownRelease { given, latest })
     }
 
-    /// Returns the highest level of a feature, or `None` if the release lacks the feature.
+    /// Returns the highest level of a feature, stable or not. Returns `None` if the release lacks
+    /// the feature.
     pub fn highest_level(self, feature: Feature) -> Option<i16> {
         let since = match feature {
             Feature::MetadataVersion => return Some(self.latest(true).feature_level()),
             Feature::KrabkaVersion => return None,
-            Feature::KRaftVersion => "3.9",
+            Feature::KRaftVersion | Feature::TransactionVersion => "3.9",
             Feature::ShareVersion | Feature::StreamsVersion => "4.1",
-            _ => "4.0",
+            Feature::GroupVersion | Feature::EligibleLeaderReplicasVersion => "4.0",
         };
         let highest = *feature.levels(self == Self::LATEST).end();
-        self.stable.find_release(since).map(|_| highest)
+        self.is_since(since).then_some(highest)
+    }
+
+    /// Returns the highest level of a feature with which a node starts, unless it has
+    /// `unstable.feature.versions.enable` (`Feature.latestProduction`).
+    pub(crate) fn stable_level(self, feature: Feature) -> Option<i16> {
+        match (feature, self.name()) {
+            (Feature::TransactionVersion, "3.9") | (Feature::StreamsVersion, "4.1") => Some(0),
+            _ => self.highest_level(feature),
+        }
     }
 
     /// Returns the level that the release's own formatter gives a feature.
     pub fn default_level(self, feature: Feature, version: MetadataVersion) -> Option<i16> {
-        Some(
-            feature
-                .default_level(version)
-                .min(self.highest_level(feature)?),
-        )
+        let highest = self.highest_level(feature)?;
+        Some(match (feature, self.name()) {
+            // 3.9 ties the level to its first unstable version. 4.0 moved it to 4.0-IV2.
+            (Feature::TransactionVersion, "3.9") if version > self.stable => highest,
+            _ => feature.default_level(version).min(highest),
+        })
     }
 }

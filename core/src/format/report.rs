@@ -198,6 +198,14 @@ pub struct Refusal {
     pub error: Failure,
 }
 
+impl Remark {
+    /// Creates a remark.
+    #[doc(hidden)]
+    pub const fn new(code: Code, message: String) -> Self {
+        Self { code, message }
+    }
+}
+
 impl Refusal {
     /// Creates a refusal for this reason.
     pub const fn new(error: Failure) -> Self {

@@ -7,11 +7,12 @@ use alloc::vec::Vec;
 use super::error::FormatError;
 use super::restored;
 use crate::features::{
-    self, Feature, FeatureError, FeatureSettings, FinalizedFeatures, MetadataVersion, QuorumKind,
+    self, Feature, FeatureError, FeatureSettings, FinalizedFeatures, KafkaRelease, MetadataVersion,
+    QuorumKind,
 };
 use crate::ids::{DirectoryId, GivenClusterId, InvalidDirectoryId, NodeId};
 use crate::layout::{DirectoryKind, Layout};
-use crate::log_directories::directory_set;
+use crate::log_directories::{Nesting, Outer, directory_set};
 use crate::ordered;
 use crate::records::{FeatureLevel, MetadataRecord, ScramMechanism};
 use crate::seed::{AclSpecification, ScramSpecification};
@@ -51,6 +52,9 @@ pub struct Settings {
     pub ignore_formatted: bool,
     /// The layout of the metadata log directory.
     pub layout: Layout,
+    /// True if the node is known to be only a controller. Its log directories may then be nested.
+    #[doc(hidden)]
+    pub is_only_controller: bool,
     /// True for the policy of `kafka-storage`: the cluster id is kept as typed, and a directory with
     /// foreign entries is formatted too.
     #[doc(hidden)]
@@ -112,6 +116,7 @@ impl Settings {
             unrecorded_controller_listener: None,
             ignore_formatted: false,
             layout: Layout::default(),
+            is_only_controller: false,
             like_kafka_storage: false,
         }
     }
@@ -121,6 +126,37 @@ impl Settings {
         self.controller_listener_name.clone().unwrap_or_default()
     }
 
+    /// Returns the nested log directories with which a node starts. krabka's boot accepts none.
+    fn nesting(&self) -> Nesting {
+        if self.layout != Layout::Kafka {
+            return Nesting::default();
+        }
+        let metadata = self.metadata_log_directory.as_ref();
+        let is_apart =
+            metadata.is_some_and(|path| !path.is_empty() && !self.log_directories.contains(path));
+        Nesting {
+            outer: Outer::of_kafka(!self.is_only_controller, !is_apart),
+            keeps_formatted: self.ignore_formatted,
+        }
+    }
+
+    /// Replaces a release that is later than the known ones, if the run may find it written already.
+    /// Returns the error for a run that has to write it.
+    fn defer_later_release(&mut self) -> Option<FeatureError> {
+        let given = self.features.release.as_deref()?;
+        let may_restart = self.layout == Layout::Kafka && self.ignore_formatted;
+        if !may_restart || !KafkaRelease::is_later(given) {
+            return None;
+        }
+        match features::resolve_for_kafka(&self.features, self.quorum.kind()) {
+            Err(error @ FeatureError::UnknownRelease { .. }) => {
+                self.features.release = Some(KafkaRelease::LATEST.name().into());
+                Some(error)
+            }
+            _ => None,
+        }
+    }
+
     /// Checks the settings, in the order of docs/CLI.md: the release and the features, the voter
     /// set, the directory id. Then checks that there is a log directory.
     ///
@@ -128,13 +164,14 @@ impl Settings {
     /// The first [`FormatError::Feature`], [`FormatError::ReleaseRequired`],
     /// [`FormatError::InvalidClusterId`], [`FormatError::Voters`], [`FormatError::InvalidDirectoryId`],
     /// [`FormatError::VoterDirectoryId`] or [`FormatError::NoLogDirectory`].
-    pub fn check(self) -> Result<Request, FormatError> {
+    pub fn check(mut self) -> Result<Request, FormatError> {
         if self.layout == Layout::Krabka
             && let Some(given) = &self.cluster_id
             && let Some(error) = given.as_mere_text()
         {
             return Err(FormatError::InvalidClusterId(error));
         }
+        let (nesting, later_release) = (self.nesting(), self.defer_later_release());
         let (quorum_kind, asked_features) = (self.quorum.kind(), self.features.asked());
         let features = resolve_features(&self.features, quorum_kind, self.layout)?;
         let listener_name = self.listener_name();
@@ -158,11 +195,13 @@ impl Settings {
         );
         let request = Request {
             log_directories: directory_set(self.metadata_log_directory, self.log_directories),
+            nesting,
             node_id: self.node_id,
             cluster_id: self.cluster_id,
             directory_id: self.directory_id,
             features,
             asked_features,
+            later_release,
             feature_settings: self.features,
             quorum_kind,
             quorum,
@@ -312,12 +351,16 @@ impl Seed {
 #[derive(Debug, Clone)]
 pub struct Request {
     pub(super) log_directories: Vec<String>,
+    pub(crate) nesting: Nesting,
     pub(super) node_id: NodeId,
     pub(super) cluster_id: Option<GivenClusterId>,
     pub(super) directory_id: Option<DirectoryId>,
     pub(super) features: FinalizedFeatures,
     /// The features whose level was requested.
     pub(super) asked_features: BTreeSet<Feature>,
+    /// The refusal of a release that is later than the known ones. It does not hold if the metadata
+    /// log directory is formatted: a start script runs the same command after an upgrade.
+    pub(crate) later_release: Option<FeatureError>,
     /// The features as the settings have them, without the levels of the seed.
     pub(super) feature_settings: FeatureSettings,
     pub(super) quorum_kind: QuorumKind,

@@ -13,8 +13,8 @@ use crate::filesystem::{Durability, Filesystem};
 use crate::ids::Entropy;
 use crate::layout::Layout;
 use crate::log_directories::{
-    EnsembleError, Journal, Progress, Survey, SurveyError, Unreadable, Walk, confirm, observe,
-    observe_unmarked, rehearse,
+    Adoption, EnsembleError, Journal, Outer, Progress, Survey, SurveyError, Unreadable, Walk,
+    confirm, observe_nested, observe_unmarked_nested, rehearse,
 };
 use crate::node::{Depth, NodeFacts};
 use crate::rules::partitions::removal;
@@ -100,10 +100,11 @@ pub fn check_outside(
     for note in &options.notes {
         tell(Event::Note(note));
     }
-    let mut observed = observe_unmarked(
+    let mut observed = observe_unmarked_nested(
         platform.filesystem(),
         request.log_directories(),
         request.layout(),
+        request.nesting,
     );
     let is_free = |survey: &mut Survey| {
         let broker = survey.foreign().and_then(|foreign| foreign.in_use);
@@ -188,13 +189,16 @@ impl<'a> Run<'a> {
 
     fn observe(&self, platform: &dyn Platform) -> Result<Survey, SurveyError> {
         let request = self.request;
-        let mut survey = observe(
+        let mut survey = observe_nested(
             platform.filesystem(),
             request.log_directories(),
             request.layout(),
+            request.nesting,
         )?;
         if request.like_kafka_storage {
-            survey.adopt_foreign();
+            survey.adopt_foreign(Adoption::All);
+        } else if request.nesting.outer != Outer::None {
+            survey.adopt_foreign(Adoption::AroundLogDirectories);
         }
         Ok(survey)
     }

@@ -5,6 +5,7 @@
 
 mod metadata;
 
+use alloc::format;
 use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 
@@ -17,10 +18,13 @@ use crate::format::{Remark, SCHEMA};
 use crate::ids::DirectoryId;
 use crate::json::encoded;
 use crate::layout::Layout;
-use crate::log_directories::{DirectoryState, SurveyError, observe};
+use crate::log_directories::{
+    DirectoryState, Nesting, Outer, SurveyError, observe, observe_nested,
+};
 use crate::meta_properties::MetaProperties;
 use crate::node::{Depth, DirectoryFacts, NodeFacts};
 use crate::rules::{Consequence, agreement, bootstrap, identity, partitions, placement};
+use crate::shown::Shown;
 
 pub use metadata::MetadataInfo;
 
@@ -115,6 +119,21 @@ impl Info {
                 info.add_node(&NodeFacts::of(directories));
             }
             Err(error) => {
+                if matches!(error, SurveyError::Nested { .. })
+                    && let Some(node) = nested_node_of_kafka(filesystem, paths)
+                {
+                    info.add_node(&node);
+                    info.notes.push(Remark {
+                        code: Code::InsideLogDirectory,
+                        message: format!(
+                            "{} lies inside another log directory. A Kafka broker does not start \
+                             if the outer one is among its log.dirs.",
+                            Shown(error.path())
+                        ),
+                    });
+                    info.exit_code = info.result.exit_code();
+                    return info;
+                }
                 let result = match &error {
                     SurveyError::Unreachable(_) => InfoResult::Unreadable,
                     _ => InfoResult::Inconsistent,
@@ -167,6 +186,20 @@ impl Info {
             }
         }
     }
+}
+
+/// Returns the facts of a node of Apache Kafka whose nested log directories are formatted. Only its
+/// configuration shows whether it starts.
+fn nested_node_of_kafka(filesystem: &dyn Filesystem, paths: &[String]) -> Option<NodeFacts> {
+    let nesting = Nesting {
+        outer: Outer::None,
+        keeps_formatted: true,
+    };
+    let survey = observe_nested(filesystem, paths, Layout::Kafka, nesting).ok()?;
+    let node = NodeFacts::of(NodeFacts::observe(&survey, Depth::Copies).directories);
+    let is_formatted = survey.formatted().count() == survey.directories.len();
+    let is_of_krabka = node.directories.first()?.layout == Some(Layout::Krabka);
+    (is_formatted && !is_of_krabka).then_some(node)
 }
 
 impl InfoResult {

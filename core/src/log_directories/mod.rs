@@ -22,12 +22,12 @@ pub use ensemble::EnsembleError;
 pub use progress::{Journal, Progress};
 pub use steps::{Place, PlaceOrigin, Step};
 pub(crate) use steps::{Steps, Way};
+pub(crate) use survey::{
+    Adoption, Kept, MOST_ENTRIES, Nesting, Outer, directory_set, observe_nested, observe_paths,
+    observe_unmarked_nested, refuse_nested_paths, refuse_unreachable, state_of, unmarked_state,
+};
 pub use survey::{
     BrokerData, DirectoryState, EnclosingLogDirectory, ForeignDirectory, Leftovers, LogRemedy,
     MisplacedLog, State, Survey, SurveyError, SurveyedDirectory, Unreadable, observe,
     observe_unmarked,
-};
-pub(crate) use survey::{
-    Kept, MOST_ENTRIES, directory_set, observe_paths, refuse_nested_paths, refuse_unreachable,
-    state_of, unmarked_state,
 };

@@ -179,6 +179,12 @@ impl Steps {
         let place = self.once((identity, Vec::new()), |steps| {
             steps.surveyed(index, opened)
         });
+        // The way to a log directory inside this one may have begun here too.
+        if opened.missing.is_empty()
+            && let Some(origin) = self.places.get_mut(place.0)
+        {
+            (origin.role, origin.handle) = (Role::LogDirectory, Handle::Surveyed(index));
+        }
         Way {
             place,
             identity,
@@ -217,13 +223,15 @@ impl Steps {
         };
         way.place = self.once((way.identity, below.to_vec()), |steps| {
             steps.create_directory(way.place, name);
-            if below != missing {
-                return steps.below(way.place, name, Role::Above);
-            }
-            let directory = steps.below(way.place, name, Role::LogDirectory);
-            steps.lock(directory);
-            directory
+            steps.below(way.place, name, Role::Above)
         });
+        // The way to a log directory inside this one may have created the place.
+        if below == missing
+            && let Some(origin) = self.places.get_mut(way.place.0)
+        {
+            origin.role = Role::LogDirectory;
+            self.lock(way.place);
+        }
     }
 
     /// Syncs the parent of the first directory on the way, if both are on the same file system.

@@ -20,6 +20,7 @@ mod metadata_log;
 mod output;
 mod releases;
 mod rerun;
+mod restarts;
 mod states;
 mod support;
 
@@ -41,6 +42,7 @@ fn main() -> ExitCode {
         output::cases,
         releases::cases,
         rerun::cases,
+        restarts::cases,
         states::cases,
     ]
     .into_iter()

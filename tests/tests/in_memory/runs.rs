@@ -97,7 +97,8 @@ pub(crate) fn all() -> Vec<Run> {
     runs
 }
 
-/// Returns [`all`], and runs with the policy of `kafka-storage`, which their names select.
+/// Returns [`all`], a nested run, and runs with the policy of `kafka-storage`, which their names
+/// select.
 pub(crate) fn of_both_programs() -> Vec<Run> {
     let foreign = run(
         "kafka-storage, beside foreign entries",
@@ -121,7 +122,20 @@ pub(crate) fn of_both_programs() -> Vec<Run> {
         leftovers: &["/d1/bootstrap.checkpoint", "/d1/meta.properties.tmp"],
         ..foreign
     };
-    all().into_iter().chain([foreign, left]).collect()
+    let nested = run(
+        "a log directory inside the metadata log directory",
+        disk,
+        &[
+            "--metadata-log-dir=/d1",
+            "--log-dir=/d1/in",
+            "--kafka-layout",
+            "-r4.1",
+            "-I",
+            VOTERS,
+        ],
+        &["/d1", "/d1/in"],
+    );
+    all().into_iter().chain([foreign, left, nested]).collect()
 }
 
 fn run(

@@ -109,7 +109,7 @@ fn resolve_up_to(
     }
     let mut levels = without_repeats(given)?;
     if let Some(kafka) = settings.kafka {
-        hold_to(kafka, metadata_version, &mut levels)?;
+        hold_to(kafka, metadata_version, settings.unstable, &mut levels)?;
     }
     let kraft_version = kraft_version(levels.get(&Feature::KRaftVersion).copied(), quorum)?;
     levels.insert(Feature::KRaftVersion, kraft_version);
@@ -122,6 +122,7 @@ fn resolve_up_to(
 fn hold_to(
     kafka: super::KafkaRelease,
     version: MetadataVersion,
+    unstable: bool,
     levels: &mut BTreeMap<Feature, i16>,
 ) -> Result<(), FeatureError> {
     for feature in Feature::BY_NAME
@@ -129,7 +130,12 @@ fn hold_to(
         .copied()
         .filter(|one| one.is_listed_by_kafka())
     {
-        match (levels.get(&feature).copied(), kafka.highest_level(feature)) {
+        let highest = if unstable {
+            kafka.highest_level(feature)
+        } else {
+            kafka.stable_level(feature)
+        };
+        match (levels.get(&feature).copied(), highest) {
             _ if feature == Feature::KRaftVersion => {}
             (Some(_), None) => {
                 return Err(FeatureError::UnsupportedFeature {
@@ -140,11 +146,10 @@ fn hold_to(
                 return Err(FeatureError::UnknownLevel { feature, level });
             }
             (Some(_), _) => {}
-            (None, _) => levels.extend(
-                kafka
-                    .default_level(feature, version)
-                    .map(|level| (feature, level)),
-            ),
+            // An unstable version may have defaults for features that the release lacks.
+            (None, _) => {
+                levels.insert(feature, kafka.default_level(feature, version).unwrap_or(0));
+            }
         }
     }
     Ok(())

@@ -1,8 +1,9 @@
 //! The notes that need the survey and the plan.
 
+use alloc::format;
 use alloc::vec::Vec;
 
-use super::{Note, cluster_id, differences};
+use super::{Note, cluster_id, differences, later_kafka};
 use crate::Code;
 use crate::format::plan::Plan;
 use crate::format::request::{Quorum, Request};
@@ -11,6 +12,7 @@ use crate::log_directories::Survey;
 use crate::node::{Depth, NodeFacts};
 use crate::rules::partitions::{self, NewLog};
 use crate::rules::{Consequence, Finding, bootstrap, placement};
+use crate::shown::Shown;
 
 /// Returns the notes on a plan for these directories, in the order in which they are
 /// printed. Reads files of a formatted metadata log directory.
@@ -30,6 +32,10 @@ pub fn notes_on_plan(request: &Request, survey: &Survey, plan: &Plan) -> Vec<Not
     }
     notes.extend(inside_log_directories(survey, plan));
     notes.extend(not_looked_at(plan));
+    notes.extend(markers_not_read(survey));
+    if plan.formats_metadata() {
+        notes.extend(later_kafka::on_levels(request));
+    }
     notes.extend(placement::kept(survey).map(Note::Finding));
     notes.extend(differences::on_differences(request, &node));
     let has_log = survey
@@ -87,6 +93,20 @@ fn directories_spelled_twice(survey: &Survey) -> impl Iterator<Item = Note> {
             first: directory.path.clone(),
             second: directory.second_spelling.clone()?,
         })
+    })
+}
+
+/// Returns a note for each directory that is left as it is, although its `meta.properties` is a
+/// symbolic link.
+fn markers_not_read(survey: &Survey) -> impl Iterator<Item = Note> {
+    let linked = survey.directories.iter();
+    let linked = linked.filter(|directory| directory.has_linked_marker());
+    linked.map(|directory| {
+        let text = format!(
+            "{} has a meta.properties that is a symbolic link, so its ids are not checked.",
+            Shown(&directory.path)
+        );
+        Note::Finding(Consequence::Note.of(Code::NotLookedAt, text))
     })
 }
 

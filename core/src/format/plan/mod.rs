@@ -27,7 +27,8 @@ use alloc::vec::Vec;
 use super::error::FormatError;
 use super::request::{Request, Seed};
 use crate::ids::{Entropy, EntropyError, Uuid};
-use crate::log_directories::{State, Survey};
+use crate::layout::Layout;
+use crate::log_directories::{State, Survey, SurveyedDirectory};
 use crate::records::{AccessControlEntry, MetadataRecord};
 use crate::rules::identity;
 
@@ -51,7 +52,8 @@ pub fn plan(
     entropy: &mut dyn Entropy,
     now_ms: i64,
 ) -> Result<Plan, FormatError> {
-    refuse_foreign(survey)?;
+    refuse_later_release(request, survey)?;
+    refuse_foreign(request, survey)?;
     if let Some((path, _)) = survey.unreadable_metadata() {
         return Err(FormatError::MetadataLogDirectory { path });
     }
@@ -109,7 +111,28 @@ fn keep_equal_entries_once(records: &mut Vec<MetadataRecord>) {
     });
 }
 
-fn refuse_foreign(survey: &Survey) -> Result<(), FormatError> {
+fn is_marked(directory: &SurveyedDirectory) -> bool {
+    matches!(directory.state, State::Formatted(_)) || directory.has_linked_marker()
+}
+
+/// Refuses a release whose levels are not known, if the run would have to write them.
+fn refuse_later_release(request: &Request, survey: &Survey) -> Result<(), FormatError> {
+    match &request.later_release {
+        Some(error) if !survey.directories.first().is_some_and(is_marked) => {
+            Err(error.clone().into())
+        }
+        _ => Ok(()),
+    }
+}
+
+/// Refuses a foreign directory. Kafka reads a `meta.properties` through a symbolic link, so its
+/// node may be running. A run that has nothing to format leaves such a directory as it is.
+fn refuse_foreign(request: &Request, survey: &Survey) -> Result<(), FormatError> {
+    let knows_cluster = request.cluster_id.is_some() || survey.formatted().next().is_some();
+    let is_restart = request.layout == Layout::Kafka && request.ignore_formatted && knows_cluster;
+    if is_restart && survey.directories.iter().all(is_marked) {
+        return Ok(());
+    }
     survey
         .foreign()
         .map_or(Ok(()), |foreign| Err(foreign.into()))

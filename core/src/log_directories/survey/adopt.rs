@@ -1,11 +1,11 @@
-//! The policy of `kafka-storage`: a directory with foreign entries is formatted too. No foreign
-//! entry is changed.
+//! The directories that are formatted although they have foreign entries. No foreign entry is
+//! changed.
 
 use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::{Leftovers, State, Survey, SurveyedDirectory};
-use crate::filesystem::{Directory, EntryKind, Fault};
+use crate::filesystem::{Directory, Entry, EntryKind, Fault, components};
 use crate::layout::{
     BOOTSTRAP_CHECKPOINT, METADATA_PARTITION, ZERO_CHECKPOINT, is_unfinished_zero_checkpoint,
 };
@@ -23,23 +23,58 @@ pub(crate) enum Kept {
     MetadataLog,
 }
 
+/// The foreign directories that a run formats too.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Adoption {
+    /// All, as `kafka-storage` does.
+    All,
+    /// Those whose foreign entries only lead to other log directories of the node. An interrupted
+    /// run may have created these entries (INV-2).
+    AroundLogDirectories,
+}
+
 impl Survey {
     /// Lets the run format foreign directories, as far as it can without changing their entries.
-    pub(crate) fn adopt_foreign(&mut self) {
-        self.adopts_foreign = true;
-        for (index, directory) in self.directories.iter_mut().enumerate() {
-            directory.adopt(index == 0);
+    pub(crate) fn adopt_foreign(&mut self, adoption: Adoption) {
+        self.adoption = Some(adoption);
+        let directories = self.directories.iter();
+        let around: Vec<bool> = directories.map(|outer| self.is_around(outer)).collect();
+        for (index, (directory, is_around)) in self.directories.iter_mut().zip(around).enumerate() {
+            if is_around || adoption == Adoption::All {
+                directory.adopt(index == 0, is_around);
+            }
         }
+    }
+
+    /// Returns whether a directory is foreign only because other log directories are inside it.
+    fn is_around(&self, outer: &SurveyedDirectory) -> bool {
+        let State::Foreign { entries, more } = &outer.state else {
+            return false;
+        };
+        let leads_to_log_directory = |entry: &Entry| {
+            let mut way = components(&outer.path);
+            way.push(&entry.name);
+            let mut paths = self.directories.iter().map(|inner| &inner.path);
+            entry.kind == EntryKind::Directory
+                && paths.any(|path| {
+                    path.starts_with('/') == outer.path.starts_with('/')
+                        && components(path).starts_with(&way)
+                })
+        };
+        !more && entries.iter().all(leads_to_log_directory)
     }
 }
 
 impl SurveyedDirectory {
-    fn adopt(&mut self, is_metadata: bool) {
+    fn adopt(&mut self, is_metadata: bool, is_around: bool) {
         if let (State::Foreign { .. }, None, Some((_, opened))) =
             (&self.state, &self.in_use, &self.opened)
             && let Ok(Some((kept, leftovers))) = room(opened.directory.as_ref(), is_metadata)
         {
-            self.kept = Some(kept);
+            self.kept = match kept {
+                Kept::Entries if is_around => None,
+                kept => Some(kept),
+            };
             self.state = if leftovers == Leftovers::default() {
                 State::Empty
             } else {

@@ -29,14 +29,15 @@ mod misplaced;
 mod nesting;
 mod unmarked;
 
-pub(crate) use adopt::Kept;
+pub(crate) use adopt::{Adoption, Kept};
 pub use broker_data::BrokerData;
 pub use directory_state::DirectoryState;
 pub use enclosing::EnclosingLogDirectory;
 pub use error::{ForeignDirectory, SurveyError};
 pub use misplaced::{LogRemedy, MisplacedLog};
-pub(crate) use nesting::refuse_nested_paths;
+pub(crate) use nesting::{Nesting, Outer, refuse_nested_paths};
 pub use unmarked::observe_unmarked;
+pub(crate) use unmarked::observe_unmarked_nested;
 
 /// The maximum number of entries that are read from a directory. An unfinished run leaves only a
 /// few entries, so a directory with this many entries is foreign in any case.
@@ -51,8 +52,8 @@ pub struct Survey {
     /// The layout of the run. It decides which unfinished files the run removes, and whether
     /// `meta.properties` is judged as krabka or as Kafka judges it.
     pub(crate) layout: Layout,
-    /// True if the run formats foreign directories too.
-    adopts_foreign: bool,
+    /// The foreign directories that the run formats too.
+    adoption: Option<Adoption>,
 }
 
 /// A log directory and its state.
@@ -160,7 +161,7 @@ impl Survey {
         Self {
             directories: found.map(|found| classify(found, layout)).collect(),
             layout,
-            adopts_foreign: false,
+            adoption: None,
         }
     }
 
@@ -220,8 +221,8 @@ impl Survey {
             .iter_mut()
             .try_for_each(|directory| directory.claim(layout))?;
         refuse_unreachable(self)?;
-        if self.adopts_foreign {
-            self.adopt_foreign();
+        if let Some(adoption) = self.adoption {
+            self.adopt_foreign(adoption);
         }
         self.look_for_leftovers();
         Ok(())
@@ -278,6 +279,13 @@ impl Survey {
 }
 
 impl SurveyedDirectory {
+    /// Returns whether `meta.properties` is a symbolic link. No other entry with this name is
+    /// foreign.
+    pub(crate) fn has_linked_marker(&self) -> bool {
+        let is_marker = |entry: &Entry| entry.name == meta_properties::FILE_NAME;
+        matches!(&self.state, State::Foreign { entries, .. } if entries.iter().any(is_marker))
+    }
+
     /// Returns the handle of a directory that exists and that the run may change.
     fn to_be_taken(&self) -> Option<&Opened> {
         match (&self.state, &self.opened) {
@@ -355,7 +363,20 @@ pub fn observe(
     paths: &[String],
     layout: Layout,
 ) -> Result<Survey, SurveyError> {
-    let mut survey = observe_paths(filesystem, paths, layout)?;
+    observe_nested(filesystem, paths, layout, Nesting::default())
+}
+
+/// Surveys log directories as [`observe`] does, but accepts some that are inside others.
+///
+/// # Errors
+/// The same as [`observe`].
+pub(crate) fn observe_nested(
+    filesystem: &dyn Filesystem,
+    paths: &[String],
+    layout: Layout,
+    nesting: Nesting,
+) -> Result<Survey, SurveyError> {
+    let mut survey = observe_paths(filesystem, paths, layout, nesting)?;
     survey
         .directories
         .iter_mut()
@@ -372,9 +393,10 @@ pub(crate) fn observe_paths(
     filesystem: &dyn Filesystem,
     paths: &[String],
     layout: Layout,
+    nesting: Nesting,
 ) -> Result<Survey, SurveyError> {
     let found = open_each_once(filesystem, paths);
-    nesting::check(&found)?;
+    nesting::check(&found, nesting)?;
     let survey = Survey::of(found.into_iter(), layout);
     refuse_unreachable(&survey)?;
     Ok(survey)
@@ -413,6 +435,14 @@ impl Found {
             second_spelling: None,
             opened,
         }
+    }
+
+    /// Returns whether the directory has an entry `meta.properties`.
+    fn is_marked(&self) -> bool {
+        self.opened.as_ref().is_ok_and(|(_, opened)| {
+            let marker = opened.directory.lookup(meta_properties::FILE_NAME);
+            opened.missing.is_empty() && matches!(marker, Ok(Some(_)))
+        })
     }
 
     /// Returns a key that is the same for all paths to one directory. The key has the identity of

@@ -1,5 +1,4 @@
-//! The check that no log directory is inside another. Kafka's broker starts with a log directory
-//! inside another one in only one case (docs/DIVERGENCES.md).
+//! The check that no log directory is inside another, unless the node starts so.
 //!
 //! There may be thousands of directories, so they are not compared in pairs. Instead, the ancestors
 //! of each directory are looked up among the other log directories.
@@ -16,41 +15,105 @@ use crate::ordered;
 /// The position of a log directory in the list of all given log directories.
 type Number = usize;
 
+/// The log directories that may contain other log directories. Kafka's `LogManager` takes each
+/// subdirectory of `log.dirs` for a partition, and stops if its name is not that of one.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub(crate) enum Outer {
+    /// None, since each may hold partitions.
+    #[default]
+    None,
+    /// The metadata log directory, which is not among `log.dirs`.
+    Metadata,
+    /// All, since the node is only a controller, and has no `LogManager`.
+    All,
+}
+
+impl Outer {
+    /// Returns the directories of a node of Apache Kafka that hold no partitions.
+    pub(crate) const fn of_kafka(is_broker: bool, metadata_holds_partitions: bool) -> Self {
+        match (is_broker, metadata_holds_partitions) {
+            (false, _) => Self::All,
+            (true, false) => Self::Metadata,
+            (true, true) => Self::None,
+        }
+    }
+}
+
+/// The nested log directories that are accepted. By default, none are.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub(crate) struct Nesting {
+    pub(crate) outer: Outer,
+    /// True if a formatted directory may be inside any other. Its node may be running.
+    pub(crate) keeps_formatted: bool,
+}
+
 /// A log directory to be checked.
 struct Given<'a> {
     path: &'a str,
     /// The directory or its nearest existing ancestor, if it was opened.
     opened: Option<&'a (Identity, Opened)>,
+    /// True if the directory may be inside any other.
+    is_exempt: bool,
 }
 
-/// Checks that no directory is inside another.
+/// Checks that no directory is inside another, unless `nesting` accepts that.
 ///
 /// # Errors
 /// [`SurveyError::Nested`], for the first log directory that contains another log directory.
-pub(super) fn check(found: &[Found]) -> Result<(), SurveyError> {
-    check_all(found.iter().map(|found| Given {
+pub(super) fn check(found: &[Found], nesting: Nesting) -> Result<(), SurveyError> {
+    let given = found.iter().map(|found| Given {
         path: &found.path,
         opened: found.opened.as_ref().ok(),
-    }))
+        is_exempt: nesting.keeps_formatted && found.is_marked(),
+    });
+    // The second spelling of the metadata log directory is among `log.dirs`.
+    let is_listed = found
+        .first()
+        .is_some_and(|metadata| metadata.second_spelling.is_some());
+    match nesting.outer {
+        Outer::Metadata if is_listed => check_except(Outer::None, given.collect()),
+        outer => check_except(outer, given.collect()),
+    }
 }
 
-/// Checks that no path is inside another. Opens no directory, so it does not find a directory that
-/// is inside another because of a symbolic link.
+/// Checks the paths as [`check`] does. Opens no directory, so it does not find a directory that is
+/// inside another because of a symbolic link.
 ///
 /// # Errors
 /// The same as [`check`].
-pub(crate) fn refuse_nested_paths(paths: &[String]) -> Result<(), SurveyError> {
-    check_all(paths.iter().map(|path| Given { path, opened: None }))
+pub(crate) fn refuse_nested_paths(paths: &[String], outer: Outer) -> Result<(), SurveyError> {
+    let given = paths.iter().map(|path| Given {
+        path,
+        opened: None,
+        is_exempt: false,
+    });
+    check_except(outer, given.collect())
 }
 
-fn check_all<'a>(given: impl Iterator<Item = Given<'a>>) -> Result<(), SurveyError> {
-    let given: Vec<Given> = given.collect();
+fn check_except(outer: Outer, mut given: Vec<Given<'_>>) -> Result<(), SurveyError> {
+    match outer {
+        Outer::All => return Ok(()),
+        Outer::None => {}
+        // The data directories are compared with each other. Then only the place of the metadata
+        // log directory is left to check.
+        Outer::Metadata => {
+            check_all(given.get(1..).unwrap_or_default())?;
+            for data in given.iter_mut().skip(1) {
+                data.is_exempt = true;
+            }
+        }
+    }
+    check_all(&given)
+}
+
+fn check_all(given: &[Given<'_>]) -> Result<(), SurveyError> {
     let names: Vec<Option<Name>> = given.iter().map(|given| Name::of(given.path)).collect();
-    let by_identity = by_identity(&given);
+    let by_identity = by_identity(given);
     let by_name = above_by_name(&names);
     let first = given
         .iter()
         .zip(0..)
+        .filter(|(inner, _)| !inner.is_exempt)
         .filter_map(|(inner, number)| {
             let above = above_by_identity(inner, &by_identity);
             let above = above.into_iter().chain(by_name.get(&number).copied());
@@ -94,7 +157,7 @@ fn above_by_identity(inner: &Given<'_>, by_identity: &ByIdentity<'_>) -> Option<
 /// Returns each log directory whose path begins with the path of another one, with the first of
 /// these others.
 fn above_by_name(names: &[Option<Name<'_>>]) -> BTreeMap<Number, Number> {
-    struct Outer<'a> {
+    struct Prefix<'a> {
         name: &'a Name<'a>,
         number: Number,
         above: Option<Number>,
@@ -106,7 +169,7 @@ fn above_by_name(names: &[Option<Name<'_>>]) -> BTreeMap<Number, Number> {
     ordered::sort_by(&mut numbered, Ord::cmp);
     let mut found = BTreeMap::new();
     // The paths with which the current path begins, the shortest first.
-    let mut outers: Vec<Outer> = Vec::new();
+    let mut outers: Vec<Prefix> = Vec::new();
     for (name, number) in numbered {
         while outers
             .pop_if(|outer| !name.begins_with(outer.name))
@@ -121,7 +184,7 @@ fn above_by_name(names: &[Option<Name<'_>>]) -> BTreeMap<Number, Number> {
         });
         found.extend(above.map(|above| (number, above)));
         if !is_repeated {
-            outers.push(Outer {
+            outers.push(Prefix {
                 name,
                 number,
                 above,
@@ -167,7 +230,7 @@ mod tests {
     /// Returns the outer and the inner directory, if the paths are refused.
     fn nested(paths: &str) -> Option<(String, String)> {
         let paths: Vec<String> = paths.split(' ').map(str::to_owned).collect();
-        match refuse_nested_paths(&paths) {
+        match refuse_nested_paths(&paths, Outer::None) {
             Err(SurveyError::Nested { inner, outer }) => Some((outer, inner)),
             other => {
                 assert_eq!(other, Ok(()));

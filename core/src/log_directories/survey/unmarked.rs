@@ -3,11 +3,10 @@
 
 use crate::filesystem::Filesystem;
 use crate::layout::Layout;
-use crate::meta_properties;
 use alloc::string::String;
 
 use super::error::SurveyError;
-use super::{Found, Survey, SurveyedDirectory, nesting, open_each_once, refuse_unreachable};
+use super::{Nesting, Survey, SurveyedDirectory, nesting, open_each_once, refuse_unreachable};
 
 /// Surveys log directories as [`observe`](super::observe) does, but leaves out the directories that
 /// have a `meta.properties`. So no such file is parsed, unless it appears during the survey.
@@ -19,9 +18,22 @@ pub fn observe_unmarked(
     paths: &[String],
     layout: Layout,
 ) -> Result<Survey, SurveyError> {
+    observe_unmarked_nested(filesystem, paths, layout, Nesting::default())
+}
+
+/// Surveys log directories as [`observe_unmarked`] does, but accepts some that are inside others.
+///
+/// # Errors
+/// The same as [`observe_unmarked`].
+pub(crate) fn observe_unmarked_nested(
+    filesystem: &dyn Filesystem,
+    paths: &[String],
+    layout: Layout,
+    nesting: Nesting,
+) -> Result<Survey, SurveyError> {
     let found = open_each_once(filesystem, paths);
-    nesting::check(&found)?;
-    let unmarked = found.into_iter().filter(|found| !is_marked(found));
+    nesting::check(&found, nesting)?;
+    let unmarked = found.into_iter().filter(|found| !found.is_marked());
     let mut survey = Survey::of(unmarked, layout);
     refuse_unreachable(&survey)?;
     survey
@@ -29,11 +41,4 @@ pub fn observe_unmarked(
         .iter_mut()
         .for_each(SurveyedDirectory::look_for_a_broker);
     Ok(survey)
-}
-
-fn is_marked(found: &Found) -> bool {
-    found.opened.as_ref().is_ok_and(|(_, opened)| {
-        let marker = opened.directory.lookup(meta_properties::FILE_NAME);
-        opened.missing.is_empty() && matches!(marker, Ok(Some(_)))
-    })
 }

@@ -79,6 +79,10 @@ impl<'a> Asked<'a> {
             // The quorum mode decides the level of kraft.version.
             features: features
                 .filter(|feature| *feature != Feature::KRaftVersion)
+                // The level of a later release is not known.
+                .filter(|feature| {
+                    *feature != Feature::MetadataVersion || request.later_release.is_none()
+                })
                 .collect(),
             seed: request.seed(),
         }

@@ -1,0 +1,128 @@
+//! The rows of docs/DIVERGENCES.md about what a node of Apache Kafka runs with: nested directories, a
+//! linked `meta.properties`, and a release that is later than the known ones.
+
+use std::fs;
+use std::os::unix::fs::symlink;
+
+use krabka_format_tests::forms::Run;
+use krabka_format_tests::suite::{Context, Suite};
+
+use crate::support::{ALL_FORMATTED, CLUSTER};
+
+const INSIDE_METADATA: &str = "-r 4.1 --metadata-log-dir m --log-dir m/in";
+
+pub(crate) fn cases(suite: Suite) -> Suite {
+    suite
+        .case(
+            "log_directories_inside_only_a_metadata_log_directory_are_formatted",
+            |context| {
+                assert_formats_inside(context);
+            },
+        )
+        .case(
+            "log_directories_inside_an_empty_one_are_formatted",
+            |context| {
+                context.create("m");
+                assert_formats_inside(context);
+            },
+        )
+        .case("log_directories_inside_may_exist_already", |context| {
+            context.create("m/in");
+            assert_formats_inside(context);
+        })
+        .case(
+            "log_directories_inside_those_of_a_broker_are_refused",
+            |context| {
+                let before = context.tree();
+                for flags in [
+                    "--log-dir m,m/in",
+                    "--metadata-log-dir m --log-dir m/,m/in",
+                    "--metadata-log-dir m/in --log-dir m",
+                    "--metadata-log-dir m --log-dir m/in,m/in/deeper",
+                ] {
+                    let run = for_kafka(context, &format!("-g -r 4.1 {flags}"));
+                    run.assert_code(3)
+                        .assert_stderr_contains("lies inside log directory");
+                    context.assert_unchanged(&before);
+                }
+            },
+        )
+        .case("log_directories_inside_excuse_no_other_entry", |context| {
+            context.create("m/other");
+            let run = for_kafka(context, INSIDE_METADATA);
+            run.assert_code(3).assert_stderr_contains("it holds other");
+        })
+        .case(
+            "log_directories_inside_any_other_stay_if_they_are_formatted",
+            |context| {
+                for_kafka(context, "-r 4.1 --log-dir d").assert_code(0);
+                for_kafka(context, "-r 4.1 --log-dir d/m").assert_code(0);
+                assert_restarts(context, "-r 4.1 --metadata-log-dir d/m --log-dir d");
+            },
+        )
+        .case("kafka_disks_keep_a_linked_marker", |context| {
+            for_kafka(context, "-r 4.1 --log-dir a").assert_code(0);
+            fs::rename(context.path("a/meta.properties"), context.path("marker")).unwrap();
+            symlink("../marker", context.path("a/meta.properties")).unwrap();
+            assert_restarts(context, "-r 4.1 --log-dir a")
+                .assert_stderr_contains("its ids are not checked");
+            for_kafka(context, "-g -r 4.1 --log-dir a,b").assert_code(3);
+        })
+        .case("kafka_disks_restart_with_a_later_release", |context| {
+            let before = context.tree();
+            let run = for_kafka(context, "-g -r 4.5 --log-dir a");
+            run.assert_code(5).assert_stderr_contains("4.4-IV2");
+            context.assert_unchanged(&before);
+            for_kafka(context, "-r 4.1 --log-dir a").assert_code(0);
+            for release in ["4.5", "4.10.1", "5.0-IV1"] {
+                let run = assert_restarts(context, &format!("-r {release} --log-dir a"));
+                assert!(!run.stderr.contains("metadata.version"), "{run}");
+            }
+            for_kafka(context, "-g -r 2.8 --log-dir a").assert_code(5);
+        })
+        .case(
+            "kafka_disks_get_a_note_on_levels_of_a_later_kafka",
+            |context| {
+                // `tests/data/kafka-releases` shows that the tools of these releases refuse the flags.
+                for (flags, text) in [
+                    ("-r 3.6 -N", "Kafka 3.6 does not start with kraft.version=1"),
+                    (
+                        "-r 4.1 -f streams.version=1",
+                        "Kafka 4.1 does not start with streams.version=1",
+                    ),
+                ] {
+                    let run = for_kafka(context, &format!("{flags} --dry-run --log-dir a"));
+                    run.assert_code(0).assert_stderr_contains(text);
+                }
+                let run = for_kafka(
+                    context,
+                    "-r 4.1 -N -f share.version=1 --dry-run --log-dir a",
+                );
+                assert!(!run.assert_code(0).stderr.contains("later Kafka"), "{run}");
+            },
+        )
+}
+
+fn for_kafka(context: &Context, flags: &str) -> Run {
+    let mut arguments = vec!["--kafka-layout", "--node-id", "1", "-t", CLUSTER];
+    arguments.extend(flags.split(' '));
+    context.run(&arguments)
+}
+
+#[track_caller]
+fn assert_restarts(context: &Context, flags: &str) -> Run {
+    let before = context.tree();
+    let run = for_kafka(context, &format!("-g {flags}"));
+    run.assert_code(0).assert_stdout_contains(ALL_FORMATTED);
+    context.assert_unchanged(&before);
+    run
+}
+
+fn assert_formats_inside(context: &Context) {
+    for_kafka(context, INSIDE_METADATA).assert_code(0);
+    for directory in ["m", "m/in"] {
+        assert_eq!(context.meta_properties(directory)["cluster.id"], CLUSTER);
+    }
+    assert_restarts(context, INSIDE_METADATA);
+    context.run(&["info", "m", "m/in"]).assert_code(0);
+}
