@@ -13,6 +13,7 @@
 //! - [`fuzz`] has the checks that must hold for any bytes.
 //! - [`suite`] runs each case in every form of [`forms`].
 //! - [`storage`] runs the program `kafka-storage` from a shell.
+//! - [`releases`] has the recorded answers of that program in each release of Kafka.
 //! - [`tree`] compares real directory trees, time stamps included.
 //! - [`random`] draws reproducible random values.
 //! - [`schema`] checks JSON against the schemas in docs/schema.
@@ -39,6 +40,7 @@ pub mod golden;
 pub mod memory;
 pub mod platform;
 pub mod random;
+pub mod releases;
 pub mod saved;
 pub mod schema;
 pub mod storage;

@@ -89,25 +89,23 @@ impl Home {
 
     /// Runs a script in the folder. Of this process's variables, it has only `PATH`.
     pub fn bash(&self, script: &str) -> Ran {
-        self.bash_with(script, &[])
+        self.output(Command::new("bash").args(["--norc", "-c", script]))
     }
 
     /// Runs the program with these arguments.
     pub fn run(&self, arguments: &[String]) -> Ran {
-        self.bash_with(r#"exec kafka-storage "$@""#, arguments)
+        self.output(Command::new(self.path().join("bin/kafka-storage")).args(arguments))
     }
 
-    fn bash_with(&self, script: &str, arguments: &[String]) -> Ran {
+    fn output(&self, command: &mut Command) -> Ran {
         let path = env::var("PATH").expect("PATH is set");
-        let output = Command::new("bash")
-            .args(["--norc", "-c", script, "bash"])
-            .args(arguments)
+        let output = command
             .current_dir(self.path())
             .env_clear()
             .env("PATH", format!("{}/bin:{path}", self.path().display()))
             .stdin(Stdio::null())
             .output()
-            .expect("bash starts");
+            .expect("the program starts");
         Ran {
             exit: output.status.code().expect("no signal").into(),
             stdout: String::from_utf8_lossy(&output.stdout).into(),

@@ -126,13 +126,28 @@ public final class Oracle {
         }
     }
 
+    /**
+     * Standard error of a tool. Before Kafka 3.9, the argument parser prints a usage error, and then
+     * calls {@code System.exit(1)} itself.
+     */
+    private static final class ErrorOutput extends ByteArrayOutputStream {
+        @Override
+        public void flush() {
+            boolean isUsageError = StackWalker.getInstance().walk(
+                frames -> frames.anyMatch(frame -> frame.getMethodName().equals("parseArgsOrFail")));
+            if (isUsageError) {
+                throw new Exited(1);
+            }
+        }
+    }
+
     /** Runs the main method of a class, and returns its exit code and its output. */
     private static JsonNode run(JsonNode request) throws Exception {
         List<String> arguments = new ArrayList<>();
         request.get("arguments").forEach(argument -> arguments.add(argument.asText()));
         Method main = Class.forName(request.get("class").asText()).getMethod("main", String[].class);
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        ByteArrayOutputStream err = new ByteArrayOutputStream();
+        ByteArrayOutputStream err = new ErrorOutput();
         PrintStream realOut = System.out;
         PrintStream realErr = System.err;
         ObjectNode answer = JSON.createObjectNode();

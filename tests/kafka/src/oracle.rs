@@ -6,16 +6,16 @@ use std::error::Error;
 use std::io::{BufRead as _, BufReader, Write as _};
 use std::process::{Child, ChildStdin, Stdio};
 use std::sync::mpsc::{Receiver, channel};
-use std::sync::{LazyLock, Mutex, PoisonError};
+use std::sync::{Mutex, OnceLock, PoisonError};
 use std::time::Duration;
 use std::{fmt, thread};
 
 use serde_json::{Value, json};
 
-use crate::release::{Release, repository};
+use crate::cluster::compiled;
+use crate::release::Release;
 
-/// The time after which an oracle counts as hung. Before the first answer, Java
-/// has to compile `Oracle.java`.
+/// The time after which an oracle counts as hung.
 const PATIENCE: Duration = Duration::from_mins(2);
 
 /// An exception of Kafka's classes.
@@ -55,13 +55,13 @@ impl ToolRun {
 }
 
 /// Asks Kafka's classes of `release`. `java/Oracle.java` has the questions and
-/// their members.
+/// their members. Releases before 4.3 can only run tools.
 ///
 /// # Errors
 /// If the classes threw an exception.
 ///
 /// # Panics
-/// If the release has no oracle, or if the oracle does not answer.
+/// If the oracle does not answer.
 pub fn ask(release: Release, question: &Value) -> Result<Value, Thrown> {
     let mut reply = oracle(release)
         .lock()
@@ -117,15 +117,9 @@ impl fmt::Display for Thrown {
 /// Returns the oracle of a release. The first question starts it, and all tests
 /// of the process share it.
 fn oracle(release: Release) -> &'static Mutex<Oracle> {
-    type Started = LazyLock<Mutex<Oracle>>;
-    static V4_3_1: Started = LazyLock::new(|| Mutex::new(Oracle::start(Release::V4_3_1)));
-    static V4_4_0: Started = LazyLock::new(|| Mutex::new(Oracle::start(Release::V4_4_0)));
-    match release {
-        Release::V4_3_1 => &V4_3_1,
-        Release::V4_4_0 => &V4_4_0,
-        // Oracle.java uses classes that these releases lack.
-        Release::V3_9_1 | Release::V4_1_1 => panic!("there is no oracle of {release}"),
-    }
+    static ORACLES: [OnceLock<Mutex<Oracle>>; Release::EVERY.len()] =
+        [const { OnceLock::new() }; Release::EVERY.len()];
+    ORACLES[release as usize].get_or_init(|| Mutex::new(Oracle::start(release)))
 }
 
 /// A JVM that answers questions. The JVM ends when its standard input ends. So
@@ -140,8 +134,11 @@ struct Oracle {
 
 impl Oracle {
     fn start(release: Release) -> Self {
+        // The source uses classes that earlier releases lack. Java loads a class when it is first
+        // used, so these releases can still run their tools.
+        let classes = compiled(release.max(Release::V4_3_1), "Oracle");
         let mut process = release
-            .java()
+            .java_with(&[classes])
             // krabka-format writes dates in UTC, so Kafka has to use this time
             // zone too. The tests need only the errors in Kafka's log.
             .args([
@@ -153,7 +150,7 @@ impl Oracle {
                 "-XX:TieredStopAtLevel=1",
                 "-XX:+UseSerialGC",
             ])
-            .arg(repository().join("tests/kafka/java/Oracle.java"))
+            .arg("Oracle")
             .stdin(Stdio::piped())
             .stdout(Stdio::piped())
             .spawn()

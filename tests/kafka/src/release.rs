@@ -7,12 +7,24 @@ use std::{env, fmt};
 /// A release of Apache Kafka, whose jars are in `target/kafka/<version>`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Release {
+    /// 3.6.2: the last release without directory ids.
+    V3_6_2,
+    /// 3.7.2: the first release whose tool compares the ids of formatted directories.
+    V3_7_2,
+    /// 3.8.1: the first release with `--feature`.
+    V3_8_1,
     /// 3.9.1: a patch release of 3.9. 3.9 is the last minor release that runs on Java 11, and the
     /// first with a dynamic quorum.
     V3_9_1,
+    /// 3.9.2: a patch release that refuses `controller.quorum.voters` beside `--standalone`.
+    V3_9_2,
+    /// 4.0.0: the first release that ignores `inter.broker.protocol.version`.
+    V4_0_0,
     /// 4.1.1: a release that has no `ZooKeeper` mode, and does not have
     /// KIP-1170 yet.
     V4_1_1,
+    /// 4.2.0: the first release that refuses empty items in the lists of a configuration.
+    V4_2_0,
     /// 4.3.1: the release that docs/DIVERGENCES.md is about.
     V4_3_1,
     /// 4.4.0: the first release with KIP-1170. Its zero checkpoint has the same
@@ -26,11 +38,31 @@ impl Release {
     /// too.
     pub const ALL: [Self; 2] = [Self::V4_3_1, Self::V4_4_0];
 
+    /// Every release, the oldest first.
+    pub const EVERY: [Self; 10] = [
+        Self::V3_6_2,
+        Self::V3_7_2,
+        Self::V3_8_1,
+        Self::V3_9_1,
+        Self::V3_9_2,
+        Self::V4_0_0,
+        Self::V4_1_1,
+        Self::V4_2_0,
+        Self::V4_3_1,
+        Self::V4_4_0,
+    ];
+
     /// Returns the version, as in the names of Kafka's artifacts.
     pub const fn version(self) -> &'static str {
         match self {
+            Self::V3_6_2 => "3.6.2",
+            Self::V3_7_2 => "3.7.2",
+            Self::V3_8_1 => "3.8.1",
             Self::V3_9_1 => "3.9.1",
+            Self::V3_9_2 => "3.9.2",
+            Self::V4_0_0 => "4.0.0",
             Self::V4_1_1 => "4.1.1",
+            Self::V4_2_0 => "4.2.0",
             Self::V4_3_1 => "4.3.1",
             Self::V4_4_0 => "4.4.0",
         }

@@ -10,6 +10,7 @@ mod directories;
 mod golden;
 mod habits;
 mod release;
+mod releases;
 mod voters;
 
 use krabka_format_tests::storage::Home;

@@ -1,6 +1,9 @@
 //! Which Kafka the program stands in for. The versions are those of each release's own tool.
 
-use crate::{FORMAT, STATIC, node};
+use krabka_format_tests::storage::Home;
+use serde_json::json;
+
+use crate::{COMBINED, FORMAT, ID, STATIC, node};
 
 const JAR: &str = "jar() { mkdir -p $1; touch $1/kafka-metadata-$2.jar; }; rm -r libs;";
 
@@ -62,4 +65,91 @@ fn restarts_and_adds_a_disk_without_a_release() {
         "echo log.dirs=d1,d2 >>server.properties; {FORMAT} -g"
     ))
     .says(0, "Formatting data directory d2");
+}
+
+#[test]
+fn names_the_release_that_works_for_a_later_kafka() {
+    for (before, flags) in [
+        ("jar libs 4.5.0;", ""),
+        ("jar libs 4.5.0;", "-r 4.5"),
+        ("", "--kafka-version 5.0.1 -r 5.0"),
+    ] {
+        let home = node(&[STATIC]);
+        let format = format!("{FORMAT} {flags}");
+        home.bash(&format!("{JAR} {before} {format} -g"))
+            .says(1, "give --release-version 4.4");
+        home.bash(&format!("{format} -r 4.4"))
+            .says(0, "with metadata.version 4.4-IV2.");
+        home.bash(&format!("{format} -g -f later.version=1"))
+            .says(0, "already formatted");
+        home.bash(&format!("{format} -g -t other"))
+            .says(1, "Invalid cluster.id");
+        home.bash(&format!(
+            "echo log.dirs=d1,d2 >>server.properties; {format} -g"
+        ))
+        .says(0, "Formatting data directory d2");
+    }
+}
+
+#[test]
+fn follows_the_third_number_of_a_version() {
+    // The sources of `StorageTool` have this check from 3.9.2, 4.0.2 and 4.1.1 on.
+    for (version, exit) in [
+        ("3.9", 0),
+        ("4.0.1", 0),
+        ("4.0.2", 1),
+        ("4.1.0", 0),
+        ("4.1.2", 1),
+    ] {
+        node(&[STATIC])
+            .bash(&format!("{FORMAT} -s --kafka-version {version}"))
+            .says(exit, "");
+    }
+}
+
+#[test]
+fn says_which_refusal_a_restart_waives() {
+    let home = node(&[STATIC]);
+    home.bash(FORMAT).says(0, "");
+    let provided =
+        "config.providers=x\nconfig.providers.x.class=org.example.Secrets\nnode.id=${x:id}";
+    home.write("server.properties", [COMBINED, STATIC, provided].concat());
+    let ran = home.bash(&format!("{FORMAT} -g --json"));
+    let report = ran.says(0, "needs the config provider").json();
+    assert_eq!(
+        (&report["nodeId"], &report["notes"][0]["code"]),
+        (&json!(1), &json!("refusal-waived"))
+    );
+    home.bash("kafka-storage info -c server.properties")
+        .says(0, "needs the config provider");
+    home.bash(FORMAT).says(1, "needs the config provider");
+}
+
+#[test]
+fn adds_no_accident_to_a_formatted_node() {
+    let home = node(&[STATIC]);
+    home.bash(&format!(
+        "{FORMAT} && echo 'log.dirs=d1,${{X}}' >>server.properties"
+    ))
+    .says(0, "");
+    home.bash(&format!("{FORMAT} -g"))
+        .says(1, "no provider has replaced");
+    assert!(!home.path().join("${X}").exists());
+}
+
+#[test]
+fn takes_the_file_of_a_broker_with_zookeeper_only_for_info() {
+    let home = Home::of("3.9.1");
+    home.write(
+        "server.properties",
+        "zookeeper.connect=z:2181\nbroker.id=1\nlog.dirs=d1\n",
+    );
+    home.write(
+        "d1/meta.properties",
+        format!("version=0\nbroker.id=1\ncluster.id={ID}\n"),
+    );
+    home.bash("kafka-storage info -c server.properties")
+        .says(0, "Found metadata: {broker.id=1, ");
+    home.bash(&format!("{FORMAT} -g"))
+        .says(1, "appears to be for a legacy cluster");
 }

@@ -103,9 +103,16 @@ impl Command {
             Some(Self::RandomUuid) => (&[], &[Help, KafkaVersion]),
             Some(Self::Doctor) => (
                 &[Config],
-                &[Help, Flag::ClusterId, Flag::Deep, Flag::Ignore, Json],
+                &[
+                    Help,
+                    Flag::ClusterId,
+                    Flag::Deep,
+                    Flag::Ignore,
+                    Json,
+                    KafkaVersion,
+                ],
             ),
-            Some(Self::Check) => (&[], &[Help, Json]),
+            Some(Self::Check) => (&[], &[Help, Json, KafkaVersion]),
         }
     }
 }

@@ -9,7 +9,7 @@ use krabka_format_core::{Code, ExitCode};
 
 use super::arguments::Flag;
 use super::config::{BOOTSTRAP_SERVERS, Config, Fault, File, Listener, METADATA_LOG_DIR, VOTERS};
-use super::{Call, format};
+use super::{Call, Refusal, release, settings};
 use crate::ending::close;
 use crate::render;
 
@@ -63,13 +63,15 @@ impl Node<'_> {
     }
 }
 
-pub(super) fn run(call: &mut Call<'_>) -> ExitCode {
+pub(super) fn run(call: &mut Call<'_>) -> Result<ExitCode, Refusal> {
+    let dialect = release::find(call)?.dialect;
     let (mut nodes, mut findings) = (Vec::new(), Vec::new());
     for path in &call.arguments.files {
-        let told = |Fault { line, code, text }| Finding::new(line, code, text).in_file(path);
-        let read = File::read(path, call.form, call.variables).and_then(|file| {
-            let config =
-                Config::read(&file).and_then(|one| one.refuse_accidents(&file).map(|()| one));
+        let told = |Fault {
+                        line, code, text, ..
+                    }| Finding::new(line, code, text).in_file(path);
+        let read = File::read(path, call.form, call.variables, dialect).and_then(|file| {
+            let config = Config::read(&file);
             findings.extend(file.notes.take().into_iter().map(told));
             Ok(Node {
                 path,
@@ -103,14 +105,14 @@ pub(super) fn run(call: &mut Call<'_>) -> ExitCode {
     } else {
         call.console.print_all(&render::checked(&checked));
     }
-    close(checked.exit_code, call.console)
+    Ok(close(checked.exit_code, call.console))
 }
 
 /// Applies the rules of `krabka-format check`, to which each file is a line. The files do not have
 /// the flags of the quorum, so [`voters`] judges that.
 fn as_command_lines(nodes: &[Node<'_>]) -> Vec<Finding> {
     let line = |(number, node): (usize, &Node<'_>)| {
-        let mut settings = format::of_config(&node.config);
+        let mut settings = settings::of_config(&node.config);
         settings.cluster_id = Some(GivenClusterId::as_typed("AQIDBAUGBwgJCgsMDQ4PEA"));
         settings.features.release = Some(KafkaRelease::LATEST.latest(false).name().into());
         Some(CheckedNode::new(number, settings.check().ok()?))

@@ -1,26 +1,20 @@
-//! `kafka-storage format`: the request that a configuration and the flags stand for, and the report
-//! in Kafka's words.
+//! `kafka-storage format`: the run, and its report in Kafka's words.
 
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
-use krabka_format_core::features::{
-    Feature, FeatureError, KafkaRelease, MetadataVersion, parse_feature_argument,
-};
-use krabka_format_core::format::{
-    self, FormatError, QuorumSettings, Remark, Report, Request, Settings,
-};
-use krabka_format_core::ids::GivenClusterId;
-use krabka_format_core::info::Info;
-use krabka_format_core::layout::Layout;
+use krabka_format_core::features::{Feature, FeatureError};
+use krabka_format_core::format::{self, FormatError, Remark, Report, Request, RunOptions};
 use krabka_format_core::log_directories::DirectoryState;
-use krabka_format_core::shown::Shown;
-use krabka_format_core::voters::{ControllerListener, ListenerName};
+use krabka_format_core::shown::{Refused, Shown};
 use krabka_format_core::{Code, ExitCode, doctor};
 
-use super::arguments::{Arguments, Flag};
-use super::config::{BOOTSTRAP_SERVERS, Config, VOTERS};
-use super::{Call, Refusal, java, questions, release};
+use super::arguments::Flag;
+use super::config::{Config, Reading, VOTERS};
+use super::dialect::Dialect;
+use super::release::Kafka;
+use super::settings::{self, Chosen};
+use super::{Call, Refusal, java, questions, release, restart};
 use crate::commands::format::{FormatInvocation, Prepared, found_until, prepare};
 use crate::ending::close;
 use crate::render;
@@ -28,30 +22,83 @@ use crate::render;
 const FLAGS: &str =
     "one of the flags --standalone, --initial-controllers, or --no-initial-controllers is used";
 
-pub(super) fn run(call: &mut Call<'_>) -> Result<ExitCode, Refusal> {
-    let config = Config::of(call)?;
-    if let Some(given) = call.arguments.get(Flag::Release) {
-        let kafka = release::find(call)?.unwrap_or(KafkaRelease::LATEST);
-        let version = kafka.version(given, config.is_unstable);
-        version.map_err(|error| Refusal::new(Code::UnknownRelease, error))?;
-    }
-    let mut settings = settings(&config, &call.arguments)?;
-    let has_levels = choose_release(call, &config, &mut settings)?;
+const WITHOUT_FEATURE: &str = "Try removing the --feature flag for kraft.version.";
+
+/// A run whose settings have passed all checks.
+struct Accepted {
+    prepared: Prepared,
+    /// True if the user gave a release or a feature level.
+    has_levels: bool,
+    /// The note on the refusal that does not hold for this run, if there is one.
+    waived: Option<Remark>,
+}
+
+/// Checks the configuration and the flags as the release's tool does.
+fn accept(call: &Call<'_>, config: &Config, kafka: &Kafka) -> Result<Accepted, Refusal> {
+    let Chosen {
+        settings,
+        has_levels,
+    } = settings::choose(call, config, kafka)?;
+    restart::compare_unread_ids(call, &config.storage(), kafka.dialect, &settings)?;
     let scram = call.arguments.all(Flag::AddScram);
     let scram_file = call.arguments.get(Flag::AddScramFile);
     let mut invocation = FormatInvocation::of(settings, scram, scram_file, call.inputs)
-        .map_err(|usage| Refusal::new(Code::Usage, usage.text))?;
+        .map_err(|usage| Refusal::new(Code::Usage, usage.text).only_ours())?;
     if let Some(time) = call.arguments.get(Flag::FoundUntil) {
-        let usage = |why| Refusal::new(Code::Usage, format!("argument --found-until: {why}"));
-        found_until::check(&invocation.settings.quorum)
-            .map_err(|why| Refusal::new(Code::Usage, why))?;
-        invocation.options.found_until_ms = Some(found_until::parse(time).map_err(usage)?);
+        let usage = |why: String| Refusal::new(Code::Usage, why).only_ours();
+        found_until::check(&invocation.settings.quorum).map_err(|why| usage(why.into()))?;
+        let parsed =
+            found_until::parse(time).map_err(|why| usage(format!("argument --found-until: {why}")));
+        invocation.options.found_until_ms = Some(parsed?);
     }
-    invocation.options.dry_run = call.arguments.has(Flag::DryRun);
+    let prepared = prepare(&invocation, Vec::new(), call.form)
+        .map_err(|error| refusal(&error, kafka.dialect))?;
+    settings::check_levels(config, kafka.dialect, prepared.request.features())?;
+    Ok(Accepted {
+        prepared,
+        has_levels,
+        waived: None,
+    })
+}
+
+/// Accepts a restart, if the refusal does not hold for it.
+fn waive(
+    call: &Call<'_>,
+    refusal: &Refusal,
+    reading: &Reading,
+    dialect: Dialect,
+) -> Option<Accepted> {
+    let settings = restart::despite(call, refusal, reading.storage.as_ref()?, dialect)?;
+    let prepared = Prepared {
+        request: settings.check().ok()?,
+        options: RunOptions::default(),
+        scram_file: None,
+    };
+    let waived = Some(refusal.waived("the metadata log directory is formatted already"));
+    Some(Accepted {
+        prepared,
+        has_levels: false,
+        waived,
+    })
+}
+
+pub(super) fn run(call: &mut Call<'_>) -> Result<ExitCode, Refusal> {
+    let kafka = release::find(call)?;
+    let reading = Reading::of(call, kafka.dialect)?;
+    let config = reading.config.as_ref().map_err(Refusal::clone);
+    let Accepted {
+        prepared,
+        has_levels,
+        waived,
+    } = config
+        .and_then(|config| accept(call, config, &kafka))
+        .or_else(|refusal| waive(call, &refusal, &reading, kafka.dialect).ok_or(refusal))?;
     let Prepared {
-        request, options, ..
-    } = prepare(&invocation, Vec::new(), call.form)
-        .map_err(|error| Refusal::new(error.code(), in_kafkas_words(&error, None)))?;
+        request,
+        mut options,
+        ..
+    } = prepared;
+    options.dry_run = call.arguments.has(Flag::DryRun);
     let (mut report, error) = match format::run(&request, &options, call.form, &mut |_| ()) {
         Ok(report) => (report, None),
         Err(failed) => (failed.report, Some(failed.error)),
@@ -60,14 +107,16 @@ pub(super) fn run(call: &mut Call<'_>) -> Result<ExitCode, Refusal> {
     report
         .notes
         .retain(|note| has_levels || note.code != Code::FeatureLevelDiffers);
-    if error.is_none()
+    report.notes.splice(..0, waived);
+    if let Ok(config) = &reading.config
+        && error.is_none()
         && !report.dry_run
         && report
             .notes
             .iter()
             .any(|note| note.code == Code::ForeignKept)
     {
-        report.notes.extend(warnings(call, &config));
+        report.notes.extend(warnings(call, config));
     }
     for note in &report.notes {
         call.console.print(&render::remark(note));
@@ -77,124 +126,18 @@ pub(super) fn run(call: &mut Call<'_>) -> Result<ExitCode, Refusal> {
     } else if report.dry_run {
         call.console.print_all(&render::findings(&report));
     } else if error.is_none() {
-        for line in lines(&request, &report) {
+        for line in lines(&request, &report, kafka.dialect) {
             call.say(line);
         }
     }
     Ok(match error {
         None => close(ExitCode::Success, call.console),
         Some(error) => {
-            let text = in_kafkas_words(&error, Some(&report));
+            let text = in_kafkas_words(&error, &report);
             call.console.print_all(&render::ending(error.code(), &text));
             report.exit_code()
         }
     })
-}
-
-/// Returns the settings that a configuration has by itself.
-pub(super) fn of_config(config: &Config) -> Settings {
-    let mut settings = Settings::new(config.paths(), config.node_id);
-    (settings.layout, settings.like_kafka_storage) = (Layout::Kafka, true);
-    settings.features.unstable = config.is_unstable;
-    if config.voters.is_empty() {
-        settings.quorum = QuorumSettings::NoInitialControllers;
-    }
-    settings
-}
-
-fn settings(config: &Config, arguments: &Arguments) -> Result<Settings, Refusal> {
-    let usage = |text: &dyn std::fmt::Display| Refusal::new(Code::Usage, text);
-    let mut settings = of_config(config);
-    settings.cluster_id = arguments.get(Flag::ClusterId).map(GivenClusterId::as_typed);
-    settings.ignore_formatted = arguments.has(Flag::IgnoreFormatted);
-    settings.features.release = arguments.get(Flag::Release).map(Into::into);
-    let features = arguments.all(Flag::Feature).map(parse_feature_argument);
-    let features: Result<BTreeMap<String, i16>, _> = features.collect();
-    settings.features.features = features
-        .map_err(|error| usage(&error))?
-        .into_iter()
-        .collect();
-    let (voters, is_standalone) = (
-        arguments.get(Flag::InitialControllers),
-        arguments.has(Flag::Standalone),
-    );
-    if voters.is_none() && !is_standalone {
-        if config.roles.is_controller
-            && config.voters.is_empty()
-            && !arguments.has(Flag::NoInitialControllers)
-        {
-            return Err(usage(&format_args!(
-                "Because {VOTERS} is not set on this controller, you must specify one of the \
-                 following: --standalone, --initial-controllers, or --no-initial-controllers."
-            )));
-        }
-        return Ok(settings);
-    }
-    if !config.voters.is_empty() {
-        return Err(usage(&format_args!(
-            "You cannot specify {VOTERS} and format the node with --initial-controllers or \
-             --standalone. If you want to use dynamic quorum, please remove {VOTERS} and specify \
-             {BOOTSTRAP_SERVERS} instead."
-        )));
-    }
-    let name = config
-        .listeners
-        .controller_names
-        .first()
-        .map(|name| ListenerName::parse(name));
-    settings.controller_listener_name = name.transpose().map_err(|error| usage(&error))?;
-    let own = config
-        .listeners
-        .of_controller()
-        .into_iter()
-        .find(|_| config.roles.is_controller);
-    settings.quorum = match (voters, own) {
-        (Some(voters), _) => QuorumSettings::InitialControllers(voters.into()),
-        (None, None) => return Err(usage(&"You can only use --standalone on a controller.")),
-        (None, Some(own)) => {
-            let address = match &*own.host {
-                "" => format!("localhost:{}", own.port),
-                host if host.contains(':') => format!("[{host}]:{}", own.port),
-                host => format!("{host}:{}", own.port),
-            };
-            QuorumSettings::Standalone(
-                ControllerListener::parse(&address).map_err(|error| usage(&error))?,
-            )
-        }
-    };
-    Ok(settings)
-}
-
-/// Sets the Kafka whose levels count, and its release unless the user gave one. Returns whether the
-/// user gave one, or a feature level.
-fn choose_release(
-    call: &Call<'_>,
-    config: &Config,
-    settings: &mut Settings,
-) -> Result<bool, Refusal> {
-    let (kafka, features) = (release::find(call)?, &mut settings.features);
-    features.kafka = Some(kafka.clone().unwrap_or(KafkaRelease::LATEST));
-    let is_version = |(name, _): &(String, i16)| name == Feature::MetadataVersion.name();
-    if features.release.is_some() || features.features.iter().any(is_version) {
-        return Ok(true);
-    }
-    let version = match kafka {
-        Ok(kafka) => kafka.latest(config.is_unstable),
-        // Only the metadata log directory has the release in it.
-        Err(why) => {
-            let info = Info::look(
-                call.form.filesystem(),
-                std::slice::from_ref(&config.metadata_log_dir),
-            );
-            let levels = info.metadata.ok_or(why)?.features.unwrap_or_default();
-            let level = levels.get(Feature::MetadataVersion.name());
-            let stored = level.and_then(|level| MetadataVersion::from_feature_level(*level));
-            let latest = KafkaRelease::LATEST.latest(config.is_unstable);
-            stored.map_or(latest, |stored| stored.min(latest))
-        }
-    };
-    features.release = Some(version.name().into());
-    Ok(!features.features.is_empty())
 }
 
 /// Returns what `doctor` finds on a node that was formatted around foreign entries.
@@ -215,19 +158,56 @@ fn with_state(report: &Report, state: DirectoryState) -> Vec<&str> {
     java::hashed(directories.map(|one| &*one.path).collect())
 }
 
-fn in_kafkas_words(error: &FormatError, report: Option<&Report>) -> String {
-    let first = report
-        .and_then(|report| java::first_of_copy(with_state(report, DirectoryState::Formatted)));
-    match (error, first) {
-        (FormatError::Feature(FeatureError::DynamicQuorumAtKRaftVersion0), _) => format!(
+/// Returns the refusal of settings, in the words of the release.
+fn refusal(error: &FormatError, dialect: Dialect) -> Refusal {
+    let FormatError::Feature(cause) = error else {
+        let refusal = Refusal::new(error.code(), error);
+        return match error.code() {
+            Code::ScramUnsupported | Code::NoVoters | Code::RepeatedVoter => refusal,
+            // The grammars of voters and credentials are stricter than Kafka's.
+            _ => refusal.only_ours(),
+        };
+    };
+    let is_by_flag = !dialect.has_quorum_in_config();
+    let text = match cause {
+        FeatureError::DynamicQuorumAtKRaftVersion0 if is_by_flag => format!(
+            "Cannot set kraft.version to 0 if KIP-853 configuration is present. {WITHOUT_FEATURE}"
+        ),
+        FeatureError::DynamicQuorumAtKRaftVersion0 => format!(
             "Cannot set kraft.version to 0 if {VOTERS} is empty and {FLAGS}. For dynamic controllers \
              support, try removing the --feature flag for kraft.version."
         ),
-        (FormatError::Feature(FeatureError::StaticQuorumAtKRaftVersion { level }), _) => format!(
+        FeatureError::StaticQuorumAtKRaftVersion { level } if is_by_flag => format!(
+            "Cannot set kraft.version to {level} unless KIP-853 configuration is present. \
+             {WITHOUT_FEATURE}"
+        ),
+        FeatureError::StaticQuorumAtKRaftVersion { level } => format!(
             "Cannot set kraft.version to {level} unless {VOTERS} is empty and {FLAGS}. For dynamic \
              controllers support, try using one of --standalone, --initial-controllers, or \
              --no-initial-controllers and removing {VOTERS}."
         ),
+        FeatureError::UnsupportedFeature { name } => {
+            let is_listed = |feature: &&Feature| {
+                **feature != Feature::MetadataVersion
+                    && dialect.release.highest_level(**feature).is_some()
+            };
+            let listed = Feature::BY_NAME.iter().filter(is_listed);
+            let names: Vec<&str> = listed.map(|feature| feature.name()).collect();
+            format!(
+                "Unsupported feature: {}. Supported features are: {}",
+                Refused(name),
+                names.join(", ")
+            )
+        }
+        _ => error.to_string(),
+    };
+    Refusal::new(error.code(), text)
+}
+
+/// Returns the error of a run. Of several formatted directories, Kafka names the first in a hash map.
+fn in_kafkas_words(error: &FormatError, report: &Report) -> String {
+    let first = java::first_of_copy(with_state(report, DirectoryState::Formatted));
+    match (error, first) {
         (FormatError::AlreadyFormatted { path }, Some(first)) => error.to_string().replacen(
             &format!(" {} is", Shown(path)),
             &format!(" {} is", Shown(first)),
@@ -237,7 +217,7 @@ fn in_kafkas_words(error: &FormatError, report: Option<&Report>) -> String {
     }
 }
 
-fn lines(request: &Request, report: &Report) -> Vec<String> {
+fn lines(request: &Request, report: &Report, dialect: Dialect) -> Vec<String> {
     let ignored = |path| {
         format!(
             "I/O error trying to read log directory {}. Ignoring...",
@@ -254,14 +234,15 @@ fn lines(request: &Request, report: &Report) -> Vec<String> {
         lines.push("All of the log directories are already formatted.".into());
         return lines;
     }
-    lines.push(bootstrap_metadata(request));
+    if dialect.is_since("4.2") {
+        lines.push(bootstrap_metadata(request));
+    }
     for path in java::hashed(planned.keys().copied().collect()) {
-        let (kind, version) = (
-            planned.get(path).map_or("", |kind| kind.description()),
-            report.metadata_version,
-        );
+        let kind = planned.get(path).filter(|_| dialect.is_since("3.9"));
+        let kind = kind.map_or(String::new(), |kind| format!("{} ", kind.description()));
+        let version = report.metadata_version;
         lines.push(format!(
-            "Formatting {kind} {} with metadata.version {version}.",
+            "Formatting {kind}{} with metadata.version {version}.",
             Shown(path)
         ));
     }

@@ -4,14 +4,19 @@
 mod arguments;
 mod check;
 mod config;
+mod dialect;
 mod format;
 mod help;
 mod java;
+mod marker;
 mod questions;
 mod release;
+mod restart;
+mod settings;
 
 use std::fmt::Display;
 
+use krabka_format_core::format::Remark;
 use krabka_format_core::{Code, ExitCode};
 
 use crate::commands::random_uuid;
@@ -20,6 +25,7 @@ use crate::ending::close;
 use crate::form::{Form, Inputs};
 use crate::render;
 use arguments::{Arguments, Command, Flag, Parsed};
+use dialect::Dialect;
 
 /// A function that returns an environment variable.
 pub type Variables<'a> = &'a dyn Fn(&str) -> Option<String>;
@@ -29,12 +35,42 @@ pub type Variables<'a> = &'a dyn Fn(&str) -> Option<String>;
 struct Refusal {
     code: Code,
     text: String,
+    /// False if Kafka's tool may accept what is refused.
+    is_kafkas: bool,
 }
 
 impl Refusal {
     fn new(code: Code, text: impl Display) -> Self {
         let text = text.to_string();
-        Self { code, text }
+        Self {
+            code,
+            text,
+            is_kafkas: true,
+        }
+    }
+
+    fn only_ours(mut self) -> Self {
+        self.is_kafkas = false;
+        self
+    }
+
+    /// Returns whether this version of Kafka's tool is known to refuse too.
+    fn is_certain_of(&self, dialect: Dialect) -> bool {
+        // Kafka 3.x also has the versions from 3.3-IV0 to 3.3-IV2.
+        let is_of_version = matches!(
+            self.code,
+            Code::UnknownRelease | Code::UnknownMetadataVersion
+        );
+        self.is_kafkas && dialect.is_compared() && (!is_of_version || dialect.is_since("4.0"))
+    }
+
+    /// Returns the note of a command that continues nevertheless.
+    fn waived(&self, why: &str) -> Remark {
+        let text = self.text.trim_end_matches('.');
+        Remark::new(
+            Code::RefusalWaived,
+            format!("{text}. The command continues, since {why}."),
+        )
     }
 }
 
@@ -91,9 +127,9 @@ pub fn run(
         Command::FeatureDependencies => questions::feature_dependencies(&mut call),
         Command::RandomUuid => Ok(random_uuid::run(1, call.form, call.console)),
         Command::Doctor => questions::doctor(&mut call),
-        Command::Check => Ok(check::run(&mut call)),
+        Command::Check => check::run(&mut call),
     };
-    let code = ended.unwrap_or_else(|Refusal { code, text }| {
+    let code = ended.unwrap_or_else(|Refusal { code, text, .. }| {
         if call.arguments.has(Flag::Json) {
             call.console
                 .print(&render::refused_json(code, text.clone()));

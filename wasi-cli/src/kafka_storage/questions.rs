@@ -1,7 +1,7 @@
 //! The commands that only read: `info`, `doctor`, and those about features.
 
 use krabka_format_core::doctor::Question;
-use krabka_format_core::features::{self, DependencyError, Feature, KafkaRelease};
+use krabka_format_core::features::{self, DependencyError, Feature};
 use krabka_format_core::info::{DirectoryInfo, Info};
 use krabka_format_core::layout::Layout;
 use krabka_format_core::log_directories::DirectoryState;
@@ -9,8 +9,8 @@ use krabka_format_core::shown::Shown;
 use krabka_format_core::{Code, ExitCode};
 
 use super::arguments::Flag;
-use super::config::Config;
-use super::{Call, Refusal, java, release};
+use super::config::{Config, Reading, Storage};
+use super::{Call, Refusal, java, marker, release};
 use crate::commands::doctor::{self, DoctorInvocation};
 use crate::ending::close;
 use crate::render;
@@ -28,7 +28,7 @@ pub(super) fn question(config: &Config) -> Question {
 }
 
 pub(super) fn doctor(call: &mut Call<'_>) -> Result<ExitCode, Refusal> {
-    let mut question = question(&Config::of(call)?);
+    let mut question = question(&Reading::of(call, release::find(call)?.dialect)?.config?);
     question.cluster_id = call.arguments.get(Flag::ClusterId).map(Into::into);
     question.is_deep = call.arguments.has(Flag::Deep);
     for name in call
@@ -49,21 +49,37 @@ pub(super) fn doctor(call: &mut Call<'_>) -> Result<ExitCode, Refusal> {
     ))
 }
 
+/// Returns the directories of the configuration, unless Kafka's tool is known to refuse it.
+fn storage(call: &mut Call<'_>) -> Result<Storage, Refusal> {
+    let dialect = release::find(call)?.dialect;
+    let Reading { config, storage } = Reading::of(call, dialect)?;
+    match (config, storage) {
+        (Ok(config), _) => Ok(config.storage()),
+        (Err(_), Some(storage)) if storage.is_legacy => Ok(storage),
+        (Err(refusal), Some(storage)) if !refusal.is_certain_of(dialect) => {
+            let note = refusal.waived("it needs only the log directories");
+            call.console.print(&render::remark(&note));
+            Ok(storage)
+        }
+        (Err(refusal), _) => Err(refusal),
+    }
+}
+
 /// Prints what Kafka's tool does, which looks only at `meta.properties`.
 pub(super) fn info(call: &mut Call<'_>) -> Result<ExitCode, Refusal> {
-    let config = Config::of(call)?;
+    let storage = storage(call)?;
     if call.arguments.has(Flag::Json) {
-        let info = Info::look(call.form.filesystem(), &config.paths());
+        let info = Info::look(call.form.filesystem(), &storage.paths());
         call.say(info.to_json());
         return Ok(close(info.exit_code, call.console));
     }
     let (mut found, mut problems, mut first) = (Vec::new(), Vec::new(), None::<DirectoryInfo>);
-    for path in config
+    for path in storage
         .directories()
         .into_iter()
         .map(|path| java::path(path))
     {
-        let mut info = Info::look(call.form.filesystem(), std::slice::from_ref(&path));
+        let mut info = marker::look(call, &path);
         let (shown, directory) = (Shown(&path).to_string(), info.directories.pop());
         let fault = info.problems.into_iter().next();
         let code = fault.as_ref().map(|one| one.code);
@@ -98,11 +114,17 @@ pub(super) fn info(call: &mut Call<'_>) -> Result<ExitCode, Refusal> {
             },
         );
     }
-    if first.as_ref().is_some_and(|one| one.version == Some(0)) {
-        let text = "The kafka configuration file appears to be for a cluster in KRaft mode, but the \
-                    directories are formatted for legacy mode.";
-        problems.push(text.into());
-    }
+    let mode = match first.as_ref().and_then(|directory| directory.version) {
+        Some(0) if !storage.is_legacy => {
+            Some("a cluster in KRaft mode, but the directories are formatted for legacy mode")
+        }
+        Some(1) if storage.is_legacy => {
+            Some("a legacy cluster, but the directories are formatted for a cluster in KRaft mode")
+        }
+        _ => None,
+    };
+    problems
+        .extend(mode.map(|mode| format!("The kafka configuration file appears to be for {mode}.")));
     section(
         call,
         ["Found log directory:", "Found log directories:"],
@@ -133,10 +155,15 @@ fn section(call: &mut Call<'_>, [one, several]: [&str; 2], items: &[String]) {
 
 pub(super) fn version_mapping(call: &mut Call<'_>) -> Result<ExitCode, Refusal> {
     let found = release::find(call)?;
-    let kafka = found.clone().unwrap_or(KafkaRelease::LATEST);
+    let kafka = found.dialect.release;
     let name = match call.arguments.get(Flag::Release) {
         Some(given) => given.to_owned(),
-        None => found?.latest(false).name().to_owned(),
+        None => found
+            .why_not_known
+            .map_or(Ok(kafka), Err)?
+            .latest(false)
+            .name()
+            .to_owned(),
     };
     let version = kafka
         .version(&name, true)
@@ -155,7 +182,7 @@ pub(super) fn version_mapping(call: &mut Call<'_>) -> Result<ExitCode, Refusal> 
 }
 
 pub(super) fn feature_dependencies(call: &mut Call<'_>) -> Result<ExitCode, Refusal> {
-    let kafka = release::find(call)?.unwrap_or(KafkaRelease::LATEST);
+    let kafka = release::find(call)?.dialect.release;
     for text in call.arguments.all(Flag::Feature) {
         let found =
             features::feature_dependency(text).and_then(|found @ (feature, level, _)| match kafka

@@ -9,6 +9,7 @@ use krabka_format_core::filesystem::join;
 use krabka_format_core::shown::Shown;
 
 use super::arguments::Flag;
+use super::dialect::Dialect;
 use super::{Call, Refusal};
 
 /// The folders of the jars below the root of an installation: Apache's, and Confluent's.
@@ -22,39 +23,66 @@ const NOT_KNOWN: &str = "Cannot tell which Kafka this is for, and a release that
                          KAFKA_VERSION, or put this program into the bin directory beside \
                          libs/kafka-metadata-*.jar.";
 
-/// Returns the release, or why its default is not known. Fails if the user has named a release that
-/// does not exist.
-pub(super) fn find(call: &Call<'_>) -> Result<Result<KafkaRelease, Refusal>, Refusal> {
-    if let Some(given) = call.arguments.get(Flag::KafkaVersion) {
-        return parse(given, "--kafka-version").map(Ok);
-    }
+/// The Kafka that the program stands in for.
+pub(super) struct Kafka {
+    pub(super) dialect: Dialect,
+    /// The refusal of a command that needs Kafka's default release, if that is not known.
+    pub(super) why_not_known: Option<Refusal>,
+}
+
+/// Finds the Kafka. Fails if the user has named a release that does not exist.
+pub(super) fn find(call: &Call<'_>) -> Result<Kafka, Refusal> {
+    let found = match call.arguments.get(Flag::KafkaVersion) {
+        Some(given) if KafkaRelease::is_later(given) => parse(given, "--kafka-version"),
+        Some(given) => Ok(parse(given, "--kafka-version")?),
+        None => installed(call),
+    };
+    Ok(Kafka {
+        dialect: *found.as_ref().unwrap_or(&Dialect::NOT_KNOWN),
+        why_not_known: found.err(),
+    })
+}
+
+/// Returns the advice for a Kafka that is later than the known ones. Each Kafka accepts the levels
+/// of the release before it.
+pub(super) fn for_later_kafka() -> String {
+    format!(
+        "For a later Kafka, give --release-version {}, and raise the levels with kafka-features \
+         once the cluster runs.",
+        KafkaRelease::LATEST.name()
+    )
+}
+
+fn installed(call: &Call<'_>) -> Result<Dialect, Refusal> {
     let roots = beside_program(call)
         .into_iter()
         .chain((call.variables)("KAFKA_HOME"));
     for root in roots.filter(|root| !root.is_empty()) {
         for folder in LIBRARIES.map(|folder| join(&root, folder)) {
             let versions = jars(call, &folder);
-            let mut releases = versions.iter().map(|version| parse(version, &folder));
-            let Some(first) = releases.next() else {
+            let mut dialects = versions.iter().map(|version| parse(version, &folder));
+            let Some(first) = dialects.next() else {
                 continue;
             };
-            return Ok(if releases.all(|other| other == first) {
+            let first = first?;
+            let others: Vec<Dialect> = dialects.collect::<Result<_, _>>()?;
+            if others.iter().any(|other| other.release != first.release) {
+                let folder = Shown(&folder);
+                let text = format!("{folder} has the jars of several releases. {NOT_KNOWN}");
+                return Err(Refusal::new(Code::ReleaseRequired, text));
+            }
+            let is_certain = others.iter().all(|other| *other == first);
+            return Ok(if is_certain {
                 first
             } else {
-                let text = format!(
-                    "{} has the jars of several releases. {NOT_KNOWN}",
-                    Shown(&folder)
-                );
-                Err(Refusal::new(Code::ReleaseRequired, text))
+                Dialect::new(first.release, None)
             });
         }
     }
-    Ok(
-        match (call.variables)("KAFKA_VERSION").filter(|text| !text.is_empty()) {
-            Some(version) => parse(&version, "KAFKA_VERSION"),
-            None => Err(Refusal::new(Code::ReleaseRequired, NOT_KNOWN)),
-        },
-    )
+    match (call.variables)("KAFKA_VERSION").filter(|text| !text.is_empty()) {
+        Some(version) => parse(&version, "KAFKA_VERSION"),
+        None => Err(Refusal::new(Code::ReleaseRequired, NOT_KNOWN)),
+    }
 }
 
 /// Returns the folder above that of the program. A link to the program is not followed.
@@ -86,19 +114,26 @@ fn jars(call: &Call<'_>, folder: &str) -> BTreeSet<String> {
 }
 
 /// Parses `4.1`, `4.1.1` or `7.9.0-ccs`. Confluent's 7.x is Kafka 3.x, and its 8.x is Kafka 4.x.
-fn parse(version: &str, source: &str) -> Result<KafkaRelease, Refusal> {
+fn parse(version: &str, source: &str) -> Result<Dialect, Refusal> {
     let mut numbers = version.split(['.', '-']).map(str::parse::<u16>);
-    let release = match (numbers.next(), numbers.next()) {
-        (Some(Ok(major @ (7 | 8))), Some(Ok(minor))) => KafkaRelease::new(major - 4, minor),
-        (Some(Ok(major)), Some(Ok(minor))) => KafkaRelease::new(major, minor),
+    let dialect = match (numbers.next(), numbers.next()) {
+        (Some(Ok(major @ (7 | 8))), Some(Ok(minor))) => {
+            KafkaRelease::new(major - 4, minor).map(|release| Dialect::new(release, None))
+        }
+        (Some(Ok(major)), Some(Ok(minor))) => {
+            // A vendor's build has more behind the third number.
+            let patch = numbers.next().and_then(Result::ok);
+            let patch = patch.filter(|_| numbers.next().is_none());
+            KafkaRelease::new(major, minor).map(|release| Dialect::new(release, patch))
+        }
         _ => None,
     };
-    release.ok_or_else(|| {
+    dialect.ok_or_else(|| {
         let (source, version) = (Shown(source), Shown(version));
-        let latest = KafkaRelease::LATEST.latest(false).release();
+        let (latest, advice) = (KafkaRelease::LATEST.name(), for_later_kafka());
         let text = format!(
             "{source} has the version '{version}', but this program knows Kafka 3.3 to {latest}. \
-             For a later Kafka, give only --release-version."
+             {advice}"
         );
         Refusal::new(Code::UnknownRelease, text)
     })

@@ -100,7 +100,7 @@ fn with_options(mut command: Command, directory: &Path, name: &str) -> Command {
 /// Returns the directory with the compiled classes of a program. Compiles the
 /// program if the directory is missing. Later tests use the same directory,
 /// since Java takes longer to compile a program than to run most tools.
-fn compiled(release: Release, name: &str) -> PathBuf {
+pub(crate) fn compiled(release: Release, name: &str) -> PathBuf {
     let source = repository()
         .join("tests/kafka/java")
         .join(format!("{name}.java"));

@@ -33,6 +33,7 @@ mod wait;
 
 pub use client::{Client, Refusal};
 pub use host::{Host, Phase};
+pub(crate) use java::compiled;
 pub use load::Load;
 pub use node::Node;
 pub use probe::{Partition, Probe};

@@ -8,6 +8,15 @@ use krabka_format_kafka_tests::release::Release;
 use krabka_format_tests::storage::{Home, Ran, comparable};
 use serde_json::Value;
 
+/// The releases before 4.3 whose output and exit codes are compared too.
+pub(crate) const EARLIER: [Release; 5] = [
+    Release::V3_9_1,
+    Release::V3_9_2,
+    Release::V4_0_0,
+    Release::V4_1_1,
+    Release::V4_2_0,
+];
+
 /// A configuration, and the command lines that run on it in turn. `~` stands for the folder of the
 /// node, and `-c` for the flag with the path of the configuration. A line that begins with `!` is
 /// for the shell.
@@ -70,23 +79,30 @@ fn voters(first: &mut Value) -> Vec<Value> {
     voters
 }
 
+/// Runs Kafka's own tool. Of standard error, only the reason of a failure is kept.
+pub(crate) fn kafkas_tool(release: Release, arguments: &[String]) -> Ran {
+    let run = run_tool(release, STORAGE, arguments);
+    let stderr = run.message().to_owned();
+    Ran {
+        exit: run.exit,
+        stdout: run.stdout,
+        stderr,
+    }
+}
+
 /// Returns 1 if the first run succeeded, or else 0. Fails with the first difference.
 fn compare(case: &Case, release: Release) -> Result<usize, String> {
     let home = Home::of(release.version());
-    let (expected, kafkas_ids, mut kafkas_first) = play(case, &home, |arguments| {
-        let run = run_tool(release, STORAGE, arguments);
-        let stderr = run.message().to_owned();
-        Ran {
-            exit: run.exit,
-            stdout: run.stdout,
-            stderr,
-        }
-    });
+    let (expected, kafkas_ids, mut kafkas_first) =
+        play(case, &home, |arguments| kafkas_tool(release, arguments));
     let (found, ids, mut first) = play(case, &home, |arguments| home.run(arguments));
     for (kafka, ours) in expected.iter().zip(&found) {
         // argparse4j wraps its messages, and fills the lines with blanks.
         let words = |text: &str| text.split_whitespace().collect::<Vec<_>>().join(" ");
-        let has_message = kafka.exit == 0 || words(&ours.stderr).contains(&words(&kafka.stderr));
+        // Most refusals have the words of 4.3, whatever the release is.
+        let has_message = kafka.exit == 0
+            || release < Release::V4_3_1
+            || words(&ours.stderr).contains(&words(&kafka.stderr));
         if (kafka.exit, &kafka.stdout) != (ours.exit, &ours.stdout) || !has_message {
             return Err(format!("Kafka {kafka:?}\nours  {ours:?}"));
         }
@@ -106,11 +122,17 @@ fn compare(case: &Case, release: Release) -> Result<usize, String> {
     Ok(expected.iter().take(1).filter(|ran| ran.exit == 0).count())
 }
 
-/// Asserts that both releases answer as we do. Returns the number of cases that began with a success.
+/// Asserts that 4.3.1 and 4.4.0 answer as we do. Returns the number of cases that began with a
+/// success.
 pub(crate) fn assert_conform(cases: &[Case]) -> usize {
+    assert_conform_to(&Release::ALL, cases)
+}
+
+/// Does what [`assert_conform`] does, for these releases.
+pub(crate) fn assert_conform_to(releases: &[Release], cases: &[Case]) -> usize {
     let (mut succeeded, mut differences) = (0, Vec::new());
     for case in cases {
-        for release in Release::ALL {
+        for release in releases.iter().copied() {
             match compare(case, release) {
                 Ok(count) => succeeded += count,
                 Err(text) => differences.push(format!("{release} {case:?}\n{text}")),
@@ -123,5 +145,5 @@ pub(crate) fn assert_conform(cases: &[Case]) -> usize {
         differences.len(),
         differences.join("\n\n")
     );
-    succeeded / Release::ALL.len()
+    succeeded / releases.len()
 }

@@ -1,8 +1,9 @@
 //! Random configurations: a sound one, in some of Java's spellings, often with changed keys.
 
+use krabka_format_kafka_tests::release::Release;
 use krabka_format_tests::random::Random;
 
-use crate::compare::{Case, assert_conform};
+use crate::compare::{Case, EARLIER, assert_conform_to};
 
 const CASES: usize = 200;
 
@@ -168,10 +169,20 @@ fn draw(random: &mut Random) -> Case {
 
 #[test]
 fn answers_as_kafka_on_random_configurations() {
+    assert_conform_at_random(&Release::ALL);
+}
+
+#[test]
+#[ignore = "make test-kafka-releases"]
+fn answers_as_earlier_releases_on_random_configurations() {
+    assert_conform_at_random(&EARLIER);
+}
+
+fn assert_conform_at_random(releases: &[Release]) {
     let seed = std::env::var("KRABKA_FORMAT_SEED").map_or(1, |seed| seed.parse().unwrap());
     let mut random = Random::new(seed);
     let cases: Vec<Case> = (0..CASES).map(|_| draw(&mut random)).collect();
-    let formatted = assert_conform(&cases);
+    let formatted = assert_conform_to(releases, &cases);
     assert!(
         (CASES / 4..CASES * 3 / 4).contains(&formatted),
         "{formatted}"

@@ -7,6 +7,8 @@
 mod compare;
 mod drawn;
 mod quick_start;
+mod recorded;
+mod restart;
 mod situations;
 
 /// Returns the settings that concern storage, roles, listeners and the quorum in one of the

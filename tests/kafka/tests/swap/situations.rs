@@ -1,6 +1,6 @@
 //! The configurations that Kafka ships, and the situations that Kafka's own tests of the tool cover.
 
-use crate::compare::{Case, assert_conform};
+use crate::compare::{Case, EARLIER, assert_conform, assert_conform_to};
 use crate::shipped;
 
 const STATIC: &str = "controller.quorum.voters=2@localhost:9093\n";
@@ -22,8 +22,7 @@ fn case(properties: &[&str], lines: &[&str]) -> Case {
     }
 }
 
-#[test]
-fn formats_the_shipped_configurations() {
+fn shipped_configurations() -> Vec<Case> {
     let mut cases = Vec::new();
     for name in ["server", "server of 3.9", "broker", "controller"] {
         for flags in [
@@ -44,12 +43,22 @@ fn formats_the_shipped_configurations() {
             });
         }
     }
-    assert_eq!(assert_conform(&cases), 11);
+    cases
 }
 
 #[test]
-fn meets_what_is_on_the_disk() {
-    let situations: [&[&str]; 11] = [
+fn formats_the_shipped_configurations() {
+    assert_eq!(assert_conform(&shipped_configurations()), 11);
+}
+
+fn disks() -> [Case; 12] {
+    let situations: [&[&str]; 12] = [
+        &[
+            "F",
+            "!cd ~/a; mv meta.properties ..; ln -s ../meta.properties .",
+            "info -c",
+            "F -g",
+        ],
         &["info -c", "!mkdir ~/a", "info -c", "!mkdir ~/b", "info -c"],
         &["!touch ~/a", "info -c"],
         &["!touch ~/b", "F", "info -c", "F -g"],
@@ -89,11 +98,15 @@ fn meets_what_is_on_the_disk() {
         ],
         &["F", "!rm ~/*/meta.properties", "info -c", "F", "info -c"],
     ];
-    assert_conform(&situations.map(|lines| case(&[STATIC], lines)));
+    situations.map(|lines| case(&[STATIC], lines))
 }
 
 #[test]
-fn takes_and_refuses_the_same_flags() {
+fn meets_what_is_on_the_disk() {
+    assert_conform(&disks());
+}
+
+fn command_lines() -> Vec<Case> {
     let (voters, both) = (format!("-I {VOTERS}"), format!("-s -I {VOTERS}"));
     let unstable = "unstable.feature.versions.enable=true\n";
     let mut cases = Vec::new();
@@ -146,7 +159,20 @@ fn takes_and_refuses_the_same_flags() {
             cases.push(case(properties, &[&format!("F {flags}")]));
         }
     }
-    assert!(assert_conform(&cases) > 40);
+    cases
+}
+
+#[test]
+fn takes_and_refuses_the_same_flags() {
+    assert!(assert_conform(&command_lines()) > 40);
+}
+
+#[test]
+#[ignore = "make test-kafka-releases"]
+fn answers_as_earlier_releases() {
+    let mut cases = shipped_configurations();
+    cases.extend(disks().into_iter().chain(command_lines()));
+    assert!(assert_conform_to(&EARLIER, &cases) > 50);
 }
 
 #[test]

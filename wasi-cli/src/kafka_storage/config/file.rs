@@ -12,6 +12,7 @@ use zeroize::Zeroizing;
 use super::Fault;
 use crate::form::InputFiles;
 use crate::kafka_storage::Variables;
+use crate::kafka_storage::dialect::Dialect;
 use crate::kafka_storage::java::trim;
 use crate::process::MOST_INPUT_BYTES;
 
@@ -24,6 +25,8 @@ pub(in crate::kafka_storage) struct File<'a> {
     bytes: Zeroizing<Vec<u8>>,
     files: &'a dyn InputFiles,
     variables: Variables<'a>,
+    /// The Kafka that reads the file.
+    pub(super) dialect: Dialect,
     /// The notes on how the file is understood.
     pub(in crate::kafka_storage) notes: RefCell<Vec<Fault>>,
 }
@@ -33,6 +36,7 @@ impl<'a> File<'a> {
         path: &str,
         files: &'a dyn InputFiles,
         variables: Variables<'a>,
+        dialect: Dialect,
     ) -> Result<Self, Fault> {
         let bytes = files
             .read_input_file(path, MOST_INPUT_BYTES)
@@ -80,6 +84,7 @@ impl<'a> File<'a> {
             bytes,
             files,
             variables,
+            dialect,
             notes: notes.into(),
         })
     }
@@ -156,22 +161,28 @@ impl<'a> File<'a> {
         Ok(Some(trim(&self.resolve(key, value)?).into()))
     }
 
-    /// Returns the items of a list, each once.
+    /// Returns the items of a list. From Kafka 4.2 on, repeated ones are dropped.
     pub(super) fn list(&self, key: &str) -> Result<Option<Vec<String>>, Fault> {
         let Some(text) = self.text(key)? else {
             return Ok(None);
         };
         let mut seen = std::collections::BTreeSet::new();
+        let keeps_repeated = !self.dialect.has_typed_lists();
         let items = text
             .split(',')
             .map(trim)
-            .filter(|item| !text.is_empty() && seen.insert(*item));
+            .filter(|item| !text.is_empty() && (keeps_repeated || seen.insert(*item)));
         Ok(Some(items.map(Into::into).collect()))
     }
 
-    /// Returns a list that may be missing, but that has no empty item, and is not empty.
+    /// Returns a list that may be missing, but that has no empty item, and is not empty. Before
+    /// Kafka 4.2, empty items are dropped instead (`Csv.parseCsvList`).
     pub(super) fn filled_list(&self, key: &str) -> Result<Option<Vec<String>>, Fault> {
         let rest = match self.list(key)? {
+            Some(mut items) if !self.dialect.has_typed_lists() => {
+                items.retain(|item| !item.is_empty());
+                return Ok(Some(items));
+            }
             Some(items) if items.is_empty() => {
                 "must not be empty. Valid values include: any non-empty value"
             }
@@ -286,7 +297,7 @@ impl<'a> File<'a> {
                     "{key} needs the config provider {class}, but only Kafka's providers for the \
                  environment, files and directories work without a JVM."
                 ),
-            )),
+            ).only_ours()),
         }
     }
 }

@@ -45,6 +45,26 @@ pub(super) fn host_and_port(address: &str) -> Option<(&str, &str)> {
     (is_host && is_port).then_some((host, port))
 }
 
+/// Returns `controller.listener.names`. Before 4.1, Kafka only cuts the text at its commas.
+pub(super) fn controller_names(file: &File<'_>) -> Result<Vec<String>, Fault> {
+    let names = if file.dialect.is_since("4.1") {
+        file.filled_list(NAMES)?
+    } else {
+        let cut = |text: String| {
+            text.trim_end_matches(',')
+                .split(',')
+                .map(Into::into)
+                .collect()
+        };
+        file.text(NAMES)?
+            .filter(|text| text.contains(|letter| letter != ','))
+            .map(cut)
+    };
+    names
+        .filter(|names| !names.is_empty())
+        .ok_or_else(|| File::missing(NAMES))
+}
+
 impl Listeners {
     pub(super) fn read(file: &File<'_>, controller_names: Vec<String>) -> Result<Self, Fault> {
         let bound = file
@@ -143,8 +163,9 @@ impl Listeners {
         )?;
         let text = "controller.listener.names must not contain an explicitly set \
                     inter.broker.listener.name configuration value when process.roles=controller'";
-        let is_apart =
-            !file.has(INTER_BROKER) || !self.controller_names.contains(&self.inter_broker(file)?);
+        let is_apart = !file.dialect.is_since("4.0")
+            || !file.has(INTER_BROKER)
+            || !self.controller_names.contains(&self.inter_broker(file)?);
         require(file, INTER_BROKER, is_apart, text)
     }
 

@@ -3,29 +3,34 @@
 
 mod file;
 mod listeners;
+mod storage;
 
 use std::collections::BTreeMap;
 
 use krabka_format_core::Code;
-use krabka_format_core::features::KafkaRelease;
 use krabka_format_core::ids::NodeId;
 
 use super::arguments::Flag;
-use super::{Call, Refusal, java, release};
+use super::dialect::Dialect;
+use super::{Call, Refusal};
 use crate::render;
 
 pub(super) use file::File;
 pub(super) use listeners::{Listener, Listeners};
+pub(super) use storage::{Storage, is_unresolved};
 
 pub(super) const VOTERS: &str = "controller.quorum.voters";
 pub(super) const BOOTSTRAP_SERVERS: &str = "controller.quorum.bootstrap.servers";
 pub(super) const METADATA_LOG_DIR: &str = "metadata.log.dir";
+pub(super) const PROTOCOL_VERSION: &str = "inter.broker.protocol.version";
 const ROLES: &str = "process.roles";
 const AUTO_JOIN: &str = "controller.quorum.auto.join.enable";
 
 const IDS_DIFFER: &str = "You must set `node.id` to the same value as `broker.id`.";
 const IDS_DIFFER_IN_4_4: &str = "`node.id` and `broker.id` must be set to the same value. \
                                  `broker.id` is deprecated, please use `node.id` instead.";
+const LEGACY: &str = "The kafka configuration file appears to be for a legacy cluster. Formatting is \
+                      only supported for clusters in KRaft mode.";
 
 /// An error or a note, and the line that it is about.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -33,12 +38,34 @@ pub(super) struct Fault {
     pub(super) line: usize,
     pub(super) code: Code,
     pub(super) text: String,
+    /// False if Kafka accepts the file nevertheless.
+    is_kafkas: bool,
 }
 
 impl Fault {
     pub(super) fn new(line: usize, code: Code, text: impl Into<String>) -> Self {
         let text = text.into();
-        Self { line, code, text }
+        Self {
+            line,
+            code,
+            text,
+            is_kafkas: true,
+        }
+    }
+
+    fn only_ours(mut self) -> Self {
+        self.is_kafkas = false;
+        self
+    }
+}
+
+impl From<Fault> for Refusal {
+    fn from(fault: Fault) -> Self {
+        Self {
+            code: fault.code,
+            text: fault.text,
+            is_kafkas: fault.is_kafkas,
+        }
     }
 }
 
@@ -63,6 +90,32 @@ pub(super) struct Config {
     pub(super) bootstrap_servers: Vec<Address>,
     pub(super) listeners: Listeners,
     pub(super) is_unstable: bool,
+    /// The default of `--release-version`, which Kafka before 4.0 takes from the file.
+    pub(super) protocol_version: Option<String>,
+}
+
+/// The file of `--config`.
+pub(super) struct Reading {
+    pub(super) config: Result<Config, Refusal>,
+    pub(super) storage: Option<Storage>,
+}
+
+impl Reading {
+    /// Reads the file, and prints the notes on it.
+    pub(super) fn of(call: &mut Call<'_>, dialect: Dialect) -> Result<Self, Refusal> {
+        let path = call.arguments.get(Flag::Config).unwrap_or_default();
+        let file = File::read(path, call.form, call.variables, dialect)?;
+        let config = Config::read(&file).map_err(Refusal::from);
+        let storage = Storage::read(&file);
+        for Fault {
+            line, code, text, ..
+        } in file.notes.take()
+        {
+            call.console
+                .print(&render::located(path, line, code, &text));
+        }
+        Ok(Self { config, storage })
+    }
 }
 
 fn require(file: &File<'_>, key: &str, holds: bool, text: &str) -> Result<(), Fault> {
@@ -72,48 +125,33 @@ fn require(file: &File<'_>, key: &str, holds: bool, text: &str) -> Result<(), Fa
 }
 
 impl Config {
-    /// Reads the file of `--config`, and prints the notes on it.
-    pub(super) fn of(call: &mut Call<'_>) -> Result<Self, Refusal> {
-        let refused = |fault: Fault| Refusal::new(fault.code, fault.text);
-        let path = call.arguments.get(Flag::Config).unwrap_or_default();
-        let file = File::read(path, call.form, call.variables).map_err(refused)?;
-        let config =
-            Self::read(&file).and_then(|config| config.refuse_accidents(&file).map(|()| config));
-        for Fault { line, code, text } in file.notes.take() {
-            call.console
-                .print(&render::located(path, line, code, &text));
-        }
-        config.map_err(|mut fault| {
-            if fault.text == IDS_DIFFER && release::find(call) == Ok(Ok(KafkaRelease::LATEST)) {
-                fault.text = IDS_DIFFER_IN_4_4.into();
-            }
-            refused(fault)
-        })
-    }
-
     pub(super) fn read(file: &File<'_>) -> Result<Self, Fault> {
+        let dialect = file.dialect;
+        if storage::is_legacy(file) {
+            return Err(file.fault(ROLES, LEGACY));
+        }
         // Of several wrong keys, Kafka names the one that it defines first.
         let broker_id = broker_id(file)?;
-        let is_unstable = file.flag("unstable.feature.versions.enable")?;
+        let is_unstable =
+            dialect.is_since("3.8") && file.flag("unstable.feature.versions.enable")?;
         let (roles, node_id) = (roles(file)?, node_id(file, broker_id)?);
-        let key = "controller.listener.names";
-        let controller_names = file.filled_list(key)?.ok_or_else(|| File::missing(key))?;
+        let controller_names = listeners::controller_names(file)?;
         file.filled_list("listeners")?;
         file.filled_list("advertised.listeners")?;
-        let log_dirs = match (file.filled_list("log.dirs")?, file.filled_list("log.dir")?) {
-            (None, Some(paths)) => ("log.dir", paths),
-            (paths, _) => (
-                "log.dirs",
-                paths.unwrap_or_else(|| vec!["/tmp/kafka-logs".into()]),
-            ),
-        };
+        let log_dirs = storage::log_dirs(file)?;
         let voters = voters(file)?;
         let servers = file.list(BOOTSTRAP_SERVERS)?.unwrap_or_default();
         let bootstrap_servers = servers.iter().map(|entry| bootstrap_server(file, entry));
         let bootstrap_servers = bootstrap_servers.collect::<Result<_, _>>()?;
-        file.flag(AUTO_JOIN)?;
+        joins_by_itself(file)?;
         if broker_id.is_some_and(|id| id != node_id.get()) {
-            return Err(file.fault("broker.id", IDS_DIFFER));
+            let is_of_4_4 = dialect.is_known && dialect.is_since("4.4");
+            let text = if is_of_4_4 {
+                IDS_DIFFER_IN_4_4
+            } else {
+                IDS_DIFFER
+            };
+            return Err(file.fault("broker.id", text));
         }
         let config = Self {
             roles,
@@ -126,40 +164,29 @@ impl Config {
             voters,
             bootstrap_servers,
             is_unstable,
+            protocol_version: if dialect.is_since("4.0") {
+                None
+            } else {
+                file.text(PROTOCOL_VERSION)?
+            },
             listeners: Listeners::read(file, controller_names)?,
         };
         config.check_quorum(file)?;
         config.listeners.check_controller(file, roles)?;
         config.listeners.check_advertised(file, roles)?;
-        config.check_cordoned(file)?;
+        if dialect.is_since("4.3") {
+            config.check_cordoned(file)?;
+        }
+        config.refuse_accidents(file)?;
         Ok(config)
     }
 
-    /// Returns all directories, as Kafka sorts them.
-    pub(super) fn directories(&self) -> Vec<&String> {
-        java::sorted(
-            self.log_dirs
-                .1
-                .iter()
-                .chain([&self.metadata_log_dir])
-                .collect(),
-        )
-    }
-
-    /// Returns all directories, the metadata log directory first.
-    pub(super) fn paths(&self) -> Vec<String> {
-        let others = self
-            .directories()
-            .into_iter()
-            .filter(|path| **path != self.metadata_log_dir);
-        [&self.metadata_log_dir]
-            .into_iter()
-            .chain(others)
-            .cloned()
-            .collect()
-    }
-
     fn check_quorum(&self, file: &File<'_>) -> Result<(), Fault> {
+        if self.voters.is_empty() && !file.dialect.is_since("3.9") {
+            let text =
+                format!("If using {ROLES}, {VOTERS} must contain a parseable set of voters.");
+            return Err(file.fault(VOTERS, text));
+        }
         if self.voters.is_empty() && self.bootstrap_servers.is_empty() {
             return Err(file.fault(VOTERS, format!(
                 "If using {ROLES}, either {BOOTSTRAP_SERVERS} must contain the set of bootstrap \
@@ -173,7 +200,7 @@ impl Config {
             "be included in the set of voters {VOTERS}={class}({})",
             ids.join(", ")
         );
-        let joins = file.flag(AUTO_JOIN)?;
+        let joins = joins_by_itself(file)?;
         if !self.roles.is_controller {
             let text = format!(
                 "If {ROLES} contains just the 'broker' role, the node id {id} must not {set}"
@@ -209,25 +236,11 @@ impl Config {
         );
         require(file, key, paths.is_empty(), &text)
     }
+}
 
-    /// Refuses the paths that Kafka's tool would create although nobody can mean them.
-    pub(super) fn refuse_accidents(&self, file: &File<'_>) -> Result<(), Fault> {
-        if self.metadata_log_dir.is_empty() {
-            let text = "metadata.log.dir is empty, so Kafka would write to the root directory. Give it a path, or remove the line.";
-            return Err(file.fault(METADATA_LOG_DIR, text));
-        }
-        let paths = self.log_dirs.1.iter().map(|path| (self.log_dirs.0, path));
-        let mut paths = paths.chain([(METADATA_LOG_DIR, &self.metadata_log_dir)]);
-        let is_unresolved = |path: &str| {
-            path.split_once("${")
-                .is_some_and(|(_, rest)| rest.contains('}'))
-        };
-        paths.find(|(_, path)| is_unresolved(path)).map_or(Ok(()), |(key, path)| {
-            Err(file.fault(key, format!(
-                "{key} has the path {path}, in which no provider has replaced the variable. Set the variable, and list its provider in config.providers."
-            )))
-        })
-    }
+/// Returns `controller.quorum.auto.join.enable`, which Kafka has from 4.2 on.
+fn joins_by_itself(file: &File<'_>) -> Result<bool, Fault> {
+    Ok(file.dialect.is_since("4.2") && file.flag(AUTO_JOIN)?)
 }
 
 fn roles(file: &File<'_>) -> Result<Roles, Fault> {
@@ -240,6 +253,9 @@ fn roles(file: &File<'_>) -> Result<Roles, Fault> {
         None if roles.is_empty() => Err(file.fault(ROLES, format!("Configuration '{ROLES}' must not be empty. Valid values include: [broker, controller]"))),
         Some(other) if other.is_empty() => Err(file.fault(ROLES, format!("Configuration '{ROLES}' values must not be empty."))),
         Some(other) => Err(file.invalid(ROLES, other, "String must be one of: broker, controller")),
+        None if roles.len() > usize::from(has("broker")) + usize::from(has("controller")) => {
+            Err(file.fault(ROLES, format!("Duplicate role names found in `{ROLES}`")))
+        }
         None => Ok(Roles {
             is_broker: has("broker"),
             is_controller: has("controller"),

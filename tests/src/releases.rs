@@ -1,0 +1,197 @@
+//! The cases of `tests/data/kafka-releases`, and the answers of each release's own `kafka-storage`.
+//!
+//! A row of `cases.tsv` changes the keys of a sound node (`-KEY` removes one), and adds flags to
+//! `format`. `~` is the node's folder. `differs` lists the versions whose first format this program
+//! answers in another way on purpose, as docs/DIVERGENCES.md says; `*` stands for all.
+
+use std::fs;
+use std::path::Path;
+use std::process::Command;
+
+use serde_json::Value;
+
+use crate::forms::binary;
+use crate::golden;
+use crate::storage::Ran;
+
+/// The file of the recorded answers, below `tests/data`.
+pub const ANSWERS: &str = "kafka-releases/answers.tsv";
+
+const CLUSTER_ID: &str = "4L6g3nShT-eMCtK--X86sw";
+
+/// A configuration with a command line.
+#[derive(Debug, Clone)]
+pub struct Case {
+    /// The name.
+    pub name: String,
+    roles: String,
+    keys: String,
+    flags: String,
+    directories: String,
+    differs: String,
+}
+
+/// What a tool makes of a case.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Answer {
+    /// `refused`, or what `format` writes into empty directories.
+    pub first: String,
+    /// The exit code of `format --ignore-formatted` on formatted directories.
+    pub restart: i64,
+    /// The exit code of `info` on these directories.
+    pub info: i64,
+}
+
+/// The answer that some releases gave to a case.
+#[derive(Debug, Clone)]
+pub struct Recorded {
+    /// The case.
+    pub case: Case,
+    /// The versions of the releases.
+    pub versions: Vec<String>,
+    /// The answer.
+    pub answer: Answer,
+}
+
+fn rows<const CELLS: usize>(file: &str) -> Vec<[String; CELLS]> {
+    let cells = |row: &str| {
+        let cell = |cell: &str| {
+            if cell == "-" {
+                String::new()
+            } else {
+                cell.to_owned()
+            }
+        };
+        let cells: Vec<String> = row.split('\t').map(cell).collect();
+        cells.try_into().expect("a row has all cells")
+    };
+    golden::text(file).lines().skip(1).map(cells).collect()
+}
+
+/// Returns all cases.
+pub fn cases() -> Vec<Case> {
+    let rows = rows("kafka-releases/cases.tsv").into_iter();
+    rows.map(|[name, roles, keys, flags, directories, differs]| Case {
+        name,
+        roles,
+        keys,
+        flags,
+        directories,
+        differs,
+    })
+    .collect()
+}
+
+/// Returns all recorded answers.
+pub fn recorded() -> Vec<Recorded> {
+    let cases = cases();
+    let rows = rows(ANSWERS).into_iter();
+    rows.map(|[name, versions, restart, info, first]| Recorded {
+        case: cases
+            .iter()
+            .find(|case| case.name == name)
+            .expect("a case")
+            .clone(),
+        versions: versions.split(' ').map(Into::into).collect(),
+        answer: Answer {
+            first,
+            restart: restart.parse().expect("an exit code"),
+            info: info.parse().expect("an exit code"),
+        },
+    })
+    .collect()
+}
+
+impl Case {
+    /// Returns whether the first format differs on purpose from that of a version.
+    pub fn differs_from(&self, version: &str) -> bool {
+        self.differs
+            .split(' ')
+            .any(|listed| listed == version || listed == "*")
+    }
+
+    fn properties(&self) -> String {
+        let (client, controller) = ("PLAINTEXT://localhost:9092", "CONTROLLER://localhost:9093");
+        let (roles, voter, listeners) = match &*self.roles {
+            "broker" => ("broker", 9, client.to_owned()),
+            "controller" => ("controller", 1, controller.to_owned()),
+            _ => ("broker,controller", 1, format!("{client},{controller}")),
+        };
+        let sound = format!(
+            "process.roles={roles};node.id=1;controller.quorum.voters={voter}@localhost:9093;\
+             listeners={listeners};controller.listener.names=CONTROLLER;log.dirs=~/a"
+        );
+        let mut lines: Vec<&str> = Vec::new();
+        for line in sound.split(';').chain(self.keys.split(';')) {
+            match line.strip_prefix('-') {
+                Some(key) => lines.retain(|line| !line.starts_with(key)),
+                None => lines.push(line),
+            }
+        }
+        lines.join("\n")
+    }
+
+    /// Runs a tool on empty directories, and then on formatted ones.
+    pub fn play(&self, tool: impl Fn(&[String]) -> Ran) -> Answer {
+        let folder = tempfile::tempdir().expect("a temporary directory");
+        let (node, config) = (folder.path().join("node"), folder.path().join("config"));
+        let text = |path: &Path| path.to_str().expect("a path is UTF-8").to_owned();
+        fs::write(&config, self.properties().replace('~', &text(&node))).expect("a new file");
+        let run = |line: &str| {
+            let words = line.split_whitespace().map(Into::into);
+            tool(
+                &words
+                    .chain(["-c".into(), text(&config)])
+                    .collect::<Vec<_>>(),
+            )
+        };
+        let format = format!("format -t {CLUSTER_ID} {}", self.flags);
+        fs::create_dir(&node).expect("a new folder");
+        let formatted = run(&format);
+        let first = match formatted.exit {
+            0 => self.written(&node, &formatted.stdout),
+            _ => "refused".into(),
+        };
+        fs::remove_dir_all(&node).expect("the folder is removed");
+        for directory in self.directories.split(' ').map(|name| node.join(name)) {
+            fs::create_dir_all(&directory).expect("a new folder");
+            let marker = format!("version=1\nnode.id=1\ncluster.id={CLUSTER_ID}\n");
+            fs::write(directory.join("meta.properties"), marker).expect("a new file");
+        }
+        Answer {
+            first,
+            restart: run(&format!("{format} -g")).exit,
+            info: run("info").exit,
+        }
+    }
+
+    /// Describes the metadata log directory. The number of lines of output stands for the others.
+    fn written(&self, node: &Path, output: &str) -> String {
+        let key = self
+            .keys
+            .split(';')
+            .find_map(|line| line.strip_prefix("metadata.log.dir=~/"));
+        let name = key
+            .or(self.directories.split(' ').next())
+            .expect("a directory");
+        let mut info = Command::new(binary());
+        let info = info.args(["info", "--json"]).arg(node.join(name)).output();
+        let info: Value = serde_json::from_slice(&info.expect("it starts").stdout).expect("JSON");
+        let mut parts = vec![format!("lines={}", output.lines().count())];
+        let cluster_id = info["directories"][0]["clusterId"]
+            .as_str()
+            .expect("a cluster id");
+        parts.extend((cluster_id != CLUSTER_ID).then(|| format!("cluster.id={cluster_id}")));
+        // A broker gets its metadata from the controllers, so Kafka 4.4 writes none.
+        if self.roles != "broker" {
+            let metadata = &info["metadata"];
+            let levels = metadata["features"].as_object().expect("feature levels");
+            parts.extend(levels.iter().map(|(name, level)| format!("{name}={level}")));
+            for list in ["voters", "users"] {
+                let count = metadata[list].as_array().expect("a list").len();
+                parts.extend((count > 0).then(|| format!("{list}={count}")));
+            }
+        }
+        parts.join(" ")
+    }
+}

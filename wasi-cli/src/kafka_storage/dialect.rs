@@ -1,0 +1,88 @@
+//! The points in which the tools of Kafka's releases differ (`StorageTool`, `KafkaConfig`).
+
+use krabka_format_core::features::{KafkaRelease, MetadataVersion};
+
+use super::arguments::Flag;
+
+/// The versions whose refusals the tests compare with this program's.
+const COMPARED: [&str; 7] = [
+    "3.9.1", "3.9.2", "4.0.0", "4.1.1", "4.2.0", "4.3.1", "4.4.0",
+];
+
+/// The rules of one version of Kafka's tool.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) struct Dialect {
+    pub(super) release: KafkaRelease,
+    /// False if the release is not known, so that the latest one stands in for it.
+    pub(super) is_known: bool,
+    /// The third number of a version of Apache Kafka. Other vendors count in their own way.
+    patch: Option<u16>,
+}
+
+impl Dialect {
+    pub(super) const NOT_KNOWN: Self = Self {
+        release: KafkaRelease::LATEST,
+        is_known: false,
+        patch: None,
+    };
+
+    pub(super) const fn new(release: KafkaRelease, patch: Option<u16>) -> Self {
+        Self {
+            release,
+            is_known: true,
+            patch,
+        }
+    }
+
+    pub(super) fn is_since(self, first: &str) -> bool {
+        self.release.is_since(first)
+    }
+
+    /// Returns whether it is certain that this version refuses what the program refuses in its name.
+    pub(super) fn is_compared(self) -> bool {
+        let version = |patch| format!("{}.{patch}", self.release.name());
+        self.patch
+            .is_some_and(|patch| COMPARED.contains(&&*version(patch)))
+    }
+
+    /// Returns whether the quorum is dynamic exactly if `controller.quorum.voters` is empty. In
+    /// earlier versions, it is dynamic exactly if a flag says so.
+    pub(super) fn has_quorum_in_config(self) -> bool {
+        let patch = self.patch.unwrap_or(0);
+        match self.release.name() {
+            "3.9" | "4.0" => patch >= 2,
+            "4.1" => patch >= 1,
+            _ => self.is_since("4.2"),
+        }
+    }
+
+    /// Returns whether the lists of listeners and directories have `ConfigDef`'s type `LIST`, which
+    /// drops repeated items and refuses empty ones. Earlier, they are texts, whose empty items are
+    /// dropped.
+    pub(super) fn has_typed_lists(self) -> bool {
+        self.is_since("4.2")
+    }
+
+    /// Returns whether the cluster id is a text that is compared with the formatted directories.
+    /// Earlier, it is a UUID, and `--ignore-formatted` does not read `meta.properties`.
+    pub(super) fn compares_ids(self) -> bool {
+        self.is_since("3.7")
+    }
+
+    /// Returns the default of `--release-version`. Before 3.9, it is always the stable version.
+    pub(super) fn default_version(self, is_unstable: bool) -> MetadataVersion {
+        self.release.latest(is_unstable && self.is_since("3.9"))
+    }
+
+    /// Returns whether `format` has a flag.
+    pub(super) fn has(self, flag: Flag) -> bool {
+        match flag {
+            Flag::AddScram => self.is_since("3.5"),
+            Flag::Feature => self.is_since("3.8"),
+            Flag::Standalone | Flag::InitialControllers | Flag::NoInitialControllers => {
+                self.is_since("3.9")
+            }
+            _ => true,
+        }
+    }
+}
