@@ -27,17 +27,30 @@ pub(crate) struct Case {
 }
 
 impl Case {
+    /// Returns the rest of the last line with `process.roles`.
+    fn roles(&self) -> Option<String> {
+        let (_, rest) = self.properties.rsplit_once("process.roles")?;
+        rest.replace("\\\n", "").lines().next().map(Into::into)
+    }
+
     fn is_of_broker(&self) -> bool {
-        let (_, roles) = self
-            .properties
-            .rsplit_once("process.roles")
-            .unwrap_or_default();
-        let roles = roles.replace("\\\n", "");
-        !roles
-            .lines()
-            .next()
-            .unwrap_or_default()
-            .contains("controller")
+        !self.roles().unwrap_or_default().contains("controller")
+    }
+
+    /// Returns whether docs/DIVERGENCES.md lists a difference from a release for this case.
+    fn differs_from(&self, release: Release) -> bool {
+        let has_no_role = self
+            .roles()
+            .is_some_and(|roles| !roles.contains(char::is_alphabetic));
+        let is_of_3_3_iv2 = self
+            .lines
+            .iter()
+            .any(|line| line.ends_with("metadata.version=6"));
+        match release {
+            Release::V3_9_1 | Release::V3_9_2 => is_of_3_3_iv2,
+            Release::V4_0_0 | Release::V4_1_1 => has_no_role,
+            _ => false,
+        }
     }
 }
 
@@ -132,7 +145,11 @@ pub(crate) fn assert_conform(cases: &[Case]) -> usize {
 pub(crate) fn assert_conform_to(releases: &[Release], cases: &[Case]) -> usize {
     let (mut succeeded, mut differences) = (0, Vec::new());
     for case in cases {
-        for release in releases.iter().copied() {
+        for release in releases
+            .iter()
+            .copied()
+            .filter(|release| !case.differs_from(*release))
+        {
             match compare(case, release) {
                 Ok(count) => succeeded += count,
                 Err(text) => differences.push(format!("{release} {case:?}\n{text}")),

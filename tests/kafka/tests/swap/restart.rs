@@ -117,7 +117,7 @@ fn a_node_of_4_4_0_restarts() {
     swap.assert_serves_its_records();
 }
 
-/// The nested layouts that a first format accepts, and the oldest release that is compared.
+/// These are the two nested layouts that a first format accepts.
 #[test]
 #[ignore = "make test-kafka-releases"]
 fn nodes_start_on_the_nested_directories_that_we_format() {

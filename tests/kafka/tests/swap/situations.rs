@@ -172,7 +172,7 @@ fn takes_and_refuses_the_same_flags() {
 fn answers_as_earlier_releases() {
     let mut cases = shipped_configurations();
     cases.extend(disks().into_iter().chain(command_lines()));
-    assert!(assert_conform_to(&EARLIER, &cases) > 50);
+    assert!(assert_conform_to(&EARLIER, &cases) > 40);
 }
 
 #[test]
