@@ -1,5 +1,5 @@
-//! Keeps `tests/data/kafka-releases/answers.tsv` true. With `KRABKA_FORMAT_RECORD=1`, the test of all
-//! releases writes the file.
+//! Keeps `tests/data/kafka-releases/answers.tsv` true. With `KRABKA_FORMAT_RECORD=1`, the test
+//! of all releases writes the file.
 
 use std::fmt::Write as _;
 use std::{env, fs};
