@@ -337,6 +337,8 @@ codes! {
     CleanerDies "cleaner-dies" Finding;
     StrayDirectory "stray-directory" Note;
     ObserverLeftOut "observer-left-out" Note;
+    // What a WASI runtime cannot do
+    ModesNotSet "modes-not-set" Note;
 }
 
 impl Code {

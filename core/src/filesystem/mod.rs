@@ -47,6 +47,12 @@ pub trait Filesystem {
     /// and [`ErrorKind::NotPreopened`] if no directory that the WASI runtime preopened contains the
     /// path.
     fn open(&self, path: &str) -> Result<Opened, Fault>;
+
+    /// Returns whether [`Directory::create_file`] limits a file to its [`Readers`]. If not, a run
+    /// that writes credentials says so in a note.
+    fn sets_modes(&self) -> bool {
+        true
+    }
 }
 
 /// An opened log directory, or its nearest existing ancestor.

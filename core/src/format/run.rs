@@ -5,7 +5,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::error::FormatError;
-use super::notes::{Note, notes_on_plan, notes_on_request};
+use super::notes::{Note, note_on_modes, notes_on_plan, notes_on_request};
 use super::plan::{Plan, plan};
 use super::report::{FailedRun, Report, RunResult};
 use super::request::Request;
@@ -250,6 +250,9 @@ impl<'a> Run<'a> {
                 if self.options.dry_run {
                     note = note.of_a_dry_run();
                 }
+                self.note(&note);
+            }
+            if let Some(note) = note_on_modes(plan, platform.filesystem()) {
                 self.note(&note);
             }
         }

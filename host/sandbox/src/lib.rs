@@ -301,6 +301,8 @@ fn services(
             wasi.push_env(name, &value.to_string_lossy())?;
         }
     }
+    // Without this, the guest notes that it cannot protect credentials.
+    wasi.push_env("KRABKA_FORMAT_HOST_SETS_MODES", "1")?;
     give_handles(&wasi, opened, &allowances).map_err(|error| SandboxError::Setup(error.into()))?;
     let [stdout, stderr] = GuestStream::each([streams.stdout, streams.stderr], &allowances);
     wasi.set_stdout(Box::new(stdout));

@@ -70,13 +70,14 @@ pub(crate) fn causes(run: &Run) -> Vec<&str> {
     lines.filter(is_cause).collect()
 }
 
-/// Returns the notes on standard error. The note about directories that cannot
-/// be synced is left out, because it depends on the platform.
+/// Returns the notes on standard error. The notes about directories that cannot be synced and
+/// modes that cannot be set are left out, because they depend on the platform.
 pub(crate) fn notes(run: &Run) -> Vec<&str> {
     let lines = run.stderr.lines();
     lines
         .filter_map(|line| line.strip_prefix("Note: "))
         .filter(|note| !note.starts_with("directories cannot be synced here."))
+        .filter(|note| !note.starts_with("file modes cannot be set here,"))
         .collect()
 }
 

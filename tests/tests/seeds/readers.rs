@@ -18,6 +18,7 @@ pub(crate) fn cases(suite: Suite) -> Suite {
     let forms = [Form::Native, Form::Sandboxed];
     let reason = "WASI has no permissions: the runtime decides";
     suite
+        .case("a_note_says_if_the_mode_cannot_be_set", note_on_modes)
         .case_in(
             &forms,
             reason,
@@ -82,6 +83,26 @@ fn files_with_credentials(context: &Context) {
         assert_modes(context, &SEEDED, 0o600);
         assert_modes(context, &["meta.properties"], 0o644);
     }
+}
+
+/// Checks an exception to INV-7: WASI has no modes, so only the foreign runtimes print the note.
+/// The sandbox's host sets the mode for its guest. Only a run that writes credentials has the note.
+fn note_on_modes(context: &Context) {
+    let is_noted = |arguments: &[&str]| {
+        let run = format(context, &[arguments, &["--json"]].concat());
+        let report: Value = serde_json::from_str(&run.stdout).expect("it is JSON");
+        let mut notes = report["notes"].as_array().expect("notes").iter();
+        let is_reported = notes.any(|note| note["code"] == "modes-not-set");
+        let is_printed = run.stderr.contains("Note: file modes cannot be set here");
+        assert_eq!(is_reported, is_printed, "{run}");
+        is_printed
+    };
+    let scram = salted("a");
+    let is_due = context.form().is_foreign();
+    assert!(!is_noted(&["--add-acl", ACL, "--dry-run"]));
+    assert_eq!(is_noted(&["--add-scram", &scram, "--dry-run"]), is_due);
+    assert_eq!(is_noted(&["--add-scram", &scram]), is_due);
+    assert!(!is_noted(&["--add-scram", &scram, "--ignore-formatted"]));
 }
 
 /// Checks credentials that a restore tool passes as records.

@@ -19,6 +19,9 @@ use super::preopens::Preopen;
 /// another directory above each directory, without end.
 const MOST_ABOVE: usize = 256;
 
+/// The variable by which the sandbox's host says that it sets the modes of new files.
+const HOST_SETS_MODES: &str = "KRABKA_FORMAT_HOST_SETS_MODES";
+
 /// The directories that the runtime preopened. A path outside of them does not
 /// exist for the guest.
 #[derive(Debug)]
@@ -102,6 +105,10 @@ impl Filesystem for PreopenedFilesystem {
             Some(opened) => Ok(opened),
             None => self.open_as_far_as_found(path),
         }
+    }
+
+    fn sets_modes(&self) -> bool {
+        std::env::var_os(HOST_SETS_MODES).is_some()
     }
 }
 

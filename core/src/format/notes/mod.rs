@@ -37,6 +37,7 @@ pub(crate) use cluster_id::note_on_sample_id;
 pub use differences::Difference;
 use listed::Listed;
 pub use lists::ListNote;
+pub(super) use on_plan::note_on_modes;
 pub use on_plan::notes_on_plan;
 pub use on_refusal::{RefusedValue, note_on_refusal};
 pub use on_request::notes_on_request;
@@ -173,6 +174,13 @@ pub enum Note {
          their disks to krabka-format quorum before it starts."
     )]
     FoundingOver,
+    /// The run writes credentials, and the platform cannot set the mode of a file.
+    #[display(
+        "file modes cannot be set here, so other users may be able to read the credentials in the \
+         metadata log directory. Start the runtime with umask 077. A pod cannot set a umask: mount \
+         the volume only in containers that may read credentials, or format with the native image."
+    )]
+    ModesNotSet,
 }
 
 impl Note {
@@ -196,6 +204,7 @@ impl Note {
             Self::SeedWithoutEffect => Code::SeedWithoutEffect,
             Self::InsideLogDirectory { .. } => Code::InsideLogDirectory,
             Self::DirectoriesNotSynced => Code::DirectoriesNotSynced,
+            Self::ModesNotSet => Code::ModesNotSet,
             Self::ScramFileExposed { .. } => Code::ScramFileExposed,
             Self::Refused(value) => value.code(),
         }

@@ -5,6 +5,7 @@ use alloc::vec::Vec;
 
 use super::{Note, cluster_id, differences, later_kafka};
 use crate::Code;
+use crate::filesystem::{Filesystem, Readers};
 use crate::format::plan::Plan;
 use crate::format::request::{Quorum, Request};
 use crate::layout::Layout;
@@ -63,6 +64,14 @@ pub fn notes_on_plan(request: &Request, survey: &Survey, plan: &Plan) -> Vec<Not
             .map(Note::Finding),
     );
     notes
+}
+
+/// Returns a note if the plan has a file that only its owner may read, and the platform cannot see
+/// to that.
+pub(crate) fn note_on_modes(plan: &Plan, filesystem: &dyn Filesystem) -> Option<Note> {
+    let mut files = plan.directories.iter().flat_map(|planned| &planned.files);
+    let has_credentials = files.any(|file| file.readers == Readers::Owner);
+    (has_credentials && !filesystem.sets_modes()).then_some(Note::ModesNotSet)
 }
 
 fn new_log(request: &Request) -> NewLog {
