@@ -1,5 +1,5 @@
 //! The .wasm in foreign runtimes: the preopened directories, their names in the
-//! guest, and the message if none of them is suitable.
+//! guest, the message if none of them is suitable, and the end of a failed run.
 
 use std::process::ExitCode;
 
@@ -46,6 +46,7 @@ fn main() -> ExitCode {
         suite = suite.case_in(&Form::FOREIGN, REASON, name, case);
     }
     suite
+        .case("only_a_failed_module_traps_and_only_on_request", trap)
         .case_in(
             &[Form::Wasmtime],
             "Node follows a link that leads out of a preopened directory",
@@ -259,4 +260,30 @@ fn sandbox_flag(context: &Context) {
         .preopened(context.path("host"), "/data");
     assert_formatted(&run.run(), &["/data"]);
     assert_markers(context, &["host"]);
+}
+
+/// The image for crun sets the variable. Our two forms and the component never lose an exit code, so
+/// they ignore it.
+fn trap(context: &Context) {
+    let run = |value: &str| {
+        let arguments = ["--log-dir", &context.path("d"), "--node-id", "7"];
+        let invocation = context.invocation(&arguments);
+        invocation.variable("KRABKA_FORMAT_TRAP", value).run()
+    };
+    run("1").assert_code(0);
+    let refusal = run("");
+    refusal.assert_code(3);
+    run("0").assert_code(3).assert_stderr(&refusal.stderr);
+    let asked = run("1");
+    if !context.form().is_foreign() || context.form().is_component() {
+        asked.assert_code(3).assert_stderr(&refusal.stderr);
+        return;
+    }
+    let last = "The exit code is 3. A trap follows, since KRABKA_FORMAT_TRAP is set.\n";
+    assert!(
+        asked.stderr.starts_with(&(refusal.stderr + last)),
+        "{asked}"
+    );
+    asked.assert_stderr_contains("unreachable");
+    assert_ne!(asked.code, 0, "{asked}");
 }

@@ -60,7 +60,11 @@ impl Console for ProcessStreams {
                 write_error(line).ok();
             }
             Stream::Stdout => {
-                if let Err(error) = write(io::stdout().lock(), line) {
+                #[cfg(all(target_os = "wasi", target_env = "p2"))]
+                let stdout = crate::component_stdout::ComponentStdout;
+                #[cfg(not(all(target_os = "wasi", target_env = "p2")))]
+                let stdout = io::stdout().lock();
+                if let Err(error) = write(stdout, line) {
                     self.note(&error);
                 }
             }

@@ -7,6 +7,8 @@
 //! [`prepare_for_sandbox`] for a run that formats.
 
 mod commands;
+#[cfg(all(target_os = "wasi", target_env = "p2"))]
+mod component_stdout;
 mod console;
 mod ending;
 mod errno;

@@ -1,4 +1,4 @@
-//! The guest: `krabka-format` under WASI preview 1. It can access only the
+//! The guest: `krabka-format` under WASI. It can access only the
 //! directories that the runtime preopened.
 
 mod guest;

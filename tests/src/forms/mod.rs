@@ -19,7 +19,7 @@ pub enum Form {
     Sandboxed,
     /// The guest in Node.js.
     Node,
-    /// The guest in the program `wasmtime`.
+    /// The guest in the program `wasmtime`. [`GUEST_VARIABLE`] may name a component for it.
     Wasmtime,
 }
 
@@ -51,6 +51,16 @@ impl Form {
     /// Returns whether a WASI runtime from outside this project runs the guest.
     pub const fn is_foreign(self) -> bool {
         matches!(self, Self::Node | Self::Wasmtime)
+    }
+
+    /// Returns whether this form runs a component of WASI 0.2, instead of a module of preview 1.
+    pub fn is_component(self) -> bool {
+        self == Self::Wasmtime && programs::is_component()
+    }
+
+    /// Returns whether this form can sync a directory. wasmtime refuses that in preview 1.
+    pub fn syncs_directories(self) -> bool {
+        self != Self::Wasmtime || self.is_component()
     }
 
     /// Checks that this form can run here.

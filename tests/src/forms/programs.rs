@@ -32,6 +32,14 @@ pub fn guest() -> PathBuf {
         .unwrap_or_else(|| target().join("guest/wasm32-wasip1/wasm/krabka-format-guest.wasm"))
 }
 
+/// Returns whether the guest is a component of WASI 0.2, which only wasmtime runs.
+pub(super) fn is_component() -> bool {
+    /// The magic number, the version and the layer of a component.
+    const PREAMBLE: &[u8] = b"\0asm\x0d\0\x01\0";
+    static IS_COMPONENT: OnceLock<bool> = OnceLock::new();
+    *IS_COMPONENT.get_or_init(|| fs::read(guest()).is_ok_and(|wasm| wasm.starts_with(PREAMBLE)))
+}
+
 /// Returns the command that runs the guest in a foreign runtime, with these options of the runtime.
 /// The caller adds the guest's arguments.
 pub(super) fn runner(form: Form, options: &[OsString]) -> Command {

@@ -40,10 +40,10 @@ const CANNOT_SYNC: &str = "Note: directories cannot be synced here. The files ar
 /// Returns the notes at the end of standard error after a run that syncs directories. Only wasmtime
 /// has a note, because it can't sync them.
 pub(crate) fn notes(form: Form) -> Vec<String> {
-    match form {
-        Form::Wasmtime => vec![CANNOT_SYNC.to_owned()],
-        Form::Native | Form::Sandboxed | Form::Node => Vec::new(),
+    if form.syncs_directories() {
+        return Vec::new();
     }
+    vec![CANNOT_SYNC.to_owned()]
 }
 
 /// Runs a command that must succeed and print these lines on standard output. Standard error must

@@ -3,6 +3,11 @@
 //!
 //! Each row is run in every form that supports it, on the same tree at the same path. The tree
 //! is rebuilt for each form.
+//!
+//! The forms differ where a platform has a limit, and the run has to say so: see `outcome::Limits`.
+//! Credentials are such a case. WASI has no file modes, so in a foreign runtime their files do not
+//! get mode 0600, and a note says that. The sandbox's host sets the mode itself. `seeds::readers`
+//! checks both the modes and the note.
 #![expect(
     clippy::disallowed_methods,
     reason = "the suite builds real trees itself"
@@ -50,8 +55,7 @@ fn compare(row: &Row, forms: &[Form], as_nobody: bool) {
         let run = run.run();
         run.assert_code(row.code);
         let limits = Limits {
-            // wasmtime cannot sync a directory; the others can.
-            syncs: row.may_not_sync || form == Form::Wasmtime && row.says_durability(),
+            syncs: row.may_not_sync || !form.syncs_directories() && row.says_durability(),
             foresight: form.is_foreign() && row.plans_only(),
         };
         let outcome = Outcome::of(&run, limits, &scene, &before);

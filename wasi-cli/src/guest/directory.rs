@@ -5,7 +5,7 @@
 //! No call sets a mode, because WASI has no modes. The runtime chooses the mode.
 
 use std::fs::File;
-use std::io::Write as _;
+use std::io;
 use std::os::fd::{BorrowedFd, OwnedFd};
 
 use krabka_format_cli::{OpenFile, fault, read_bounded};
@@ -122,23 +122,24 @@ impl Directory for GuestDirectory {
     }
 
     fn list(&self, most: usize) -> Result<Vec<Entry>, Fault> {
-        let cannot = failed(Operation::List);
         // `Dir::read_from` would open the directory again, with flags guessed from the
         // rights that the runtime reports.
         let listing = self
             .open(".", OFlags::RDONLY | OFlags::DIRECTORY)
             .and_then(Dir::new);
-        // wasmtime fails to list a directory if any name in it is not UTF-8.
-        if matches!(listing, Err(Errno::ILSEQ)) {
-            return Ok(vec![nameless()]);
+        let entries = listing.and_then(|listing| {
+            listing
+                .filter(|listed| !listed.as_ref().is_ok_and(is_dot))
+                .filter_map(|listed| listed.and_then(|listed| self.entry(&listed)).transpose())
+                .take(most)
+                .collect()
+        });
+        match entries {
+            // wasmtime fails to list a directory if any name in it is not UTF-8. A module gets the
+            // error at once, and a component when it comes to that name.
+            Err(Errno::ILSEQ) => Ok(vec![nameless()]),
+            entries => entries.map_err(failed(Operation::List)),
         }
-        listing
-            .map_err(&cannot)?
-            .filter(|listed| !listed.as_ref().is_ok_and(is_dot))
-            .filter_map(|listed| listed.and_then(|listed| self.entry(&listed)).transpose())
-            .take(most)
-            .collect::<Result<_, _>>()
-            .map_err(cannot)
     }
 
     fn open_directory(&self, name: &str) -> Result<Box<dyn Directory>, Fault> {
@@ -172,9 +173,8 @@ impl Directory for GuestDirectory {
     fn create_file(&self, name: &str, bytes: &[u8], _readers: Readers) -> Result<(), Fault> {
         let flags = OFlags::WRONLY | OFlags::CREATE | OFlags::EXCL;
         let created = self.open(name, flags).map_err(failed(Operation::Create))?;
-        let mut file = File::from(created);
-        file.write_all(bytes)
-            .map_err(|error| fault(Operation::Write, &error))?;
+        let file = File::from(created);
+        write_all(&file, bytes).map_err(|error| fault(Operation::Write, &error))?;
         fsync(&file).map_err(failed(Operation::Sync))
     }
 
@@ -272,6 +272,25 @@ impl Directory for GuestDirectory {
             Ok(_) | Err(_) => Ok(None),
         }
     }
+}
+
+#[cfg(target_env = "p1")]
+fn write_all(mut file: &File, bytes: &[u8]) -> io::Result<()> {
+    io::Write::write_all(&mut file, bytes)
+}
+
+/// Writes at offsets. Otherwise, the C library of a component writes to a stream, and reports a full
+/// disk as an input/output error.
+#[cfg(target_env = "p2")]
+fn write_all(file: &File, bytes: &[u8]) -> io::Result<()> {
+    let mut written = 0;
+    while written < bytes.len() {
+        match rustix::io::pwrite(file, &bytes[written..], written as u64)? {
+            0 => return Err(io::ErrorKind::WriteZero.into()),
+            length => written += length,
+        }
+    }
+    Ok(())
 }
 
 fn sync_opened(opened: Result<OwnedFd, Errno>) -> Result<Durability, Fault> {

@@ -1,10 +1,12 @@
-//! A process under WASI preview 1. Its file system consists of the directories that the runtime
-//! preopens.
+//! A process under WASI, as a module of preview 1 or as a component of WASI 0.2. Its file system
+//! consists of the directories that the runtime preopens.
 //!
 //! Of the file system, only `place` is compiled for other targets, for its tests.
 
 #[cfg(target_os = "wasi")]
 mod directory;
+#[cfg(target_os = "wasi")]
+mod exit;
 #[cfg(target_os = "wasi")]
 mod filesystem;
 #[cfg(any(target_os = "wasi", test))]
@@ -24,7 +26,7 @@ pub(crate) fn main(run: Run) -> ExitCode {
     let filesystem = filesystem::PreopenedFilesystem::new();
     let mut form = krabka_format_cli::ThisProcess::new(filesystem);
     let mut console = krabka_format_cli::ProcessStreams::default();
-    ExitCode::from(run(&inputs, &mut form, &mut console).number())
+    exit::with(run(&inputs, &mut form, &mut console).number())
 }
 
 #[cfg(not(target_os = "wasi"))]

@@ -48,6 +48,7 @@ impl Preopen {
 }
 
 /// Returns the name of a preopened directory, or `None` after the last directory.
+#[cfg(target_env = "p1")]
 fn name(descriptor: RawFd) -> Option<Vec<u8>> {
     let descriptor = wasip1::Fd::try_from(descriptor).ok()?;
     // SAFETY: the call gets a number, and returns what it wrote by value.
@@ -62,4 +63,16 @@ fn name(descriptor: RawFd) -> Option<Vec<u8>> {
     // only writes to.
     unsafe { wasip1::fd_prestat_dir_name(descriptor, name.as_mut_ptr(), name.len()) }.ok()?;
     Some(name)
+}
+
+/// Returns the name of a preopened directory, or `None` after the last directory.
+///
+/// A component has handles instead of descriptors. The C library has given descriptors to the same
+/// list of handles, in its order.
+#[cfg(target_env = "p2")]
+fn name(descriptor: RawFd) -> Option<Vec<u8>> {
+    let position = usize::try_from(descriptor - FIRST).ok()?;
+    let directories = wasip2::filesystem::preopens::get_directories();
+    let (_handle, name) = directories.into_iter().nth(position)?;
+    Some(name.into_bytes())
 }
