@@ -1,12 +1,12 @@
 # Builds, tests and packages krabka-format. `make help` lists the main targets.
 
-.PHONY: help run build wasm wasm-target clean
-.PHONY: test test-release test-runtimes test-krabka
+.PHONY: help run build wasm wasm-programs wasm-target clean
+.PHONY: test test-release test-component test-containers test-runtimes test-krabka
 .PHONY: test-kafka test-kafka-releases test-doctor test-recovery test-cluster
 .PHONY: lint lint-format lint-clippy lint-guest lint-docs lint-scripts lint-packages advisories
 .PHONY: check-compatible check-consumers check-semver
 .PHONY: check-release dist dist-here check-dist check-packages check-reproducible
-.PHONY: size bench fuzz
+.PHONY: size bench bench-wasm fuzz
 
 CARGO ?= cargo
 # The latest release.
@@ -14,15 +14,21 @@ RELEASED := 838b5b4f
 TARGET := $(or $(CARGO_TARGET_DIR),target)
 WASM := $(TARGET)/krabka-format.wasm
 GUEST := $(TARGET)/guest/wasm32-wasip1/wasm/krabka-format-guest.wasm
+# The WASI programs of a release, without the rest of dist/.
+WASM_PROGRAMS := $(TARGET)/wasm-programs
 MACHINE := $(shell uname -m)
 DIST_BINARY := $(CURDIR)/target/dist/$(MACHINE)-unknown-linux-gnu/dist/krabka-format
 # Another choice of packages would give the dependencies other features, and compile them again.
 SHARED := --release --locked --workspace
+# The suites whose cases run in a WASI runtime.
+RUNTIME_SUITES := commands decisions disk_trouble divergences dump golden_bytes regressions report seeds wasi
 
 help:
 	@echo "make run ARGS='…'   build what is missing, and run krabka-format with these arguments"
 	@echo "make test           run the test suites that need no JVM"
 	@echo "make test-release   run some of the test suites on the release build"
+	@echo "make test-component run the suites that depend on the runtime on the component in dist/"
+	@echo "make test-containers      run the images in dist/ in crun, and Kafka on the volume; needs root"
 	@echo "make test-runtimes  run the .wasm in a dozen WASI runtimes"
 	@echo "make test-kafka     compare krabka-format with Apache Kafka; needs a JDK and Maven"
 	@echo "make test-kafka-releases  start nodes of four Kafka releases on formatted directories"
@@ -38,6 +44,7 @@ help:
 	@echo "make check-reproducible   build dist/ again in another folder, and compare the files"
 	@echo "make size           list what the .wasm and the binary consist of"
 	@echo "make bench          measure how long formats and dumps take, also with Apache Kafka"
+	@echo "make bench-wasm     only compare a run of the .wasm on a formatted node with Kafka's tool"
 	@echo "make fuzz FUZZ=…    run this target of tests/fuzz with random bytes, for SECONDS=…"
 	@echo "make lint           check formatting, lints, docs and licences"
 	@echo "make advisories     fetch the RustSec database, and check the dependencies"
@@ -67,7 +74,9 @@ check-release:
 	$(MAKE) test-release
 	scripts/check-dist
 	scripts/instructions $(DIST_BINARY)
-	$(MAKE) test-runtimes GUEST="$$(echo dist/krabka-format-*[0-9].wasm)"
+	$(MAKE) test-component
+	$(MAKE) test-containers
+	scripts/test-runtimes $(TARGET)/release/krabka-format dist
 	$(MAKE) check-packages
 
 # Tests the programs that `scripts/dist` packs into dist/. The binary is static, and more optimised
@@ -76,20 +85,30 @@ check-release:
 test-release: export KRABKA_FORMAT_BIN = $(DIST_BINARY)
 test-release: dist-here
 	$(CARGO) test $(SHARED) --test smoke --test storage
-	for wasm in $(CURDIR)/dist/krabka-format-*.wasm; do \
+	for wasm in $(CURDIR)/dist/krabka-format-*[0-9].wasm $(CURDIR)/dist/*-init.wasm; do \
 		export KRABKA_FORMAT_WASM=$$wasm; \
 		$(CARGO) test $(SHARED) --test golden_bytes || exit; \
 		$(CARGO) test $(SHARED) --test tidy imports || exit; \
 	done
 
+# The form `wasmtime` runs the component. The suite `same_in_all_forms` compares it with the binary.
+test-component:
+	scripts/test-tools
+	export CI=true KRABKA_FORMAT_ALL_CASES=1 KRABKA_FORMAT_WASM="$$(echo dist/*-component.wasm)" && \
+	KRABKA_FORMAT_FORMS=native,wasmtime $(CARGO) test $(SHARED) --test same_in_all_forms && \
+	KRABKA_FORMAT_FORMS=wasmtime $(CARGO) test $(SHARED) --no-fail-fast $(RUNTIME_SUITES:%=--test %)
+
+test-containers:
+	scripts/test-containers $(SHARED)
+
 # Builds dist/ for this machine only, with the guest of `make build`.
 dist-here: build
 	KRABKA_FORMAT_GUEST=$(abspath $(GUEST)) scripts/dist $(MACHINE)
 
-# Fetches the runtimes, runs the .wasm in them, and compares the results with the table in
-# docs/RUNTIMES.md.
-test-runtimes: build
-	scripts/test-runtimes $(TARGET)/release/krabka-format $(GUEST)
+# Fetches the runtimes, runs the .wasm and the component of a release in them, and compares the
+# results with the table in docs/RUNTIMES.md.
+test-runtimes: build wasm-programs
+	scripts/test-runtimes $(TARGET)/release/krabka-format $(WASM_PROGRAMS)
 
 # Not part of `make test`: these tests need a JVM, and fetch Apache Kafka.
 test-kafka: build
@@ -150,6 +169,12 @@ bench: build
 	scripts/kafka 4.3.1
 	scripts/bench-large $(TARGET)/release/krabka-format
 	scripts/bench-doctor $(TARGET)/release/krabka-format
+	$(MAKE) bench-wasm
+
+bench-wasm: wasm-programs
+	scripts/test-tools
+	scripts/kafka 4.3.1
+	scripts/bench-wasm $(WASM_PROGRAMS)
 
 lint: lint-format lint-clippy lint-guest lint-docs lint-scripts lint-packages
 	@echo "lint: advisories were NOT checked: 'make advisories' does that, with a current database"
@@ -163,6 +188,8 @@ lint-clippy:
 
 lint-guest: wasm-target
 	$(CARGO) clippy --release --locked -p krabka-format-cli --target wasm32-wasip1 -- -D warnings
+	scripts/rust-target wasm32-wasip2
+	$(CARGO) clippy --release --locked -p krabka-format-cli --target wasm32-wasip2 -- -D warnings
 	scripts/no-std-check
 
 lint-docs:
@@ -196,6 +223,10 @@ FUZZ := runs
 SECONDS := 600
 fuzz:
 	scripts/fuzz $(FUZZ) $(SECONDS)
+
+wasm-programs:
+	rm -rf $(WASM_PROGRAMS)
+	scripts/dist-wasm $(WASM_PROGRAMS)
 
 wasm-target:
 	@scripts/wasm-target

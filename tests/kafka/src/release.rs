@@ -110,7 +110,7 @@ impl fmt::Display for Release {
 }
 
 /// Returns the root of the project.
-pub(crate) fn repository() -> PathBuf {
+pub fn repository() -> PathBuf {
     let kafka = Path::new(env!("CARGO_MANIFEST_DIR"));
     let root = kafka
         .ancestors()

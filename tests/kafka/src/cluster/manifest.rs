@@ -102,6 +102,11 @@ impl StatefulSet {
         self.ports.len()
     }
 
+    /// Returns the template of the pods.
+    pub fn template(&self) -> &Value {
+        &self.spec["template"]
+    }
+
     /// Returns the init container.
     pub fn init(&self) -> &Value {
         &self.spec["template"]["spec"]["initContainers"][0]
@@ -121,6 +126,25 @@ impl StatefulSet {
             .collect()
     }
 
+    /// Returns the arguments for a real container. It has the volumes at their own paths, so only
+    /// the addresses are replaced.
+    pub fn arguments_in_container(&self, pod: usize, container: &Value) -> Vec<String> {
+        list(&container["args"])
+            .iter()
+            .map(|argument| self.expand(pod, container, text(argument)))
+            .map(|argument| self.replace(pod, &argument, str::to_owned))
+            .collect()
+    }
+
+    /// Returns the variables of a container, each as `NAME=VALUE`.
+    pub fn variables(&self, pod: usize, container: &Value) -> Vec<String> {
+        let names = list(&container["env"]).iter();
+        names
+            .map(|variable| text(&variable["name"]))
+            .map(|name| self.expand(pod, container, &format!("{name}=$({name})")))
+            .collect()
+    }
+
     /// Returns the local address of a pod's port.
     pub fn address(&self, pod: usize, port: &str) -> String {
         let local = self.ports[pod].get(port);
@@ -135,13 +159,17 @@ impl StatefulSet {
 
     /// Replaces each address and each absolute path in `given` by the local one.
     pub fn localize(&self, pod: usize, container: &Value, given: &str) -> String {
+        self.replace(pod, given, |path| self.local_path(pod, container, path))
+    }
+
+    fn replace(&self, pod: usize, given: &str, new_path: impl Fn(&str) -> String) -> String {
         let mut local = String::new();
         for piece in given.split_inclusive(SEPARATORS) {
             let word = piece.trim_end_matches(SEPARATORS);
             if word == self.found_until {
                 local.push_str(word);
             } else if word.starts_with('/') {
-                local.push_str(&self.local_path(pod, container, word));
+                local.push_str(&new_path(word));
             } else {
                 local.push_str(self.local_address(pod, word).as_deref().unwrap_or(word));
             }
@@ -262,12 +290,14 @@ impl StatefulSet {
     }
 }
 
+/// Returns a text of a manifest.
 #[track_caller]
-fn text(value: &Value) -> &str {
+pub fn text(value: &Value) -> &str {
     value.as_str().expect("the manifest has a text here")
 }
 
+/// Returns a list of a manifest.
 #[track_caller]
-fn list(value: &Value) -> &[Value] {
+pub fn list(value: &Value) -> &[Value] {
     value.as_array().expect("the manifest has a list here")
 }
