@@ -81,11 +81,12 @@ impl Pod {
     }
 
     /// Compares the resident size with the limit, since the container has no control group here.
-    fn assert_within_limit(&self, peak_kib: &str) {
+    #[expect(clippy::print_stdout, reason = "the documents state this figure")]
+    fn assert_within_limit(&self, measured: &str) {
         let limit = text(&self.set.init()["resources"]["limits"]["memory"]);
         let limit_mib = limit.strip_suffix("Mi").and_then(|mib| mib.parse().ok());
         let limit_mib: u64 = limit_mib.expect("the limit is in MiB");
-        let peak_mib = peak_kib.trim().parse::<u64>().expect("KiB").div_ceil(1024);
+        let peak_mib = measured.trim().parse::<u64>().expect("KiB").div_ceil(1024);
         println!("the init container used {peak_mib} of {limit_mib} MiB");
         assert!(peak_mib <= limit_mib);
     }
