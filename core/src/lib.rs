@@ -40,6 +40,8 @@ mod append;
 pub mod boot;
 pub mod check;
 mod code;
+#[doc(hidden)]
+pub mod config;
 pub mod doctor;
 pub mod dump;
 mod error;

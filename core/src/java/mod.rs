@@ -3,5 +3,7 @@
 pub mod base64;
 pub(crate) mod double;
 pub(crate) mod number;
+#[doc(hidden)]
+pub mod order;
 pub mod properties;
 pub(crate) mod text;

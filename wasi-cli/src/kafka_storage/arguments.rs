@@ -6,7 +6,6 @@ use std::ffi::OsString;
 use krabka_format_core::shown::{Refused, Shown};
 use zeroize::Zeroizing;
 
-use super::help;
 use crate::form::InputFiles;
 use crate::process::MOST_INPUT_BYTES;
 
@@ -183,8 +182,9 @@ impl Arguments {
 
 pub(super) enum Parsed {
     Command(Arguments),
-    /// The help or the version.
-    Text(String),
+    /// `--help`, of a command or of the program.
+    Help(Option<Command>),
+    Version,
     Refused(Option<Command>, String),
 }
 
@@ -232,8 +232,8 @@ impl Parser<'_> {
             }
             for (flag, _) in self.given.iter().rev().take(word.len()) {
                 match flag {
-                    Flag::Help => return Ok(Parsed::Text(help::help(self.command))),
-                    Flag::Version => return Ok(Parsed::Text(help::VERSION.into())),
+                    Flag::Help => return Ok(Parsed::Help(self.command)),
+                    Flag::Version => return Ok(Parsed::Version),
                     _ => {}
                 }
             }

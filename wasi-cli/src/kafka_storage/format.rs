@@ -3,26 +3,19 @@
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
-use krabka_format_core::features::{Feature, FeatureError};
+use krabka_format_core::config::{
+    Chosen, Dialect, FormatCommand, FormatFlags, NodeConfig, QuorumFlag, Reading, Refusal,
+};
 use krabka_format_core::format::{self, FormatError, Remark, Report, Request, RunOptions};
 use krabka_format_core::log_directories::DirectoryState;
-use krabka_format_core::shown::{Refused, Shown};
+use krabka_format_core::shown::Shown;
 use krabka_format_core::{Code, ExitCode, doctor};
 
-use super::arguments::Flag;
-use super::config::{Config, Reading, VOTERS};
-use super::dialect::Dialect;
-use super::release::Kafka;
-use super::settings::{self, Chosen};
-use super::{Call, Refusal, java, questions, release, restart};
+use super::arguments::{Arguments, Flag};
+use super::{Call, files, java, release};
 use crate::commands::format::{FormatInvocation, Prepared, found_until, prepare};
 use crate::ending::close;
 use crate::render;
-
-const FLAGS: &str =
-    "one of the flags --standalone, --initial-controllers, or --no-initial-controllers is used";
-
-const WITHOUT_FEATURE: &str = "Try removing the --feature flag for kraft.version.";
 
 /// A run whose settings have passed all checks.
 struct Accepted {
@@ -33,13 +26,33 @@ struct Accepted {
     waived: Option<Remark>,
 }
 
+fn flags(arguments: &Arguments) -> FormatFlags<'_> {
+    let mut flags = FormatFlags::default();
+    flags.cluster_id = arguments.get(Flag::ClusterId).unwrap_or_default();
+    flags.release = arguments.get(Flag::Release);
+    flags.features = arguments.all(Flag::Feature).collect();
+    flags.ignore_formatted = arguments.has(Flag::IgnoreFormatted);
+    flags.adds_scram = arguments.has(Flag::AddScram);
+    flags.quorum = match arguments.get(Flag::InitialControllers) {
+        Some(voters) => QuorumFlag::InitialControllers(voters),
+        None if arguments.has(Flag::Standalone) => QuorumFlag::Standalone,
+        None if arguments.has(Flag::NoInitialControllers) => QuorumFlag::NoInitialControllers,
+        None => QuorumFlag::Absent,
+    };
+    flags
+}
+
 /// Checks the configuration and the flags as the release's tool does.
-fn accept(call: &Call<'_>, config: &Config, kafka: &Kafka) -> Result<Accepted, Refusal> {
+fn accept(
+    call: &Call<'_>,
+    command: &FormatCommand<'_>,
+    config: &NodeConfig,
+) -> Result<Accepted, Refusal> {
     let Chosen {
         settings,
         has_levels,
-    } = settings::choose(call, config, kafka)?;
-    restart::compare_unread_ids(call, &config.storage(), kafka.dialect, &settings)?;
+        ..
+    } = command.choose(config)?;
     let scram = call.arguments.all(Flag::AddScram);
     let scram_file = call.arguments.get(Flag::AddScramFile);
     let mut invocation = FormatInvocation::of(settings, scram, scram_file, call.inputs)
@@ -51,9 +64,9 @@ fn accept(call: &Call<'_>, config: &Config, kafka: &Kafka) -> Result<Accepted, R
             found_until::parse(time).map_err(|why| usage(format!("argument --found-until: {why}")));
         invocation.options.found_until_ms = Some(parsed?);
     }
-    let prepared = prepare(&invocation, Vec::new(), call.form)
-        .map_err(|error| refusal(&error, kafka.dialect))?;
-    settings::check_levels(config, kafka.dialect, prepared.request.features())?;
+    let prepared =
+        prepare(&invocation, Vec::new(), call.form).map_err(|error| command.refusal(&error))?;
+    command.check_levels(config, prepared.request.features())?;
     Ok(Accepted {
         prepared,
         has_levels,
@@ -62,13 +75,8 @@ fn accept(call: &Call<'_>, config: &Config, kafka: &Kafka) -> Result<Accepted, R
 }
 
 /// Accepts a restart, if the refusal does not hold for it.
-fn waive(
-    call: &Call<'_>,
-    refusal: &Refusal,
-    reading: &Reading,
-    dialect: Dialect,
-) -> Option<Accepted> {
-    let settings = restart::despite(call, refusal, reading.storage.as_ref()?, dialect)?;
+fn waive(command: &FormatCommand<'_>, refusal: &Refusal, reading: &Reading) -> Option<Accepted> {
+    let settings = command.despite(refusal, reading.storage.as_ref()?)?;
     let prepared = Prepared {
         request: settings.check().ok()?,
         options: RunOptions::default(),
@@ -84,15 +92,16 @@ fn waive(
 
 pub(super) fn run(call: &mut Call<'_>) -> Result<ExitCode, Refusal> {
     let kafka = release::find(call)?;
-    let reading = Reading::of(call, kafka.dialect)?;
+    let reading = files::config(call, kafka.dialect)?;
+    let command = FormatCommand::new(flags(&call.arguments), &kafka, call);
     let config = reading.config.as_ref().map_err(Refusal::clone);
     let Accepted {
         prepared,
         has_levels,
         waived,
     } = config
-        .and_then(|config| accept(call, config, &kafka))
-        .or_else(|refusal| waive(call, &refusal, &reading, kafka.dialect).ok_or(refusal))?;
+        .and_then(|config| accept(call, &command, config))
+        .or_else(|refusal| waive(&command, &refusal, &reading).ok_or(refusal))?;
     let Prepared {
         request,
         mut options,
@@ -141,9 +150,8 @@ pub(super) fn run(call: &mut Call<'_>) -> Result<ExitCode, Refusal> {
 }
 
 /// Returns what `doctor` finds on a node that was formatted around foreign entries.
-fn warnings(call: &mut Call<'_>, config: &Config) -> Vec<Remark> {
-    let answer =
-        crate::commands::doctor::ask(&questions::question(config), call.form, call.console);
+fn warnings(call: &mut Call<'_>, config: &NodeConfig) -> Vec<Remark> {
+    let answer = crate::commands::doctor::ask(&config.question(), call.form, call.console);
     let alarms = answer
         .findings
         .iter()
@@ -158,61 +166,13 @@ fn with_state(report: &Report, state: DirectoryState) -> Vec<&str> {
     java::hashed(directories.map(|one| &*one.path).collect())
 }
 
-/// Returns the refusal of settings, in the words of the release.
-fn refusal(error: &FormatError, dialect: Dialect) -> Refusal {
-    let FormatError::Feature(cause) = error else {
-        let refusal = Refusal::new(error.code(), error);
-        return match error.code() {
-            Code::ScramUnsupported | Code::NoVoters | Code::RepeatedVoter => refusal,
-            // The grammars of voters and credentials are stricter than Kafka's.
-            _ => refusal.only_ours(),
-        };
-    };
-    let is_by_flag = !dialect.has_quorum_in_config();
-    let text = match cause {
-        FeatureError::DynamicQuorumAtKRaftVersion0 if is_by_flag => format!(
-            "Cannot set kraft.version to 0 if KIP-853 configuration is present. {WITHOUT_FEATURE}"
-        ),
-        FeatureError::DynamicQuorumAtKRaftVersion0 => format!(
-            "Cannot set kraft.version to 0 if {VOTERS} is empty and {FLAGS}. For dynamic controllers \
-             support, try removing the --feature flag for kraft.version."
-        ),
-        FeatureError::StaticQuorumAtKRaftVersion { level } if is_by_flag => format!(
-            "Cannot set kraft.version to {level} unless KIP-853 configuration is present. \
-             {WITHOUT_FEATURE}"
-        ),
-        FeatureError::StaticQuorumAtKRaftVersion { level } => format!(
-            "Cannot set kraft.version to {level} unless {VOTERS} is empty and {FLAGS}. For dynamic \
-             controllers support, try using one of --standalone, --initial-controllers, or \
-             --no-initial-controllers and removing {VOTERS}."
-        ),
-        FeatureError::UnsupportedFeature { name } => {
-            let is_listed = |feature: &&Feature| {
-                **feature != Feature::MetadataVersion
-                    && dialect.release.highest_level(**feature).is_some()
-            };
-            let listed = Feature::BY_NAME.iter().filter(is_listed);
-            let names: Vec<&str> = listed.map(|feature| feature.name()).collect();
-            format!(
-                "Unsupported feature: {}. Supported features are: {}",
-                Refused(name),
-                names.join(", ")
-            )
-        }
-        _ => error.to_string(),
-    };
-    Refusal::new(error.code(), text)
-}
-
 /// Returns the error of a run. Of several formatted directories, Kafka names the first in a hash map.
 fn in_kafkas_words(error: &FormatError, report: &Report) -> String {
     let first = java::first_of_copy(with_state(report, DirectoryState::Formatted));
     match (error, first) {
-        (FormatError::AlreadyFormatted { path }, Some(first)) => error.to_string().replacen(
-            &format!(" {} is", Shown(path)),
-            &format!(" {} is", Shown(first)),
-            1,
-        ),
+        (FormatError::AlreadyFormatted { .. }, Some(path)) => {
+            FormatError::AlreadyFormatted { path: path.into() }.to_string()
+        }
         _ => error.to_string(),
     }
 }

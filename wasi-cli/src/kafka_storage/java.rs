@@ -1,11 +1,6 @@
 //! The orders in which Kafka prints things.
 
-/// Sorts texts as a `TreeSet` does, and leaves out repeated ones.
-pub(super) fn sorted<T: AsRef<str>>(mut texts: Vec<T>) -> Vec<T> {
-    texts.sort_by(|a, b| a.as_ref().encode_utf16().cmp(b.as_ref().encode_utf16()));
-    texts.dedup_by(|a, b| a.as_ref() == b.as_ref());
-    texts
-}
+use krabka_format_core::java::order::sorted;
 
 /// Orders texts as a `HashMap` with the default capacity does, if they are added in sorted order.
 pub(super) fn hashed(texts: Vec<&str>) -> Vec<&str> {
@@ -35,9 +30,4 @@ pub(super) fn path(path: &str) -> String {
     let names: Vec<&str> = path.split('/').filter(|name| !name.is_empty()).collect();
     let root = if path.starts_with('/') { "/" } else { "" };
     format!("{root}{}", names.join("/"))
-}
-
-/// Cuts off what `String.trim` does.
-pub(super) fn trim(text: &str) -> &str {
-    text.trim_matches(|one| one <= ' ')
 }

@@ -1,9 +1,11 @@
 //! The `meta.properties` of a directory as Kafka's tool reads it, which follows a symbolic link.
 
 use krabka_format_core::Code;
+use krabka_format_core::config::{Disks, StoredIds};
+use krabka_format_core::features::Feature;
 use krabka_format_core::filesystem::join;
 use krabka_format_core::ids::DirectoryId;
-use krabka_format_core::info::{DirectoryInfo, Info};
+use krabka_format_core::info::Info;
 use krabka_format_core::log_directories::DirectoryState;
 use krabka_format_core::meta_properties::{FILE_NAME, KafkaMetaProperties, MOST_BYTES};
 
@@ -29,8 +31,16 @@ pub(super) fn look(call: &Call<'_>, path: &str) -> Info {
     info
 }
 
-/// Returns a directory if it is formatted.
-pub(super) fn read(call: &Call<'_>, path: &str) -> Option<DirectoryInfo> {
-    let directory = look(call, path).directories.pop()?;
-    (directory.state == DirectoryState::Formatted).then_some(directory)
+impl Disks for Call<'_> {
+    fn ids(&self, path: &str) -> Option<StoredIds> {
+        let directory = look(self, path).directories.pop()?;
+        let mut ids = StoredIds::default();
+        (ids.cluster_id, ids.node_id) = (directory.cluster_id, directory.node_id);
+        (directory.state == DirectoryState::Formatted).then_some(ids)
+    }
+
+    fn metadata_level(&self, path: &str) -> Option<i16> {
+        let levels = look(self, path).metadata?.features?;
+        levels.get(Feature::MetadataVersion.name()).copied()
+    }
 }

@@ -3,20 +3,15 @@
 
 mod arguments;
 mod check;
-mod config;
-mod dialect;
+mod files;
 mod format;
 mod help;
 mod java;
 mod marker;
 mod questions;
 mod release;
-mod restart;
-mod settings;
 
-use std::fmt::Display;
-
-use krabka_format_core::format::Remark;
+use krabka_format_core::config::Refusal;
 use krabka_format_core::{Code, ExitCode};
 
 use crate::commands::random_uuid;
@@ -25,54 +20,9 @@ use crate::ending::close;
 use crate::form::{Form, Inputs};
 use crate::render;
 use arguments::{Arguments, Command, Flag, Parsed};
-use dialect::Dialect;
 
 /// A function that returns an environment variable.
 pub type Variables<'a> = &'a dyn Fn(&str) -> Option<String>;
-
-/// The reason why a command ends.
-#[derive(Debug, Clone, PartialEq, Eq)]
-struct Refusal {
-    code: Code,
-    text: String,
-    /// False if Kafka's tool may accept what is refused.
-    is_kafkas: bool,
-}
-
-impl Refusal {
-    fn new(code: Code, text: impl Display) -> Self {
-        let text = text.to_string();
-        Self {
-            code,
-            text,
-            is_kafkas: true,
-        }
-    }
-
-    fn only_ours(mut self) -> Self {
-        self.is_kafkas = false;
-        self
-    }
-
-    /// Returns whether this version of Kafka's tool is known to refuse too.
-    fn is_certain_of(&self, dialect: Dialect) -> bool {
-        // Kafka 3.x also has the versions from 3.3-IV0 to 3.3-IV2.
-        let is_of_version = matches!(
-            self.code,
-            Code::UnknownRelease | Code::UnknownMetadataVersion
-        );
-        self.is_kafkas && dialect.is_compared() && (!is_of_version || dialect.is_since("4.0"))
-    }
-
-    /// Returns the note of a command that continues nevertheless.
-    fn waived(&self, why: &str) -> Remark {
-        let text = self.text.trim_end_matches('.');
-        Remark::new(
-            Code::RefusalWaived,
-            format!("{text}. The command continues, since {why}."),
-        )
-    }
-}
 
 /// One run of a command.
 struct Call<'a> {
@@ -89,6 +39,12 @@ impl Call<'_> {
     }
 }
 
+/// Prints the help or the version, and returns the exit code.
+fn answer(text: String, console: &mut dyn Console) -> u8 {
+    console.print(&render::answer(text));
+    close(ExitCode::Success, console).number().min(1)
+}
+
 /// Runs the program, and returns its exit code. Kafka's commands end with 0 or 1, as in Kafka.
 pub fn run(
     inputs: &Inputs,
@@ -98,10 +54,8 @@ pub fn run(
 ) -> u8 {
     let arguments = match arguments::parse(&inputs.arguments, form) {
         Parsed::Command(arguments) => arguments,
-        Parsed::Text(text) => {
-            console.print(&render::answer(text));
-            return close(ExitCode::Success, console).number().min(1);
-        }
+        Parsed::Help(command) => return answer(help::help(command), console),
+        Parsed::Version => return answer(help::VERSION.into(), console),
         Parsed::Refused(command, text) => {
             let text = format!("{}\nkafka-storage: error: {text}", help::usage(command));
             console.print_all(&render::ending(Code::Usage, &text));

@@ -1,34 +1,21 @@
 //! The commands that only read: `info`, `doctor`, and those about features.
 
-use krabka_format_core::doctor::Question;
+use krabka_format_core::config::{Refusal, Storage};
 use krabka_format_core::features::{self, DependencyError, Feature};
 use krabka_format_core::info::{DirectoryInfo, Info};
-use krabka_format_core::layout::Layout;
 use krabka_format_core::log_directories::DirectoryState;
 use krabka_format_core::shown::Shown;
 use krabka_format_core::{Code, ExitCode};
 
 use super::arguments::Flag;
-use super::config::{Config, Reading, Storage};
-use super::{Call, Refusal, java, marker, release};
+use super::{Call, files, java, marker, release};
 use crate::commands::doctor::{self, DoctorInvocation};
 use crate::ending::close;
 use crate::render;
 
-/// Returns the question about the node that a configuration describes.
-pub(super) fn question(config: &Config) -> Question {
-    let mut question = Question::default();
-    question.paths = config.paths();
-    question.metadata_holds_partitions = Some(config.log_dirs.1.contains(&config.metadata_log_dir));
-    question.broker = Some(Layout::Kafka);
-    question.roles = Some((config.roles.is_broker, config.roles.is_controller));
-    question.node_id = Some(config.node_id.get());
-    question.voters = config.voters.keys().copied().collect();
-    question
-}
-
 pub(super) fn doctor(call: &mut Call<'_>) -> Result<ExitCode, Refusal> {
-    let mut question = question(&Reading::of(call, release::find(call)?.dialect)?.config?);
+    let dialect = release::find(call)?.dialect;
+    let mut question = files::config(call, dialect)?.config?.question();
     question.cluster_id = call.arguments.get(Flag::ClusterId).map(Into::into);
     question.is_deep = call.arguments.has(Flag::Deep);
     for name in call
@@ -52,17 +39,11 @@ pub(super) fn doctor(call: &mut Call<'_>) -> Result<ExitCode, Refusal> {
 /// Returns the directories of the configuration, unless Kafka's tool is known to refuse it.
 fn storage(call: &mut Call<'_>) -> Result<Storage, Refusal> {
     let dialect = release::find(call)?.dialect;
-    let Reading { config, storage } = Reading::of(call, dialect)?;
-    match (config, storage) {
-        (Ok(config), _) => Ok(config.storage()),
-        (Err(_), Some(storage)) if storage.is_legacy => Ok(storage),
-        (Err(refusal), Some(storage)) if !refusal.is_certain_of(dialect) => {
-            let note = refusal.waived("it needs only the log directories");
-            call.console.print(&render::remark(&note));
-            Ok(storage)
-        }
-        (Err(refusal), _) => Err(refusal),
+    let directories = files::config(call, dialect)?.into_directories()?;
+    if let Some(note) = &directories.waived {
+        call.console.print(&render::remark(note));
     }
+    Ok(directories.storage)
 }
 
 /// Prints what Kafka's tool does, which looks only at `meta.properties`.
@@ -74,11 +55,7 @@ pub(super) fn info(call: &mut Call<'_>) -> Result<ExitCode, Refusal> {
         return Ok(close(info.exit_code, call.console));
     }
     let (mut found, mut problems, mut first) = (Vec::new(), Vec::new(), None::<DirectoryInfo>);
-    for path in storage
-        .directories()
-        .into_iter()
-        .map(|path| java::path(path))
-    {
+    for path in storage.directories().into_iter().map(java::path) {
         let mut info = marker::look(call, &path);
         let (shown, directory) = (Shown(&path).to_string(), info.directories.pop());
         let fault = info.problems.into_iter().next();

@@ -4,13 +4,13 @@
 use std::collections::BTreeSet;
 
 use krabka_format_core::Code;
+use krabka_format_core::config::{Dialect, Kafka, Refusal, parse_version};
 use krabka_format_core::features::KafkaRelease;
 use krabka_format_core::filesystem::join;
 use krabka_format_core::shown::Shown;
 
+use super::Call;
 use super::arguments::Flag;
-use super::dialect::Dialect;
-use super::{Call, Refusal};
 
 /// The folders of the jars below the root of an installation: Apache's, and Confluent's.
 const LIBRARIES: [&str; 2] = ["libs", "share/java/kafka"];
@@ -23,34 +23,14 @@ const NOT_KNOWN: &str = "Cannot tell which Kafka this is for, and a release that
                          KAFKA_VERSION, or put this program into the bin directory beside \
                          libs/kafka-metadata-*.jar.";
 
-/// The Kafka that the program stands in for.
-pub(super) struct Kafka {
-    pub(super) dialect: Dialect,
-    /// The refusal of a command that needs Kafka's default release, if that is not known.
-    pub(super) why_not_known: Option<Refusal>,
-}
-
 /// Finds the Kafka. Fails if the user has named a release that does not exist.
 pub(super) fn find(call: &Call<'_>) -> Result<Kafka, Refusal> {
     let found = match call.arguments.get(Flag::KafkaVersion) {
-        Some(given) if KafkaRelease::is_later(given) => parse(given, "--kafka-version"),
-        Some(given) => Ok(parse(given, "--kafka-version")?),
+        Some(given) if KafkaRelease::is_later(given) => parse_version(given, "--kafka-version"),
+        Some(given) => Ok(parse_version(given, "--kafka-version")?),
         None => installed(call),
     };
-    Ok(Kafka {
-        dialect: *found.as_ref().unwrap_or(&Dialect::NOT_KNOWN),
-        why_not_known: found.err(),
-    })
-}
-
-/// Returns the advice for a Kafka that is later than the known ones. Each Kafka accepts the levels
-/// of the release before it.
-pub(super) fn for_later_kafka() -> String {
-    format!(
-        "For a later Kafka, give --release-version {}, and raise the levels with kafka-features \
-         once the cluster runs.",
-        KafkaRelease::LATEST.name()
-    )
+    Ok(Kafka::new(found))
 }
 
 fn installed(call: &Call<'_>) -> Result<Dialect, Refusal> {
@@ -60,7 +40,9 @@ fn installed(call: &Call<'_>) -> Result<Dialect, Refusal> {
     for root in roots.filter(|root| !root.is_empty()) {
         for folder in LIBRARIES.map(|folder| join(&root, folder)) {
             let versions = jars(call, &folder);
-            let mut dialects = versions.iter().map(|version| parse(version, &folder));
+            let mut dialects = versions
+                .iter()
+                .map(|version| parse_version(version, &folder));
             let Some(first) = dialects.next() else {
                 continue;
             };
@@ -80,7 +62,7 @@ fn installed(call: &Call<'_>) -> Result<Dialect, Refusal> {
         }
     }
     match (call.variables)("KAFKA_VERSION").filter(|text| !text.is_empty()) {
-        Some(version) => parse(&version, "KAFKA_VERSION"),
+        Some(version) => parse_version(&version, "KAFKA_VERSION"),
         None => Err(Refusal::new(Code::ReleaseRequired, NOT_KNOWN)),
     }
 }
@@ -103,7 +85,7 @@ fn jars(call: &Call<'_>, folder: &str) -> BTreeSet<String> {
     let version = |name: &str| {
         let version = name.strip_prefix("kafka-metadata-")?.strip_suffix(".jar")?;
         version
-            .starts_with(|one: char| one.is_ascii_digit())
+            .starts_with(|first: char| first.is_ascii_digit())
             .then(|| version.to_owned())
     };
     entries
@@ -111,30 +93,4 @@ fn jars(call: &Call<'_>, folder: &str) -> BTreeSet<String> {
         .flatten()
         .filter_map(|entry| version(&entry.name))
         .collect()
-}
-
-/// Parses `4.1`, `4.1.1` or `7.9.0-ccs`. Confluent's 7.x is Kafka 3.x, and its 8.x is Kafka 4.x.
-fn parse(version: &str, source: &str) -> Result<Dialect, Refusal> {
-    let mut numbers = version.split(['.', '-']).map(str::parse::<u16>);
-    let dialect = match (numbers.next(), numbers.next()) {
-        (Some(Ok(major @ (7 | 8))), Some(Ok(minor))) => {
-            KafkaRelease::new(major - 4, minor).map(|release| Dialect::new(release, None))
-        }
-        (Some(Ok(major)), Some(Ok(minor))) => {
-            // A vendor's build has more behind the third number.
-            let patch = numbers.next().and_then(Result::ok);
-            let patch = patch.filter(|_| numbers.next().is_none());
-            KafkaRelease::new(major, minor).map(|release| Dialect::new(release, patch))
-        }
-        _ => None,
-    };
-    dialect.ok_or_else(|| {
-        let (source, version) = (Shown(source), Shown(version));
-        let (latest, advice) = (KafkaRelease::LATEST.name(), for_later_kafka());
-        let text = format!(
-            "{source} has the version '{version}', but this program knows Kafka 3.3 to {latest}. \
-             {advice}"
-        );
-        Refusal::new(Code::UnknownRelease, text)
-    })
 }

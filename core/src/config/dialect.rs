@@ -1,8 +1,8 @@
 //! The points in which the tools of Kafka's releases differ (`StorageTool`, `KafkaConfig`).
 
-use krabka_format_core::features::{KafkaRelease, MetadataVersion};
+use alloc::format;
 
-use super::arguments::Flag;
+use crate::features::{KafkaRelease, MetadataVersion};
 
 /// The versions whose refusals the tests compare with this program's.
 const COMPARED: [&str; 7] = [
@@ -11,8 +11,10 @@ const COMPARED: [&str; 7] = [
 
 /// The rules of one version of Kafka's tool.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) struct Dialect {
-    pub(super) release: KafkaRelease,
+#[non_exhaustive]
+pub struct Dialect {
+    /// The first two numbers of the version.
+    pub release: KafkaRelease,
     /// False if the release is not known, so that the latest one stands in for it.
     pub(super) is_known: bool,
     /// The third number of a version of Apache Kafka. Other vendors count in their own way.
@@ -26,7 +28,8 @@ impl Dialect {
         patch: None,
     };
 
-    pub(super) const fn new(release: KafkaRelease, patch: Option<u16>) -> Self {
+    /// Creates the dialect of a known release.
+    pub const fn new(release: KafkaRelease, patch: Option<u16>) -> Self {
         Self {
             release,
             is_known: true,
@@ -34,7 +37,8 @@ impl Dialect {
         }
     }
 
-    pub(super) fn is_since(self, first: &str) -> bool {
+    /// Returns whether the release is `first`, or a later one.
+    pub fn is_since(self, first: &str) -> bool {
         self.release.is_since(first)
     }
 
@@ -72,17 +76,5 @@ impl Dialect {
     /// Returns the default of `--release-version`. Before 3.9, it is always the stable version.
     pub(super) fn default_version(self, is_unstable: bool) -> MetadataVersion {
         self.release.latest(is_unstable && self.is_since("3.9"))
-    }
-
-    /// Returns whether `format` has a flag.
-    pub(super) fn has(self, flag: Flag) -> bool {
-        match flag {
-            Flag::AddScram => self.is_since("3.5"),
-            Flag::Feature => self.is_since("3.8"),
-            Flag::Standalone | Flag::InitialControllers | Flag::NoInitialControllers => {
-                self.is_since("3.9")
-            }
-            _ => true,
-        }
     }
 }

@@ -1,0 +1,95 @@
+//! The inputs of `kafka-storage format`, apart from the configuration.
+
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use crate::config::release::Kafka;
+use crate::features::{KafkaRelease, MetadataVersion};
+
+/// The flag that chooses the first voters. The three flags exclude each other.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum QuorumFlag<'a> {
+    /// None of the flags.
+    #[default]
+    Absent,
+    /// `--standalone`.
+    Standalone,
+    /// `--initial-controllers`, with its value.
+    InitialControllers(&'a str),
+    /// `--no-initial-controllers`.
+    NoInitialControllers,
+}
+
+/// The flags that Kafka's own `format` has, as typed.
+#[derive(Debug, Clone, Default)]
+#[non_exhaustive]
+pub struct FormatFlags<'a> {
+    /// `--cluster-id`.
+    pub cluster_id: &'a str,
+    /// `--release-version`.
+    pub release: Option<&'a str>,
+    /// Each `--feature`.
+    pub features: Vec<&'a str>,
+    /// The flag of the quorum.
+    pub quorum: QuorumFlag<'a>,
+    /// `--ignore-formatted`.
+    pub ignore_formatted: bool,
+    /// True if there is an `--add-scram`.
+    pub adds_scram: bool,
+}
+
+/// The ids in the `meta.properties` of a formatted directory.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct StoredIds {
+    /// `cluster.id`.
+    pub cluster_id: Option<String>,
+    /// `node.id`, or `broker.id`.
+    pub node_id: Option<i32>,
+}
+
+/// The facts about a node's directories that a restart depends on. The caller reads them.
+pub trait Disks {
+    /// Returns the ids of a directory, or `None` if it is not formatted.
+    fn ids(&self, path: &str) -> Option<StoredIds>;
+
+    /// Returns the level of `metadata.version` in a metadata log directory, if it can be read.
+    fn metadata_level(&self, path: &str) -> Option<i16>;
+}
+
+/// One call of `kafka-storage format`.
+#[derive(derive_more::Debug)]
+pub struct FormatCommand<'a> {
+    pub(super) flags: FormatFlags<'a>,
+    pub(super) kafka: &'a Kafka,
+    #[debug(skip)]
+    pub(super) disks: &'a dyn Disks,
+}
+
+impl<'a> FormatCommand<'a> {
+    /// Creates the call that stands in for the tool of this Kafka.
+    pub fn new(flags: FormatFlags<'a>, kafka: &'a Kafka, disks: &'a dyn Disks) -> Self {
+        Self {
+            flags,
+            kafka,
+            disks,
+        }
+    }
+
+    pub(super) fn is_formatted(&self, path: &str) -> bool {
+        self.disks.ids(path).is_some()
+    }
+
+    /// Returns the version with which the metadata log directory was formatted, or else the latest
+    /// one. Returns `None` if the directory is not formatted.
+    pub(super) fn stored_version(&self, path: &str, is_unstable: bool) -> Option<MetadataVersion> {
+        if !self.is_formatted(path) {
+            return None;
+        }
+        let latest = KafkaRelease::LATEST.latest(is_unstable);
+        let level = self.disks.metadata_level(path);
+        let stored = level.and_then(MetadataVersion::from_feature_level);
+        Some(stored.map_or(latest, |stored| stored.min(latest)))
+    }
+}

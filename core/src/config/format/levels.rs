@@ -1,0 +1,115 @@
+//! The points in which the releases differ once the feature levels are resolved (`Formatter`).
+
+use alloc::format;
+use alloc::string::{String, ToString as _};
+use alloc::vec::Vec;
+
+use super::command::FormatCommand;
+use crate::Code;
+use crate::config::dialect::Dialect;
+use crate::config::keys::VOTERS;
+use crate::config::node::NodeConfig;
+use crate::config::refusal::Refusal;
+use crate::features::{Feature, FeatureError, FinalizedFeatures};
+use crate::format::FormatError;
+use crate::shown::Refused;
+
+/// The first version with directory ids (KIP-858).
+const DIRECTORY_IDS: &str = "3.7-IV2";
+
+/// The level of 3.9-IV0, the first version with a dynamic quorum (KIP-853).
+const DYNAMIC_QUORUM: i16 = 21;
+
+const QUORUM_FLAGS: &str =
+    "one of the flags --standalone, --initial-controllers, or --no-initial-controllers is used";
+
+const WITHOUT_FEATURE: &str = "Try removing the --feature flag for kraft.version.";
+
+impl FormatCommand<'_> {
+    /// Applies the checks of the levels that only earlier releases have.
+    pub fn check_levels(
+        &self,
+        config: &NodeConfig,
+        features: &FinalizedFeatures,
+    ) -> Result<(), Refusal> {
+        let dialect = self.kafka.dialect;
+        let version = features.metadata_version();
+        // `KRaftVersion.dependencies` became empty when the quorum moved into the configuration.
+        let level = features.kraft_version();
+        if level > 0 && !dialect.has_quorum_in_config() && version.feature_level() < DYNAMIC_QUORUM
+        {
+            let error = FeatureError::UnmetDependency {
+                feature: Feature::KRaftVersion,
+                level,
+                on: Feature::MetadataVersion,
+                minimum: DYNAMIC_QUORUM,
+            };
+            return Err(Refusal::new(error.code(), error));
+        }
+        // Only these tools call `KafkaConfig.validateWithMetadataVersion`.
+        let checks_directories = matches!(dialect.release.name(), "3.7" | "3.8");
+        let has_several = config.roles.is_broker && config.storage.log_dirs.len() > 1;
+        if checks_directories && has_several && version.find_release(DIRECTORY_IDS).is_none() {
+            let text = format!(
+                "Invalid configuration for metadata version: requirement failed: Multiple log \
+                 directories (aka JBOD) are not supported in the current MetadataVersion \
+                 {version}. Need {DIRECTORY_IDS} or higher"
+            );
+            return Err(Refusal::new(Code::Usage, text));
+        }
+        Ok(())
+    }
+
+    /// Returns the refusal of the chosen settings, in the words of the release.
+    pub fn refusal(&self, error: &FormatError) -> Refusal {
+        let code = error.code();
+        if let FormatError::Feature(cause) = error {
+            let text = in_words_of(self.kafka.dialect, cause);
+            return Refusal::new(code, text.unwrap_or_else(|| error.to_string()));
+        }
+        let refusal = Refusal::new(code, error);
+        match code {
+            Code::ScramUnsupported | Code::NoVoters | Code::RepeatedVoter => refusal,
+            // The grammars of voters and credentials are stricter than Kafka's.
+            _ => refusal.only_ours(),
+        }
+    }
+}
+
+/// Returns the message of an error that the releases word in their own ways
+/// (`Formatter.effectiveKRaftFeatureLevel`, `Formatter.calculateEffectiveFeatureLevels`).
+fn in_words_of(dialect: Dialect, error: &FeatureError) -> Option<String> {
+    let is_by_flag = !dialect.has_quorum_in_config();
+    Some(match error {
+        FeatureError::DynamicQuorumAtKRaftVersion0 if is_by_flag => format!(
+            "Cannot set kraft.version to 0 if KIP-853 configuration is present. {WITHOUT_FEATURE}"
+        ),
+        FeatureError::DynamicQuorumAtKRaftVersion0 => format!(
+            "Cannot set kraft.version to 0 if {VOTERS} is empty and {QUORUM_FLAGS}. For dynamic \
+             controllers support, try removing the --feature flag for kraft.version."
+        ),
+        FeatureError::StaticQuorumAtKRaftVersion { level } if is_by_flag => format!(
+            "Cannot set kraft.version to {level} unless KIP-853 configuration is present. \
+             {WITHOUT_FEATURE}"
+        ),
+        FeatureError::StaticQuorumAtKRaftVersion { level } => format!(
+            "Cannot set kraft.version to {level} unless {VOTERS} is empty and {QUORUM_FLAGS}. For \
+             dynamic controllers support, try using one of --standalone, --initial-controllers, or \
+             --no-initial-controllers and removing {VOTERS}."
+        ),
+        FeatureError::UnsupportedFeature { name } => {
+            let is_listed = |feature: &&Feature| {
+                **feature != Feature::MetadataVersion
+                    && dialect.release.highest_level(**feature).is_some()
+            };
+            let listed = Feature::BY_NAME.iter().filter(is_listed);
+            let names: Vec<&str> = listed.map(|feature| feature.name()).collect();
+            format!(
+                "Unsupported feature: {}. Supported features are: {}",
+                Refused(name),
+                names.join(", ")
+            )
+        }
+        _ => return None,
+    })
+}

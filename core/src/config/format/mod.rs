@@ -1,0 +1,12 @@
+//! The decisions of `kafka-storage format`: a configuration and flags become the settings of a run.
+
+mod command;
+mod levels;
+mod restart;
+mod settings;
+
+pub use command::{Disks, FormatCommand, FormatFlags, QuorumFlag, StoredIds};
+pub use settings::Chosen;
+
+#[cfg(test)]
+mod tests;

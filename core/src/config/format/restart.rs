@@ -1,0 +1,89 @@
+//! `format --ignore-formatted` on a node that is formatted already. A start script runs it at every
+//! start, so a refusal stops a node that would run. Only the directories and their ids count then,
+//! unless Kafka's own tool is known to refuse too.
+
+use alloc::format;
+
+use super::command::{FormatCommand, StoredIds};
+use crate::Code;
+use crate::config::refusal::Refusal;
+use crate::config::storage::{Storage, is_unresolved};
+use crate::format::Settings;
+use crate::ids::{GivenClusterId, NodeId};
+use crate::shown::Shown;
+
+/// The refusals of `--add-scram-file`. No script that was written for Kafka's tool has this flag.
+const OF_OUR_FLAGS: [Code; 3] = [
+    Code::ScramFileUnreadable,
+    Code::ScramFileEmpty,
+    Code::ScramFileInvalid,
+];
+
+impl FormatCommand<'_> {
+    /// Returns the settings with which a run continues despite a refusal. They write no metadata.
+    pub fn despite(&self, refusal: &Refusal, storage: &Storage) -> Option<Settings> {
+        let stands =
+            refusal.is_certain_of(self.kafka.dialect) || OF_OUR_FLAGS.contains(&refusal.code);
+        if stands || storage.is_legacy || !self.flags.ignore_formatted {
+            return None;
+        }
+        let stored = self.disks.ids(&storage.metadata_log_dir)?;
+        // A path with a variable in it may be in use, but none is created.
+        let mut accidents = storage.log_dirs.iter().filter(|path| is_unresolved(path));
+        if !accidents.all(|path| self.is_formatted(path)) {
+            return None;
+        }
+        let stored_node_id = NodeId::new(stored.node_id?).ok()?;
+        let (cluster_id, node_id) = if self.unread_ids(storage).is_some() {
+            (stored.cluster_id?, stored_node_id)
+        } else {
+            let node_id = storage.node_id.unwrap_or(stored_node_id);
+            (self.flags.cluster_id.into(), node_id)
+        };
+        let mut settings = storage.settings(node_id);
+        settings.cluster_id = Some(GivenClusterId::as_typed(&cluster_id));
+        settings.ignore_formatted = true;
+        let version = self.stored_version(&storage.metadata_log_dir, false)?;
+        settings.features.release = Some(version.name().into());
+        Some(settings)
+    }
+
+    /// Returns the ids of the metadata log directory, if the release's tool ends without reading
+    /// them (`StorageTool.formatCommand` before 3.7).
+    fn unread_ids(&self, storage: &Storage) -> Option<StoredIds> {
+        let are_unread = !self.kafka.dialect.compares_ids()
+            && self.flags.ignore_formatted
+            && storage.log_dirs.iter().all(|path| self.is_formatted(path));
+        if !are_unread {
+            return None;
+        }
+        self.disks.ids(&storage.metadata_log_dir)
+    }
+
+    /// Refuses ids that differ from the stored ones, in a way that [`Self::despite`] waives. Scripts
+    /// for Kafka before 3.7 may draw a new cluster id at every start.
+    pub(super) fn compare_unread_ids(
+        &self,
+        storage: &Storage,
+        given: &Settings,
+    ) -> Result<(), Refusal> {
+        let Some(StoredIds {
+            cluster_id,
+            node_id: Some(node_id),
+        }) = self.unread_ids(storage)
+        else {
+            return Ok(());
+        };
+        let cluster_id = cluster_id.unwrap_or_default();
+        let is_same_cluster = given.cluster_id.iter().all(|id| id.text == cluster_id);
+        if is_same_cluster && node_id == given.node_id.get() {
+            return Ok(());
+        }
+        let text = format!(
+            "{} has other ids than this command: it belongs to node {node_id} of cluster {}.",
+            Shown(&storage.metadata_log_dir),
+            Shown(&cluster_id)
+        );
+        Err(Refusal::new(Code::ClusterIdMismatch, text).only_ours())
+    }
+}

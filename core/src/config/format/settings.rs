@@ -1,0 +1,204 @@
+//! The settings that a configuration and the flags of `format` stand for, in one release of Kafka.
+
+use alloc::collections::BTreeMap;
+use alloc::format;
+use alloc::string::{String, ToString as _};
+use core::fmt::Display;
+
+use super::command::{FormatCommand, QuorumFlag};
+use crate::Code;
+use crate::config::keys::{BOOTSTRAP_SERVERS, PROTOCOL_VERSION, VOTERS};
+use crate::config::node::NodeConfig;
+use crate::config::refusal::Refusal;
+use crate::config::release::for_later_kafka;
+use crate::features::{Feature, KafkaRelease, MetadataVersion, parse_feature_argument};
+use crate::format::{QuorumSettings, Settings};
+use crate::ids::{GivenClusterId, Uuid};
+use crate::shown::Refused;
+use crate::voters::{ControllerListener, ListenerName};
+
+/// The settings of a run.
+#[derive(Debug)]
+#[non_exhaustive]
+pub struct Chosen {
+    /// The settings.
+    pub settings: Settings,
+    /// True if the user gave a release or a feature level.
+    pub has_levels: bool,
+}
+
+fn usage(text: impl Display) -> Refusal {
+    Refusal::new(Code::Usage, text)
+}
+
+impl FormatCommand<'_> {
+    /// Returns the settings of a run. The checks have the order of `StorageTool.runFormatCommand`.
+    pub fn choose(&self, config: &NodeConfig) -> Result<Chosen, Refusal> {
+        self.refuse_later_flags()?;
+        let mut settings = config.settings();
+        settings.ignore_formatted = self.flags.ignore_formatted;
+        settings.cluster_id = Some(self.cluster_id()?);
+        let release = self.given_release(config)?;
+        let features = self.given_features()?;
+        self.choose_quorum(config, &mut settings)?;
+        let has_levels = release.is_some() || !features.is_empty();
+        let version = if features.contains_key(Feature::MetadataVersion.name()) {
+            // Before 3.9, `--feature` counts more than the configuration. Later, they conflict.
+            release.filter(|_| self.kafka.dialect.is_since("3.9"))
+        } else {
+            Some(release.map_or_else(|| self.default_version(config), Ok)?)
+        };
+        settings.features.kafka = Some(self.kafka.dialect.release);
+        settings.features.release = version.map(|version| version.name().into());
+        settings.features.features = features.into_iter().collect();
+        self.compare_unread_ids(&config.storage, &settings)?;
+        Ok(Chosen {
+            settings,
+            has_levels,
+        })
+    }
+
+    /// Refuses the flags that came after the release. Its nodes stop on what these flags write.
+    fn refuse_later_flags(&self) -> Result<(), Refusal> {
+        let (flags, dialect) = (&self.flags, self.kafka.dialect);
+        let refuse_before = |first: &str, flag: &str| {
+            if dialect.is_since(first) {
+                return Ok(());
+            }
+            Err(usage(format_args!(
+                "unrecognized arguments: '{flag}'. Kafka {} does not have this flag.",
+                dialect.release.name()
+            )))
+        };
+        if flags.adds_scram {
+            refuse_before("3.5", "--add-scram")?;
+        }
+        if !flags.features.is_empty() {
+            refuse_before("3.8", "--feature")?;
+        }
+        match flags.quorum {
+            QuorumFlag::Absent => {}
+            QuorumFlag::Standalone => refuse_before("3.9", "--standalone")?,
+            QuorumFlag::InitialControllers(_) => refuse_before("3.9", "--initial-controllers")?,
+            QuorumFlag::NoInitialControllers => refuse_before("3.9", "--no-initial-controllers")?,
+        }
+        if !dialect.is_since("3.9") && flags.release.is_some() && !flags.features.is_empty() {
+            return Err(usage(
+                "Both --release-version and --feature were set. Only one of the two flags can be \
+                 set.",
+            ));
+        }
+        Ok(())
+    }
+
+    /// Returns the cluster id as the release stores it: as typed, or before 3.7 as a parsed UUID.
+    fn cluster_id(&self) -> Result<GivenClusterId, Refusal> {
+        let text = self.flags.cluster_id;
+        if self.kafka.dialect.compares_ids() {
+            return Ok(GivenClusterId::as_typed(text));
+        }
+        match Uuid::parse(text) {
+            Ok(id) => Ok(GivenClusterId::as_typed(&id.to_string())),
+            Err(cause) => Err(usage(format_args!(
+                "Cluster ID string {} does not appear to be a valid UUID: {cause}",
+                Refused(text)
+            ))),
+        }
+    }
+
+    /// Returns the version of `--release-version`, or else that of the configuration.
+    fn given_release(&self, config: &NodeConfig) -> Result<Option<MetadataVersion>, Refusal> {
+        let (flag, dialect) = (self.flags.release, self.kafka.dialect);
+        let Some(given) = flag.or(config.protocol_version.as_deref()) else {
+            return Ok(None);
+        };
+        let version = dialect.release.version(given, config.is_unstable);
+        version.map(Some).map_err(|error| {
+            let advice = match flag {
+                None => format!(". It is the value of {PROTOCOL_VERSION}."),
+                Some(_) if !dialect.is_known && KafkaRelease::is_later(given) => {
+                    format!(". {}", for_later_kafka())
+                }
+                Some(_) => String::new(),
+            };
+            Refusal::new(Code::UnknownRelease, format_args!("{error}{advice}"))
+        })
+    }
+
+    /// Returns the levels of `--feature`, by name.
+    fn given_features(&self) -> Result<BTreeMap<String, i16>, Refusal> {
+        let arguments = self.flags.features.iter().copied();
+        let levels: Result<BTreeMap<_, _>, _> = arguments.map(parse_feature_argument).collect();
+        let mut levels = levels.map_err(usage)?;
+        // The tool of 3.8 has no other feature, and skips the names that it does not know.
+        if !self.kafka.dialect.is_since("3.9") {
+            levels.retain(|name, _| name == Feature::MetadataVersion.name());
+        }
+        Ok(levels)
+    }
+
+    /// Returns the version of a run that names none. Only the metadata log directory has the version
+    /// in it. So once that is formatted, the release need not be known.
+    fn default_version(&self, config: &NodeConfig) -> Result<MetadataVersion, Refusal> {
+        let Some(why_not_known) = &self.kafka.why_not_known else {
+            return Ok(self.kafka.dialect.default_version(config.is_unstable));
+        };
+        let stored = self.stored_version(&config.storage.metadata_log_dir, config.is_unstable);
+        stored.ok_or_else(|| why_not_known.clone())
+    }
+
+    fn choose_quorum(&self, config: &NodeConfig, settings: &mut Settings) -> Result<(), Refusal> {
+        let is_by_flag = !self.kafka.dialect.has_quorum_in_config();
+        match self.flags.quorum {
+            // Without voters from a flag or the file, this controller would never be elected.
+            QuorumFlag::Absent if config.roles.is_controller && !config.quorum.is_static() => {
+                return Err(usage(format_args!(
+                    "Because {VOTERS} is not set on this controller, you must specify one of the \
+                     following: --standalone, --initial-controllers, or --no-initial-controllers."
+                )));
+            }
+            QuorumFlag::Absent if is_by_flag => settings.quorum = QuorumSettings::Static,
+            QuorumFlag::NoInitialControllers if is_by_flag => {
+                settings.quorum = QuorumSettings::NoInitialControllers;
+            }
+            QuorumFlag::Absent | QuorumFlag::NoInitialControllers => {}
+            // Two voter sets would contradict each other.
+            _ if config.quorum.is_static() && !is_by_flag => {
+                return Err(usage(format_args!(
+                    "You cannot specify {VOTERS} and format the node with --initial-controllers or \
+                     --standalone. If you want to use dynamic quorum, please remove {VOTERS} and \
+                     specify {BOOTSTRAP_SERVERS} instead."
+                )));
+            }
+            QuorumFlag::InitialControllers(voters) => {
+                settings.controller_listener_name = listener_name(config)?;
+                settings.quorum = QuorumSettings::InitialControllers(voters.into());
+            }
+            QuorumFlag::Standalone => {
+                settings.controller_listener_name = listener_name(config)?;
+                settings.quorum = QuorumSettings::Standalone(own_listener(config)?);
+            }
+        }
+        Ok(())
+    }
+}
+
+/// Returns the name that the endpoints of the first voters get.
+fn listener_name(config: &NodeConfig) -> Result<Option<ListenerName>, Refusal> {
+    let name = config.listeners.controller_names.first();
+    let name = name.map(|name| ListenerName::parse(name)).transpose();
+    name.map_err(|error| usage(error).only_ours())
+}
+
+/// Returns the address of a standalone controller (`StorageTool.createStandaloneDynamicVoters`).
+fn own_listener(config: &NodeConfig) -> Result<ControllerListener, Refusal> {
+    let own = config.listeners.of_controller().into_iter().next();
+    let own = own.filter(|_| config.roles.is_controller);
+    let own = own.ok_or_else(|| usage("You can only use --standalone on a controller."))?;
+    let address = match own.host.as_str() {
+        "" => format!("localhost:{}", own.port),
+        host if host.contains(':') => format!("[{host}]:{}", own.port),
+        host => format!("{host}:{}", own.port),
+    };
+    ControllerListener::parse(&address).map_err(|error| usage(error).only_ours())
+}

@@ -1,0 +1,90 @@
+//! Tests of the choice of settings, and of restarts.
+
+use super::{Disks, FormatCommand, FormatFlags, QuorumFlag, StoredIds};
+use crate::Code;
+use crate::config::refusal::Refusal;
+use crate::config::release::{Kafka, parse_version};
+use crate::config::testing::{accepted, read};
+use crate::format::{QuorumSettings, Settings};
+
+const CLUSTER_ID: &str = "AQIDBAUGBwgJCgsMDQ4PEA";
+const DYNAMIC: [&str; 2] = [
+    "controller.quorum.voters",
+    "controller.quorum.bootstrap.servers=localhost:23093",
+];
+
+/// Directories that are all empty, or all those of node 1.
+enum Directories {
+    Empty,
+    Formatted,
+}
+
+impl Disks for Directories {
+    fn ids(&self, _: &str) -> Option<StoredIds> {
+        matches!(self, Self::Formatted).then(|| StoredIds {
+            cluster_id: Some(CLUSTER_ID.into()),
+            node_id: Some(1),
+        })
+    }
+
+    fn metadata_level(&self, _: &str) -> Option<i16> {
+        None
+    }
+}
+
+fn choose(version: &str, changes: &[&str], quorum: QuorumFlag<'_>) -> Result<Settings, Refusal> {
+    let flags = FormatFlags {
+        cluster_id: CLUSTER_ID,
+        quorum,
+        ..FormatFlags::default()
+    };
+    let kafka = Kafka::new(parse_version(version, "test"));
+    let command = FormatCommand::new(flags, &kafka, &Directories::Empty);
+    Ok(command.choose(&read(version, changes)?)?.settings)
+}
+
+#[test]
+fn requires_a_flag_on_a_controller_without_voters() {
+    assert_eq!(
+        choose("4.3.1", &DYNAMIC, QuorumFlag::Absent)
+            .unwrap_err()
+            .text,
+        "Because controller.quorum.voters is not set on this controller, you must specify one of \
+         the following: --standalone, --initial-controllers, or --no-initial-controllers."
+    );
+    let settings = choose("4.3.1", &DYNAMIC, QuorumFlag::Standalone).unwrap();
+    assert!(matches!(settings.quorum, QuorumSettings::Standalone(_)));
+}
+
+/// KIP-853 came with Kafka 3.9.
+#[test]
+fn refuses_a_flag_that_came_after_the_release() {
+    let refusal = choose("3.8.1", &[], QuorumFlag::Standalone).unwrap_err();
+    assert_eq!(refusal.code, Code::Usage);
+    assert!(refusal.text.contains("'--standalone'"), "{refusal:?}");
+}
+
+#[test]
+fn waives_only_an_uncertain_refusal_on_a_formatted_node() {
+    let storage = accepted(&[]).storage;
+    let continues = |version, refusal: &Refusal, disks: &Directories| {
+        let flags = FormatFlags {
+            cluster_id: CLUSTER_ID,
+            ignore_formatted: true,
+            ..FormatFlags::default()
+        };
+        let kafka = Kafka::new(parse_version(version, "test"));
+        let command = FormatCommand::new(flags, &kafka, disks);
+        command.despite(refusal, &storage).is_some()
+    };
+    let of_kafka = Refusal::new(Code::ServerProperties, "refused");
+    let ours = of_kafka.clone().only_ours();
+    assert!(continues("4.3.1", &ours, &Directories::Formatted));
+    assert!(continues(
+        "4.3.1-vendor",
+        &of_kafka,
+        &Directories::Formatted
+    ));
+    assert!(!continues("4.3.1", &of_kafka, &Directories::Formatted));
+    assert!(!continues("4.3.1", &ours, &Directories::Empty));
+}

@@ -1,0 +1,146 @@
+//! The roles and the id of a node (`KRaftConfigs`, `KafkaConfig`).
+
+use alloc::format;
+use alloc::string::ToString as _;
+
+use super::keys::{BROKER_ID, NODE_ID, ROLES, ZOOKEEPER};
+use super::properties::{ServerProperties, missing};
+use super::refusal::RefusedLine;
+use crate::ids::NodeId;
+
+pub(super) const BROKER: &str = "broker";
+const CONTROLLER: &str = "controller";
+
+/// The value of `process.roles`. A node has at least one role.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) struct Roles {
+    pub(super) is_broker: bool,
+    pub(super) is_controller: bool,
+}
+
+impl Roles {
+    /// Reads the roles (`KafkaConfig.parseProcessRoles`).
+    pub(super) fn read(file: &ServerProperties<'_>) -> Result<Self, RefusedLine> {
+        let roles = file.list(ROLES)?.ok_or_else(|| missing(ROLES))?;
+        if roles.is_empty() {
+            let text = format!(
+                "Configuration '{ROLES}' must not be empty. Valid values include: [broker, \
+                 controller]"
+            );
+            return Err(file.refuse(ROLES, &text));
+        }
+        let mut names = roles.iter();
+        if let Some(unknown) = names.find(|role| *role != BROKER && *role != CONTROLLER) {
+            if unknown.is_empty() {
+                let text = format!("Configuration '{ROLES}' values must not be empty.");
+                return Err(file.refuse(ROLES, &text));
+            }
+            return Err(file.invalid(ROLES, unknown, "String must be one of: broker, controller"));
+        }
+        let count = |name: &str| roles.iter().filter(|role| *role == name).count();
+        if count(BROKER) > 1 || count(CONTROLLER) > 1 {
+            return Err(file.refuse(ROLES, &format!("Duplicate role names found in `{ROLES}`")));
+        }
+        Ok(Self {
+            is_broker: count(BROKER) > 0,
+            is_controller: count(CONTROLLER) > 0,
+        })
+    }
+}
+
+/// Returns whether the file is that of a broker with `ZooKeeper`, which Kafka has before 4.0.
+pub(super) fn is_legacy(file: &ServerProperties<'_>) -> bool {
+    let has_roles = matches!(file.text(ROLES), Ok(Some(roles)) if !roles.is_empty());
+    let may_be_legacy = !file.dialect.is_known || !file.dialect.is_since("4.0");
+    may_be_legacy && !has_roles && file.has(ZOOKEEPER)
+}
+
+/// Returns `broker.id`. Kafka copies a missing one from `node.id` (`KafkaConfig.populateSynonyms`),
+/// so its refusal of a wrong `node.id` names `broker.id`.
+pub(super) fn broker_id(file: &ServerProperties<'_>) -> Result<Option<i32>, RefusedLine> {
+    if file.has(BROKER_ID) {
+        return file.number(BROKER_ID);
+    }
+    let Some(value) = file.text(NODE_ID)? else {
+        return Ok(None);
+    };
+    value.parse().map(Some).map_err(|_| {
+        let text = format!(
+            "Invalid value {value} for configuration {BROKER_ID}: Not a number of type INT. It is \
+             the value of {NODE_ID}."
+        );
+        file.refuse(NODE_ID, &text)
+    })
+}
+
+/// Returns `node.id`, for which `broker.id` may stand.
+pub(super) fn node_id(
+    file: &ServerProperties<'_>,
+    broker_id: Option<i32>,
+) -> Result<NodeId, RefusedLine> {
+    let id = file.number(NODE_ID)?.or(broker_id);
+    let id = id.ok_or_else(|| missing(NODE_ID))?;
+    NodeId::new(id).map_err(|_| file.invalid(NODE_ID, &id.to_string(), "Value must be at least 0"))
+}
+
+/// Checks that a node does not have two ids (`KafkaConfig.validateValues`).
+pub(super) fn check_same_ids(
+    file: &ServerProperties<'_>,
+    node_id: NodeId,
+    broker_id: Option<i32>,
+) -> Result<(), RefusedLine> {
+    if broker_id.is_none_or(|id| id == node_id.get()) {
+        return Ok(());
+    }
+    let text = if file.dialect.is_known && file.dialect.is_since("4.4") {
+        "`node.id` and `broker.id` must be set to the same value. `broker.id` is deprecated, \
+         please use `node.id` instead."
+    } else {
+        "You must set `node.id` to the same value as `broker.id`."
+    };
+    Err(file.refuse(BROKER_ID, text))
+}
+
+#[cfg(test)]
+mod tests {
+    use crate::config::testing::{accepted, assert_refused, read};
+
+    #[test]
+    fn refuses_a_file_for_zookeeper() {
+        assert_refused(
+            &[
+                "process.roles",
+                "node.id",
+                "controller.quorum.voters",
+                "controller.listener.names",
+                "listeners=PLAINTEXT://localhost:23092",
+                "broker.id=1",
+                "zookeeper.connect=localhost:23181",
+            ],
+            "Missing required configuration \"process.roles\" which has no default value.",
+        );
+    }
+
+    #[test]
+    fn refuses_two_ids() {
+        assert_refused(
+            &["broker.id=0"],
+            "You must set `node.id` to the same value as `broker.id`.",
+        );
+    }
+
+    #[test]
+    fn takes_the_id_from_either_key() {
+        assert_eq!(accepted(&["broker.id=1"]).node_id.get(), 1);
+        assert_eq!(accepted(&["node.id", "broker.id=1"]).node_id.get(), 1);
+    }
+
+    #[test]
+    fn refuses_a_wrong_node_id_in_its_own_line() {
+        let refused = read("4.3.1", &["node.id=1 # first node"]).unwrap_err();
+        let of_kafka =
+            "Invalid value 1 # first node for configuration broker.id: Not a number of type INT";
+        assert!(refused.refusal.text.starts_with(of_kafka), "{refused:?}");
+        assert_eq!(refused.line, 2);
+    }
+}

@@ -1,0 +1,232 @@
+//! The grammar of listeners and of their security protocols (`SocketServerConfigs`, `CoreUtils`).
+
+use alloc::collections::{BTreeMap, BTreeSet};
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+use core::net::IpAddr;
+
+use crate::config::address::Address;
+use crate::config::keys::{CONTROLLER_NAMES, LISTENERS, PROTOCOL_MAP};
+use crate::config::properties::{ServerProperties, missing};
+use crate::config::refusal::RefusedLine;
+use crate::java::text::{is_blank, trim};
+
+pub(super) const PLAINTEXT: &str = "PLAINTEXT";
+pub(super) const PROTOCOLS: [&str; 4] = [PLAINTEXT, "SSL", "SASL_PLAINTEXT", "SASL_SSL"];
+
+/// A listener. An empty host stands for every interface.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(in crate::config) struct Listener {
+    /// The name, in capitals (`ListenerName.normalised`).
+    pub(in crate::config) name: String,
+    pub(in crate::config) host: String,
+    pub(in crate::config) port: i32,
+}
+
+impl Listener {
+    /// Parses `NAME://HOST:PORT`.
+    fn parse(entry: &str) -> Option<Self> {
+        let (name, address) = entry.rsplit_once("://")?;
+        let Address { host, port } = Address::parse(address)?;
+        let name = name.to_uppercase();
+        Some(Self { name, host, port })
+    }
+}
+
+/// Returns `controller.listener.names`. Before 4.1, Kafka only cuts the text at its commas.
+pub(in crate::config) fn controller_names(
+    file: &ServerProperties<'_>,
+) -> Result<Vec<String>, RefusedLine> {
+    let names = if file.dialect.is_since("4.1") {
+        file.filled_list(CONTROLLER_NAMES)?.unwrap_or_default()
+    } else {
+        let text = file.text(CONTROLLER_NAMES)?.unwrap_or_default();
+        let names = text.trim_end_matches(',').split_terminator(',');
+        names.map(Into::into).collect()
+    };
+    if names.is_empty() {
+        return Err(missing(CONTROLLER_NAMES));
+    }
+    Ok(names)
+}
+
+/// Returns the listener names that have a security protocol
+/// (`KafkaConfig.effectiveListenerSecurityProtocolMap`).
+pub(super) fn mapped_names(
+    file: &ServerProperties<'_>,
+    controller_names: &[String],
+    bound: &[String],
+) -> Result<BTreeSet<String>, RefusedLine> {
+    let Some(text) = file.text(PROTOCOL_MAP)? else {
+        return Ok(mapped_by_default(controller_names, bound));
+    };
+    let pairs = text.trim_end_matches(|character| character == ',' || is_blank(character));
+    let mut protocols = BTreeMap::new();
+    for pair in pairs.split(',').filter(|_| !text.is_empty()) {
+        let (name, protocol) = pair.rsplit_once(':').ok_or_else(|| {
+            let text = format!(
+                "Error parsing configuration property '{PROTOCOL_MAP}': '{pair}' is not \
+                 NAME:PROTOCOL"
+            );
+            file.refuse(PROTOCOL_MAP, &text)
+        })?;
+        protocols.insert(trim(name), trim(protocol));
+    }
+    let is_unknown = |protocol: &&&str| !PROTOCOLS.contains(&protocol.to_uppercase().as_str());
+    if let Some(unknown) = protocols.values().find(is_unknown) {
+        let text = format!("Invalid security protocol `{unknown}` defined in {PROTOCOL_MAP}");
+        return Err(file.refuse(PROTOCOL_MAP, &text));
+    }
+    Ok(protocols.keys().map(|name| name.to_uppercase()).collect())
+}
+
+/// Returns the names of the default map, in which each protocol is a name too. The controller
+/// listeners get `PLAINTEXT` only if no listener is secured, so that none is open by accident.
+fn mapped_by_default(controller_names: &[String], bound: &[String]) -> BTreeSet<String> {
+    let name_of = |entry: &String| entry.split(':').next().unwrap_or_default().to_uppercase();
+    let is_secured = |name: String| name != PLAINTEXT && PROTOCOLS.contains(&name.as_str());
+    let controllers = controller_names.iter().cloned();
+    let mut used = controllers.clone().chain(bound.iter().map(name_of));
+    let mut names = BTreeSet::from(PROTOCOLS.map(String::from));
+    if !used.any(is_secured) {
+        names.extend(controllers);
+    }
+    names
+}
+
+/// Parses the entries of `listeners` or `advertised.listeners` (`listenerListToEndPoints`).
+pub(super) fn listeners(
+    file: &ServerProperties<'_>,
+    key: &str,
+    entries: &[String],
+    mapped_names: &BTreeSet<String>,
+) -> Result<Vec<Listener>, RefusedLine> {
+    let all = format!("[{}]", entries.join(", "));
+    let refuse = |why: String| {
+        let text = format!("Error creating broker listeners from '{all}': {why}");
+        file.refuse(key, &text)
+    };
+    let mut listeners = Vec::new();
+    for entry in entries {
+        let listener = Listener::parse(entry)
+            .ok_or_else(|| refuse(format!("Unable to parse {entry} to a broker endpoint")))?;
+        if !mapped_names.contains(&listener.name) {
+            return Err(refuse(format!(
+                "No security protocol defined for listener {}",
+                listener.name
+            )));
+        }
+        listeners.push(listener);
+    }
+    let names: BTreeSet<&String> = listeners.iter().map(|listener| &listener.name).collect();
+    if names.len() < listeners.len() {
+        return Err(refuse(format!(
+            "Each listener must have a different name, listeners: {all}"
+        )));
+    }
+    // Advertised listeners may share a port, as behind a load balancer.
+    if key == LISTENERS {
+        check_ports(&listeners, &all).map_err(refuse)?;
+    }
+    Ok(listeners)
+}
+
+/// Checks that listeners share a port only as one IPv4 and one IPv6 address (KIP-797). `all` is the
+/// list as Kafka prints it.
+fn check_ports(listeners: &[Listener], all: &str) -> Result<(), String> {
+    let mut hosts_by_port: BTreeMap<i32, Vec<&str>> = BTreeMap::new();
+    // For port 0, the system chooses a free one.
+    for listener in listeners.iter().filter(|listener| listener.port != 0) {
+        let hosts = hosts_by_port.entry(listener.port).or_default();
+        hosts.push(&listener.host);
+    }
+    for (port, hosts) in hosts_by_port {
+        let addresses: Vec<IpAddr> = hosts.iter().filter_map(|host| host.parse().ok()).collect();
+        let host_names = hosts.len().saturating_sub(addresses.len());
+        if host_names > 1 {
+            return Err(format!(
+                "Each listener must have a different port, listeners: {all}"
+            ));
+        }
+        let why = match addresses[..] {
+            _ if hosts.len() == 1 => continue,
+            [first, second] if first.is_ipv4() != second.is_ipv4() && host_names == 0 => continue,
+            [_, _] => {
+                "If you have two listeners on the same port then one needs to be IPv4 and the \
+                 other IPv6"
+            }
+            _ => {
+                "Each listener must have a different port unless exactly one listener has an IPv4 \
+                 address and the other IPv6 address"
+            }
+        };
+        return Err(format!("{why}, listeners: {all}, port: {port}"));
+    }
+    Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use crate::config::testing::assert_refused;
+
+    #[test]
+    fn refuses_a_malformed_listener() {
+        assert_refused(
+            &["advertised.listeners=localhost:23092"],
+            "Error creating broker listeners from '[localhost:23092]': Unable to parse \
+             localhost:23092 to a broker endpoint",
+        );
+        assert_refused(
+            &["advertised.listeners=PLAINTEXT://localhost"],
+            "Error creating broker listeners from '[PLAINTEXT://localhost]': Unable to parse \
+             PLAINTEXT://localhost to a broker endpoint",
+        );
+        assert_refused(
+            &["advertised.listeners=PLAINTEXT://${HOST_IP}:23092"],
+            "Error creating broker listeners from '[PLAINTEXT://${HOST_IP}:23092]': Unable to \
+             parse PLAINTEXT://${HOST_IP}:23092 to a broker endpoint",
+        );
+    }
+
+    #[test]
+    fn refuses_a_repeated_name_or_port() {
+        assert_refused(
+            &["advertised.listeners=PLAINTEXT://localhost:23092,PLAINTEXT://localhost:23094"],
+            "Error creating broker listeners from '[PLAINTEXT://localhost:23092, \
+             PLAINTEXT://localhost:23094]': Each listener must have a different name, \
+             listeners: [PLAINTEXT://localhost:23092, PLAINTEXT://localhost:23094]",
+        );
+        assert_refused(
+            &["listeners=PLAINTEXT://0.0.0.0:23093,CONTROLLER://0.0.0.0:23093"],
+            "Error creating broker listeners from '[PLAINTEXT://0.0.0.0:23093, \
+             CONTROLLER://0.0.0.0:23093]': If you have two listeners on the same port then \
+             one needs to be IPv4 and the other IPv6, listeners: [PLAINTEXT://0.0.0.0:23093, \
+             CONTROLLER://0.0.0.0:23093], port: 23093",
+        );
+    }
+
+    #[test]
+    fn refuses_a_listener_without_a_protocol() {
+        assert_refused(
+            &["listeners=PLAINTEXT://localhost:23092,\
+                 CONTROLLER://localhost:23093,HOST://localhost:23094"],
+            "Error creating broker listeners from '[PLAINTEXT://localhost:23092, \
+             CONTROLLER://localhost:23093, HOST://localhost:23094]': No security protocol \
+             defined for listener HOST",
+        );
+        assert_refused(
+            &["listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:CONTROLLER"],
+            "Invalid security protocol `CONTROLLER` defined in listener.security.protocol.map",
+        );
+    }
+
+    #[test]
+    fn requires_the_controller_listener_names() {
+        assert_refused(
+            &["controller.listener.names"],
+            "Missing required configuration \"controller.listener.names\" which has no default \
+             value.",
+        );
+    }
+}

@@ -1,0 +1,39 @@
+//! A node's `server.properties`, and what each release of Kafka accepts in it.
+//!
+//! ```text
+//! bytes --parse--> ServerProperties --read--> NodeConfig --+--> Settings of a format
+//!                                                          +--> Question to the doctor
+//!                                                          +--> Cluster, with other nodes
+//! ```
+//!
+//! Only the keys of storage, roles, listeners and the quorum are read. The broker checks the others.
+//! The caller reads the files and the environment: see [`Sources`] and [`Disks`].
+
+mod address;
+mod cluster;
+mod dialect;
+mod format;
+mod identity;
+mod keys;
+mod listeners;
+mod node;
+mod properties;
+mod providers;
+mod quorum;
+mod reading;
+mod refusal;
+mod release;
+mod storage;
+#[cfg(test)]
+mod testing;
+
+pub use cluster::Cluster;
+pub use dialect::Dialect;
+pub use format::{Chosen, Disks, FormatCommand, FormatFlags, QuorumFlag, StoredIds};
+pub use node::NodeConfig;
+pub use properties::{ServerProperties, ValueNote};
+pub use providers::Sources;
+pub use reading::{Directories, Reading};
+pub use refusal::{Refusal, RefusedLine};
+pub use release::{Kafka, parse_version};
+pub use storage::Storage;

@@ -1,0 +1,119 @@
+//! The checked configuration of one node, and the order in which Kafka checks it (`KafkaConfig`).
+
+use alloc::string::String;
+
+use super::identity::{self, Roles};
+use super::keys::{ADVERTISED, LISTENERS, PROTOCOL_VERSION, ROLES, UNSTABLE_VERSIONS};
+use super::listeners::{self, Listeners};
+use super::properties::{Lines, ServerProperties};
+use super::quorum::QuorumConfig;
+use super::refusal::RefusedLine;
+use super::storage::{self, Storage};
+use crate::doctor::Question;
+use crate::format::{QuorumSettings, Settings};
+use crate::ids::NodeId;
+use crate::layout::Layout;
+
+const LEGACY: &str = "The kafka configuration file appears to be for a legacy cluster. Formatting \
+                      is only supported for clusters in KRaft mode.";
+
+/// The settings of a node whose file its release of Kafka accepts.
+#[derive(Debug, Clone)]
+pub struct NodeConfig {
+    pub(super) roles: Roles,
+    pub(super) node_id: NodeId,
+    pub(super) storage: Storage,
+    pub(super) quorum: QuorumConfig,
+    pub(super) listeners: Listeners,
+    /// The name of the listener that brokers use among each other.
+    pub(super) inter_broker_listener: String,
+    /// True if the feature levels that are not yet stable may be used.
+    pub(super) is_unstable: bool,
+    /// The default of `--release-version`, which Kafka before 4.0 takes from the file.
+    pub(super) protocol_version: Option<String>,
+    pub(super) lines: Lines,
+}
+
+impl NodeConfig {
+    /// Reads and checks the keys. Of several faults, the refusal names the one that Kafka names.
+    pub(super) fn read(file: &ServerProperties<'_>) -> Result<Self, RefusedLine> {
+        if identity::is_legacy(file) {
+            return Err(file.refuse(ROLES, LEGACY));
+        }
+        // `ConfigDef.parse` checks each value by itself, in the order in which the keys are defined.
+        let broker_id = identity::broker_id(file)?;
+        let is_unstable = file.dialect.is_since("3.8") && file.flag(UNSTABLE_VERSIONS)?;
+        let roles = Roles::read(file)?;
+        let node_id = identity::node_id(file, broker_id)?;
+        let controller_names = listeners::controller_names(file)?;
+        file.filled_list(LISTENERS)?;
+        file.filled_list(ADVERTISED)?;
+        let log_dirs = storage::log_dirs(file)?;
+        let quorum = QuorumConfig::read(file)?;
+
+        // `KafkaConfig.validateValues` checks the values against each other.
+        identity::check_same_ids(file, node_id, broker_id)?;
+        let storage = Storage {
+            is_legacy: false,
+            metadata_log_dir: storage::metadata_log_dir(file, &log_dirs)?,
+            log_dirs,
+            log_dirs_key: storage::log_dirs_key(file),
+            node_id: Some(node_id),
+            is_broker: roles.is_broker,
+        };
+        let protocol_version = if file.dialect.is_since("4.0") {
+            None
+        } else {
+            file.text(PROTOCOL_VERSION)?
+        };
+        let listeners = Listeners::read(file, controller_names)?;
+        quorum.check_reachable(file)?;
+        if !roles.is_broker {
+            listeners.check_only_controller(file)?;
+        }
+        quorum.check_membership(file, roles, node_id)?;
+        listeners.check_controller_names(file, roles)?;
+        listeners.check_advertised(file, roles)?;
+        let inter_broker_listener = listeners.inter_broker(file)?;
+        listeners.check_early_start(file)?;
+        storage.check_cordoned(file)?;
+
+        // Our own rules come last, so that they hide no refusal of Kafka.
+        storage.refuse_accidents(file)?;
+        Ok(Self {
+            roles,
+            node_id,
+            storage,
+            quorum,
+            listeners,
+            inter_broker_listener,
+            is_unstable,
+            protocol_version,
+            lines: file.lines.clone(),
+        })
+    }
+
+    /// Returns the question to the doctor about this node.
+    pub fn question(&self) -> Question {
+        let storage = &self.storage;
+        Question {
+            paths: storage.paths(),
+            metadata_holds_partitions: Some(storage.log_dirs.contains(&storage.metadata_log_dir)),
+            broker: Some(Layout::Kafka),
+            roles: Some((self.roles.is_broker, self.roles.is_controller)),
+            node_id: Some(self.node_id.get()),
+            voters: self.quorum.voters.keys().copied().collect(),
+            ..Question::default()
+        }
+    }
+
+    /// Returns the settings of a format that the configuration has without any flag.
+    pub(super) fn settings(&self) -> Settings {
+        let mut settings = self.storage.settings(self.node_id);
+        settings.features.unstable = self.is_unstable;
+        if !self.quorum.is_static() {
+            settings.quorum = QuorumSettings::NoInitialControllers;
+        }
+        settings
+    }
+}

@@ -1,0 +1,55 @@
+//! The two readings of a file: as its release of Kafka reads it, and for its directories only.
+
+use super::dialect::Dialect;
+use super::node::NodeConfig;
+use super::properties::ServerProperties;
+use super::refusal::Refusal;
+use super::storage::Storage;
+use crate::format::Remark;
+
+/// The file of `--config`.
+#[derive(Debug)]
+#[non_exhaustive]
+pub struct Reading {
+    /// The configuration, or the reason why it is refused.
+    pub config: Result<NodeConfig, Refusal>,
+    /// The directories, if any release may run with the file.
+    pub storage: Option<Storage>,
+    dialect: Dialect,
+}
+
+/// The directories for a command that needs no other key.
+#[derive(Debug)]
+#[non_exhaustive]
+pub struct Directories {
+    /// The directories.
+    pub storage: Storage,
+    /// The note on a refusal of the file that does not hold for this command.
+    pub waived: Option<Remark>,
+}
+
+impl Reading {
+    /// Reads a file in both ways.
+    pub fn of(file: &ServerProperties<'_>) -> Self {
+        Self {
+            config: NodeConfig::read(file).map_err(Refusal::from),
+            storage: Storage::read_leniently(file),
+            dialect: file.dialect,
+        }
+    }
+
+    /// Returns the directories, unless Kafka's tool is known to refuse the file. Its `info` accepts
+    /// the file of a broker with `ZooKeeper` (`StorageTool.infoCommand`).
+    pub fn into_directories(self) -> Result<Directories, Refusal> {
+        let (storage, waived) = match (self.config, self.storage) {
+            (Ok(config), _) => (config.storage, None),
+            (Err(_), Some(storage)) if storage.is_legacy => (storage, None),
+            (Err(refusal), Some(storage)) if !refusal.is_certain_of(self.dialect) => {
+                let note = refusal.waived("it needs only the log directories");
+                (storage, Some(note))
+            }
+            (Err(refusal), _) => return Err(refusal),
+        };
+        Ok(Directories { storage, waived })
+    }
+}

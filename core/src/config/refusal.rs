@@ -1,0 +1,88 @@
+//! The refusal of a configuration or of a command, in the words of Kafka's tool.
+
+use alloc::format;
+use alloc::string::{String, ToString as _};
+use core::fmt::Display;
+
+use super::dialect::Dialect;
+use crate::Code;
+use crate::format::Remark;
+
+/// The reason why a command of `kafka-storage` ends.
+#[derive(Debug, Clone, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Refusal {
+    /// The code of the cause.
+    pub code: Code,
+    /// The message.
+    pub text: String,
+    /// False if Kafka's tool may accept what is refused.
+    is_kafkas: bool,
+}
+
+impl Refusal {
+    /// Creates a refusal that Kafka's tool has too.
+    pub fn new(code: Code, text: impl Display) -> Self {
+        Self {
+            code,
+            text: text.to_string(),
+            is_kafkas: true,
+        }
+    }
+
+    /// Marks a refusal of something that Kafka's tool may accept.
+    #[must_use]
+    pub fn only_ours(mut self) -> Self {
+        self.is_kafkas = false;
+        self
+    }
+
+    /// Places the refusal in a line of a file.
+    pub fn in_line(self, line: usize) -> RefusedLine {
+        RefusedLine {
+            line,
+            refusal: self,
+        }
+    }
+
+    /// Returns the note of a command that continues nevertheless.
+    pub fn waived(&self, why: &str) -> Remark {
+        let text = self.text.trim_end_matches('.');
+        Remark::new(
+            Code::RefusalWaived,
+            format!("{text}. The command continues, since {why}."),
+        )
+    }
+
+    /// Returns whether this version of Kafka's tool is known to refuse too.
+    pub(super) fn is_certain_of(&self, dialect: Dialect) -> bool {
+        // Kafka 3.x also has the versions from 3.3-IV0 to 3.3-IV2.
+        let is_of_version = matches!(
+            self.code,
+            Code::UnknownRelease | Code::UnknownMetadataVersion
+        );
+        self.is_kafkas && dialect.is_compared() && (!is_of_version || dialect.is_since("4.0"))
+    }
+}
+
+/// The refusal of a `server.properties`, and the line that it is about.
+#[derive(Debug, Clone, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct RefusedLine {
+    /// The number of the line, from 1. The first line stands for the whole file.
+    pub line: usize,
+    /// The reason.
+    pub refusal: Refusal,
+}
+
+impl RefusedLine {
+    pub(super) fn only_ours(self) -> Self {
+        self.refusal.only_ours().in_line(self.line)
+    }
+}
+
+impl From<RefusedLine> for Refusal {
+    fn from(refused: RefusedLine) -> Self {
+        refused.refusal
+    }
+}

@@ -1,0 +1,96 @@
+//! The Kafka that the program stands in for. It is never guessed: a node stops on a
+//! `metadata.version` that is too new.
+
+use alloc::format;
+use alloc::string::String;
+
+use super::dialect::Dialect;
+use super::refusal::Refusal;
+use crate::Code;
+use crate::features::KafkaRelease;
+use crate::shown::Shown;
+
+/// The Kafka that the program stands in for.
+#[derive(Debug, Clone)]
+#[non_exhaustive]
+pub struct Kafka {
+    /// The rules of this Kafka, or else those of the latest release.
+    pub dialect: Dialect,
+    /// The refusal of a command that needs Kafka's default release, if that is not known.
+    pub why_not_known: Option<Refusal>,
+}
+
+impl Kafka {
+    /// Creates the Kafka from the result of the search for it.
+    pub fn new(found: Result<Dialect, Refusal>) -> Self {
+        Self {
+            dialect: *found.as_ref().unwrap_or(&Dialect::NOT_KNOWN),
+            why_not_known: found.err(),
+        }
+    }
+}
+
+/// Returns the advice for a Kafka that is later than the known ones. Each Kafka accepts the levels
+/// of the release before it.
+pub(super) fn for_later_kafka() -> String {
+    format!(
+        "For a later Kafka, give --release-version {}, and raise the levels with kafka-features \
+         once the cluster runs.",
+        KafkaRelease::LATEST.name()
+    )
+}
+
+/// Parses `4.1`, `4.1.1` or `7.9.0-ccs`. `source` names the place of the version in a refusal.
+pub fn parse_version(version: &str, source: &str) -> Result<Dialect, Refusal> {
+    dialect_of(version).ok_or_else(|| {
+        let (source, version) = (Shown(source), Shown(version));
+        let (latest, advice) = (KafkaRelease::LATEST.name(), for_later_kafka());
+        let text = format!(
+            "{source} has the version '{version}', but this program knows Kafka 3.3 to {latest}. \
+             {advice}"
+        );
+        Refusal::new(Code::UnknownRelease, text)
+    })
+}
+
+fn dialect_of(version: &str) -> Option<Dialect> {
+    let mut numbers = version.split(['.', '-']).map(str::parse::<u16>);
+    let (major, minor) = (numbers.next()?.ok()?, numbers.next()?.ok()?);
+    // A vendor's build has more behind the third number.
+    let patch = numbers.next().and_then(Result::ok);
+    let patch = patch.filter(|_| numbers.next().is_none());
+    Some(match major {
+        // Confluent's 7.x is Kafka 3.x, and its 8.x is Kafka 4.x.
+        7 => Dialect::new(KafkaRelease::new(3, minor)?, None),
+        8 => Dialect::new(KafkaRelease::new(4, minor)?, None),
+        _ => Dialect::new(KafkaRelease::new(major, minor)?, patch),
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn trusts_the_third_number_of_apaches_versions_only() {
+        for (version, release, is_compared) in [
+            ("4.1.1", "4.1", true),
+            ("4.1", "4.1", false),
+            ("4.1.1-vendor", "4.1", false),
+            ("7.9.1-ccs", "3.9", false),
+            ("8.0.0", "4.0", false),
+        ] {
+            let dialect = parse_version(version, "test").unwrap();
+            assert_eq!(dialect.release.name(), release, "{version}");
+            assert_eq!(dialect.is_compared(), is_compared, "{version}");
+        }
+    }
+
+    #[test]
+    fn refuses_a_version_that_it_does_not_know() {
+        for version in ["", "4", "latest", "2.8.2", "9.0.0"] {
+            let refusal = parse_version(version, "test").unwrap_err();
+            assert_eq!(refusal.code, Code::UnknownRelease, "{version}");
+        }
+    }
+}

@@ -1,0 +1,210 @@
+//! The keys that say where a node's directories are (`ServerLogConfigs`).
+
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use super::identity::{self, BROKER};
+use super::keys::{
+    BROKER_ID, CORDONED_LOG_DIRS, LOG_DIR, LOG_DIRS, METADATA_LOG_DIR, NODE_ID, ROLES,
+};
+use super::properties::ServerProperties;
+use super::refusal::RefusedLine;
+use crate::features::KafkaRelease;
+use crate::format::Settings;
+use crate::ids::NodeId;
+use crate::java::order::sorted;
+use crate::layout::Layout;
+
+const DEFAULT_LOG_DIR: &str = "/tmp/kafka-logs";
+
+/// The directories of a node. They are known even if other keys of its file are refused.
+#[derive(Debug, Clone)]
+#[non_exhaustive]
+pub struct Storage {
+    /// True for a broker that runs with `ZooKeeper`.
+    pub is_legacy: bool,
+    pub(super) log_dirs: Vec<String>,
+    /// The key that has the log directories: `log.dirs` or `log.dir`.
+    pub(super) log_dirs_key: &'static str,
+    pub(super) metadata_log_dir: String,
+    /// The id, if it can be read.
+    pub(super) node_id: Option<NodeId>,
+    pub(super) is_broker: bool,
+}
+
+/// A directory, and the key that names it.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct NamedPath<'a> {
+    pub(super) key: &'static str,
+    pub(super) path: &'a str,
+}
+
+impl Storage {
+    /// Reads the keys as the most lenient release does. Returns `None` if no node runs with them.
+    pub(super) fn read_leniently(file: &ServerProperties<'_>) -> Option<Self> {
+        let roles = file.list(ROLES).ok()?.unwrap_or_default();
+        let is_legacy = identity::is_legacy(file);
+        let log_dirs_key = log_dirs_key(file);
+        let log_dirs = file.list(log_dirs_key).ok()?;
+        let mut log_dirs = log_dirs.unwrap_or_else(default_log_dirs);
+        log_dirs.retain(|path| !path.is_empty());
+        let metadata_log_dir = metadata_log_dir(file, &log_dirs).ok()?;
+        if metadata_log_dir.is_empty() {
+            return None;
+        }
+        let id_in = |key| {
+            let number = file.number(key).ok().flatten()?;
+            NodeId::new(number).ok()
+        };
+        let node_id = id_in(NODE_ID).or_else(|| id_in(BROKER_ID));
+        (is_legacy || !roles.is_empty()).then(|| Self {
+            is_legacy,
+            log_dirs,
+            log_dirs_key,
+            metadata_log_dir,
+            node_id,
+            is_broker: roles.iter().any(|role| role == BROKER),
+        })
+    }
+
+    /// Returns all directories, as Kafka sorts them (`StorageTool.configToLogDirectories`).
+    pub fn directories(&self) -> Vec<&str> {
+        sorted(self.named_paths().map(|named| named.path).collect())
+    }
+
+    /// Returns all directories, the metadata log directory first.
+    pub fn paths(&self) -> Vec<String> {
+        let first = self.metadata_log_dir.as_str();
+        let others = self.directories().into_iter().filter(|path| *path != first);
+        [first].into_iter().chain(others).map(Into::into).collect()
+    }
+
+    /// Returns the log directories, and then the metadata log directory.
+    pub(super) fn named_paths(&self) -> impl Iterator<Item = NamedPath<'_>> {
+        let key = self.log_dirs_key;
+        let metadata = NamedPath {
+            key: METADATA_LOG_DIR,
+            path: &self.metadata_log_dir,
+        };
+        let paths = self.log_dirs.iter();
+        paths
+            .map(move |path| NamedPath { key, path })
+            .chain([metadata])
+    }
+
+    /// Returns the settings of a format that these directories have by themselves.
+    pub(super) fn settings(&self, node_id: NodeId) -> Settings {
+        let mut settings = Settings::new(sorted(self.log_dirs.clone()), node_id);
+        settings.metadata_log_directory = Some(self.metadata_log_dir.clone());
+        settings.layout = Layout::Kafka;
+        settings.like_kafka_storage = true;
+        settings.is_only_controller = !self.is_broker;
+        settings.features.kafka = Some(KafkaRelease::LATEST);
+        settings
+    }
+
+    /// Checks that a broker cordons only its own log directories (KIP-1066, from 4.3 on).
+    pub(super) fn check_cordoned(&self, file: &ServerProperties<'_>) -> Result<(), RefusedLine> {
+        if !file.dialect.is_since("4.3") {
+            return Ok(());
+        }
+        let key = CORDONED_LOG_DIRS;
+        let Some(mut paths) = file.list(key)?.filter(|_| self.is_broker) else {
+            return Ok(());
+        };
+        if paths.iter().any(|path| path == "*") {
+            let text = format!("When {key} is set to *, it must not contain other values");
+            return file.require(key, paths.len() == 1, &text);
+        }
+        paths.retain(|path| !self.log_dirs.contains(path));
+        let text = format!(
+            "All entries in {key} must be present in log.dirs or log.dir. Missing entries : {}",
+            paths.join(", ")
+        );
+        file.require(key, paths.is_empty(), &text)
+    }
+
+    /// Refuses the paths that Kafka's tool would create although nobody can mean them.
+    pub(super) fn refuse_accidents(&self, file: &ServerProperties<'_>) -> Result<(), RefusedLine> {
+        if self.metadata_log_dir.is_empty() {
+            let text = "metadata.log.dir is empty, so Kafka would write to the root directory. \
+                        Give it a path, or remove the line.";
+            return Err(file.refuse(METADATA_LOG_DIR, text).only_ours());
+        }
+        let unresolved = self.named_paths().find(|named| is_unresolved(named.path));
+        let Some(NamedPath { key, path }) = unresolved else {
+            return Ok(());
+        };
+        let text = format!(
+            "{key} has the path {path}, in which no provider has replaced the variable. Set the \
+             variable, and list its provider in config.providers."
+        );
+        Err(file.refuse(key, &text).only_ours())
+    }
+}
+
+/// Returns whether a path still has a `${…}`.
+pub(super) fn is_unresolved(path: &str) -> bool {
+    path.split_once("${")
+        .is_some_and(|(_, rest)| rest.contains('}'))
+}
+
+/// Returns the key that counts. `log.dirs` wins over `log.dir` (`KafkaConfig.logDirs`).
+pub(super) fn log_dirs_key(file: &ServerProperties<'_>) -> &'static str {
+    if file.has(LOG_DIR) && !file.has(LOG_DIRS) {
+        LOG_DIR
+    } else {
+        LOG_DIRS
+    }
+}
+
+fn default_log_dirs() -> Vec<String> {
+    Vec::from([DEFAULT_LOG_DIR.into()])
+}
+
+/// Returns the log directories as the release reads them.
+pub(super) fn log_dirs(file: &ServerProperties<'_>) -> Result<Vec<String>, RefusedLine> {
+    let key = log_dirs_key(file);
+    let paths = file.filled_list(key)?.unwrap_or_else(default_log_dirs);
+    // `ConfigDef` validates a typed list even if another key wins over it.
+    if file.dialect.has_typed_lists() {
+        file.filled_list(LOG_DIR)?;
+    }
+    let text = "At least one log directory must be defined via log.dirs or log.dir.";
+    file.require(key, !paths.is_empty(), text)?;
+    Ok(paths)
+}
+
+/// Returns `metadata.log.dir`, or else the first log directory (`KafkaConfig.metadataLogDir`).
+pub(super) fn metadata_log_dir(
+    file: &ServerProperties<'_>,
+    log_dirs: &[String],
+) -> Result<String, RefusedLine> {
+    let path = file.text(METADATA_LOG_DIR)?;
+    Ok(path
+        .or_else(|| log_dirs.first().cloned())
+        .unwrap_or_default())
+}
+
+#[cfg(test)]
+mod tests {
+    use crate::config::testing::{accepted, read};
+
+    /// The defaults are those of Kafka's documentation.
+    #[test]
+    fn puts_the_metadata_log_directory_first() {
+        let paths = |changes| accepted(changes).storage.paths();
+        assert_eq!(paths(&["metadata.log.dir=meta"]), ["meta", "data"]);
+        assert_eq!(paths(&["log.dirs=b,a"]), ["b", "a"]);
+        assert_eq!(paths(&["log.dir=other"]), ["data"]);
+        assert_eq!(paths(&["log.dirs", "log.dir=other"]), ["other"]);
+        assert_eq!(paths(&["log.dirs"]), ["/tmp/kafka-logs"]);
+    }
+
+    #[test]
+    fn refuses_an_accident_in_its_line() {
+        assert_eq!(read("4.3.1", &["log.dirs=${DATA}"]).unwrap_err().line, 9);
+        assert_eq!(read("4.3.1", &["metadata.log.dir="]).unwrap_err().line, 10);
+    }
+}
