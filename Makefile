@@ -6,7 +6,7 @@
 .PHONY: lint lint-format lint-clippy lint-guest lint-docs lint-scripts lint-packages advisories
 .PHONY: check-compatible check-consumers check-semver
 .PHONY: check-release dist dist-here check-dist check-packages check-reproducible
-.PHONY: size bench bench-wasm fuzz
+.PHONY: size bench bench-wasm fuzz troubleshooting
 
 CARGO ?= cargo
 # The latest release.
@@ -31,11 +31,12 @@ help:
 	@echo "make test-containers      run the images in dist/ in crun, and Kafka on the volume; needs root"
 	@echo "make test-runtimes  run the .wasm in a dozen WASI runtimes"
 	@echo "make test-kafka     compare krabka-format with Apache Kafka; needs a JDK and Maven"
-	@echo "make test-kafka-releases  start nodes of four Kafka releases on formatted directories"
+	@echo "make test-kafka-releases  compare with the nodes and the tools of many Kafka releases"
 	@echo "make test-doctor    compare doctor with real nodes on every recorded state of a disk"
 	@echo "make test-recovery  follow the steps of 'quorum' after a lost majority, ten times a release"
 	@echo "make test-cluster   follow every advice that involves other nodes on real clusters"
 	@echo "make test-krabka    read the written records with krabka's own crates"
+	@echo "make troubleshooting  write docs/TROUBLESHOOTING.md from the table of problems"
 	@echo "make wasm           build $(WASM)"
 	@echo "make dist           build the files of a release into dist/"
 	@echo "make check-release  run the checks that only a release needs; needs root"
@@ -133,8 +134,13 @@ test-cluster: build
 
 # Also starts nodes of older releases. This takes some minutes, and is not part of CI.
 test-kafka-releases: build
-	scripts/kafka 3.9.1 4.1.1 4.3.1 4.4.0
+	scripts/kafka 3.6.2 3.7.2 3.8.1 3.9.1 3.9.2 4.0.0 4.1.1 4.2.0 4.3.1 4.4.0
 	$(CARGO) test $(SHARED) --test quorum -- --ignored --skip dead::
+	$(CARGO) test $(SHARED) --test swap -- --ignored
+
+troubleshooting:
+	$(CARGO) build $(SHARED) --example troubleshooting
+	target/release/examples/troubleshooting > docs/TROUBLESHOOTING.md
 
 # tests/krabka is a workspace of its own. krabka's crates declare a newer Rust than they need.
 # clippy compiles the tests, since a run of its own would go through all dependencies again.

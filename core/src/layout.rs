@@ -53,6 +53,10 @@ pub(crate) const HIGH_WATERMARKS: &str = "replication-offset-checkpoint";
 
 /// The topic of the metadata log.
 pub(crate) const METADATA_TOPIC: &str = "__cluster_metadata";
+/// The directory into which a remedy moves what it takes away. It is inside the log directory, since
+/// only that is certain to be on the same volume. A broker stops on most names there, but leaves out
+/// each partition of this topic (`LogManager.loadLogs`).
+pub(crate) const ASIDE: &str = "__cluster_metadata-0.aside-stray";
 /// The directory of tiered storage. A broker takes every other directory for a partition.
 pub(crate) const REMOTE_INDEX_CACHE: &str = "remote-log-index-cache";
 

@@ -61,8 +61,10 @@ pub mod meta_properties;
 mod node;
 mod ordered;
 pub mod partition_name;
+mod problems;
 pub mod quorum;
 pub mod records;
+mod remedy;
 mod retry;
 mod rules;
 pub mod seed;
@@ -73,5 +75,7 @@ pub mod voters;
 pub use code::Code;
 pub use error::Error;
 pub use exit_code::{ExitCode, NoExitCode};
+#[doc(hidden)]
+pub use problems::troubleshooting;
 pub use retry::Retry;
 pub use rules::Finding;

@@ -1,6 +1,5 @@
 //! The answer of `doctor` as a value.
 
-use alloc::collections::BTreeSet;
 use alloc::string::String;
 use alloc::vec::Vec;
 
@@ -8,13 +7,11 @@ use serde::Serialize;
 
 use crate::Code;
 use crate::exit_code::ExitCode;
-use crate::format::{Remark, SCHEMA};
+use crate::format::Remark;
 use crate::json::encoded;
 use crate::layout::Layout;
+use crate::remedy::{Premise, command};
 use crate::rules::{Consequence, Finding};
-
-/// The maximum number of paths and commands in an entry. A second run has the next ones.
-const MOST_LISTED: usize = 1000;
 
 /// The verdict on a node, and its reasons. As JSON, it is one object with the names of these fields
 /// in `camelCase`.
@@ -34,8 +31,6 @@ pub struct Examination {
     pub findings: Vec<Entry>,
     /// What the verdict does not cover.
     pub not_read: Vec<String>,
-    #[serde(skip)]
-    pub(super) ignored: Vec<Code>,
 }
 
 /// What a node does at its next start.
@@ -118,81 +113,13 @@ pub struct Entry {
     #[serde(skip_serializing_if = "core::ops::Not::not")]
     pub ignored: bool,
     #[serde(skip)]
-    needs_only_a_format: bool,
+    pub(super) needs_only_a_format: bool,
 }
 
 impl Examination {
-    pub(super) const fn new(ignored: Vec<Code>) -> Self {
-        Self {
-            schema: SCHEMA,
-            verdict: Verdict::Starts,
-            exit_code: ExitCode::Success,
-            assumed: None,
-            findings: Vec::new(),
-            not_read: Vec::new(),
-            ignored,
-        }
-    }
-
     /// Returns the answer as JSON, on one line and without control characters.
     pub fn to_json(&self) -> String {
         encoded(self)
-    }
-
-    pub(super) fn extend(&mut self, findings: impl IntoIterator<Item = Finding>) {
-        findings.into_iter().for_each(|finding| self.add(finding));
-    }
-
-    pub(super) fn add(&mut self, finding: Finding) {
-        let new = Entry::of(finding);
-        let is_same = |one: &&mut Entry| {
-            (one.code, one.consequence, &one.remedy) == (new.code, new.consequence, &new.remedy)
-        };
-        let Some(entry) = self.findings.iter_mut().find(is_same) else {
-            return self.findings.push(new);
-        };
-        entry.count = entry.count.saturating_add(1);
-        if entry.paths.len() >= MOST_LISTED {
-            return;
-        }
-        entry.paths.extend(new.paths);
-        match (&mut entry.command, new.command) {
-            (Some(all), Some(one)) if all.lines().next() != Some(&one) => all.extend(["\n", &one]),
-            (all @ None, one) => *all = one,
-            _ => {}
-        }
-    }
-
-    pub(super) fn finish(mut self) -> Self {
-        self.findings.sort_by_key(|entry| entry.consequence);
-        // Two findings about one path may have the same command, which works only once.
-        let mut seen = BTreeSet::new();
-        for entry in &mut self.findings {
-            let lines = entry.command.iter().flat_map(|all| all.lines());
-            let new: Vec<&str> = lines
-                .filter(|line| seen.insert(String::from(*line)))
-                .collect();
-            entry.command = (!new.is_empty()).then(|| new.join("\n"));
-            entry.ignored = matches!(entry.consequence, Effect::Degraded | Effect::Unknown)
-                && self.ignored.contains(&entry.code);
-        }
-        self.verdict = match self.findings.first().map(|entry| entry.consequence) {
-            None | Some(Effect::Note) => Verdict::Starts,
-            Some(Effect::Degraded) => Verdict::Degraded,
-            Some(Effect::Unknown) => Verdict::Unknown,
-            Some(Effect::Fails) => Verdict::Fails,
-        };
-        let is_alarm = |entry: &&Entry| entry.consequence != Effect::Note && !entry.ignored;
-        let mut alarms = self.findings.iter().filter(is_alarm);
-        self.exit_code = match alarms.clone().next().map(|entry| entry.consequence) {
-            None | Some(Effect::Note) => ExitCode::Success,
-            Some(Effect::Unknown) => ExitCode::Write,
-            Some(Effect::Fails) if alarms.all(|entry| entry.needs_only_a_format) => {
-                ExitCode::NotFormatted
-            }
-            Some(Effect::Degraded | Effect::Fails) => ExitCode::Directory,
-        };
-        self
     }
 }
 
@@ -205,26 +132,26 @@ impl Entry {
         Remark { code, message }
     }
 
-    pub(crate) fn of(finding: Finding) -> Self {
-        let (message, details) = (finding.message(), *finding.details);
-        let path = details.file.or(finding.place);
+    /// Without a premise, the entry has no command that changes a disk.
+    pub(crate) fn of(finding: &Finding, premise: Option<&Premise>) -> Self {
+        let (path, remedy) = (finding.path().map(String::from), finding.remedy());
         Self {
-            code: finding.code,
-            consequence: match finding.consequence {
+            code: finding.code(),
+            consequence: match finding.consequence() {
                 Consequence::Note => Effect::Note,
-                Consequence::Harm => Effect::Degraded,
-                Consequence::Unknown => Effect::Unknown,
+                Consequence::Degraded => Effect::Degraded,
+                Consequence::Unknown | Consequence::MayNotStart => Effect::Unknown,
                 Consequence::NeedsFormat | Consequence::Fails => Effect::Fails,
             },
             paths: path.iter().cloned().collect(),
             path,
             count: 1,
-            message,
-            kafka_logs: details.log_line,
-            remedy: finding.remedy,
-            command: details.command,
+            message: finding.message(),
+            kafka_logs: finding.problem().log_line().map(Into::into),
+            remedy: remedy.map(|remedy| remedy.advice().into()),
+            command: remedy.and_then(|remedy| command(remedy.actions(), premise)),
             ignored: false,
-            needs_only_a_format: finding.consequence == Consequence::NeedsFormat,
+            needs_only_a_format: finding.consequence() == Consequence::NeedsFormat,
         }
     }
 }

@@ -3,21 +3,22 @@
 
 mod answer;
 mod assume;
-mod kafka;
-mod krabka;
+mod collect;
+mod walk;
 
-use alloc::string::{String, ToString as _};
+use alloc::string::String;
 use alloc::vec::Vec;
 
+use self::collect::Collector;
 use crate::Code;
-use crate::filesystem::{EntryKind, Filesystem};
-use crate::layout::{
-    BROKER_FILES, CLEAN_SHUTDOWN, Layout, METADATA_PARTITION, PARTITION_FILES, TEMPORARY_MARKER,
-};
+use crate::filesystem::Filesystem;
+use crate::layout::{BROKER_FILES, CLEAN_SHUTDOWN, Layout, PARTITION_FILES, TEMPORARY_MARKER};
 use crate::log::{Output, order};
-use crate::log_directories::{SurveyError, observe};
-use crate::node::{Depth, Disk, Files, NodeFacts, RaftLog, SegmentReader};
-use crate::rules::Consequence::{Fails, Unknown};
+use crate::log_directories::{Nesting, Outer, observe_nested};
+use crate::node::{Depth, Files, NodeFacts, OpenNode, Scope, SegmentReader};
+use crate::remedy::Root;
+use crate::rules::identity;
+use crate::rules::start::Start;
 
 pub use crate::node::OpenLinked;
 pub use answer::{Assumed, Effect, Entry, Examination, Verdict};
@@ -75,54 +76,56 @@ pub fn examine(
     open_linked: OpenLinked<'_>,
     output: &mut dyn Output,
 ) -> Examination {
-    let mut answer = Examination::new(question.ignored.clone());
-    let survey = match observe(filesystem, &question.paths, Layout::Kafka) {
+    let survey = match observe_nested(
+        filesystem,
+        &question.paths,
+        Layout::Kafka,
+        nesting(question),
+    ) {
         Ok(survey) => survey,
         Err(error) => {
-            let is_nested = matches!(error, SurveyError::Nested { .. });
-            let is_kafka = question.broker != Some(Layout::Krabka);
-            let consequence = if is_nested && is_kafka {
-                Fails
-            } else {
-                Unknown
-            };
-            answer.add(
-                consequence
-                    .of(error.code(), error.to_string())
-                    .file(error.path()),
-            );
-            answer
-                .not_read
-                .push("the content of the log directories".into());
-            return answer.finish();
+            let mut found = Collector::default();
+            found.add(&identity::not_surveyed(&error, question.broker));
+            let not_read = ["the content of the log directories".into()];
+            return found.finish(&question.ignored, None, not_read.into());
         }
-    };
-    let files = Files {
-        filesystem,
-        open_linked,
     };
     let mut directories = NodeFacts::observe(&survey, Depth::Copies).directories;
     drop(survey);
-    let disks = directories
-        .iter_mut()
-        .map(|facts| Disk::observe(files, facts));
-    let disks: Vec<Option<Disk<'_>>> = disks.collect();
-    let node = NodeFacts::for_broker(directories, question.broker);
-    let log = disks.first().and_then(Option::as_ref).and_then(|disk| {
-        let kind = disk.folder.kind(METADATA_PARTITION);
-        kind.filter(|kind| *kind == EntryKind::Directory)?;
-        Some(match disk.folder.enter(METADATA_PARTITION) {
-            Ok(folder) => RaftLog::observe(&folder, output),
-            Err(error) => RaftLog::unread(error, disk.folder.user()),
-        })
-    });
-    let start = assume::start(question, &node, &disks, log.as_ref());
-    answer.assumed = Some(assume::told(question, &start));
-    answer.not_read = assume::not_read(question, &start);
+    let files = Files {
+        filesystem,
+        open_linked,
+        checks_access: true,
+    };
+    let open = OpenNode::open(files, &mut directories);
+    let node = open.read(
+        NodeFacts::for_broker(directories, question.broker),
+        Scope::All,
+        output,
+    );
+    let start = &Start::assume(&node, assume::given(question));
+    let mut found = Collector::new(start.premise(Root::AsGiven));
     let reader = &mut SegmentReader::new(question.is_deep, output);
-    match node.broker {
-        Layout::Kafka => kafka::examine(&start, reader, &mut answer),
-        Layout::Krabka => krabka::examine(&start, reader, &mut answer),
+    match node.facts.broker {
+        Layout::Kafka => walk::kafka(start, &question.ignored, &open, reader, &mut found),
+        Layout::Krabka => walk::krabka(start, &open, reader, &mut found),
     }
-    answer.finish()
+    let assumed = assume::told(question, start);
+    found.finish(
+        &question.ignored,
+        Some(assumed),
+        assume::not_read(question, start),
+    )
+}
+
+/// A broker stops on a log directory inside one that it loads, but on no other nested one.
+fn nesting(question: &Question) -> Nesting {
+    let given = assume::given(question);
+    Nesting {
+        outer: Outer::of_kafka(
+            given.roles.is_none_or(|roles| roles.is_broker),
+            given.metadata_holds_partitions.unwrap_or(true),
+        ),
+        keeps_formatted: false,
+    }
 }

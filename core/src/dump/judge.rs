@@ -14,7 +14,7 @@ use crate::rules::{Consequence, Finding, agreement, bootstrap, identity, placeme
 
 /// Prints a finding with its remedy.
 pub(super) fn tell(finding: &Finding, output: &mut dyn Output) {
-    output.diagnosis(&Diagnosis::new(finding.code, finding.to_string()));
+    output.diagnosis(&Diagnosis::new(finding.code(), finding.to_string()));
 }
 
 /// Judges a log directory. A finding about one file changes the directory's verdict only if all
@@ -25,19 +25,28 @@ pub(super) fn directory(
     tally: &mut Tally,
     output: &mut dyn Output,
 ) {
-    let state = identity::state(facts).filter(|one| one.code == Code::BrokerDirectory);
+    let state = identity::state(facts).filter(|finding| finding.code() == Code::BrokerDirectory);
     state.inspect(|finding| tell(finding, output));
     for finding in bootstrap::judge(facts)
         .into_iter()
         .chain(agreement::judge(facts))
     {
-        match (finding.consequence, finding.code) {
+        match (finding.consequence(), finding.code()) {
             (_, Code::NotCompared) => tally.not_read(NotRead::NotCompared),
             // The scan has reported the error, or has read the large file.
             (Consequence::Unknown, _) | (_, Code::TooLarge) => {}
-            (Consequence::Harm, _) if is_sound || finding.place.is_some() => {
+            (Consequence::Degraded | Consequence::MayNotStart, _)
+                if is_sound || finding.is_of_directory() =>
+            {
                 tell(&finding, output);
-                tally.damage(None, &Damage::Files(finding.text));
+                tally.damage(
+                    None,
+                    &Damage::Files(if finding.is_of_directory() {
+                        finding.problem().text().into()
+                    } else {
+                        finding.message()
+                    }),
+                );
             }
             _ => tell(&finding, output),
         }
@@ -47,8 +56,8 @@ pub(super) fn directory(
 /// Judges the formatted directories together, and returns whether something is wrong. They may be
 /// those of several nodes, or copies, so only different clusters are wrong in any case.
 pub(super) fn together(mut directories: Vec<DirectoryFacts>, output: &mut dyn Output) -> bool {
-    directories.retain(|one| one.properties().is_some());
-    directories.sort_by_key(|one| !one.holds_metadata_log());
+    directories.retain(|facts| facts.properties().is_some());
+    directories.sort_by_key(|facts| !facts.holds_metadata_log());
     let node = NodeFacts::of(directories);
     let mut findings: Vec<_> = node
         .directories
@@ -57,19 +66,28 @@ pub(super) fn together(mut directories: Vec<DirectoryFacts>, output: &mut dyn Ou
         .collect();
     findings.extend(identity::ensemble(&node));
     if findings.is_empty() {
-        findings.extend(placement::judge(&node).filter(|one| one.code != Code::DataDirectory));
+        findings.extend(
+            placement::judge(&node).filter(|finding| finding.code() != Code::DataDirectory),
+        );
     }
     let mut is_wrong = false;
     for finding in findings {
-        if matches!(finding.code, Code::ClusterIdMismatch | Code::MetaProperties) {
+        if matches!(
+            finding.code(),
+            Code::ClusterIdMismatch | Code::MetaProperties
+        ) {
             is_wrong = true;
             tell(&finding, output);
         } else if node.directories.len() > 1 {
             let text = format!("If these are the log directories of one node: {finding}");
-            output.diagnosis(&Diagnosis::new(finding.code, text));
+            output.diagnosis(&Diagnosis::new(finding.code(), text));
         }
     }
-    if node.directories.iter().any(|one| one.broker_data.is_some()) {
+    if node
+        .directories
+        .iter()
+        .any(|facts| facts.broker_data.is_some())
+    {
         let text =
             "Sound files do not show that the node starts: krabka-format doctor checks that.";
         output.diagnosis(&Diagnosis::new(Code::StartNotChecked, text));

@@ -25,6 +25,7 @@ use crate::meta_properties;
 use crate::node::{Depth, DirectoryFacts};
 use crate::partition_name::{PartitionName, PartitionState};
 use crate::records::kafka::log::{End, Log};
+use crate::remedy::Target;
 use crate::rules::partitions::torn_tail;
 
 /// The number of files in a directory and below it, by verdict.
@@ -35,7 +36,7 @@ struct Within {
     unread: u64,
     /// The number of partitions whose files do not form a log together.
     partitions: u64,
-    /// The path of the directory's own last segment, if it ends inside a batch.
+    /// The name of the directory's own last segment, if it ends inside a batch.
     torn_tail: Option<String>,
 }
 
@@ -200,7 +201,8 @@ impl Scan<'_> {
             // Kafka recovers the metadata log at every start.
             let is_trusted = entries.was_shut_down && partition.name != METADATA_PARTITION;
             if let Some(segment) = below.torn_tail.filter(|_| is_trusted) {
-                judge::tell(&torn_tail(path, &segment), self.output);
+                let segment = Target::new(path, &partition.name).file(&segment);
+                judge::tell(&torn_tail(segment), self.output);
             }
         }
         if entries.is_log_directory() {
@@ -274,7 +276,7 @@ impl Scan<'_> {
             if is_segment(name) {
                 let is_torn = matches!(state, Some(State::Damaged(found))
                     if matches!(found.code, Code::TornBatch | Code::TrailingBytes));
-                within.torn_tail = is_torn.then(|| path.clone());
+                within.torn_tail = is_torn.then(|| name.clone());
             }
             match read {
                 Ok(Some(state)) => {

@@ -349,6 +349,7 @@ impl Seed {
 /// The checked settings of one run. [`Settings::check`] and [`with_seed`](Self::with_seed)
 /// create it.
 #[derive(Debug, Clone)]
+#[expect(clippy::struct_excessive_bools, reason = "each is a separate setting")]
 pub struct Request {
     pub(super) log_directories: Vec<String>,
     pub(crate) nesting: Nesting,

@@ -5,7 +5,6 @@
 
 mod metadata;
 
-use alloc::format;
 use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 
@@ -23,8 +22,7 @@ use crate::log_directories::{
 };
 use crate::meta_properties::MetaProperties;
 use crate::node::{Depth, DirectoryFacts, NodeFacts};
-use crate::rules::{Consequence, agreement, bootstrap, identity, partitions, placement};
-use crate::shown::Shown;
+use crate::rules::{Consequence, Finding, agreement, bootstrap, identity, partitions, placement};
 
 pub use metadata::MetadataInfo;
 
@@ -123,14 +121,7 @@ impl Info {
                     && let Some(node) = nested_node_of_kafka(filesystem, paths)
                 {
                     info.add_node(&node);
-                    info.notes.push(Remark {
-                        code: Code::InsideLogDirectory,
-                        message: format!(
-                            "{} lies inside another log directory. A Kafka broker does not start \
-                             if the outer one is among its log.dirs.",
-                            Shown(error.path())
-                        ),
-                    });
+                    info.add_finding(&placement::nested(error.path()));
                     info.exit_code = info.result.exit_code();
                     return info;
                 }
@@ -174,17 +165,22 @@ impl Info {
             findings.extend(bootstrap::judge(metadata));
             findings.extend(agreement::judge(metadata));
         }
-        for finding in findings {
-            let (code, message) = (finding.code, finding.to_string());
-            match finding.consequence {
-                Consequence::Note => self.notes.push(Remark { code, message }),
-                Consequence::NeedsFormat => self.add(InfoResult::NotFormatted, code, message),
-                Consequence::Harm | Consequence::Fails => {
-                    self.add(InfoResult::Inconsistent, code, message);
-                }
-                Consequence::Unknown => self.add(InfoResult::Unreadable, code, message),
-            }
+        for finding in &findings {
+            self.add_finding(finding);
         }
+    }
+
+    fn add_finding(&mut self, finding: &Finding) {
+        let (code, message) = (finding.code(), finding.to_string());
+        let result = match finding.consequence() {
+            Consequence::Note => return self.notes.push(Remark { code, message }),
+            Consequence::NeedsFormat => InfoResult::NotFormatted,
+            Consequence::Unknown => InfoResult::Unreadable,
+            Consequence::Degraded | Consequence::MayNotStart | Consequence::Fails => {
+                InfoResult::Inconsistent
+            }
+        };
+        self.add(result, code, message);
     }
 }
 

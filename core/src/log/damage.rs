@@ -1,6 +1,7 @@
 //! The faults in the files and directories of a node.
 
 use alloc::string::String;
+use core::ops::Range;
 
 use super::verdict::NotRead;
 use crate::Code;
@@ -43,6 +44,19 @@ pub(crate) enum Damage {
     /// have the name of a file.
     #[error("{}", Shown(.0))]
     Files(String),
+    /// A segment begins within the one before it.
+    #[error(
+        "{} begins at offset {begin}, which is also in the segment before it",
+        Shown(name)
+    )]
+    Overlap { name: String, begin: i64 },
+    /// A metadata log lacks records before a segment.
+    #[error("the records at offsets {} to {} are missing: a segment before {} is lost or cut off",
+        missing.start, missing.end.saturating_sub(1), Shown(name))]
+    Gap { name: String, missing: Range<i64> },
+    /// A metadata log begins at this offset, after its latest snapshot.
+    #[error("the log begins at offset {0}, and no snapshot holds the records before it")]
+    NoBeginning(i64),
     /// A record contradicts the records before it.
     #[error("{0}")]
     Conflict(String),
@@ -89,7 +103,9 @@ impl Damage {
             Self::NoFooter => Code::NoFooter,
             Self::Properties(_) => Code::MetaProperties,
             Self::Krabka(_) => Code::BootstrapRecords,
-            Self::Files(_) => Code::FilesDisagree,
+            Self::Files(_) | Self::Overlap { .. } | Self::Gap { .. } | Self::NoBeginning(_) => {
+                Code::FilesDisagree
+            }
             Self::Conflict(_) => Code::RecordConflict,
             Self::Within { .. } => Code::DamagedFiles,
             Self::Partitions(_) => Code::DamagedPartitions,

@@ -10,6 +10,7 @@
 
 mod bootstrap;
 pub(crate) mod content;
+pub(crate) mod continuity;
 pub(crate) mod damage;
 mod directory;
 mod file;

@@ -1,8 +1,7 @@
 //! Checks that the segments of a log do not overlap. In a metadata log, no record may be missing
 //! between them, and a snapshot has to contain the records before the first segment.
 
-use alloc::format;
-
+use super::continuity::{Seam, lacks_beginning};
 use super::damage::Damage;
 use super::file_name::FileKind;
 use super::verdict::{Contents, Extent, State};
@@ -50,24 +49,23 @@ impl Segments {
         self.next = Some(offsets.map_or(begin, |(_, last)| last.saturating_add(1)));
         self.is_cut = *extent != Extent::Whole;
         let is_metadata = *log == Log::Metadata;
-        let text = match due {
-            Some(due) if begin < due => {
-                format!("{name} begins at offset {begin}, which is also in the segment before it")
-            }
-            Some(due) if begin > due && !was_cut && is_metadata => {
-                format!(
-                    "the records at offsets {due} to {} are missing: a segment before {name} is \
-                     lost or cut off",
-                    begin.saturating_sub(1)
-                )
-            }
-            None if is_first && is_metadata && begin > self.snapshot.unwrap_or(0) => {
-                format!(
-                    "the log begins at offset {begin}, and no snapshot holds the records before it"
-                )
+        let seam = due.map(|due| Seam::between(due, begin));
+        Some(match seam {
+            Some(Seam::Overlap) => Damage::Overlap {
+                name: name.into(),
+                begin,
+            },
+            Some(Seam::Gap(missing)) if !was_cut && is_metadata => Damage::Gap {
+                name: name.into(),
+                missing,
+            },
+            None if is_first
+                && is_metadata
+                && lacks_beginning(begin, self.snapshot.unwrap_or(0)) =>
+            {
+                Damage::NoBeginning(begin)
             }
             _ => return None,
-        };
-        Some(Damage::Files(text))
+        })
     }
 }

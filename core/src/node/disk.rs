@@ -1,13 +1,15 @@
 //! The top level of a log directory that a node may have used.
 
 use alloc::collections::BTreeMap;
+use alloc::rc::Rc;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::folder::{Files, Folder, whole};
-use super::small_files::{self, Refusal, partition_key};
+use super::folder::{Files, Folder, Obstacles, whole};
+use super::listing::Listing;
+use super::small_files::{self, partition_key};
 use super::{Depth, DirectoryFacts};
-use crate::filesystem::{EntryKind, Fault, Holder, Room, join};
+use crate::filesystem::{Access, EntryKind, Fault, Holder, Room, join};
 use crate::layout::{
     BROKER_LOCK, CLEAN_SHUTDOWN, CLEANER_OFFSETS, HIGH_WATERMARKS, LOG_START_OFFSETS,
     METADATA_TOPIC, RECOVERY_POINTS, REMOTE_INDEX_CACHE,
@@ -15,6 +17,7 @@ use crate::layout::{
 use crate::log_directories::{State, Unreadable};
 use crate::meta_properties::{FILE_NAME, MetaProperties};
 use crate::partition_name::PartitionName;
+use crate::problems::Refusal;
 
 /// The offsets that the checkpoints of a log directory have for one partition.
 #[derive(Debug, Clone, Copy, Default)]
@@ -26,23 +29,47 @@ pub(crate) struct Checkpointed {
     pub(crate) cleaned_to: Option<i64>,
 }
 
+impl Checkpointed {
+    /// Returns the offset that the log is known to have reached.
+    pub(crate) fn reached(self) -> Option<i64> {
+        self.recovery_point.max(self.high_watermark)
+    }
+}
+
+/// Whether a broker can remove the entry [`CLEAN_SHUTDOWN`], as it does at each start.
+#[derive(Debug)]
+pub(crate) enum ShutdownMark {
+    Removable,
+    FullDirectory,
+    NotSeen(Obstacles),
+}
+
+/// A checkpoint that Kafka refuses.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct RefusedFile {
+    pub(crate) name: &'static str,
+    pub(crate) refusal: Refusal,
+}
+
 /// A log directory that could be listed.
-pub(crate) struct Disk<'a> {
-    pub(crate) folder: Folder<'a>,
+#[derive(Debug)]
+pub(crate) struct Disk {
+    pub(crate) listing: Rc<Listing>,
+    pub(crate) obstacles: Obstacles,
+    pub(crate) shutdown_mark: ShutdownMark,
     /// True if a broker has left the mark of a clean shutdown.
     pub(crate) is_clean: bool,
     /// The node that runs on it.
     pub(crate) holder: Option<Holder>,
     /// True if the platform shows permissions and locks.
     pub(crate) shows_access: bool,
-    /// The owner of `meta.properties`, if root runs this process.
-    pub(crate) owner: Option<u32>,
+    /// What this user may do with `meta.properties`.
+    pub(crate) marker_access: Option<Access>,
     /// The free space, if the platform shows it, or else why nothing can be created.
     pub(crate) room: Result<Option<Room>, Fault>,
     /// The entries of the checkpoints, by the name of the partition.
     pub(crate) offsets: BTreeMap<String, Checkpointed>,
-    /// The checkpoints that Kafka refuses.
-    pub(crate) refused: Vec<(&'static str, Refusal)>,
+    pub(crate) refused: Vec<RefusedFile>,
 }
 
 const CHECKPOINTS: [&str; 4] = [
@@ -52,10 +79,10 @@ const CHECKPOINTS: [&str; 4] = [
     CLEANER_OFFSETS,
 ];
 
-impl<'a> Disk<'a> {
-    /// Looks into a surveyed directory. If its `meta.properties` is a symbolic link, replaces the
-    /// facts by those of the link's target.
-    pub(crate) fn observe(files: Files<'a>, facts: &mut DirectoryFacts) -> Option<Self> {
+impl<'a> Folder<'a> {
+    /// Lists a surveyed directory. If its `meta.properties` is a symbolic link, replaces the facts by
+    /// those of the link's target.
+    pub(super) fn of_log_directory(files: Files<'a>, facts: &mut DirectoryFacts) -> Option<Self> {
         let folder = match Folder::open(files, &facts.path) {
             Ok(folder) => folder,
             Err(_) if matches!(facts.state, State::Absent) => return None,
@@ -75,26 +102,33 @@ impl<'a> Disk<'a> {
             let handle = Some(folder.handle.as_ref());
             *facts = DirectoryFacts::new(&facts.path, state, handle, Depth::Seed);
         }
+        Some(folder)
+    }
+}
+
+impl Disk {
+    pub(super) fn observe(folder: &Folder<'_>) -> Self {
         folder.doubt_links(|name| name == BROKER_LOCK);
         let has_lock = folder.kind(BROKER_LOCK).is_some();
         if has_lock {
             folder.check_access(Some(BROKER_LOCK), true);
         }
-        let marker = folder.handle.access(Some(FILE_NAME));
         let mut disk = Self {
+            listing: Rc::clone(&folder.listing),
+            obstacles: Obstacles::default(),
+            shutdown_mark: ShutdownMark::observe(folder),
             is_clean: folder.kind(CLEAN_SHUTDOWN).is_some(),
             holder: has_lock
                 .then(|| folder.handle.file_locked_by(BROKER_LOCK))
                 .flatten(),
             shows_access: folder.check_access(None, true),
-            owner: marker.and_then(|access| access.owner),
+            marker_access: folder.handle.access(Some(FILE_NAME)),
             room: folder.handle.room(),
             offsets: BTreeMap::new(),
             refused: Vec::new(),
-            folder,
         };
         for name in CHECKPOINTS {
-            let read = disk.folder.checkpoint(name, |bytes| {
+            let read = folder.checkpoint(name, |bytes| {
                 for (topic, partition, offset) in small_files::offsets(bytes)? {
                     let key = partition_key(topic, partition);
                     let entry = disk.offsets.entry(key).or_default();
@@ -107,29 +141,52 @@ impl<'a> Disk<'a> {
                 }
                 Ok(())
             });
-            disk.refused
-                .extend(read.and_then(Result::err).map(|why| (name, why)));
+            disk.refused.extend(
+                read.and_then(Result::err)
+                    .map(|refusal| RefusedFile { name, refusal }),
+            );
         }
-        Some(disk)
+        disk.obstacles = folder.obstacles.take();
+        disk
     }
 
     /// Lists the directories that a broker loads, each with its partition if Kafka can parse the
     /// name (`LogManager.loadLogs`).
     pub(crate) fn directories(&self) -> impl Iterator<Item = (&str, Option<PartitionName<'_>>)> {
-        let names = self.folder.names(EntryKind::Directory);
+        let names = self.listing.names(EntryKind::Directory);
         names
             .filter(|name| *name != REMOTE_INDEX_CACHE)
             .map(|name| (name, PartitionName::parse_as_kafka(name)))
-            .filter(|(_, parsed)| parsed.is_none_or(|one| one.topic != METADATA_TOPIC))
+            .filter(|(_, parsed)| parsed.is_none_or(|name| name.topic != METADATA_TOPIC))
     }
 
     pub(crate) fn has_partitions(&self) -> bool {
         self.directories().any(|(_, parsed)| parsed.is_some())
     }
 
+    pub(crate) fn is_used(&self) -> bool {
+        self.is_brokers() || self.has_partitions()
+    }
+
     /// Returns whether a broker has left its own files in it.
     pub(crate) fn is_brokers(&self) -> bool {
-        let has = |name: &&str| self.folder.kind(name).is_some();
+        let has = |name: &&str| self.listing.kind(name).is_some();
         self.is_clean || CHECKPOINTS.iter().any(has)
+    }
+}
+
+impl ShutdownMark {
+    fn observe(folder: &Folder<'_>) -> Self {
+        // A link is removed whatever it leads to.
+        if folder.kind(CLEAN_SHUTDOWN) != Some(EntryKind::Directory)
+            || folder.is_linked(CLEAN_SHUTDOWN)
+        {
+            return Self::Removable;
+        }
+        match folder.enter(CLEAN_SHUTDOWN) {
+            Ok(mark) if mark.entries.is_empty() && mark.linked.is_empty() => Self::Removable,
+            Ok(_) => Self::FullDirectory,
+            Err(obstacles) => Self::NotSeen(obstacles),
+        }
     }
 }

@@ -1,18 +1,20 @@
 //! A directory as Kafka sees it: symbolic links stand for their targets.
 
 use alloc::boxed::Box;
+use alloc::rc::Rc;
 use alloc::string::String;
 use alloc::vec;
 use alloc::vec::Vec;
 use core::cell::RefCell;
+use core::ops::Deref;
 
-use super::small_files::Refusal;
+use super::listing::Listing;
 use crate::filesystem::ErrorKind::{DanglingLink, NotADirectory, NotFound, TooManyLinks};
 use crate::filesystem::{
-    Directory, Entry, EntryKind, ErrorKind, Fault, Filesystem, FsError, Operation, ReadFile, fill,
-    join,
+    Directory, EntryKind, ErrorKind, Fault, Filesystem, FsError, Operation, ReadFile, fill, join,
 };
 use crate::log::order::{list_at_most, no_directory};
+use crate::problems::Refusal;
 
 /// The maximum number of entries in a log directory or a partition.
 const MOST_ENTRIES: usize = 1_000_000;
@@ -28,6 +30,8 @@ pub type OpenLinked<'a> = &'a dyn Fn(&str) -> Result<Box<dyn ReadFile>, Fault>;
 pub(crate) struct Files<'a> {
     pub(crate) filesystem: &'a dyn Filesystem,
     pub(crate) open_linked: OpenLinked<'a>,
+    /// True if this user stands for the node's, and so has to be able to read and write its files.
+    pub(crate) checks_access: bool,
 }
 
 /// What kept a directory from being read, or would keep a node from using it.
@@ -35,8 +39,8 @@ pub(crate) struct Files<'a> {
 pub(crate) struct Obstacles {
     /// The first fault that is not a missing permission.
     pub(crate) fault: Option<FsError>,
-    /// The first path that this user may not use, and the user's id.
-    pub(crate) denied: Option<(String, Option<u32>)>,
+    /// The first path that this user may not use.
+    pub(crate) denied: Option<String>,
     /// The first path that belongs to root, if root runs this process.
     pub(crate) of_root: Option<String>,
 }
@@ -46,17 +50,13 @@ impl Obstacles {
         self.fault.is_some() || self.denied.is_some()
     }
 
-    pub(crate) fn of(error: FsError, user: Option<u32>) -> Self {
-        let mut obstacles = Self::default();
-        obstacles.add(error, user);
-        obstacles
-    }
-
-    fn add(&mut self, error: FsError, user: Option<u32>) {
+    fn add(&mut self, error: FsError, files: Files<'_>) {
         match error.fault.kind {
             // A running node removes files. A name that is not UTF-8 cannot be opened.
             NotFound if !error.path.contains(char::REPLACEMENT_CHARACTER) => {}
-            ErrorKind::PermissionDenied => _ = self.denied.get_or_insert((error.path, user)),
+            ErrorKind::PermissionDenied if files.checks_access => {
+                self.denied.get_or_insert(error.path);
+            }
             _ => _ = self.fault.get_or_insert(error),
         }
     }
@@ -67,10 +67,16 @@ pub(crate) struct Folder<'a> {
     files: Files<'a>,
     pub(super) handle: Box<dyn Directory>,
     pub(crate) path: String,
-    /// The entries in the order of their names, without dangling links.
-    pub(crate) entries: Vec<Entry>,
-    linked: Vec<String>,
+    pub(super) listing: Rc<Listing>,
     pub(crate) obstacles: RefCell<Obstacles>,
+}
+
+impl Deref for Folder<'_> {
+    type Target = Listing;
+
+    fn deref(&self) -> &Listing {
+        &self.listing
+    }
 }
 
 impl<'a> Folder<'a> {
@@ -95,7 +101,7 @@ impl<'a> Folder<'a> {
                 Ok(_) => entry.kind = EntryKind::File,
                 Err(ErrorKind::IsADirectory) => entry.kind = EntryKind::Directory,
                 Err(NotFound | DanglingLink | TooManyLinks | NotADirectory) => return false,
-                Err(_) => obstacles.add(no_directory(entry.kind).at(path), None),
+                Err(_) => obstacles.add(no_directory(entry.kind).at(path), files),
             }
             true
         });
@@ -103,13 +109,12 @@ impl<'a> Folder<'a> {
             files,
             handle,
             path,
-            entries,
-            linked,
+            listing: Rc::new(Listing { entries, linked }),
             obstacles: obstacles.into(),
         })
     }
 
-    pub(crate) fn enter(&self, name: &str) -> Result<Self, FsError> {
+    pub(super) fn enter(&self, name: &str) -> Result<Self, Obstacles> {
         let path = join(&self.path, name);
         let entered = if self.is_linked(name) {
             Self::open(self.files, &path)
@@ -117,23 +122,11 @@ impl<'a> Folder<'a> {
             let handle = self.handle.open_directory(name);
             handle.and_then(|handle| Self::list(self.files, handle, path.clone()))
         };
-        entered.map_err(|fault| fault.at(path))
-    }
-
-    pub(crate) fn is_linked(&self, name: &str) -> bool {
-        self.linked
-            .binary_search_by(|one| (**one).cmp(name))
-            .is_ok()
-    }
-
-    /// Returns whether an entry is a link that leads nowhere.
-    pub(crate) fn dangles(&self, name: &str) -> bool {
-        self.is_linked(name) && self.kind(name).is_none()
-    }
-
-    /// Returns whether an entry has this name, even if it is a link that leads nowhere.
-    pub(crate) fn has(&self, name: &str) -> bool {
-        self.kind(name).is_some() || self.is_linked(name)
+        entered.map_err(|fault| {
+            let mut obstacles = Obstacles::default();
+            obstacles.add(fault.at(path), self.files);
+            obstacles
+        })
     }
 
     /// Notes dangling links in place of files that Kafka creates. Whether it can create their
@@ -145,24 +138,8 @@ impl<'a> Folder<'a> {
             .filter(|name| is_created(name) && self.dangles(name))
         {
             let error = Fault::new(Operation::Open, DanglingLink).at(join(&self.path, name));
-            self.obstacles.borrow_mut().add(error, None);
+            self.obstacles.borrow_mut().add(error, self.files);
         }
-    }
-
-    pub(crate) fn kind(&self, name: &str) -> Option<EntryKind> {
-        let found = self.entries.binary_search_by(|one| (*one.name).cmp(name));
-        Some(self.entries.get(found.ok()?)?.kind)
-    }
-
-    /// Lists the names of the entries of one kind.
-    pub(crate) fn names(&self, kind: EntryKind) -> impl Iterator<Item = &str> {
-        let entries = self.entries.iter().filter(move |one| one.kind == kind);
-        entries.map(|one| one.name.as_str())
-    }
-
-    /// Returns the id of the user, if the platform shows it.
-    pub(crate) fn user(&self) -> Option<u32> {
-        self.handle.access(None)?.user
     }
 
     pub(super) fn file(&self, name: &str) -> Result<Box<dyn ReadFile>, Fault> {
@@ -183,7 +160,7 @@ impl<'a> Folder<'a> {
         let opened = self.file(name);
         let note = |fault: Fault| {
             let error = fault.at(join(&self.path, name));
-            self.obstacles.borrow_mut().add(error, self.user());
+            self.obstacles.borrow_mut().add(error, self.files);
         };
         let result = opened.and_then(|mut file| read(file.as_mut()));
         result.map_err(note).ok()
@@ -196,7 +173,7 @@ impl<'a> Folder<'a> {
         parse: impl FnOnce(&[u8]) -> Result<T, Refusal>,
     ) -> Option<Result<T, Refusal>> {
         if self.kind(name)? == EntryKind::Directory {
-            return Some(Err(Refusal::Io("Is a directory")));
+            return Some(Err(Refusal::DIRECTORY));
         }
         self.with(name, whole).map(|bytes| parse(&bytes))
     }
@@ -207,23 +184,25 @@ impl<'a> Folder<'a> {
         name: &str,
         parse: impl FnOnce(&[u8]) -> Result<T, Refusal>,
     ) -> Option<Result<T, Refusal>> {
-        let dangling = self
-            .dangles(name)
-            .then_some(Err(Refusal::Io("NoSuchFileException")));
+        let dangling = self.dangles(name).then_some(Err(Refusal::DANGLING_LINK));
         dangling.or_else(|| self.parse(name, parse))
     }
 
     /// Checks that the user may read an entry, or the directory itself, and perhaps write it.
     /// Returns false if the platform does not show this.
     pub(super) fn check_access(&self, name: Option<&str>, is_written: bool) -> bool {
-        let Some(access) = self.handle.access(name) else {
+        let Some(access) = self
+            .files
+            .checks_access
+            .then(|| self.handle.access(name))
+            .flatten()
+        else {
             return false;
         };
         let path = || name.map_or_else(|| self.path.clone(), |name| join(&self.path, name));
         let mut obstacles = self.obstacles.borrow_mut();
         if !access.may_read || is_written && !access.may_write {
-            let denied = || (path(), access.user);
-            obstacles.denied.get_or_insert_with(denied);
+            obstacles.denied.get_or_insert_with(path);
         } else if is_written && access.owner == Some(0) {
             obstacles.of_root.get_or_insert_with(path);
         }

@@ -3,9 +3,13 @@
 mod bootstrap;
 mod disk;
 mod folder;
+mod history;
 mod indexes;
+mod listing;
+mod loaded_log;
+mod on_disk;
 mod partition;
-mod raft_log;
+mod records;
 mod replicas;
 mod segment;
 mod small_files;
@@ -16,6 +20,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use crate::filesystem::{Directory, Entry, EntryKind, Holder};
+use crate::ids::Uuid;
 use crate::layout::{
     BOOTSTRAP_CHECKPOINT, BOOTSTRAP_MANIFEST, BOOTSTRAP_RECORDS, Layout, METADATA_PARTITION,
 };
@@ -23,14 +28,17 @@ use crate::log_directories::{BrokerData, MOST_ENTRIES, State, Survey, state_of};
 use crate::meta_properties::{FILE_NAME, MetaProperties};
 
 pub(crate) use bootstrap::{Bootstrap, Depth, MetadataLog, Unread};
-pub(crate) use disk::{Checkpointed, Disk};
+pub(crate) use disk::{Checkpointed, Disk, RefusedFile, ShutdownMark};
 pub use folder::OpenLinked;
 pub(crate) use folder::{Files, Obstacles};
+pub(crate) use history::{Change, History, LogEnd};
+pub(crate) use loaded_log::LoadedLog;
+pub(crate) use on_disk::{NodeOnDisk, OpenNode, PartitionFacts};
 pub(crate) use partition::{NEW_EPOCHS, PartitionFiles, segment_file};
-pub(crate) use raft_log::{RaftLog, Replayed, bootstrap_file};
-pub(crate) use replicas::{Change, Parting, Replica, Replicas};
+pub(crate) use records::{Cut, Misfit, Replayed, Scope};
+pub(crate) use replicas::{Replica, Replicas};
 pub(crate) use segment::{Segment, SegmentReader};
-pub(crate) use small_files::{QuorumState, Refusal, partition_key};
+pub(crate) use small_files::{QuorumState, partition_key};
 pub(crate) use transactions::Check;
 
 /// The log directories of one node.
@@ -62,17 +70,22 @@ impl NodeFacts {
     /// Looks into the formatted directories of a survey. `depth` is for the metadata log directory:
     /// no node reads the bootstrap files of another one.
     pub(crate) fn observe(survey: &Survey, depth: Depth) -> Self {
-        let directories = survey.directories.iter().enumerate().map(|(index, one)| {
-            let depth = if index == 0 { depth } else { Depth::Names };
-            let handle = one
-                .opened
-                .as_ref()
-                .map(|(_, opened)| opened.directory.as_ref());
-            let mut facts = DirectoryFacts::new(&one.path, one.state.clone(), handle, depth);
-            facts.in_use.clone_from(&one.in_use);
-            facts.is_unused &= one.kept.is_none();
-            facts
-        });
+        let directories = survey
+            .directories
+            .iter()
+            .enumerate()
+            .map(|(index, directory)| {
+                let depth = if index == 0 { depth } else { Depth::Names };
+                let handle = directory
+                    .opened
+                    .as_ref()
+                    .map(|(_, opened)| opened.directory.as_ref());
+                let mut facts =
+                    DirectoryFacts::new(&directory.path, directory.state.clone(), handle, depth);
+                facts.in_use.clone_from(&directory.in_use);
+                facts.is_unused &= directory.kept.is_none();
+                facts
+            });
         Self {
             broker: survey.layout,
             directories: directories.collect(),
@@ -86,12 +99,12 @@ impl NodeFacts {
 
     /// Does what [`of`](Self::of) does, unless the user has named the broker.
     pub(crate) fn for_broker(mut directories: Vec<DirectoryFacts>, named: Option<Layout>) -> Self {
-        let mut layouts = directories.iter().filter_map(|one| one.layout);
+        let mut layouts = directories.iter().filter_map(|directory| directory.layout);
         let found = layouts.find(|layout| *layout == Layout::Krabka);
         let broker = named.or(found).unwrap_or(Layout::Kafka);
         if broker == Layout::Krabka {
-            for one in &mut directories {
-                one.state.hold_to_krabka(&one.path);
+            for directory in &mut directories {
+                directory.state.hold_to_krabka(&directory.path);
             }
         }
         Self {
@@ -104,17 +117,22 @@ impl NodeFacts {
     pub(crate) fn formatted(&self) -> impl Iterator<Item = (&str, &MetaProperties)> {
         self.directories
             .iter()
-            .filter_map(|one| Some((one.path.as_str(), one.properties()?)))
+            .filter_map(|directory| Some((directory.path.as_str(), directory.properties()?)))
     }
 
     /// Returns whether every directory was seen to hold nothing but the files of a formatter. Only
     /// then may advice say to empty one.
     pub(crate) fn is_unused(&self) -> bool {
-        self.directories.iter().all(|one| one.is_unused)
+        self.directories.iter().all(|directory| directory.is_unused)
     }
 }
 
 impl DirectoryFacts {
+    /// Describes a directory that does not exist.
+    pub(crate) fn absent(path: &str) -> Self {
+        Self::new(path, State::Absent, None, Depth::Names)
+    }
+
     /// Looks into a directory that is not part of a survey.
     pub(crate) fn observe(path: &str, handle: &dyn Directory, depth: Depth) -> Self {
         let state = state_of(path, handle, Layout::Kafka).unwrap_or_else(State::Unreadable);
@@ -140,8 +158,8 @@ impl DirectoryFacts {
         facts.bootstrap = Bootstrap::read(handle, depth);
         if let Ok(mut entries) = handle.list(MOST_ENTRIES) {
             let more = entries.len() >= MOST_ENTRIES;
-            facts.bootstrap.lists_manifest =
-                depth < Depth::Copies && entries.iter().any(|one| one.name == BOOTSTRAP_MANIFEST);
+            facts.bootstrap.lists_manifest = depth < Depth::Copies
+                && entries.iter().any(|entry| entry.name == BOOTSTRAP_MANIFEST);
             entries.retain(|Entry { name, .. }| {
                 let names = [FILE_NAME, METADATA_PARTITION].iter();
                 !names
@@ -160,6 +178,10 @@ impl DirectoryFacts {
             State::Formatted(properties) => Some(properties),
             _ => None,
         }
+    }
+
+    pub(crate) fn directory_id(&self) -> Option<Uuid> {
+        Some(self.properties()?.directory_id()?.0)
     }
 
     /// Returns whether a formatted directory has an entry `__cluster_metadata-0`.

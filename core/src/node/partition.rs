@@ -6,10 +6,11 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::folder::Folder;
-use super::small_files::{self, Refusal};
+use super::small_files;
 use crate::filesystem::EntryKind;
 use crate::ids::Uuid;
 use crate::layout::{LEADER_EPOCHS, PARTITION_METADATA};
+use crate::problems::Refusal;
 
 /// The suffixes of the files whose names Kafka takes an offset from.
 const NUMBERED: [&str; 7] = [
@@ -78,7 +79,11 @@ impl PartitionFiles {
                 files.retired = files.retired.into_iter().chain(retired(folder, name)).min();
                 continue;
             }
-            let Some(offset) = name.split('.').next().and_then(|one| one.parse().ok()) else {
+            let Some(offset) = name
+                .split('.')
+                .next()
+                .and_then(|offset| offset.parse().ok())
+            else {
                 files.unparsed.push(name.into());
                 continue;
             };
@@ -93,7 +98,10 @@ impl PartitionFiles {
             }
         }
         for name in folder.names(EntryKind::Directory) {
-            let offset = name.split('.').next().and_then(|one| one.parse().ok());
+            let offset = name
+                .split('.')
+                .next()
+                .and_then(|offset| offset.parse().ok());
             let each = offset
                 .into_iter()
                 .flat_map(|offset| NUMBERED.map(|suffix| (offset, suffix)));
@@ -115,6 +123,11 @@ impl PartitionFiles {
         files.topic_id = folder.parse(PARTITION_METADATA, small_files::topic_id);
         files.first_epoch = folder.checkpoint(LEADER_EPOCHS, small_files::first_epoch);
         files
+    }
+
+    /// Returns the topic id, if the file has one.
+    pub(crate) fn stored_topic_id(&self) -> Option<Uuid> {
+        self.topic_id?.ok()
     }
 
     /// Kafka finishes a compaction if none of its files has the earlier suffix any more.

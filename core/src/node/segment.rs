@@ -50,6 +50,11 @@ impl Segment {
         self.batches.end.unwrap_or(self.base)
     }
 
+    /// Returns whether an offset fits into the indexes, which store its distance from the first one.
+    pub(crate) fn can_hold(&self, offset: i64) -> bool {
+        i32::try_from(offset.saturating_sub(self.base)).is_ok_and(|distance| distance >= 0)
+    }
+
     /// The cleaner writes a time index for each swap. Without one, the old index shows what the
     /// swap replaces.
     fn read_last_time(&mut self, folder: &Folder<'_>, files: &PartitionFiles) {

@@ -11,22 +11,11 @@ use serde::de::IgnoredAny;
 use crate::ids::Uuid;
 use crate::java::number::parse_i32;
 use crate::partition_name::is_java_space;
-
-/// The reason why Kafka refuses a file, with a part of the line that it logs.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) enum Refusal {
-    /// An `IOException`, which Kafka takes for a failed disk.
-    Io(&'static str),
-    /// Another exception.
-    Crash(&'static str),
-}
-
-const MALFORMED: Refusal = Refusal::Io("Malformed line in checkpoint file");
-const NOT_A_NUMBER: Refusal = Refusal::Crash("NumberFormatException");
+use crate::problems::Refusal;
 
 /// Splits a file as `BufferedReader.readLine` does.
 fn lines(bytes: &[u8]) -> Result<impl Iterator<Item = &str>, Refusal> {
-    let text = str::from_utf8(bytes).map_err(|_| Refusal::Io("MalformedInputException"))?;
+    let text = str::from_utf8(bytes).map_err(|_| Refusal::NOT_UTF_8)?;
     Ok(text.split_inclusive('\n').flat_map(|line| {
         let ended = line.strip_suffix('\n').unwrap_or(line);
         ended.strip_suffix('\r').unwrap_or(ended).split('\r')
@@ -39,9 +28,11 @@ fn fields<const N: usize>(line: &str) -> Result<[&str; N], Refusal> {
     let mut words = words.filter_map(|(at, word)| (at == 0 || !word.is_empty()).then_some(word));
     let mut fields = [""; N];
     for field in &mut fields {
-        *field = words.next().ok_or(MALFORMED)?;
+        *field = words.next().ok_or(Refusal::CHECKPOINT_LINE)?;
     }
-    words.next().map_or(Ok(fields), |_| Err(MALFORMED))
+    words
+        .next()
+        .map_or(Ok(fields), |_| Err(Refusal::CHECKPOINT_LINE))
 }
 
 /// Reads a version, a count, and that many entries (`CheckpointFile`).
@@ -50,15 +41,19 @@ fn checkpoint<'a, T>(
     entry: impl Fn(&'a str) -> Result<T, Refusal>,
 ) -> Result<Vec<T>, Refusal> {
     let mut lines = lines(bytes)?;
-    let mut number = || lines.next().map(|line| parse_i32(line).ok_or(MALFORMED));
+    let mut number = || {
+        lines
+            .next()
+            .map(|line| parse_i32(line).ok_or(Refusal::CHECKPOINT_LINE))
+    };
     if number().transpose()?.is_some_and(|version| version != 0) {
-        return Err(Refusal::Io("Unrecognised version"));
+        return Err(Refusal::CHECKPOINT_VERSION);
     }
     let count = usize::try_from(number().transpose()?.unwrap_or(0));
-    let count = count.map_err(|_| Refusal::Crash("Illegal Capacity"))?;
+    let count = count.map_err(|_| Refusal::NEGATIVE_COUNT)?;
     let entries = lines.map(entry).collect::<Result<Vec<T>, _>>()?;
     if entries.len() != count {
-        return Err(Refusal::Io("entries in checkpoint file"));
+        return Err(Refusal::CHECKPOINT_COUNT);
     }
     Ok(entries)
 }
@@ -67,8 +62,12 @@ fn checkpoint<'a, T>(
 pub(super) fn offsets(bytes: &[u8]) -> Result<Vec<(&str, i32, i64)>, Refusal> {
     checkpoint(bytes, |line| {
         let [topic, partition, offset] = fields(line)?;
-        let partition = parse_i32(partition).ok_or(NOT_A_NUMBER)?;
-        Ok((topic, partition, offset.parse().or(Err(NOT_A_NUMBER))?))
+        let partition = parse_i32(partition).ok_or(Refusal::NOT_A_NUMBER)?;
+        Ok((
+            topic,
+            partition,
+            offset.parse().or(Err(Refusal::NOT_A_NUMBER))?,
+        ))
     })
 }
 
@@ -77,39 +76,40 @@ pub(super) fn first_epoch(bytes: &[u8]) -> Result<Option<i64>, Refusal> {
     let entries = checkpoint(bytes, |line| {
         let [epoch, offset] = fields(line)?;
         let entry = parse_i32(epoch).zip(offset.parse::<i64>().ok());
-        entry.ok_or(NOT_A_NUMBER)
+        entry.ok_or(Refusal::NOT_A_NUMBER)
     })?;
     if entries.iter().any(|(epoch, at)| *epoch < 0 || *at < 0) {
-        return Err(Refusal::Crash("invalid partition leader epoch entry"));
+        return Err(Refusal::NEGATIVE_EPOCH);
     }
     Ok(entries.first().map(|(_, offset)| *offset))
 }
 
 /// Reads `partition.metadata` (`PartitionMetadataReadBuffer`).
 pub(super) fn topic_id(bytes: &[u8]) -> Result<Uuid, Refusal> {
-    const MALFORMED: Refusal = Refusal::Io("Malformed line in partition metadata file");
     let mut lines = lines(bytes)?;
     let mut value = || {
-        let line = lines.next().ok_or(Refusal::Crash("NullPointerException"))?;
+        let line = lines.next().ok_or(Refusal::TOPIC_ID_MISSING)?;
         let is_separator = |(at, _): &(usize, &str)| {
             let rest = line.get(at.saturating_add(1)..);
             rest.is_some_and(|rest| rest.starts_with(is_java_space))
         };
         let mut colons = line.match_indices(':').filter(is_separator);
         let (Some((at, _)), None) = (colons.next(), colons.next()) else {
-            return Err(MALFORMED);
+            return Err(Refusal::TOPIC_ID_LINE);
         };
         let rest = line.get(at.saturating_add(1)..).unwrap_or_default();
         let rest = rest.trim_start_matches(is_java_space);
-        (!rest.is_empty()).then_some(rest).ok_or(MALFORMED)
+        (!rest.is_empty())
+            .then_some(rest)
+            .ok_or(Refusal::TOPIC_ID_LINE)
     };
-    if parse_i32(value()?).ok_or(MALFORMED)? < 0 {
-        return Err(Refusal::Io("Unrecognized version of partition metadata"));
+    if parse_i32(value()?).ok_or(Refusal::TOPIC_ID_LINE)? < 0 {
+        return Err(Refusal::TOPIC_ID_VERSION);
     }
     match Uuid::parse(value()?) {
-        Ok(Uuid::ZERO) => Err(Refusal::Io("Invalid topic ID in partition metadata file")),
+        Ok(Uuid::ZERO) => Err(Refusal::TOPIC_ID_ZERO),
         Ok(id) => Ok(id),
-        Err(_) => Err(Refusal::Crash("IllegalArgumentException")),
+        Err(_) => Err(Refusal::TOPIC_ID_MALFORMED),
     }
 }
 
@@ -137,16 +137,16 @@ struct StaticVoter {
 impl QuorumState {
     /// Reads the first value in the first line (`FileQuorumStateStore`).
     pub(crate) fn parse(bytes: &[u8]) -> Result<Self, Refusal> {
-        const NOT_JSON: Refusal =
-            Refusal::Io("Error while reading the Quorum status from the file");
-        const INCOMPLETE: Refusal = Refusal::Crash("Exception");
-        let line = lines(bytes).or(Err(NOT_JSON))?.next().ok_or(NOT_JSON)?;
+        let line = lines(bytes)
+            .or(Err(Refusal::NOT_JSON))?
+            .next()
+            .ok_or(Refusal::NOT_JSON)?;
         let json = || serde_json::Deserializer::from_str(line);
         let is_object = line.trim_start().starts_with('{');
         if !is_object || IgnoredAny::deserialize(&mut json()).is_err() {
-            return Err(NOT_JSON);
+            return Err(Refusal::NOT_JSON);
         }
-        let state = Self::deserialize(&mut json()).or(Err(INCOMPLETE))?;
+        let state = Self::deserialize(&mut json()).or(Err(Refusal::UNUSABLE_ELECTION))?;
         let is_whole = match (state.version, &state.voted_directory_id) {
             (0, _) => {
                 state.cluster_id.is_some()
@@ -158,12 +158,12 @@ impl QuorumState {
         };
         if state.leader_epoch == i32::MAX {
             // No election can follow, and no leader is accepted.
-            return Err(Refusal::Crash(""));
+            return Err(Refusal::UNUSABLE_ELECTION);
         }
         if state.leader_id < -1 {
-            return Err(Refusal::Crash("Illegal leader Id"));
+            return Err(Refusal::NEGATIVE_LEADER);
         }
-        is_whole.then_some(state).ok_or(INCOMPLETE)
+        is_whole.then_some(state).ok_or(Refusal::UNUSABLE_ELECTION)
     }
 
     /// Returns whether krabka parses the file (`load_quorum_state`). Unlike Kafka, it takes all of
@@ -172,6 +172,7 @@ impl QuorumState {
         let Ok(state) = serde_json::from_slice::<Self>(bytes) else {
             return false;
         };
+        #[expect(clippy::zero_sized_map_values, reason = "a set is no JSON object")]
         let fields = serde_json::from_slice::<BTreeMap<String, IgnoredAny>>(bytes);
         let is_whole = match (state.version, fields.map(|fields| fields.len())) {
             (0, Ok(7)) => {

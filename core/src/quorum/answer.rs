@@ -9,6 +9,7 @@ use crate::ExitCode;
 use crate::doctor::Entry;
 use crate::ids::Uuid;
 use crate::json::encoded;
+use crate::rules::quorum::ReplicaKey;
 
 /// A quorum, as far as the given disks show it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
@@ -37,6 +38,9 @@ pub struct Description {
     pub findings: Vec<Entry>,
     /// What to do if they cannot, and the other voters' disks are lost.
     pub recovery: Option<Recovery>,
+    /// The directories with a long log, of which only the batches and the records about nodes were
+    /// checked.
+    pub not_replayed: Vec<String>,
 }
 
 /// A node.
@@ -133,7 +137,13 @@ impl Description {
 
 impl Row {
     /// Returns the row of a node whose disk was not given.
-    pub(super) const fn new((node_id, directory_id): (i32, Uuid), voter: bool) -> Self {
+    pub(super) const fn new(
+        ReplicaKey {
+            node_id,
+            directory_id,
+        }: ReplicaKey,
+        voter: bool,
+    ) -> Self {
         Self {
             node_id,
             directory_id,

@@ -4,20 +4,20 @@
 mod answer;
 
 use alloc::format;
-use alloc::string::{String, ToString as _};
+use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
-use crate::doctor::{Effect, Entry, OpenLinked, Question, examine};
+use crate::doctor::{Entry, OpenLinked};
 use crate::dump::IsoTime;
 use crate::filesystem::Filesystem;
 use crate::format::SCHEMA;
 use crate::ids::Uuid;
 use crate::log::verdict::Verdict;
 use crate::log::{Diagnosis, Output};
-use crate::node::{Change, Files, Replica, Replicas};
-use crate::rules::Finding;
-use crate::rules::quorum::recovery::{self, Replayed};
-use crate::rules::quorum::{Given, Key, Quorum, brokers, cluster_id};
+use crate::node::{Change, Files, History, Replica, Replicas, Scope};
+use crate::remedy::command;
+use crate::rules::quorum::{Quorum, ReplicaKey, recovery};
+use crate::rules::{Consequence, Finding};
 use crate::shown::Shown;
 use crate::{Code, ExitCode};
 
@@ -35,99 +35,127 @@ pub fn describe(
     let files = Files {
         filesystem,
         open_linked,
+        checks_access: false,
     };
-    let replicas = Replicas::observe(files, paths);
+    let output = &mut Silent::default();
+    let mut replicas = Replicas::observe(files, paths, output);
+    for number in Quorum::of(&replicas).needs_replay() {
+        replicas.replay(number, files, output);
+    }
     let quorum = Quorum::of(&replicas);
-    let best = quorum.members.first().map(|(_, one)| *one);
-    let log = best.and_then(|best| best.replay(files, &mut Silent::default()));
-    let image = log.as_ref().and_then(|log| log.records.replay.image().ok());
-    let metadata = image.map(|image| &image.metadata);
-    let mut findings = quorum.judge();
-    findings.extend(metadata.and_then(|metadata| brokers::judge(&quorum, metadata)));
-    let given = replicas.all.iter().enumerate();
-    let given = given.filter(|(_, one)| cluster_id(one).is_some());
-    let mut nodes: Vec<Row> = given.map(|one| row(&quorum, one, &findings)).collect();
-    nodes.extend(quorum.missing().into_iter().map(|key| Row::new(key, true)));
+    let findings = quorum.judge();
+    let formatted = replicas
+        .all
+        .iter()
+        .filter(|replica| replica.cluster_id().is_some());
+    let mut nodes: Vec<Row> = formatted
+        .map(|replica| row(&quorum, replica, &findings))
+        .collect();
+    nodes.extend(quorum.missing().map(|key| Row::new(key, true)));
     nodes.sort_by_key(|row| (row.status != "Leader", !row.voter, row.node_id));
     let can_elect = quorum.can_elect();
-    let recovery = (can_elect == Some(false)).then(|| {
-        let mut survivors = quorum.survivors().into_iter();
-        let unfit = survivors.find_map(|(_, survivor)| unfit(survivor, files));
-        recovery(&quorum, &findings, &Replayed { metadata, unfit })
-    });
-    let mut findings: Vec<Entry> = findings.into_iter().map(Entry::of).collect();
-    findings.sort_by_key(|one| one.consequence);
-    let has = |effect| findings.iter().any(|one| one.consequence == effect);
+    let mut entries: Vec<Entry> = findings
+        .iter()
+        .map(|finding| Entry::of(finding, None))
+        .collect();
+    entries.sort_by_key(|entry| entry.consequence);
+    let is_skimmed = |replica: &&Replica| {
+        let log = replica.node.log.as_ref();
+        log.is_some_and(|log| log.records.scope == Scope::Nodes)
+    };
     Description {
         schema: SCHEMA,
-        exit_code: match (
-            has(Effect::Fails) || has(Effect::Degraded),
-            has(Effect::Unknown),
-        ) {
-            (true, _) => ExitCode::Directory,
-            (_, true) => ExitCode::Write,
-            _ => ExitCode::Success,
-        },
-        cluster_id: best.and_then(cluster_id).map(Into::into),
+        exit_code: exit_code(&findings),
+        cluster_id: quorum.best().and_then(Replica::cluster_id).map(Into::into),
         nodes,
-        dynamic: quorum.source.map(|_| !quorum.records.is_empty()),
+        dynamic: quorum.source.map(|_| !quorum.records().is_empty()),
         voters: quorum
             .voters
             .iter()
             .map(|key| voter(&quorum, *key))
             .collect(),
         voters_from: (quorum.source)
-            .map(|(one, file)| format!("{file} of {}", Shown(&one.facts.path))),
-        changes: best.map(changes).unwrap_or_default(),
+            .map(|source| format!("{} of {}", source.place, Shown(&source.replica.path))),
+        changes: quorum
+            .best()
+            .map(|best| changes(best.history()))
+            .unwrap_or_default(),
         can_elect,
-        findings,
-        recovery,
+        findings: entries,
+        recovery: (can_elect == Some(false)).then(|| recovery(&quorum, &findings)),
+        not_replayed: replicas
+            .all
+            .iter()
+            .filter(is_skimmed)
+            .map(|replica| replica.path.clone())
+            .collect(),
     }
 }
 
-fn row(quorum: &Quorum<'_>, (at, one): Given<'_>, findings: &[Finding]) -> Row {
-    let (id, path) = (one.node_id(), &one.facts.path);
-    let is_member = quorum.members.iter().any(|(other, _)| *other == at);
-    let voter = quorum.voter(one).filter(|_| is_member);
+fn exit_code(findings: &[Finding]) -> ExitCode {
+    let consequences = findings.iter().map(Finding::consequence);
+    let mut alarms = consequences
+        .filter(|consequence| *consequence != Consequence::Note)
+        .peekable();
+    if alarms.peek().is_none() {
+        ExitCode::Success
+    } else if alarms.all(|consequence| consequence == Consequence::Unknown) {
+        ExitCode::Write
+    } else {
+        ExitCode::Directory
+    }
+}
+
+fn row(quorum: &Quorum<'_>, replica: &Replica, findings: &[Finding]) -> Row {
+    let (own, history) = (ReplicaKey::of(replica), replica.history());
+    let is_member = quorum.has_member(replica);
+    let voter = quorum.voter(replica).filter(|_| is_member);
     let is_apart = |finding: &Finding| {
-        finding.code == Code::FoundedSeparately && finding.details.file.as_ref() == Some(path)
+        finding.code() == Code::FoundedSeparately && finding.path() == Some(&replica.path)
     };
-    let is_comparable = is_member && !findings.iter().any(is_apart);
-    let is_read = one.fault.is_none();
-    let best = quorum.members.first().filter(|_| is_comparable && is_read);
-    let shared = |best: &Given<'_>| quorum.beyond((at, one), *best).unwrap_or(one.end.1);
-    let status = match one
-        .election
-        .as_ref()
-        .map(|one| (one.leader_id, one.voted_id))
-    {
-        Some((leader, _)) if leader == id => "Leader",
+    let is_comparable = is_member && replica.is_read() && !findings.iter().any(is_apart);
+    let lag = |best: &Replica| {
+        let shared = quorum.beyond(replica, best).unwrap_or(history.end.offset);
+        best.end().offset.saturating_sub(shared)
+    };
+    let status = match replica.election() {
+        Some(election) if election.leader_id == own.node_id => "Leader",
         None if voter.is_some() || quorum.voters.is_empty() => "Unknown",
         _ if voter.is_none() => "Observer",
-        Some((0.., _)) => "Follower",
-        Some((_, choice)) if choice == id => "Candidate",
+        Some(election) if election.leader_id >= 0 => "Follower",
+        Some(election) if election.voted_id == own.node_id => "Candidate",
         _ => "Unattached",
     };
+    let end = replica.is_read().then_some(history.end);
     Row {
-        log_end_offset: is_read.then_some(one.end.1),
-        lag: best.map(|best| best.1.end.1.saturating_sub(shared(best))),
-        last_epoch: is_read.then_some(one.end.0),
-        last_record_time: one.last_time_ms.map(|ms| IsoTime(ms).to_string()),
-        snapshot: Some(one.snapshot.0).filter(|end| *end > 0),
+        log_end_offset: end.map(|end| end.offset),
+        lag: quorum.best().filter(|_| is_comparable).map(lag),
+        last_epoch: end.map(|end| end.epoch),
+        last_record_time: history.last_time_ms.map(|ms| IsoTime(ms).to_string()),
+        snapshot: Some(history.snapshot.offset).filter(|end| *end > 0),
         status,
-        status_epoch: one.election.as_ref().map(|one| one.leader_epoch),
-        path: Some(path.clone()),
-        ..Row::new(voter.unwrap_or((id, one.directory_id())), voter.is_some())
+        status_epoch: replica.election().map(|election| election.leader_epoch),
+        path: Some(replica.path.clone()),
+        ..Row::new(voter.unwrap_or(own), voter.is_some())
     }
 }
 
-fn voter(quorum: &Quorum<'_>, (node_id, directory_id): Key) -> Voter {
-    let records = quorum.records.iter().filter(|one| one.voter_id == node_id);
+fn voter(
+    quorum: &Quorum<'_>,
+    ReplicaKey {
+        node_id,
+        directory_id,
+    }: ReplicaKey,
+) -> Voter {
+    let records = quorum
+        .records()
+        .iter()
+        .filter(|record| record.voter_id == node_id);
     let endpoints = records
-        .flat_map(|one| &one.endpoints)
-        .map(|one| match &*one.host {
-            host if host.contains(':') => format!("{}://[{host}]:{}", one.name, one.port),
-            host => format!("{}://{host}:{}", one.name, one.port),
+        .flat_map(|record| &record.endpoints)
+        .map(|endpoint| match &*endpoint.host {
+            host if host.contains(':') => format!("{}://[{host}]:{}", endpoint.name, endpoint.port),
+            host => format!("{}://{host}:{}", endpoint.name, endpoint.port),
         });
     Voter {
         node_id,
@@ -136,49 +164,47 @@ fn voter(quorum: &Quorum<'_>, (node_id, directory_id): Key) -> Voter {
     }
 }
 
-fn changes(best: &Replica) -> Vec<Changed> {
-    fn changed<T>(change: &Change<T>, leader: Option<i32>, mut voters: Vec<i32>) -> Changed {
-        voters.sort_unstable();
-        let (offset, epoch, time) = (
-            change.offset,
-            change.epoch,
-            IsoTime(change.time_ms).to_string(),
-        );
-        Changed {
-            offset,
-            epoch,
-            time,
-            leader,
-            voters,
-        }
+fn changed<T>(change: &Change<T>, leader: Option<i32>, mut voters: Vec<i32>) -> Changed {
+    voters.sort_unstable();
+    Changed {
+        offset: change.offset,
+        epoch: change.epoch,
+        time: IsoTime(change.time_ms).to_string(),
+        leader,
+        voters,
     }
-    let leaders = best
-        .leaders
-        .iter()
-        .map(|one| changed(one, Some(one.to.0), one.to.1.clone()));
-    let voters = best.voter_sets.iter().rev().take(MOST_CHANGES);
-    let voters =
-        voters.map(|one| changed(one, None, one.to.iter().map(|one| one.voter_id).collect()));
+}
+
+fn changes(history: &History) -> Vec<Changed> {
+    let leaders = history.leaders.iter();
+    let leaders =
+        leaders.map(|change| changed(change, Some(change.to.leader_id), change.to.voters.clone()));
+    let voters = history.voter_sets.iter().rev().take(MOST_CHANGES);
+    let voters = voters.map(|change| {
+        changed(
+            change,
+            None,
+            change.to.iter().map(|voter| voter.voter_id).collect(),
+        )
+    });
     let mut changes: Vec<Changed> = leaders.chain(voters).collect();
-    changes.sort_by_key(|one| one.offset);
+    changes.sort_by_key(|change| change.offset);
     changes
 }
 
-/// Returns what `doctor` finds against a start of a voter's controller.
-fn unfit(voter: &Replica, files: Files<'_>) -> Option<String> {
-    let question = Question {
-        paths: [voter.facts.path.clone()].into(),
-        roles: Some((false, true)),
-        ..Question::default()
+fn recovery(quorum: &Quorum<'_>, findings: &[Finding]) -> Recovery {
+    let (survivor, planned) = (recovery::survivor(quorum), recovery::plan(quorum, findings));
+    let step = |step: recovery::Step| Step {
+        text: step.remedy.advice().into(),
+        command: command(step.remedy.actions(), step.premise.as_ref()),
+        nodes: step.nodes,
     };
-    let output = &mut Silent::default();
-    let answer = examine(&question, files.filesystem, files.open_linked, output);
-    // These notes count on a leader that has the whole log. The survivor is to be that leader.
-    let is_incomplete = |code| matches!(code, Code::SegmentsOverlap | Code::SnapshotDamaged);
-    let mut findings = answer.findings.into_iter();
-    let found =
-        findings.find(|entry| entry.consequence != Effect::Note || is_incomplete(entry.code));
-    found.map(|entry| entry.message.trim_end_matches('.').into())
+    Recovery {
+        survivor: survivor.map(Replica::node_id),
+        at_risk_from: survivor.map(|survivor| survivor.end().offset),
+        refused: planned.as_ref().err().map(ToString::to_string),
+        steps: planned.into_iter().flatten().map(step).collect(),
+    }
 }
 
 /// An output for a replay whose findings the rules report.
@@ -197,24 +223,4 @@ impl Output for Silent {
     fn verdict(&mut self, _: &Verdict) {}
 
     fn diagnosis(&mut self, _: &Diagnosis) {}
-}
-
-fn recovery(quorum: &Quorum<'_>, findings: &[Finding], replayed: &Replayed<'_>) -> Recovery {
-    let best = quorum
-        .survivors()
-        .first()
-        .map(|(_, one)| *one)
-        .filter(|one| one.end.1 > 0);
-    let planned = recovery::plan(quorum, findings, replayed);
-    let step = |(text, nodes, command)| Step {
-        text,
-        nodes,
-        command,
-    };
-    Recovery {
-        survivor: best.map(Replica::node_id),
-        at_risk_from: best.map(|one| one.end.1),
-        refused: planned.as_ref().err().cloned(),
-        steps: planned.into_iter().flatten().map(step).collect(),
-    }
 }

@@ -5,13 +5,13 @@ use alloc::format;
 use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 
-use super::finding::Consequence::{Harm, Note};
-use super::finding::Finding;
+use super::Consequence::{Degraded, Note};
+use super::Finding;
 use super::identity::is_same_cluster;
-use crate::Code;
 use crate::ids::Uuid;
 use crate::layout::{BOOTSTRAP_MANIFEST, BOOTSTRAP_RECORDS, Layout, ZERO_CHECKPOINT};
 use crate::node::{DirectoryFacts, Unread};
+use crate::problems::{Problem, directories as problem};
 use crate::records::krabka::{ManifestFile, read_payloads, record};
 use crate::records::{LeaderRecoveryState, MetadataRecord, keep_last_configs};
 use crate::shown::Shown;
@@ -23,16 +23,13 @@ pub(crate) fn judge(directory: &DirectoryFacts) -> Option<Finding> {
         Ok(file) => file.bytes.is_none() && files.krabkas.is_ok(),
         Err(why) => *why == Unread::TooLarge && directory.layout == Some(Layout::Krabka),
     });
-    let finding = if is_large.contains(&true) || matches!(files.manifest, Err(Unread::TooLarge)) {
-        let text = "the bootstrap records are too long to be compared";
-        Note.of(Code::NotCompared, text)
-    } else {
-        Harm.of(Code::FilesDisagree, difference(directory)?)
-    };
-    Some(finding.at(&directory.path))
+    if is_large.contains(&true) || matches!(files.manifest, Err(Unread::TooLarge)) {
+        return Some(Note.within(&directory.path, problem::not_compared()));
+    }
+    Some(Degraded.within(&directory.path, difference(directory)?))
 }
 
-fn difference(directory: &DirectoryFacts) -> Option<String> {
+fn difference(directory: &DirectoryFacts) -> Option<Problem> {
     let files = &directory.bootstrap;
     let manifest = files.manifest.as_ref().ok();
     let stored = directory.properties()?.cluster_id_text();
@@ -40,8 +37,10 @@ fn difference(directory: &DirectoryFacts) -> Option<String> {
         && !is_same_cluster(Layout::Krabka, stored, cluster_id)
     {
         let (stored, named) = (Shown(stored), Shown(cluster_id));
-        return Some(format!(
-            "meta.properties has cluster id {stored}, but {BOOTSTRAP_MANIFEST} has {named}"
+        return Some(problem::manifest_of_other_cluster(
+            stored,
+            BOOTSTRAP_MANIFEST,
+            named,
         ));
     }
     let krabkas = files.krabkas.as_ref().ok()?;
@@ -55,23 +54,27 @@ fn difference(directory: &DirectoryFacts) -> Option<String> {
 
 /// Compares the records of `bootstrap.json` and `bootstrap.records.bin`, in their order.
 /// `records` are the payloads in `bootstrap.records.bin`.
-fn compare_manifest(manifest: &ManifestFile, records: &[&[u8]]) -> Option<String> {
+fn compare_manifest(manifest: &ManifestFile, records: &[&[u8]]) -> Option<Problem> {
     let mut payloads = manifest.payloads();
     for (index, expected) in records.iter().enumerate() {
         let payload = payloads.next().flatten().unwrap_or_default();
         if payload != *expected {
             let name = record::decode(expected).map(|record| named(&record));
-            return Some(format!(
-                "{BOOTSTRAP_MANIFEST} and {BOOTSTRAP_RECORDS} differ in record {index}: \
-                 {BOOTSTRAP_RECORDS} has {}",
-                name.unwrap_or_else(|_| "a record that a formatter does not seed".into())
+            let name = name.unwrap_or_else(|_| "a record that a formatter does not seed".into());
+            return Some(problem::record_differs(
+                BOOTSTRAP_MANIFEST,
+                BOOTSTRAP_RECORDS,
+                index,
+                &name,
             ));
         }
     }
     match payloads.count() {
         0 => None,
-        more => Some(format!(
-            "{BOOTSTRAP_MANIFEST} has {more} more records than {BOOTSTRAP_RECORDS}"
+        more => Some(problem::more_records(
+            BOOTSTRAP_MANIFEST,
+            more,
+            BOOTSTRAP_RECORDS,
         )),
     }
 }
@@ -81,7 +84,7 @@ fn compare_manifest(manifest: &ManifestFile, records: &[&[u8]]) -> Option<String
 fn compare_checkpoint(
     checkpoint: &[MetadataRecord],
     mut records: Vec<MetadataRecord>,
-) -> Option<String> {
+) -> Option<Problem> {
     let mut written = BTreeMap::new();
     for record in checkpoint.iter().cloned() {
         let common = Common::of(record, &BTreeMap::new());
@@ -93,16 +96,19 @@ fn compare_checkpoint(
     for record in records {
         let common = Common::of(record, &topics);
         if written.remove(&common.key).is_none() && !seen.contains(&common.key) {
-            return Some(format!(
-                "{BOOTSTRAP_RECORDS} has {}, but {ZERO_CHECKPOINT} does not",
-                common.name
+            return Some(problem::record_only_in(
+                BOOTSTRAP_RECORDS,
+                &common.name,
+                ZERO_CHECKPOINT,
             ));
         }
         seen.insert(common.key);
     }
     let name = written.into_values().next()?;
-    Some(format!(
-        "{ZERO_CHECKPOINT} has {name}, but {BOOTSTRAP_RECORDS} does not"
+    Some(problem::record_only_in(
+        ZERO_CHECKPOINT,
+        &name,
+        BOOTSTRAP_RECORDS,
     ))
 }
 

@@ -1,27 +1,32 @@
 //! Whether the bootstrap files of a directory are there, sound, and let the node vote.
 
 use alloc::format;
-use alloc::string::{String, ToString as _};
+use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::finding::Consequence::{Harm, Note, Unknown};
-use super::finding::Finding;
-use crate::Code;
+use super::Consequence::{self, Degraded, MayNotStart, Note};
+use super::Finding;
+use crate::features::{FinalizedFeatures, KafkaRelease};
 use crate::filesystem::join;
+use crate::ids::Uuid;
 use crate::layout::{
     BOOTSTRAP_CHECKPOINT, BOOTSTRAP_MANIFEST, BOOTSTRAP_RECORDS, Layout, METADATA_PARTITION,
     ZERO_CHECKPOINT,
 };
 use crate::node::{Bootstrap, DirectoryFacts, MetadataLog, Unread};
-use crate::shown::Shown;
+use crate::problems::{Problem, directories as problem};
+use crate::remedy::directories::replace_bootstrap_files;
+use crate::remedy::metadata_log::ask_doctor;
 
-/// The remedy for bootstrap files. It is safe whether or not a node has run.
-pub(super) const REPLACE: &str = "To replace the bootstrap files, format a new directory with the same flags, \
-                       --cluster-id and --directory-id. Stop the node, and copy all new files \
-                       except meta.properties over, after saving those that they replace.";
-
-/// Judges the files that were looked at.
+/// Judges the files that were looked at, for a node whose roles are not known.
 pub(crate) fn judge(directory: &DirectoryFacts) -> Vec<Finding> {
+    let mut findings = files(directory);
+    findings.extend(voters_record(directory, Note));
+    findings
+}
+
+/// Judges what does not depend on the roles.
+pub(super) fn files(directory: &DirectoryFacts) -> Vec<Finding> {
     let (path, files) = (&directory.path, &directory.bootstrap);
     let checkpoint = join(METADATA_PARTITION, ZERO_CHECKPOINT);
     // No node needs the manifest, and the comparison has a note for one that is too large.
@@ -39,81 +44,93 @@ pub(crate) fn judge(directory: &DirectoryFacts) -> Vec<Finding> {
     ] {
         findings.extend(why.and_then(|why| unread(&join(path, name), why)));
     }
-    let disagree = |text| Harm.of(Code::FilesDisagree, text).at(path);
-    findings.extend(missing_file(directory));
-    findings.extend(other_voter(directory).map(disagree));
-    // Earlier releases wrote such a checkpoint for `--no-initial-controllers`.
-    if let (Some(Layout::Krabka), Ok(file)) = (directory.layout, &files.zero_checkpoint)
-        && let (Some(_), None) = (file.kraft_version, &file.voters)
-    {
-        let text = format!(
-            "{} has no VotersRecord, so a krabka controller does not start from it. A node that is \
-             only a broker is fine",
-            Shown(&join(path, &checkpoint))
+    let lacking = |problem| {
+        Degraded
+            .within(path, problem)
+            .with(replace_bootstrap_files())
+    };
+    if files.log == Ok(MetadataLog::Empty) && directory.broker_data.is_some() {
+        // New bootstrap files would found an empty cluster beside the partitions.
+        findings.push(
+            Degraded
+                .within(path, problem::log_emptied(METADATA_PARTITION))
+                .with(ask_doctor()),
         );
-        findings.push(Note.of(Code::VotersRecordMissing, text).remedy(REPLACE));
+    } else {
+        findings.extend(missing(files).map(lacking));
     }
+    findings.extend(other_voter(directory).map(|problem| Degraded.within(path, problem)));
     findings
 }
 
-fn unread(path: &str, why: &Unread) -> Option<Finding> {
-    let shown = Shown(path);
-    let was_not = |what| format!("{shown} was not {what}: krabka-format dump shows its records");
-    Some(match why {
-        Unread::NotLookedAt | Unread::Missing => return None,
-        Unread::TooLarge => Note.of(Code::TooLarge, was_not("read, since it is too large")),
-        Unread::Unreadable(fault) => Unknown.of(fault.code(), fault.clone().at(path).to_string()),
-        Unread::Unusual => Harm.of(
-            Code::BootstrapRecords,
-            format!("{}.", was_not("written by a formatter")),
-        ),
-        Unread::Damaged => {
-            let text = format!("{shown} is damaged: krabka-format dump says where");
-            Harm.of(Code::BootstrapRecords, text).remedy(REPLACE)
-        }
+/// Judges the checkpoint that earlier releases wrote for `--no-initial-controllers`. What it means
+/// depends on whether the node is a controller.
+pub(super) fn voters_record(
+    directory: &DirectoryFacts,
+    consequence: Consequence,
+) -> Option<Finding> {
+    let file = directory.bootstrap.zero_checkpoint.as_ref().ok()?;
+    let is_incomplete = file.kraft_version.is_some() && file.voters.is_none();
+    (is_incomplete && directory.layout == Some(Layout::Krabka)).then(|| {
+        let path = join(&directory.path, &join(METADATA_PARTITION, ZERO_CHECKPOINT));
+        consequence
+            .at(&path, problem::voters_record_missing())
+            .with(replace_bootstrap_files())
     })
 }
 
-/// Judges whether the files are there that the first start needs.
-pub(crate) fn missing_file(directory: &DirectoryFacts) -> Option<Finding> {
-    let finding = Harm.of(Code::FilesDisagree, missing(&directory.bootstrap)?);
-    Some(finding.at(&directory.path).remedy(REPLACE))
+fn unread(path: &str, why: &Unread) -> Option<Finding> {
+    Some(match why {
+        Unread::NotLookedAt | Unread::Missing => return None,
+        Unread::TooLarge => Note.at(path, problem::bootstrap_too_large()),
+        Unread::Unreadable(fault) => Finding::unread(&fault.clone().at(path)),
+        Unread::Unusual => MayNotStart.at(path, problem::bootstrap_unusual()),
+        Unread::Damaged => MayNotStart
+            .at(path, problem::bootstrap_damaged())
+            .with(replace_bootstrap_files()),
+    })
 }
 
 /// Names a file that the first start needs, if another file shows that it was written.
-fn missing(files: &Bootstrap) -> Option<String> {
+pub(super) fn missing(files: &Bootstrap) -> Option<Problem> {
     let has_manifest = files.lists_manifest || files.manifest.is_ok();
-    match (&files.log, &files.krabkas) {
-        (Ok(MetadataLog::Written), _) => None,
-        (Ok(MetadataLog::Empty), _) => Some(format!(
-            "{METADATA_PARTITION} has neither a log nor {ZERO_CHECKPOINT}, so the node does not \
-             know its voters"
-        )),
-        (_, Err(Unread::Missing)) if has_manifest => Some(format!(
-            "{BOOTSTRAP_RECORDS} is missing, and no node reads the copy in {BOOTSTRAP_MANIFEST}"
-        )),
-        (Ok(MetadataLog::Untouched), _) if files.records() == Err(&Unread::Missing) => {
-            Some(format!(
-                "{BOOTSTRAP_CHECKPOINT} is missing, so the cluster would begin without its users, \
-                 and with default features"
-            ))
+    Some(match (&files.log, &files.krabkas) {
+        (Ok(MetadataLog::Written), _) => return None,
+        (Ok(MetadataLog::Empty), _) => {
+            problem::zero_checkpoint_missing(METADATA_PARTITION, ZERO_CHECKPOINT)
         }
-        _ => None,
-    }
+        (_, Err(Unread::Missing)) if has_manifest => {
+            problem::only_the_manifest(BOOTSTRAP_RECORDS, BOOTSTRAP_MANIFEST)
+        }
+        (Ok(MetadataLog::Untouched), _) if files.records() == Err(&Unread::Missing) => {
+            problem::first_records_missing(BOOTSTRAP_CHECKPOINT)
+        }
+        _ => return None,
+    })
 }
 
 /// Compares the directory id with that of this node among the first voters. After the first start
 /// of a node, the voters may have changed.
-fn other_voter(directory: &DirectoryFacts) -> Option<String> {
+fn other_voter(directory: &DirectoryFacts) -> Option<Problem> {
     let properties = directory.properties()?;
-    let (node_id, id) = (properties.node_id(), properties.directory_id());
+    let (node_id, own) = (properties.node_id(), directory.directory_id());
     let mut voters = directory.bootstrap.first_voters()?.iter();
     let expected = voters.find(|voter| voter.node_id == node_id)?.directory_id;
-    let found = id.map_or("no directory id".into(), |id| format!("directory id {id}"));
-    (id.map(|id| id.0) != Some(expected)).then(|| {
-        format!(
-            "meta.properties has {found}, but {ZERO_CHECKPOINT} has {expected} for voter \
-             {node_id}: this node cannot vote"
-        )
-    })
+    (own != Some(expected))
+        .then(|| problem::not_a_first_voter(&found(own), ZERO_CHECKPOINT, expected, node_id))
+}
+
+/// Names the directory id that a `meta.properties` has.
+pub(super) fn found(id: Option<Uuid>) -> String {
+    id.map_or("no directory id".into(), |id| format!("directory id {id}"))
+}
+
+/// Looks for a level on which a node of the release of `metadata.version` would stop. The nodes may
+/// run a later Kafka, whose own tool accepts the same flags, so this is a note.
+pub(crate) fn later_levels(features: &FinalizedFeatures) -> Option<Finding> {
+    let kafka = KafkaRelease::named(features.metadata_version().release())?;
+    let mut levels = features.all();
+    let (feature, level) =
+        levels.find(|(feature, level)| *level > kafka.stable_level(*feature).unwrap_or(0))?;
+    Some(Note.of(problem::needs_later_kafka(kafka.name(), &feature, level)))
 }

@@ -5,103 +5,142 @@ use alloc::format;
 use alloc::string::String;
 use core::fmt;
 
-use super::shell;
 use crate::Code;
+use crate::filesystem::FsError;
+use crate::problems::Problem;
+use crate::remedy::Remedy;
 use crate::shown::Shown;
 
 /// Something that is wrong with the disks of a node, or may be. Its text ends with the remedy.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Finding {
-    pub(crate) code: Code,
-    pub(crate) consequence: Consequence,
-    /// The log directory, unless the text names its place.
-    pub(crate) place: Option<String>,
-    pub(crate) text: String,
-    pub(crate) remedy: Option<String>,
-    pub(crate) details: Box<Details>,
+    problem: Problem,
+    consequence: Consequence,
+    subject: Subject,
+    remedy: Option<Box<Remedy>>,
 }
 
-/// The parts of a finding that only `doctor` prints.
-#[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub(crate) struct Details {
-    pub(crate) file: Option<String>,
-    /// A part of the line that Kafka logs.
-    pub(crate) log_line: Option<String>,
-    /// The remedy as one line for `sh`.
-    pub(crate) command: Option<String>,
+/// The file that a finding is about, and how its message names it.
+#[derive(Debug, Clone, PartialEq, Eq)]
+enum Subject {
+    /// The text is a whole sentence. It may be about this path.
+    Named(Option<String>),
+    /// The text goes on after this path.
+    Path(String),
+    /// The text names files of this log directory.
+    Directory(String),
 }
 
-/// What a finding means for the node. Each command turns this into its own exit code.
+/// What a finding means for the node, the mildest first.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Consequence {
     /// Nothing, or it depends on roles or on other nodes that the disks do not show.
     Note,
     /// A run has to format the directory.
     NeedsFormat,
-    /// The node lacks something. Unless `doctor` has looked closer, it may not even start.
-    Harm,
-    /// It is not known, since something cannot be read.
+    /// Something that decides could not be seen.
     Unknown,
+    /// The node starts, but loses or cannot serve data.
+    Degraded,
+    /// A file is certainly wrong. Whether the node stops on it depends on more than was looked at.
+    MayNotStart,
     /// The node stops, or never serves.
     Fails,
 }
 
 impl Consequence {
-    /// Creates a finding with this consequence.
-    pub(crate) fn of(self, code: Code, text: impl Into<String>) -> Finding {
+    fn finding(self, subject: Subject, problem: Problem) -> Finding {
         Finding {
-            code,
+            problem,
             consequence: self,
-            place: None,
-            text: text.into(),
+            subject,
             remedy: None,
-            details: Box::default(),
         }
+    }
+
+    /// Creates a finding whose text goes on after the path.
+    pub(super) fn at(self, path: &str, problem: Problem) -> Finding {
+        self.finding(Subject::Path(path.into()), problem)
+    }
+
+    /// Creates a finding whose text names files of a log directory.
+    pub(super) fn within(self, directory: &str, problem: Problem) -> Finding {
+        self.finding(Subject::Directory(directory.into()), problem)
+    }
+
+    /// Creates a finding about a path, whose text is a whole sentence.
+    pub(super) fn about(self, path: &str, problem: Problem) -> Finding {
+        self.finding(Subject::Named(Some(path.into())), problem)
+    }
+
+    /// Creates a finding about no single path.
+    pub(super) fn of(self, problem: Problem) -> Finding {
+        self.finding(Subject::Named(None), problem)
     }
 }
 
 impl Finding {
     /// Returns the stable code of the cause.
     pub const fn code(&self) -> Code {
-        self.code
+        self.problem.code()
     }
 
-    pub(super) fn at(mut self, place: &str) -> Self {
-        self.place = Some(place.into());
+    /// Describes a file that could not be read.
+    pub(super) fn unread(error: &FsError) -> Self {
+        let problem = Problem::of_error(error.fault.code(), error);
+        Consequence::Unknown.about(&error.path, problem)
+    }
+
+    pub(super) fn with(mut self, remedy: impl Into<Option<Remedy>>) -> Self {
+        self.remedy = remedy.into().map(Box::new);
         self
     }
 
-    pub(crate) fn remedy(mut self, remedy: impl Into<String>) -> Self {
-        self.remedy = Some(remedy.into());
+    /// Describes the same problem in a log directory that Kafka does not load at present. There, it
+    /// cannot stop the node.
+    pub(super) fn once_online(mut self) -> Self {
+        self.consequence = self.consequence.min(Consequence::Degraded);
+        self.problem = self.problem.once_online();
         self
     }
 
-    pub(crate) const fn fails(mut self) -> Self {
-        self.consequence = Consequence::Fails;
+    /// Describes the same problem of a node that may never come to it, and so logs nothing.
+    pub(super) fn not_logged(mut self) -> Self {
+        self.problem = self.problem.not_logged();
         self
     }
 
-    pub(crate) fn file(mut self, path: &str) -> Self {
-        self.details.file = Some(path.into());
-        self
+    pub(crate) const fn problem(&self) -> &Problem {
+        &self.problem
     }
 
-    /// Adds a part of the line that Kafka logs. An empty text means that it logs none.
-    pub(crate) fn logs(mut self, line: &str) -> Self {
-        self.details.log_line = (!line.is_empty()).then(|| line.into());
-        self
+    pub(crate) const fn consequence(&self) -> Consequence {
+        self.consequence
     }
 
-    pub(super) fn command(mut self, command: String) -> Self {
-        self.details.command = shell::finished(command);
-        self
+    pub(crate) fn remedy(&self) -> Option<&Remedy> {
+        self.remedy.as_deref()
+    }
+
+    pub(crate) fn path(&self) -> Option<&str> {
+        match &self.subject {
+            Subject::Named(path) => path.as_deref(),
+            Subject::Path(path) | Subject::Directory(path) => Some(path),
+        }
+    }
+
+    /// Returns whether the finding is about how the files of a log directory fit together.
+    pub(crate) const fn is_of_directory(&self) -> bool {
+        matches!(self.subject, Subject::Directory(_))
     }
 
     /// Returns the text without the remedy.
     pub(crate) fn message(&self) -> String {
-        match &self.place {
-            Some(place) => format!("{}: {}", Shown(place), self.text),
-            None => self.text.clone(),
+        let text = self.problem.text();
+        match &self.subject {
+            Subject::Named(_) => text.into(),
+            Subject::Path(path) => format!("{} {text}", Shown(path)),
+            Subject::Directory(path) => format!("{}: {text}", Shown(path)),
         }
     }
 }
@@ -109,6 +148,7 @@ impl Finding {
 impl fmt::Display for Finding {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(&self.message())?;
-        self.remedy.iter().try_for_each(|one| write!(f, ". {one}"))
+        let mut remedy = self.remedy.iter();
+        remedy.try_for_each(|remedy| write!(f, ". {}", remedy.advice()))
     }
 }

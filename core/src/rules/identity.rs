@@ -2,51 +2,72 @@
 
 use alloc::borrow::ToOwned as _;
 use alloc::collections::BTreeMap;
-use alloc::format;
 use alloc::string::ToString as _;
 use alloc::vec::Vec;
 
-use super::finding::Consequence::{Fails, Harm, NeedsFormat, Unknown};
-use super::finding::Finding;
+use super::Consequence::{self, Fails, MayNotStart, NeedsFormat, Unknown};
+use super::Finding;
 use crate::Code;
 use crate::filesystem::{ErrorKind, join};
 use crate::ids::{ClusterId, DirectoryId, NodeId};
 use crate::layout::Layout;
-use crate::log_directories::{EnsembleError, ForeignDirectory, State, Survey, Unreadable};
+use crate::log_directories::{
+    EnsembleError, ForeignDirectory, State, Survey, SurveyError, Unreadable,
+};
 use crate::meta_properties::{FILE_NAME, MetaProperties};
 use crate::node::{DirectoryFacts, NodeFacts};
 use crate::ordered;
+use crate::problems::{Problem, directories as problem};
+use crate::remedy::directories as remedy;
 use crate::shown::Shown;
 
 /// Judges a directory that is not formatted, in the words of `kafka-storage info` if it has any.
+/// Whether a node starts with it depends on the broker, and on the other directories.
 pub(crate) fn state(directory: &DirectoryFacts) -> Option<Finding> {
-    let path = Shown(&directory.path);
-    let not_formatted = |text| NeedsFormat.of(Code::NotFormatted, format!("{path} {text}"));
+    let path = &directory.path;
     Some(match &directory.state {
         State::Formatted(_) => return None,
-        State::Absent => not_formatted("does not exist"),
-        State::Empty => not_formatted("is not formatted."),
-        State::Interrupted(_) => {
-            not_formatted("is not formatted: it holds the files of an interrupted run")
-                .remedy("To finish that run, repeat its command with --ignore-formatted.")
+        State::Absent => NeedsFormat.at(path, problem::absent()),
+        State::Empty => NeedsFormat.at(path, problem::empty()),
+        State::Interrupted(_) => NeedsFormat
+            .at(path, problem::interrupted())
+            .with(remedy::finish_the_run()),
+        State::Unreadable(Unreadable::File(error)) => match error.fault.kind {
+            ErrorKind::NotADirectory => {
+                Unknown.at(&error.path, problem::no_directory().not_logged())
+            }
+            _ => Finding::unread(error),
+        },
+        State::Foreign { .. } | State::Unreadable(_) => {
+            MayNotStart.about(path, without_marker(directory)?)
         }
+    })
+}
+
+/// Describes a directory that has other content, but no `meta.properties` that loads.
+pub(super) fn without_marker(directory: &DirectoryFacts) -> Option<Problem> {
+    match &directory.state {
         State::Foreign { entries, more } => {
             let in_use = directory.in_use.clone();
             let foreign = ForeignDirectory::new(&directory.path, entries, *more, in_use);
-            Harm.of(foreign.code(), foreign.to_string())
-        }
-        State::Unreadable(Unreadable::File(error)) => {
-            let text = match error.fault.kind {
-                ErrorKind::NotADirectory => format!("{} is not a directory", Shown(&error.path)),
-                _ => error.to_string(),
-            };
-            Unknown.of(error.fault.code(), text)
+            Some(Problem::of_error(foreign.code(), &foreign))
         }
         State::Unreadable(Unreadable::MetaProperties { path, cause }) => {
-            let text = format!("Error loading {}: {cause}", Shown(path));
-            Harm.of(Code::MetaProperties, text)
+            Some(problem::marker_not_loaded(Shown(path), cause))
         }
-    })
+        _ => None,
+    }
+}
+
+/// Judges directories that could not be surveyed. krabka starts with nested ones.
+pub(crate) fn not_surveyed(error: &SurveyError, broker: Option<Layout>) -> Finding {
+    let is_nested = matches!(error, SurveyError::Nested { .. });
+    let consequence: Consequence = if is_nested && broker != Some(Layout::Krabka) {
+        Fails
+    } else {
+        Unknown
+    };
+    consequence.about(error.path(), Problem::of_error(error.code(), error))
 }
 
 /// Checks that the formatted directories agree with each other and with the request. Returns the
@@ -59,7 +80,9 @@ pub(crate) fn verify(
     cluster_id: Option<&str>,
     node_id: NodeId,
 ) -> Result<Option<ClusterId>, EnsembleError> {
-    let formatted = survey.formatted().map(|(one, read)| (&*one.path, read));
+    let formatted = survey
+        .formatted()
+        .map(|(directory, read)| (&*directory.path, read));
     let mut errors = errors(survey.layout, formatted.collect(), cluster_id, node_id).into_iter();
     let found = survey.formatted().next().map(|(_, read)| read.cluster_id());
     errors
@@ -73,33 +96,34 @@ pub(crate) fn ensemble(node: &NodeFacts) -> Vec<Finding> {
     let first = node.formatted().next();
     let errors = match first.map(|(_, first)| NodeId::new(first.node_id())) {
         Some(Ok(node_id)) => errors(node.broker, node.formatted().collect(), None, node_id),
-        Some(Err(error)) => return [Harm.of(Code::NodeIdMismatch, error.to_string())].into(),
+        Some(Err(error)) => {
+            return [Fails.of(Problem::of_error(Code::NodeIdMismatch, &error))].into();
+        }
         None => Vec::new(),
     };
     let mut findings = BTreeMap::new();
     for error in errors {
-        let mismatched = |what| format!("Mismatched {what} IDs between storage directories.");
-        let text = match error {
-            EnsembleError::ClusterId { .. } => mismatched("cluster"),
-            EnsembleError::NodeId { .. } => mismatched("node"),
-            _ => error.to_string(),
+        let problem = match error {
+            EnsembleError::ClusterId { .. } => problem::clusters_mismatched(),
+            EnsembleError::NodeId { .. } => problem::nodes_mismatched(),
+            _ => Problem::of_error(error.code(), &error),
         };
-        let code = error.code();
-        findings.entry(code).or_insert(Harm.of(code, text));
+        findings.entry(error.code()).or_insert(Fails.of(problem));
     }
     findings.into_values().collect()
 }
 
 /// Describes a disagreement on which a node stops. Kafka's advice to remove all data is left out.
-pub(crate) fn refusal(error: &EnsembleError) -> Finding {
+pub(super) fn disagreement(error: &EnsembleError) -> Problem {
     let text = error.to_string();
-    let cause = text
-        .rsplit_once(". If you moved")
-        .map_or(&*text, |(cause, _)| cause);
-    Fails.of(error.code(), cause).file(error.path()).remedy(
-        "Check the mounts, and the ids in the node's configuration. Keep the directory: it may be \
-         another node's.",
-    )
+    let advised = text.rsplit_once(". If you moved");
+    let cause = &advised.map_or(&*text, |(cause, _)| cause);
+    match error {
+        EnsembleError::ClusterId { .. } => problem::other_cluster(cause),
+        EnsembleError::NodeId { .. } => problem::other_node(cause),
+        EnsembleError::ReservedDirectoryId { .. } => problem::reserved_id(cause),
+        EnsembleError::DuplicateDirectoryId { .. } => problem::repeated_id(cause),
+    }
 }
 
 /// Lists the disagreements in the order of Kafka's `MetaPropertiesEnsemble.verify`: by path, and
@@ -148,6 +172,7 @@ pub(crate) fn errors<'a>(
 }
 
 /// Returns whether two texts name the same cluster. Kafka compares the texts, and krabka the bytes.
-pub(super) fn is_same_cluster(broker: Layout, one: &str, other: &str) -> bool {
-    one == other || broker == Layout::Krabka && ClusterId::of_text(one) == ClusterId::of_text(other)
+pub(super) fn is_same_cluster(broker: Layout, first: &str, other: &str) -> bool {
+    first == other
+        || broker == Layout::Krabka && ClusterId::of_text(first) == ClusterId::of_text(other)
 }

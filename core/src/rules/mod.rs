@@ -1,15 +1,22 @@
-//! Pure functions from the facts of a node to findings, one file for each subject. A command
-//! chooses how deep it looks, and what it does about a finding.
+//! Pure functions from the facts of a node to findings, one file for each subject.
+//!
+//! A rule picks a problem from the table, says what it means for the node, and picks a remedy. That
+//! is final: only this module can make a [`Finding`]. A command chooses how deep it looks, and which
+//! exit code a consequence gets.
+//!
+//! | module | needs | for |
+//! |---|---|---|
+//! | `identity`, `placement`, `bootstrap`, `agreement`, `partitions` | names and first records | every command |
+//! | `start` | also the metadata log, the partitions, and the node's roles | `doctor` |
+//! | `quorum` | the metadata logs of several nodes | `quorum` |
 
 pub(crate) mod agreement;
 pub(crate) mod bootstrap;
 mod finding;
 pub(crate) mod identity;
 pub(crate) mod partitions;
-pub(crate) mod peers;
 pub(crate) mod placement;
 pub(crate) mod quorum;
-mod shell;
 pub(crate) mod start;
 
 pub(crate) use finding::Consequence;

@@ -1,15 +1,14 @@
 //! Whether the node keeps the partitions that are on its disks.
 
-use alloc::format;
-
-use super::finding::Consequence::{Harm, Note};
-use super::finding::Finding;
-use super::peers;
-use crate::Code;
-use crate::filesystem::join;
-use crate::layout::{CLEAN_SHUTDOWN, Layout, METADATA_PARTITION};
+use super::Consequence::{Degraded, Note};
+use super::Finding;
+use crate::layout::Layout;
 use crate::node::{DirectoryFacts, NodeFacts, Unread};
+use crate::problems::partitions::torn_after_shutdown;
+use crate::problems::{Problem, directories as problem};
 use crate::records::MetadataRecord;
+use crate::remedy::partitions::recover_the_logs;
+use crate::remedy::{Remedy, Target, directories as remedy, peers};
 use crate::shown::Shown;
 
 /// The source from which a metadata log that no node has written to gets its topics.
@@ -35,53 +34,68 @@ impl NewLog {
     }
 }
 
-/// Looks for partitions that no metadata log on this node knows. `planned` describes the log that
-/// the run begins, if it formats the metadata log directory.
-pub(crate) fn judge(node: &NodeFacts, planned: Option<NewLog>) -> Option<Finding> {
-    let (metadata, data) = node.directories.split_first()?;
-    if data.iter().any(DirectoryFacts::holds_metadata_log) {
-        return None;
+/// Partitions that no metadata log on their node knows.
+pub(super) struct Orphans<'a> {
+    pub(super) cause: Cause,
+    /// The first log directory with partitions.
+    pub(super) holder: &'a str,
+    pub(super) problem: Problem,
+}
+
+/// The reason why no metadata log knows the partitions.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Cause {
+    NewCluster,
+    NotMigrated,
+    LogMissing,
+}
+
+impl<'a> Orphans<'a> {
+    /// `planned` describes the log that a run begins, if it formats the metadata log directory.
+    pub(super) fn of(node: &'a NodeFacts, planned: Option<NewLog>) -> Option<Self> {
+        let (metadata, data) = node.directories.split_first()?;
+        if data.iter().any(DirectoryFacts::holds_metadata_log) {
+            return None;
+        }
+        let (holder, partitions) = node.directories.iter().find_map(|directory| {
+            let data = directory.broker_data.as_ref()?;
+            (data.partitions > 0).then_some((directory, data))
+        })?;
+        let path = Shown(&metadata.path);
+        let (cause, problem) = match planned.or_else(|| on_disk(node.broker, metadata))? {
+            NewLog::Founds => (Cause::NewCluster, problem::new_cluster(partitions, path)),
+            _ if !metadata.holds_metadata_log() && holder.properties()?.version() == 0 => {
+                (Cause::NotMigrated, problem::not_migrated(partitions))
+            }
+            NewLog::MayFetch => (Cause::LogMissing, problem::log_missing(partitions, path)),
+            NewLog::Supplied => return None,
+        };
+        Some(Self {
+            cause,
+            holder: &holder.path,
+            problem,
+        })
     }
-    let (holder, partitions) = node.directories.iter().find_map(|one| {
-        let data = one.broker_data.as_ref()?;
-        (data.partitions > 0).then_some((one, data))
-    })?;
-    let path = Shown(&metadata.path);
-    let but = |rest: &str| format!("{} is {partitions}, but {rest}", Shown(&holder.path));
-    Some(match planned.or_else(|| on_disk(node.broker, metadata))? {
-        NewLog::Founds => {
-            let text = but(&format!(
-                "{path} founds an empty cluster with this node as its only voter. The node will \
-                 not serve these partitions: Kafka renames them to -stray"
-            ));
-            let remedy = format!(
-                "Do not start it yet. Bring back the disk with the metadata log. If the cluster has \
-                 other controllers, move {path} away, and run doctor."
-            );
-            Note.of(Code::NewClusterBesidePartitions, text)
-                .remedy(remedy)
-        }
-        _ if !metadata.holds_metadata_log() && holder.properties()?.version() == 0 => {
-            let text = but(
-                "it has the meta.properties of a ZooKeeper broker, and none of these directories \
-                 holds a metadata log. Unless the controllers have taken over the metadata from \
-                 ZooKeeper, a KRaft node renames every partition to -stray",
-            );
-            let remedy = "Formatting migrates nothing: migrate the cluster with Kafka 3.9 first.";
-            Harm.of(Code::NotMigrated, text).remedy(remedy)
-        }
-        NewLog::MayFetch => {
-            let text = but(&format!("{path} has no metadata log that knows them"));
-            let keep = format!("Keep the directories, and bring back {METADATA_PARTITION}.");
-            // No cluster of krabka has tried another way.
-            Note.of(Code::MetadataLogMissing, text)
-                .remedy(match node.broker {
-                    Layout::Kafka => format!("{keep} {}", peers::fetch_metadata_log()),
-                    Layout::Krabka => keep,
-                })
-        }
-        NewLog::Supplied => return None,
-    })
+
+    pub(super) fn remedy(&self, node: &NodeFacts, may_be_only_a_broker: bool) -> Option<Remedy> {
+        Some(match self.cause {
+            Cause::NewCluster => remedy::undo_new_cluster(&node.directories.first()?.path),
+            Cause::NotMigrated => remedy::migrate(),
+            Cause::LogMissing => peers::fetch_metadata_log(node.broker, may_be_only_a_broker),
+        })
+    }
+}
+
+/// Judges partitions that no metadata log knows, for a node whose roles and voters are not known. It
+/// may have come to be a broker, or may be about to join a quorum.
+pub(crate) fn judge(node: &NodeFacts, planned: Option<NewLog>) -> Option<Finding> {
+    let orphans = Orphans::of(node, planned)?;
+    let consequence = match orphans.cause {
+        Cause::NotMigrated => Degraded,
+        Cause::NewCluster | Cause::LogMissing => Note,
+    };
+    let remedy = orphans.remedy(node, false);
+    Some(consequence.at(orphans.holder, orphans.problem).with(remedy))
 }
 
 /// Describes the log of a formatted metadata log directory, if no node has written to it.
@@ -100,23 +114,16 @@ fn on_disk(broker: Layout, metadata: &DirectoryFacts) -> Option<NewLog> {
 
 /// Warns against removing the content of log directories that a node may have used.
 pub(crate) fn removal(node: &NodeFacts) -> Option<Finding> {
-    let text = "these log directories may hold the only copy of a node's data";
-    let remedy = "Check the mounts and --node-id. Give a new node new directories, and keep these.";
-    (!node.is_unused()).then(|| Note.of(Code::HoldsData, text).remedy(remedy))
+    (!node.is_unused()).then(|| {
+        Note.of(problem::holds_data())
+            .with(remedy::keep_the_directories())
+    })
 }
 
-/// Judges a torn last segment of a topic in a log directory that has [`CLEAN_SHUTDOWN`].
-pub(crate) fn torn_tail(log_directory: &str, segment: &str) -> Finding {
-    let text = format!(
-        "{} ends inside a batch. After a clean shutdown, Kafka does not cut that batch off: it \
-         acknowledges writes behind it, and loses them",
-        Shown(segment),
-    );
-    Harm.of(Code::TornAfterCleanShutdown, text)
-        .file(segment)
-        .remedy(format!(
-            "Before the node starts, move {} out of the log directory. The node then recovers its \
-         logs, without the torn batch.",
-            Shown(&join(log_directory, CLEAN_SHUTDOWN)),
-        ))
+/// Judges a torn last segment of a topic, in a log directory with the mark of a clean shutdown. Kafka
+/// then trusts the segment (`LogLoader.recoverLog`).
+pub(crate) fn torn_tail(segment: Target) -> Finding {
+    Degraded
+        .at(&segment.path(), torn_after_shutdown())
+        .with(recover_the_logs(segment))
 }

@@ -1,21 +1,22 @@
 //! Whether the metadata log and its first records are in the metadata log directory.
 
-use alloc::format;
-use alloc::string::ToString as _;
-
-use super::finding::Consequence::{Harm, Note};
-use super::finding::Finding;
-use crate::Code;
+use super::Consequence::{Degraded, Fails, Note};
+use super::Finding;
+use crate::layout::Layout;
 use crate::log_directories::{Kept, LogRemedy, MisplacedLog, Survey};
 use crate::node::{DirectoryFacts, MetadataLog, NodeFacts};
+use crate::problems::directories as problem;
 use crate::shown::Shown;
 
 /// Returns the first data directory that holds a metadata log, with the remedy.
 pub(crate) fn misplaced_log(node: &NodeFacts) -> Option<MisplacedLog> {
     let (metadata, data) = node.directories.split_first()?;
-    let misplaced = data.iter().find(|one| one.holds_metadata_log())?;
-    let is_new = |one: &DirectoryFacts| one.bootstrap.first_voters().is_some();
-    let is_written = |one: &DirectoryFacts| one.bootstrap.log == Ok(MetadataLog::Written);
+    let misplaced = data
+        .iter()
+        .find(|directory| directory.holds_metadata_log())?;
+    let is_new = |directory: &DirectoryFacts| directory.bootstrap.first_voters().is_some();
+    let is_written =
+        |directory: &DirectoryFacts| directory.bootstrap.log == Ok(MetadataLog::Written);
     let remedy = if !metadata.holds_metadata_log() {
         LogRemedy::NameIt
     } else if is_new(misplaced) && (is_new(metadata) || is_written(metadata)) {
@@ -34,38 +35,49 @@ pub(crate) fn misplaced_log(node: &NodeFacts) -> Option<MisplacedLog> {
 
 /// Judges the choice of the metadata log directory.
 pub(crate) fn judge(node: &NodeFacts) -> Option<Finding> {
+    // No node starts with it (`KafkaRaftServer.initializeLogDirs`).
     if let Some(misplaced) = misplaced_log(node) {
-        return Some(Harm.of(Code::MetadataLogElsewhere, misplaced.to_string()));
+        let problem = problem::log_elsewhere(&misplaced);
+        return Some(Fails.of(match node.broker {
+            Layout::Kafka => problem,
+            Layout::Krabka => problem.not_logged(),
+        }));
     }
-    let metadata = node.directories.first().filter(|one| one.is_like_data())?;
-    let seeded = node.directories.iter().find(|one| one.layout.is_some());
-    let (consequence, rest) = match seeded.map(|data| Shown(&data.path)) {
-        Some(data) => (
-            Harm,
-            format!(
-                "but {data} has the first records of the metadata log: give --metadata-log-dir {data}."
-            ),
+    let metadata = node
+        .directories
+        .first()
+        .filter(|first| first.is_like_data())?;
+    let mut all = node.directories.iter();
+    Some(match all.find(|directory| directory.layout.is_some()) {
+        Some(seeded) => Degraded.at(
+            &metadata.path,
+            problem::records_elsewhere(Shown(&seeded.path)),
         ),
         // Kafka 4.4 formats a broker like this.
-        None => (
-            Note,
-            "so a controller would found its cluster with defaults, and without users.".into(),
-        ),
-    };
-    let path = Shown(&metadata.path);
-    let text = format!("{path} was formatted like a data directory, {rest}");
-    Some(consequence.of(Code::DataDirectory, text))
+        None => Note.at(&metadata.path, problem::like_a_data_directory()),
+    })
 }
 
 /// Names the directories that are formatted although they have foreign entries.
 pub(crate) fn kept(survey: &Survey) -> impl Iterator<Item = Finding> {
-    survey.directories.iter().filter_map(|one| {
-        let text = match one.kept? {
-            Kept::Entries => "has other entries, which stay as they are.",
-            Kept::MetadataLog => {
-                "has a metadata log, which stays as it is. It gets no features, voters or users."
-            }
+    survey.directories.iter().filter_map(|directory| {
+        let problem = match directory.kept? {
+            Kept::Entries => problem::entries_kept(),
+            Kept::MetadataLog => problem::log_kept(),
         };
-        Some(Note.of(Code::ForeignKept, format!("{} {text}", Shown(&one.path))))
+        Some(Note.at(&directory.path, problem))
     })
+}
+
+/// Names the directories that are left as they are, although their `meta.properties` is a symbolic
+/// link.
+pub(crate) fn linked(survey: &Survey) -> impl Iterator<Item = Finding> {
+    let all = survey.directories.iter();
+    let linked = all.filter(|directory| directory.has_linked_marker());
+    linked.map(|directory| Note.at(&directory.path, problem::marker_not_read()))
+}
+
+/// Judges a formatted directory inside another one. Only the configuration shows whether Kafka starts.
+pub(crate) fn nested(path: &str) -> Finding {
+    Note.at(path, problem::nested())
 }

@@ -14,6 +14,7 @@ use serde_json::Value;
 use crate::{CLUSTER, typed};
 
 pub(crate) const OURS: [Form; 2] = [Form::Native, Form::Sandboxed];
+pub(crate) const ASIDE: &str = "__cluster_metadata-0.aside-stray";
 const NO_PERMISSIONS: &str = "WASI shows neither permissions nor locks";
 
 /// The states whose verdict is not what the node did, because the disk does not show it.
@@ -314,7 +315,7 @@ fn names(context: &Context) {
     remedy(context, &json(context, &arguments));
     doctor(context, &arguments).assert_code(0);
     assert!(!context.dir().join("owned").exists());
-    let moved = fs::read_dir(context.path("-d 'two'.aside")).expect("it is there");
+    let moved = fs::read_dir(context.path(&format!("-d 'two'/{ASIDE}"))).expect("it is there");
     assert_eq!(moved.count(), names.len());
 }
 
@@ -441,11 +442,28 @@ fn documents(context: &Context) {
         for line in shown {
             let is_of_platform = context.form().is_foreign() && line.starts_with("Assumed");
             assert!(
-                printed.contains(line) || is_of_platform,
+                line.split('…').all(|part| printed.contains(part)) || is_of_platform,
                 "{line}\n{printed}"
             );
         }
     }
+}
+
+/// Calls a function while a process has locked `d1` and `d2` as Java does.
+pub(crate) fn while_running<T>(context: &Context, call: impl FnOnce() -> T) -> T {
+    let hold = "import fcntl,sys; all=[open(d+'/.lock','w') for d in ('d1','d2')]; \
+                [fcntl.lockf(f,fcntl.LOCK_EX) for f in all]; print(flush=True); sys.stdin.read()";
+    let mut node = Command::new("python3");
+    node.args(["-c", hold]).current_dir(context.dir());
+    let mut node = node
+        .stdin(Stdio::piped())
+        .stdout(Stdio::piped())
+        .spawn()
+        .expect("it starts");
+    std::io::Read::read_exact(node.stdout.as_mut().unwrap(), &mut [0]).expect("it has the lock");
+    let result = call();
+    node.wait().expect("it ends with its input");
+    result
 }
 
 fn running(context: &Context) {
@@ -455,19 +473,7 @@ fn running(context: &Context) {
         context.dir(),
     );
     assert_eq!(json(context, &["d1", "d2"])["verdict"], "degraded");
-    // Java's lock on a file is this one.
-    let hold = "import fcntl,sys; f=open('d1/.lock','w'); fcntl.lockf(f,fcntl.LOCK_EX); \
-                print(flush=True); sys.stdin.read()";
-    let mut node = Command::new("python3");
-    node.args(["-c", hold]).current_dir(context.dir());
-    let mut node = node
-        .stdin(Stdio::piped())
-        .stdout(Stdio::piped())
-        .spawn()
-        .expect("it starts");
-    std::io::Read::read_exact(node.stdout.as_mut().unwrap(), &mut [0]).expect("it has the lock");
-    let answer = json(context, &["d1", "d2"]);
-    node.wait().expect("it ends with its input");
+    let answer = while_running(context, || json(context, &["d1", "d2"]));
     let codes: Vec<&Value> = findings(&answer).iter().map(|one| &one["code"]).collect();
     assert_eq!(
         (codes, &answer["assumed"]["running"]),

@@ -223,7 +223,7 @@ fn lost_voter(context: &Context) {
             let run = info(context, &[name], &["--codes"]);
             run.assert_code(3).assert_stdout_contains(&format!(
                 ": meta.properties has {found}, but 00000000000000000000-0000000000.checkpoint has \
-                 {id} for voter 1: this node cannot vote [files-disagree]\n"
+                 {id} for voter 1: this node cannot vote [not-a-voter]\n"
             ));
             context
                 .run(&["dump", "--verify", &context.path(name)])

@@ -31,12 +31,7 @@ pub(crate) fn cases(suite: Suite) -> Suite {
         ("no_voters_of_kafka", KAFKA, "rm a/__*/*", "files-disagree"),
         ("lost_records", "", "rm a/*.bin", "files-disagree"),
         ("lost_users", KAFKA, "rm a/boot*", "files-disagree"),
-        (
-            "a_lost_vote",
-            "",
-            "sed -i /^dir/d a/meta*",
-            "files-disagree",
-        ),
+        ("a_lost_vote", "", "sed -i /^dir/d a/meta*", "not-a-voter"),
         (
             "a_lost_marker",
             "",

@@ -215,7 +215,7 @@ fn unfit(context: &Context) {
         let [_, _, follower] = roles(&disks(context, "three-leader-killed"));
         shell(&format!("cd {follower} && {change}"), context.dir());
         assert_no_steps(
-            &ask(context, &[follower, "n4"], 0).0,
+            &ask(context, &[follower, "n4"], 3).0,
             "may not load its log",
         );
     }

@@ -101,10 +101,14 @@ pub(crate) fn flags() {
     assert_eq!(told, documented);
 }
 
-/// Checks that docs/TROUBLESHOOTING.md has a row for each code, and no other
+/// Checks that docs/TROUBLESHOOTING.md is generated, and has a row for each code, and no other
 /// rows. Codes with the same remedy may share a row.
 pub(crate) fn codes() {
     let document = text(Path::new("docs/TROUBLESHOOTING.md"));
+    assert!(
+        document == krabka_format_core::troubleshooting(),
+        "run make troubleshooting"
+    );
     let rows = document.lines().filter_map(|line| line.strip_prefix("| `"));
     let explained: BTreeSet<&str> = rows
         .filter_map(|row| row.split("` | ").next())

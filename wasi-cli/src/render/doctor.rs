@@ -1,5 +1,6 @@
 //! The lines of `doctor`.
 
+use krabka_format_core::Code;
 use krabka_format_core::doctor::{Assumed, Entry, Examination};
 use krabka_format_core::shown::Shown;
 
@@ -12,7 +13,10 @@ const MOST_COMMANDS: usize = 20;
 /// Returns the verdict, the findings, and the limits of the verdict.
 pub(crate) fn examination(answer: &Examination) -> Vec<Line> {
     let mut lines = vec![Line::stdout(answer.verdict.name()), Line::stdout("")];
-    lines.extend(answer.findings.iter().flat_map(entry));
+    // No remedy may be read before the warning that the node runs.
+    let mut findings: Vec<&Entry> = answer.findings.iter().collect();
+    findings.sort_by_key(|finding| finding.code != Code::NodeRunning);
+    lines.extend(findings.into_iter().flat_map(entry));
     lines.extend(answer.assumed.iter().map(assumed).map(Line::stdout));
     lines.push(Line::stdout("Not read:"));
     let not_read = answer.not_read.iter();

@@ -58,6 +58,12 @@ pub(crate) fn description(answer: &Description) -> Vec<Line> {
     texts.push(String::new());
     let mut lines: Vec<Line> = texts.into_iter().map(Line::stdout).collect();
     lines.extend(answer.findings.iter().flat_map(entry));
+    lines.extend(answer.not_replayed.iter().map(|path| {
+        let path = Shown(path);
+        Line::stdout(format!(
+            "Not read: the topics and settings in the long log of {path}. doctor reads them."
+        ))
+    }));
     let missing = answer.nodes.iter().filter(|row| row.path.is_none()).count();
     let all = answer.voters.len();
     let count = format!(

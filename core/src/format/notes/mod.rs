@@ -23,7 +23,6 @@ use crate::{Code, Finding};
 
 mod cluster_id;
 mod differences;
-mod later_kafka;
 mod listed;
 mod lists;
 mod on_plan;

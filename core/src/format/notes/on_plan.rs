@@ -1,9 +1,8 @@
 //! The notes that need the survey and the plan.
 
-use alloc::format;
 use alloc::vec::Vec;
 
-use super::{Note, cluster_id, differences, later_kafka};
+use super::{Note, cluster_id, differences};
 use crate::Code;
 use crate::filesystem::{Filesystem, Readers};
 use crate::format::plan::Plan;
@@ -13,7 +12,6 @@ use crate::log_directories::Survey;
 use crate::node::{Depth, NodeFacts};
 use crate::rules::partitions::{self, NewLog};
 use crate::rules::{Consequence, Finding, bootstrap, placement};
-use crate::shown::Shown;
 
 /// Returns the notes on a plan for these directories, in the order in which they are
 /// printed. Reads files of a formatted metadata log directory.
@@ -33,9 +31,12 @@ pub fn notes_on_plan(request: &Request, survey: &Survey, plan: &Plan) -> Vec<Not
     }
     notes.extend(inside_log_directories(survey, plan));
     notes.extend(not_looked_at(plan));
-    notes.extend(markers_not_read(survey));
-    if plan.formats_metadata() {
-        notes.extend(later_kafka::on_levels(request));
+    notes.extend(placement::linked(survey).map(Note::Finding));
+    // A named release has refused the levels that it does not know.
+    let is_for_any_kafka =
+        request.layout == Layout::Kafka && request.feature_settings.kafka.is_none();
+    if plan.formats_metadata() && is_for_any_kafka {
+        notes.extend(bootstrap::later_levels(&request.features).map(Note::Finding));
     }
     notes.extend(placement::kept(survey).map(Note::Finding));
     notes.extend(differences::on_differences(request, &node));
@@ -50,13 +51,14 @@ pub fn notes_on_plan(request: &Request, survey: &Survey, plan: &Plan) -> Vec<Not
     };
     let new_log = plan.formats_metadata().then(|| new_log.with(&plan.seed));
     // The notes above have variants of their own for the placement, and know the request.
-    let is_new = |one: &Finding| {
-        one.consequence == Consequence::Harm && notes.iter().all(|note| note.code() != one.code)
+    let is_new = |finding: &Finding| {
+        finding.consequence() != Consequence::Note
+            && notes.iter().all(|note| note.code() != finding.code())
     };
     let placement = placement::judge(&node).filter(is_new);
     let files = node.directories.iter().take(1).flat_map(bootstrap::judge);
     let findings = files
-        .filter(|one| one.code != Code::TooLarge)
+        .filter(|finding| finding.code() != Code::TooLarge)
         .chain(placement);
     notes.extend(
         findings
@@ -102,20 +104,6 @@ fn directories_spelled_twice(survey: &Survey) -> impl Iterator<Item = Note> {
             first: directory.path.clone(),
             second: directory.second_spelling.clone()?,
         })
-    })
-}
-
-/// Returns a note for each directory that is left as it is, although its `meta.properties` is a
-/// symbolic link.
-fn markers_not_read(survey: &Survey) -> impl Iterator<Item = Note> {
-    let linked = survey.directories.iter();
-    let linked = linked.filter(|directory| directory.has_linked_marker());
-    linked.map(|directory| {
-        let text = format!(
-            "{} has a meta.properties that is a symbolic link, so its ids are not checked.",
-            Shown(&directory.path)
-        );
-        Note::Finding(Consequence::Note.of(Code::NotLookedAt, text))
     })
 }
 

@@ -1,376 +1,271 @@
 //! Whether the metadata logs of several nodes form one quorum, and can elect a leader.
+//!
+//! | file | job |
+//! |---|---|
+//! | this one | who the members and the voters are, and who can be elected |
+//! | `nodes` | each node by itself, by the rules of a start |
+//! | `logs` | the nodes against each other |
+//! | `brokers` | the registered brokers against the given disks |
+//! | `recovery` | the way back from a lost majority |
 
-pub(crate) mod brokers;
+mod brokers;
+mod logs;
+mod nodes;
 pub(crate) mod recovery;
 
 use alloc::collections::BTreeSet;
-use alloc::format;
 use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 use core::cmp::Reverse;
+use core::fmt;
 
-use super::Consequence::{Fails, Harm, Note, Unknown};
-use super::peers::REPLACE_VOTER;
-use super::{Finding, identity, shell};
-use crate::Code;
+use super::Consequence::{Fails, MayNotStart, Unknown};
+use super::{Finding, identity};
 use crate::ids::Uuid;
-use crate::layout::{Layout, METADATA_PARTITION};
-use crate::meta_properties::MetaProperties;
-use crate::node::{Parting, Replica, Replicas};
+use crate::image::Metadata;
+use crate::node::{QuorumState, Replica, Replicas};
 use crate::records::VoterRecord;
 use crate::shown::Shown;
 
-/// A node id and a directory id. In a static quorum, the directory id is zero.
-pub(crate) type Key = (i32, Uuid);
+/// The size up to which a log with its snapshot is replayed whole in any case, since that is quick.
+const SHORT_LOG_BYTES: u64 = 16 << 20;
 
-/// A given directory, and its place among them.
-pub(crate) type Given<'a> = (usize, &'a Replica);
+/// Kafka's `ReplicaKey`. In a static quorum, the directory id is zero.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct ReplicaKey {
+    pub(crate) node_id: i32,
+    pub(crate) directory_id: Uuid,
+}
+
+/// The node whose disk has the latest voters.
+#[derive(Clone, Copy)]
+pub(crate) struct Source<'a> {
+    pub(crate) replica: &'a Replica,
+    /// The file or the record.
+    pub(crate) place: &'static str,
+}
 
 /// The given nodes of one cluster.
 pub(crate) struct Quorum<'a> {
     replicas: &'a Replicas,
+    /// The findings on each given directory by itself.
+    own: Vec<Vec<Finding>>,
     /// The formatted directories of the cluster that most of them name, the most up to date first.
-    pub(crate) members: Vec<Given<'a>>,
-    pub(crate) voters: Vec<Key>,
-    /// The node that has the voters, and its file or record.
-    pub(crate) source: Option<(&'a Replica, &'static str)>,
-    /// The records of the voters, if the quorum is dynamic.
-    pub(crate) records: &'a [VoterRecord],
+    pub(crate) members: Vec<&'a Replica>,
+    pub(crate) voters: BTreeSet<ReplicaKey>,
+    pub(crate) source: Option<Source<'a>>,
 }
 
-pub(crate) fn cluster_id(replica: &Replica) -> Option<&str> {
-    replica
-        .facts
-        .properties()
-        .map(MetaProperties::cluster_id_text)
+/// A node in a message.
+struct Named<'a>(&'a Replica);
+
+impl fmt::Display for Named<'_> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{} (node {})", Shown(&self.0.path), self.0.node_id())
+    }
 }
 
-fn keys(voters: &[VoterRecord]) -> BTreeSet<Key> {
-    voters
-        .iter()
-        .map(|one| (one.voter_id, one.directory_id))
-        .collect()
-}
-
-fn named(replica: &Replica) -> String {
-    format!(
-        "{} (node {})",
-        Shown(&replica.facts.path),
-        replica.node_id()
-    )
-}
-
-fn is_same_cluster(one: &Replica, other: &Replica) -> bool {
-    let ids = cluster_id(one).zip(cluster_id(other));
-    let broker = one.facts.layout.unwrap_or(Layout::Kafka);
-    ids.is_some_and(|(one, other)| identity::is_same_cluster(broker, one, other))
-}
-
-impl<'a> Quorum<'a> {
-    pub(crate) fn of(replicas: &'a Replicas) -> Self {
-        let like = |one: &'a Replica| {
-            let all = replicas.all.iter().enumerate();
-            all.filter(move |(_, other)| is_same_cluster(one, other))
-        };
-        let most = replicas
-            .all
-            .iter()
-            .min_by_key(|one| Reverse(like(one).count()));
-        let mut members: Vec<Given<'a>> = most.into_iter().flat_map(like).collect();
-        members.sort_by_key(|(_, one)| Reverse(one.end));
-        let mut known = members.iter().filter_map(|(_, one)| {
-            let elected = one.election.as_ref().map(crate::node::QuorumState::voters);
-            let (ids, source) = match (elected.unwrap_or_default(), one.leaders.back()) {
-                _ if !one.voters().is_empty() => {
-                    return Some((keys(one.voters()), (*one, "the latest VotersRecord")));
-                }
-                (ids, _) if !ids.is_empty() => (ids, "quorum-state"),
-                (_, change) => (change?.to.1.clone(), "the latest LeaderChange record"),
-            };
-            Some((
-                ids.into_iter().map(|id| (id, Uuid::ZERO)).collect(),
-                (*one, source),
-            ))
-        });
-        let (voters, source): (Option<BTreeSet<Key>>, _) = known.next().unzip();
+impl ReplicaKey {
+    pub(crate) fn of(replica: &Replica) -> Self {
         Self {
-            replicas,
-            voters: voters.into_iter().flatten().collect(),
-            records: source.map_or(&[], |(one, _)| one.voters()),
-            source,
-            members,
+            node_id: replica.node_id(),
+            directory_id: replica.directory_id(),
         }
-    }
-
-    /// Returns the voter that a node is.
-    pub(crate) fn voter(&self, replica: &Replica) -> Option<Key> {
-        let is_it = |(id, directory): &Key| {
-            *id == replica.node_id() && [Uuid::ZERO, replica.directory_id()].contains(directory)
-        };
-        self.voters.iter().copied().find(is_it)
-    }
-
-    /// Lists the voters that have a disk among the members, each once, the most up to date first.
-    pub(crate) fn survivors(&self) -> Vec<Given<'a>> {
-        let mut seen = BTreeSet::new();
-        let is_new = |(_, one): &Given<'a>| self.voter(one).is_some_and(|key| seen.insert(key));
-        self.members.iter().copied().filter(is_new).collect()
-    }
-
-    /// Lists the voters that have no disk among the members.
-    pub(crate) fn missing(&self) -> Vec<Key> {
-        let is_given = |key: &Key| {
-            self.members
-                .iter()
-                .any(|(_, one)| self.voter(one) == Some(*key))
-        };
-        self.voters
-            .iter()
-            .copied()
-            .filter(|key| !is_given(key))
-            .collect()
-    }
-
-    pub(crate) const fn majority(&self) -> usize {
-        (self.voters.len() / 2).saturating_add(1)
-    }
-
-    /// Returns whether the given voters can elect one of themselves, unless something hides it. A
-    /// node that does not know itself as a voter can vote, but is no candidate.
-    pub(crate) fn can_elect(&self) -> Option<bool> {
-        let survivors = self.survivors();
-        let is_candidate = |one: &Replica| {
-            self.records.is_empty()
-                || keys(one.voters()).contains(&(one.node_id(), one.directory_id()))
-        };
-        let has_votes = |(_, candidate): &Given<'a>| {
-            let votes = survivors.iter().filter(|(_, one)| one.end <= candidate.end);
-            is_candidate(candidate) && votes.count() >= self.majority()
-        };
-        let is_hidden = |one: &Replica| {
-            let is_unread =
-                identity::state(&one.facts).is_some_and(|one| one.consequence == Unknown);
-            is_unread || one.fault.is_some() || matches!(one.damage, Some((_, true)))
-        };
-        let is_known = !self.voters.is_empty() && !self.replicas.all.iter().any(is_hidden);
-        is_known.then(|| survivors.iter().any(has_votes))
-    }
-
-    fn parting(&self, one: usize, other: usize) -> Option<Parting> {
-        self.replicas
-            .partings
-            .get(&(one.min(other), one.max(other)))
-            .copied()
-    }
-
-    /// Returns the first offset of a log that another log is seen not to have.
-    pub(crate) fn beyond(&self, (at, one): Given<'_>, (other_at, other): Given<'_>) -> Option<i64> {
-        let parted = self.parting(at, other_at).map(|parting| parting.offset);
-        parted.or((one.end.1 > other.end.1).then_some(other.end.1))
-    }
-
-    pub(crate) fn judge(&self) -> Vec<Finding> {
-        let mut findings: Vec<Finding> = self.replicas.all.iter().filter_map(alone).collect();
-        let Some(&(best_at, best)) = self.members.first() else {
-            return findings;
-        };
-        for one in &self.replicas.all {
-            if let Some((id, expected)) = cluster_id(one)
-                .zip(cluster_id(best))
-                .filter(|_| !is_same_cluster(best, one))
-            {
-                let (id, expected) = (Shown(id), Shown(expected));
-                let text = format!(
-                    "{} has cluster id {id}, but {} has {expected}",
-                    named(one),
-                    named(best)
-                );
-                findings.push(about(Fails.of(Code::ClusterIdMismatch, text), one).remedy(KEEP));
-            }
-        }
-        for (place, &(at, one)) in self.members.iter().enumerate() {
-            let mut earlier = self.members.iter().take(place);
-            let pair = earlier.find_map(|other| self.pair((at, one), *other));
-            let beyond = self.beyond((at, one), (best_at, best));
-            let tail = beyond.map(|offset| tail(one, best, offset));
-            let found = match pair {
-                Some(finding) => [Some(finding.remedy(KEEP)), None],
-                None => [self.other_directory(one), tail],
-            };
-            findings.extend(
-                found
-                    .into_iter()
-                    .flatten()
-                    .map(|finding| about(finding, one)),
-            );
-        }
-        findings.extend(self.empty_majority(best));
-        findings.extend(self.observer_ahead());
-        findings
-    }
-
-    /// Returns the reason why two nodes of one cluster cannot be in one quorum.
-    fn pair(&self, (at, one): Given<'_>, (other_at, other): Given<'_>) -> Option<Finding> {
-        let (id, both) = (
-            one.directory_id(),
-            format!("{} and {}", named(other), named(one)),
-        );
-        let (voters, others) = (keys(one.voters()), keys(other.voters()));
-        let differ = |one: &[VoterRecord], other: &[VoterRecord]| {
-            (!one.is_empty() && !other.is_empty()).then(|| keys(one) != keys(other))
-        };
-        let founded = differ(&one.founders, &other.founders);
-        let (code, text) = if id == other.directory_id() && id != Uuid::ZERO {
-            let text = format!("have the same directory id {id}: one is a copy of the other");
-            (Code::DuplicateDirectoryId, text)
-        } else if founded == Some(true) {
-            let text = "began with different voters: they were founded separately, as by two runs with --standalone";
-            (Code::FoundedSeparately, text.into())
-        } else if founded.is_none()
-            && differ(one.voters(), other.voters()).is_some()
-            && voters.is_disjoint(&others)
-        {
-            let text = "have no voter in common: they were founded separately, or one is older than every present voter";
-            (Code::FoundedSeparately, text.into())
-        } else if let Some((offset, epoch)) =
-            self.parting(at, other_at).and_then(|one| one.conflict)
-        {
-            let text = format!(
-                "have different records at offset {offset} in epoch {epoch}. Raft does not notice that, so their metadata stays different"
-            );
-            (Code::LogsConflict, text)
-        } else if one.node_id() == other.node_id()
-            && self.voter(one).is_some() == self.voter(other).is_some()
-        {
-            (
-                Code::NodeIdRepeated,
-                "have the same node id. Give one metadata log directory for each node".into(),
-            )
-        } else {
-            return None;
-        };
-        Some(Fails.of(code, format!("{both} {text}")))
-    }
-
-    fn other_directory(&self, one: &Replica) -> Option<Finding> {
-        let (_, voter) = self
-            .voters
-            .iter()
-            .find(|(id, _)| *id == one.node_id() && self.voter(one).is_none())?;
-        let text = format!(
-            "{} has directory id {}, but the voter set has {voter}. The node does not vote",
-            named(one),
-            one.directory_id()
-        );
-        Some(Harm.of(Code::NotAVoter, text).remedy(format!(
-            "If this is the voter's own disk, and only meta.properties was written anew, set \
-             directory.id in that file to the id of the voter set. {REPLACE_VOTER}"
-        )))
-    }
-
-    /// Looks for voters without records that can elect one of themselves.
-    fn empty_majority(&self, best: &Replica) -> Option<Finding> {
-        let mut empty = self.survivors();
-        empty.retain(|(_, one)| one.end.1 == 0);
-        let is_candidate =
-            |(_, one): &Given<'_>| self.records.is_empty() || !one.voters().is_empty();
-        let holds =
-            best.end.1 > 0 && empty.len() >= self.majority() && empty.iter().any(is_candidate);
-        let text = format!(
-            "voters {} have no records, and are a majority. They can elect one of themselves, which \
-             erases or contradicts the log of {}",
-            listed(empty.iter().map(|(_, one)| one.node_id())),
-            named(best)
-        );
-        let remedy = "Do not start them, and keep all directories.";
-        holds.then(|| about(Fails.of(Code::EmptyMajority, text), best).remedy(remedy))
-    }
-
-    fn observer_ahead(&self) -> Option<Finding> {
-        let (observer, voter) = (*self.members.first()?, *self.survivors().first()?);
-        let offset = self
-            .beyond(observer, voter)
-            .filter(|_| observer.1.end > voter.1.end)?;
-        let text = format!(
-            "the observer {} is ahead of {}, the best voter that was given. No given voter has its \
-             records from offset {offset} on. The disks do not show whether all of them were committed",
-            named(observer.1),
-            named(voter.1)
-        );
-        let log = shell::path(&crate::filesystem::join(
-            &observer.1.facts.path,
-            METADATA_PARTITION,
-        ));
-        let finding = Note
-            .of(Code::ObserverAhead, text)
-            .remedy("Look at the records before a leader cuts them.");
-        Some(
-            about(finding, observer.1).command(format!("krabka-format dump --from {offset} {log}")),
-        )
     }
 }
 
-const KEEP: &str =
-    "Check the mounts, and keep both directories. Start only the nodes that belong to the cluster.";
-
-/// Judges the records from `offset` on, which the most up-to-date log lacks.
-///
-/// Raft never elects a leader without the committed records. But voters that have lost their logs,
-/// or never had them, do not know that: the most up-to-date log is then that of another cluster.
-fn tail(replica: &Replica, best: &Replica, offset: i64) -> Finding {
-    let (holder, leader) = (named(replica), named(best));
-    if offset >= replica.committed_to() {
-        let text = format!(
-            "{holder} has a tail from offset {offset} on, and nothing shows that it was committed. A \
-             leader with the log of {leader} cuts it"
-        );
-        return Note.of(Code::UncommittedTail, text);
-    }
-    let (code, cause) = match offset {
-        0 => (Code::FoundedSeparately, "founded another cluster"),
-        _ => (Code::LogsConflict, "elected a leader"),
+fn keys(voters: &[VoterRecord]) -> BTreeSet<ReplicaKey> {
+    let key = |voter: &VoterRecord| ReplicaKey {
+        node_id: voter.voter_id,
+        directory_id: voter.directory_id,
     };
-    let text = format!(
-        "{holder} has committed records from offset {offset} on, which {leader} lacks: voters without \
-         them have {cause}. If these nodes meet, those records and their topics are lost"
-    );
-    let remedy = "Do not start these nodes together, and keep all their directories.";
-    Fails.of(code, text).remedy(remedy)
+    voters.iter().map(key).collect()
 }
 
-fn about(finding: Finding, replica: &Replica) -> Finding {
-    finding.file(&replica.facts.path)
+/// Returns the voters of a dynamic quorum, as far as this node knows.
+fn recorded_voters(replica: &Replica) -> BTreeSet<ReplicaKey> {
+    keys(replica.history().voters())
+}
+
+/// Returns the latest voters that a node knows. Only the configuration has those of a static quorum,
+/// but each election leaves a copy.
+fn known_voters(replica: &Replica) -> Option<(BTreeSet<ReplicaKey>, Source<'_>)> {
+    let of_static = |ids: &[i32]| {
+        let directory_id = Uuid::ZERO;
+        ids.iter()
+            .map(|&node_id| ReplicaKey {
+                node_id,
+                directory_id,
+            })
+            .collect()
+    };
+    let elected = replica
+        .election()
+        .map(QuorumState::voters)
+        .unwrap_or_default();
+    let places = [
+        (recorded_voters(replica), "the latest VotersRecord"),
+        (of_static(&elected), "quorum-state"),
+        (
+            of_static(replica.history().electors()),
+            "the latest LeaderChange record",
+        ),
+    ];
+    let (voters, place) = places.into_iter().find(|(voters, _)| !voters.is_empty())?;
+    Some((voters, Source { replica, place }))
+}
+
+fn is_same_cluster(replica: &Replica, other: &Replica) -> bool {
+    let ids = replica.cluster_id().zip(other.cluster_id());
+    ids.is_some_and(|(id, other)| identity::is_same_cluster(replica.node.facts.broker, id, other))
 }
 
 fn listed(ids: impl Iterator<Item = i32>) -> String {
     ids.map(|id| id.to_string()).collect::<Vec<_>>().join(", ")
 }
 
-/// Judges what one directory shows by itself.
-fn alone(one: &Replica) -> Option<Finding> {
-    let ask = "krabka-format doctor says more about this node.";
-    let finding = if let Some(finding) = identity::state(&one.facts) {
-        finding
-    } else if let Some(error) = &one.fault {
-        Unknown.of(error.fault.code(), error.to_string())
-    } else if one.is_running {
-        Note.of(
-            Code::NodeRunning,
-            format!("{} is running, so its row is out of date", named(one)),
-        )
-    } else {
-        let (path, is_serious) = one.damage.as_ref()?;
-        let (path, end) = (Shown(path), one.end.1);
-        if *is_serious {
-            let text = format!(
-                "{path} is damaged, unreadable or incomplete. The row counts up to offset {end}"
-            );
-            Harm.of(Code::DamagedFiles, text).remedy(ask)
-        } else {
-            let text =
-                format!("{path} has no whole batch at offset {end}. Kafka cuts the log there");
-            Note.of(Code::MetadataLogCut, text).remedy(ask)
+impl<'a> Quorum<'a> {
+    pub(crate) fn of(replicas: &'a Replicas) -> Self {
+        let like = |replica: &'a Replica| {
+            replicas
+                .all
+                .iter()
+                .filter(move |other| is_same_cluster(replica, other))
+        };
+        let most = replicas
+            .all
+            .iter()
+            .min_by_key(|replica| Reverse(like(replica).count()));
+        let mut members: Vec<&Replica> = most.into_iter().flat_map(like).collect();
+        members.sort_by_key(|member| Reverse(member.end()));
+        let (voters, source) = members
+            .iter()
+            .find_map(|member| known_voters(member))
+            .unzip();
+        Self {
+            replicas,
+            own: replicas.all.iter().map(nodes::judge).collect(),
+            members,
+            voters: voters.unwrap_or_default(),
+            source,
         }
-    };
-    Some(about(finding, one))
+    }
+
+    /// Lists the nodes whose records are all to be replayed, and not only those about nodes.
+    pub(crate) fn needs_replay(&self) -> BTreeSet<usize> {
+        // What a flaw means depends on the records after it.
+        let is_worth_it = |replica: &&Replica| {
+            let log = replica.node.log.as_ref();
+            log.is_some_and(|log| log.records.bytes <= SHORT_LOG_BYTES)
+                || nodes::flawed_file(replica).is_some()
+        };
+        let mut needed: Vec<&Replica> = self.replicas.all.iter().filter(is_worth_it).collect();
+        // A recovery relies on the logs of the survivors.
+        if self.can_elect() == Some(false) {
+            needed.extend(self.survivors());
+        }
+        // The advice for a lost broker depends on the replicas in sync.
+        if !brokers::without_disk(self).is_empty() {
+            needed.extend(self.best());
+        }
+        needed.into_iter().map(|replica| replica.number).collect()
+    }
+
+    /// Returns the node with the most up-to-date log.
+    pub(crate) fn best(&self) -> Option<&'a Replica> {
+        self.members.first().copied()
+    }
+
+    fn metadata(&self) -> Option<&'a Metadata> {
+        Some(&self.best()?.node.log.as_ref()?.image()?.metadata)
+    }
+
+    /// Returns the records of the voters, if the quorum is dynamic.
+    pub(crate) fn records(&self) -> &'a [VoterRecord] {
+        self.source
+            .map_or(&[], |source| source.replica.history().voters())
+    }
+
+    fn findings_on(&self, replica: &Replica) -> &[Finding] {
+        self.own.get(replica.number).map_or(&[], Vec::as_slice)
+    }
+
+    pub(crate) fn has_member(&self, replica: &Replica) -> bool {
+        self.members
+            .iter()
+            .any(|member| member.number == replica.number)
+    }
+
+    /// Returns the voter that a node is.
+    pub(crate) fn voter(&self, replica: &Replica) -> Option<ReplicaKey> {
+        self.voters.iter().copied().find(|voter| {
+            voter.node_id == replica.node_id()
+                && [Uuid::ZERO, replica.directory_id()].contains(&voter.directory_id)
+        })
+    }
+
+    /// Lists the voters that have a disk among the members, each once, the most up to date first.
+    pub(crate) fn survivors(&self) -> Vec<&'a Replica> {
+        let mut seen = BTreeSet::new();
+        let is_new = |member: &&Replica| self.voter(member).is_some_and(|key| seen.insert(key));
+        self.members.iter().copied().filter(is_new).collect()
+    }
+
+    /// Lists the voters that have no disk among the members.
+    pub(crate) fn missing(&self) -> impl Iterator<Item = ReplicaKey> {
+        let is_given = |key: &ReplicaKey| {
+            self.members
+                .iter()
+                .any(|member| self.voter(member) == Some(*key))
+        };
+        self.voters
+            .iter()
+            .copied()
+            .filter(move |key| !is_given(key))
+    }
+
+    fn majority(&self) -> usize {
+        (self.voters.len() / 2).saturating_add(1)
+    }
+
+    /// Returns whether the given voters can elect one of themselves, unless something hides it
+    /// (`KafkaRaftClient.handleVoteRequest`). A node that does not start does not vote. One that does
+    /// not know itself as a voter can vote, but is no candidate.
+    pub(crate) fn can_elect(&self) -> Option<bool> {
+        let has = |replica: &Replica, consequence| {
+            let mut findings = self.findings_on(replica).iter();
+            findings.any(|finding| finding.consequence() == consequence)
+        };
+        let mut voting = self.survivors();
+        voting.retain(|survivor| !has(survivor, Fails));
+        let has_votes = |candidate: &&Replica| {
+            let stands = self.records().is_empty()
+                || recorded_voters(candidate).contains(&ReplicaKey::of(candidate));
+            let votes = voting.iter().filter(|voter| voter.end() <= candidate.end());
+            stands && votes.count() >= self.majority()
+        };
+        let is_hidden = |replica: &Replica| {
+            has(replica, Unknown)
+                || has(replica, MayNotStart)
+                || nodes::flawed_file(replica).is_some()
+        };
+        let is_known = !self.voters.is_empty() && !self.replicas.all.iter().any(is_hidden);
+        is_known.then(|| voting.iter().any(has_votes))
+    }
+
+    /// Returns the first offset of a log that another log is seen not to have.
+    pub(crate) fn beyond(&self, replica: &Replica, other: &Replica) -> Option<i64> {
+        let parted = self
+            .replicas
+            .parting(replica, other)
+            .map(|parting| parting.offset);
+        parted.or(Some(other.end().offset).filter(|end| replica.end().offset > *end))
+    }
+
+    pub(crate) fn judge(&self) -> Vec<Finding> {
+        let mut findings = self.own.concat();
+        findings.extend(logs::judge(self));
+        findings.extend(brokers::judge(self));
+        findings
+    }
 }

@@ -5,179 +5,295 @@
 //!
 //! The steps bring back the metadata alone. So there are none if a broker has lost its disk.
 
-use alloc::format;
-use alloc::string::String;
+use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 
-use super::{Given, Key, Quorum, cluster_id, keys, listed, named};
+use super::{Named, Quorum, ReplicaKey, brokers, keys, listed, nodes, recorded_voters};
 use crate::Code;
-use crate::filesystem::join;
 use crate::ids::{GivenClusterId, Uuid};
-use crate::image::Metadata;
-use crate::layout::{Layout, METADATA_PARTITION, QUORUM_STATE};
+use crate::layout::{METADATA_PARTITION, QUORUM_STATE};
 use crate::node::Replica;
-use crate::rules::{Consequence, Finding, shell};
+use crate::remedy::{Premise, Remedy, Root, Target, peers};
+use crate::rules::Consequence::Note;
+use crate::rules::Finding;
 
-/// A step: what to do, the nodes that it is about, and the command.
-pub(crate) type Step = (String, Vec<i32>, Option<String>);
-
-/// What a replay of the logs shows.
-pub(crate) struct Replayed<'a> {
-    /// The metadata of the most up-to-date log, if it was replayed to its end.
-    pub(crate) metadata: Option<&'a Metadata>,
-    /// The first surviving voter whose log would not load as it is, and the reason.
-    pub(crate) unfit: Option<String>,
+/// A step of the recovery.
+pub(crate) struct Step {
+    pub(crate) remedy: Remedy,
+    /// The nodes on which its command runs, or else those to start.
+    pub(crate) nodes: Vec<i32>,
+    pub(crate) premise: Option<Premise>,
 }
 
-/// Returns the steps, or the reason why no order is safe.
-pub(crate) fn plan(
-    quorum: &Quorum<'_>,
-    findings: &[Finding],
-    replayed: &Replayed<'_>,
-) -> Result<Vec<Step>, String> {
-    let survivors = quorum.survivors();
-    let best = survivors.first().filter(|(_, one)| one.end.1 > 0);
-    let best = *best.ok_or("No voter with records was given.")?;
-    refuse(quorum, best, &survivors, findings)?;
-    refuse_for_brokers(quorum, best, replayed)?;
-    let [first, later, anew] = waves(quorum, best.1, &survivors)?;
-    let mut steps: Vec<Step> = Vec::new();
-    for (_, one) in quorum.members.iter().filter(|(_, one)| one.end.1 > 0) {
-        let text = format!("Stop node {}, and copy its metadata log.", one.node_id());
-        let command = shell::finished(shell::copy_aside(&one.facts.path, METADATA_PARTITION));
-        steps.push((text, [one.node_id()].into(), command));
+/// The reason why no order is safe.
+#[derive(Debug, thiserror::Error)]
+pub(crate) enum Unsafe {
+    #[error("No voter with records was given.")]
+    NoSurvivor,
+    #[error("A survivor may not load its log: {0}.")]
+    Unfit(String),
+    #[error("Settle the findings above first.")]
+    Findings,
+    #[error("The order is proved only for Apache Kafka, and the survivor has krabka's layout.")]
+    Krabka,
+    #[error("The log has too many voter sets to compare.")]
+    TooManyVoterSets,
+    #[error("{0} is running. Stop it, and ask again.")]
+    Running(String),
+    #[error(
+        "{0} has a voter's node id, and more records than the survivor. Check its directory id first."
+    )]
+    PerhapsAVoter(String),
+    #[error(
+        "{0} knows a later epoch than the survivors. A new leader could use that epoch again, for \
+             other records."
+    )]
+    LaterEpoch(String),
+    #[error("{0} has records that no survivor has.")]
+    Ahead(String),
+    #[error("{0} has later voters than the survivor.")]
+    LaterVoters(String),
+    #[error("{0} knows a leader of whose epoch it has no record.")]
+    LeaderWithoutRecord(String),
+    #[error("The log of {0} cannot be replayed.")]
+    NotReplayed(String),
+    #[error(
+        "These lost voters are brokers too: {0}. If one comes back empty, it can become a leader, \
+             and the survivors then drop their records. Keep every disk as it is."
+    )]
+    LostBrokers(String),
+    #[error(
+        "These brokers may have records that no survivor has, or may have lost their own: {0}. \
+             Their metadata logs are not among the given ones."
+    )]
+    UnseenBrokers(String),
+    #[error(
+        "The lost voters that a majority needs were once a majority by themselves. With a part of \
+             the log, they could elect one of themselves, and erase the survivor."
+    )]
+    FormerMajority,
+    #[error("krabka-format cannot write this cluster id to a new node as it is spelled.")]
+    ClusterId,
+}
+
+/// The lost voters, in the order of their starts.
+#[derive(Default)]
+struct Waves {
+    /// Those that start with the survivors.
+    first: Vec<ReplicaKey>,
+    /// Those that follow one by one.
+    later: Vec<ReplicaKey>,
+    /// Those that need a new directory id.
+    anew: Vec<ReplicaKey>,
+}
+
+impl Step {
+    fn starting(nodes: impl Into<Vec<i32>>, remedy: Remedy) -> Self {
+        Self {
+            remedy,
+            nodes: nodes.into(),
+            premise: None,
+        }
     }
-    for (_, one) in survivors.iter().filter(|(_, one)| one.knows_leader()) {
-        steps.push(forget_leader(one)?);
+
+    /// The command checks that `$DIR` is this node's, since the given directory may be a copy.
+    fn on(replica: &Replica, remedy: Remedy) -> Self {
+        Self {
+            remedy,
+            nodes: [replica.node_id()].into(),
+            premise: nodes::start(replica).premise(Root::Variable),
+        }
     }
-    let all = first
+}
+
+/// Returns the given voter with the most up-to-date log, if it has records.
+pub(crate) fn survivor<'a>(quorum: &Quorum<'a>) -> Option<&'a Replica> {
+    let best = quorum.survivors().first().copied();
+    best.filter(|best| best.end().offset > 0)
+}
+
+pub(crate) fn plan(quorum: &Quorum<'_>, findings: &[Finding]) -> Result<Vec<Step>, Unsafe> {
+    let best = survivor(quorum).ok_or(Unsafe::NoSurvivor)?;
+    refuse_for_findings(quorum, findings)?;
+    refuse_for_members(quorum, best)?;
+    refuse_for_brokers(quorum, best)?;
+    let Waves { first, later, anew } = waves(quorum, best)?;
+    let mut steps = Vec::new();
+    for member in quorum
+        .members
         .iter()
-        .chain(&later)
-        .copied()
-        .chain(anew.iter().map(|(id, _)| (*id, Uuid::ZERO)));
-    for (id, directory) in all {
-        let text = format!(
-            "On node {id}, set DIR to its new, empty metadata log directory, and format it."
-        );
-        steps.push((
-            text,
-            [id].into(),
-            Some(format_command(quorum, best.1, (id, directory))?),
+        .filter(|member| member.end().offset > 0)
+    {
+        let log = Target::new(&member.path, METADATA_PARTITION);
+        steps.push(Step::on(
+            member,
+            peers::save_the_survivor(member.node_id(), log),
+        ));
+        if quorum.voter(member).is_some() {
+            steps.extend(forget_leader(member));
+        }
+    }
+    for voter in first.iter().chain(&later) {
+        steps.push(format(quorum, best, voter.node_id, voter.directory_id)?);
+    }
+    for voter in &anew {
+        steps.push(format(quorum, best, voter.node_id, Uuid::ZERO)?);
+    }
+    let kept = quorum.survivors().into_iter().map(Replica::node_id);
+    let majority: Vec<i32> = kept
+        .chain(first.iter().map(|voter| voter.node_id))
+        .collect();
+    let remedy = peers::start_a_majority(&listed(majority.iter().copied()));
+    steps.push(Step::starting(majority, remedy));
+    for ReplicaKey { node_id, .. } in later {
+        steps.push(Step::starting([node_id], peers::start_the_next(node_id)));
+    }
+    for ReplicaKey {
+        node_id,
+        directory_id,
+    } in anew
+    {
+        steps.push(Step::starting(
+            [node_id],
+            peers::start_and_replace(node_id, directory_id),
         ));
     }
-    let kept = survivors.iter().map(|(_, one)| one.node_id());
-    let ids: Vec<i32> = kept.chain(first.iter().map(|(id, _)| *id)).collect();
-    let wait = "Wait until kafka-metadata-quorum describe --replication shows";
-    let text = format!(
-        "Start only nodes {}. {wait} a leader, and Lag 0 for them.",
-        listed(ids.iter().copied())
-    );
-    steps.push((text, ids, None));
-    for (id, _) in later {
-        steps.push((
-            format!("Start node {id}. {wait} Lag 0 for it."),
-            [id].into(),
-            None,
-        ));
-    }
-    for (id, directory) in anew {
-        let text = format!(
-            "Start node {id}. It was once the only voter, so its former directory id is not safe. Replace \
-             that with kafka-metadata-quorum: remove-controller -i {id} -d={directory}, then add-controller."
-        );
-        steps.push((text, [id].into(), None));
-    }
-    steps.push(("Start the brokers.".into(), Vec::new(), None));
+    steps.push(Step::starting([], peers::start_the_brokers()));
     Ok(steps)
+}
+
+fn knows_leader(replica: &Replica) -> bool {
+    replica
+        .election()
+        .is_some_and(|election| election.leader_id >= 0)
 }
 
 /// An empty node stops if it hears that it is the leader, or that a leader resigns. Without the file,
 /// the survivor begins in the epoch of its last record, in which no shorter log can get its vote.
-fn forget_leader(survivor: &Replica) -> Result<Step, String> {
-    if survivor.known_epoch() > survivor.end.0 {
-        return Err(format!(
-            "{} knows a leader of whose epoch it has no record.",
-            named(survivor)
-        ));
-    }
-    let id = survivor.node_id();
-    let text = format!(
-        "On node {id}, move quorum-state away. An empty node can stop on hearing of the last leader."
-    );
-    let command = shell::move_aside(
-        &survivor.facts.path,
-        &join(METADATA_PARTITION, QUORUM_STATE),
-    );
-    Ok((text, [id].into(), shell::finished(command)))
+fn forget_leader(survivor: &Replica) -> Option<Step> {
+    let file = Target::new(&survivor.path, METADATA_PARTITION).file(QUORUM_STATE);
+    let step = || Step::on(survivor, peers::forget_the_leader(survivor.node_id(), file));
+    knows_leader(survivor).then(step)
 }
 
-/// Sorts the lost voters: those that start with the survivors, those that follow one by one, and
-/// those that need a new directory id.
-fn waves(
+fn format(
     quorum: &Quorum<'_>,
-    best: &Replica,
-    survivors: &[Given<'_>],
-) -> Result<[Vec<Key>; 3], &'static str> {
-    let behind = survivors.iter().filter(|(_, one)| one.end < best.end);
-    let behind: Vec<Key> = behind.filter_map(|(_, one)| quorum.voter(one)).collect();
+    survivor: &Replica,
+    node_id: i32,
+    directory_id: Uuid,
+) -> Result<Step, Unsafe> {
+    let cluster_id = survivor.cluster_id().unwrap_or_default();
+    if !GivenClusterId::parse_for_kafka(cluster_id)
+        .is_ok_and(|given| given.kafka_text() == cluster_id)
+    {
+        return Err(Unsafe::ClusterId);
+    }
+    let is_dynamic = !quorum.records().is_empty();
+    Ok(Step {
+        nodes: [node_id].into(),
+        ..Step::on(
+            survivor,
+            peers::format_the_voter(node_id, is_dynamic.then_some(directory_id)),
+        )
+    })
+}
+
+fn waves(quorum: &Quorum<'_>, best: &Replica) -> Result<Waves, Unsafe> {
+    let survivors = quorum.survivors();
+    let behind = survivors
+        .iter()
+        .filter(|survivor| survivor.end() < best.end());
+    let behind: Vec<ReplicaKey> = behind
+        .filter_map(|survivor| quorum.voter(survivor))
+        .collect();
     let needed = quorum.majority().saturating_sub(survivors.len());
-    let [mut first, mut later, mut anew] = [Vec::new(), Vec::new(), Vec::new()];
-    for key in quorum.missing() {
-        if were_majority(best, &[key]) {
-            anew.push(key);
-        } else if first.len() < needed
-            && !were_majority(best, &[&behind, &first, &[key][..]].concat())
-        {
-            first.push(key);
+    let mut waves = Waves::default();
+    for voter in quorum.missing() {
+        let without_the_log = [&behind, &waves.first, &[voter][..]].concat();
+        if were_majority(best, &[voter]) {
+            waves.anew.push(voter);
+        } else if waves.first.len() < needed && !were_majority(best, &without_the_log) {
+            waves.first.push(voter);
         } else {
-            later.push(key);
+            waves.later.push(voter);
         }
     }
-    (first.len() == needed).then_some([first, later, anew]).ok_or(
-        "The lost voters that a majority needs were once a majority by themselves. With a part of \
-         the log, they could elect one of themselves, and erase the survivor.",
-    )
+    (waves.first.len() == needed)
+        .then_some(waves)
+        .ok_or(Unsafe::FormerMajority)
 }
 
-fn refuse(
-    quorum: &Quorum<'_>,
-    best: Given<'_>,
-    survivors: &[Given<'_>],
-    findings: &[Finding],
-) -> Result<(), String> {
+/// Returns whether nodes are a majority of some voter set in the survivor's log or snapshot.
+fn were_majority(survivor: &Replica, nodes: &[ReplicaKey]) -> bool {
+    let history = survivor.history();
+    let sets = history.voter_sets.iter().map(|change| &change.to);
+    sets.chain([&history.snapshot_voters])
+        .map(|set| keys(set))
+        .any(|set| nodes.iter().filter(|key| set.contains(key)).count() > set.len() / 2)
+}
+
+fn refuse_for_findings(quorum: &Quorum<'_>, findings: &[Finding]) -> Result<(), Unsafe> {
+    // These notes count on a leader that has the whole log. The survivor is to be that leader.
+    let is_unfit = |finding: &&Finding| {
+        finding.consequence() != Note
+            || matches!(
+                finding.code(),
+                Code::SegmentsOverlap | Code::SnapshotDamaged
+            )
+    };
+    let survivors = quorum.survivors();
+    let mut of_survivors = survivors
+        .iter()
+        .flat_map(|survivor| quorum.findings_on(survivor));
+    if let Some(finding) = of_survivors.find(is_unfit) {
+        return Err(Unsafe::Unfit(
+            finding.message().trim_end_matches('.').into(),
+        ));
+    }
     let is_grave =
-        |one: &Finding| one.consequence != Consequence::Note && one.code != Code::NotAVoter;
+        |finding: &Finding| finding.consequence() != Note && finding.code() != Code::NotAVoter;
     if findings.iter().any(is_grave) {
-        return Err("Settle the findings above first.".into());
+        return Err(Unsafe::Findings);
     }
-    if best.1.facts.layout == Some(Layout::Krabka) {
-        return Err(
-            "The order is proved only for Apache Kafka, and the survivor has krabka's layout."
-                .into(),
-        );
+    Ok(())
+}
+
+fn refuse_for_members(quorum: &Quorum<'_>, best: &Replica) -> Result<(), Unsafe> {
+    if best.is_krabka() {
+        return Err(Unsafe::Krabka);
     }
-    if best.1.has_more_voter_sets {
-        return Err("The log has too many voter sets to compare.".into());
+    if best.history().has_more_voter_sets {
+        return Err(Unsafe::TooManyVoterSets);
     }
-    let epoch = survivors.iter().map(|(_, one)| one.known_epoch()).max();
-    for &(at, one) in &quorum.members {
-        let beyond = quorum.beyond((at, one), best);
-        let has_voters_id = quorum.voters.iter().any(|(id, _)| *id == one.node_id());
-        let why = if one.is_running {
-            "is running. Stop it, and ask again"
-        } else if has_voters_id && quorum.voter(one).is_none() && one.end > best.1.end {
-            "has a voter's node id, and more records than the survivor. Check its directory id first"
-        } else if Some(one.known_epoch()) > epoch {
-            "knows a later epoch than the survivors. A new leader could use that epoch again, for other records"
-        } else if beyond.is_some() && one.end > best.1.end {
+    let epoch = quorum
+        .survivors()
+        .into_iter()
+        .map(Replica::known_epoch)
+        .max();
+    for member in &quorum.members {
+        let is_voter = quorum.voter(member).is_some();
+        let has_voters_id = quorum
+            .voters
+            .iter()
+            .any(|voter| voter.node_id == member.node_id());
+        let is_ahead = member.end() > best.end();
+        let why = if member.node.is_running() {
+            Unsafe::Running
+        } else if has_voters_id && !is_voter && is_ahead {
+            Unsafe::PerhapsAVoter
+        } else if Some(member.known_epoch()) > epoch {
+            Unsafe::LaterEpoch
+        } else if is_ahead && quorum.beyond(member, best).is_some() {
             // A broker on a shorter log dies, and renames the partitions of later topics to -stray.
-            "has records that no survivor has"
-        } else if one.end >= best.1.end && keys(one.voters()) != keys(best.1.voters()) {
-            "has later voters than the survivor"
+            Unsafe::Ahead
+        } else if member.end() >= best.end() && recorded_voters(member) != recorded_voters(best) {
+            Unsafe::LaterVoters
+        } else if is_voter && knows_leader(member) && member.known_epoch() > member.end().epoch {
+            Unsafe::LeaderWithoutRecord
         } else {
             continue;
         };
-        return Err(format!("{} {why}.", named(one)));
+        return Err(why(Named(member).to_string()));
     }
     Ok(())
 }
@@ -187,66 +303,20 @@ fn refuse(
 /// A broker that comes back empty is still in the ISR. After a cold start, the controller makes the
 /// broker that it fences last the leader (`ReplicationControlManager.maybeFenceOneStaleBroker`), and
 /// the sound replicas then drop their records.
-fn refuse_for_brokers(
-    quorum: &Quorum<'_>,
-    (_, survivor): Given<'_>,
-    replayed: &Replayed<'_>,
-) -> Result<(), String> {
-    if let Some(why) = &replayed.unfit {
-        return Err(format!("A survivor may not load its log: {why}."));
-    }
-    let metadata = replayed
-        .metadata
-        .ok_or_else(|| format!("The log of {} cannot be replayed.", named(survivor)))?;
-    let lost = quorum.missing().into_iter().map(|(id, _)| id);
+fn refuse_for_brokers(quorum: &Quorum<'_>, survivor: &Replica) -> Result<(), Unsafe> {
+    let metadata = quorum
+        .metadata()
+        .ok_or_else(|| Unsafe::NotReplayed(Named(survivor).to_string()))?;
+    let lost = quorum.missing().map(|voter| voter.node_id);
     let combined: Vec<i32> = lost
         .filter(|id| metadata.brokers.contains_key(id))
         .collect();
     if !combined.is_empty() {
-        return Err(format!(
-            "These lost voters are brokers too: {}. If one comes back empty, it can become a leader, \
-             and the survivors then drop their records. Keep every disk as it is.",
-            listed(combined.into_iter())
-        ));
+        return Err(Unsafe::LostBrokers(listed(combined.into_iter())));
     }
-    let unseen = super::brokers::without_disk(quorum, metadata);
+    let unseen = brokers::without_disk(quorum);
     if !unseen.is_empty() {
-        return Err(format!(
-            "These brokers may have records that no survivor has, or may have lost their own: {}. \
-             Their metadata logs are not among the given ones.",
-            listed(unseen.into_iter())
-        ));
+        return Err(Unsafe::UnseenBrokers(listed(unseen.into_iter())));
     }
     Ok(())
-}
-
-/// Returns whether nodes are a majority of some voter set in the survivor's log or snapshot.
-fn were_majority(survivor: &Replica, nodes: &[Key]) -> bool {
-    let sets = survivor.voter_sets.iter().map(|one| &one.to);
-    sets.chain([&survivor.snapshot_voters])
-        .map(|set| keys(set))
-        .any(|set| nodes.iter().filter(|key| set.contains(key)).count() > set.len() / 2)
-}
-
-fn format_command(
-    quorum: &Quorum<'_>,
-    survivor: &Replica,
-    (id, directory): Key,
-) -> Result<String, String> {
-    let cluster = cluster_id(survivor).unwrap_or_default();
-    if !GivenClusterId::parse_for_kafka(cluster).is_ok_and(|given| given.kafka_text() == cluster) {
-        return Err(
-            "krabka-format cannot write this cluster id to a new node as it is spelled.".into(),
-        );
-    }
-    // The node takes its features from the log. Every Kafka with such a quorum knows the release.
-    let flags = match directory {
-        _ if quorum.records.is_empty() => "--release-version 3.3".into(),
-        Uuid::ZERO => "--release-version 3.9 --no-initial-controllers".into(),
-        _ => format!("--release-version 3.9 --no-initial-controllers --directory-id={directory}"),
-    };
-    let cluster = shell::word(cluster);
-    Ok(format!(
-        "krabka-format --kafka-layout --cluster-id={cluster} --node-id {id} {flags} --log-dir \"${{DIR:?}}\""
-    ))
 }

@@ -5,36 +5,29 @@
 //! any disk, and only Kafka's own move between disks takes it along.
 
 use alloc::collections::BTreeMap;
-use alloc::format;
-use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::{Start, about};
-use crate::Code;
+use super::{Listed, Start};
 use crate::filesystem::{EntryKind, join};
 use crate::layout::CLEANER_OFFSETS;
 use crate::partition_name::{PartitionName, PartitionState};
-use crate::rules::Consequence::{Harm, Note};
-use crate::rules::{Finding, shell};
+use crate::problems::directories::cleaner_dies;
+use crate::remedy::directories::reset_the_cleaner;
+use crate::rules::Consequence::{Degraded, Note};
+use crate::rules::Finding;
 use crate::shown::Shown;
 
 /// The first level of `metadata.version` that no Kafka before 4.1 runs.
 const LEVEL_OF_4_1: i16 = 26;
 
-/// Returns the command that moves the checkpoint of a disk away, unless another command has.
-pub(super) fn forget(start: &Start<'_>, disk: usize) -> String {
-    shell::move_aside_if_there(start.path(disk), CLEANER_OFFSETS)
-}
-
 /// Judges the entries for partitions that another disk has, or has an entry for.
-pub(crate) fn judge(start: &Start<'_>) -> Vec<Finding> {
-    let loaded = || start.listed().filter(|(number, _)| start.loads(*number));
+pub(super) fn judge(start: &Start<'_>) -> Vec<Finding> {
     // The cleaner of a running node moves entries between the reads of two files.
-    if start.is_running || loaded().count() < 2 {
+    if start.is_running || start.loaded().count() < 2 {
         return Vec::new();
     }
     let mut listing: BTreeMap<&str, Vec<usize>> = BTreeMap::new();
-    for (number, disk) in loaded() {
+    for Listed { number, disk, .. } in start.loaded() {
         let cleaned = disk
             .offsets
             .iter()
@@ -63,9 +56,10 @@ pub(crate) fn judge(start: &Start<'_>) -> Vec<Finding> {
 /// Lists the disks with the live log of a partition, or else those with a future log, which Kafka
 /// may promote.
 fn homes(start: &Start<'_>, name: &str) -> Vec<usize> {
-    let loaded = || start.listed().filter(|(number, _)| start.loads(*number));
-    let live = loaded().filter(|(_, disk)| disk.folder.kind(name) == Some(EntryKind::Directory));
-    let live: Vec<usize> = live.map(|(number, _)| number).collect();
+    let live = start
+        .loaded()
+        .filter(|on| on.disk.listing.kind(name) == Some(EntryKind::Directory));
+    let live: Vec<usize> = live.map(|on| on.number).collect();
     if !live.is_empty() {
         return live;
     }
@@ -74,26 +68,24 @@ fn homes(start: &Start<'_>, name: &str) -> Vec<usize> {
         ..name
     });
     let is_future = |entry: &str| entry.starts_with(name) && PartitionName::parse(entry) == future;
-    let future =
-        loaded().filter(|(_, disk)| disk.folder.names(EntryKind::Directory).any(is_future));
-    future.map(|(number, _)| number).collect()
+    let future = start
+        .loaded()
+        .filter(|on| on.disk.listing.names(EntryKind::Directory).any(is_future));
+    future.map(|on| on.number).collect()
 }
 
 fn stale(start: &Start<'_>, disk: usize, name: &str, when: &str) -> Finding {
     let features = start.image().map(|image| &image.metadata.features);
     let level = features.and_then(|features| features.get("metadata.version"));
     let (consequence, release) = match level {
-        Some(LEVEL_OF_4_1..) => (Harm, "The"),
+        Some(LEVEL_OF_4_1..) => (Degraded, "The"),
         _ => (Note, "In Kafka 4.1 and later, the"),
     };
-    let text = format!(
-        "has an entry for {}, which is not in this log directory. {release} log cleaner dies {when}, \
-         and no topic is compacted any more",
-        Shown(name)
-    );
-    let path = join(start.path(disk), CLEANER_OFFSETS);
-    about(consequence, Code::CleanerDies, &path, &text)
-        .logs("Duplicate key")
-        .remedy("Move it away. Compaction begins again at the first segment.")
-        .command(forget(start, disk))
+    let directory = start.path(disk);
+    consequence
+        .at(
+            &join(directory, CLEANER_OFFSETS),
+            cleaner_dies(Shown(name), release, when),
+        )
+        .with(reset_the_cleaner(directory))
 }

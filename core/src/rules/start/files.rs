@@ -1,119 +1,171 @@
 //! The names and the small files in a partition (`UnifiedLog`, `LogLoader`).
 
-use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::{Replica, Start, about};
-use crate::Code;
-use crate::filesystem::join;
+use super::kafka::PartitionDirectory;
+use super::{Replica, Start, raft};
 use crate::ids::Uuid;
 use crate::layout::{LEADER_EPOCHS, METADATA_PARTITION, PARTITION_METADATA};
-use crate::node::{NEW_EPOCHS, PartitionFiles, Refusal, segment_file};
+use crate::node::{NEW_EPOCHS, PartitionFiles, segment_file};
+use crate::partition_name::PartitionState;
+use crate::problems::{Problem, Refusal, partitions as problem};
+use crate::remedy::directories::move_foreign;
+use crate::remedy::peers::{self, Peers};
+use crate::remedy::{Remedy, Target, partitions as remedy};
 use crate::rules::Consequence::Fails;
-use crate::rules::peers::{self, Peers};
-use crate::rules::{Finding, shell};
+use crate::rules::Finding;
+
+/// Kafka's `Uuid.METADATA_TOPIC_ID`.
+const METADATA_TOPIC_ID: Uuid = Uuid::from_bytes(1_u128.to_be_bytes());
 
 /// The directory of a partition, or of the metadata log.
-pub(crate) struct Place<'a> {
-    pub(crate) disk: usize,
-    pub(crate) name: &'a str,
-    /// The replica that the directory is named after, unless it is stray or deleted.
-    pub(crate) replica: Option<Replica<'a>>,
-    pub(crate) files: &'a PartitionFiles,
+pub(super) struct Place<'a> {
+    pub(super) disk: usize,
+    log_directory: &'a str,
+    name: &'a str,
+    /// False if the name has the suffix of a stray or a deleted partition.
+    pub(super) is_served: bool,
+    /// The replica that a served directory is named after.
+    pub(super) replica: Option<Replica<'a>>,
+    pub(super) files: &'a PartitionFiles,
 }
 
-impl Place<'_> {
-    pub(super) fn path(&self, start: &Start<'_>) -> String {
-        join(start.path(self.disk), self.name)
+impl<'a> Place<'a> {
+    pub(super) fn of(
+        start: &Start<'a>,
+        directory: PartitionDirectory<'a>,
+        files: &'a PartitionFiles,
+    ) -> Self {
+        let PartitionDirectory { on, name, parsed } = directory;
+        let is_served = matches!(parsed.state, PartitionState::Live | PartitionState::Future);
+        Self {
+            disk: on.number,
+            log_directory: on.path,
+            name,
+            is_served,
+            replica: start
+                .replica(parsed.topic, parsed.partition)
+                .filter(|_| is_served),
+            files,
+        }
     }
 
-    /// Adds the remedy that gives the directory the id of its topic.
-    pub(super) fn with_topic_id(&self, start: &Start<'_>, finding: Finding, id: Uuid) -> Finding {
-        let lines = ["version: 0".into(), format!("topic_id: {id}")];
-        let (entry, exists) = (join(self.name, PARTITION_METADATA), self.files.has_id_entry);
-        let command = shell::write(start.path(self.disk), &entry, exists, &lines);
-        let remedy = "Write the file with the id that the topic has in the metadata. If the records \
-                      are those of an earlier topic of this name, the node then serves them.";
-        finding.remedy(remedy).command(command)
+    pub(super) fn of_metadata_log(start: &Start<'a>, files: &'a PartitionFiles) -> Self {
+        Self {
+            disk: 0,
+            log_directory: start.path(0),
+            name: METADATA_PARTITION,
+            is_served: true,
+            replica: None,
+            files,
+        }
+    }
+
+    pub(super) fn target(&self) -> Target {
+        Target::new(self.log_directory, self.name)
+    }
+
+    pub(super) fn file(&self, name: &str) -> Target {
+        self.target().file(name)
+    }
+
+    pub(super) fn path(&self) -> String {
+        self.target().path()
+    }
+
+    fn is_metadata_log(&self) -> bool {
+        self.name == METADATA_PARTITION
+    }
+
+    /// Returns the remedy that gives the directory the id of its topic.
+    pub(super) fn write_topic_id(&self, id: Uuid) -> Remedy {
+        remedy::write_topic_id(&self.target(), self.files.has_id_entry, id)
+    }
+
+    /// Kafka takes an `IOException` for a failed disk. Any other exception ends the start.
+    fn refused(
+        &self,
+        start: &Start<'_>,
+        name: &str,
+        problem: Problem,
+        refusal: Refusal,
+    ) -> Finding {
+        let (path, problem) = (self.file(name).path(), problem.refused_with(refusal));
+        if refusal.is_io {
+            start.offline(self.disk, &path, problem)
+        } else {
+            Fails.at(&path, problem.stopping_the_node())
+        }
     }
 }
 
 /// Returns the faults with which Kafka does not load a directory.
-pub(crate) fn judge(start: &Start<'_>, place: &Place<'_>) -> Vec<Finding> {
-    let (directory, files) = (start.path(place.disk), place.files);
-    let is_metadata = place.name == METADATA_PARTITION;
-    let aside = |name: &str| shell::move_aside(directory, &join(place.name, name));
-    let refused = |name: &str, code, refusal: &Refusal| {
-        let path = join(&place.path(start), name);
-        match *refusal {
-            Refusal::Io(line) => start
-                .offline(place.disk, code, &path, "is damaged")
-                .logs(line),
-            Refusal::Crash(line) => {
-                about(Fails, code, &path, "is damaged, so the node stops").logs(line)
-            }
-        }
-    };
-    let mut findings = Vec::new();
-    for name in &files.unparsed {
-        let text = "has a suffix of Kafka's files, but no offset in its name, so the node stops";
-        let path = join(&place.path(start), name);
-        let line = if name.contains(".checkpoint") {
-            "Exception"
-        } else {
-            "NumberFormatException"
-        };
-        let finding = about(Fails, Code::ForeignName, &path, text).logs(line);
-        let finding = finding.remedy("Move it out of the log directory. The node does not use it.");
-        findings.push(finding.command(aside(name)));
-    }
+pub(super) fn judge(start: &Start<'_>, place: &Place<'_>) -> Vec<Finding> {
+    let names = place.files.unparsed.iter();
+    let mut findings: Vec<Finding> = names.map(|name| unparsed(place, name)).collect();
     findings.extend(directories(start, place));
-    if let Some(Err(refusal)) = &files.first_epoch {
-        let finding = refused(LEADER_EPOCHS, Code::EpochCheckpoint, refusal);
-        let others = place.replica.map(|replica| replica.peers);
-        let is_alone = match others {
-            _ if is_metadata => start.is_only_voter() || start.is_observer(),
-            Some(others) => others == Peers::None,
-            None => start.is_only_voter(),
-        };
-        // Without its epochs, a replica may keep records that the others have dropped.
-        findings.push(if is_alone {
-            let remedy =
-                "Move it away. Kafka then knows only the leader epochs that it finds again.";
-            finding.remedy(remedy).command(aside(LEADER_EPOCHS))
-        } else if is_metadata {
-            start.with_fresh_log(finding)
-        } else {
-            finding.remedy(peers::refetch(others.unwrap_or(Peers::Behind)))
-        });
-    }
-    let finding = match &files.topic_id {
-        Some(Err(refusal)) => refused(PARTITION_METADATA, Code::PartitionMetadata, refusal),
-        Some(Ok(id)) if is_metadata && *id != METADATA_TOPIC_ID => {
-            let refusal = Refusal::Crash("InconsistentTopicIdException");
-            refused(PARTITION_METADATA, Code::PartitionMetadata, &refusal)
-        }
-        _ => return findings,
-    };
-    findings.push(match place.replica {
-        Some(replica) => place.with_topic_id(start, finding, replica.topic.id),
-        None if is_metadata => place.with_topic_id(start, finding, METADATA_TOPIC_ID),
-        None if start.is_only_voter() => finding
-            .remedy("Move the directory away: the metadata has no such replica on this node.")
-            .command(shell::move_aside(directory, place.name)),
-        None => finding.remedy(peers::COPY_TOPIC_ID),
-    });
+    findings.extend(epochs(start, place));
+    findings.extend(topic_id(start, place));
     findings
+}
+
+/// Kafka parses the offset of every file with one of its suffixes (`LogFileUtils`, `Snapshots`).
+fn unparsed(place: &Place<'_>, name: &str) -> Finding {
+    let problem = if name.contains(".checkpoint") {
+        problem::snapshot_name_without_offset()
+    } else {
+        problem::name_without_offset()
+    };
+    let file = place.file(name);
+    Fails.at(&file.path(), problem).with(move_foreign(file))
+}
+
+/// Without its epochs, a replica may keep records that the others have dropped. So the file may go
+/// only where there are no others.
+fn epochs(start: &Start<'_>, place: &Place<'_>) -> Option<Finding> {
+    let Some(Err(refusal)) = place.files.first_epoch else {
+        return None;
+    };
+    let dropped = || remedy::drop_epochs(place.file(LEADER_EPOCHS));
+    let remedy = match place.replica.map(|replica| replica.peers) {
+        _ if place.is_metadata_log() && start.is_alone_with_its_log() => dropped(),
+        _ if place.is_metadata_log() => raft::fresh_log(start),
+        Some(Peers::None) => dropped(),
+        Some(others) => peers::refetch(others),
+        None if start.is_only_voter() => dropped(),
+        None => peers::refetch(Peers::Behind),
+    };
+    let finding = place.refused(start, LEADER_EPOCHS, problem::epochs_damaged(), refusal);
+    Some(finding.with(remedy))
+}
+
+fn topic_id(start: &Start<'_>, place: &Place<'_>) -> Option<Finding> {
+    let refusal = match place.files.topic_id? {
+        Err(refusal) => refusal,
+        Ok(id) if place.is_metadata_log() && id != METADATA_TOPIC_ID => Refusal::TOPIC_ID_OTHER,
+        Ok(_) => return None,
+    };
+    let finding = place.refused(
+        start,
+        PARTITION_METADATA,
+        problem::topic_id_damaged(),
+        refusal,
+    );
+    Some(finding.with(match place.replica {
+        Some(replica) => place.write_topic_id(replica.topic.id),
+        None if place.is_metadata_log() => place.write_topic_id(METADATA_TOPIC_ID),
+        // Only a sole voter's metadata is certain to be the latest.
+        None if start.is_only_voter() => remedy::drop_unassigned(place.target()),
+        None => peers::copy_topic_id(),
+    }))
 }
 
 /// Judges the directories that are in the way of a file that Kafka writes.
 fn directories(start: &Start<'_>, place: &Place<'_>) -> Vec<Finding> {
     let segments = &place.files.segments;
-    let is_clean = start
-        .listed()
-        .any(|(at, disk)| at == place.disk && disk.is_clean);
-    let is_recovered = place.name == METADATA_PARTITION || !is_clean;
+    let is_clean = start.disk(place.disk).is_some_and(|on| on.disk.is_clean);
+    let is_recovered = place.is_metadata_log() || !is_clean;
     let is_opened = |(base, suffix): &&(i64, &str)| match *suffix {
         "log" => segments.is_empty(),
         "timeindex" if !is_recovered => segments.keys().last() == Some(base),
@@ -123,13 +175,10 @@ fn directories(start: &Start<'_>, place: &Place<'_>) -> Vec<Finding> {
         _ => false,
     };
     let judge = |name: String| {
-        let entry = join(place.name, &name);
-        let (directory, code) = (start.path(place.disk), Code::IsADirectory);
-        let finding = start.offline(place.disk, code, &join(directory, &entry), "is a directory");
-        let finding = finding
-            .logs("Is a directory")
-            .remedy("Move it away, so that Kafka can create the file.");
-        finding.command(shell::move_aside(directory, &entry))
+        let entry = place.file(&name);
+        start
+            .offline(place.disk, &entry.path(), problem::directory_for_a_file())
+            .with(remedy::make_way(entry))
     };
     let opened = place.files.directories.iter().filter(is_opened);
     let names = opened.map(|(base, suffix)| segment_file(*base, suffix));
@@ -137,5 +186,21 @@ fn directories(start: &Start<'_>, place: &Place<'_>) -> Vec<Finding> {
     names.chain(epochs).map(judge).collect()
 }
 
-/// Kafka's `Uuid.METADATA_TOPIC_ID`.
-const METADATA_TOPIC_ID: Uuid = Uuid::from_bytes(1_u128.to_be_bytes());
+#[cfg(test)]
+mod tests {
+    use super::super::testing::{ALONE, ONE_OF_THREE, node_with, start};
+    use super::*;
+
+    #[test]
+    fn only_a_sole_voter_may_drop_the_epochs_of_its_log() {
+        let damaged = Some(Err(Refusal::CHECKPOINT_LINE));
+        let node = node_with(&[0], |log| log.files.first_epoch = damaged);
+        for (voters, actions) in [(ALONE, 1), (ONE_OF_THREE, 0)] {
+            let start = start(&node, voters);
+            let place = Place::of_metadata_log(&start, &start.log.unwrap().files);
+            let finding = epochs(&start, &place).unwrap();
+            assert_eq!(finding.consequence(), Fails);
+            assert_eq!(finding.remedy().unwrap().actions().len(), actions);
+        }
+    }
+}

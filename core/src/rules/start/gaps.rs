@@ -1,22 +1,20 @@
 //! The records that a partition lacks before, between and after its segments. Retention and
 //! compaction remove records too, so each rule says how their traces differ from a loss.
 
-use alloc::format;
-
 use super::files::Place;
-use super::replicas::with_advice;
-use super::segments::{FROM_BACKUP, PartitionLog};
-use super::{Start, about, loss};
-use crate::Code;
+use super::segments::PartitionLog;
+use super::{Start, loss};
 use crate::layout::LOG_START_OFFSETS;
 use crate::node::{Checkpointed, Segment};
-use crate::rules::Consequence::Harm;
-use crate::rules::peers::Peers;
-use crate::rules::{Finding, shell};
+use crate::problems::{Problem, partitions as problem};
+use crate::remedy::partitions as remedy;
+use crate::remedy::peers::Peers;
+use crate::rules::Consequence::Degraded;
+use crate::rules::Finding;
 
 /// Returns the offset below which gaps need no sign of compaction in the batches. The cleaner's
 /// checkpoint is behind while it replaces segments, and a replica copies the gaps of its leader.
-pub(crate) fn cleaned_to(start: &Start<'_>, place: &Place<'_>, checkpointed: Checkpointed) -> i64 {
+pub(super) fn cleaned_to(start: &Start<'_>, place: &Place<'_>, checkpointed: Checkpointed) -> i64 {
     let compacted = place
         .replica
         .filter(|replica| start.compacts(&replica.topic.name));
@@ -79,46 +77,33 @@ impl PartitionLog<'_> {
         if is_deleted || is_after_all || is_compacted {
             return None;
         }
-        let reason = if is_indexed {
-            "although an index has them"
-        } else {
-            "and nothing shows that it was compacted"
-        };
         let last = next.base.saturating_sub(1);
-        let text =
-            format!("lacks the records at offsets {end} to {last}, {reason}. Consumers skip them");
-        Some(self.missing(&text))
+        Some(self.missing(if is_indexed {
+            problem::gap_in_the_index(end, last)
+        } else {
+            problem::gap(end, last)
+        }))
     }
 
-    fn missing(&self, text: &str) -> Finding {
-        let finding = about(
-            Harm,
-            Code::RecordsMissing,
-            &self.place.path(self.start),
-            text,
-        );
-        self.with_refetch(finding, FROM_BACKUP)
+    fn missing(&self, problem: Problem) -> Finding {
+        Degraded
+            .at(&self.place.path(), problem)
+            .with(self.refetch_or(remedy::segments_from_backup()))
     }
 
     fn overlap(&self, end: i64, next: &Segment) -> Finding {
-        let text = format!(
-            "begins at offset {}, but the segment before it goes on to {end}. Kafka may hide the \
-             records between them",
-            next.base
-        );
-        let finding = about(Harm, Code::SegmentsOverlap, &self.path(&next.name), &text);
-        if next.size == 0 {
-            return finding.remedy("It has no records: move the file with this offset away.");
-        }
-        self.with_refetch(
-            finding,
-            "Find out which of the two files is a copy, and move it away.",
-        )
+        let path = self.place.file(&next.name).path();
+        let finding = Degraded.at(&path, problem::overlap(next.base, end));
+        finding.with(if next.size == 0 {
+            remedy::drop_empty_segment()
+        } else {
+            self.refetch_or(remedy::find_the_copy())
+        })
     }
 
     /// Compares the first and the last offset with the checkpoints.
     pub(super) fn ends(&self) -> Option<Finding> {
-        let (path, reached) = (self.place.path(self.start), self.reached());
+        let (path, reached) = (&self.place.path(), self.reached());
         let log_start = self.checkpointed.log_start.unwrap_or(0);
         let end = self.segments.last().map_or(log_start, Segment::end);
         let first = self.segments.first().map_or(end, |segment| segment.base);
@@ -126,27 +111,23 @@ impl PartitionLog<'_> {
             return None;
         }
         if end < log_start && end >= reached && end > first {
-            let text = format!(
-                "ends at offset {end}, but {LOG_START_OFFSETS} lets it begin at {log_start}. Kafka \
-                 deletes all its segments"
-            );
-            let finding =
-                about(Harm, Code::StartBeyondEnd, &path, &text).logs("Deleting all segments");
-            let remedy =
-                "Move the checkpoint away. Records that clients have deleted may be served again.";
-            let command = shell::move_aside_if_there(self.directory(), LOG_START_OFFSETS);
-            return Some(finding.remedy(remedy).command(command));
+            let problem = problem::start_beyond_end(end, LOG_START_OFFSETS, log_start);
+            let remedy = remedy::drop_start_offsets(self.start.path(self.place.disk));
+            return Some(Degraded.at(path, problem).with(remedy));
         }
-        let (witness, reached) = match self.reached_by_files() {
-            _ if end.max(log_start) < reached => ("its checkpoint has", reached),
-            Some(reached) if end.max(log_start) < reached => ("its other files have", reached),
+        let problem = match self.reached_by_files() {
+            _ if end.max(log_start) < reached => problem::shorter_than_checkpoint(end, reached),
+            Some(reached) if end.max(log_start) < reached => {
+                problem::shorter_than_its_files(end, reached)
+            }
             _ => return self.beginning(first),
         };
-        let text = format!(
-            "ends at offset {end}, but {witness} {reached}. The node goes on without the rest"
-        );
-        let finding = loss(self.place.replica, Code::PartitionShort, &path, &text);
-        Some(with_advice(finding, FROM_BACKUP))
+        Some(loss(
+            self.place.replica,
+            path,
+            problem,
+            remedy::segments_from_backup(),
+        ))
     }
 
     /// Returns the offset that the partition's own files show, since a kill leaves the checkpoints
@@ -169,13 +150,10 @@ impl PartitionLog<'_> {
     /// segments are still there.
     fn beginning(&self, first: i64) -> Option<Finding> {
         let log_start = self.checkpointed.log_start;
-        let begin = self
-            .place
-            .files
-            .first_epoch
-            .clone()?
-            .ok()??
-            .max(log_start.unwrap_or(0));
+        let Some(Ok(Some(first_epoch))) = self.place.files.first_epoch else {
+            return None;
+        };
+        let begin = first_epoch.max(log_start.unwrap_or(0));
         let is_retired =
             !self.is_clean && self.place.files.retired.is_some_and(|base| base <= begin);
         // Only a log with remote segments has the start offset 0 in the checkpoint (`LogManager`).
@@ -185,9 +163,6 @@ impl PartitionLog<'_> {
         if begin >= first || is_retired || is_tiered || self.segments.is_empty() {
             return None;
         }
-        let last = first.saturating_sub(1);
-        Some(self.missing(&format!(
-            "lacks its first records, at offsets {begin} to {last}"
-        )))
+        Some(self.missing(problem::beginning_lost(begin, first.saturating_sub(1))))
     }
 }

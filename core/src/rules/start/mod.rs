@@ -1,48 +1,53 @@
 //! Whether a node starts, and what it loses. The rules for Apache Kafka follow its start-up code,
 //! and each file names the classes.
+//!
+//! `kafka` and `krabka` apply the rules of the other files in the order of a start.
 
-pub(crate) mod cleaner;
-pub(crate) mod directories;
-pub(crate) mod files;
-pub(crate) mod gaps;
-pub(crate) mod markers;
-pub(crate) mod raft;
-pub(crate) mod replicas;
-pub(crate) mod segments;
+mod assume;
+mod census;
+mod cleaner;
+mod controller;
+mod directories;
+mod files;
+mod gaps;
+pub(crate) mod kafka;
+pub(crate) mod krabka;
+mod markers;
+mod raft;
+mod segments;
+mod strays;
+#[cfg(test)]
+mod testing;
 mod transactions;
 mod voters;
 
-use alloc::collections::BTreeMap;
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::finding::Consequence::{Fails, Harm, Unknown};
-use super::finding::{Consequence, Finding};
-use super::peers::{self, Peers};
-use crate::Code;
-use crate::filesystem::join;
+use super::Consequence::{Degraded, Fails, Unknown};
+use super::Finding;
 use crate::ids::Uuid;
 use crate::image::{ClusterImage, Configured, List, Partition, Topic};
-use crate::layout::METADATA_PARTITION;
-use crate::node::{Disk, NodeFacts, RaftLog};
-use crate::shown::Shown;
+use crate::layout::{Layout, METADATA_PARTITION};
+use crate::node::{Disk, LoadedLog, NodeFacts, Replayed};
+use crate::problems::Problem;
+use crate::problems::effects::Offline;
+use crate::remedy::peers::{self, Peers};
+use crate::remedy::{LastSegment, Premise, Remedy, Root, Target};
 
-/// The line with which Kafka gives up a log directory.
-const STOPS_SERVING: &str = "Stopping serving replicas in dir";
-
-/// The line with which Kafka stops on a batch whose offset lies outside its segment.
-const SPLIT_FAILS: &str = "Split operation is only permitted";
+pub(crate) use assume::{Given, Roles};
 
 /// A node that is to start: its facts, and what is assumed about it.
 pub(crate) struct Start<'a> {
     pub(crate) node: &'a NodeFacts,
     /// The directories that could be listed, in the order of the facts.
-    pub(crate) disks: &'a [Option<Disk<'a>>],
-    pub(crate) log: Option<&'a RaftLog>,
+    pub(crate) disks: &'a [Option<Disk>],
+    pub(crate) log: Option<&'a LoadedLog>,
+    bootstrap_checkpoint: Option<&'a Replayed>,
     pub(crate) node_id: Option<i32>,
     /// The cluster id, if the user gave it.
-    pub(crate) cluster_id: Option<&'a str>,
+    given_cluster_id: Option<&'a str>,
     pub(crate) is_broker: bool,
     /// `None` if the disks do not show it.
     pub(crate) is_controller: Option<bool>,
@@ -53,51 +58,90 @@ pub(crate) struct Start<'a> {
     pub(crate) is_running: bool,
 }
 
-/// The directory ids that the metadata has for the partitions on each disk, each with its number of
-/// partitions.
-pub(crate) type Assigned = BTreeMap<(usize, Uuid), u64>;
+/// A log directory that could be listed.
+#[derive(Clone, Copy)]
+pub(crate) struct Listed<'a> {
+    /// Its place among the node's directories. The metadata log directory has 0.
+    pub(crate) number: usize,
+    pub(crate) path: &'a str,
+    pub(crate) disk: &'a Disk,
+}
 
 /// A partition of which the node has a replica.
 #[derive(Clone, Copy)]
-pub(crate) struct Replica<'a> {
-    pub(crate) topic: &'a Topic,
+struct Replica<'a> {
+    topic: &'a Topic,
     /// The id of the log directory, if the metadata names one.
-    pub(crate) directory: Option<Uuid>,
-    pub(crate) peers: Peers,
+    directory: Option<Uuid>,
+    peers: Peers,
+}
+
+impl Listed<'_> {
+    fn target(&self, entry: &str) -> Target {
+        Target::new(self.path, entry)
+    }
 }
 
 impl<'a> Start<'a> {
     pub(crate) fn image(&self) -> Option<&'a ClusterImage> {
-        self.log?.records.replay.image().ok()
+        self.log?.image()
     }
 
-    pub(crate) fn is_only_voter(&self) -> bool {
-        self.is_controller != Some(false) && self.node_id.is_some_and(|id| self.voters == [id])
+    /// Returns the cluster id that the user gave, or else that of the first formatted directory.
+    pub(crate) fn cluster_id(&self) -> Option<&'a str> {
+        let stored = || Some(self.node.formatted().next()?.1.cluster_id_text());
+        self.given_cluster_id.or_else(stored)
+    }
+
+    fn is_only_voter(&self) -> bool {
+        !self.is_observer() && self.node_id.is_some_and(|id| self.voters == [id])
     }
 
     /// Returns whether the node is known to have no vote. Its metadata log is then a mere copy.
-    pub(crate) fn is_observer(&self) -> bool {
+    fn is_observer(&self) -> bool {
         self.is_controller == Some(false)
     }
 
-    pub(crate) fn path(&self, disk: usize) -> &'a str {
-        self.node.directories.get(disk).map_or("", |one| &one.path)
+    /// Returns whether no election of other nodes depends on this node's metadata log.
+    fn is_alone_with_its_log(&self) -> bool {
+        self.is_only_voter() || self.is_observer()
     }
 
-    /// Lists the directories that could be listed, with their numbers.
-    pub(crate) fn listed(&self) -> impl Iterator<Item = (usize, &'a Disk<'a>)> + use<'a> {
-        let disks = self.disks.iter().enumerate();
-        disks.filter_map(|(number, disk)| Some((number, disk.as_ref()?)))
+    fn path(&self, disk: usize) -> &'a str {
+        let directory = self.node.directories.get(disk);
+        directory.map_or("", |directory| &directory.path)
     }
 
-    /// Returns whether a broker loads the partitions of this directory.
-    pub(crate) const fn loads(&self, disk: usize) -> bool {
+    /// Returns a file of the metadata log.
+    fn in_log(&self, name: &str) -> Target {
+        Target::new(self.path(0), METADATA_PARTITION).file(name)
+    }
+
+    fn disk(&self, number: usize) -> Option<Listed<'a>> {
+        let (path, disk) = (self.path(number), self.disks.get(number)?.as_ref()?);
+        Some(Listed { number, path, disk })
+    }
+
+    /// Lists the directories that could be listed.
+    pub(crate) fn listed(&self) -> impl Iterator<Item = Listed<'a>> {
+        (0..self.disks.len()).filter_map(|number| self.disk(number))
+    }
+
+    /// Lists those whose partitions a broker loads.
+    fn loaded(&self) -> impl Iterator<Item = Listed<'a>> {
+        self.listed().filter(|listed| self.loads(listed.number))
+    }
+
+    const fn loads(&self, disk: usize) -> bool {
         self.is_broker && (disk > 0 || self.metadata_holds_partitions)
     }
 
-    pub(crate) fn directory_id(&self, disk: usize) -> Option<Uuid> {
-        let properties = self.node.directories.get(disk)?.properties()?;
-        Some(properties.directory_id()?.0)
+    pub(crate) fn has_partitions(&self) -> bool {
+        self.listed().any(|listed| listed.disk.has_partitions())
+    }
+
+    fn directory_id(&self, disk: usize) -> Option<Uuid> {
+        self.node.directories.get(disk)?.directory_id()
     }
 
     /// Returns the disk with this directory id.
@@ -105,7 +149,7 @@ impl<'a> Start<'a> {
         (0..self.disks.len()).find(|disk| self.directory_id(*disk) == Some(id))
     }
 
-    pub(crate) fn replica(&self, topic: &str, index: i32) -> Option<Replica<'a>> {
+    fn replica(&self, topic: &str, index: i32) -> Option<Replica<'a>> {
         let topic = self.image()?.metadata.topics.named(topic)?;
         self.replica_of(topic, topic.partitions.get(&index)?)
     }
@@ -133,59 +177,71 @@ impl<'a> Start<'a> {
     }
 
     /// Returns whether the metadata lets the log cleaner compact a topic.
-    pub(crate) fn compacts(&self, topic: &str) -> bool {
+    fn compacts(&self, topic: &str) -> bool {
         let policy = self.setting(topic, "cleanup.policy");
         policy.is_some_and(|policy| policy.contains("compact"))
     }
 
-    /// Describes a fault for which Kafka takes a log directory offline (`LogDirFailureChannel`).
-    fn offline(&self, disk: usize, code: Code, path: &str, fault: &str) -> Finding {
-        let others = (0..self.disks.len()).any(|other| other != disk && self.loads(other));
-        let directory = Shown(self.path(disk));
-        let (consequence, end) = match disk {
-            0 => (Fails, "and stops, since it has the metadata log"),
-            _ if !others => (Fails, "and stops, since it has no other one for partitions"),
-            _ => (Harm, "and serves none of the partitions in it"),
+    /// Judges a fault for which Kafka takes a log directory offline (`LogDirFailureChannel`).
+    fn offline(&self, disk: usize, path: &str, cause: Problem) -> Finding {
+        let has_others = (0..self.disks.len()).any(|other| other != disk && self.loads(other));
+        let (consequence, offline) = match disk {
+            0 => (Fails, Offline::MetadataLog),
+            _ if !has_others => (Fails, Offline::OnlyDirectory),
+            _ => (Degraded, Offline::OneOfSeveral),
         };
-        let text = format!("{fault}. Kafka takes the log directory {directory} offline, {end}");
-        about(consequence, code, path, &text).logs(STOPS_SERVING)
+        consequence.at(path, cause.taking_offline(self.path(disk), offline))
     }
 
-    /// Adds the remedy for a metadata log that cannot be mended in place.
-    fn with_fresh_log(&self, finding: Finding) -> Finding {
-        if self.is_only_voter() {
-            return finding.remedy("Keep the log, and bring its files back from a backup.");
+    /// Returns what a command has to check before it changes this node. A running node gets no
+    /// commands, and neither does one whose id is not known.
+    pub(crate) fn premise(&self, root: Root) -> Option<Premise> {
+        let node_id = self.node_id.filter(|_| !self.is_running)?;
+        let cluster_id = self.cluster_id();
+        let witnesses = self.node.formatted().filter(|(_, stored)| {
+            stored.node_id() == node_id && Some(stored.cluster_id_text()) == cluster_id
+        });
+        let last = self.log.and_then(|log| log.last_segment.as_ref());
+        Some(Premise {
+            root,
+            node_id,
+            cluster_id: cluster_id.map(Into::into),
+            witnesses: witnesses.map(|(path, _)| path.into()).collect(),
+            last_segment: last.map(|last| LastSegment {
+                segment: self.in_log(&last.name),
+                size: last.size,
+            }),
+        })
+    }
+
+    /// Judges the metadata log directory alone, on which a vote depends.
+    pub(super) fn judge_controller(&self) -> Vec<Finding> {
+        match self.node.broker {
+            Layout::Kafka => {
+                let mut findings = markers::judge(self, &census::Assigned::new());
+                findings.extend(controller::files(self));
+                let obstacles =
+                    |on: Listed<'_>| directories::obstacles(self, 0, on.path, &on.disk.obstacles);
+                findings.extend(self.disk(0).and_then(obstacles));
+                findings
+            }
+            Layout::Krabka => krabka::controller(self),
         }
-        finding.remedy(peers::replace_metadata_log())
     }
 }
 
-/// Creates a finding whose text goes on after the path.
-fn about(consequence: Consequence, code: Code, path: &str, text: &str) -> Finding {
-    let finding = consequence.of(code, format!("{} {text}", Shown(path)));
-    finding.file(path)
-}
-
-/// Describes records that a replica lacks. The finding has a remedy if there are other replicas.
+/// Judges records that a replica lacks. `alone` is the remedy if no other replica is in sync.
 ///
 /// Whether the records come back depends on who leads, which this disk does not show.
-fn loss(replica: Option<Replica<'_>>, code: Code, path: &str, text: &str) -> Finding {
-    let peers = replica.map_or(Peers::None, |replica| replica.peers);
-    let (consequence, end) = if peers.any_in_sync() {
-        let end = "The disks of the other replicas were not seen. If this one becomes the leader, \
-                   they drop the records that it lacks";
-        (Unknown, end)
+fn loss(replica: Option<Replica<'_>>, path: &str, cause: Problem, alone: Remedy) -> Finding {
+    let others = replica.map_or(Peers::None, |replica| replica.peers);
+    let finding = if others.any_in_sync() {
+        Unknown.at(path, cause.with_replicas_in_sync())
     } else {
-        (Harm, "No other replica is in sync")
+        Degraded.at(path, cause.without_replicas_in_sync())
     };
-    let finding = about(consequence, code, path, &format!("{text}. {end}"));
-    match peers {
-        Peers::None => finding,
-        _ => finding.remedy(peers::refill(peers)),
-    }
-}
-
-/// Returns the path of a file of the metadata log, below its log directory.
-fn in_metadata_log(name: &str) -> String {
-    join(METADATA_PARTITION, name)
+    finding.with(match others {
+        Peers::None => alone,
+        _ => peers::refill(others),
+    })
 }

@@ -1,339 +1,338 @@
 //! The metadata log (`KafkaRaftLog`, `FileQuorumStateStore`, `MetadataLoader`).
 
 use alloc::format;
-use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 
 use super::files::{self, Place};
-use super::{SPLIT_FAILS, Start, about, in_metadata_log};
+use super::{Start, directories, voters};
 use crate::Code;
-use crate::filesystem::{ErrorKind, join};
-use crate::layout::{BOOTSTRAP_CHECKPOINT, METADATA_PARTITION, QUORUM_STATE};
+use crate::filesystem::join;
+use crate::layout::{METADATA_PARTITION, QUORUM_STATE};
 use crate::log::verdict::State;
-use crate::node::{RaftLog, Refusal, Replayed, segment_file};
-use crate::rules::Consequence::{Fails, Harm, Note, Unknown};
-use crate::rules::{Finding, bootstrap, peers, shell};
+use crate::node::{Cut, LoadedLog, Misfit, segment_file};
+use crate::problems::{Problem, metadata_log as problem};
+use crate::remedy::{Remedy, Target, metadata_log as remedy, peers};
+use crate::rules::Consequence::{Degraded, Fails, Note, Unknown};
+use crate::rules::Finding;
 
-pub(crate) fn judge(start: &Start<'_>, log: &RaftLog) -> Vec<Finding> {
-    let place = Place {
-        disk: 0,
-        name: METADATA_PARTITION,
-        replica: None,
-        files: &log.files,
-    };
-    let mut findings = files::judge(start, &place);
-    findings.extend(quorum_state(start, log));
-    findings.extend(super::voters::judge(start, log));
-    findings.extend(
-        log.wrong_transactions
-            .iter()
-            .map(|base| transactions(start, log, *base)),
-    );
-    if let Some(finding) = super::directories::obstacles(start, 0, &log.path, &log.obstacles) {
-        findings.push(finding);
-    }
-    if log.obstacles.hide_something() {
-        return findings;
-    }
-    if let Err(cause) = log.records.replay.image() {
-        findings.push(Unknown.of(Code::StateTooLarge, cause.to_string()));
-    } else if let Some((path, why)) = &log.records.not_known {
-        let text = format!("was not read: {why}");
-        findings.push(about(Unknown, Code::FilesNotRead, path, &text));
-    } else {
-        let first = misfit(start, log).or_else(|| snapshot(start, log));
-        let first = first.or_else(|| open_gap(start, log).or_else(|| hidden_end(start, log)));
-        let first = first.or_else(|| replay(start, log));
-        findings.extend(first.or_else(|| cut(start, log)));
+pub(super) fn judge(start: &Start<'_>, log: &LoadedLog) -> Vec<Finding> {
+    let mut findings = files::judge(start, &Place::of_metadata_log(start, &log.files));
+    findings.extend(election(start, log));
+    findings.extend(voters::judge(start, log));
+    findings.extend(log.wrong_transactions.iter().map(|base| {
+        let index = start.in_log(&segment_file(*base, "txnindex"));
+        Fails
+            .at(&index.path(), problem::transaction_index_damaged())
+            .with(remedy::drop_transaction_index(index))
+    }));
+    findings.extend(directories::obstacles(start, 0, &log.path, &log.obstacles));
+    if !log.obstacles.hide_something() {
+        findings.extend(Loading { start, log }.first_fault());
     }
     findings
 }
 
-fn transactions(start: &Start<'_>, log: &RaftLog, base: i64) -> Finding {
-    let name = segment_file(base, "txnindex");
-    let text = "is damaged, so the node stops";
-    about(Fails, Code::WrongIndex, &join(&log.path, &name), text)
-        .logs("Unexpected aborted transaction version")
-        .remedy("Move it away. A metadata log needs no such file.")
-        .command(shell::move_aside(start.path(0), &in_metadata_log(&name)))
-}
-
-/// Judges an entry that has the name of the metadata log, but is no directory.
-pub(crate) fn no_directory(path: &str, is_dangling: bool) -> Finding {
-    let (fault, remedy) = if is_dangling {
-        (
-            "is a link that leads nowhere",
-            "Mount the disk that it leads to.",
-        )
+/// Returns the remedy for a log that cannot be mended in place.
+pub(super) fn fresh_log(start: &Start<'_>) -> Remedy {
+    if start.is_only_voter() {
+        remedy::from_backup()
     } else {
-        ("is not a directory", "Bring the directory back.")
-    };
-    let text = format!("{fault}, so the node stops");
-    about(Fails, Code::NotADirectory, path, &text).remedy(remedy)
+        peers::replace_metadata_log()
+    }
 }
 
-fn quorum_state(start: &Start<'_>, log: &RaftLog) -> Option<Finding> {
-    let (Refusal::Io(line) | Refusal::Crash(line)) = log.quorum_state.as_ref()?.as_ref().err()?;
-    let path = join(&log.path, QUORUM_STATE);
-    let finding = about(
-        Fails,
-        Code::QuorumState,
-        &path,
-        "is damaged, so the node stops",
+fn election(start: &Start<'_>, log: &LoadedLog) -> Option<Finding> {
+    let Some(Err(refusal)) = log.quorum_state else {
+        return None;
+    };
+    let file = start.in_log(QUORUM_STATE);
+    let finding = Fails.at(
+        &file.path(),
+        problem::election_damaged().refused_with(refusal),
     );
-    let finding = finding.logs(line);
-    if start.is_only_voter() || start.is_observer() {
-        let command = shell::move_aside(start.path(0), &in_metadata_log(QUORUM_STATE));
-        let remedy = "Move it away. It has the last election, in which no other voter relied on \
-                      this node.";
-        return Some(finding.remedy(remedy).command(command));
-    }
-    Some(finding.remedy(peers::forget_vote()))
+    Some(finding.with(if start.is_alone_with_its_log() {
+        remedy::drop_election(file)
+    } else {
+        peers::forget_vote()
+    }))
 }
 
-/// Adds the remedy for a latest snapshot that is useless: an earlier state may lead to the same.
-fn with_earlier_state(start: &Start<'_>, log: &RaftLog, finding: Finding) -> Finding {
-    let mut snapshots = log.snapshots.iter().rev();
-    let (Some((end, _, name)), before) = (snapshots.next(), snapshots.next()) else {
-        return start.with_fresh_log(finding);
-    };
-    let (from, records) = (before.map_or(0, |(end, ..)| *end), &log.records);
-    let has_gap = records.gaps.iter().any(|(_, after)| *after > from);
-    if log.start() > from || has_gap || records.end < (*end).max(1) {
-        return start.with_fresh_log(finding);
-    }
-    let command = shell::move_aside(start.path(0), &in_metadata_log(name));
-    let remedy = "Move the latest snapshot away. The log still has all its records.";
-    finding.remedy(remedy).command(command)
+/// A node that loads its snapshot and its segments.
+struct Loading<'a> {
+    start: &'a Start<'a>,
+    log: &'a LoadedLog,
 }
 
-fn snapshot(start: &Start<'_>, log: &RaftLog) -> Option<Finding> {
-    let (begin, latest) = (log.start(), log.latest_snapshot());
-    if begin > latest.map_or(0, |(end, _)| end) {
-        let text = format!(
-            "begins at offset {begin}, and no snapshot has the records before it. The node stops"
-        );
-        let finding = about(Fails, Code::SnapshotMissing, &log.path, &text);
-        return Some(start.with_fresh_log(finding.logs("Inconsistent snapshot state")));
-    }
-    let (file, path) = (log.snapshot.as_ref()?, join(&log.path, latest?.1));
-    let (fault, line) = match &file.state {
-        State::Damaged(found) if found.code == Code::Checksum => {
-            (&*found.text, "Record is corrupt")
+impl Loading<'_> {
+    /// Returns the fault that the node meets first. Later ones often have the same cause.
+    fn first_fault(&self) -> Option<Finding> {
+        let records = &self.log.records;
+        if let Err(cause) = records.replay.image() {
+            return Some(Unknown.of(Problem::of_error(Code::StateTooLarge, &cause)));
         }
-        State::Damaged(found) => (&*found.text, ""),
-        _ if file.is_refused => ("it is not a file", "Is a directory"),
-        _ => return None,
-    };
-    let is_torn = matches!(&file.state, State::Damaged(found)
-        if matches!(found.code, Code::TornBatch | Code::TrailingBytes | Code::NoBatchFollows));
-    let is_empty = latest?.0 > 0 && !log.records.has_metadata_version();
-    let (consequence, end) = if file.is_refused || is_torn || is_empty {
-        (Fails, "The node stops, or never serves")
-    } else {
-        (Note, "Kafka loads it all the same")
-    };
-    let text = format!("is the latest snapshot, and is damaged: {fault}. {end}");
-    let finding = about(consequence, Code::SnapshotDamaged, &path, &text).logs(line);
-    Some(with_earlier_state(start, log, finding))
-}
-
-/// Judges a batch with a wrong offset or magic. No snapshot helps: Kafka reads every segment.
-fn misfit(start: &Start<'_>, log: &RaftLog) -> Option<Finding> {
-    let misfit = log.records.misfit.as_ref()?;
-    let text = format!("cannot be loaded: {}. The node stops", misfit.text);
-    let finding = about(Fails, Code::RecordConflict, &misfit.path, &text);
-    let line = misfit.is_early.then_some(SPLIT_FAILS);
-    Some(start.with_fresh_log(finding.logs(line.unwrap_or_default())))
-}
-
-/// Looks for an empty last segment within the records before it. Kafka takes its name for the end.
-fn hidden_end(start: &Start<'_>, log: &RaftLog) -> Option<Finding> {
-    let (end, (base, name)) = (log.records.hidden_to?, log.files.segments.last_key_value()?);
-    let (consequence, effect) = match log.latest_snapshot() {
-        _ if !start.is_only_voter() => (Note, "fetches the rest again"),
-        Some((from, _)) if from > *base => (Harm, "drops the records after the snapshot"),
-        _ => (Fails, "never serves"),
-    };
-    let text = format!(
-        "has no records, but the log before it goes on to offset {end}. The node takes the name for \
-         the end of the log, and {effect}"
-    );
-    let path = join(&log.path, name);
-    let command = shell::move_aside(start.path(0), &in_metadata_log(name));
-    let finding = about(consequence, Code::SegmentsOverlap, &path, &text);
-    Some(
-        finding
-            .remedy("Move it away. Nothing is lost.")
-            .command(command),
-    )
-}
-
-/// Looks for a gap that no batch follows. `KRaftControlRecordStateMachine` reads it for ever.
-fn open_gap(start: &Start<'_>, log: &RaftLog) -> Option<Finding> {
-    let (end, from) = (
-        log.records.end,
-        log.latest_snapshot().map_or(0, |one| one.0),
-    );
-    let mut gaps = log.records.gaps.iter().rev();
-    let (mut first, _) = *gaps.next().filter(|gap| gap.1 == end && end > from)?;
-    for (earlier, after) in gaps {
-        first = if *after == first { *earlier } else { first };
+        if let Some(file) = &records.not_known {
+            return Some(Unknown.at(&file.path, problem::not_read(&file.why)));
+        }
+        let rules = [
+            Self::misfit,
+            Self::beginning,
+            Self::snapshot,
+            Self::gap_at_the_end,
+            Self::hidden_end,
+            Self::replay,
+            Self::cut,
+            Self::lost_end,
+        ];
+        rules.into_iter().find_map(|rule| rule(self))
     }
-    let name = log.files.segments.get(&end)?;
-    let text = format!(
-        "has no records, and the log before it ends at offset {first}. The node hangs, without an \
-         error"
-    );
-    let finding = about(Fails, Code::MetadataLogGap, &join(&log.path, name), &text)
-        .logs("Reading KRaft snapshot and log as part of the initialization");
-    if !start.is_only_voter() && !start.is_observer() {
-        return Some(start.with_fresh_log(finding));
-    }
-    let empty = log.files.segments.range(first.saturating_add(1)..);
-    let moves = empty.map(|(_, name)| shell::move_aside(start.path(0), &in_metadata_log(name)));
-    let remedy = "If segments before it were lost, bring them back. Otherwise move it away: the log \
-                  then goes on from that offset.";
-    let command = moves.collect::<Vec<_>>().join(" && ");
-    Some(finding.remedy(remedy).command(command))
-}
 
-fn replay(start: &Start<'_>, log: &RaftLog) -> Option<Finding> {
-    let from = log.latest_snapshot().map_or(0, |(end, _)| end);
-    let gap = log.records.gaps.iter().find(|(_, after)| *after > from);
-    let gap = gap.map(|(first, after)| {
-        let (first, last) = (first.max(&from), after.saturating_sub(1));
-        format!("lacks the records at offsets {first} to {last}")
-    });
-    if let Some((path, why)) = &log.records.rejected {
-        let cause = gap.map_or_else(String::new, |gap| format!(". The log {gap}"));
-        // A broker goes on with the metadata that it has.
-        let (consequence, end, line) = if start.is_observer() {
-            (
-                Harm,
-                "The broker's metadata stays wrong",
-                "Encountered metadata loading fault",
+    fn path(&self, name: &str) -> alloc::string::String {
+        join(&self.log.path, name)
+    }
+
+    /// Judges a batch with a wrong offset or magic. No snapshot helps: Kafka reads every segment.
+    fn misfit(&self) -> Option<Finding> {
+        let misfit = self.log.records.misfit.as_ref()?;
+        let Misfit {
+            due, found, magic, ..
+        } = *misfit;
+        let problem = if misfit.is_early {
+            problem::batch_before_its_segment(due, found, magic)
+        } else {
+            problem::batch_misfits(due, found, magic)
+        };
+        Some(Fails.at(&misfit.path, problem).with(fresh_log(self.start)))
+    }
+
+    /// Judges a log whose first records neither a segment nor a snapshot has (`recoverSnapshots`).
+    fn beginning(&self) -> Option<Finding> {
+        let problem = || problem::snapshot_missing(self.log.start());
+        (self.log.lacks_beginning()).then(|| {
+            Fails
+                .at(&self.log.path, problem())
+                .with(fresh_log(self.start))
+        })
+    }
+
+    /// Kafka checks neither header nor footer of a snapshot. It stops on a batch that it cannot read,
+    /// and never serves without a `metadata.version`.
+    fn snapshot(&self) -> Option<Finding> {
+        let (file, latest) = (self.log.snapshot.as_ref()?, self.log.snapshots.last()?);
+        let path = &self.path(&latest.name);
+        let State::Damaged(found) = &file.state else {
+            let finding = Fails.at(path, problem::snapshot_is_a_directory());
+            return file.is_refused.then(|| finding.with(self.earlier_state()));
+        };
+        let is_torn = matches!(
+            found.code,
+            Code::TornBatch | Code::TrailingBytes | Code::NoBatchFollows
+        );
+        let is_empty = latest.end.offset > 0 && !self.log.records.has_metadata_version();
+        let finding = match found.code {
+            _ if !file.is_refused && !is_torn && !is_empty => {
+                Note.at(path, problem::snapshot_tolerated(&found.text))
+            }
+            Code::Checksum => Fails.at(path, problem::snapshot_corrupt(&found.text)),
+            _ => Fails.at(path, problem::snapshot_unusable(&found.text)),
+        };
+        Some(finding.with(self.earlier_state()))
+    }
+
+    /// Returns the remedy for a latest snapshot that is useless. The snapshot before it, or none, leads
+    /// to the same state if the segments have all records in between.
+    fn earlier_state(&self) -> Remedy {
+        let (log, mut snapshots) = (self.log, self.log.snapshots.iter().rev());
+        let Some(latest) = snapshots.next() else {
+            return fresh_log(self.start);
+        };
+        let from = snapshots.next().map_or(0, |earlier| earlier.end.offset);
+        let is_covered = log.start() <= from
+            && log.gap_after(from).is_none()
+            && log.records.end >= latest.end.offset.max(1);
+        if is_covered {
+            remedy::drop_latest_snapshot(self.start.in_log(&latest.name))
+        } else {
+            fresh_log(self.start)
+        }
+    }
+
+    /// Looks for a gap that no batch follows. `KRaftControlRecordStateMachine` reads it for ever.
+    fn gap_at_the_end(&self) -> Option<Finding> {
+        let (start, log, end) = (self.start, self.log, self.log.records.end);
+        let mut gaps = log.records.gaps.iter().rev();
+        let last = gaps
+            .next()
+            .filter(|gap| gap.end == end && end > log.snapshot_end())?;
+        // Several empty segments make one gap.
+        let first = gaps.fold(
+            last.start,
+            |first, gap| if gap.end == first { gap.start } else { first },
+        );
+        let finding = Fails.at(
+            &self.path(log.files.segments.get(&end)?),
+            problem::gap_at_the_end(first),
+        );
+        if !start.is_alone_with_its_log() {
+            return Some(finding.with(fresh_log(start)));
+        }
+        let empty = log.files.segments.range(first.saturating_add(1)..);
+        Some(finding.with(remedy::close_the_gap(
+            empty.map(|(_, name)| start.in_log(name)),
+        )))
+    }
+
+    /// Looks for an empty last segment within the records before it. Kafka takes its name for the end.
+    fn hidden_end(&self) -> Option<Finding> {
+        let end = self.log.records.hidden_to?;
+        let (base, name) = self.log.files.segments.last_key_value()?;
+        let path = &self.path(name);
+        let finding = if !self.start.is_only_voter() {
+            Note.at(path, problem::end_hidden_and_fetched(end))
+        } else if self.log.snapshot_end() > *base {
+            Degraded.at(path, problem::end_hidden_and_dropped(end))
+        } else {
+            Fails.at(path, problem::end_hidden_for_good(end))
+        };
+        Some(finding.with(remedy::drop_empty_segment(self.start.in_log(name))))
+    }
+
+    /// Judges the records after the snapshot. Kafka steps over a gap, and fails only if a later record
+    /// needs one in it. A broker then goes on with the metadata that it has (`MetadataLoader`).
+    fn replay(&self) -> Option<Finding> {
+        let from = self.log.snapshot_end();
+        let gap = self.log.gap_after(from);
+        let gap = gap.map(|gap| problem::gap(gap.start.max(from), gap.end.saturating_sub(1)));
+        let Some(record) = &self.log.records.rejected else {
+            let finding = Degraded.at(&self.log.path, gap?.going_on_without_them());
+            return Some(finding.with(fresh_log(self.start)));
+        };
+        let gap = gap
+            .map(|gap| format!(". The log {}", gap.text()))
+            .unwrap_or_default();
+        let (path, offset, conflict) = (&record.path, record.offset, &record.conflict);
+        let finding = if self.start.is_observer() {
+            Degraded.at(path, problem::broker_cannot_replay(offset, conflict, &gap))
+        } else {
+            Fails.at(
+                path,
+                problem::controller_cannot_replay(offset, conflict, &gap),
             )
-        } else {
-            (Fails, "A controller stops", "Encountered fatal fault")
         };
-        let text = format!("cannot be replayed: {why}{cause}. {end}");
-        let finding = about(consequence, Code::RecordConflict, path, &text).logs(line);
-        return Some(with_earlier_state(start, log, finding));
+        Some(finding.with(self.earlier_state()))
     }
-    let text = format!("{}. The node goes on without them", gap?);
-    Some(start.with_fresh_log(about(Harm, Code::MetadataLogGap, &log.path, &text)))
-}
 
-fn cut(start: &Start<'_>, log: &RaftLog) -> Option<Finding> {
-    let (code, from) = (
-        Code::MetadataLogCut,
-        log.latest_snapshot().map_or(0, |one| one.0),
-    );
-    let fetched = "The node fetches them again from the leader, if another controller has them";
-    // With its shorter log, this voter could help to elect one that lacks committed records.
-    let after_others = |finding: Finding| {
-        if start.is_only_voter() || start.is_observer() {
-            finding
-        } else {
-            finding.remedy(peers::start_last())
+    /// Judges the first damaged batch. Kafka recovers this log at every start, and cuts it there.
+    fn cut(&self) -> Option<Finding> {
+        let (start, segments) = (self.start, &self.log.files.segments);
+        let cut = self.log.records.cut.as_ref()?;
+        // A running node may be writing that batch.
+        if start.is_running && segments.keys().last() == Some(&cut.segment) {
+            return None;
         }
-    };
-    let Some(cut) = &log.records.cut else {
-        let end = log.records.end.max(from);
-        let reached = log
-            .files
-            .reached
-            .filter(|reached| *reached > end && !start.is_running)?;
-        let rest = if start.is_only_voter() {
-            "The node goes on without them"
+        let path = &self.path(segments.get(&cut.segment)?);
+        let (finding, remedy) = if cut.lost == 0 {
+            (Note.at(path, problem::cut_without_loss(cut.offset)), None)
+        } else if start.is_only_voter() {
+            let log = Target::new(start.path(0), METADATA_PARTITION);
+            let finding = Degraded.at(path, problem::cut_with_loss(cut.offset, cut.lost));
+            (finding, Some(remedy::save_the_log(log)))
         } else {
-            fetched
+            let problem = problem::cut(cut.offset).fetched_from_the_leader();
+            (Note.at(path, problem), self.after_the_others())
         };
-        let text = format!(
-            "has lost its records from offset {end} to {}. {rest}",
-            reached.saturating_sub(1)
-        );
-        return Some(after_others(about(Note, code, &log.path, &text)));
-    };
-    let path = join(&log.path, log.files.segments.get(&cut.segment)?);
-    let offset = cut.offset;
-    let text = format!("is damaged at offset {offset}. Kafka drops all later records of the log");
-    let (consequence, rest) = match cut.lost {
-        _ if start.is_running && log.files.segments.keys().last() == Some(&cut.segment) => None?,
-        0 => (
-            Note,
-            "Of those that can be read, none has a lasting change".into(),
-        ),
-        _ if !start.is_only_voter() => (Note, fetched.into()),
-        lost => (
-            Harm,
-            format!("The only voter loses {lost} changes of topics, settings or users"),
-        ),
-    };
-    let finding = about(consequence, code, &path, &format!("{text}. {rest}"))
-        .logs("Corruption found in segment");
-    let mut later = log
-        .files
-        .segments
-        .keys()
-        .filter(|base| **base > cut.segment);
-    if let Some(kept) = later.next().filter(|next| **next <= from) {
-        let earlier = log
-            .files
-            .segments
-            .range(..kept)
-            .map(|(base, _)| segment_file(*base, "log"));
-        let moves = earlier.map(|name| shell::move_aside(start.path(0), &in_metadata_log(&name)));
-        let remedy = "Move the segments up to this one away. The latest snapshot has their \
-                      records, so nothing is lost.";
-        return Some(
-            finding
-                .remedy(remedy)
-                .command(moves.collect::<Vec<_>>().join(" && ")),
-        );
+        Some(finding.with(self.without_covered_segments(cut).or(remedy)))
     }
-    if cut.lost == 0 {
-        return Some(finding);
+
+    /// Returns the remedy for damage in a segment whose records the snapshot has.
+    fn without_covered_segments(&self, cut: &Cut) -> Option<Remedy> {
+        let mut bases = self.log.files.segments.keys().copied();
+        let kept = bases.clone().find(|base| *base > cut.segment);
+        let kept = kept.filter(|kept| *kept <= self.log.snapshot_end())?;
+        let covered = bases.by_ref().take_while(|base| *base < kept);
+        let covered = covered.map(|base| self.start.in_log(&segment_file(base, "log")));
+        Some(remedy::drop_covered_segments(covered))
     }
-    if consequence == Note {
-        return Some(after_others(finding));
+
+    /// Judges a log that ends before its snapshot of the producers, and so has been longer.
+    fn lost_end(&self) -> Option<Finding> {
+        let end = self.log.records.end.max(self.log.snapshot_end());
+        let reached = self.log.files.reached.filter(|reached| *reached > end)?;
+        let problem = problem::end_lost(end, reached.saturating_sub(1));
+        let problem = if self.start.is_only_voter() {
+            problem.going_on_without_them()
+        } else {
+            problem.fetched_from_the_leader()
+        };
+        (!self.start.is_running).then(|| {
+            Note.at(&self.log.path, problem)
+                .with(self.after_the_others())
+        })
     }
-    let remedy = "Copy the log before the start, since Kafka removes the rest. krabka-format dump \
-                  shows the records, so that you can repeat the changes.";
-    let command = shell::copy_aside(start.path(0), METADATA_PARTITION);
-    Some(finding.remedy(remedy).command(command))
+
+    /// With its shorter log, a voter could help to elect one that lacks committed records.
+    fn after_the_others(&self) -> Option<Remedy> {
+        (!self.start.is_alone_with_its_log()).then(peers::start_last)
+    }
 }
 
-/// Judges `bootstrap.checkpoint`, which Kafka reads at every start, whatever the roles are.
-pub(crate) fn bootstrap_file(start: &Start<'_>, file: &Replayed) -> Option<Finding> {
-    let path = join(start.path(0), BOOTSTRAP_CHECKPOINT);
-    let is_needed = !start.is_observer()
-        && !start.log.is_some_and(|log| {
-            log.records.end > 0 && log.records.has_metadata_version() || log.start() > 0
+#[cfg(test)]
+mod tests {
+    use super::super::testing::{ALONE, ONE_OF_THREE, node_with, start};
+    use super::*;
+    use crate::node::NodeOnDisk;
+    use crate::remedy::Action;
+    use crate::rules::Consequence;
+
+    fn judged(node: &NodeOnDisk, voters: &[i32]) -> (Code, Consequence, Vec<Action>) {
+        let start = start(node, voters);
+        let findings = judge(&start, start.log.unwrap());
+        let [finding] = &findings[..] else {
+            panic!("{findings:?}");
+        };
+        let actions = finding.remedy().map_or(&[][..], Remedy::actions);
+        (finding.code(), finding.consequence(), actions.into())
+    }
+
+    /// The state `metadata-empty-segment-beyond`: a real node hangs, and starts without the file.
+    #[test]
+    fn an_empty_segment_after_a_gap_stops_every_node() {
+        let node = node_with(&[0, 99], |log| {
+            log.records.gaps.push(30..99);
+            log.records.end = 99;
         });
-    let (consequence, text) = match (&file.state, file.is_refused) {
-        (State::NotRead(why), _) => (Unknown, format!("was not read: {why}")),
-        (_, true) => (Fails, "is damaged, so the node stops".into()),
-        (State::Damaged(_), _) if is_needed => (
-            Harm,
-            "is damaged, so the cluster may begin with wrong users or features".into(),
-        ),
-        (State::Damaged(_), _) => (Note, "is damaged, but Kafka can read it".into()),
-        _ => return None,
-    };
-    let is_directory =
-        matches!(&file.state, State::Unreadable(fault) if fault.kind == ErrorKind::IsADirectory);
-    let finding = about(consequence, Code::BootstrapRecords, &path, &text).logs(if is_directory {
-        "Is a directory"
-    } else {
-        ""
-    });
-    Some(match consequence {
-        Unknown => finding,
-        _ if is_needed => finding.remedy(bootstrap::REPLACE),
-        _ => finding
-            .remedy("Move it away. Only the first leader of a new cluster needs its records.")
-            .command(shell::move_aside(start.path(0), BOOTSTRAP_CHECKPOINT)),
-    })
+        let segment = Target::new("d1", "__cluster_metadata-0/00000000000000000099.log");
+        let moved = [Action::MoveAside(segment)].into();
+        assert_eq!(judged(&node, ALONE), (Code::MetadataLogGap, Fails, moved));
+        // Another voter may have counted on the records of the gap.
+        assert_eq!(
+            judged(&node, ONE_OF_THREE),
+            (Code::MetadataLogGap, Fails, Vec::new())
+        );
+    }
+
+    #[test]
+    fn a_log_needs_a_snapshot_of_its_beginning() {
+        let node = node_with(&[30], |log| log.records.end = 40);
+        assert_eq!(
+            judged(&node, ALONE),
+            (Code::SnapshotMissing, Fails, Vec::new())
+        );
+    }
+
+    #[test]
+    fn only_a_sole_voter_loses_the_records_behind_a_cut() {
+        let node = node_with(&[0], |log| {
+            log.records.cut = Some(Cut {
+                segment: 0,
+                offset: 5,
+                lost: 2,
+                is_torn: false,
+            });
+        });
+        assert_eq!(judged(&node, ALONE).1, Degraded);
+        assert_eq!(
+            judged(&node, ONE_OF_THREE),
+            (Code::MetadataLogCut, Note, Vec::new())
+        );
+    }
 }

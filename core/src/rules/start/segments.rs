@@ -1,33 +1,41 @@
 //! The segments of a partition (`LogLoader.recoverLog`, `LogSegment`).
 
-use alloc::format;
-use alloc::string::String;
 use alloc::vec::Vec;
+use core::cmp::Reverse;
 
 use super::files::Place;
-use super::{SPLIT_FAILS, Start, about, loss};
-use crate::Code;
-use crate::filesystem::join;
-use crate::layout::CLEAN_SHUTDOWN;
+use super::{Start, loss};
 use crate::node::{Check, Checkpointed, Segment, segment_file};
+use crate::problems::partitions as problem;
 use crate::records::kafka::log::{LogDamage, Walk};
-use crate::rules::Consequence::{Fails, Harm, Note};
-use crate::rules::{Finding, partitions, peers, shell};
-
-pub(super) const FROM_BACKUP: &str = "Before the start, bring the segments back from a backup.";
+use crate::remedy::partitions::{self as remedy, Rebuilt};
+use crate::remedy::{Remedy, Target, peers};
+use crate::rules::Consequence::{Degraded, Fails, Note};
+use crate::rules::{Finding, partitions};
 
 /// The log of a partition, and what its log directory says about it.
-pub(crate) struct PartitionLog<'a> {
-    pub(crate) start: &'a Start<'a>,
-    pub(crate) place: &'a Place<'a>,
-    pub(crate) segments: &'a [Segment],
-    pub(crate) checkpointed: Checkpointed,
-    pub(crate) is_clean: bool,
+pub(super) struct PartitionLog<'a> {
+    pub(super) start: &'a Start<'a>,
+    pub(super) place: &'a Place<'a>,
+    pub(super) segments: &'a [Segment],
+    pub(super) checkpointed: Checkpointed,
+    pub(super) is_clean: bool,
+}
+
+/// The first damage in a segment.
+#[derive(Clone, Copy)]
+struct Damaged<'a> {
+    segment: &'a Segment,
+    next: Option<&'a Segment>,
+    path: &'a str,
+    /// The offset that was due there.
+    offset: i64,
+    fault: &'a LogDamage,
 }
 
 impl PartitionLog<'_> {
     /// Returns the findings, the worst first. They often have the same cause.
-    pub(crate) fn judge(&self) -> Vec<Finding> {
+    pub(super) fn judge(&self) -> Vec<Finding> {
         let compacted_to = self.compacted_to();
         let each = self.pairs().flat_map(|(segment, next)| {
             [
@@ -40,11 +48,7 @@ impl PartitionLog<'_> {
             .chain([self.ends(), self.transactions()])
             .flatten()
             .collect();
-        // Within one log, a harm that is certain says more than one that depends on other nodes.
-        all.sort_by_key(|finding| {
-            let is_certain = matches!(finding.consequence, Fails | Harm);
-            core::cmp::Reverse((is_certain, finding.consequence))
-        });
+        all.sort_by_key(|finding| Reverse(finding.consequence()));
         all
     }
 
@@ -54,25 +58,17 @@ impl PartitionLog<'_> {
         self.segments.iter().zip(next)
     }
 
-    pub(super) fn path(&self, name: &str) -> String {
-        join(&self.place.path(self.start), name)
-    }
-
-    fn entry(&self, name: &str) -> String {
-        join(self.place.name, name)
-    }
-
-    pub(super) fn directory(&self) -> &str {
-        self.start.path(self.place.disk)
+    pub(super) fn file(&self, segment: &Segment, suffix: &str) -> Target {
+        self.place.file(&segment_file(segment.base, suffix))
     }
 
     /// Returns the offset that the log is known to have reached.
     pub(super) fn reached(&self) -> i64 {
-        let entry = self.checkpointed;
-        entry.recovery_point.max(entry.high_watermark).unwrap_or(0)
+        self.checkpointed.reached().unwrap_or(0)
     }
 
-    /// Returns whether Kafka reads a segment at the start, and cuts it at the first damage.
+    /// Returns whether Kafka reads a segment at the start, and cuts it at the first damage. It does
+    /// so to build an index, and after a kill from the recovery point on.
     pub(super) fn is_recovered(&self, segment: &Segment, next: Option<&Segment>) -> bool {
         let from = self.checkpointed.recovery_point.unwrap_or(0);
         let is_rebuilt = !segment.has_index || segment.aborts == Check::Recovers;
@@ -80,177 +76,211 @@ impl PartitionLog<'_> {
     }
 
     fn batches(&self, segment: &Segment, next: Option<&Segment>) -> Option<Finding> {
-        let (path, Walk { damage, rest, .. }) = (self.path(&segment.name), &segment.batches);
-        let (offset, fault) = match (damage, rest) {
-            (Some((offset, fault)), _) => (*offset, fault),
-            (None, rest) => (segment.end(), rest.as_ref()?),
+        let (offset, fault) = match &segment.batches {
+            Walk {
+                damage: Some((offset, fault)),
+                ..
+            } => (*offset, fault),
+            Walk { rest, .. } => (segment.end(), rest.as_ref()?),
         };
-        let text = format!("is damaged at offset {offset}: {fault}");
+        let damaged = Damaged {
+            segment,
+            next,
+            path: &self.place.file(&segment.name).path(),
+            offset,
+            fault,
+        };
         if self.start.is_running {
-            let is_closed = next.is_some() && damage.is_some();
-            return is_closed.then(|| self.unreadable(&path, &text));
-        }
-        let is_within = |offset: i64| {
-            u32::try_from(offset.saturating_sub(segment.base))
-                .is_ok_and(|distance| distance.cast_signed() >= 0)
-        };
-        if let LogDamage::Offset { found, .. } = fault
-            && self.is_recovered(segment, next)
-            && !is_within(*found)
-            && is_within(segment.end())
-        {
-            let text = format!("{text}. Kafka fails to split the segment there, and stops");
-            let finding = about(Fails, Code::DamagedBatch, &path, &text).logs(SPLIT_FAILS);
-            return Some(self.with_refetch(finding, FROM_BACKUP));
-        }
-        let is_repeat = matches!(fault, LogDamage::Offset { found, .. } if is_within(*found));
-        if is_repeat && segment.end() == offset && !self.is_recovered(segment, next) {
-            let text = format!("{text}. Consumers skip the offsets that come again");
-            return Some(about(Note, Code::DamagedBatch, &path, &text));
+            // The node may be writing the end of any other segment.
+            let is_closed = next.is_some() && segment.batches.damage.is_some();
+            return is_closed.then(|| self.unreadable(damaged));
         }
         if self.is_recovered(segment, next) {
-            let text = format!("{text}. Kafka cuts the log there");
-            let drops_more = next.is_some_and(|next| !self.is_clean || next.base > offset);
-            let has_later = segment.end() > offset.saturating_add(1) && self.reached() == 0;
-            if !drops_more && !has_later && offset >= self.reached() {
-                let text = format!("{text}. No checkpoint lies behind that offset");
-                return Some(about(Note, Code::CutAtStart, &path, &text));
-            }
-            let finding = loss(self.place.replica, Code::CutAtStart, &path, &text);
-            let finding = match fault {
-                // To Kafka, the file merely ends there.
-                LogDamage::Torn { .. } | LogDamage::Trailing(_) => finding,
-                _ => finding.logs("Found invalid messages in log segment"),
-            };
-            let remedy = "Copy the partition before the start, since Kafka removes the rest.";
-            return Some(match finding.remedy {
-                Some(_) => finding,
-                None => finding
-                    .remedy(remedy)
-                    .command(shell::copy_aside(self.directory(), self.place.name)),
-            });
+            Some(self.recovered(damaged))
+        } else {
+            self.trusted(damaged)
         }
-        self.trusted(segment, next, fault, &text)
+    }
+
+    /// Judges damage in a segment that Kafka checks at the start (`LogSegment.recover`).
+    fn recovered(&self, damaged: Damaged<'_>) -> Finding {
+        let Damaged {
+            segment,
+            next,
+            path,
+            offset,
+            fault,
+        } = damaged;
+        if let LogDamage::Offset { found, .. } = fault
+            && !segment.can_hold(*found)
+            && segment.can_hold(segment.end())
+        {
+            return Fails
+                .at(path, problem::batch_not_split(offset, fault))
+                .with(self.refetch_or(remedy::segments_from_backup()));
+        }
+        let drops_segments = next.is_some_and(|next| !self.is_clean || next.base > offset);
+        let drops_batches = segment.end() > offset.saturating_add(1) && self.reached() == 0;
+        if !drops_segments && !drops_batches && offset >= self.reached() {
+            return Note.at(path, problem::cut_beyond_checkpoints(offset, fault));
+        }
+        let problem = match fault {
+            // To Kafka, the file merely ends there.
+            LogDamage::Torn { .. } | LogDamage::Trailing(_) => {
+                problem::cut_at_torn_end(offset, fault)
+            }
+            _ => problem::cut_at_damage(offset, fault),
+        };
+        let saved = remedy::save_the_partition(self.place.target());
+        loss(self.place.replica, path, problem, saved)
     }
 
     /// Judges damage in a segment that Kafka does not check at the start.
-    fn trusted(
-        &self,
-        segment: &Segment,
-        next: Option<&Segment>,
-        fault: &LogDamage,
-        text: &str,
-    ) -> Option<Finding> {
-        let (path, rest) = (self.path(&segment.name), &segment.batches.rest);
-        let copy = shell::copy_aside(self.directory(), &self.entry(&segment.name));
+    fn trusted(&self, damaged: Damaged<'_>) -> Option<Finding> {
+        let Damaged {
+            segment,
+            next,
+            path,
+            offset,
+            fault,
+        } = damaged;
+        let is_repeat =
+            matches!(fault, LogDamage::Offset { found, .. } if segment.can_hold(*found));
+        if is_repeat && segment.end() == offset {
+            return Some(Note.at(path, problem::batch_repeats(offset, fault)));
+        }
+        let file = self.place.file(&segment.name);
         // After a kill, Kafka reads the log from its latest snapshot of the producers on.
         let from = self.place.files.reached.unwrap_or(0);
         if !self.is_clean && segment.batches.throws() && next.is_some_and(|next| next.base > from) {
-            let text = format!("{text}. A broker stops when it looks for the producers there");
-            let index = self.entry(&segment_file(segment.base, "index"));
-            let finding = about(Fails, Code::DamagedBatch, &path, &text)
-                .logs("smaller than minimum record overhead")
-                .remedy(
-                    "Copy the segment, and move its index away. Kafka then cuts it at the damage.",
-                );
-            return Some(finding.command(format!(
-                "{copy} && {}",
-                shell::move_aside(self.directory(), &index)
-            )));
+            let finding = Fails.at(path, problem::batch_hides_producers(offset, fault));
+            return Some(finding.with(remedy::cut_the_segment(file, self.file(segment, "index"))));
         }
+        // Kafka finds the end of the log from the last entry of the index on (`readNextOffset`).
         let tail = segment.by_index.as_ref().filter(|_| next.is_none());
-        if let Some(tail) = tail.filter(|tail| tail.rest.is_some() && rest.is_some()) {
-            let mut finding = partitions::torn_tail(self.directory(), &path);
-            if tail.throws() {
-                let text = format!("{text}. After a clean shutdown, a broker stops on that");
-                finding.text = about(Fails, finding.code, &path, &text).text;
-                finding = finding.fails().logs("smaller than minimum record overhead");
-            }
-            let aside = shell::move_aside_if_there(self.directory(), CLEAN_SHUTDOWN);
-            return Some(finding.command(format!("{copy} && {aside}")));
+        if let Some(tail) =
+            tail.filter(|tail| tail.rest.is_some() && segment.batches.rest.is_some())
+        {
+            return Some(if tail.throws() {
+                Fails
+                    .at(path, problem::unreadable_after_shutdown(offset, fault))
+                    .with(remedy::recover_the_logs(file))
+            } else {
+                partitions::torn_tail(file)
+            });
+        }
+        // The cut may also lie before that entry.
+        if next.is_none() && self.is_clean && matches!(fault, LogDamage::Torn { .. }) {
+            return Some(partitions::torn_tail(file));
         }
         // Consumers step over bytes that are too few for the length of a batch.
         let is_harmless = matches!(fault, LogDamage::Trailing(..12));
-        let is_deleted = self
-            .checkpointed
-            .log_start
-            .is_some_and(|start| segment.end() <= start);
-        (!is_harmless && !is_deleted).then(|| self.unreadable(&path, text))
+        let is_deleted = self.checkpointed.log_start >= Some(segment.end());
+        (!is_harmless && !is_deleted).then(|| self.unreadable(damaged))
     }
 
-    fn unreadable(&self, path: &str, text: &str) -> Finding {
-        let text = format!("{text}. The node starts, but consumers cannot read on from there");
-        let finding = about(Harm, Code::DamagedBatch, path, &text);
-        self.with_refetch(
-            finding,
-            "Bring the segment back from a backup, or let consumers seek past the batch.",
-        )
+    fn unreadable(
+        &self,
+        Damaged {
+            path,
+            offset,
+            fault,
+            ..
+        }: Damaged<'_>,
+    ) -> Finding {
+        Degraded
+            .at(path, problem::batch_blocks_consumers(offset, fault))
+            .with(self.refetch_or(remedy::skip_the_batch()))
     }
 
-    /// Adds the remedy for damage that Kafka does not notice, and so does not mend.
-    pub(super) fn with_refetch(&self, finding: Finding, otherwise: &str) -> Finding {
+    /// Returns the remedy for damage that Kafka does not notice, and so does not mend.
+    pub(super) fn refetch_or(&self, otherwise: Remedy) -> Remedy {
         match self.place.replica.map(|replica| replica.peers) {
-            Some(others) if others.any_in_sync() => finding.remedy(peers::refetch(others)),
-            _ => finding.remedy(otherwise),
+            Some(others) if others.any_in_sync() => peers::refetch(others),
+            _ => otherwise,
         }
     }
 
+    /// Judges the indexes of a segment. Kafka checks only their sizes, unless it recovers the segment.
     fn index(&self, segment: &Segment, next: Option<&Segment>) -> Option<Finding> {
         if self.start.is_running {
             return None;
         }
         let is_trusted = !self.is_recovered(segment, next);
-        let found = segment.by_index.as_ref();
-        let misleads = is_trusted && next.is_none();
-        let throws = found.is_none_or(Walk::throws) && !segment.batches.throws();
-        let end = found.and_then(|walk| walk.end).unwrap_or(segment.base);
-        let (suffix, consequence, effect) = match segment.wrong_index {
-            _ if segment.aborts == Check::Throws => ("txnindex", Fails, "A broker stops"),
-            _ if misleads && throws => ("index", Fails, "A broker stops"),
-            _ if misleads && end < segment.end() => (
-                "index",
-                Harm,
-                "Kafka takes the segment for empty, and gives its offsets to new records",
-            ),
-            Some("index") if is_trusted => (
-                "index",
-                Harm,
-                "Consumers that begin at some offsets get wrong records or errors",
-            ),
-            Some(suffix) if is_trusted => {
-                (suffix, Note, "Searches by time and retention may go wrong")
+        let gives_the_end = is_trusted && next.is_none();
+        let tail = segment.by_index.as_ref();
+        let throws = tail.is_none_or(Walk::throws) && !segment.batches.throws();
+        let end = tail.and_then(|tail| tail.end).unwrap_or(segment.base);
+        let (suffix, consequence, problem) = match segment.wrong_index {
+            _ if segment.aborts == Check::Throws => {
+                ("txnindex", Fails, problem::index_stops_the_broker())
             }
+            _ if gives_the_end && throws => ("index", Fails, problem::index_stops_the_broker()),
+            _ if gives_the_end && end < segment.end() => {
+                ("index", Degraded, problem::index_hides_records())
+            }
+            Some("index") if is_trusted => ("index", Degraded, problem::index_misleads_consumers()),
+            Some(suffix) if is_trusted => (suffix, Note, problem::index_misleads_searches()),
             _ => return None,
         };
-        let name = segment_file(segment.base, suffix);
-        let text = format!("does not fit its segment. {effect}");
-        let finding = about(consequence, Code::WrongIndex, &self.path(&name), &text);
-        Some(self.with_rebuild(finding, &[segment], suffix))
+        let finding = consequence.at(&self.file(segment, suffix).path(), problem);
+        Some(finding.with(self.rebuild(&[segment], suffix)))
     }
 
-    /// Adds the remedy that moves an index of some segments away. Kafka builds all indexes of a
+    /// Returns the remedy that moves an index of some segments away. Kafka builds all indexes of a
     /// segment that lacks the one of the offsets (`LogLoader.loadSegmentFiles`).
-    pub(super) fn with_rebuild(
-        &self,
-        finding: Finding,
-        segments: &[&Segment],
-        suffix: &str,
-    ) -> Finding {
-        let mut commands = Vec::new();
-        for segment in segments {
-            let aside = |suffix| {
-                let name = segment_file(segment.base, suffix);
-                shell::move_aside(self.directory(), &self.entry(&name))
-            };
-            commands.push(shell::copy_aside(
-                self.directory(),
-                &self.entry(&segment.name),
-            ));
-            commands.push(aside(suffix));
-            commands.extend((suffix != "index" && segment.has_index).then(|| aside("index")));
-        }
-        let remedy = "Move the index away, and Kafka builds it again. It would cut the segment at a \
-                      damaged batch, so keep a copy.";
-        finding.remedy(remedy).command(commands.join(" && "))
+    pub(super) fn rebuild(&self, segments: &[&Segment], suffix: &str) -> Remedy {
+        remedy::rebuild_indexes(segments.iter().map(|segment| {
+            let offsets = (suffix != "index" && segment.has_index).then_some("index");
+            let indexes = [suffix].into_iter().chain(offsets);
+            Rebuilt {
+                segment: self.place.file(&segment.name),
+                indexes: indexes.map(|suffix| self.file(segment, suffix)).collect(),
+            }
+        }))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::super::testing::{ALONE, node_with, start};
+    use super::*;
+    use crate::Code;
+
+    /// Judges one segment of 30 records, the last of which is torn.
+    fn torn(is_clean: bool, checkpoint: i64) -> (Code, crate::rules::Consequence) {
+        let node = node_with(&[], |_| ());
+        let start = &start(&node, ALONE);
+        let batches = Walk {
+            end: Some(29),
+            rest: Some(LogDamage::Torn { size: 70, left: 61 }),
+            ..Walk::default()
+        };
+        let segment = Segment {
+            has_index: true,
+            by_index: Some(batches.clone()),
+            batches,
+            ..Segment::default()
+        };
+        let log = PartitionLog {
+            start,
+            place: &Place::of_metadata_log(start, &start.log.unwrap().files),
+            segments: &[segment],
+            checkpointed: Checkpointed {
+                high_watermark: Some(checkpoint),
+                ..Checkpointed::default()
+            },
+            is_clean,
+        };
+        let worst = log.judge().into_iter().next().unwrap();
+        (worst.code(), worst.consequence())
+    }
+
+    /// The states `topic-torn-tail-clean` and `topic-torn-tail-unclean`.
+    #[test]
+    fn a_torn_batch_is_cut_only_after_a_kill() {
+        assert_eq!(torn(true, 30), (Code::TornAfterCleanShutdown, Degraded));
+        assert_eq!(torn(false, 30), (Code::CutAtStart, Degraded));
+        assert_eq!(torn(false, 29), (Code::CutAtStart, Note));
     }
 }

@@ -1,13 +1,11 @@
 //! The indexes of aborted transactions in a partition (`TransactionIndex`).
 
-use alloc::format;
 use alloc::vec::Vec;
 
-use super::about;
 use super::segments::PartitionLog;
-use crate::Code;
-use crate::node::{Segment, segment_file};
-use crate::rules::Consequence::{Harm, Note};
+use crate::node::Segment;
+use crate::problems::partitions as problem;
+use crate::rules::Consequence::{Degraded, Note};
 use crate::rules::Finding;
 
 impl PartitionLog<'_> {
@@ -30,23 +28,18 @@ impl PartitionLog<'_> {
         let wrong: Vec<&Segment> = trusted()
             .filter(|segment| segment.has_torn_aborts || served(segment).is_some())
             .collect();
-        let path = |segment: &Segment| self.path(&segment_file(segment.base, "txnindex"));
+        let path = |segment: &Segment| self.file(segment, "txnindex").path();
         let harmful = wrong
             .iter()
             .find_map(|segment| Some((segment, served(segment)?)));
         let finding = if let Some((segment, offsets)) = harmful {
-            let text = format!(
-                "is missing or lacks the aborted transaction at offsets {} to {}. Consumers with \
-                 read_committed get aborted records",
-                offsets.start(),
-                offsets.end()
-            );
-            about(Harm, Code::AbortedRecordsServed, &path(segment), &text)
+            Degraded.at(
+                &path(segment),
+                problem::abort_unlisted(*offsets.start(), *offsets.end()),
+            )
         } else {
-            let text = "ends inside an entry. It lacks no transaction, but Kafka could not read \
-                        entries that it appends";
-            about(Note, Code::WrongIndex, &path(wrong.first()?), text)
+            Note.at(&path(wrong.first()?), problem::aborts_torn())
         };
-        Some(self.with_rebuild(finding, &wrong, "index"))
+        Some(finding.with(self.rebuild(&wrong, "index")))
     }
 }

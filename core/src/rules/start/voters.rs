@@ -1,27 +1,23 @@
 //! The configured voters of a static quorum against those that the node last ran with.
 
 use alloc::collections::BTreeSet;
-use alloc::format;
 use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 
 use super::Start;
-use crate::Code;
-use crate::node::{QuorumState, RaftLog};
+use crate::node::{LoadedLog, QuorumState};
+use crate::problems::metadata_log::voters_changed;
+use crate::remedy::peers::undo_the_voters;
 use crate::rules::Consequence::Note;
 use crate::rules::Finding;
 
 /// Warns of a changed `controller.quorum.voters`, which Kafka takes without a check (`QuorumState`).
 ///
 /// This is a note: a gate that kept this node down would leave the election to the new voters.
-pub(super) fn judge(start: &Start<'_>, log: &RaftLog) -> Option<Finding> {
-    let state = log
-        .quorum_state
-        .as_ref()
-        .and_then(|read| read.as_ref().ok());
-    let elected = state.map(QuorumState::voters).unwrap_or_default();
+pub(super) fn judge(start: &Start<'_>, log: &LoadedLog) -> Option<Finding> {
+    let elected = log.election().map(QuorumState::voters).unwrap_or_default();
     let stored = if elected.is_empty() {
-        &log.records.electors
+        log.history().electors()
     } else {
         &elected
     };
@@ -31,20 +27,8 @@ pub(super) fn judge(start: &Start<'_>, log: &RaftLog) -> Option<Finding> {
     if is_dynamic || stored.is_empty() || stored == configured {
         return None;
     }
-    let text = format!(
-        "the configuration has the voters {}, but this node last ran with {}. Voters without this \
-         log can elect a leader among themselves. They then found another cluster, and the topics of \
-         this one are lost",
-        listed(&configured),
-        listed(&stored),
-    );
-    let remedy = "If the change is a mistake, undo it. Never let a majority of the configured \
-                  voters run without this log.";
-    Some(
-        Note.of(Code::VotersChanged, text)
-            .file(&log.path)
-            .remedy(remedy),
-    )
+    let problem = voters_changed(&listed(&configured), &listed(&stored));
+    Some(Note.about(&log.path, problem).with(undo_the_voters()))
 }
 
 fn listed(ids: &BTreeSet<i32>) -> String {

@@ -36,6 +36,7 @@ pub(crate) fn apply(disk: &Disk) -> Result<Report, String> {
 pub(crate) fn run(disk: &Disk, command: &str) -> Result<(), String> {
     let mut shell = Command::new("sh");
     shell.args(["-ec", command]).env("PATH", search_path());
+    shell.env("MOUNTED", "yes");
     let output = shell.current_dir(disk.path()).output().unwrap();
     let errors = String::from_utf8_lossy(&output.stderr);
     let succeeded = output.status.success().then_some(());

@@ -140,16 +140,6 @@ pub(crate) struct Steps {
     unread: u64,
 }
 
-/// What comes next in a file.
-pub(crate) enum Step {
-    /// A sound batch, with the bytes of its records if they are control records.
-    Batch(BatchHeader, Vec<u8>),
-    /// Bytes that are no whole batch.
-    Torn,
-    Damage,
-    End,
-}
-
 impl Steps {
     pub(crate) fn new(file: Box<dyn ReadFile>) -> Self {
         let unread = file.size();
@@ -162,7 +152,8 @@ impl Steps {
         }
     }
 
-    pub(crate) fn step(&mut self) -> Result<Step, Fault> {
+    /// Steps over the next batch, if it is whole, and returns its header. It checks no checksum.
+    pub(crate) fn step(&mut self) -> Result<Option<BatchHeader>, Fault> {
         let mut bytes = Bytes {
             file: self.file.as_mut(),
             buffer: &mut self.buffer,
@@ -173,20 +164,11 @@ impl Steps {
         let header = BatchHeader::read(bytes.peek(HEADER_LENGTH)?).ok();
         let size = header.as_ref().and_then(BatchHeader::size);
         let Some((header, size)) = header.zip(size.filter(|size| to_u64(*size) <= left)) else {
-            return Ok(if left == 0 { Step::End } else { Step::Torn });
+            return Ok(None);
         };
-        let mut records = Vec::new();
-        if header.attributes.is_control() {
-            let held = bytes.peek(size.min(PART_BYTES))?;
-            records.extend_from_slice(held.get(HEADER_LENGTH..size).unwrap_or_default());
-        }
-        let (stored, computed) = bytes.checksums(to_u64(size), Some(&header))?;
+        bytes.consume(to_u64(size), |_| ())?;
         (self.held, self.unread) = (bytes.held, bytes.unread);
-        Ok(if stored == computed && header.magic == MAGIC {
-            Step::Batch(header, records)
-        } else {
-            Step::Damage
-        })
+        Ok(Some(header))
     }
 }
 

@@ -1,0 +1,159 @@
+//! What a metadata log says about its quorum: the leaders, the voters, and how far it goes.
+
+use alloc::collections::VecDeque;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use crate::log::continuity::Seam;
+use crate::records::kafka::batch::BatchHeader;
+use crate::records::{ControlRecord, VoterRecord};
+
+/// The maximum number of changes of the leader, and of voter sets, that are kept of one log.
+const MOST_LEADERS: usize = 5;
+const MOST_VOTER_SETS: usize = 200;
+
+/// The end of a log or a snapshot. By Raft's rule, the greater one is more up to date.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct LogEnd {
+    /// The epoch of the last record.
+    pub(crate) epoch: i32,
+    /// The offset after that record.
+    pub(crate) offset: i64,
+}
+
+/// A control record, and its place in the log.
+#[derive(Debug, Clone)]
+pub(crate) struct Change<T> {
+    pub(crate) offset: i64,
+    pub(crate) epoch: i32,
+    pub(crate) time_ms: i64,
+    pub(crate) to: T,
+}
+
+/// A leader, and the voters of its time.
+#[derive(Debug, Clone)]
+pub(crate) struct Election {
+    pub(crate) leader_id: i32,
+    pub(crate) voters: Vec<i32>,
+}
+
+/// The log, as far as its batches follow each other.
+#[derive(Debug, Default)]
+pub(crate) struct History {
+    pub(crate) snapshot: LogEnd,
+    pub(crate) end: LogEnd,
+    pub(crate) last_time_ms: Option<i64>,
+    pub(crate) snapshot_voters: Vec<VoterRecord>,
+    /// The voters of the log's first batch, if the disk still has it.
+    pub(crate) founders: Vec<VoterRecord>,
+    pub(crate) voter_sets: VecDeque<Change<Vec<VoterRecord>>>,
+    pub(crate) has_more_voter_sets: bool,
+    pub(crate) leaders: VecDeque<Change<Election>>,
+    /// The segment with the first batch that does not follow the one before it.
+    pub(crate) broken_in: Option<String>,
+    /// The offset after the latest `LeaderChange` that a metadata record of its epoch follows.
+    pub(crate) active_from: i64,
+    /// The offset after the last batch.
+    due: Option<i64>,
+}
+
+impl History {
+    pub(super) fn after(snapshot: LogEnd) -> Self {
+        Self {
+            snapshot,
+            end: snapshot,
+            ..Self::default()
+        }
+    }
+
+    pub(super) fn add_of_snapshot(&mut self, record: ControlRecord) {
+        match record {
+            ControlRecord::KRaftVoters { voters } => self.snapshot_voters = voters,
+            ControlRecord::SnapshotHeader {
+                last_contained_log_timestamp_ms,
+            } if self.snapshot.offset > 0 => {
+                self.last_time_ms = Some(last_contained_log_timestamp_ms);
+            }
+            _ => {}
+        }
+    }
+
+    pub(super) fn add_batch(&mut self, header: &BatchHeader, path: &str) {
+        let follows = match self.due.map(|due| Seam::between(due, header.base_offset)) {
+            None | Some(Seam::Whole) => header.last_offset_delta >= 0,
+            // Segments before the snapshot may be missing.
+            Some(Seam::Gap(gap)) => gap.end <= self.snapshot.offset,
+            Some(Seam::Overlap) => false,
+        };
+        if !follows || self.broken_in.is_some() {
+            self.broken_in.get_or_insert_with(|| path.into());
+            return;
+        }
+        let end = LogEnd {
+            epoch: header.partition_leader_epoch,
+            offset: header.last_offset().saturating_add(1),
+        };
+        self.due = Some(end.offset);
+        // Kafka drops a log that is behind its snapshot.
+        if end >= self.end {
+            (self.end, self.last_time_ms) = (end, Some(header.max_timestamp_ms));
+        }
+        if let Some(change) = self.leaders.back()
+            && change.epoch == end.epoch
+            && !header.attributes.is_control()
+        {
+            self.active_from = change.offset.saturating_add(1);
+        }
+    }
+
+    /// Adds a control record of the last batch.
+    pub(super) fn add_record(&mut self, header: &BatchHeader, offset: i64, record: ControlRecord) {
+        match record {
+            _ if self.broken_in.is_some() => {}
+            ControlRecord::KRaftVoters { voters } => {
+                if header.base_offset == 0 {
+                    self.founders.clone_from(&voters);
+                }
+                self.voter_sets
+                    .push_back(Change::at(header, offset, voters));
+                if self.voter_sets.len() > MOST_VOTER_SETS {
+                    self.has_more_voter_sets = self.voter_sets.pop_front().is_some();
+                }
+            }
+            ControlRecord::LeaderChange(change) => {
+                let election = Election {
+                    leader_id: change.leader_id,
+                    voters: change.voters,
+                };
+                self.leaders.push_back(Change::at(header, offset, election));
+                if self.leaders.len() > MOST_LEADERS {
+                    self.leaders.pop_front();
+                }
+            }
+            _ => {}
+        }
+    }
+
+    /// Returns the voters of the last election.
+    pub(crate) fn electors(&self) -> &[i32] {
+        self.leaders.back().map_or(&[], |change| &change.to.voters)
+    }
+
+    /// Returns the latest voter set of a dynamic quorum.
+    pub(crate) fn voters(&self) -> &[VoterRecord] {
+        let latest = self.voter_sets.back();
+        let latest = latest.filter(|change| change.offset >= self.snapshot.offset);
+        latest.map_or(&self.snapshot_voters, |change| &change.to)
+    }
+}
+
+impl<T> Change<T> {
+    const fn at(header: &BatchHeader, offset: i64, to: T) -> Self {
+        Self {
+            offset,
+            epoch: header.partition_leader_epoch,
+            time_ms: header.max_timestamp_ms,
+            to,
+        }
+    }
+}

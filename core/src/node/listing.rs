@@ -1,0 +1,46 @@
+//! The entries of a directory as Kafka sees them: symbolic links stand for their targets.
+
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use crate::filesystem::{Entry, EntryKind};
+
+/// The entries of a directory, in the order of their names.
+#[derive(Debug, Default)]
+pub(crate) struct Listing {
+    /// Dangling links are left out.
+    pub(super) entries: Vec<Entry>,
+    /// The names of all links.
+    pub(super) linked: Vec<String>,
+}
+
+impl Listing {
+    pub(crate) fn is_linked(&self, name: &str) -> bool {
+        self.linked
+            .binary_search_by(|link| (**link).cmp(name))
+            .is_ok()
+    }
+
+    /// Returns whether an entry is a link that leads nowhere.
+    pub(crate) fn dangles(&self, name: &str) -> bool {
+        self.is_linked(name) && self.kind(name).is_none()
+    }
+
+    /// Returns whether an entry has this name, even if it is a link that leads nowhere.
+    pub(crate) fn has(&self, name: &str) -> bool {
+        self.kind(name).is_some() || self.is_linked(name)
+    }
+
+    pub(crate) fn kind(&self, name: &str) -> Option<EntryKind> {
+        let found = self
+            .entries
+            .binary_search_by(|entry| (*entry.name).cmp(name));
+        Some(self.entries.get(found.ok()?)?.kind)
+    }
+
+    /// Lists the names of the entries of one kind.
+    pub(crate) fn names(&self, kind: EntryKind) -> impl Iterator<Item = &str> {
+        let entries = self.entries.iter().filter(move |entry| entry.kind == kind);
+        entries.map(|entry| entry.name.as_str())
+    }
+}

@@ -1,0 +1,349 @@
+//! The codes of what `dump`, `doctor` and `quorum` find.
+
+use super::{Row, Section};
+use crate::Code;
+
+pub(super) const FILES_THAT_DUMP_READS: Section = Section {
+    title: "Files that dump reads",
+    introduction: "After these errors, `dump` ends with exit code 3, or with 0 for some files \
+                   that are [not\n\
+                   read](DUMP.md#verdicts). If a file of a node is damaged, [`doctor \
+                   --deep`](DOCTOR.md) has the remedy. Do\n\
+                   not copy a single segment from another replica, since the segments of two \
+                   replicas can begin at\n\
+                   different offsets.",
+    rows: &[
+        Row {
+            codes: &[Code::BatchLength],
+            meaning: "The length field of the batch is below 14, Kafka's minimum.",
+            help: "The bytes are damaged, unless `dump` also reports `zeros` at the same \
+                   position.",
+        },
+        Row {
+            codes: &[Code::TornBatch, Code::TrailingBytes],
+            meaning: "The file ends inside its last batch, or with too few bytes for another.",
+            help: "After a crash, the node cuts this batch off its last segment. After a clean \
+                   shutdown, it does not, and loses later writes. Run `dump --verify` on the \
+                   whole log directory, and see `torn-after-clean-shutdown`.",
+        },
+        Row {
+            codes: &[Code::SkippedBytes, Code::NoBatchFollows],
+            meaning: "Bytes are damaged up to the next valid batch, or to the end.",
+            help: "Run `doctor --deep`.",
+        },
+        Row {
+            codes: &[Code::Zeros],
+            meaning: "The file ends with zeros: it was preallocated, or a crash lost its end.",
+            help: "This is normal for the last segment of a running node with `log.preallocate`. \
+                   Otherwise, see `torn-batch`.",
+        },
+        Row {
+            codes: &[Code::GaveUp],
+            meaning: "The search for the next valid batch gave up: too many bytes looked like a \
+                      batch, but had a wrong checksum.",
+            help: "The file is not a log, or was made to mislead.",
+        },
+        Row {
+            codes: &[Code::Magic, Code::ShortBatch],
+            meaning: "The batch has an invalid magic number, or less than its header of 61 bytes.",
+            help: "The bytes are damaged.",
+        },
+        Row {
+            codes: &[Code::LongBatch],
+            meaning: "The batch is longer than the limit of this program.",
+            help: "The length is damaged, the topic has very large messages, or the file is a \
+                   snapshot of a very large cluster.",
+        },
+        Row {
+            codes: &[Code::Checksum],
+            meaning: "The checksum does not match the bytes.",
+            help: "Run `doctor --deep`.",
+        },
+        Row {
+            codes: &[Code::Offset, Code::LeaderEpoch],
+            meaning: "The offset of a batch does not follow the previous batch, or its leader \
+                      epoch is lower.",
+            help: "The field is damaged, or the file was put together from several logs.",
+        },
+        Row {
+            codes: &[Code::Record, Code::ControlRecord, Code::MetadataRecord],
+            meaning: "A record cannot be decoded.",
+            help: "The bytes are damaged, a defective client wrote them, or the file is not a \
+                   metadata log.",
+        },
+        Row {
+            codes: &[Code::RecordOffset, Code::LastOffset],
+            meaning: "The offset of a record does not fit the previous record, or the header of \
+                      the batch.",
+            help: "A defective client wrote the batch.",
+        },
+        Row {
+            codes: &[Code::RecordVersion, Code::ControlRecordType],
+            meaning: "A record has a version, or a control record a type, that this program does \
+                      not know.",
+            help: "Use a newer krabka-format.",
+        },
+        Row {
+            codes: &[Code::NoHeader, Code::NoFooter],
+            meaning: "The snapshot lacks its header or its footer.",
+            help: "If the directory has an older snapshot and all segments after it, move the \
+                   damaged snapshot out of the log directory.",
+        },
+        Row {
+            codes: &[Code::MetaProperties],
+            meaning: "A broker does not start with this `meta.properties`.",
+            help: "The message has the reason.",
+        },
+        Row {
+            codes: &[Code::BootstrapRecords],
+            meaning: "`bootstrap.records.bin` or `bootstrap.json` cannot be decoded. In `info`, \
+                      the file can also be a damaged checkpoint, or a file that no formatter \
+                      wrote.",
+            help: "No node reads `bootstrap.json`. For the other files, format a new directory \
+                   with the same flags and ids, move the old bootstrap files away, and put the \
+                   new ones in their place.",
+        },
+        Row {
+            codes: &[Code::FilesDisagree],
+            meaning: "The files of a directory do not belong together, or a file or some records \
+                      are missing.",
+            help: "The message names the first difference. If the node cannot vote, set \
+                   `directory.id` in `meta.properties` to the directory id that the message has \
+                   for the voter.",
+        },
+        Row {
+            codes: &[Code::DamagedFiles, Code::FilesNotRead],
+            meaning: "Some files of the directory are damaged, or were not read.",
+            help: "The lines before this message name the files.",
+        },
+        Row {
+            codes: &[Code::DamagedPartitions],
+            meaning: "In some partitions, the segments do not follow each other, or there are no \
+                      segments.",
+            help: "The lines before this message name the partitions.",
+        },
+        Row {
+            codes: &[Code::TooLargeRecords],
+            meaning: "A record is too large to be held in memory. With `--state`, the cause can \
+                      also be that compressed batches have [too many records](DUMP.md#memory).",
+            help: "This program cannot verify the record. It has verified the other batches.",
+        },
+        Row {
+            codes: &[Code::OldFormat],
+            meaning: "The file has messages in the format of Kafka before 0.11. Only their \
+                      checksums are verified.",
+            help: "This program cannot verify the content of these messages.",
+        },
+        Row {
+            codes: &[Code::RecordType],
+            meaning: "`bootstrap.records.bin` or `bootstrap.json` has a record of krabka that \
+                      `dump` does not decode, or a log has a record type of a later Kafka.",
+            help: "This program cannot verify the record. It has verified the other records.",
+        },
+        Row {
+            codes: &[Code::NoRecords],
+            meaning: "The file holds no records: it is an index or a checkpoint of offsets.",
+            help: "No action is needed.",
+        },
+        Row {
+            codes: &[Code::UnknownFile],
+            meaning: "The file does not belong in a log directory.",
+            help: "Name a segment, a snapshot or a log directory.",
+        },
+        Row {
+            codes: &[Code::NothingInIt],
+            meaning: "The directory holds no file that `dump` reads.",
+            help: "Check the path, and whether the disk is mounted.",
+        },
+        Row {
+            codes: &[Code::Removed],
+            meaning: "The node removed the file after the directory was listed.",
+            help: "No action is needed.",
+        },
+        Row {
+            codes: &[Code::Changed],
+            meaning: "The file changed while it was read. With `--follow`, the node truncated the \
+                      log.",
+            help: "Read the file again, or stop the node first. With `--follow`, no action is \
+                   needed.",
+        },
+        Row {
+            codes: &[Code::NoWholeBatch],
+            meaning: "No whole batch lies within `--max-bytes`.",
+            help: "Raise `--max-bytes`.",
+        },
+        Row {
+            codes: &[Code::RecordConflict],
+            meaning: "With `--state`: a record [contradicts earlier \
+                      records](DUMP.md#conflicting-records), and Kafka cannot replay it.",
+            help: "Run `dump --state` on the other controllers. Check that the snapshot and the \
+                   segments are from the same node.",
+        },
+        Row {
+            codes: &[Code::StateTooLarge],
+            meaning: "The state has [too many partitions](DUMP.md#large-clusters), or the process \
+                      gets too little memory. The exit code is 4.",
+            help: "Add `--topic`. For more memory, raise `ulimit -v`, or leave out `--sandbox`.",
+        },
+        Row {
+            codes: &[Code::TooLarge],
+            meaning: "The file is too large to be held in memory, or `--state` needs a snapshot \
+                      that is longer than `--max-bytes`.",
+            help: "Check the path, or raise `--max-bytes`. If `info` names a file with bootstrap \
+                   records, no action is needed: `dump` shows the records.",
+        },
+        Row {
+            codes: &[Code::NotCompared],
+            meaning: "The bootstrap records are too large to be compared with each other.",
+            help: "No action is needed: `dump --verify` verifies each file by itself.",
+        },
+        Row {
+            codes: &[Code::MoreFaults],
+            meaning: "A file has more faults than `dump` lists.",
+            help: "Repair the listed faults first.",
+        },
+    ],
+};
+
+pub(super) const WHAT_DOCTOR_FINDS: Section = Section {
+    title: "What doctor finds",
+    introduction: "Each finding of [`doctor`](DOCTOR.md) has its own remedy. It also uses the \
+                   codes above.",
+    rows: &[
+        Row {
+            codes: &[Code::NodeRunning],
+            meaning: "A node has locked the directories.",
+            help: "",
+        },
+        Row {
+            codes: &[Code::ForeignName],
+            meaning: "Kafka cannot parse a name in a log directory or in a partition.",
+            help: "",
+        },
+        Row {
+            codes: &[Code::NoAccess, Code::OwnedByRoot],
+            meaning: "The user of the node cannot, or may be unable to, use a file.",
+            help: "",
+        },
+        Row {
+            codes: &[
+                Code::OffsetCheckpoint,
+                Code::EpochCheckpoint,
+                Code::PartitionMetadata,
+                Code::QuorumState,
+            ],
+            meaning: "Kafka refuses this small file.",
+            help: "",
+        },
+        Row {
+            codes: &[Code::NotAVoter, Code::DirectoryIdChanged],
+            meaning: "The directory id is not that of the latest voter set, or of the partitions.",
+            help: "",
+        },
+        Row {
+            codes: &[Code::VotersChanged],
+            meaning: "A note: `controller.quorum.voters` differs from the voters that the node \
+                      last ran with.",
+            help: "",
+        },
+        Row {
+            codes: &[
+                Code::SnapshotDamaged,
+                Code::SnapshotMissing,
+                Code::MetadataLogCut,
+                Code::MetadataLogGap,
+            ],
+            meaning: "The metadata log lacks records.",
+            help: "",
+        },
+        Row {
+            codes: &[Code::DuplicatePartition, Code::StrayPartition],
+            meaning: "A partition is there twice, or the metadata does not assign it to the node.",
+            help: "",
+        },
+        Row {
+            codes: &[Code::PartitionMissing, Code::DiskMissing],
+            meaning: "A replica, or its whole log directory, is gone.",
+            help: "",
+        },
+        Row {
+            codes: &[
+                Code::PartitionShort,
+                Code::RecordsMissing,
+                Code::SegmentsOverlap,
+                Code::StartBeyondEnd,
+            ],
+            meaning: "The segments do not fit each other, or the checkpoints.",
+            help: "",
+        },
+        Row {
+            codes: &[Code::CutAtStart, Code::DamagedBatch],
+            meaning: "A batch is damaged. Kafka cuts the log there, or does not notice it.",
+            help: "",
+        },
+        Row {
+            codes: &[Code::WrongIndex],
+            meaning: "An index does not fit its segment.",
+            help: "",
+        },
+        Row {
+            codes: &[Code::AbortedRecordsServed],
+            meaning: "A transaction index is missing or incomplete, so consumers with \
+                      `read_committed` get aborted records.",
+            help: "",
+        },
+        Row {
+            codes: &[Code::CleanerDies],
+            meaning: "A `cleaner-offset-checkpoint` lists a partition of another log directory. \
+                      That ends the log cleaner of Kafka 4.1 and later.",
+            help: "",
+        },
+        Row {
+            codes: &[Code::StrayDirectory],
+            meaning: "An earlier start has renamed a partition to `-stray`. Its records are still \
+                      there.",
+            help: "",
+        },
+    ],
+};
+
+pub(super) const WHAT_QUORUM_FINDS: Section = Section {
+    title: "What quorum finds",
+    introduction: "[`quorum`](DOCTOR.md#no-leader-is-elected) also uses the codes above.",
+    rows: &[
+        Row {
+            codes: &[Code::FoundedSeparately],
+            meaning: "The nodes began with different voters, have no voter in common, or share \
+                      none of the committed records.",
+            help: "",
+        },
+        Row {
+            codes: &[Code::LogsConflict],
+            meaning: "Two logs have different records at the same offset and epoch, or the most \
+                      up-to-date one lacks committed records.",
+            help: "",
+        },
+        Row {
+            codes: &[Code::EmptyMajority],
+            meaning: "Voters without records can elect one of themselves. Do not start them.",
+            help: "",
+        },
+        Row {
+            codes: &[Code::UncommittedTail],
+            meaning: "A note: a leader with the most up-to-date log cuts these records. Nothing \
+                      shows that they were committed.",
+            help: "",
+        },
+        Row {
+            codes: &[Code::BrokerWithoutDisk],
+            meaning: "A note: the disk of a registered broker was not given, or is empty. \
+                      Starting it empty can erase the other replicas.",
+            help: "",
+        },
+        Row {
+            codes: &[Code::ObserverAhead],
+            meaning: "A note: an observer has records that no given voter has.",
+            help: "",
+        },
+    ],
+};

@@ -1,0 +1,312 @@
+//! The codes with which a command line, a configuration or a log directory is refused.
+
+use super::{Row, Section};
+use crate::Code;
+
+pub(super) const THE_COMMAND_LINE: Section = Section {
+    title: "The command line",
+    introduction: "These errors end the run with exit code 2, 4 or 5. The run changes nothing.",
+    rows: &[
+        Row {
+            codes: &[Code::Usage],
+            meaning: "The command line does not parse.",
+            help: "The message names the argument. `--help` lists the flags.",
+        },
+        Row {
+            codes: &[Code::ReleaseRequired],
+            meaning: "`--kafka-layout` is given without a release.",
+            help: "Add `--release-version` with the lowest release that the brokers run.",
+        },
+        Row {
+            codes: &[Code::InvalidCredential, Code::ScramFileInvalid],
+            meaning: "A SCRAM credential, or the named line of the file, is malformed.",
+            help: "See [Credentials](CLI.md#credentials).",
+        },
+        Row {
+            codes: &[Code::ScramFileUnreadable],
+            meaning: "The file of credentials cannot be read.",
+            help: "Check the path and the permissions.",
+        },
+        Row {
+            codes: &[Code::ScramFileEmpty],
+            meaning: "The file holds no credential. Perhaps the secret is not mounted.",
+            help: "Check the mount.",
+        },
+        Row {
+            codes: &[Code::InvalidAccessControlEntry],
+            meaning: "An access control entry is malformed.",
+            help: "See [Access control entries](CLI.md#access-control-entries).",
+        },
+        Row {
+            codes: &[Code::UnknownRelease, Code::UnknownFeature],
+            meaning: "There is no such release or feature, or it is not stable yet.",
+            help: "The message lists the choices.",
+        },
+        Row {
+            codes: &[Code::ReleaseGivenTwice],
+            meaning: "Both `--release-version` and `--feature metadata.version` are given.",
+            help: "Keep one of them.",
+        },
+        Row {
+            codes: &[Code::UnstableMetadataVersion],
+            meaning: "The `metadata.version` is not stable yet.",
+            help: "Use an older version, or `--unstable-feature-versions-enable`.",
+        },
+        Row {
+            codes: &[Code::UnknownFeatureLevel, Code::UnknownMetadataVersion],
+            meaning: "The feature has no such level, or the level is not stable yet.",
+            help: "`krabka-format version-mapping` prints the levels of a release.",
+        },
+        Row {
+            codes: &[Code::RepeatedFeature, Code::RepeatedVoter],
+            meaning: "A feature, or a voter's node id, is given twice.",
+            help: "Keep one of them.",
+        },
+        Row {
+            codes: &[Code::QuorumModeMismatch],
+            meaning: "The level of `kraft.version` does not match the quorum mode.",
+            help: "Leave out `--feature kraft.version`.",
+        },
+        Row {
+            codes: &[Code::UnmetDependency],
+            meaning: "A feature level needs a higher level of another feature.",
+            help: "`krabka-format feature-dependencies` prints the required levels.",
+        },
+        Row {
+            codes: &[Code::ScramUnsupported],
+            meaning: "The release has no SCRAM credentials in its metadata log.",
+            help: "Use 3.5-IV2 or newer.",
+        },
+        Row {
+            codes: &[Code::InvalidVoter, Code::NoVoters],
+            meaning: "`--initial-controllers` is malformed or empty.",
+            help: "Write `ID@HOST:PORT:DIRECTORY_ID`.",
+        },
+        Row {
+            codes: &[Code::ReservedVoterDirectoryId],
+            meaning: "The directory id of a voter is reserved. No node starts with it.",
+            help: "Generate another id: `krabka-format random-uuid`.",
+        },
+        Row {
+            codes: &[Code::VoterDirectoryIdMismatch],
+            meaning: "`--directory-id` is not the id that `--initial-controllers` has for this \
+                      node.",
+            help: "Give the same id in both flags.",
+        },
+        Row {
+            codes: &[Code::RecordTooLong],
+            meaning: "A record cannot be written: a name or the record is too long, or a Rust \
+                      program passed an invalid record.",
+            help: "Shorten it, or correct the record.",
+        },
+    ],
+};
+
+pub(super) const LOG_DIRECTORIES: Section = Section {
+    title: "Log directories",
+    introduction: "These errors end the run with exit code 3, except for `not-formatted`. The run \
+                   changes nothing.",
+    rows: &[
+        Row {
+            codes: &[Code::NestedLogDirectories],
+            meaning: "The command names two log directories, and one of them lies inside the \
+                      other.",
+            help: "Put them side by side. [Kafka has exceptions](KAFKA.md#nested-directories).",
+        },
+        Row {
+            codes: &[Code::ForeignDirectory],
+            meaning: "The directory has no `meta.properties`, but holds files that the formatter \
+                      did not write. Without `--kafka-layout`, the `bootstrap.checkpoint` of an \
+                      interrupted run counts as such a file.",
+            help: "Check the path. If the path is right, move the files away. On a mounted \
+                   volume, use a subdirectory.",
+        },
+        Row {
+            codes: &[Code::MetaPropertiesLinked],
+            meaning: "`meta.properties` is a symbolic link.",
+            help: "Replace the link with the file itself.",
+        },
+        Row {
+            codes: &[Code::BrokerDirectory],
+            meaning: "The directory holds files of a broker, but no `meta.properties`.",
+            help: "Do not empty it. [Restore the file](DOCTOR.md#remedies).",
+        },
+        Row {
+            codes: &[Code::MetadataLogDirectoryUnreadable],
+            meaning: "The metadata log directory cannot be read.",
+            help: "One of the lines before this message has the reason.",
+        },
+        Row {
+            codes: &[Code::ClusterIdMismatch],
+            meaning: "A directory belongs to another cluster, or with `--kafka-layout` spells the \
+                      cluster id differently. In `check`, a line of the file has another cluster \
+                      id than the first line, or none.",
+            help: "Check the mounts and `--cluster-id`.",
+        },
+        Row {
+            codes: &[Code::NodeIdMismatch],
+            meaning: "A directory belongs to another node.",
+            help: "Check the mounts and `--node-id`. Kafka's text speaks of removing all data: \
+                   give a new node new directories instead.",
+        },
+        Row {
+            codes: &[Code::ReservedDirectoryId],
+            meaning: "A directory has a reserved directory id.",
+            help: "Comment out `directory.id` in its `meta.properties`. The broker adds a new id.",
+        },
+        Row {
+            codes: &[Code::DuplicateDirectoryId],
+            meaning: "Two directories have the same directory id: one is a copy of the other. In \
+                      `check`, two nodes have the same directory id.",
+            help: "If the whole directory is a copy, leave it out of the log directories. If only \
+                   `meta.properties` is, [restore that file](DOCTOR.md#remedies). In `check`, \
+                   give each node its own directory id.",
+        },
+        Row {
+            codes: &[Code::DirectoryIdMismatch],
+            meaning: "The id of the metadata log directory differs from `--directory-id`.",
+            help: "Leave out the flag, or correct it.",
+        },
+        Row {
+            codes: &[Code::DirectoryIdTaken],
+            meaning: "Another log directory already has the id that is requested for the metadata \
+                      log directory.",
+            help: "Give another id.",
+        },
+        Row {
+            codes: &[Code::AlreadyFormatted],
+            meaning: "The directory is formatted.",
+            help: "Add `--ignore-formatted` to leave it as it is.",
+        },
+        Row {
+            codes: &[Code::MisplacedMetadataLog],
+            meaning: "A data directory holds a metadata log, but another directory is to become \
+                      the metadata log directory. No broker starts with these directories.",
+            help: "Name the data directory with `--metadata-log-dir`.",
+        },
+        Row {
+            codes: &[Code::NotFormatted],
+            meaning: "`info`: the directory is not formatted yet. Exit code 1.",
+            help: "Format it.",
+        },
+    ],
+};
+
+pub(super) const NODES_THAT_DO_NOT_FORM_ONE_CLUSTER: Section = Section {
+    title: "Nodes that do not form one cluster",
+    introduction: "If there is such an error, `check` ends with exit code 3.",
+    rows: &[
+        Row {
+            codes: &[Code::ClusterIdMissing],
+            meaning: "The first command line has no cluster id, so its node would generate a new \
+                      one.",
+            help: "Generate an id with `krabka-format random-uuid`, and give it to all nodes.",
+        },
+        Row {
+            codes: &[Code::NodeIdRepeated],
+            meaning: "Two nodes have the same id.",
+            help: "Give each node its own id.",
+        },
+        Row {
+            codes: &[Code::NoFirstVoter],
+            meaning: "All nodes join a quorum, but no node starts the quorum.",
+            help: "Give one node `--standalone`, or the first controllers \
+                   `--initial-controllers`.",
+        },
+        Row {
+            codes: &[Code::QuorumModesMixed],
+            meaning: "The nodes have different quorum modes.",
+            help: "Use one mode. Only nodes with `--no-initial-controllers` may join nodes with \
+                   `--standalone` or `--initial-controllers`. With `--kafka-layout`, such nodes \
+                   may also join a static quorum.",
+        },
+        Row {
+            codes: &[Code::SeveralStandalone],
+            meaning: "Several nodes have `--standalone`. Each of these nodes would start its own \
+                      cluster.",
+            help: "Keep `--standalone` on one node, and give the others \
+                   `--no-initial-controllers`.",
+        },
+        Row {
+            codes: &[Code::VoterSetsDiffer],
+            meaning: "The nodes have different `--initial-controllers`, or record different names \
+                      of the controller listener.",
+            help: "Give all nodes the same list, and the same `--controller-listener-name`.",
+        },
+        Row {
+            codes: &[Code::VoterWithoutNode],
+            meaning: "The file that `check` reads has no line for one of the voters.",
+            help: "Add a line for the voter, or remove the voter from `--initial-controllers`.",
+        },
+        Row {
+            codes: &[Code::VoterAddressRepeated],
+            meaning: "Several voters have the same host and port.",
+            help: "Correct `--initial-controllers`.",
+        },
+        Row {
+            codes: &[Code::ListenerMismatch],
+            meaning: "`--controller-listener` is not the address that `--initial-controllers` has \
+                      for the node.",
+            help: "Correct one of the two addresses.",
+        },
+        Row {
+            codes: &[Code::LayoutsMixed],
+            meaning: "Only some of the nodes have `--kafka-layout`.",
+            help: "Give `--kafka-layout` to all nodes if they run Apache Kafka, and to none if \
+                   they run krabka.",
+        },
+        Row {
+            codes: &[Code::FeaturesMismatch, Code::SeedsMismatch],
+            meaning: "Nodes without `--no-initial-controllers` differ in features, releases, \
+                      credentials or access control entries. Or a joining node with \
+                      `--kafka-layout` has a later release.",
+            help: "Give them the same flags.",
+        },
+    ],
+};
+
+pub(super) const KAFKA_STORAGE: Section = Section {
+    title: "kafka-storage",
+    introduction: "[`kafka-storage`](KAFKA.md#in-place-of-kafka-storage) also uses the codes \
+                   above.",
+    rows: &[
+        Row {
+            codes: &[Code::ServerProperties],
+            meaning: "Kafka refuses the configuration, or a path in it is plainly an accident.",
+            help: "Correct the key that the message names.",
+        },
+        Row {
+            codes: &[Code::RefusalWaived],
+            meaning: "A check has failed, but the command [continues](KAFKA.md#at-every-start), \
+                      since Kafka's tool may accept this.",
+            help: "Correct what the note names before you format a new node.",
+        },
+        Row {
+            codes: &[Code::ValueAsTyped],
+            meaning: "Java takes quotes, a trailing comment or a byte order mark as text, and \
+                      drops a single backslash.",
+            help: "Remove them, or write `/`.",
+        },
+        Row {
+            codes: &[Code::ForeignKept],
+            meaning: "The directory was formatted around other files.",
+            help: "Check the path. `kafka-storage doctor` says whether the node starts.",
+        },
+        Row {
+            codes: &[Code::TemporaryLogDirectory],
+            meaning: "`check`: a log directory is under `/tmp`, which the system may empty.",
+            help: "Use a disk that lasts.",
+        },
+        Row {
+            codes: &[Code::ListenerNamesDiffer],
+            meaning: "`check`: a node asks a controller for a listener that it does not have.",
+            help: "Use the same `controller.listener.names` in all files.",
+        },
+        Row {
+            codes: &[Code::LocalhostAmongHosts],
+            meaning: "`check`: `localhost` is one of several hosts. It means a different machine \
+                      on each node.",
+            help: "Give a host that the other nodes can resolve.",
+        },
+    ],
+};

@@ -1,0 +1,92 @@
+//! The table of what can be wrong with a disk: for each problem its code, its text, and the line that
+//! Kafka logs. The rules choose a problem, and say what it means for the node. They write no text.
+//!
+//! | file | rows |
+//! |---|---|
+//! | `directories` | identity, bootstrap files, and the top level of a log directory |
+//! | `metadata_log` | `__cluster_metadata-0` |
+//! | `partitions` | partitions, their segments and their indexes |
+//! | `quorum` | several nodes side by side |
+//! | `effects` | endings that several problems share |
+//! | `refusal` | the lines with which Kafka refuses a small file |
+//! | `explained` | the explanation of every code, of which `document` makes `docs/TROUBLESHOOTING.md` |
+//!
+//! Most texts go on after the path of their file.
+
+use alloc::string::{String, ToString as _};
+use core::fmt::Display;
+
+use crate::Code;
+
+/// Defines a function for each row, so that a program contains only the texts that it can print.
+macro_rules! problems {
+    ($(
+        $name:ident($($field:ident: $kind:ty),*) => $code:ident, $text:literal $(, logs $line:literal)?;
+    )+) => {
+        $(pub(crate) fn $name($($field: $kind),*) -> super::Problem {
+            super::Problem {
+                code: crate::Code::$code,
+                text: alloc::fmt::format(format_args!($text)),
+                log_line: [$($line)?].first().map(|line: &&str| (*line).into()),
+            }
+        })+
+
+        pub(super) const LOGGED: &[super::Logged] = &[$($(
+            super::Logged { code: crate::Code::$code, line: $line },
+        )?)+];
+    };
+}
+
+pub(crate) mod directories;
+mod document;
+pub(crate) mod effects;
+mod explained;
+pub(crate) mod metadata_log;
+pub(crate) mod partitions;
+pub(crate) mod quorum;
+mod refusal;
+
+pub use document::troubleshooting;
+pub(crate) use refusal::Refusal;
+
+/// A part of a text that a row does not word itself, such as the fault of a batch.
+pub(crate) type Detail<'a> = &'a dyn Display;
+
+/// A row of the table, with its values filled in.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) struct Problem {
+    code: Code,
+    text: String,
+    log_line: Option<String>,
+}
+
+/// A part of a line that Kafka logs, and the code of its cause.
+#[derive(Debug, Clone, Copy)]
+struct Logged {
+    code: Code,
+    line: &'static str,
+}
+
+impl Problem {
+    /// Takes an error of the file system or of the write path, which has its own text.
+    pub(crate) fn of_error(code: Code, error: Detail<'_>) -> Self {
+        Self {
+            code,
+            text: error.to_string(),
+            log_line: None,
+        }
+    }
+
+    pub(crate) const fn code(&self) -> Code {
+        self.code
+    }
+
+    pub(crate) fn text(&self) -> &str {
+        &self.text
+    }
+
+    /// Returns a part of the line that Kafka logs, if real nodes have logged one.
+    pub(crate) fn log_line(&self) -> Option<&str> {
+        self.log_line.as_deref()
+    }
+}

@@ -1,0 +1,50 @@
+//! The reasons why Kafka refuses a small file, each with a part of the line that it logs.
+
+/// The exception with which one of Kafka's parsers ends.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) struct Refusal {
+    /// True for an `IOException`, which Kafka takes for a failed disk.
+    pub(crate) is_io: bool,
+    pub(super) line: Option<&'static str>,
+}
+
+const fn io(line: &'static str) -> Refusal {
+    let line = Some(line);
+    Refusal { is_io: true, line }
+}
+
+const fn other(line: &'static str) -> Refusal {
+    let line = Some(line);
+    Refusal { is_io: false, line }
+}
+
+impl Refusal {
+    pub(crate) const DIRECTORY: Self = io("Is a directory");
+    pub(crate) const DANGLING_LINK: Self = io("NoSuchFileException");
+    pub(crate) const NOT_UTF_8: Self = io("MalformedInputException");
+    pub(crate) const NOT_A_NUMBER: Self = other("NumberFormatException");
+
+    // `CheckpointFile`
+    pub(crate) const CHECKPOINT_LINE: Self = io("Malformed line in checkpoint file");
+    pub(crate) const CHECKPOINT_VERSION: Self = io("Unrecognised version");
+    pub(crate) const CHECKPOINT_COUNT: Self = io("entries in checkpoint file");
+    pub(crate) const NEGATIVE_COUNT: Self = other("Illegal Capacity");
+    pub(crate) const NEGATIVE_EPOCH: Self = other("invalid partition leader epoch entry");
+
+    // `PartitionMetadataReadBuffer`, `UnifiedLog`
+    pub(crate) const TOPIC_ID_LINE: Self = io("Malformed line in partition metadata file");
+    pub(crate) const TOPIC_ID_VERSION: Self = io("Unrecognized version of partition metadata");
+    pub(crate) const TOPIC_ID_ZERO: Self = io("Invalid topic ID in partition metadata file");
+    pub(crate) const TOPIC_ID_MISSING: Self = other("NullPointerException");
+    pub(crate) const TOPIC_ID_MALFORMED: Self = other("IllegalArgumentException");
+    pub(crate) const TOPIC_ID_OTHER: Self = other("InconsistentTopicIdException");
+
+    // `FileQuorumStateStore`
+    pub(crate) const NOT_JSON: Self = io("Error while reading the Quorum status from the file");
+    pub(crate) const NEGATIVE_LEADER: Self = other("Illegal leader Id");
+    /// The line depends on the field and on the release, or there is none.
+    pub(crate) const UNUSABLE_ELECTION: Self = Self {
+        is_io: false,
+        line: None,
+    };
+}

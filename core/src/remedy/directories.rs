@@ -1,0 +1,211 @@
+//! Remedies for the identity of log directories, their bootstrap files, and their top level.
+
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use super::{Action, Remedy, Target};
+use crate::ids::Uuid;
+use crate::layout::{
+    CLEANER_OFFSETS, HIGH_WATERMARKS, LOG_START_OFFSETS, LOST_AND_FOUND, METADATA_PARTITION,
+};
+use crate::meta_properties::FILE_NAME;
+use crate::shown::Shown;
+
+/// The content of a `meta.properties`, and its place.
+pub(crate) struct Marker<'a> {
+    pub(crate) directory: &'a str,
+    /// True if an entry has its name.
+    pub(crate) exists: bool,
+    pub(crate) cluster_id: &'a str,
+    pub(crate) node_id: i32,
+    pub(crate) directory_id: Option<Uuid>,
+}
+
+pub(crate) fn write_marker(marker: &Marker<'_>) -> Remedy {
+    let mut lines = Vec::from([
+        "version=1".into(),
+        format!("cluster.id={}", marker.cluster_id),
+        format!("node.id={}", marker.node_id),
+    ]);
+    lines.extend(marker.directory_id.map(|id| format!("directory.id={id}")));
+    let advice = if marker.directory_id.is_some() {
+        "Write meta.properties with the directory id that the metadata has for this disk."
+    } else {
+        "If this disk belongs to this node, write meta.properties. Its former directory id is not \
+         known: the node draws a new one, is no voter of a dynamic quorum with it, and may need a \
+         second start to lead its partitions."
+    };
+    let target = Target::new(marker.directory, FILE_NAME);
+    Remedy::say(advice).by_writing(target, marker.exists, lines)
+}
+
+pub(crate) fn give_the_ids() -> Remedy {
+    Remedy::say(
+        "Keep the directory. To get the command that writes its meta.properties, give --node-id, and \
+         --cluster-id as any other node of the cluster has it.",
+    )
+}
+
+pub(crate) fn check_the_ids() -> Remedy {
+    Remedy::say(
+        "Check the mounts, and the ids in the node's configuration. Keep the directory: it may be \
+         another node's.",
+    )
+}
+
+pub(crate) fn keep_the_directories() -> Remedy {
+    Remedy::say("Check the mounts and --node-id. Give a new node new directories, and keep these.")
+}
+
+pub(crate) fn check_the_path() -> Remedy {
+    Remedy::say("Check the path and the mount of the disk.")
+}
+
+pub(crate) fn start_twice() -> Remedy {
+    Remedy::say("Start the node, and then start it again.")
+}
+
+pub(crate) fn stop_the_node() -> Remedy {
+    Remedy::say(
+        "Stop it before any remedy, and run doctor again. Until then, it prints no commands.",
+    )
+}
+
+pub(crate) fn finish_the_run() -> Remedy {
+    Remedy::say("To finish that run, repeat its command with --ignore-formatted.")
+}
+
+pub(crate) fn format_it() -> Remedy {
+    Remedy::say(
+        "Check the mount, then format it with --ignore-formatted. If it replaces a lost disk, first \
+         give the disks of the other nodes to krabka-format quorum.",
+    )
+}
+
+/// No command moves the entries: only a place outside the directory would do, which may be on
+/// another volume.
+pub(crate) fn empty_it() -> Remedy {
+    Remedy::say(
+        "Check the mount. Then move its entries away, or use a directory below it, and run doctor \
+         again.",
+    )
+}
+
+pub(crate) fn add_directory(directory: &str, all: Vec<String>, may_be_unmounted: bool) -> Remedy {
+    let advice = if may_be_unmounted {
+        "If its disk is merely not mounted, mount it. If the disk is lost, mount a new one, and set \
+         MOUNTED=yes. Then add it to the node as an empty log directory, and run doctor again."
+    } else {
+        "If its disk is merely not mounted, mount it. Otherwise, add it to the node as a new, empty \
+         log directory, and run doctor again."
+    };
+    Remedy::say(advice).by([Action::AddDirectory {
+        directory: directory.into(),
+        all,
+        may_be_unmounted,
+    }])
+}
+
+/// This is safe whether or not a node has run.
+pub(crate) fn replace_bootstrap_files() -> Remedy {
+    Remedy::say(
+        "To replace the bootstrap files, format a new directory with the same flags, --cluster-id and \
+         --directory-id. Stop the node, and copy all new files except meta.properties over, after \
+         saving those that they replace.",
+    )
+}
+
+pub(crate) fn drop_bootstrap_file(file: Target) -> Remedy {
+    Remedy::say("Move it away. Only the first leader of a new cluster needs its records.")
+        .by_moving(file)
+}
+
+pub(crate) fn undo_new_cluster(metadata: &str) -> Remedy {
+    Remedy::say(format!(
+        "Do not start it yet. Bring back the disk with the metadata log. If the cluster has other \
+         controllers, move {} away, and run doctor.",
+        Shown(metadata)
+    ))
+}
+
+pub(crate) fn migrate() -> Remedy {
+    Remedy::say("Formatting migrates nothing: migrate the cluster with Kafka 3.9 first.")
+}
+
+pub(crate) fn move_it(entry: Target) -> Remedy {
+    Remedy::say("Move it away.").by_moving(entry)
+}
+
+pub(crate) fn move_foreign(entry: Target) -> Remedy {
+    Remedy::say(if entry.entry == LOST_AND_FOUND {
+        "Move it away. A check of the file system creates it again: a log directory below the mount \
+         point avoids that."
+    } else {
+        "Move it away. The node does not use it."
+    })
+    .by_moving(entry)
+}
+
+pub(crate) fn name_the_metadata_log(target: Target) -> Remedy {
+    let name = METADATA_PARTITION;
+    Remedy::say(
+        "It looks like the missing metadata log. Give it its name back. If you put it aside on \
+         purpose, move it out of the log directory instead.",
+    )
+    .by([Action::Rename { target, name }])
+}
+
+pub(crate) fn drop_checkpoint(checkpoint: Target) -> Remedy {
+    let cost = match &*checkpoint.entry {
+        LOG_START_OFFSETS => "Records that clients have deleted may be served again.",
+        HIGH_WATERMARKS => "Consumers wait until the replicas have caught up.",
+        CLEANER_OFFSETS => "Compaction begins again at the first segment.",
+        _ => "After an unclean shutdown, it then checks every segment, which takes longer.",
+    };
+    Remedy::say(format!("Move it away: the broker writes a new one. {cost}")).by_moving(checkpoint)
+}
+
+pub(crate) fn reset_the_cleaner(directory: &str) -> Remedy {
+    let checkpoint = Target::new(directory, CLEANER_OFFSETS);
+    Remedy::say("Move it away. Compaction begins again at the first segment.")
+        .by([Action::MoveAsideIfThere(checkpoint)])
+}
+
+pub(crate) fn see_the_system_log() -> Remedy {
+    Remedy::say(
+        "If you did not mount it so, see the system's log: the kernel does that after errors of the \
+         disk.",
+    )
+}
+
+pub(crate) fn make_room() -> Remedy {
+    Remedy::say(
+        "See df and df -i. Enlarge the volume, or move other files off it. Remove no segment by hand: \
+         lower the retention when the node runs.",
+    )
+}
+
+/// `user` is known only if the disk shows that it is the user of the node.
+pub(crate) fn give_access(user: Option<u32>, within: &str) -> Remedy {
+    let action = |user| Action::GiveTo {
+        user,
+        path: within.into(),
+        opens: true,
+    };
+    Remedy::say(
+        "If the node runs as another user, run doctor as that user. Otherwise, as root, give the files \
+         to this user.",
+    )
+    .by(user.map(action))
+}
+
+pub(crate) fn give_back(owner: u32, within: &str) -> Remedy {
+    Remedy::say("Run doctor as the user of the node, or give the files to that user.").by([
+        Action::GiveTo {
+            user: owner,
+            path: within.into(),
+            opens: false,
+        },
+    ])
+}

@@ -1,0 +1,73 @@
+//! Remedies for a metadata log that need no other node.
+
+use alloc::string::String;
+
+use super::{Action, Remedy, Target};
+
+pub(crate) fn from_backup() -> Remedy {
+    Remedy::say("Keep the log, and bring its files back from a backup.")
+}
+
+pub(crate) fn mount_the_target() -> Remedy {
+    Remedy::say("Mount the disk that it leads to.")
+}
+
+pub(crate) fn bring_it_back() -> Remedy {
+    Remedy::say("Bring the directory back.")
+}
+
+pub(crate) fn verify() -> Remedy {
+    Remedy::say("krabka-format dump --verify names the files.")
+}
+
+pub(crate) fn ask_doctor() -> Remedy {
+    Remedy::say("krabka-format doctor says more about this node.")
+}
+
+pub(crate) fn drop_transaction_index(index: Target) -> Remedy {
+    Remedy::say("Move it away. A metadata log needs no such file.").by_moving(index)
+}
+
+pub(crate) fn drop_election(file: Target) -> Remedy {
+    Remedy::say(
+        "Move it away. It has the last election, in which no other voter relied on this node.",
+    )
+    .by_moving(file)
+}
+
+pub(crate) fn drop_latest_snapshot(snapshot: Target) -> Remedy {
+    Remedy::say("Move the latest snapshot away. The log still has all its records.")
+        .by_moving(snapshot)
+}
+
+pub(crate) fn drop_empty_segment(segment: Target) -> Remedy {
+    Remedy::say("Move it away. Nothing is lost.").by_moving(segment)
+}
+
+pub(crate) fn close_the_gap(empty_segments: impl Iterator<Item = Target>) -> Remedy {
+    Remedy::say(
+        "If segments before it were lost, bring them back. Otherwise move it away: the log then goes \
+         on from that offset.",
+    )
+    .by(empty_segments.map(Action::MoveAside))
+}
+
+pub(crate) fn drop_covered_segments(segments: impl Iterator<Item = Target>) -> Remedy {
+    Remedy::say(
+        "Move the segments up to this one away. The latest snapshot has their records, so nothing is \
+         lost.",
+    )
+    .by(segments.map(Action::MoveAside))
+}
+
+pub(crate) fn save_the_log(log: Target) -> Remedy {
+    Remedy::say(
+        "Copy the log before the start, since Kafka removes the rest. krabka-format dump shows the \
+         records, so that you can repeat the changes.",
+    )
+    .by([Action::CopyAside(log)])
+}
+
+pub(crate) fn look_at_the_records(log: String, from: i64) -> Remedy {
+    Remedy::say("Look at the records before a leader cuts them.").by([Action::Show { log, from }])
+}

@@ -1,0 +1,142 @@
+//! Remedies as values: advice in words, and the actions that carry it out.
+//!
+//! No action deletes or replaces a file, so each can be undone by moving the files back. An action
+//! becomes a command only together with its [`Premise`], which the command checks first.
+//!
+//! | file | job |
+//! |---|---|
+//! | `directories`, `metadata_log`, `partitions` | the remedies for one node |
+//! | `peers` | all advice that involves other nodes |
+//! | `premise` | what has to be true still when a command is pasted |
+//! | `shell` | the one renderer, for `sh` |
+//! | `quoting` | names as words of `sh` |
+
+pub(crate) mod directories;
+pub(crate) mod metadata_log;
+pub(crate) mod partitions;
+pub(crate) mod peers;
+mod premise;
+mod quoting;
+mod shell;
+
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use crate::filesystem::join;
+use crate::ids::Uuid;
+
+pub(crate) use premise::{LastSegment, Premise, Root};
+pub(crate) use shell::command;
+
+/// What helps against a problem.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) struct Remedy {
+    /// What to do, and what it costs.
+    advice: String,
+    /// Empty if a person has to decide, or if safety depends on other nodes.
+    actions: Vec<Action>,
+}
+
+/// An entry of a log directory, or of a directory in it.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) struct Target {
+    /// The log directory, as it was given.
+    pub(crate) directory: String,
+    /// The path below it.
+    pub(crate) entry: String,
+}
+
+/// A change of a disk.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) enum Action {
+    MoveAside(Target),
+    /// The command of another finding may have moved it already.
+    MoveAsideIfThere(Target),
+    CopyAside(Target),
+    /// Creates a file that does not exist.
+    Write {
+        target: Target,
+        lines: Vec<String>,
+    },
+    /// Gives an entry a name that no entry has.
+    Rename {
+        target: Target,
+        name: &'static str,
+    },
+    /// Formats the empty directories among those of a node.
+    AddDirectory {
+        directory: String,
+        all: Vec<String>,
+        /// True unless the metadata shows that the node lacks no disk. The directory may then be the
+        /// mount point of one.
+        may_be_unmounted: bool,
+    },
+    /// Formats a new metadata log directory for a lost voter.
+    FormatVoter {
+        node_id: i32,
+        /// `None` in a static quorum, and zero for a new id.
+        directory_id: Option<Uuid>,
+    },
+    /// Makes a user the owner of a directory and all in it.
+    GiveTo {
+        user: u32,
+        path: String,
+        /// True if the owner also needs the rights to read and write.
+        opens: bool,
+    },
+    /// Prints the records of a log from an offset on. It changes nothing.
+    Show {
+        log: String,
+        from: i64,
+    },
+}
+
+impl Target {
+    pub(crate) fn new(directory: &str, entry: &str) -> Self {
+        Self {
+            directory: directory.into(),
+            entry: entry.into(),
+        }
+    }
+
+    /// Returns an entry of this directory.
+    pub(crate) fn file(&self, name: &str) -> Self {
+        Self::new(&self.directory, &join(&self.entry, name))
+    }
+
+    pub(crate) fn path(&self) -> String {
+        join(&self.directory, &self.entry)
+    }
+}
+
+impl Remedy {
+    fn say(advice: impl Into<String>) -> Self {
+        Self {
+            advice: advice.into(),
+            actions: Vec::new(),
+        }
+    }
+
+    fn by(mut self, actions: impl IntoIterator<Item = Action>) -> Self {
+        self.actions.extend(actions);
+        self
+    }
+
+    fn by_moving(self, target: Target) -> Self {
+        self.by([Action::MoveAside(target)])
+    }
+
+    /// Adds the actions that write a file. An entry with its name is moved aside first.
+    fn by_writing(self, target: Target, exists: bool, lines: Vec<String>) -> Self {
+        let moved = exists.then(|| Action::MoveAside(target.clone()));
+        self.by(moved).by([Action::Write { target, lines }])
+    }
+
+    pub(crate) fn advice(&self) -> &str {
+        &self.advice
+    }
+
+    pub(crate) fn actions(&self) -> &[Action] {
+        &self.actions
+    }
+}

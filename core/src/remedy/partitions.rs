@@ -1,0 +1,162 @@
+//! Remedies for a partition that need no other node.
+
+use alloc::format;
+use alloc::vec::Vec;
+
+use super::{Action, Remedy, Target};
+use crate::filesystem::join;
+use crate::ids::Uuid;
+use crate::layout::{CLEAN_SHUTDOWN, CLEANER_OFFSETS, LOG_START_OFFSETS, PARTITION_METADATA};
+use crate::shown::Shown;
+
+/// A segment, and those of its indexes that Kafka is to build again.
+pub(crate) struct Rebuilt {
+    pub(crate) segment: Target,
+    pub(crate) indexes: Vec<Target>,
+}
+
+pub(crate) fn write_topic_id(partition: &Target, exists: bool, id: Uuid) -> Remedy {
+    let lines = ["version: 0".into(), format!("topic_id: {id}")];
+    Remedy::say(
+        "Write the file with the id that the topic has in the metadata. If the records are those of an \
+         earlier topic of this name, the node then serves them.",
+    )
+    .by_writing(partition.file(PARTITION_METADATA), exists, lines.into())
+}
+
+pub(crate) fn find_the_topic() -> Remedy {
+    Remedy::say(
+        "Another topic has that id, so these may be its records. Find out whether the directory was \
+         renamed or only this file was replaced, and undo that.",
+    )
+}
+
+pub(crate) fn drop_unassigned(partition: Target) -> Remedy {
+    Remedy::say("Move the directory away: the metadata has no such replica on this node.")
+        .by_moving(partition)
+}
+
+pub(crate) fn drop_epochs(file: Target) -> Remedy {
+    Remedy::say("Move it away. Kafka then knows only the leader epochs that it finds again.")
+        .by_moving(file)
+}
+
+pub(crate) fn make_way(entry: Target) -> Remedy {
+    Remedy::say("Move it away, so that Kafka can create the file.").by_moving(entry)
+}
+
+/// `has_cleaner_entry` is true if the disk's checkpoint of the cleaner would be left with the partition.
+pub(crate) fn drop_copy(copy: Target, is_misnamed: bool, has_cleaner_entry: bool) -> Remedy {
+    let advice = if is_misnamed {
+        "Move this directory away. It has the id of another topic."
+    } else {
+        "Move this copy away, which is not the longer one. The node serves the other."
+    };
+    if !has_cleaner_entry {
+        return Remedy::say(advice).by_moving(copy);
+    }
+    let checkpoint = Target::new(&copy.directory, CLEANER_OFFSETS);
+    Remedy::say(format!(
+        "{advice} Move the log cleaner's checkpoint away too: the cleaner dies on the entry that is \
+         left. Compaction begins again at the first segment."
+    ))
+    .by_moving(copy)
+    .by([Action::MoveAsideIfThere(checkpoint)])
+}
+
+pub(crate) fn drop_future(future: Target) -> Remedy {
+    Remedy::say("Move the future log away. It is only a copy of the live one.").by_moving(future)
+}
+
+pub(crate) fn give_all_disks() -> Remedy {
+    Remedy::say(
+        "Give doctor all log directories of the node. If a disk is not mounted, mount it before the \
+         start.",
+    )
+}
+
+pub(crate) fn bring_it_back() -> Remedy {
+    Remedy::say(
+        "Before the start, bring the directory back, from a backup or from a directory with the suffix \
+         -stray.",
+    )
+}
+
+pub(crate) fn restore_or_make_way(is_link: bool) -> Remedy {
+    let first = if is_link {
+        "Mount the disk that it leads to."
+    } else {
+        "Bring the directory back."
+    };
+    Remedy::say(format!(
+        "{first} Or move the entry away, and run doctor again: the partition then has no records."
+    ))
+}
+
+pub(crate) fn keep_the_stray() -> Remedy {
+    Remedy::say(
+        "If topics are missing, keep it: it may have their only records. krabka-format dump \
+         --deep-iteration lists them.",
+    )
+}
+
+pub(crate) fn wait_for_the_latest_log() -> Remedy {
+    Remedy::say(
+        "The metadata log may be older than the partitions. Do not start the node before the latest \
+         log is back.",
+    )
+}
+
+pub(crate) fn segments_from_backup() -> Remedy {
+    Remedy::say("Before the start, bring the segments back from a backup.")
+}
+
+pub(crate) fn skip_the_batch() -> Remedy {
+    Remedy::say("Bring the segment back from a backup, or let consumers seek past the batch.")
+}
+
+pub(crate) fn save_the_partition(partition: Target) -> Remedy {
+    Remedy::say("Copy the partition before the start, since Kafka removes the rest.")
+        .by([Action::CopyAside(partition)])
+}
+
+pub(crate) fn cut_the_segment(segment: Target, index: Target) -> Remedy {
+    Remedy::say("Copy the segment, and move its index away. Kafka then cuts it at the damage.")
+        .by([Action::CopyAside(segment), Action::MoveAside(index)])
+}
+
+pub(crate) fn recover_the_logs(segment: Target) -> Remedy {
+    let mark = Target::new(&segment.directory, CLEAN_SHUTDOWN);
+    Remedy::say(format!(
+        "Before the node starts, move {} out of the log directory. The node then recovers its logs, \
+         without the torn batch.",
+        Shown(&join(&segment.directory, CLEAN_SHUTDOWN)),
+    ))
+    .by([Action::CopyAside(segment), Action::MoveAsideIfThere(mark)])
+}
+
+pub(crate) fn rebuild_indexes(segments: impl Iterator<Item = Rebuilt>) -> Remedy {
+    let actions = segments.flat_map(|Rebuilt { segment, indexes }| {
+        let moves = indexes.into_iter().map(Action::MoveAside);
+        [Action::CopyAside(segment)].into_iter().chain(moves)
+    });
+    Remedy::say(
+        "Move the index away, and Kafka builds it again. It would cut the segment at a damaged batch, \
+         so keep a copy.",
+    )
+    .by(actions)
+}
+
+pub(crate) fn drop_empty_segment() -> Remedy {
+    Remedy::say("It has no records: move the file with this offset away.")
+}
+
+pub(crate) fn find_the_copy() -> Remedy {
+    Remedy::say("Find out which of the two files is a copy, and move it away.")
+}
+
+pub(crate) fn drop_start_offsets(directory: &str) -> Remedy {
+    let checkpoint = Target::new(directory, LOG_START_OFFSETS);
+    Remedy::say("Move the checkpoint away. Records that clients have deleted may be served again.")
+        .by([Action::MoveAsideIfThere(checkpoint)])
+}

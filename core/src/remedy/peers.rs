@@ -1,0 +1,261 @@
+//! All advice that involves other nodes (INV-8).
+//!
+//! The suite `cluster` follows these sentences word for word on real clusters, and fails on one that
+//! it does not know. So a new sentence needs a trial there.
+//!
+//! The order of starts alone protects nothing. After a cold start, the controller fences the stale
+//! brokers one by one, and the last one stays in the ISR (`ReplicationControlManager`). If that one
+//! lacks records, it leads as soon as it is back, and the other replicas truncate to it. So a damaged
+//! node stays down until another one leads, or until it has the records again.
+
+use alloc::format;
+
+use super::{Action, Remedy, Target};
+use crate::ids::Uuid;
+use crate::image::{List, Partition};
+use crate::layout::{Layout, METADATA_PARTITION};
+
+/// The other replicas of a partition, as one copy of the metadata has them. Their disks may differ.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Peers {
+    /// There are none.
+    None,
+    /// All are in the ISR.
+    InSync,
+    /// Some are in the ISR.
+    Mixed,
+    /// None is in the ISR.
+    Behind,
+}
+
+impl Peers {
+    /// Looks at the replicas of a partition besides that of `node_id`.
+    pub(crate) fn of(partition: &Partition, node_id: i32) -> Self {
+        let replicas = partition.list(List::Replicas).iter();
+        let others = replicas.filter(|replica| **replica != node_id);
+        let is_in_sync = |replica: &&i32| partition.list(List::Isr).contains(replica);
+        match (others.clone().count(), others.filter(is_in_sync).count()) {
+            (0, _) => Self::None,
+            (_, 0) => Self::Behind,
+            (all, in_sync) if all == in_sync => Self::InSync,
+            _ => Self::Mixed,
+        }
+    }
+
+    pub(crate) const fn any_in_sync(self) -> bool {
+        matches!(self, Self::InSync | Self::Mixed)
+    }
+}
+
+const OTHERS_FIRST: &str = "Keep this node down, and start all nodes whose disks are whole. Wait \
+    until they serve, and kafka-topics --describe shows this node as the leader of no partition.";
+
+/// An unclean election takes the first live replica, not the longest. So all must have been in sync.
+const ELECT: &str = "If a damaged partition then has no leader, run kafka-leader-election \
+    --election-type unclean for it.";
+
+const COPY_PARTITION: &str = "If a damaged partition then has no leader, hold no unclean election: \
+    it may choose a replica that is behind. Instead, compare the last batches of its replicas with \
+    kafka-dump-log, by leader epoch and then by offset. If another replica is ahead, move this \
+    node's directory of the partition away, and copy the latest one in its place.";
+
+/// Empty voters elect each other, and their logs then look as sound as the true one.
+const SAME_CLUSTER: &str = "Go on only if it shows every topic that the cluster had: other voters \
+    may have founded a new one.";
+
+const DROP_LOG: &str = "Then move __cluster_metadata-0 out of the log directory.";
+
+/// A broker without a log may begin with the controllers' last snapshot, and publish that.
+const COPY_LOG: &str = "Unless another node leads each partition of this node, give it a copy of \
+    another node's __cluster_metadata-0, without quorum-state: a broker without the log may rename \
+    partitions to -stray.";
+
+const FORMAT: &str = "Format the new disk with --ignore-formatted, in a dynamic quorum also with \
+    --no-initial-controllers, and never with --standalone or --initial-controllers.";
+
+const LAST: &str = "Start this node last.";
+
+/// The controller learns that a copy is in another directory only after the node has started, and
+/// elects nobody then (`ReplicationControlManager.handleAssignReplicasToDirs`).
+const LAST_WITH_COPIES: &str =
+    "Start this node last. If a partition then still has no leader, start the node a second time.";
+
+const REPLACE_VOTER: &str = "If it is a new disk, wait until the node runs and the other voters have \
+    a leader. Then replace the voter with kafka-metadata-quorum: remove-controller, then \
+    add-controller.";
+
+fn steps(sentences: &[&str]) -> Remedy {
+    Remedy::say(sentences.join(" "))
+}
+
+/// Returns the last steps for a node that lacks records.
+const fn find_leaders(peers: Peers) -> [&'static str; 2] {
+    match peers {
+        Peers::None | Peers::InSync => [ELECT, LAST],
+        Peers::Mixed | Peers::Behind => [COPY_PARTITION, LAST_WITH_COPIES],
+    }
+}
+
+/// For a replica that lacks its last records, or all of them.
+pub(crate) fn refill(peers: Peers) -> Remedy {
+    let [find, start] = find_leaders(peers);
+    steps(&[OTHERS_FIRST, find, start])
+}
+
+/// For a replica with damage that Kafka does not mend.
+pub(crate) fn refetch(peers: Peers) -> Remedy {
+    let drop = "Go on only if another node leads it, and krabka-format dump --verify finds that \
+                replica sound. Then move the partition out of this node's log directory.";
+    match peers {
+        Peers::InSync => steps(&[OTHERS_FIRST, ELECT, drop, LAST]),
+        _ => steps(&[OTHERS_FIRST, drop, LAST]),
+    }
+}
+
+/// For a partition whose topic this node's metadata does not have.
+pub(crate) fn copy_topic_id() -> Remedy {
+    Remedy::say("Before the start, copy the file from another replica of the topic.")
+}
+
+/// For brokers that have lost all their disks.
+pub(crate) fn replace_brokers(peers: Peers) -> Remedy {
+    let lost = "For each such node that has lost its disks, go on as follows.";
+    let [find, start] = find_leaders(peers);
+    steps(&[lost, OTHERS_FIRST, SAME_CLUSTER, FORMAT, find, start])
+}
+
+/// For a node that has lost the disk with its metadata log. Nothing on the other disks says which
+/// replicas were in sync.
+pub(crate) fn replace_metadata_disk() -> Remedy {
+    let lost = "It should have __cluster_metadata-0, since the other directories have partitions. \
+                Check the mount. If the disk is lost, go on as follows.";
+    steps(&[
+        lost,
+        OTHERS_FIRST,
+        SAME_CLUSTER,
+        FORMAT,
+        COPY_PARTITION,
+        COPY_LOG,
+        LAST_WITH_COPIES,
+    ])
+}
+
+/// For a damaged metadata log of which other nodes have a copy.
+pub(crate) fn replace_metadata_log() -> Remedy {
+    steps(&[OTHERS_FIRST, SAME_CLUSTER, DROP_LOG, COPY_LOG, LAST])
+}
+
+/// For a node with partitions, but without a metadata log.
+pub(crate) fn fetch_metadata_log(broker: Layout, may_be_only_a_broker: bool) -> Remedy {
+    let keep = &format!("Keep the directories, and bring back {METADATA_PARTITION}.");
+    let lost = "If it is lost, and the cluster has other controllers, go on as follows.";
+    let mut remedy = match broker {
+        Layout::Kafka => steps(&[keep, lost, OTHERS_FIRST, SAME_CLUSTER, COPY_LOG, LAST]),
+        // No cluster of krabka has tried another way.
+        Layout::Krabka => steps(&[keep]),
+    };
+    if may_be_only_a_broker {
+        remedy
+            .advice
+            .push_str(" If the node is only a broker, give --roles broker.");
+    }
+    remedy
+}
+
+/// For a voter whose `quorum-state` is damaged. Once the others have a leader, no election depends on
+/// the lost vote.
+pub(crate) fn forget_vote() -> Remedy {
+    let why = "Without the file, the node could vote twice in one epoch.";
+    steps(&[why, OTHERS_FIRST, "Then move the file away.", LAST])
+}
+
+/// For a voter that must not take part in the next election.
+pub(crate) fn start_last() -> Remedy {
+    steps(&[OTHERS_FIRST, LAST])
+}
+
+/// For a voter of a dynamic quorum that has another directory id.
+pub(crate) fn replace_voter() -> Remedy {
+    let own = "If this is the voter's own disk, and only meta.properties was written anew, set \
+               directory.id in that file to the id of the voter set.";
+    steps(&[own, REPLACE_VOTER])
+}
+
+// The advice below starts no node, and changes no disk.
+
+pub(crate) fn undo_the_voters() -> Remedy {
+    Remedy::say(
+        "If the change is a mistake, undo it. Never let a majority of the configured \
+         voters run without this log.",
+    )
+}
+
+pub(crate) fn keep_both() -> Remedy {
+    Remedy::say(
+        "Check the mounts, and keep both directories. Start only the nodes that belong to the cluster.",
+    )
+}
+
+pub(crate) fn keep_apart() -> Remedy {
+    Remedy::say("Do not start these nodes together, and keep all their directories.")
+}
+
+pub(crate) fn keep_the_empty_voters_down() -> Remedy {
+    Remedy::say("Do not start them, and keep all directories.")
+}
+
+pub(crate) fn keep_the_empty_brokers_down() -> Remedy {
+    Remedy::say("Do not start such a node on an empty disk.")
+}
+
+// The steps that bring back a lost majority of controllers that are no brokers. `rules::quorum::recovery`
+// has their order.
+
+const SHOWS: &str = "Wait until kafka-metadata-quorum describe --replication shows";
+
+pub(crate) fn save_the_survivor(node_id: i32, log: Target) -> Remedy {
+    Remedy::say(format!(
+        "Stop node {node_id}. On it, set DIR to its metadata log directory, and copy its metadata log."
+    ))
+    .by([Action::CopyAside(log)])
+}
+
+pub(crate) fn forget_the_leader(node_id: i32, quorum_state: Target) -> Remedy {
+    Remedy::say(format!(
+        "On node {node_id}, with the same DIR, move quorum-state away. An empty node can stop on \
+         hearing of the last leader."
+    ))
+    .by_moving(quorum_state)
+}
+
+pub(crate) fn format_the_voter(node_id: i32, directory_id: Option<Uuid>) -> Remedy {
+    Remedy::say(format!(
+        "On node {node_id}, set DIR to its new, empty metadata log directory, and format it."
+    ))
+    .by([Action::FormatVoter {
+        node_id,
+        directory_id,
+    }])
+}
+
+pub(crate) fn start_a_majority(nodes: &str) -> Remedy {
+    Remedy::say(format!(
+        "Start only nodes {nodes}. {SHOWS} a leader, and Lag 0 for them."
+    ))
+}
+
+pub(crate) fn start_the_next(node_id: i32) -> Remedy {
+    Remedy::say(format!("Start node {node_id}. {SHOWS} Lag 0 for it."))
+}
+
+pub(crate) fn start_and_replace(node_id: i32, former: Uuid) -> Remedy {
+    Remedy::say(format!(
+        "Start node {node_id}. It was once the only voter, so its former directory id is not safe. \
+         Replace that with kafka-metadata-quorum: remove-controller -i {node_id} -d={former}, then \
+         add-controller."
+    ))
+}
+
+pub(crate) fn start_the_brokers() -> Remedy {
+    Remedy::say("Start the brokers.")
+}

@@ -1,0 +1,80 @@
+//! Names from a disk as words of `sh`, in which they stay text.
+
+use alloc::format;
+use alloc::string::String;
+use core::fmt::Write as _;
+
+use crate::shown::is_harmful;
+
+/// The variable with a line end. `$(…)` would drop one at the end of its output.
+const NEWLINE: &str = "\"$nl\"";
+const SET_NEWLINE: &str = "nl=$(printf '\\nx') && nl=${nl%x} && ";
+
+pub(super) fn is_plain(character: char) -> bool {
+    character.is_ascii_alphanumeric() || "_-./,:=@+".contains(character)
+}
+
+/// Quotes a text as one word, without a character that could harm a terminal.
+pub(super) fn word(text: &str) -> String {
+    if !text.is_empty() && text.chars().all(is_plain) {
+        return text.into();
+    }
+    let mut word = String::from("'");
+    for character in text.chars() {
+        match character {
+            '\'' => word.push_str("'\\''"),
+            '\n' => _ = write!(word, "'{NEWLINE}'"),
+            _ if is_harmful(character) => {
+                word.push_str("'\"$(printf '");
+                for byte in character.encode_utf8(&mut [0; 4]).bytes() {
+                    write!(word, "\\{byte:03o}").ok();
+                }
+                word.push_str("')\"'");
+            }
+            _ => word.push(character),
+        }
+    }
+    word.push('\'');
+    word
+}
+
+/// Quotes a path, so that no program takes it for a flag or an operator.
+pub(super) fn path(path: &str) -> String {
+    if path.starts_with(['-', '!', '(']) {
+        word(&format!("./{path}"))
+    } else {
+        word(path)
+    }
+}
+
+/// Completes a command. Returns `None` if it has a name that is not UTF-8, and so is not known.
+pub(super) fn finished(command: String) -> Option<String> {
+    if command.contains(char::REPLACEMENT_CHARACTER) {
+        None
+    } else if command.contains(NEWLINE) {
+        Some(format!("{SET_NEWLINE}{command}"))
+    } else {
+        Some(command)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// POSIX: within single quotes, only a single quote is special.
+    #[test]
+    fn quotes_all_but_plain_names() {
+        assert_eq!(word("orders-0/1.log"), "orders-0/1.log");
+        assert_eq!(word(""), "''");
+        assert_eq!(word("$(a) b"), "'$(a) b'");
+        assert_eq!(word("it's"), r"'it'\''s'");
+        assert_eq!(word("\u{1b}"), r#"''"$(printf '\033')"''"#);
+        assert_eq!(path("-rf"), "./-rf");
+    }
+
+    #[test]
+    fn gives_no_command_for_an_unknown_name() {
+        assert_eq!(finished(word("a\u{fffd}")), None);
+    }
+}

@@ -1,0 +1,187 @@
+//! The ids and the logs of the given nodes against each other.
+
+use alloc::collections::BTreeSet;
+use alloc::vec::Vec;
+
+use super::{Named, Quorum, ReplicaKey, is_same_cluster, keys, listed, recorded_voters};
+use crate::Code;
+use crate::filesystem::join;
+use crate::ids::Uuid;
+use crate::layout::METADATA_PARTITION;
+use crate::node::Replica;
+use crate::problems::{Problem, quorum as problem};
+use crate::remedy::metadata_log::look_at_the_records;
+use crate::remedy::peers;
+use crate::rules::Consequence::{Degraded, Fails, Note};
+use crate::rules::Finding;
+use crate::shown::Shown;
+
+pub(super) fn judge(quorum: &Quorum<'_>) -> Vec<Finding> {
+    let Some(best) = quorum.best() else {
+        return Vec::new();
+    };
+    let all = quorum.replicas.all.iter();
+    let mut findings: Vec<Finding> = all
+        .filter_map(|replica| other_cluster(replica, best))
+        .collect();
+    for (place, member) in quorum.members.iter().enumerate() {
+        let mut better = quorum.members.iter().take(place);
+        if let Some(problem) = better.find_map(|other| incompatible(quorum, other, member)) {
+            findings.push(Fails.about(&member.path, problem).with(peers::keep_both()));
+        } else {
+            findings.extend(other_directory(quorum, member));
+            findings.extend(
+                quorum
+                    .beyond(member, best)
+                    .map(|offset| tail(member, best, offset)),
+            );
+        }
+    }
+    findings.extend(empty_majority(quorum, best));
+    findings.extend(observer_ahead(quorum, best));
+    findings
+}
+
+/// Each request of Raft has the cluster id (`KafkaRaftClient.hasValidClusterId`).
+fn other_cluster(replica: &Replica, best: &Replica) -> Option<Finding> {
+    let (id, expected) = (Shown(replica.cluster_id()?), Shown(best.cluster_id()?));
+    (!is_same_cluster(best, replica)).then(|| {
+        let problem = problem::other_cluster(&Named(replica), id, &Named(best), expected);
+        Fails.about(&replica.path, problem).with(peers::keep_both())
+    })
+}
+
+/// Returns the voters with which the quorum began, if the disk still has them.
+fn founders(replica: &Replica) -> BTreeSet<ReplicaKey> {
+    let logged = keys(&replica.history().founders);
+    let checkpoint = replica
+        .facts()
+        .and_then(|facts| facts.bootstrap.zero_checkpoint.as_ref().ok());
+    match checkpoint.and_then(|file| file.voters.as_ref()) {
+        Some(voters) if logged.is_empty() => voters
+            .iter()
+            .map(|voter| ReplicaKey {
+                node_id: voter.node_id,
+                directory_id: voter.directory_id,
+            })
+            .collect(),
+        _ => logged,
+    }
+}
+
+/// Returns the reason why two nodes of one cluster cannot be in one quorum.
+fn incompatible(quorum: &Quorum<'_>, first: &Replica, second: &Replica) -> Option<Problem> {
+    let (first_name, second_name) = (&Named(first), &Named(second));
+    let of_both = |voters: fn(&Replica) -> BTreeSet<ReplicaKey>| {
+        Some([voters(first), voters(second)]).filter(|both| both.iter().all(|set| !set.is_empty()))
+    };
+    let id = first.directory_id();
+    if id == second.directory_id() && id != Uuid::ZERO {
+        return Some(problem::same_directory_id(first_name, second_name, id));
+    }
+    match (of_both(founders), of_both(recorded_voters)) {
+        (Some([voters, others]), _) if voters != others => {
+            return Some(problem::other_founders(first_name, second_name));
+        }
+        (None, Some([voters, others])) if voters.is_disjoint(&others) => {
+            return Some(problem::no_common_voter(first_name, second_name));
+        }
+        _ => {}
+    }
+    // Raft compares only epochs and offsets (`KafkaRaftLog.validateOffsetAndEpoch`).
+    if let Some(conflict) = quorum
+        .replicas
+        .parting(first, second)
+        .and_then(|parting| parting.conflict)
+    {
+        return Some(problem::logs_conflict(
+            first_name,
+            second_name,
+            conflict.offset,
+            conflict.epoch,
+        ));
+    }
+    // A voter may be given together with the disk that is to replace it.
+    let is_repeated = first.node_id() == second.node_id()
+        && quorum.voter(first).is_some() == quorum.voter(second).is_some();
+    is_repeated.then(|| problem::same_node_id(first_name, second_name))
+}
+
+/// A voter of a dynamic quorum is a node id with a directory id (`VoterSet.isVoter`).
+fn other_directory(quorum: &Quorum<'_>, replica: &Replica) -> Option<Finding> {
+    let is_told = quorum
+        .findings_on(replica)
+        .iter()
+        .any(|finding| finding.code() == Code::NotAVoter);
+    if is_told || quorum.voter(replica).is_some() {
+        return None;
+    }
+    let voter = quorum
+        .voters
+        .iter()
+        .find(|voter| voter.node_id == replica.node_id())?;
+    let problem = problem::not_a_voter(&Named(replica), replica.directory_id(), voter.directory_id);
+    Some(
+        Degraded
+            .about(&replica.path, problem)
+            .with(peers::replace_voter()),
+    )
+}
+
+/// Returns the offset before which the disk shows all records to be committed.
+///
+/// A snapshot has only committed records. And a controller of Kafka writes nothing before the first
+/// record of its epoch is committed (`KafkaRaftClient.maybeFireLeaderChange`).
+fn committed_to(replica: &Replica) -> i64 {
+    let history = replica.history();
+    if replica.is_krabka() {
+        history.snapshot.offset
+    } else {
+        history.snapshot.offset.max(history.active_from)
+    }
+}
+
+/// Judges the records from `offset` on, which the most up-to-date log lacks.
+///
+/// Raft never elects a leader without the committed records. But voters that have lost their logs,
+/// or never had them, do not know that: the most up-to-date log is then that of another cluster.
+fn tail(replica: &Replica, best: &Replica, offset: i64) -> Finding {
+    let (holder, leader) = (&Named(replica), &Named(best));
+    let problem = match offset {
+        _ if offset >= committed_to(replica) => {
+            return Note.about(&replica.path, problem::tail(holder, offset, leader));
+        }
+        0 => problem::committed_log_replaced(holder, leader),
+        _ => problem::committed_tail_replaced(holder, offset, leader),
+    };
+    Fails
+        .about(&replica.path, problem)
+        .with(peers::keep_apart())
+}
+
+/// Looks for voters without records that can elect one of themselves.
+fn empty_majority(quorum: &Quorum<'_>, best: &Replica) -> Option<Finding> {
+    let mut empty = quorum.survivors();
+    empty.retain(|voter| voter.end().offset == 0);
+    let is_candidate =
+        |voter: &&Replica| quorum.records().is_empty() || !voter.history().voters().is_empty();
+    let holds =
+        best.end().offset > 0 && empty.len() >= quorum.majority() && empty.iter().any(is_candidate);
+    holds.then(|| {
+        let voters = listed(empty.iter().map(|voter| voter.node_id()));
+        Fails
+            .about(&best.path, problem::empty_majority(&voters, &Named(best)))
+            .with(peers::keep_the_empty_voters_down())
+    })
+}
+
+/// An observer also fetches records that are not committed yet.
+fn observer_ahead(quorum: &Quorum<'_>, best: &Replica) -> Option<Finding> {
+    let voter = *quorum.survivors().first()?;
+    let offset = quorum
+        .beyond(best, voter)
+        .filter(|_| best.end() > voter.end())?;
+    let problem = problem::observer_ahead(&Named(best), &Named(voter), offset);
+    let remedy = look_at_the_records(join(&best.path, METADATA_PARTITION), offset);
+    Some(Note.about(&best.path, problem).with(remedy))
+}

@@ -1,0 +1,90 @@
+//! What one metadata log directory shows by itself. The rules are those of `doctor`.
+
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use super::Named;
+use crate::Code;
+use crate::filesystem::join;
+use crate::layout::QUORUM_STATE;
+use crate::log::verdict;
+use crate::log_directories::{State, Unreadable};
+use crate::node::Replica;
+use crate::problems::quorum as problem;
+use crate::remedy::metadata_log::ask_doctor;
+use crate::rules::Consequence::{Degraded, Note};
+use crate::rules::start::{Given, Start};
+use crate::rules::{Finding, identity};
+use crate::shown::Shown;
+
+/// Takes the node for the one that its `meta.properties` names. `logs` compares that with the others.
+pub(super) fn start(replica: &Replica) -> Start<'_> {
+    let given = Given {
+        node_id: replica.cluster_id().map(|_| replica.node_id()),
+        ..Given::default()
+    };
+    Start::assume(&replica.node, given)
+}
+
+pub(super) fn judge(replica: &Replica) -> Vec<Finding> {
+    let Some(facts) = replica.facts() else {
+        return Vec::new();
+    };
+    if !matches!(
+        facts.state,
+        State::Formatted(_)
+            | State::Foreign { .. }
+            | State::Unreadable(Unreadable::MetaProperties { .. })
+    ) {
+        return identity::state(facts).into_iter().collect();
+    }
+    let mut findings = start(replica).judge_controller();
+    // The node's own voter set may be out of date. `logs` compares its id with the latest one.
+    findings.retain(|finding| finding.code() != Code::NotAVoter || finding.consequence() != Note);
+    findings.extend(flawed_file(replica).map(|path| {
+        Degraded.about(
+            &replica.path,
+            problem::row_incomplete(Shown(&path), replica.end().offset),
+        )
+    }));
+    // A remedy needs all directories of the node, and its real ones: these may be copies.
+    let mut findings: Vec<Finding> = findings
+        .into_iter()
+        .map(|finding| finding.with(ask_doctor()))
+        .collect();
+    if replica.node.is_running() {
+        findings.push(Note.about(&replica.path, problem::running(&Named(replica))));
+    }
+    findings
+}
+
+/// Returns the file because of which the end of the log, or the node's vote, may be other than its
+/// row says. A kill leaves a torn batch at the end, which hides nothing.
+pub(super) fn flawed_file(replica: &Replica) -> Option<String> {
+    let log = replica
+        .node
+        .log
+        .as_ref()
+        .filter(|_| replica.is_read() && !replica.node.is_running())?;
+    let segments = &log.files.segments;
+    let cut = log.records.cut.as_ref();
+    let cut = cut.filter(|cut| !cut.is_torn || segments.keys().last() != Some(&cut.segment));
+    let is_snapshot_damaged = log.snapshot.as_ref().is_some_and(|file| {
+        matches!(
+            file.state,
+            verdict::State::Damaged(_) | verdict::State::Unreadable(_)
+        )
+    });
+    let name = if log.lacks_beginning() {
+        return Some(log.path.clone());
+    } else if matches!(log.quorum_state, Some(Err(_))) {
+        QUORUM_STATE
+    } else if is_snapshot_damaged {
+        &log.snapshots.last()?.name
+    } else if let Some(path) = &log.history().broken_in {
+        return Some(path.clone());
+    } else {
+        segments.get(&cut?.segment)?
+    };
+    Some(join(&log.path, name))
+}

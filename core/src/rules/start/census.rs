@@ -1,0 +1,356 @@
+//! The partitions on the disks against those in the metadata (`LogManager.loadLog`,
+//! `BrokerMetadataPublisher`).
+
+use alloc::collections::{BTreeMap, BTreeSet};
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use super::files::Place;
+use super::kafka::{PartitionDirectory, Tell};
+use super::{Listed, Replica, Start, loss, strays};
+use crate::Code;
+use crate::filesystem::{EntryKind, join};
+use crate::ids::Uuid;
+use crate::node::{Checkpointed, partition_key};
+use crate::partition_name::{PartitionName, PartitionState};
+use crate::problems::partitions as problem;
+use crate::remedy::{Target, partitions as remedy};
+use crate::rules::Consequence::Fails;
+use crate::rules::Finding;
+use crate::shown::Shown;
+
+/// Kafka's `TopicPartition`.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct TopicPartition<'a> {
+    topic: &'a str,
+    partition: i32,
+}
+
+/// A broker loads at most one live and one future log for each partition.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct Log<'a> {
+    of: TopicPartition<'a>,
+    is_future: bool,
+}
+
+/// The directory of a log.
+#[derive(Debug, Clone, Copy)]
+struct Found<'a> {
+    disk: usize,
+    name: &'a str,
+    /// The end offset, or 0 without bytes. `None` if the directory has a finding of its own.
+    end: Option<i64>,
+    /// True if the directory has the id of another topic than its name has.
+    is_misnamed: bool,
+}
+
+/// A disk, and a directory id that the metadata has for partitions on it.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct Assignment {
+    pub(super) disk: usize,
+    pub(super) directory_id: Uuid,
+}
+
+/// The number of partitions of each assignment.
+pub(super) type Assigned = BTreeMap<Assignment, u64>;
+
+/// The partitions that were found so far.
+#[derive(Debug, Default)]
+pub(super) struct Census<'a> {
+    found: BTreeMap<Log<'a>, Found<'a>>,
+    /// The partitions with a directory that a broker is deleting.
+    deleted: BTreeSet<TopicPartition<'a>>,
+    /// The partitions with a directory that has the suffix `-stray`.
+    strays: BTreeSet<TopicPartition<'a>>,
+    pub(super) assigned: Assigned,
+}
+
+impl<'a> From<PartitionName<'a>> for TopicPartition<'a> {
+    fn from(
+        PartitionName {
+            topic, partition, ..
+        }: PartitionName<'a>,
+    ) -> Self {
+        Self { topic, partition }
+    }
+}
+
+impl<'a> From<PartitionName<'a>> for Log<'a> {
+    fn from(name: PartitionName<'a>) -> Self {
+        Self {
+            of: name.into(),
+            is_future: name.state != PartitionState::Live,
+        }
+    }
+}
+
+impl<'a> Census<'a> {
+    pub(super) fn new(start: &Start<'a>) -> Self {
+        let with = |state| {
+            let names = start.listed().flat_map(|on| on.disk.directories());
+            let names = names.filter_map(|(_, name)| name.filter(|name| name.state == state));
+            names.map(TopicPartition::from).collect()
+        };
+        Self {
+            deleted: with(PartitionState::Deleted),
+            strays: with(PartitionState::Stray),
+            ..Self::default()
+        }
+    }
+
+    pub(super) fn checkpointed(
+        &self,
+        start: &Start<'_>,
+        directory: PartitionDirectory<'a>,
+    ) -> Option<Checkpointed> {
+        self.entries(start, directory.on, directory.parsed.into())
+    }
+
+    /// Returns the entries of a disk's checkpoints for a partition. They have only its name, so after
+    /// a kill they may be those of a deleted topic. A broker writes the high watermarks every few
+    /// seconds, and the recovery points once it has renamed the old directory
+    /// (`LogManager.asyncDelete`).
+    fn entries(
+        &self,
+        start: &Start<'_>,
+        on: Listed<'_>,
+        of: TopicPartition<'a>,
+    ) -> Option<Checkpointed> {
+        let mut entry = *on
+            .disk
+            .offsets
+            .get(&partition_key(of.topic, of.partition))?;
+        if on.disk.is_clean {
+            return Some(entry);
+        }
+        let known = start.log.zip(start.replica(of.topic, of.partition));
+        let is_successor =
+            known.is_some_and(|(log, replica)| log.records.topics.is_successor(replica.topic.id));
+        let is_deleted = self.deleted.contains(&of);
+        // A log that lacks its beginning does not show every deletion.
+        let is_new = entry.recovery_point.is_none() && start.log.is_some_and(|log| log.start() > 0);
+        if is_new || is_deleted || is_successor {
+            entry.high_watermark = None;
+        }
+        if is_successor && (is_deleted || self.strays.contains(&of)) {
+            entry.recovery_point = None;
+        }
+        Some(entry)
+    }
+
+    /// Notes a directory that has a finding of its own, so that it does not count as missing.
+    pub(super) fn add_unread(&mut self, directory: PartitionDirectory<'a>) {
+        self.found.entry(directory.parsed.into()).or_insert(Found {
+            disk: directory.on.number,
+            name: directory.name,
+            end: None,
+            is_misnamed: false,
+        });
+    }
+
+    /// Judges the directory of a live or a future log. `end` is its end offset, or 0 without bytes.
+    pub(super) fn add(
+        &mut self,
+        start: &Start<'_>,
+        directory: PartitionDirectory<'a>,
+        place: &Place<'_>,
+        end: i64,
+    ) -> Option<Finding> {
+        let (log, id) = (Log::from(directory.parsed), place.files.stored_topic_id());
+        let is_kept = place
+            .replica
+            .is_some_and(|replica| Some(replica.topic.id) == id);
+        let directory_id = place.replica.and_then(|replica| replica.directory);
+        // Kafka asks the metadata by the id and the number alone (`LogManager.isStrayKraftReplica`).
+        let owner = id.and_then(|id| start.image()?.metadata.topics.with_id(id));
+        let is_loaded =
+            owner.is_some_and(|topic| start.replica(&topic.name, log.of.partition).is_some());
+        if is_kept || is_loaded && (end > 0 || place.replica.is_none()) {
+            let this = Found {
+                disk: place.disk,
+                name: directory.name,
+                end: Some(end),
+                is_misnamed: !is_kept,
+            };
+            if let Some(other) = self
+                .found
+                .insert(log, this)
+                .filter(|other| other.end.is_some())
+            {
+                return self.duplicate(start, log, [other, this], directory_id);
+            }
+        }
+        if is_kept {
+            if let Some(directory_id) = directory_id.filter(|_| !log.is_future) {
+                let disk = place.disk;
+                let count = self
+                    .assigned
+                    .entry(Assignment { disk, directory_id })
+                    .or_default();
+                *count = count.saturating_add(1);
+            }
+            return None;
+        }
+        if end == 0 {
+            return None;
+        }
+        if place.replica.is_some() {
+            if let Some(finding) =
+                strays::second_copy(start, directory, place).filter(|_| !is_loaded)
+            {
+                return Some(finding);
+            }
+            self.add_unread(directory);
+        }
+        strays::judge(start, place, self.checkpointed(start, directory).is_some())
+    }
+
+    /// Judges two directories that a broker loads for one partition. The one to keep has the right
+    /// topic, then more records, and then the disk that the metadata names.
+    fn duplicate(
+        &mut self,
+        start: &Start<'_>,
+        log: Log<'a>,
+        [other, this]: [Found<'a>; 2],
+        directory_id: Option<Uuid>,
+    ) -> Option<Finding> {
+        let rank = |found: Found<'a>| {
+            let is_assigned = start.directory_id(found.disk) == directory_id;
+            (!found.is_misnamed, found.end, is_assigned)
+        };
+        let (kept, moved) = if rank(other) >= rank(this) {
+            (other, this)
+        } else {
+            (this, other)
+        };
+        self.found.insert(log, kept);
+        let on = start.disk(moved.disk)?;
+        let (copy, kept_path) = (
+            on.target(moved.name),
+            join(start.path(kept.disk), kept.name),
+        );
+        let left = self
+            .entries(start, on, log.of)
+            .and_then(|entry| entry.cleaned_to);
+        let has_cleaner_entry = !log.is_future && moved.disk != kept.disk && left.is_some();
+        let problem = problem::duplicate(moved.end?, Shown(&kept_path), kept.end?);
+        let finding = Fails.at(&copy.path(), problem);
+        Some(finding.with(remedy::drop_copy(
+            copy,
+            moved.is_misnamed,
+            has_cleaner_entry,
+        )))
+    }
+
+    /// Judges each replica in the metadata that no disk has.
+    pub(super) fn missing(&self, start: &Start<'a>, tell: Tell<'_>) {
+        let topics = start
+            .image()
+            .into_iter()
+            .flat_map(|image| image.metadata.topics.iter());
+        for topic in topics {
+            for (index, partition) in &topic.partitions {
+                let of = TopicPartition {
+                    topic: &topic.name,
+                    partition: *index,
+                };
+                let replica = start.replica_of(topic, partition);
+                if let Some(finding) = replica.and_then(|replica| self.replica(start, of, replica))
+                {
+                    tell(finding);
+                }
+            }
+        }
+    }
+
+    fn replica(
+        &self,
+        start: &Start<'_>,
+        of: TopicPartition<'a>,
+        replica: Replica<'_>,
+    ) -> Option<Finding> {
+        let [live, future] = [false, true].map(|is_future| self.found.get(&Log { of, is_future }));
+        // Kafka promotes a future log if the metadata assigns the replica to its disk.
+        let is_promoted = |future: &Found<'_>| {
+            start.directory_id(future.disk) == replica.directory || self.deleted.contains(&of)
+        };
+        match (live, future) {
+            (Some(live), Some(future)) if live.disk == future.disk && future.end.is_some() => {
+                let future = Target::new(start.path(future.disk), future.name);
+                let finding = Fails.at(&future.path(), problem::future_beside_live());
+                Some(finding.with(remedy::drop_future(future)))
+            }
+            (None, future) if !future.is_some_and(is_promoted) => self.absent(start, of, replica),
+            _ => None,
+        }
+    }
+
+    fn absent(
+        &self,
+        start: &Start<'_>,
+        of: TopicPartition<'a>,
+        replica: Replica<'_>,
+    ) -> Option<Finding> {
+        let name = partition_key(of.topic, of.partition);
+        let assigned = replica.directory.and_then(|id| start.disk_with(id));
+        if let Some(finding) = assigned.and_then(|disk| in_the_way(start, start.disk(disk)?, &name))
+        {
+            return Some(finding);
+        }
+        let checkpointed = start
+            .listed()
+            .find_map(|on| Some((on.number, self.entries(start, on, of)?)));
+        let Some(disk) = checkpointed.map(|(disk, _)| disk).or(assigned) else {
+            let problem = problem::on_another_disk(replica.directory?);
+            return Some(loss(
+                Some(replica),
+                &name,
+                problem,
+                remedy::give_all_disks(),
+            ));
+        };
+        let on = start.disk(disk)?;
+        let problem = match checkpointed.and_then(|(_, entry)| entry.reached()) {
+            Some(end @ 1..) => problem::missing_after(end),
+            // After a kill, the broker may not have created it yet. But each start leaves checkpoints.
+            None if on.disk.offsets.is_empty() && (on.disk.is_clean || !on.disk.is_brokers()) => {
+                problem::missing()
+            }
+            _ => return None,
+        };
+        Some(loss(
+            Some(replica),
+            &join(on.path, &name),
+            problem,
+            remedy::bring_it_back(),
+        ))
+    }
+}
+
+/// Looks for an entry that keeps Kafka from creating a missing partition.
+fn in_the_way(start: &Start<'_>, on: Listed<'_>, name: &str) -> Option<Finding> {
+    let is_link = on.disk.listing.dangles(name);
+    let problem = match on.disk.listing.kind(name) {
+        _ if is_link => problem::dangling_link(),
+        None | Some(EntryKind::Directory) => return None,
+        Some(_) => problem::no_directory(),
+    };
+    let finding = start.offline(on.number, &join(on.path, name), problem);
+    Some(finding.with(remedy::restore_or_make_way(is_link)))
+}
+
+/// Leaves out the findings within the copies that the remedy for a duplicate moves away. Their
+/// commands would find no file.
+pub(super) fn without_moved(findings: Vec<Finding>) -> impl Iterator<Item = Finding> {
+    let is_duplicate = |finding: &Finding| finding.code() == Code::DuplicatePartition;
+    let duplicates = findings.iter().filter(|finding| is_duplicate(finding));
+    let moved: BTreeSet<String> = duplicates
+        .filter_map(Finding::path)
+        .map(Into::into)
+        .collect();
+    findings.into_iter().filter(move |finding| {
+        let path = finding.path().unwrap_or_default();
+        let parent = path.rsplit_once('/').map_or("", |(parent, _)| parent);
+        is_duplicate(finding) || !moved.contains(path) && !moved.contains(parent)
+    })
+}

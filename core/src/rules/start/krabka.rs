@@ -1,0 +1,148 @@
+//! A node of krabka. Only the rules apply that its source shows: those of `info`, that of
+//! `quorum-state`, and that a damaged batch cannot be served.
+
+use alloc::format;
+use alloc::string::ToString as _;
+use alloc::vec::Vec;
+
+use super::{Listed, Start};
+use crate::filesystem::{EntryKind, join};
+use crate::ids::NodeId;
+use crate::layout::{LOST_AND_FOUND, METADATA_TOPIC, QUORUM_STATE};
+use crate::log::verdict;
+use crate::log_directories::{State, Unreadable};
+use crate::node::{DirectoryFacts, LoadedLog, MetadataLog, PartitionFacts};
+use crate::partition_name::{PartitionName, PartitionState};
+use crate::problems::{directories, metadata_log, partitions as partition_problem};
+use crate::remedy::directories::check_the_ids;
+use crate::remedy::metadata_log::verify;
+use crate::rules::Consequence::{Degraded, Fails, Note, Unknown};
+use crate::rules::{Finding, agreement, bootstrap, identity, partitions, placement};
+
+/// Judges all but the partitions.
+pub(crate) fn judge(start: &Start<'_>) -> Vec<Finding> {
+    let node = start.node;
+    let mut findings = markers(start);
+    findings.extend(placement::judge(node));
+    findings.extend(partitions::judge(node, None));
+    if let Some(facts) = node
+        .directories
+        .first()
+        .filter(|first| first.properties().is_some())
+    {
+        findings.extend(bootstrap::files(facts));
+        let has_run = facts.bootstrap.log == Ok(MetadataLog::Written);
+        let without_voters_record = match start.is_controller {
+            Some(true) => Fails,
+            None if !has_run => Unknown,
+            _ => Note,
+        };
+        findings.extend(bootstrap::voters_record(facts, without_voters_record));
+        findings.extend(agreement::judge(facts));
+    }
+    findings.extend(log(start));
+    findings
+}
+
+/// Judges the identity and the metadata log.
+pub(super) fn controller(start: &Start<'_>) -> Vec<Finding> {
+    markers(start).into_iter().chain(log(start)).collect()
+}
+
+fn markers(start: &Start<'_>) -> Vec<Finding> {
+    let node = start.node;
+    let all = node.directories.iter().enumerate();
+    let mut findings: Vec<Finding> = all
+        .filter_map(|(number, facts)| state(number, facts))
+        .collect();
+    let Some(Ok(node_id)) = start.node_id.map(NodeId::new) else {
+        findings.extend(identity::ensemble(node));
+        return findings;
+    };
+    let formatted = node.formatted().collect();
+    let errors = identity::errors(node.broker, formatted, start.given_cluster_id, node_id);
+    findings.extend(errors.iter().map(|error| {
+        let problem = identity::disagreement(error).not_logged();
+        Fails.about(error.path(), problem).with(check_the_ids())
+    }));
+    findings
+}
+
+/// Judges a directory that is not formatted. krabka adopts an added data directory.
+fn state(number: usize, facts: &DirectoryFacts) -> Option<Finding> {
+    let is_new = match &facts.state {
+        State::Absent | State::Empty => true,
+        State::Foreign { entries, .. } => entries.iter().all(|entry| entry.name == LOST_AND_FOUND),
+        _ => false,
+    };
+    if is_new && number > 0 {
+        return Some(Note.at(&facts.path, directories::adopted()));
+    }
+    let is_damaged = matches!(
+        facts.state,
+        State::Unreadable(Unreadable::MetaProperties { .. })
+    );
+    match identity::without_marker(facts) {
+        Some(problem) if number == 0 || is_damaged => Some(Fails.about(&facts.path, problem)),
+        _ => identity::state(facts),
+    }
+}
+
+fn log(start: &Start<'_>) -> impl Iterator<Item = Finding> {
+    let findings = start.log.map(|log| [election(start, log), records(log)]);
+    findings.into_iter().flatten().flatten()
+}
+
+/// Judges `quorum-state`. A controller refuses a file that it cannot parse, also an empty one, since
+/// the file has its vote (`load_quorum_state`). A node that is only a broker does not open it.
+fn election(start: &Start<'_>, log: &LoadedLog) -> Option<Finding> {
+    let consequence = if start.is_observer() { Note } else { Fails };
+    let path = join(&log.path, QUORUM_STATE);
+    (log.krabka_refuses_election)
+        .then(|| consequence.at(&path, metadata_log::election_refused_by_krabka()))
+}
+
+fn records(log: &LoadedLog) -> Option<Finding> {
+    let records = &log.records;
+    let snapshot = log.snapshot.as_ref().map(|file| &file.state);
+    let fault = if log.obstacles.hide_something() || records.not_known.is_some() {
+        "could not be read to its end".into()
+    } else if let Err(cause) = records.replay.image() {
+        cause.to_string()
+    } else if snapshot.is_some_and(|state| !matches!(state, verdict::State::Sound(_))) {
+        "has a damaged latest snapshot".into()
+    } else if log.lacks_beginning() || log.gap_after(log.snapshot_end()).is_some() {
+        "lacks records".into()
+    } else {
+        // The last batch of a node that runs or was killed is torn.
+        let (cut, last) = (records.cut.as_ref(), log.files.segments.keys().last());
+        let cut = cut.filter(|cut| cut.lost > 0 || Some(&cut.segment) != last)?;
+        format!("is damaged at offset {}", cut.offset)
+    };
+    Some(
+        Unknown
+            .at(&log.path, metadata_log::doubtful_for_krabka(&fault))
+            .with(verify()),
+    )
+}
+
+/// Lists the partitions that krabka serves from a directory.
+pub(crate) fn served(on: Listed<'_>) -> impl Iterator<Item = &str> {
+    let is_live = |name: PartitionName<'_>| {
+        name.state == PartitionState::Live && name.topic != METADATA_TOPIC
+    };
+    let names = on.disk.listing.names(EntryKind::Directory);
+    names.filter(move |name| PartitionName::parse(name).is_some_and(is_live))
+}
+
+pub(crate) fn partition(on: Listed<'_>, name: &str, facts: &PartitionFacts) -> Vec<Finding> {
+    let damaged = facts.segments.iter().filter_map(|segment| {
+        let (offset, fault) = segment.batches.damage.as_ref()?;
+        let path = on.target(name).file(&segment.name).path();
+        Some(Degraded.at(&path, partition_problem::batch_damaged(*offset, fault)))
+    });
+    let unread = facts.obstacles.fault.iter().map(Finding::unread);
+    let denied = facts.obstacles.denied.iter();
+    let denied = denied.map(|path| Unknown.at(path, directories::denied()));
+    damaged.chain(unread).chain(denied).collect()
+}

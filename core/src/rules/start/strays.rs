@@ -1,0 +1,132 @@
+//! Directories that Kafka renames to `-stray`, or has renamed (`LogManager.isStrayKraftReplica`).
+
+use alloc::format;
+
+use super::files::Place;
+use super::kafka::PartitionDirectory;
+use super::{Replica, Start, loss};
+use crate::filesystem::{EntryKind, join};
+use crate::ids::Uuid;
+use crate::layout::PARTITION_METADATA;
+use crate::node::partition_key;
+use crate::problems::partitions as problem;
+use crate::remedy::{partitions as remedy, peers};
+use crate::rules::Consequence::{Degraded, Note};
+use crate::rules::Finding;
+use crate::shown::Shown;
+
+/// Judges a directory with records that is no replica of this node. `is_checkpointed` is true if the
+/// broker has served it.
+pub(super) fn judge(
+    start: &Start<'_>,
+    place: &Place<'_>,
+    is_checkpointed: bool,
+) -> Option<Finding> {
+    // A damaged file has a finding of its own.
+    let id = place.files.topic_id.transpose().ok()?;
+    let log = start.log.filter(|log| log.records.has_metadata_version());
+    let path = &place.path();
+    if id
+        .zip(log)
+        .is_some_and(|(id, log)| log.records.topics.is_deleted(id))
+    {
+        return Some(Note.at(path, problem::of_a_deleted_topic()));
+    }
+    if let Some(replica) = place.replica {
+        return Some(of_other_topic(start, place, replica, id));
+    }
+    if id.is_none() && log.is_none() {
+        let file = place.file(PARTITION_METADATA).path();
+        return Some(
+            Degraded
+                .at(&file, problem::topic_id_missing())
+                .with(peers::copy_topic_id()),
+        );
+    }
+    // The copy of any other node may be behind.
+    if !start.is_only_voter() {
+        return log.map(|_| Note.at(path, problem::perhaps_no_replica()));
+    }
+    let has_lost_records = log.is_none_or(|log| log.records.cut.is_some());
+    // The broker has served it, and no record says why it should stop.
+    let is_unexplained = is_checkpointed && !has_topic(start, id);
+    Some(if has_lost_records || is_unexplained {
+        Degraded
+            .at(path, problem::no_replica())
+            .with(remedy::wait_for_the_latest_log())
+    } else {
+        Note.at(path, problem::no_replica())
+    })
+}
+
+fn has_topic(start: &Start<'_>, id: Option<Uuid>) -> bool {
+    let known = id.zip(start.image());
+    known.is_some_and(|(id, image)| image.metadata.topics.with_id(id).is_some())
+}
+
+/// Judges a directory with the name of a replica, but without the id of its topic. If no other replica
+/// is in sync, its records are the best there are, and the remedy keeps them.
+fn of_other_topic(
+    start: &Start<'_>,
+    place: &Place<'_>,
+    replica: Replica<'_>,
+    id: Option<Uuid>,
+) -> Finding {
+    let problem = id.map_or_else(problem::topic_id_missing, |id| {
+        problem::other_topic_id(id, replica.topic.id)
+    });
+    let kept = if has_topic(start, id) {
+        remedy::find_the_topic()
+    } else {
+        place.write_topic_id(replica.topic.id)
+    };
+    let replicated = Some(replica).filter(|replica| replica.peers.any_in_sync());
+    loss(
+        replicated,
+        &place.file(PARTITION_METADATA).path(),
+        problem,
+        kept,
+    )
+}
+
+/// Judges a directory without the id of its topic, if the partition has another directory. With
+/// that id, both would be loaded, and the broker would stop.
+pub(super) fn second_copy(
+    start: &Start<'_>,
+    directory: PartitionDirectory<'_>,
+    place: &Place<'_>,
+) -> Option<Finding> {
+    let name = partition_key(directory.parsed.topic, directory.parsed.partition);
+    let other = start.loaded().find(|on| {
+        let is_itself = on.number == place.disk && name == directory.name;
+        !is_itself && on.disk.listing.kind(&name) == Some(EntryKind::Directory)
+    })?;
+    let problem = problem::second_copy(Shown(&join(other.path, &name)));
+    let is_readable = !matches!(place.files.topic_id, Some(Err(_)));
+    is_readable.then(|| Note.at(&place.path(), problem))
+}
+
+/// Describes a directory that an earlier start has renamed to `-stray`. `end` is its end offset.
+pub(super) fn renamed(start: &Start<'_>, place: &Place<'_>, topic: &str, end: i64) -> Finding {
+    let reason = match place.files.stored_topic_id() {
+        None => "It has no topic id",
+        Some(id)
+            if start
+                .log
+                .is_some_and(|log| log.records.topics.is_deleted(id)) =>
+        {
+            "The topic was deleted"
+        }
+        id if has_topic(start, id) => "This node's metadata has that topic",
+        Some(_) => "This node's metadata has no topic with its id",
+    };
+    let content = match end {
+        0 => "no records".into(),
+        end => format!("records up to offset {}", end.saturating_sub(1)),
+    };
+    Note.at(
+        &place.path(),
+        problem::renamed(&content, Shown(topic), reason),
+    )
+    .with(remedy::keep_the_stray())
+}

@@ -1,0 +1,38 @@
+//! Facts for the tests of the rules, which need no disk.
+
+use super::{Given, Roles, Start};
+use crate::node::{DirectoryFacts, LoadedLog, NodeFacts, NodeOnDisk, segment_file};
+
+pub(super) const ALONE: &[i32] = &[1];
+pub(super) const ONE_OF_THREE: &[i32] = &[1, 2, 3];
+
+/// Returns a node with the directories `d1` and `d2`, whose metadata log has these segments.
+pub(super) fn node_with(segments: &[i64], change: impl FnOnce(&mut LoadedLog)) -> NodeOnDisk {
+    let mut log = LoadedLog::default();
+    let named = segments
+        .iter()
+        .map(|base| (*base, segment_file(*base, "log")));
+    log.files.segments.extend(named);
+    change(&mut log);
+    NodeOnDisk {
+        facts: NodeFacts::of(["d1", "d2"].map(DirectoryFacts::absent).into()),
+        disks: [None, None].into(),
+        log: Some(log),
+        bootstrap_checkpoint: None,
+    }
+}
+
+/// Assumes that the node is node 1, and both broker and controller.
+pub(super) fn start<'a>(node: &'a NodeOnDisk, voters: &'a [i32]) -> Start<'a> {
+    let roles = Roles {
+        is_broker: true,
+        is_controller: true,
+    };
+    let given = Given {
+        roles: Some(roles),
+        node_id: Some(1),
+        voters,
+        ..Given::default()
+    };
+    Start::assume(node, given)
+}
