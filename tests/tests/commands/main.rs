@@ -15,7 +15,9 @@ mod info;
 mod joiners;
 mod kafka_disks;
 mod kafka_layout;
+mod net;
 mod one_answer;
+mod pasted;
 mod quorum;
 mod released;
 mod scripts;
@@ -61,7 +63,9 @@ fn main() -> ExitCode {
         joiners::cases,
         kafka_disks::cases,
         kafka_layout::cases,
+        net::cases,
         one_answer::cases,
+        pasted::cases,
         released::cases,
         scripts::cases,
         used_disks::cases,
