@@ -1,10 +1,8 @@
 //! The rows of docs/DIVERGENCES.md about what a node of Apache Kafka runs with: nested directories,
 //! a linked `meta.properties`, and a release that is later than the known ones.
 
-use std::fs;
-use std::os::unix::fs::symlink;
-
 use krabka_format_tests::forms::Run;
+use krabka_format_tests::golden::shell;
 use krabka_format_tests::suite::{Context, Suite};
 
 use crate::support::{ALL_FORMATTED, CLUSTER};
@@ -62,8 +60,10 @@ pub(crate) fn cases(suite: Suite) -> Suite {
         )
         .case("kafka_disks_keep_a_linked_marker", |context| {
             for_kafka(context, "-r 4.1 --log-dir a").assert_code(0);
-            fs::rename(context.path("a/meta.properties"), context.path("marker")).unwrap();
-            symlink("../marker", context.path("a/meta.properties")).unwrap();
+            shell(
+                "mv a/meta.properties marker; ln -s ../marker a/meta.properties",
+                context.dir(),
+            );
             assert_restarts(context, "-r 4.1 --log-dir a")
                 .assert_stderr_contains("its ids are not checked");
             for_kafka(context, "-g -r 4.1 --log-dir a,b").assert_code(3);

@@ -246,7 +246,7 @@ impl Operator<'_> {
             Step::CopyLog if self.leaderless(&[]).is_empty() => {}
             Step::CopyLog => self.copy_log(),
             Step::Format if self.cluster.quorum == Quorum::Static => {
-                self.cluster.format(node, "-g")
+                self.cluster.format(node, "-g");
             }
             Step::Format => self.cluster.format(node, "-g -N"),
             Step::ReplaceVoter => self.replace_voter(),

@@ -38,7 +38,10 @@ fn ask_doctor(cluster: &Cluster, node: u32) -> Value {
     let answer = cluster.home.bash(&ask).json();
     let findings = answer["findings"].as_array().unwrap().iter();
     for command in findings.filter_map(|finding| finding["command"].as_str()) {
-        cluster.home.bash(&format!("set -e; {command}")).says(0, "");
+        cluster
+            .home
+            .bash(&format!("set -e; MOUNTED=yes; {command}"))
+            .says(0, "");
     }
     cluster.home.bash(&ask).json()
 }
@@ -170,12 +173,13 @@ fn a_node_without_its_partitions_erases_nothing() {
     .assert_passed();
 }
 
-/// Shows that the judge sees a loss: merely starting the sound nodes first is not enough.
+/// Shows that the judge sees a loss: merely starting the sound nodes first is not enough. On 3.9.1,
+/// this order has lost nothing in the same trials.
 #[test]
 #[ignore = "make test-cluster"]
 fn the_order_of_starts_alone_loses_records() {
     let mut base = Base::new(
-        Release::V3_9_1,
+        Release::V4_4_0,
         Roles::Combined,
         Quorum::Dynamic,
         History::Killed,

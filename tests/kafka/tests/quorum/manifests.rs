@@ -92,17 +92,21 @@ fn the_pods_of_kafka_form_a_quorum_and_keep_a_record_when_they_restart() {
         replace_volume(&context, &set, pod);
     }
     let nodes = [1, 2, 0].map(start);
-    for node in &nodes {
+    assert_no_leader(&nodes);
+    assert!(set.volume(0, "data").join("node/orders-0").is_dir());
+}
+
+fn assert_no_leader(nodes: &[Node]) {
+    for node in nodes {
         until("Raft", || {
             node.log().contains("Completed transition to").then_some(())
         });
     }
     // Founders elect a leader within a few timeouts of Raft, which are at most two seconds.
     sleep(Duration::from_secs(10));
-    for node in &nodes {
+    for node in nodes {
         assert!(!node.log().contains("Completed transition to Leader"));
     }
-    assert!(set.volume(0, "data").join("node/orders-0").is_dir());
 }
 
 /// Empties the volume of a pod, runs its init container, and returns the new directory id.
