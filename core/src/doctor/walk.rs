@@ -4,8 +4,8 @@
 use super::collect::Collector;
 use crate::Code;
 use crate::node::{OpenNode, SegmentReader};
-use crate::rules::start::kafka::{Judge, PartitionDirectory};
-use crate::rules::start::{Start, krabka};
+use crate::rules::start::kafka::Judge;
+use crate::rules::start::{PartitionDirectory, Start, krabka};
 
 pub(super) fn kafka(
     start: &Start<'_>,

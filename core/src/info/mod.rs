@@ -159,7 +159,7 @@ impl Info {
         if let Some(metadata) = node
             .directories
             .first()
-            .filter(|one| one.properties().is_some())
+            .filter(|first| first.properties().is_some())
         {
             self.metadata = Some(MetadataInfo::of(metadata));
             findings.extend(bootstrap::judge(metadata));
@@ -215,7 +215,7 @@ impl DirectoryInfo {
         Self {
             path: directory.path.clone(),
             state: DirectoryState::of(&directory.state),
-            cluster_id: properties.map(|one| one.cluster_id_text().into()),
+            cluster_id: properties.map(|marker| marker.cluster_id_text().into()),
             node_id: properties.map(MetaProperties::node_id),
             directory_id: properties.and_then(MetaProperties::directory_id),
             version: properties.map(MetaProperties::version),

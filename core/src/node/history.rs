@@ -157,3 +157,16 @@ impl<T> Change<T> {
         }
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Raft, section 5.4.1: the later epoch wins, and only then the longer log.
+    #[test]
+    fn the_epoch_counts_before_the_offset() {
+        let end = |epoch, offset| LogEnd { epoch, offset };
+        assert!(end(2, 10) > end(1, 99));
+        assert!(end(2, 11) > end(2, 10));
+    }
+}

@@ -176,3 +176,16 @@ pub(super) fn is_same_cluster(broker: Layout, first: &str, other: &str) -> bool 
     first == other
         || broker == Layout::Krabka && ClusterId::of_text(first) == ClusterId::of_text(other)
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// The text is that of `kafka-storage info`.
+    #[test]
+    fn a_missing_directory_needs_only_a_format() {
+        let finding = state(&DirectoryFacts::absent("d1")).unwrap();
+        assert_eq!(finding.consequence(), NeedsFormat);
+        assert_eq!(finding.message(), "d1 does not exist");
+    }
+}

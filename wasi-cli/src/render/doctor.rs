@@ -67,7 +67,7 @@ fn details(entry: &Entry) -> Vec<String> {
         commands
             .by_ref()
             .take(MOST_COMMANDS)
-            .map(|one| format!("    {one}")),
+            .map(|command| format!("    {command}")),
     );
     if commands.next().is_some() {
         lines.push("  --json has the commands for up to 1000 paths.".into());

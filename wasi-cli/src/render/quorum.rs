@@ -44,15 +44,15 @@ pub(crate) fn description(answer: &Description) -> Vec<Line> {
         texts.push(line.trim_end().into());
     }
     texts.extend((!answer.changes.is_empty()).then(|| "Latest changes:".into()));
-    for one in &answer.changes {
-        let voters: Vec<String> = one.voters.iter().map(i32::to_string).collect();
-        let what = one.leader.map_or_else(
+    for change in &answer.changes {
+        let voters: Vec<String> = change.voters.iter().map(i32::to_string).collect();
+        let what = change.leader.map_or_else(
             || format!("voters {}", voters.join(",")),
             |id| format!("leader {id}"),
         );
         texts.push(format!(
             "  {} offset {}, epoch {}: {what}",
-            one.time, one.offset, one.epoch
+            change.time, change.offset, change.epoch
         ));
     }
     texts.push(String::new());

@@ -6,8 +6,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::files::Place;
-use super::kafka::{PartitionDirectory, Tell};
-use super::{Listed, Replica, Start, loss, strays};
+use super::{Listed, PartitionDirectory, Replica, Start, Tell, loss, strays};
 use crate::Code;
 use crate::filesystem::{EntryKind, join};
 use crate::ids::Uuid;

@@ -3,8 +3,7 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::kafka::PartitionDirectory;
-use super::{Replica, Start, raft};
+use super::{PartitionDirectory, Replica, Start, fresh_log};
 use crate::ids::Uuid;
 use crate::layout::{LEADER_EPOCHS, METADATA_PARTITION, PARTITION_METADATA};
 use crate::node::{NEW_EPOCHS, PartitionFiles, segment_file};
@@ -130,7 +129,7 @@ fn epochs(start: &Start<'_>, place: &Place<'_>) -> Option<Finding> {
     let dropped = || remedy::drop_epochs(place.file(LEADER_EPOCHS));
     let remedy = match place.replica.map(|replica| replica.peers) {
         _ if place.is_metadata_log() && start.is_alone_with_its_log() => dropped(),
-        _ if place.is_metadata_log() => raft::fresh_log(start),
+        _ if place.is_metadata_log() => fresh_log(start),
         Some(Peers::None) => dropped(),
         Some(others) => peers::refetch(others),
         None if start.is_only_voter() => dropped(),

@@ -6,24 +6,16 @@ use alloc::vec::Vec;
 use super::census::{self, Census};
 use super::files::{self, Place};
 use super::segments::PartitionLog;
-use super::{Listed, Start, cleaner, controller, directories, gaps, markers, strays};
+use super::{
+    Listed, PartitionDirectory, Start, Tell, cleaner, controller, directories, gaps, markers,
+    strays,
+};
 use crate::Code;
 use crate::log_directories::State;
 use crate::node::{PartitionFacts, PartitionFiles};
-use crate::partition_name::{PartitionName, PartitionState};
+use crate::partition_name::PartitionState;
 use crate::rules::Consequence::{Fails, Note};
 use crate::rules::{Finding, placement};
-
-/// The receiver of findings.
-pub(crate) type Tell<'a> = &'a mut dyn FnMut(Finding);
-
-/// A directory whose name Kafka reads as that of a partition.
-#[derive(Clone, Copy)]
-pub(crate) struct PartitionDirectory<'a> {
-    pub(crate) on: Listed<'a>,
-    pub(crate) name: &'a str,
-    pub(crate) parsed: PartitionName<'a>,
-}
 
 /// A start, as far as it has been judged.
 pub(crate) struct Judge<'a> {
@@ -234,4 +226,34 @@ fn worst(sorted: Vec<Finding>, accepted: &[Code]) -> Vec<Finding> {
         }
     }
     chosen
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::problems::partitions as problem;
+    use crate::rules::Consequence::Degraded;
+
+    #[test]
+    fn an_accepted_loss_hides_no_other_one() {
+        let sorted = || {
+            [
+                Degraded.at("t-0", problem::gap(1, 2)),
+                Degraded.at("t-0", problem::gap(5, 6)),
+                Degraded.at("t-0", problem::shorter_than_checkpoint(7, 9)),
+                Note.at("t-0", problem::aborts_torn()),
+            ]
+        };
+        let codes = |accepted| -> Vec<Code> {
+            worst(sorted().into(), accepted)
+                .iter()
+                .map(Finding::code)
+                .collect()
+        };
+        assert_eq!(codes(&[]), [Code::RecordsMissing]);
+        assert_eq!(
+            codes(&[Code::RecordsMissing]),
+            [Code::RecordsMissing, Code::PartitionShort]
+        );
+    }
 }

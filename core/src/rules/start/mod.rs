@@ -31,10 +31,11 @@ use crate::ids::Uuid;
 use crate::image::{ClusterImage, Configured, List, Partition, Topic};
 use crate::layout::{Layout, METADATA_PARTITION};
 use crate::node::{Disk, LoadedLog, NodeFacts, Replayed};
+use crate::partition_name::PartitionName;
 use crate::problems::Problem;
 use crate::problems::effects::Offline;
 use crate::remedy::peers::{self, Peers};
-use crate::remedy::{LastSegment, Premise, Remedy, Root, Target};
+use crate::remedy::{LastSegment, Premise, Remedy, Root, Target, metadata_log};
 
 pub(crate) use assume::{Given, Roles};
 
@@ -67,6 +68,17 @@ pub(crate) struct Listed<'a> {
     pub(crate) disk: &'a Disk,
 }
 
+/// The receiver of findings.
+pub(crate) type Tell<'a> = &'a mut dyn FnMut(Finding);
+
+/// A directory whose name Kafka reads as that of a partition.
+#[derive(Clone, Copy)]
+pub(crate) struct PartitionDirectory<'a> {
+    pub(crate) on: Listed<'a>,
+    pub(crate) name: &'a str,
+    pub(crate) parsed: PartitionName<'a>,
+}
+
 /// A partition of which the node has a replica.
 #[derive(Clone, Copy)]
 struct Replica<'a> {
@@ -89,7 +101,12 @@ impl<'a> Start<'a> {
 
     /// Returns the cluster id that the user gave, or else that of the first formatted directory.
     pub(crate) fn cluster_id(&self) -> Option<&'a str> {
-        let stored = || Some(self.node.formatted().next()?.1.cluster_id_text());
+        let stored = || {
+            self.node
+                .formatted()
+                .next()
+                .map(|(_, marker)| marker.cluster_id_text())
+        };
         self.given_cluster_id.or_else(stored)
     }
 
@@ -227,6 +244,15 @@ impl<'a> Start<'a> {
             }
             Layout::Krabka => krabka::controller(self),
         }
+    }
+}
+
+/// Returns the remedy for a metadata log that cannot be mended in place.
+fn fresh_log(start: &Start<'_>) -> Remedy {
+    if start.is_only_voter() {
+        metadata_log::from_backup()
+    } else {
+        peers::replace_metadata_log()
     }
 }
 

@@ -4,7 +4,7 @@ use alloc::format;
 use alloc::vec::Vec;
 
 use super::files::{self, Place};
-use super::{Start, directories, voters};
+use super::{Start, directories, fresh_log, voters};
 use crate::Code;
 use crate::filesystem::join;
 use crate::layout::{METADATA_PARTITION, QUORUM_STATE};
@@ -30,15 +30,6 @@ pub(super) fn judge(start: &Start<'_>, log: &LoadedLog) -> Vec<Finding> {
         findings.extend(Loading { start, log }.first_fault());
     }
     findings
-}
-
-/// Returns the remedy for a log that cannot be mended in place.
-pub(super) fn fresh_log(start: &Start<'_>) -> Remedy {
-    if start.is_only_voter() {
-        remedy::from_backup()
-    } else {
-        peers::replace_metadata_log()
-    }
 }
 
 fn election(start: &Start<'_>, log: &LoadedLog) -> Option<Finding> {

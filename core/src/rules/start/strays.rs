@@ -3,8 +3,7 @@
 use alloc::format;
 
 use super::files::Place;
-use super::kafka::PartitionDirectory;
-use super::{Replica, Start, loss};
+use super::{PartitionDirectory, Replica, Start, loss};
 use crate::filesystem::{EntryKind, join};
 use crate::ids::Uuid;
 use crate::layout::PARTITION_METADATA;
