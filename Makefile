@@ -52,8 +52,15 @@ help:
 	@echo "make check-compatible     check that programs for earlier releases still work"
 
 # The build is a separate step, which shows its progress. Then only the program prints.
+# Most of the time of `make build` goes into the sandbox, and into optimising.
+ifeq ($(filter --sandbox%,$(ARGS)),)
+run:
+	@$(CARGO) build --profile first --locked -p krabka-format --no-default-features --bin krabka-format
+	@$(TARGET)/first/krabka-format $(ARGS)
+else
 run: build
 	@$(TARGET)/release/krabka-format $(ARGS)
+endif
 
 build: wasm-target
 	@$(CARGO) build $(SHARED) --bin krabka-format --bin kafka-storage
