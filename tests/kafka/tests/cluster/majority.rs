@@ -7,18 +7,23 @@ use crate::cluster::{Cluster, Roles, VOTERS};
 use crate::ledger::Ledger;
 use crate::table::ask_quorum;
 
-/// Follows the steps that `quorum` prints. Returns false if it prints none.
-pub(crate) fn recover(cluster: &mut Cluster, ledger: &mut Ledger, survivor: u32) -> bool {
+/// Follows the steps that `quorum` prints. Returns its reason if it prints none.
+pub(crate) fn recover(
+    cluster: &mut Cluster,
+    ledger: &mut Ledger,
+    survivor: u32,
+) -> Result<(), String> {
     for id in VOTERS.iter().filter(|id| **id != survivor) {
         cluster.home.bash(&format!("rm -r n{id}")).says(0, "");
     }
     let answer = ask_quorum(cluster);
     let steps = answer["recovery"]["steps"].as_array().unwrap();
-    if cluster.roles == Roles::Combined {
-        let why = answer["recovery"]["refused"].as_str().unwrap();
+    if let Some(why) = answer["recovery"]["refused"].as_str() {
         assert!(steps.is_empty(), "{answer}");
-        println!("  ({why})");
+        return Err(why.into());
     }
+    assert_eq!(cluster.roles, Roles::Dedicated, "{answer}");
+    assert!(!steps.is_empty(), "{answer}");
     for step in steps {
         let ids: Vec<u32> = serde_json::from_value(step["nodes"].clone()).unwrap();
         if let Some(command) = step["command"].as_str() {
@@ -36,7 +41,7 @@ pub(crate) fn recover(cluster: &mut Cluster, ledger: &mut Ledger, survivor: u32)
             wait_for_no_lag(cluster, ledger, &ids);
         }
     }
-    !steps.is_empty()
+    Ok(())
 }
 
 fn wait_for_no_lag(cluster: &Cluster, ledger: &mut Ledger, ids: &[u32]) {

@@ -142,13 +142,18 @@ impl Base {
     fn lost_majority(mut self) -> Self {
         for survivor in VOTERS {
             self.trial("OnlySurvivor", survivor, |base| {
-                let is_recovered = majority::recover(&mut base.cluster, &mut base.ledger, survivor);
-                assert_eq!(is_recovered, base.cluster.roles == Roles::Dedicated);
-                if is_recovered {
-                    base.assert_all_kept(None)
-                } else {
-                    "no steps".into()
-                }
+                let Err(why) = majority::recover(&mut base.cluster, &mut base.ledger, survivor)
+                else {
+                    return base.assert_all_kept(None);
+                };
+                // A leader that shuts down hands over, and may hear of its successor before it ends.
+                let has_resigned = base.history == History::Stopped
+                    && why.contains("of whose epoch it has no record");
+                assert!(
+                    base.cluster.roles == Roles::Combined || has_resigned,
+                    "{why}"
+                );
+                format!("no steps: {why}")
             });
         }
         self
