@@ -99,10 +99,13 @@ fn findings(context: &Context) {
             "not-a-voter",
         ),
         ("rm -r n2", "not-formatted"),
-        (": >n2/__cluster_metadata-0/quorum-state", "damaged-files"),
+        (
+            ": >n2/__cluster_metadata-0/quorum-state",
+            "quorum-state damaged-files",
+        ),
         (
             &format!("printf x | dd of=n2/{SEGMENT} bs=1 seek=70 conv=notrunc status=none"),
-            "damaged-files",
+            "damaged-files metadata-log-cut",
         ),
     ] {
         disks(context, "three-leader-killed");
