@@ -69,7 +69,8 @@ fn opened(filesystem: &dyn Filesystem, base: &str) -> Vec<String> {
         "new/../d",
         "new/../other/x",
         "d/to-empty/../new",
-        "d/up/../new",
+        // This leads into the shared directory of temporary files.
+        "d/up/../a name that nobody uses",
         "new/../d/to-empty/../x/y",
         "d/file",
         "d/file/",
