@@ -94,7 +94,10 @@ impl Shell<'_> {
             checks.push(format!("ls -d {} >/dev/null", self.of(target)));
         }
         let aside = self.actions.iter().find(|action| action.goes_aside());
-        if let Some(target) = aside.and_then(Action::target) {
+        if let Some(target) = aside
+            .and_then(Action::target)
+            .filter(|_| !self.only_copies())
+        {
             checks.push(format!("[ ! -e {} ]", self.aside(target)));
         }
         checks.join(" && ")
@@ -142,15 +145,18 @@ impl Shell<'_> {
     }
 
     fn step(&self, action: &Action) -> Option<String> {
-        let to_aside = |program: &str, target: &Target| {
-            let (from, to) = (self.of(target), self.aside(target));
-            format!("mkdir -p {to} && {program} {from} {to}")
-        };
         Some(match action {
-            Action::MoveAside(target) => to_aside("mv", target),
-            Action::CopyAside(target) => to_aside("cp -pRL", target),
+            Action::MoveAside(target) => self.move_aside(target),
+            Action::CopyAside(target) if self.only_copies() => {
+                format!(
+                    "{{ [ -e {} ] || {{ {}; }}; }}",
+                    self.aside(target),
+                    self.copy_aside(target)
+                )
+            }
+            Action::CopyAside(target) => self.copy_aside(target),
             Action::MoveAsideIfThere(target) => {
-                let (entry, moved) = (self.of(target), to_aside("mv", target));
+                let (entry, moved) = (self.of(target), self.move_aside(target));
                 format!("if [ -e {entry} ]; then {moved}; fi")
             }
             Action::Write { target, lines } => self.write(target, lines),
@@ -174,6 +180,26 @@ impl Shell<'_> {
             }
             Action::Show { .. } => return None,
         })
+    }
+
+    fn move_aside(&self, target: &Target) -> String {
+        let (from, to) = (self.of(target), self.aside(target));
+        format!("mkdir -p {to} && mv {from} {to}")
+    }
+
+    /// A copy gets its place only when it is whole, so that one that has failed does not count as done.
+    fn copy_aside(&self, target: &Target) -> String {
+        let (from, to) = (self.of(target), self.aside(target));
+        let name = word(target.entry.rsplit('/').next().unwrap_or_default());
+        format!(
+            "mkdir -p {to}.part && cp -pRL {from} {to}.part && mkdir -p {to} && \
+             mv {to}.part/{name} {to} && rmdir {to}.part"
+        )
+    }
+
+    /// The finding stays after such a command, so it is printed again. It then succeeds, and does nothing.
+    const fn only_copies(&self) -> bool {
+        matches!(self.actions, [Action::CopyAside(_)])
     }
 
     /// With `set -C`, the shell refuses to replace a file that has appeared since.

@@ -35,6 +35,7 @@ pub(crate) fn cases(suite: Suite) -> Suite {
             "pasted_by_another_user",
             by_another_user,
         )
+        .case("pasted_after_a_failed_copy", after_a_failed_copy)
         .case("pasted_without_the_disk", without_the_disk)
         .case("pasted_beside_copies", beside_copies)
 }
@@ -193,6 +194,23 @@ fn by_another_user(context: &Context) {
     run.assert_stdout_contains("[no-access]")
         .assert_stdout_contains("run doctor as that user");
     assert!(!run.stdout.contains("chown"), "{run}");
+}
+
+fn after_a_failed_copy(context: &Context) {
+    node_state("topic-torn-tail-clean", context.dir());
+    shell("rm d2/.kafka_cleanshutdown", context.dir());
+    let answer = json(context, &NODE);
+    let command = findings(&answer)[0]["command"].as_str().unwrap();
+    // A limit on the size of files stands in for a full disk.
+    assert!(!paste(context, &format!("ulimit -f 0; {command}")));
+    assert!(paste(context, command), "{command}");
+    shell(
+        &format!("diff -r d2/users-0 d2/{ASIDE}/*/users-0"),
+        context.dir(),
+    );
+    let before = context.tree();
+    assert!(paste(context, command));
+    context.assert_unchanged(&before);
 }
 
 fn without_the_disk(context: &Context) {
