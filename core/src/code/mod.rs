@@ -111,7 +111,6 @@ codes! {
     AccessControlEntriesNotSeeded "access-control-entries-not-seeded" Note;
     RecordsNotSeeded "records-not-seeded" Note;
     SeedWithoutEffect "seed-without-effect" Note;
-    NeedsLaterKafka "needs-later-kafka" Note;
     InsideLogDirectory "inside-log-directory" Note;
     DirectoriesNotSynced "directories-not-synced" Note;
     ScramFileExposed "scram-file-exposed" Note;
@@ -323,7 +322,6 @@ codes! {
     // kafka-storage
     ServerProperties "server-properties" USAGE;
     ValueAsTyped "value-as-typed" Note;
-    RefusalWaived "refusal-waived" Note;
     ForeignKept "foreign-kept" Note;
     TemporaryLogDirectory "temporary-log-directory" Note;
     ListenerNamesDiffer "listener-names-differ" Directory;
@@ -339,6 +337,8 @@ codes! {
     ObserverLeftOut "observer-left-out" Note;
     // What a WASI runtime cannot do
     ModesNotSet "modes-not-set" Note;
+    NeedsLaterKafka "needs-later-kafka" Note;
+    RefusalWaived "refusal-waived" Note;
 }
 
 impl Code {
