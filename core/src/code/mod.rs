@@ -337,6 +337,7 @@ codes! {
     ObserverLeftOut "observer-left-out" Note;
     // What a WASI runtime cannot do
     ModesNotSet "modes-not-set" Note;
+    // What depends on the release of Kafka
     NeedsLaterKafka "needs-later-kafka" Note;
     RefusalWaived "refusal-waived" Note;
 }
