@@ -75,6 +75,9 @@ pub struct Checked {
     pub unread_files: usize,
     /// The faults and the notes, in the order of their lines.
     pub findings: Vec<Finding>,
+    /// What may still stop a node, but was not looked at. Only `kafka-storage check` has this.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub not_checked: Vec<String>,
 }
 
 /// A fault or a note about one line, or about lines that contradict each other.
@@ -163,6 +166,7 @@ impl Checked {
             nodes,
             unread_files: 0,
             findings,
+            not_checked: Vec::new(),
         }
     }
 

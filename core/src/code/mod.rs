@@ -340,6 +340,8 @@ codes! {
     // What depends on the release of Kafka
     NeedsLaterKafka "needs-later-kafka" Note;
     RefusalWaived "refusal-waived" Note;
+    // What the check of a configuration finds
+    NotChecked "not-checked" Note;
 }
 
 impl Code {

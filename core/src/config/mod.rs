@@ -6,12 +6,13 @@
 //!                                                          +--> Cluster, with other nodes
 //! ```
 //!
-//! Only the keys of storage, roles, listeners and the quorum are read. The broker checks the others.
+//! A format reads only the keys of storage, roles, listeners and the quorum. A [`Review`] reads all.
 //! The caller reads the files and the environment: see [`Sources`] and [`Disks`].
 
 mod address;
 mod cluster;
 mod dialect;
+mod findings;
 mod format;
 mod identity;
 mod keys;
@@ -23,7 +24,9 @@ mod quorum;
 mod reading;
 mod refusal;
 mod release;
+mod review;
 mod storage;
+mod surroundings;
 #[cfg(test)]
 mod testing;
 
@@ -31,9 +34,11 @@ pub use cluster::Cluster;
 pub use dialect::Dialect;
 pub use format::{Chosen, Disks, FormatCommand, FormatFlags, QuorumFlag, StoredIds};
 pub use node::NodeConfig;
-pub use properties::{ServerProperties, ValueNote};
+pub use properties::{Entry, ServerProperties, ValueNote};
 pub use providers::Sources;
 pub use reading::{Directories, Reading};
 pub use refusal::{Refusal, RefusedLine};
 pub use release::{Kafka, parse_version};
+pub use review::Review;
 pub use storage::Storage;
+pub use surroundings::Surroundings;

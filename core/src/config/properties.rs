@@ -38,6 +38,26 @@ impl ValueNote {
     pub const CODE: Code = Code::ValueAsTyped;
 }
 
+/// A key and its value, from a file or from a variable.
+#[derive(derive_more::Debug, Clone)]
+#[non_exhaustive]
+pub struct Entry {
+    /// The number of the line that a finding about the key names.
+    pub line: usize,
+    /// The key.
+    pub key: String,
+    /// The value, if it can be resolved before the node runs.
+    #[debug(skip)]
+    pub value: Option<Zeroizing<String>>,
+}
+
+impl Entry {
+    /// Creates an entry.
+    pub const fn new(line: usize, key: String, value: Option<Zeroizing<String>>) -> Self {
+        Self { line, key, value }
+    }
+}
+
 /// The line of each key of a file.
 #[derive(Debug, Clone, Default)]
 pub(super) struct Lines(BTreeMap<String, usize>);
@@ -53,7 +73,7 @@ impl Lines {
 #[derive(derive_more::Debug)]
 pub struct ServerProperties<'a> {
     #[debug(skip)]
-    values: BTreeMap<String, Zeroizing<String>>,
+    values: BTreeMap<String, Option<Zeroizing<String>>>,
     #[debug(skip)]
     bytes: Zeroizing<Vec<u8>>,
     #[debug(skip)]
@@ -103,19 +123,35 @@ impl<'a> ServerProperties<'a> {
                 text: text.into(),
             });
         }
-        let (mut values, mut lines) = (BTreeMap::new(), Lines::default());
-        for (line, key, value) in pairs {
-            lines.0.insert(key.clone(), line);
-            values.insert(key, Zeroizing::new(value));
-        }
+        let entry = |(line, key, value)| Entry::new(line, key, Some(Zeroizing::new(value)));
+        let entries = pairs.into_iter().map(entry).collect();
         Ok(Self {
-            values,
             bytes,
-            sources,
             notes: notes.into(),
+            ..Self::of_entries(entries, dialect, sources)
+        })
+    }
+
+    /// Creates the keys that a start script writes. Of two entries for a key, the later one counts.
+    pub fn of_entries(entries: Vec<Entry>, dialect: Dialect, sources: &'a dyn Sources) -> Self {
+        let (mut values, mut lines) = (BTreeMap::new(), Lines::default());
+        for Entry { line, key, value } in entries {
+            lines.0.insert(key.clone(), line);
+            values.insert(key, value);
+        }
+        Self {
+            values,
+            bytes: Zeroizing::default(),
+            sources,
+            notes: RefCell::default(),
             lines,
             dialect,
-        })
+        }
+    }
+
+    /// Returns the keys, in the order of their names.
+    pub fn keys(&self) -> impl Iterator<Item = &str> {
+        self.values.keys().map(String::as_str)
     }
 
     /// Returns the notes on the values that have been read so far.
@@ -150,6 +186,11 @@ impl<'a> ServerProperties<'a> {
     pub(super) fn text(&self, key: &str) -> Result<Option<String>, RefusedLine> {
         let Some(value) = self.values.get(key) else {
             return Ok(None);
+        };
+        let Some(value) = value else {
+            let key_shown = Shown(key);
+            let text = format!("the value of {key_shown} is not known before the node runs.");
+            return Err(Refusal::new(Code::NotChecked, text).in_line(self.lines.of(key)));
         };
         self.note_surprises(key, value);
         Ok(Some(trim(&self.resolve(key, value)?).into()))
@@ -261,7 +302,7 @@ impl<'a> ServerProperties<'a> {
 
     /// Returns a value whose variables are not replaced, as in the keys of the providers themselves.
     fn literal(&self, key: &str) -> Option<&str> {
-        self.values.get(key).map(|value| trim(value))
+        self.values.get(key)?.as_ref().map(|value| trim(value))
     }
 
     /// Returns the value of a variable. Only a provider that is in `config.providers` and has a

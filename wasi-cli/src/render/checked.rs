@@ -19,9 +19,15 @@ pub(crate) fn checked(checked: &Checked) -> Vec<Line> {
             0 => "",
             _ => " No file of credentials was read.",
         };
-        lines.push(Line::stdout(format!(
-            "{nodes} checked: nothing is wrong.{unread}"
-        )));
+        lines.push(Line::stdout(if checked.not_checked.is_empty() {
+            format!("{nodes} checked: nothing is wrong.{unread}")
+        } else {
+            let left_out = checked.not_checked.join("; ");
+            format!(
+                "{nodes} checked: no fault found. Not checked: {}.",
+                Shown(&left_out)
+            )
+        }));
     }
     lines
 }

@@ -4,12 +4,14 @@
 mod problem;
 mod rules;
 
+use alloc::collections::BTreeSet;
 use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 
-use super::node::NodeConfig;
 use super::properties::ServerProperties;
 use super::refusal::RefusedLine;
+use super::review::Review;
+use super::surroundings::Surroundings;
 use crate::check::{Checked, Finding};
 use problem::{Found, Place, Problem};
 use rules::Node;
@@ -23,33 +25,28 @@ pub struct Cluster {
     nodes: Vec<Node>,
     /// The problems that the files have by themselves.
     found: Vec<Found>,
+    not_checked: BTreeSet<String>,
 }
 
 impl Cluster {
     /// Adds the file of a node, or the reason why it cannot be read.
     pub fn add(&mut self, path: &str, file: Result<ServerProperties<'_>, RefusedLine>) {
         self.paths.push(path.into());
-        let found = |line, problem| {
+        let found = |RefusedLine { line, refusal }| {
             let path = path.into();
-            let place = Place { path, line };
+            let (place, problem) = (Place { path, line }, Problem::Refused(refusal));
             Found { place, problem }
         };
-        let config = file.and_then(|file| {
-            let config = NodeConfig::read(&file);
-            for note in file.into_notes() {
-                self.found.push(found(note.line, Problem::Value(note)));
-            }
-            config
-        });
-        match config {
-            Ok(config) => self.nodes.push(Node {
-                path: path.into(),
-                config,
-            }),
-            Err(RefusedLine { line, refusal }) => {
-                self.found.push(found(line, Problem::Refused(refusal)));
-            }
-        }
+        let review = match file {
+            Ok(file) => Review::of(file, &Surroundings::default()),
+            Err(refused) => return self.found.push(found(refused)),
+        };
+        self.found.extend(review.found.into_iter().map(found));
+        self.not_checked.extend(review.not_checked);
+        self.nodes.extend(review.config.map(|config| Node {
+            path: path.into(),
+            config,
+        }));
     }
 
     /// Compares the files. The findings are in the order of the files and their lines.
@@ -58,6 +55,7 @@ impl Cluster {
             paths,
             nodes,
             mut found,
+            not_checked,
         } = self;
         // A refused file may be that of a voter, and a single file is checked by itself.
         let is_whole_cluster = nodes.len() == paths.len() && nodes.len() > 1;
@@ -69,7 +67,10 @@ impl Cluster {
         let findings = found.iter().map(|Found { place, problem }| {
             Finding::new(place.line, problem.code(), problem.to_string()).in_file(&place.path)
         });
-        Checked::with(nodes.len(), findings.collect())
+        Checked {
+            not_checked: not_checked.into_iter().collect(),
+            ..Checked::with(nodes.len(), findings.collect())
+        }
     }
 }
 

@@ -6,7 +6,6 @@ use crate::Code;
 use crate::config::address::Address;
 use crate::config::keys::VOTERS;
 use crate::config::listeners::Listener;
-use crate::config::properties::ValueNote;
 use crate::config::refusal::Refusal;
 use crate::format::{FormatError, Note};
 use crate::ids::NodeId;
@@ -30,12 +29,9 @@ pub(super) struct Found {
 /// A fault or a note. `other` is the line of another file that the problem involves.
 #[derive(Debug, derive_more::Display)]
 pub(super) enum Problem {
-    /// The file is refused by itself.
+    /// The file has a fault or a note by itself.
     #[display("{}", _0.text)]
     Refused(Refusal),
-    /// Kafka understands a value in a surprising way.
-    #[display("{}", _0.text)]
-    Value(ValueNote),
     /// A format of the node's directories would be refused.
     #[display("{_0}")]
     FormatRefused(FormatError),
@@ -104,7 +100,6 @@ impl Problem {
     pub(super) fn code(&self) -> Code {
         match self {
             Self::Refused(refusal) => refusal.code,
-            Self::Value(_) => ValueNote::CODE,
             Self::FormatRefused(error) => error.code(),
             Self::FormatNote(note) => note.code(),
             Self::NodeIdRepeated { .. } => Code::NodeIdRepeated,

@@ -282,6 +282,12 @@ pub(super) const KAFKA_STORAGE: Section = Section {
             help: "Correct what the note names before you format a new node.",
         },
         Row {
+            codes: &[Code::NotChecked],
+            meaning: "A value or a service cannot be resolved before the node runs, so the rules \
+                      that need it were left out.",
+            help: "Set the variable that it names, or run `kafka-storage doctor` on the node.",
+        },
+        Row {
             codes: &[Code::ValueAsTyped],
             meaning: "Java takes quotes, a trailing comment or a byte order mark as text, and \
                       drops a single backslash.",

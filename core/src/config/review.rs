@@ -1,0 +1,46 @@
+//! All rules about the configuration of one node, for `check` and `doctor`. A format needs fewer:
+//! see [`NodeConfig`].
+
+use alloc::collections::BTreeSet;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use super::findings::Findings;
+use super::node::NodeConfig;
+use super::properties::{ServerProperties, ValueNote};
+use super::refusal::{Refusal, RefusedLine};
+use super::surroundings::Surroundings;
+
+/// What the rules say about one node.
+#[derive(Debug)]
+#[non_exhaustive]
+pub struct Review {
+    /// The roles, listeners, directories and quorum, if they are known and Kafka accepts them.
+    pub config: Option<NodeConfig>,
+    /// The faults and the notes. The code tells them apart.
+    pub found: Vec<RefusedLine>,
+    /// What may still stop the node, but was not looked at.
+    pub not_checked: BTreeSet<String>,
+}
+
+impl Review {
+    /// Applies every rule.
+    pub fn of(file: ServerProperties<'_>, surroundings: &Surroundings) -> Self {
+        let mut findings = Findings::default();
+        findings.leave_out("the network");
+        let config = if surroundings.is_complete {
+            findings.keep(NodeConfig::read(&file))
+        } else {
+            findings.leave_out("keys from places that were not read");
+            None
+        };
+        for ValueNote { line, text } in file.into_notes() {
+            findings.add(Refusal::new(ValueNote::CODE, text).in_line(line));
+        }
+        Self {
+            config,
+            found: findings.found,
+            not_checked: findings.not_checked,
+        }
+    }
+}

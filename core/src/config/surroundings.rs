@@ -1,0 +1,37 @@
+//! What is known about a node beside its keys.
+
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use zeroize::Zeroizing;
+
+/// The place where a node runs. `None` is not known.
+#[derive(derive_more::Debug, Clone)]
+#[non_exhaustive]
+pub struct Surroundings {
+    /// The options of the JVM, such as `KAFKA_OPTS`. They may name a JAAS file.
+    #[debug(skip)]
+    pub java_options: Option<Zeroizing<String>>,
+    /// The paths in a container whose content outlasts the container.
+    pub volumes: Option<Vec<String>>,
+    /// A name for the machine or container. Nodes with different names have a `localhost` each.
+    pub machine: Option<String>,
+    /// True if the check runs where the node does, so that the files that it names can be read.
+    pub reads_files: bool,
+    /// False if more keys may come from a place that was not read. Then no rule may rest on a
+    /// missing key.
+    pub is_complete: bool,
+}
+
+impl Default for Surroundings {
+    /// Returns the surroundings of a `server.properties` that is checked somewhere else.
+    fn default() -> Self {
+        Self {
+            java_options: None,
+            volumes: None,
+            machine: None,
+            reads_files: false,
+            is_complete: true,
+        }
+    }
+}
