@@ -42,6 +42,8 @@ pub mod check;
 mod code;
 #[doc(hidden)]
 pub mod config;
+#[doc(hidden)]
+pub mod definitions;
 pub mod doctor;
 pub mod dump;
 mod error;

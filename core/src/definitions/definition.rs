@@ -1,0 +1,144 @@
+//! One key: its type, its default, and how a text becomes its value (`ConfigDef.parseType`).
+
+use alloc::format;
+use alloc::string::{String, ToString as _};
+use alloc::vec::Vec;
+
+use super::check::{Check, Fault, Value};
+use super::table::Row;
+use crate::java::number::{parse_f64, parse_i16, parse_i32};
+use crate::java::text::trim;
+use crate::shown::Shown;
+
+/// A value that a release refuses. The message is Kafka's, with control characters escaped.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+#[error("{}", Shown(.0))]
+pub struct InvalidValue(String);
+
+/// A type of `ConfigDef`. It is displayed as Kafka names it.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, derive_more::Display)]
+enum Type {
+    #[display("BOOLEAN")]
+    Boolean,
+    #[display("SHORT")]
+    Short,
+    #[display("INT")]
+    Int,
+    #[display("LONG")]
+    Long,
+    #[display("DOUBLE")]
+    Double,
+    #[display("STRING")]
+    Text,
+    #[display("LIST")]
+    List,
+    #[display("CLASS")]
+    Class,
+    #[display("PASSWORD")]
+    Password,
+}
+
+impl Type {
+    fn named(name: &str) -> Option<Self> {
+        Some(match name {
+            "BOOLEAN" => Self::Boolean,
+            "SHORT" => Self::Short,
+            "INT" => Self::Int,
+            "LONG" => Self::Long,
+            "DOUBLE" => Self::Double,
+            "STRING" => Self::Text,
+            "LIST" => Self::List,
+            "CLASS" => Self::Class,
+            "PASSWORD" => Self::Password,
+            _ => return None,
+        })
+    }
+
+    fn parse(self, text: &str) -> Option<Value<'_>> {
+        match self {
+            Self::Boolean => {
+                let is_word = |word| text.eq_ignore_ascii_case(word);
+                (is_word("true") || is_word("false")).then_some(Value::Text(text))
+            }
+            Self::Short => parse_i16(text).map(i64::from).map(Value::Integer),
+            Self::Int => parse_i32(text).map(i64::from).map(Value::Integer),
+            Self::Long => text.parse().ok().map(Value::Integer),
+            Self::Double => parse_f64(text).map(Value::Double),
+            Self::List if text.is_empty() => Some(Value::List(Vec::new())),
+            Self::List => Some(Value::List(text.split(',').map(trim).collect())),
+            Self::Text | Self::Class | Self::Password => Some(Value::Text(text)),
+        }
+    }
+}
+
+/// The definition of a key in one release.
+#[derive(Debug, Clone, Copy)]
+pub struct Definition {
+    key: &'static str,
+    value_type: Type,
+    default: &'static str,
+    check: Check,
+}
+
+impl Definition {
+    pub(super) fn of(row: &Row) -> Option<Self> {
+        Some(Self {
+            key: row.key,
+            value_type: Type::named(row.value_type)?,
+            default: row.default,
+            check: Check::named(row.check, row.arguments)?,
+        })
+    }
+
+    /// Returns the default, as a file would have it.
+    pub fn default(self) -> Option<&'static str> {
+        Some(self.default).filter(|default| *default != "null")
+    }
+
+    /// Returns whether the value is a secret, which no message may show.
+    pub fn is_secret(self) -> bool {
+        self.value_type == Type::Password
+    }
+
+    /// Returns whether the value is the name of a class, which Kafka loads as it reads the key.
+    pub fn is_class(self) -> bool {
+        self.value_type == Type::Class
+    }
+
+    /// Returns whether [`Self::check`] accepts each text.
+    pub fn accepts_any_text(self) -> bool {
+        let is_text = matches!(self.value_type, Type::Text | Type::List | Type::Class);
+        self.is_secret() || (is_text && matches!(self.check, Check::Any))
+    }
+
+    /// Checks a value as `ConfigDef.parse` does, but loads no class.
+    ///
+    /// # Errors
+    /// If the value has another type, or is not among the allowed ones.
+    pub fn check(self, text: &str) -> Result<(), InvalidValue> {
+        if self.accepts_any_text() {
+            return Ok(());
+        }
+        let key = self.key;
+        let fault = match self.value_type.parse(trim(text)) {
+            Some(value) => self.check.apply(key, &value).err(),
+            None => Some(self.wrong_type(text)),
+        };
+        fault.map_or(Ok(()), |fault| {
+            Err(InvalidValue(match fault {
+                Fault::OfValue { value, why } => {
+                    format!("Invalid value {value} for configuration {key}: {why}")
+                }
+                Fault::OfList(why) => format!("Configuration '{key}' {why}"),
+            }))
+        })
+    }
+
+    fn wrong_type(self, text: &str) -> Fault {
+        let why = match self.value_type {
+            Type::Boolean => "Expected value to be either true or false".to_string(),
+            number => format!("Not a number of type {number}"),
+        };
+        Fault::of(text, why)
+    }
+}
