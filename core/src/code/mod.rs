@@ -342,6 +342,7 @@ codes! {
     RefusalWaived "refusal-waived" Note;
     // What the check of a configuration finds
     NotChecked "not-checked" Note;
+    StartScript "start-script" USAGE;
 }
 
 impl Code {

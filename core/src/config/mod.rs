@@ -12,6 +12,7 @@
 mod address;
 mod cluster;
 mod dialect;
+pub mod environment;
 mod findings;
 mod format;
 mod identity;

@@ -276,6 +276,11 @@ pub(super) const KAFKA_STORAGE: Section = Section {
             help: "Correct the key that the message names.",
         },
         Row {
+            codes: &[Code::StartScript],
+            meaning: "The start script of the image ends before it starts Kafka.",
+            help: "Set or remove the variable that the message names.",
+        },
+        Row {
             codes: &[Code::RefusalWaived],
             meaning: "A check has failed, but the command [continues](KAFKA.md#at-every-start), \
                       since Kafka's tool may accept this.",

@@ -1,0 +1,87 @@
+//! The image `apache/kafka`: its scripts, and `KafkaDockerWrapper`.
+
+use alloc::string::String;
+
+use super::configure::{self, CLUSTER_ID, NOT_KEYS};
+use super::shell::Shell;
+use super::shipped;
+use crate::config::dialect::Dialect;
+use crate::config::keys;
+use crate::config::refusal::RefusedLine;
+
+const PREFIX: &str = "KAFKA_";
+const SCRIPTS: &str = "/etc/kafka/docker";
+
+/// The file to which the variables are appended.
+const MOUNTED: &str = "/mnt/shared/config/server.properties";
+
+const DEFAULT_CLUSTER_ID: &str = "5L6g3nShT-eMCtK--X86sw";
+
+/// The file of a container that has neither a mounted file nor a variable for a key.
+const DEFAULT_NODE: [(&str, &str); 10] = [
+    (keys::ROLES, "broker,controller"),
+    (keys::NODE_ID, "1"),
+    (keys::VOTERS, "1@localhost:9093"),
+    (keys::LISTENERS, "PLAINTEXT://:9092,CONTROLLER://:9093"),
+    (keys::ADVERTISED, "PLAINTEXT://localhost:9092"),
+    (keys::INTER_BROKER, "PLAINTEXT"),
+    (keys::CONTROLLER_NAMES, "CONTROLLER"),
+    (
+        keys::PROTOCOL_MAP,
+        "CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT,SSL:SSL,SASL_PLAINTEXT:SASL_PLAINTEXT,\
+         SASL_SSL:SASL_SSL",
+    ),
+    (keys::LOG_DIRS, "/tmp/kraft-combined-logs"),
+    ("log.segment.bytes", "1073741824"),
+];
+
+pub(super) fn run(shell: &mut Shell<'_>) -> Result<(), RefusedLine> {
+    shell.default(CLUSTER_ID, DEFAULT_CLUSTER_ID);
+    shell.result.cluster_id = shell.get(CLUSTER_ID).cloned();
+    configure::listeners(shell);
+    configure::tls(shell, configure::advertises_tls(shell))?;
+    if configure::advertises_sasl(shell) {
+        shell.ensure("KAFKA_OPTS", configure::FOR_SASL);
+    }
+    if shell.container.mounts_in(SCRIPTS) {
+        shell.result.refusals.clear();
+    }
+    if shell.container.mounts_in(SCRIPTS) || shell.container.may_mount(MOUNTED) {
+        shell.result.is_complete = false;
+    }
+    write(shell)?;
+    configure::static_quorum(shell);
+    Ok(())
+}
+
+/// Writes the file (`KafkaDockerWrapper.prepareServerConfigs`). One variable is enough to lose all
+/// defaults.
+fn write(shell: &mut Shell<'_>) -> Result<(), RefusedLine> {
+    let has_file = match shell.file(MOUNTED)? {
+        Some(bytes) => shell.copy(MOUNTED, &bytes)?,
+        None => false,
+    };
+    let mut variables = shell.with_prefix(PREFIX);
+    variables.retain(|variable| {
+        !NOT_KEYS.contains(&variable.name.as_str()) && variable.name != "KAFKA_JMX_HOSTNAME"
+    });
+    for variable in &variables {
+        shell.write(&key(&variable.name, shell.dialect), variable)?;
+    }
+    if variables.is_empty() && !has_file && shell.result.is_complete {
+        shipped::add(shell, &DEFAULT_NODE);
+    }
+    Ok(())
+}
+
+/// Returns the key of a variable (`KafkaDockerWrapper.getServerConfigsFromEnv`). Before 4.0, the
+/// prefix is also removed from the middle of a name.
+fn key(name: &str, dialect: Dialect) -> String {
+    let name = if dialect.is_since("4.0") {
+        name.replacen(PREFIX, "", 1)
+    } else {
+        name.replace(PREFIX, "")
+    };
+    let dotted = name.to_lowercase().replace('_', ".");
+    dotted.replace("...", "-").replace("..", "_")
+}

@@ -1,0 +1,179 @@
+//! Confluent's images: `cp-kafka`, `cp-server` and `confluent-local`. Its 7.x is Kafka 3.x, and its
+//! 8.x is Kafka 4.x.
+
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use super::configure::{self, ADVERTISED, CLUSTER_ID, LISTENERS, NOT_KEYS, ROLES};
+use super::image::Image;
+use super::shell::{Shell, known};
+use crate::config::refusal::RefusedLine;
+
+const SCRIPTS: &str = "/etc/confluent/docker";
+const ZOOKEEPER: &str = "KAFKA_ZOOKEEPER_CONNECT";
+const PROTOCOL_MAP: &str = "KAFKA_LISTENER_SECURITY_PROTOCOL_MAP";
+
+/// The variables that the scripts refuse. Kubernetes sets `KAFKA_PORT` for a service named `kafka`.
+const DEPRECATED: [&str; 4] = [
+    "KAFKA_ADVERTISED_PORT",
+    "KAFKA_ADVERTISED_HOST",
+    "KAFKA_HOST",
+    "KAFKA_PORT",
+];
+
+/// The defaults of `confluent-local`, each of which holds by itself.
+const LOCAL_DEFAULTS: [(&str, &str); 14] = [
+    (CLUSTER_ID, "4L6g3nShT-eMCtK--X86sw"),
+    (ROLES, "broker,controller"),
+    ("KAFKA_NODE_ID", "1"),
+    ("KAFKA_CONTROLLER_QUORUM_VOTERS", "1@localhost:29093"),
+    (
+        LISTENERS,
+        "PLAINTEXT://localhost:29092,CONTROLLER://localhost:29093,PLAINTEXT_HOST://0.0.0.0:9092",
+    ),
+    (
+        ADVERTISED,
+        "PLAINTEXT://localhost:29092,PLAINTEXT_HOST://localhost:9092",
+    ),
+    (
+        PROTOCOL_MAP,
+        "CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT,PLAINTEXT_HOST:PLAINTEXT",
+    ),
+    ("KAFKA_INTER_BROKER_LISTENER_NAME", "PLAINTEXT"),
+    ("KAFKA_CONTROLLER_LISTENER_NAMES", "CONTROLLER"),
+    ("KAFKA_LOG_DIRS", "/tmp/kraft-combined-logs"),
+    ("KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR", "1"),
+    ("KAFKA_TRANSACTION_STATE_LOG_REPLICATION_FACTOR", "1"),
+    ("KAFKA_TRANSACTION_STATE_LOG_MIN_ISR", "1"),
+    ("KAFKA_GROUP_INITIAL_REBALANCE_DELAY_MS", "0"),
+];
+
+/// The program with which the scripts check variables and write the file.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Utility {
+    /// `dub`, in Python.
+    Dub,
+    /// `ub`, in Go. It takes an empty variable for a given one.
+    Ub,
+}
+
+pub(super) fn run(shell: &mut Shell<'_>, image: Image) -> Result<(), RefusedLine> {
+    let utility = if image == Image::ConfluentLocal || shell.dialect.is_since("4.1") {
+        Utility::Ub
+    } else {
+        Utility::Dub
+    };
+    if image == Image::ConfluentLocal {
+        for (name, default) in LOCAL_DEFAULTS {
+            shell.default(name, default);
+        }
+    }
+    check_mode(shell, utility);
+    for name in DEPRECATED {
+        if shell.is_filled(name) {
+            shell.refuse(name, format!("{name} is deprecated. Use {ADVERTISED}."));
+        }
+    }
+    derive(shell, image)?;
+    let has_options = utility == Utility::Ub && shell.get("KAFKA_OPTS").is_some();
+    if configure::advertises_sasl(shell) && !has_options {
+        shell.ensure("KAFKA_OPTS", configure::FOR_SASL);
+    }
+    if shell.container.mounts_in(SCRIPTS) {
+        shell.result.refusals.clear();
+        shell.result.is_complete = false;
+    }
+    write(shell, image, utility)?;
+    configure::static_quorum(shell);
+    Ok(())
+}
+
+/// Checks the variables that `KRaft` needs since 7.4, or those that `ZooKeeper` needs before 8.0.
+fn check_mode(shell: &mut Shell<'_>, utility: Utility) {
+    if shell.dialect.is_since("4.0") {
+        shell.ensure(ROLES, "");
+    } else if !shell.dialect.is_since("3.4") {
+        shell.ensure(ZOOKEEPER, " before 7.4");
+    } else if shell.is_empty(ROLES) {
+        shell.ensure(ZOOKEEPER, &format!(" or {ROLES}"));
+    }
+    // The image sets both variables to the empty text, which is enough for `ub`.
+    if utility == Utility::Dub && shell.is_filled(ROLES) && shell.dialect.is_since("3.4") {
+        shell.ensure(CLUSTER_ID, "");
+    }
+    let is_broker = shell.text(ROLES).is_some() && !configure::is_only_controller(shell);
+    if is_broker && (utility == Utility::Dub || shell.is_empty(LISTENERS)) {
+        shell.ensure(ADVERTISED, "");
+    }
+    let cluster_id = shell.get(CLUSTER_ID).filter(|_| shell.is_given(CLUSTER_ID));
+    shell.result.cluster_id = cluster_id.cloned();
+}
+
+fn derive(shell: &mut Shell<'_>, image: Image) -> Result<(), RefusedLine> {
+    configure::listeners(shell);
+    // Since 8.0, `cp-kafka` writes the image's empty value also on a controller. Kafka refuses that
+    // from 4.2 on.
+    let writes_empty = image == Image::Confluent || !configure::is_only_controller(shell);
+    let is_refused = shell.dialect.is_known && shell.dialect.has_typed_lists();
+    if writes_empty && is_refused && shell.is_empty(ADVERTISED) {
+        shell.export(ADVERTISED, known(""), ADVERTISED);
+    }
+    shell.default("KAFKA_LOG_DIRS", "/var/lib/kafka/data");
+    let mut uses_tls = configure::advertises_tls(shell);
+    if image == Image::ConfluentServer {
+        shell.default("KAFKA_CONFLUENT_BALANCER_ENABLE", "true");
+        let map = shell.text(PROTOCOL_MAP).unwrap_or_default();
+        let has_tls = map.contains("CONTROLLER:SSL") || map.contains("CONTROLLER:SASL_SSL");
+        if has_tls && shell.dialect.is_since("4.0") {
+            uses_tls = Some(true);
+        }
+    }
+    configure::tls(shell, uses_tls)
+}
+
+/// Writes the file (`kafka.properties.template`, `kafka-propertiesSpec.json`).
+fn write(shell: &mut Shell<'_>, image: Image, utility: Utility) -> Result<(), RefusedLine> {
+    for variable in shell.with_prefix("KAFKA_") {
+        let name = variable.name.as_str();
+        let is_of_proxy = image == Image::ConfluentLocal && name.starts_with("KAFKA_REST_");
+        if !is_of_proxy && !NOT_KEYS.contains(&name) {
+            shell.write(&key(&name.replacen("KAFKA_", "", 1), utility), &variable)?;
+        }
+    }
+    let kept_prefixes: &[&str] = match image {
+        Image::ConfluentLocal => &["CONFLUENT"],
+        Image::ConfluentServer => &["CONFLUENT_SUPPORT_", "CONFLUENT_METRICS_"],
+        _ => &["CONFLUENT_SUPPORT_"],
+    };
+    for prefix in kept_prefixes {
+        for variable in shell.with_prefix(prefix) {
+            shell.write(&key(&variable.name, utility), &variable)?;
+        }
+    }
+    Ok(())
+}
+
+/// Returns the key for a name: one underscore is a dot, two are an underscore, and three are a dash.
+fn key(name: &str, utility: Utility) -> String {
+    let characters: Vec<char> = name.chars().collect();
+    let (mut dotted, mut rest) = (String::new(), characters.as_slice());
+    while let [first, after @ ..] = rest {
+        dotted.push(*first);
+        rest = after;
+        if let ['_', next, behind @ ..] = after
+            && *first != '_'
+            && *next != '_'
+        {
+            dotted.push('.');
+            rest = after.get(1..).unwrap_or_default();
+            // The pattern of `ub` consumes the next character, so the underscore after a word of
+            // one letter stays.
+            if utility == Utility::Ub {
+                dotted.push(*next);
+                rest = behind;
+            }
+        }
+    }
+    dotted.replace("___", "-").replace("__", "_").to_lowercase()
+}

@@ -1,0 +1,219 @@
+//! The state of a start script: its variables, and the file that it writes.
+
+use alloc::collections::BTreeMap;
+use alloc::format;
+use alloc::string::{String, ToString as _};
+use alloc::vec::Vec;
+use core::fmt::Display;
+
+use zeroize::Zeroizing;
+
+use super::container::{Container, Variable};
+use super::translation::Translation;
+use crate::Code;
+use crate::config::dialect::Dialect;
+use crate::config::properties::{Entry, ValueNote};
+use crate::config::refusal::{Refusal, RefusedLine};
+use crate::filesystem::ErrorKind;
+use crate::java::properties::load_with_lines;
+use crate::shown::Shown;
+
+/// A value, or `None` if it is not known before the node runs.
+pub(super) type Value = Option<Zeroizing<String>>;
+
+/// The variables whose words reach the JVM's command line (`kafka-run-class.sh`), or the JVM.
+const JAVA_OPTIONS: [&str; 9] = [
+    "JAVA_TOOL_OPTIONS",
+    "JDK_JAVA_OPTIONS",
+    "KAFKA_HEAP_OPTS",
+    "KAFKA_JVM_PERFORMANCE_OPTS",
+    "KAFKA_JMX_OPTS",
+    "KAFKA_LOG4J_OPTS",
+    "KAFKA_OPTS",
+    "EXTRA_ARGS",
+    "_JAVA_OPTIONS",
+];
+
+#[expect(clippy::unnecessary_wraps, reason = "it makes a value of a text")]
+pub(super) fn known(text: impl Into<String>) -> Value {
+    Some(Zeroizing::new(text.into()))
+}
+
+/// A start script that runs.
+pub(super) struct Shell<'a> {
+    pub(super) container: &'a Container<'a>,
+    pub(super) dialect: Dialect,
+    pub(super) result: Translation,
+    variables: BTreeMap<String, Variable>,
+}
+
+impl<'a> Shell<'a> {
+    pub(super) fn new(container: &'a Container<'a>, dialect: Dialect) -> Self {
+        let named = |variable: &Variable| (variable.name.clone(), variable.clone());
+        let mut shell = Self {
+            container,
+            dialect,
+            result: Translation::default(),
+            variables: container.variables.iter().map(named).collect(),
+        };
+        shell.result.is_complete = container.has_all_variables;
+        let options: Option<Vec<&str>> = JAVA_OPTIONS.iter().map(|name| shell.text(name)).collect();
+        let options = options.map(|options| Zeroizing::new(options.join(" ")));
+        shell.result.java_options = options.and_then(|options| known(options.trim()));
+        shell
+    }
+
+    pub(super) fn finish(self) -> Translation {
+        self.result
+    }
+
+    /// Returns the variables whose names begin with `prefix`, in the order of their names.
+    pub(super) fn with_prefix(&self, prefix: &str) -> Vec<Variable> {
+        let variables = self.variables.values();
+        let chosen = variables.filter(|variable| variable.name.starts_with(prefix));
+        chosen.cloned().collect()
+    }
+
+    pub(super) fn get(&self, name: &str) -> Option<&Variable> {
+        self.variables.get(name)
+    }
+
+    /// Returns `${NAME-}`, if it is known.
+    pub(super) fn text(&self, name: &str) -> Option<&str> {
+        match self.get(name) {
+            Some(variable) => variable.value.as_deref().map(String::as_str),
+            None => self.container.has_all_variables.then_some(""),
+        }
+    }
+
+    /// Returns whether a variable is known to be unset or empty.
+    pub(super) fn is_empty(&self, name: &str) -> bool {
+        self.text(name) == Some("")
+    }
+
+    /// Returns whether a variable is known to have a value.
+    pub(super) fn is_filled(&self, name: &str) -> bool {
+        self.text(name).is_some_and(|text| !text.is_empty())
+    }
+
+    /// Returns whether a variable is set, and has or may have a value.
+    pub(super) fn is_given(&self, name: &str) -> bool {
+        self.get(name).is_some() && !self.is_empty(name)
+    }
+
+    pub(super) fn line(&self, name: &str) -> usize {
+        let variable = self.get(name);
+        variable.map_or(self.container.line, |variable| variable.line)
+    }
+
+    /// Sets a variable. It gets the line of the variable `source`, from which its value comes.
+    pub(super) fn export(&mut self, name: &str, value: Value, source: &str) {
+        let variable = Variable::new(self.line(source), name.into(), value);
+        self.variables.insert(name.into(), variable);
+    }
+
+    /// Does what `NAME=${NAME:-default}` does.
+    pub(super) fn default(&mut self, name: &str, default: &str) {
+        if self.is_empty(name) {
+            self.export(name, known(default), name);
+        }
+    }
+
+    pub(super) fn unset(&mut self, name: &str) {
+        self.variables.remove(name);
+    }
+
+    /// Records that the script ends, in the line of a variable.
+    pub(super) fn refuse(&mut self, name: &str, why: impl Display) {
+        let text = format!("the image's start script ends: {why}");
+        let refusal = Refusal::new(Code::StartScript, text).in_line(self.line(name));
+        self.result.refusals.push(refusal);
+    }
+
+    /// Records that the script ends, if a variable is unset or empty.
+    pub(super) fn ensure(&mut self, name: &str, reason: &str) {
+        if self.is_empty(name) {
+            self.refuse(name, format_args!("it needs {name}{reason}."));
+        }
+    }
+
+    /// Returns the bytes of a file, or `None` if it is not there or the files cannot be read.
+    pub(super) fn file(&self, path: &str) -> Result<Option<Zeroizing<Vec<u8>>>, RefusedLine> {
+        match self.container.files.map(|files| files.file(path)) {
+            None => Ok(None),
+            Some(Ok(bytes)) => Ok(Some(Zeroizing::new(bytes))),
+            Some(Err(fault)) => match fault.kind {
+                ErrorKind::NotFound | ErrorKind::NotADirectory | ErrorKind::NotPreopened { .. } => {
+                    Ok(None)
+                }
+                _ => {
+                    let refusal = Refusal::new(fault.code(), fault.at(path).to_string());
+                    Err(refusal.in_line(self.container.line))
+                }
+            },
+        }
+    }
+
+    /// Returns `$(cat PATH)`. The variable `source` names the file.
+    pub(super) fn content(&self, path: &str, source: &str) -> Result<Value, RefusedLine> {
+        if self.container.files.is_none() {
+            return Ok(None);
+        }
+        let Some(bytes) = self.file(path)? else {
+            let text = format!("{source} needs the file {}, which is missing", Shown(path));
+            return Err(Refusal::new(Code::NotFound, text).in_line(self.line(source)));
+        };
+        Ok(known(
+            String::from_utf8_lossy(&bytes).trim_end_matches('\n'),
+        ))
+    }
+
+    /// Adds the entries of a file of properties. Returns whether it has more than blanks.
+    pub(super) fn copy(&mut self, path: &str, bytes: &[u8]) -> Result<bool, RefusedLine> {
+        self.load(self.container.line, path, bytes)?;
+        Ok(bytes.iter().any(|byte| *byte > b' '))
+    }
+
+    /// Adds an entry that Kafka reads as it is given.
+    pub(super) fn set(&mut self, key: &str, value: Value, source: &str) {
+        let entry = Entry::new(self.line(source), key.into(), value);
+        self.result.entries.push(entry);
+    }
+
+    /// Adds the line `key=value` as the scripts do: in UTF-8, and without escapes. Java reads it as
+    /// ISO-8859-1, takes backslashes for escapes, and each further line for another key.
+    pub(super) fn write(&mut self, key: &str, variable: &Variable) -> Result<(), RefusedLine> {
+        let Some(value) = &variable.value else {
+            self.set(key, None, &variable.name);
+            return Ok(());
+        };
+        let text = Zeroizing::new([key, "=", value.as_str(), "\n"].concat());
+        let keys = self.load(variable.line, &variable.name, text.as_bytes())?;
+        let backslashes = value.bytes().rev().take_while(|byte| *byte == b'\\');
+        let surprise = if keys > 1 {
+            "has several lines, and Kafka takes each for a key. Join them, or end each with \\."
+        } else if backslashes.count() % 2 == 1 {
+            "ends with \\, so the image's script may join another variable to it. Write \\\\."
+        } else if !value.is_ascii() {
+            "has characters beyond ASCII, which Kafka reads as ISO-8859-1. Write \\uXXXX."
+        } else {
+            return Ok(());
+        };
+        let text = format!("{} {surprise}", Shown(&variable.name));
+        let note = Refusal::new(ValueNote::CODE, text).in_line(variable.line);
+        self.result.notes.push(note);
+        Ok(())
+    }
+
+    /// Adds the entries that Java loads from the bytes of `source`, and returns their number.
+    fn load(&mut self, line: usize, source: &str, bytes: &[u8]) -> Result<usize, RefusedLine> {
+        let pairs = load_with_lines(bytes).map_err(|(_, error)| {
+            let text = format!("{error} In {}, write each \\ as \\\\.", Shown(source));
+            Refusal::new(Code::ServerProperties, text).in_line(line)
+        })?;
+        let count = pairs.len();
+        let entry = |(_, key, value)| Entry::new(line, key, Some(Zeroizing::new(value)));
+        self.result.entries.extend(pairs.into_iter().map(entry));
+        Ok(count)
+    }
+}

@@ -1,0 +1,42 @@
+//! The keys that Kafka's own `config/server.properties` sets for every kind of node. The files of
+//! Apache's and Bitnami's images begin with them.
+
+use super::shell::{Shell, known};
+
+const COMMON: [(&str, &str); 11] = [
+    ("num.network.threads", "3"),
+    ("num.io.threads", "8"),
+    ("socket.send.buffer.bytes", "102400"),
+    ("socket.receive.buffer.bytes", "102400"),
+    ("socket.request.max.bytes", "104857600"),
+    ("num.partitions", "1"),
+    ("offsets.topic.replication.factor", "1"),
+    ("transaction.state.log.replication.factor", "1"),
+    ("transaction.state.log.min.isr", "1"),
+    ("log.retention.hours", "168"),
+    ("log.retention.check.interval.ms", "300000"),
+];
+
+const SINCE_4_0: [(&str, &str); 3] = [
+    ("share.coordinator.state.topic.replication.factor", "1"),
+    ("share.coordinator.state.topic.min.isr", "1"),
+    ("log.segment.bytes", "1073741824"),
+];
+
+/// Adds the shipped keys, and then those of the image.
+pub(super) fn add(shell: &mut Shell<'_>, own: &[(&str, &str)]) {
+    let later: &[_] = if shell.dialect.is_since("4.0") {
+        &SINCE_4_0
+    } else {
+        &[]
+    };
+    let threads = if shell.dialect.is_since("4.1") {
+        "2"
+    } else {
+        "1"
+    };
+    let threads = [("num.recovery.threads.per.data.dir", threads)];
+    for (key, value) in COMMON.iter().chain(later).chain(&threads).chain(own) {
+        shell.set(key, known(*value), "");
+    }
+}

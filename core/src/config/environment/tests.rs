@@ -1,0 +1,259 @@
+//! The expected values are those that the images' scripts compute. The tests in `tests/kafka`
+//! compare Apache's names and values with `KafkaDockerWrapper` itself.
+
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use super::shell::known;
+use super::{Container, Image, Translation, Variable, translate};
+use crate::config::providers::Sources;
+use crate::config::release::parse_version;
+use crate::filesystem::{ErrorKind, Fault, Operation};
+
+/// The line of the service. The variables follow it.
+const SERVICE: usize = 10;
+
+/// `NAME=VALUE` is a variable, and `NAME` is one that cannot be resolved.
+fn variables(texts: &[&str]) -> Vec<Variable> {
+    let variable = |(line, text): (usize, &&str)| match text.split_once('=') {
+        Some((name, value)) => Variable::new(line, name.into(), known(value)),
+        None => Variable::new(line, (*text).into(), None),
+    };
+    (SERVICE + 1..).zip(texts).map(variable).collect()
+}
+
+fn run_in(image: Image, version: &str, container: &Container<'_>) -> Translation {
+    translate(image, parse_version(version, "test").unwrap(), container).unwrap()
+}
+
+fn run(image: Image, version: &str, texts: &[&str]) -> Translation {
+    run_in(image, version, &Container::new(SERVICE, &variables(texts)))
+}
+
+/// Returns the value of a key, `?` if it is not resolved, or `-` if there is no such key.
+fn value<'a>(translation: &'a Translation, key: &str) -> &'a str {
+    let entry = translation.entries.iter().rfind(|entry| entry.key == key);
+    entry.map_or("-", |entry| {
+        entry.value.as_deref().map_or("?", String::as_str)
+    })
+}
+
+#[track_caller]
+fn assert_refused(translation: &Translation, words: &[&str]) {
+    let refusals = &translation.refusals;
+    assert_eq!(refusals.len(), words.len(), "{refusals:?}");
+    for (refused, word) in refusals.iter().zip(words) {
+        assert!(refused.refusal.text.contains(word), "{refused:?}");
+    }
+}
+
+const BROKER: [&str; 3] = [
+    "KAFKA_PROCESS_ROLES=broker",
+    "CLUSTER_ID=c",
+    "KAFKA_ADVERTISED_LISTENERS=A://a:1,B://:2",
+];
+
+const TLS: [&str; 4] = [
+    "KAFKA_ADVERTISED_LISTENERS=SSL://a:1",
+    "KAFKA_SSL_KEYSTORE_FILENAME=k.jks",
+    "KAFKA_SSL_KEY_CREDENTIALS=password",
+    "KAFKA_SSL_KEYSTORE_CREDENTIALS=password",
+];
+
+struct Files;
+
+impl Sources for Files {
+    fn variable(&self, _: &str) -> Option<String> {
+        None
+    }
+
+    fn file(&self, path: &str) -> Result<Vec<u8>, Fault> {
+        match path {
+            "/etc/kafka/secrets/password" => Ok("secret\n\n".into()),
+            _ => Err(Fault::new(Operation::Open, ErrorKind::NotFound)),
+        }
+    }
+}
+
+#[test]
+fn drops_apaches_default_file_for_a_single_key() {
+    let plain = run(Image::Apache, "4.3.1", &["KAFKA_HEAP_OPTS=-Xmx1g"]);
+    assert_eq!(value(&plain, "log.dirs"), "/tmp/kraft-combined-logs");
+    assert_eq!(plain.java_options, known("-Xmx1g"));
+    assert_refused(&plain, &[]);
+    let id = plain.cluster_id.unwrap().value;
+    assert_eq!(id, known("5L6g3nShT-eMCtK--X86sw"));
+    let changed = run(Image::Apache, "4.3.1", &["KAFKA_NUM_PARTITIONS=3"]);
+    assert_eq!(changed.entries.len(), 1);
+}
+
+#[test]
+fn derives_listeners_in_the_line_of_the_advertised_ones() {
+    for image in [Image::Apache, Image::Confluent, Image::ConfluentServer] {
+        let broker = run(image, "3.9.1", &BROKER);
+        assert_eq!(value(&broker, "listeners"), "A://0.0.0.0:1,B://0.0.0.0:2");
+        let entry = broker.entries.iter().find(|entry| entry.key == "listeners");
+        assert_eq!(entry.unwrap().line, SERVICE + 3);
+        assert_refused(&broker, &[]);
+        let unresolved = run(image, "3.9.1", &[BROKER[0], "KAFKA_ADVERTISED_LISTENERS"]);
+        assert_eq!(value(&unresolved, "listeners"), "?");
+    }
+}
+
+#[test]
+fn refuses_controllers_that_the_scripts_cannot_start() {
+    let controller = [BROKER[1], BROKER[2], "KAFKA_PROCESS_ROLES=controller"];
+    for image in [Image::Apache, Image::Confluent] {
+        let refused = run(image, "4.0.0", &controller);
+        assert_refused(&refused, &["not supported on a KRaft", "dynamic quorum"]);
+    }
+}
+
+#[test]
+fn reads_passwords_only_in_the_container() {
+    let variables = variables(&TLS);
+    let mut container = Container::new(SERVICE, &variables);
+    let outside = run_in(Image::Apache, "4.3.1", &container);
+    let location = value(&outside, "ssl.keystore.location");
+    assert_eq!(location, "/etc/kafka/secrets/k.jks");
+    assert_eq!(value(&outside, "ssl.key.password"), "?");
+    assert_refused(&outside, &[]);
+    container.files = Some(&Files);
+    let inside = run_in(Image::Apache, "4.3.1", &container);
+    assert_eq!(value(&inside, "ssl.keystore.password"), "secret");
+}
+
+#[test]
+fn needs_the_variables_that_a_listeners_name_calls_for() {
+    let mutual = [&TLS[..], &["KAFKA_SSL_CLIENT_AUTH=required"]].concat();
+    let mutual = run(Image::Apache, "4.3.1", &mutual);
+    assert_refused(&mutual, &["TRUSTSTORE_FILENAME", "TRUSTSTORE_CREDENTIALS"]);
+    let sasl = ["KAFKA_ADVERTISED_LISTENERS=SASL_PLAINTEXT://a:1"];
+    assert_refused(&run(Image::Apache, "4.3.1", &sasl), &["KAFKA_OPTS"]);
+}
+
+#[test]
+fn rests_nothing_on_a_variable_that_may_be_elsewhere() {
+    let variables = variables(&[TLS[0], "KAFKA_CFG_PROCESS_ROLES=controller"]);
+    let mut container = Container::new(SERVICE, &variables);
+    container.has_all_variables = false;
+    for image in Image::ALL {
+        let translation = run_in(image, "3.9.1", &container);
+        assert_refused(&translation, &[]);
+        assert_eq!(value(&translation, "log.dirs"), "-", "{image:?}");
+        assert!(!translation.is_complete && translation.java_options.is_none());
+    }
+}
+
+#[test]
+fn tells_a_mounted_configuration_from_a_volume() {
+    for (image, mount, is_complete) in [
+        (Image::Apache, "/mnt/shared/config/", false),
+        (Image::Apache, "/etc/kafka/secrets", true),
+        (Image::Confluent, "/etc/confluent/docker/run", false),
+        (
+            Image::Bitnami,
+            "/bitnami/kafka/config/server.properties",
+            false,
+        ),
+        (Image::Bitnami, "/bitnami/kafka/config/certs", true),
+        (Image::Bitnami, "/bitnami/kafka", true),
+    ] {
+        let mounts = [mount.into()];
+        let mut container = Container::new(SERVICE, &[]);
+        container.mounts = &mounts;
+        let translation = run_in(image, "4.0.0", &container);
+        assert_eq!(translation.is_complete, is_complete, "{mount}");
+    }
+}
+
+#[test]
+fn follows_confluents_releases() {
+    let refused = |version, texts: &[&str], words: &[&str]| {
+        assert_refused(&run(Image::Confluent, version, texts), words);
+    };
+    refused("7.3.0", &BROKER, &["KAFKA_ZOOKEEPER_CONNECT"]);
+    refused("7.9.0", &[BROKER[0], BROKER[2]], &["CLUSTER_ID"]);
+    refused("7.9.0", &[BROKER[2], "KAFKA_ZOOKEEPER_CONNECT=z"], &[]);
+    refused(
+        "8.0.0",
+        &[BROKER[2], "KAFKA_ZOOKEEPER_CONNECT=z"],
+        &["ROLES"],
+    );
+    refused(
+        "8.0.0",
+        &[&BROKER[..], &["KAFKA_PORT=1"]].concat(),
+        &["KAFKA_PORT"],
+    );
+    let names = ["KAFKA_AB__CD___EF_G_HI=1"];
+    assert_eq!(
+        value(&run(Image::Confluent, "8.0.0", &names), "ab_cd-ef.g.hi"),
+        "1"
+    );
+    assert_eq!(
+        value(&run(Image::Confluent, "8.1.0", &names), "ab_cd-ef.g_hi"),
+        "1"
+    );
+}
+
+#[test]
+fn keeps_the_other_defaults_of_confluent_local() {
+    let local = run(
+        Image::ConfluentLocal,
+        "7.9.0",
+        &["KAFKA_NODE_ID=2", "KAFKA_REST_A=1"],
+    );
+    assert_eq!(value(&local, "node.id"), "2");
+    assert_eq!(
+        value(&local, "controller.quorum.voters"),
+        "1@localhost:29093"
+    );
+    assert_eq!(value(&local, "rest.a"), "-");
+    assert_refused(&local, &[]);
+}
+
+#[test]
+fn knows_bitnamis_old_names_and_commands() {
+    let texts = [
+        "KAFKA_PROCESS_ROLES=broker",
+        "KAFKA_CFG_PROCESS_ROLES=controller",
+        "KAFKA_NODE_ID_COMMAND=hostname",
+        "KAFKA_MIN_INSYNC_REPLICAS=2",
+    ];
+    let node = run(Image::Bitnami, "3.9.0", &texts);
+    assert_eq!(value(&node, "process.roles"), "broker");
+    assert_eq!(value(&node, "node.id"), "?");
+    assert_eq!(value(&node, "min.insync.replicas"), "-");
+    assert_eq!(value(&node, "offsets.topic.replication.factor"), "1");
+    assert_eq!(value(&node, "log.dirs"), "/bitnami/kafka/data");
+    assert_refused(&node, &[]);
+    assert_refused(&run(Image::Bitnami, "3.9.0", &texts[..1]), &["NODE_ID"]);
+    assert!(!run(Image::Bitnami, "3.4.0", &texts).is_complete);
+}
+
+#[test]
+fn writes_bitnamis_login_entries_and_stores() {
+    let texts = [
+        "KAFKA_CFG_PROCESS_ROLES=broker",
+        "KAFKA_CFG_NODE_ID=1",
+        "KAFKA_CFG_LISTENERS=INTERNAL://:1,OUT://:2",
+        "KAFKA_CFG_LISTENER_SECURITY_PROTOCOL_MAP=INTERNAL:SASL_PLAINTEXT,OUT:SASL_SSL",
+        "KAFKA_CLIENT_USERS=a;b",
+        "KAFKA_CLIENT_PASSWORDS=x,y",
+    ];
+    let node = run(Image::Bitnami, "4.0.0", &texts);
+    assert_refused(&node, &["SASL_MECHANISM_INTER_BROKER_PROTOCOL"]);
+    assert_eq!(
+        value(&node, "listener.name.internal.plain.sasl.jaas.config"),
+        "org.apache.kafka.common.security.plain.PlainLoginModule required username=\"user\" \
+         password=\"bitnami\" user_a=\"x\" user_b=\"y\" user_user=\"bitnami\";"
+    );
+    assert_eq!(
+        value(&node, "listener.name.out.scram-sha-512.sasl.jaas.config"),
+        "org.apache.kafka.common.security.scram.ScramLoginModule required;"
+    );
+    assert_eq!(
+        value(&node, "ssl.keystore.location"),
+        "/opt/bitnami/kafka/config/certs/kafka.keystore.jks"
+    );
+}

@@ -1,0 +1,29 @@
+//! The result of a start script.
+
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use zeroize::Zeroizing;
+
+use super::container::Variable;
+use crate::config::properties::Entry;
+use crate::config::refusal::RefusedLine;
+
+/// What the start script of an image makes of the variables.
+#[derive(derive_more::Debug, Default)]
+#[non_exhaustive]
+pub struct Translation {
+    /// The entries of the `server.properties`. Of two for one key, the later one counts.
+    pub entries: Vec<Entry>,
+    /// The reasons why the script itself ends. They do not hold where another command replaces it.
+    pub refusals: Vec<RefusedLine>,
+    /// The notes on values that the script changes by accident.
+    pub notes: Vec<RefusedLine>,
+    /// The variable or the default with which the script formats, if there is one.
+    pub cluster_id: Option<Variable>,
+    /// The options of the JVM, if they are known.
+    #[debug(skip)]
+    pub java_options: Option<Zeroizing<String>>,
+    /// False if more keys may come from a place that was not read.
+    pub is_complete: bool,
+}
