@@ -1,7 +1,7 @@
 //! The rules of `krabka-format check`: do the command lines of several nodes form one cluster? The
 //! check reads no log directory.
 
-use alloc::collections::BTreeMap;
+use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
@@ -167,6 +167,21 @@ impl Checked {
             unread_files: 0,
             findings,
             not_checked: Vec::new(),
+        }
+    }
+
+    /// Joins the results for files that are checked apart from each other.
+    #[doc(hidden)]
+    pub fn joined(parts: Vec<Self>) -> Self {
+        let (mut nodes, mut findings, mut not_checked) = (0_usize, Vec::new(), BTreeSet::new());
+        for part in parts {
+            nodes = nodes.saturating_add(part.nodes);
+            findings.extend(part.findings);
+            not_checked.extend(part.not_checked);
+        }
+        Self {
+            not_checked: not_checked.into_iter().collect(),
+            ..Self::with(nodes, findings)
         }
     }
 

@@ -7,6 +7,7 @@ use std::time::SystemTime;
 use krabka_format_core::filesystem::{ErrorKind, Fault, Filesystem, Operation, ReadFile};
 use krabka_format_core::format::Platform;
 use krabka_format_core::ids::{Entropy, EntropyError};
+use zeroize::Zeroizing;
 
 use crate::errno::fault;
 use crate::form::{InputFiles, Inputs};
@@ -14,6 +15,9 @@ use crate::form::{InputFiles, Inputs};
 /// The maximum size of a file of credentials or command lines. This is enough for thousands
 /// of credentials or command lines.
 pub(crate) const MOST_INPUT_BYTES: usize = 1 << 20;
+
+/// The size of the first buffer for a file. Each further one is twice as large.
+const FIRST_READ_BYTES: usize = 8 << 10;
 
 impl Inputs {
     /// Reads the arguments of this process, and the environment variables `SOURCE_DATE_EPOCH` and
@@ -118,19 +122,24 @@ impl Read for StandardInput {
 /// # Errors
 /// [`ErrorKind::FileTooLarge`] if there are more than `most_bytes`, and the errors of the
 /// platform.
-pub fn read_bounded(stream: impl Read, most_bytes: usize) -> Result<Vec<u8>, Fault> {
-    // Reading one byte more shows whether the file is too large.
-    let bound = u64::try_from(most_bytes)
-        .unwrap_or(u64::MAX)
-        .saturating_add(1);
-    // The capacity is enough for every secret: a buffer that grows leaves copies behind.
-    let mut bytes = Vec::with_capacity(most_bytes.min(MOST_INPUT_BYTES).saturating_add(1));
-    stream
-        .take(bound)
-        .read_to_end(&mut bytes)
-        .map_err(|error| fault(Operation::Read, &error))?;
-    if bytes.len() > most_bytes {
-        return Err(Fault::new(Operation::Read, ErrorKind::FileTooLarge));
+pub fn read_bounded(mut stream: impl Read, most_bytes: usize) -> Result<Vec<u8>, Fault> {
+    let mut bytes = Zeroizing::new(Vec::new());
+    loop {
+        let left = most_bytes.checked_sub(bytes.len());
+        let left = left.ok_or(Fault::new(Operation::Read, ErrorKind::FileTooLarge))?;
+        // Reading one byte more shows whether the file is too large.
+        let room = bytes
+            .len()
+            .max(FIRST_READ_BYTES)
+            .min(left.saturating_add(1));
+        // The input may be a secret, and a buffer that grows by itself leaves copies behind.
+        let mut larger = Vec::with_capacity(bytes.len() + room);
+        larger.extend_from_slice(&bytes);
+        bytes = Zeroizing::new(larger);
+        let mut part = stream.by_ref().take(room as u64);
+        let read = part.read_to_end(&mut bytes);
+        if read.map_err(|error| fault(Operation::Read, &error))? < room {
+            return Ok(std::mem::take(&mut *bytes));
+        }
     }
-    Ok(bytes)
 }

@@ -343,6 +343,7 @@ codes! {
     // What the check of a configuration finds
     NotChecked "not-checked" Note;
     StartScript "start-script" USAGE;
+    ComposeFile "compose-file" USAGE;
 }
 
 impl Code {

@@ -11,6 +11,7 @@
 
 mod address;
 mod cluster;
+mod compose;
 mod dialect;
 pub mod environment;
 mod findings;
@@ -19,6 +20,7 @@ mod identity;
 mod keys;
 mod listeners;
 mod node;
+mod origin;
 mod properties;
 mod providers;
 mod quorum;
@@ -32,6 +34,7 @@ mod surroundings;
 mod testing;
 
 pub use cluster::Cluster;
+pub use compose::{check_compose_file, is_compose_file};
 pub use dialect::Dialect;
 pub use format::{Chosen, Disks, FormatCommand, FormatFlags, QuorumFlag, StoredIds};
 pub use node::NodeConfig;

@@ -17,7 +17,7 @@ use crate::java::text::trim;
 use crate::shown::Shown;
 
 /// The line that stands for the whole file, and for a key that the file lacks.
-const FIRST_LINE: usize = 1;
+pub(super) const FIRST_LINE: usize = 1;
 
 /// The maximum length of a value whose variables are replaced.
 const MOST_VALUE_MIB: usize = 1;

@@ -10,6 +10,7 @@ mod answers;
 mod at_once;
 mod boot;
 mod command_line;
+mod compose;
 mod compression;
 mod directories;
 mod dump;
@@ -36,10 +37,11 @@ pub struct Target {
 }
 
 /// Every target.
-pub const TARGETS: [Target; 19] = [
+pub const TARGETS: [Target; 20] = [
     Target::new("at_once", at_once::check),
     Target::new("boots", boot::check),
     Target::new("command_line", command_line::check),
+    Target::new("compose", compose::check),
     Target::new("compression", compression::check),
     Target::new("directories", directories::check),
     Target::new("dump", dump::check),

@@ -6,6 +6,7 @@
 
 mod callers;
 mod check;
+mod compose;
 mod directories;
 mod golden;
 mod habits;

@@ -31,7 +31,7 @@ pub(super) fn properties<'a>(
     ServerProperties::parse(path, bytes, dialect, call)
 }
 
-fn unreadable(path: &str, fault: Fault) -> RefusedLine {
+pub(super) fn unreadable(path: &str, fault: Fault) -> RefusedLine {
     let (code, shown) = (fault.code(), Shown(path));
     let text = match fault.kind {
         ErrorKind::NotFound => format!("java.nio.file.NoSuchFileException: {shown}"),

@@ -18,7 +18,9 @@ const fn purpose(command: Command) -> &'static str {
         Command::FeatureDependencies => "Prints what a feature level depends on",
         Command::RandomUuid => "Prints a new id",
         Command::Doctor => "Says whether the node will start, and which command helps",
-        Command::Check => "Checks the server.properties of all nodes of a cluster",
+        Command::Check => {
+            "Checks the server.properties of all nodes of a cluster, or compose files"
+        }
     }
 }
 

@@ -1,75 +1,92 @@
-//! `kafka-storage check`: whether the `server.properties` of several nodes form one cluster. Kafka
-//! checks each file by itself, and shows these faults only once the nodes run.
+//! `kafka-storage check`: whether the configurations of several nodes form one cluster. Kafka checks
+//! each by itself, and shows these faults only once the nodes run.
 
 mod problem;
+mod report;
 mod rules;
 
-use alloc::collections::BTreeSet;
-use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
+use core::mem;
 
+use super::origin::Origin;
 use super::properties::ServerProperties;
 use super::refusal::RefusedLine;
 use super::review::Review;
 use super::surroundings::Surroundings;
-use crate::check::{Checked, Finding};
-use problem::{Found, Place, Problem};
-use rules::Node;
+use crate::check::Checked;
+use problem::{Found, Problem};
+use report::Report;
+pub(super) use rules::Node;
 
-/// The files of a cluster.
+/// The files of a cluster, or the services of a compose file.
 #[derive(Debug, Default)]
 pub struct Cluster {
-    /// The paths of all files, in the order of the findings.
-    paths: Vec<String>,
+    /// The number of files.
+    files: usize,
     /// The files that Kafka accepts.
     nodes: Vec<Node>,
-    /// The problems that the files have by themselves.
-    found: Vec<Found>,
-    not_checked: BTreeSet<String>,
+    report: Report,
 }
 
 impl Cluster {
     /// Adds the file of a node, or the reason why it cannot be read.
     pub fn add(&mut self, path: &str, file: Result<ServerProperties<'_>, RefusedLine>) {
-        self.paths.push(path.into());
-        let found = |RefusedLine { line, refusal }| {
-            let path = path.into();
-            let (place, problem) = (Place { path, line }, Problem::Refused(refusal));
-            Found { place, problem }
-        };
-        let review = match file {
-            Ok(file) => Review::of(file, &Surroundings::default()),
-            Err(refused) => return self.found.push(found(refused)),
-        };
-        self.found.extend(review.found.into_iter().map(found));
-        self.not_checked.extend(review.not_checked);
-        self.nodes.extend(review.config.map(|config| Node {
-            path: path.into(),
-            config,
-        }));
+        self.files = self.files.saturating_add(1);
+        self.report.name_file(path);
+        let (origin, surroundings) = (Origin::File(path.into()), Surroundings::default());
+        match file {
+            Ok(file) => {
+                let review = Review::of(file, &surroundings);
+                let node = self.add_review(origin, review, surroundings);
+                self.nodes.extend(node);
+            }
+            Err(refused) => self.add_found(&origin, refused),
+        }
     }
 
     /// Compares the files. The findings are in the order of the files and their lines.
-    pub fn check(self) -> Checked {
-        let Self {
-            paths,
-            nodes,
-            mut found,
-            not_checked,
-        } = self;
+    pub fn check(mut self) -> Checked {
+        let nodes = mem::take(&mut self.nodes);
         // A refused file may be that of a voter, and a single file is checked by itself.
-        let is_whole_cluster = nodes.len() == paths.len() && nodes.len() > 1;
-        found.extend(rules::all(&nodes, is_whole_cluster));
-        found.sort_by_cached_key(|Found { place, .. }| {
-            let file = paths.iter().position(|path| *path == place.path);
-            (file, place.line)
+        self.compare(&nodes, nodes.len() == self.files && nodes.len() > 1);
+        self.report.finish()
+    }
+
+    /// Adds what the rules say about one node. Returns the node if it can be compared with others.
+    pub(super) fn add_review(
+        &mut self,
+        origin: Origin,
+        review: Review,
+        surroundings: Surroundings,
+    ) -> Option<Node> {
+        for found in review.found {
+            self.add_found(&origin, found);
+        }
+        self.report.not_checked.extend(review.not_checked);
+        Some(Node {
+            origin,
+            config: review.config?,
+            surroundings,
+        })
+    }
+
+    pub(super) fn add_found(&mut self, origin: &Origin, found: RefusedLine) {
+        self.report.add(Found {
+            place: origin.place(found.line),
+            problem: Problem::Refused(found.refusal),
         });
-        let findings = found.iter().map(|Found { place, problem }| {
-            Finding::new(place.line, problem.code(), problem.to_string()).in_file(&place.path)
-        });
-        Checked {
-            not_checked: not_checked.into_iter().collect(),
-            ..Checked::with(nodes.len(), findings.collect())
+    }
+
+    /// Adds a phrase to the verdict's list of what was not checked.
+    pub(super) fn leave_out(&mut self, what: &str) {
+        self.report.not_checked.insert(what.into());
+    }
+
+    /// Applies the rules between the nodes of one cluster. `is_whole` is true if it has no others.
+    pub(super) fn compare(&mut self, nodes: &[Node], is_whole: bool) {
+        self.report.nodes = self.report.nodes.saturating_add(nodes.len());
+        for found in rules::all(nodes, is_whole) {
+            self.report.add(found);
         }
     }
 }

@@ -6,18 +6,11 @@ use crate::Code;
 use crate::config::address::Address;
 use crate::config::keys::VOTERS;
 use crate::config::listeners::Listener;
+pub(super) use crate::config::origin::Place;
 use crate::config::refusal::Refusal;
 use crate::format::{FormatError, Note};
 use crate::ids::NodeId;
 use crate::shown::Shown;
-
-/// A line of a file.
-#[derive(Debug, Clone, PartialEq, Eq, derive_more::Display)]
-#[display("{}:{line}", Shown(path))]
-pub(super) struct Place {
-    pub(super) path: String,
-    pub(super) line: usize,
-}
 
 /// A problem, and the line to change.
 #[derive(Debug)]

@@ -1,7 +1,6 @@
 //! The rules between the files of a cluster.
 
 use alloc::collections::BTreeMap;
-use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::problem::{Found, Place, Problem};
@@ -11,7 +10,9 @@ use crate::config::keys::{
 };
 use crate::config::listeners::Listener;
 use crate::config::node::NodeConfig;
+use crate::config::origin::Origin;
 use crate::config::storage::NamedPath;
+use crate::config::surroundings::Surroundings;
 use crate::features::KafkaRelease;
 use crate::filesystem::components;
 use crate::format::{Request, notes_on_request};
@@ -20,17 +21,15 @@ use crate::voters::reach::is_own_machine;
 
 /// A file that Kafka accepts.
 #[derive(Debug)]
-pub(super) struct Node {
-    pub(super) path: String,
-    pub(super) config: NodeConfig,
+pub(in crate::config) struct Node {
+    pub(in crate::config) origin: Origin,
+    pub(in crate::config) config: NodeConfig,
+    pub(super) surroundings: Surroundings,
 }
 
 impl Node {
     fn place(&self, key: &str) -> Place {
-        Place {
-            path: self.path.clone(),
-            line: self.config.lines.of(key),
-        }
+        self.origin.place(self.config.lines.of(key))
     }
 
     fn found(&self, key: &str, problem: Problem) -> Found {
@@ -251,7 +250,7 @@ fn localhost_among_hosts(nodes: &[Node]) -> Vec<Found> {
     let Some(remote) = remote.first().filter(|_| nodes.len() > 1) else {
         return Vec::new();
     };
-    local.dedup_by(|a, b| a.node.path == b.node.path && a.key == b.key && a.host == b.host);
+    local.dedup_by(|a, b| core::ptr::eq(a.node, b.node) && a.key == b.key && a.host == b.host);
     let found = |named: &NamedHost<'_>| {
         let problem = Problem::LocalhostAmongHosts {
             key: named.key,

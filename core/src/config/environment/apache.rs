@@ -46,7 +46,8 @@ pub(super) fn run(shell: &mut Shell<'_>) -> Result<(), RefusedLine> {
     if shell.container.mounts_in(SCRIPTS) {
         shell.result.refusals.clear();
     }
-    if shell.container.mounts_in(SCRIPTS) || shell.container.may_mount(MOUNTED) {
+    let is_unread = shell.container.may_mount(MOUNTED) && shell.container.mounted_entries.is_none();
+    if shell.container.mounts_in(SCRIPTS) || is_unread {
         shell.result.is_complete = false;
     }
     write(shell)?;
@@ -59,7 +60,11 @@ pub(super) fn run(shell: &mut Shell<'_>) -> Result<(), RefusedLine> {
 fn write(shell: &mut Shell<'_>) -> Result<(), RefusedLine> {
     let has_file = match shell.file(MOUNTED)? {
         Some(bytes) => shell.copy(MOUNTED, &bytes)?,
-        None => false,
+        None => {
+            let entries = shell.container.mounted_entries.unwrap_or_default();
+            shell.result.entries.extend_from_slice(entries);
+            !entries.is_empty()
+        }
     };
     let mut variables = shell.with_prefix(PREFIX);
     variables.retain(|variable| {

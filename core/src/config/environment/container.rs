@@ -4,6 +4,7 @@ use alloc::string::String;
 
 use zeroize::Zeroizing;
 
+use crate::config::properties::Entry;
 use crate::config::providers::Sources;
 
 /// An environment variable.
@@ -39,6 +40,9 @@ pub struct Container<'a> {
     /// The paths in the container on which something is mounted. They tell whether a file takes
     /// the place of the variables, or of the script.
     pub mounts: &'a [String],
+    /// The entries of the `server.properties` that is mounted for Apache's script, if the caller has
+    /// read it outside the container.
+    pub mounted_entries: Option<&'a [Entry]>,
     /// The files, if this program runs in the container. Otherwise, a value that the script reads
     /// from a file is not resolved.
     #[debug(skip)]
@@ -53,6 +57,7 @@ impl<'a> Container<'a> {
             variables,
             has_all_variables: true,
             mounts: &[],
+            mounted_entries: None,
             files: None,
         }
     }

@@ -287,6 +287,12 @@ pub(super) const KAFKA_STORAGE: Section = Section {
             help: "Correct what the note names before you format a new node.",
         },
         Row {
+            codes: &[Code::ComposeFile],
+            meaning: "Compose refuses the file, or it is beyond the \
+                      [limits](CONFIGURATION.md#compose-files) of `check`.",
+            help: "Correct the line. `docker compose config` shows what Compose reads.",
+        },
+        Row {
             codes: &[Code::NotChecked],
             meaning: "A value or a service cannot be resolved before the node runs, so the rules \
                       that need it were left out.",

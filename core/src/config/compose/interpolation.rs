@@ -1,0 +1,161 @@
+//! `$NAME`, `${NAME}`, `${NAME:-default}` and their relatives, as the Compose Specification has them.
+
+use alloc::string::String;
+
+use zeroize::Zeroizing;
+
+use super::limits::{Expansion, check_depth, refused};
+use crate::config::refusal::RefusedLine;
+
+/// The character that stands in a text for a part that is not known. No variable can hold it.
+pub(super) const UNKNOWN: char = '\0';
+
+/// A text whose variables are replaced.
+#[derive(Clone, Default)]
+pub(super) struct Text {
+    pub(super) text: Zeroizing<String>,
+    /// The first variable without a value. Compose would put in nothing, but the variable is
+    /// probably set where the file is used.
+    pub(super) unset: Option<String>,
+}
+
+impl Text {
+    pub(super) fn of(text: impl Into<String>) -> Self {
+        Self {
+            text: Zeroizing::new(text.into()),
+            unset: None,
+        }
+    }
+
+    /// Creates the value of a variable that is not set.
+    pub(super) fn unset(name: &str) -> Self {
+        Self {
+            unset: Some(name.into()),
+            ..Self::of(UNKNOWN)
+        }
+    }
+
+    /// Returns the text if all of it is known.
+    pub(super) fn known(&self) -> Option<&str> {
+        self.unset.is_none().then_some(&self.text)
+    }
+
+    /// Returns a part of the text, which may be known although the whole is not.
+    pub(super) fn part(&self, part: &str) -> Self {
+        Self {
+            unset: self.unset.clone().filter(|_| part.contains(UNKNOWN)),
+            ..Self::of(part)
+        }
+    }
+
+    fn append(&mut self, other: Self) {
+        self.text.push_str(&other.text);
+        self.unset = self.unset.take().or(other.unset);
+    }
+}
+
+/// A function that returns the value of a variable, if it is set.
+pub(super) type Lookup<'a> = &'a dyn Fn(&str) -> Option<Text>;
+
+/// The replacement of the variables in one line.
+pub(super) struct Interpolation<'a> {
+    pub(super) lookup: Lookup<'a>,
+    pub(super) expansion: &'a Expansion,
+    pub(super) line: usize,
+}
+
+impl Interpolation<'_> {
+    pub(super) fn apply(&self, template: &str) -> Result<Text, RefusedLine> {
+        self.nested(template, 0)
+    }
+
+    fn nested(&self, template: &str, depth: usize) -> Result<Text, RefusedLine> {
+        check_depth(depth, self.line, "a variable")?;
+        self.expansion.add(template.len(), self.line)?;
+        let (mut result, mut rest) = (Text::default(), template);
+        while let Some((before, after)) = rest.split_once('$') {
+            result.text.push_str(before);
+            let (name, after_name) = split_name(after);
+            if let Some(inside) = after.strip_prefix('{') {
+                let (inside, after) = split_at_brace(inside).ok_or_else(|| self.malformed())?;
+                result.append(self.braced(inside, depth)?);
+                rest = after;
+            } else if name.is_empty() {
+                result.text.push('$');
+                rest = after.strip_prefix('$').unwrap_or(after);
+            } else {
+                result.append(self.value(name)?.unwrap_or_else(|| Text::unset(name)));
+                rest = after_name;
+            }
+        }
+        result.text.push_str(rest);
+        Ok(result)
+    }
+
+    fn value(&self, name: &str) -> Result<Option<Text>, RefusedLine> {
+        let value = (self.lookup)(name);
+        let bytes = value.as_ref().map_or(0, |value| value.text.len());
+        self.expansion.add(bytes, self.line)?;
+        Ok(value)
+    }
+
+    /// Returns the value of what stands between `${` and `}`.
+    fn braced(&self, inside: &str, depth: usize) -> Result<Text, RefusedLine> {
+        let (name, rest) = split_name(inside);
+        if name.is_empty() {
+            return Err(self.malformed());
+        }
+        let value = self.value(name)?;
+        if rest.is_empty() {
+            return Ok(value.unwrap_or_else(|| Text::unset(name)));
+        }
+        // With a colon, an empty variable counts as one that is not set.
+        let (value, rest) = match rest.strip_prefix(':') {
+            Some(rest) => (value.filter(|value| !value.text.is_empty()), rest),
+            None => (value, rest),
+        };
+        match (rest.split_at_checked(1), value) {
+            (Some(("-" | "?", _)), Some(value)) => Ok(value),
+            (Some(("+", _)), Some(value)) if value.known().is_none() => Ok(value),
+            (Some(("-", other)), None) | (Some(("+", other)), Some(_)) => {
+                self.nested(other, depth.saturating_add(1))
+            }
+            (Some(("+", _)), None) => Ok(Text::default()),
+            (Some(("?", _)), None) => Ok(Text::unset(name)),
+            _ => Err(self.malformed()),
+        }
+    }
+
+    /// The message leaves out the value, which may be a secret.
+    fn malformed(&self) -> RefusedLine {
+        let text = "Compose refuses a ${…} of this value. Write ${NAME} or ${NAME:-default}, or $$ \
+                    for a $ that the container gets.";
+        refused(self.line, text)
+    }
+}
+
+/// Splits a text behind the name of a variable at its beginning.
+fn split_name(text: &str) -> (&str, &str) {
+    if text.starts_with(|first: char| first.is_ascii_digit()) {
+        return ("", text);
+    }
+    let rest = text.trim_start_matches(|next: char| next.is_ascii_alphanumeric() || next == '_');
+    (text.strip_suffix(rest).unwrap_or_default(), rest)
+}
+
+/// Splits a text at the brace that closes an open one. If the braces inside are not balanced, the
+/// last one closes it.
+fn split_at_brace(text: &str) -> Option<(&str, &str)> {
+    let mut open = 1_usize;
+    for (index, brace) in text.match_indices(['{', '}']) {
+        open = match brace {
+            "{" => open.saturating_add(1),
+            _ => open.saturating_sub(1),
+        };
+        if open == 0 {
+            let (inside, rest) = text.split_at_checked(index)?;
+            return Some((inside, rest.strip_prefix('}')?));
+        }
+    }
+    text.rsplit_once('}')
+}

@@ -1,0 +1,30 @@
+//! `kafka-storage check compose.yaml`: the Kafka services of a compose file.
+//!
+//! ```text
+//! bytes --yaml--> Project --for each service--> variables --the image's script--> keys --> Review
+//!                                                        nodes --groups--> rules between nodes
+//! ```
+//!
+//! A fault is something that Compose, the start script or Kafka refuses. What cannot be resolved is
+//! a note. Until the end, one number stands for a file and a line: see [`files`].
+
+mod command;
+mod env_file;
+mod files;
+mod groups;
+mod interpolation;
+mod limits;
+mod mounts;
+mod node;
+mod placement;
+mod project;
+mod reference;
+mod run;
+mod scalar;
+mod service;
+#[cfg(test)]
+mod tests;
+mod variables;
+mod yaml;
+
+pub use run::{check_compose_file, is_compose_file};

@@ -1,0 +1,275 @@
+//! The keys of the node that a service runs, and what the rules about one node say to them.
+
+use alloc::collections::BTreeSet;
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use zeroize::Zeroizing;
+
+use super::command::{Command, Runs};
+use super::env_file::Assigned;
+use super::files::Files;
+use super::limits::not_checked;
+use super::mounts::Mounts;
+use super::reference::{Reference, Release};
+use super::service::Service;
+use super::variables::Environment;
+use crate::Code;
+use crate::config::dialect::Dialect;
+use crate::config::environment::{Container, Image, Translation, Variable, translate};
+use crate::config::identity::is_legacy;
+use crate::config::properties::{Entry, FIRST_LINE, ServerProperties};
+use crate::config::providers::Sources;
+use crate::config::refusal::{Refusal, RefusedLine};
+use crate::config::review::Review;
+use crate::config::surroundings::Surroundings;
+use crate::filesystem::{ErrorKind, Fault, Operation};
+use crate::java::properties::load_with_lines;
+
+/// The variables that only a node has, whatever its image is.
+const OF_A_NODE: [&str; 6] = [
+    "KAFKA_PROCESS_ROLES",
+    "KAFKA_CFG_PROCESS_ROLES",
+    "KAFKA_ADVERTISED_LISTENERS",
+    "KAFKA_CFG_ADVERTISED_LISTENERS",
+    "KAFKA_NODE_ID",
+    "KAFKA_CFG_NODE_ID",
+];
+
+/// The file to which the image `apache/kafka` appends the variables.
+const APACHES_FILE: &str = "/mnt/shared/config/server.properties";
+
+/// The result for a service that runs a node.
+pub(super) struct Reviewed {
+    pub(super) review: Review,
+    pub(super) surroundings: Surroundings,
+    pub(super) cluster_id: Option<Variable>,
+}
+
+/// What is known about all services of a file.
+#[derive(Clone, Copy)]
+pub(super) struct Context {
+    /// The rules for an image whose tag names no release.
+    pub(super) dialect: Dialect,
+    /// True if Compose takes the file only together with another, which may set more variables.
+    pub(super) is_fragment: bool,
+}
+
+/// Reviews a service. Returns `None` if it runs no node, and fails if its keys are not known.
+pub(super) fn review(
+    service: &Service,
+    machine: &str,
+    context: Context,
+    files: &mut Files<'_>,
+) -> Result<Option<Reviewed>, RefusedLine> {
+    let image = service.last("image").map(|image| image.text(files));
+    let reference = image
+        .transpose()?
+        .and_then(|image| Reference::parse(&image.text));
+    // What `build` makes only has the name of the image.
+    let Some(reference) = reference.filter(|_| service.last("build").is_none()) else {
+        return of_other_image(service, files).map_or(Ok(None), Err);
+    };
+    let (command, environment) = (
+        Command::of(service, files)?,
+        Environment::of(service, files)?,
+    );
+    if command.runs == Runs::Other && !is_of_node(&environment) {
+        return Ok(None);
+    }
+    let dialect = match reference.release {
+        Release::Known(dialect) => dialect,
+        Release::NotNamed => context.dialect,
+        Release::Other => {
+            let why = "the release of its image is older or newer than the known ones.";
+            return Err(not_checked(service.line, why));
+        }
+    };
+    let mut gaps = environment.unread.clone();
+    gaps.extend(service.unread_base.clone());
+    if context.is_fragment {
+        let why = "Compose takes this file only together with another, which may set more keys.";
+        gaps.push(not_checked(service.line, why));
+    }
+    let node = Node {
+        line: service.line,
+        image: reference.image,
+        dialect,
+        mounts: Mounts::of(service, files)?,
+        command,
+        environment,
+        gaps,
+    };
+    node.review(machine, files).map(Some)
+}
+
+fn is_of_node(environment: &Environment) -> bool {
+    OF_A_NODE.iter().any(|name| environment.has(name))
+}
+
+/// Returns the note on a service that may run a node, although its image is not known.
+fn of_other_image(service: &Service, files: &mut Files<'_>) -> Option<RefusedLine> {
+    let has_image = service.last("image").or(service.last("build")).is_some();
+    if !has_image && service.unread_base.is_some() {
+        return service.unread_base.clone();
+    }
+    let why = if has_image {
+        "the start script of its image is not known."
+    } else {
+        "it has no image. Check what `docker compose config` makes of all its files."
+    };
+    let is_node = Environment::of(service, files).is_ok_and(|found| is_of_node(&found));
+    is_node.then(|| not_checked(service.line, why))
+}
+
+/// A service with a known image.
+struct Node {
+    line: usize,
+    image: Image,
+    dialect: Dialect,
+    command: Command,
+    environment: Environment,
+    mounts: Mounts,
+    /// The notes on places that may set more variables.
+    gaps: Vec<RefusedLine>,
+}
+
+impl Node {
+    fn review(mut self, machine: &str, files: &mut Files<'_>) -> Result<Reviewed, RefusedLine> {
+        let mut keys = self.keys(files)?;
+        hide_provided(&mut keys.entries);
+        let file = ServerProperties::of_entries(keys.entries, self.dialect, &NotRunning);
+        if is_legacy(&file) {
+            return Err(not_checked(self.line, "it is a broker with ZooKeeper."));
+        }
+        if !keys.is_complete && self.gaps.is_empty() {
+            let why = "a mounted file or script may set more keys.";
+            self.gaps.push(not_checked(self.line, why));
+        }
+        let surroundings = Surroundings {
+            java_options: keys.java_options,
+            volumes: self.mounts.volumes(),
+            machine: Some(machine.into()),
+            is_complete: keys.is_complete,
+            ..Surroundings::default()
+        };
+        let mut review = Review::of(file, &surroundings);
+        if !keys.refusals.is_empty() {
+            // Kafka's refusal of the same omission would say it twice.
+            review
+                .found
+                .retain(|found| found.refusal.code.is_note() || found.line != FIRST_LINE);
+        }
+        let found = [keys.refusals, keys.notes, self.gaps];
+        review.found.extend(found.into_iter().flatten());
+        let variables = self.environment.variables.iter();
+        let of_kafka = variables.filter(|(name, _)| name.starts_with("KAFKA_"));
+        let unset = of_kafka.filter_map(|(_, assigned)| assigned.value.unset.as_ref());
+        review
+            .not_checked
+            .extend(unset.map(|name| format!("values that need {name}")));
+        if !self.dialect.is_known {
+            let what = "the release of an image without a version (give --kafka-version)";
+            review.not_checked.insert(what.into());
+        }
+        Ok(Reviewed {
+            review,
+            surroundings,
+            cluster_id: keys.cluster_id,
+        })
+    }
+
+    fn keys(&mut self, files: &mut Files<'_>) -> Result<Translation, RefusedLine> {
+        let replaced = not_checked(self.command.line, "its command replaces the start script.");
+        match &self.command.runs {
+            Runs::StartScript => self.translate(files),
+            Runs::CommandsAndStartScript => {
+                let why = "its command may set more keys before the start script runs.";
+                self.gaps.push(not_checked(self.command.line, why));
+                let mut keys = self.translate(files)?;
+                keys.refusals.clear();
+                Ok(keys)
+            }
+            Runs::ServerWith(path) => {
+                let source = self.mounts.source_of(path).ok_or(replaced)?;
+                Ok(Translation {
+                    entries: entries_of(&source, self.command.line, files)?,
+                    is_complete: true,
+                    ..Translation::default()
+                })
+            }
+            Runs::Server | Runs::Other => Err(replaced),
+        }
+    }
+
+    fn translate(&self, files: &mut Files<'_>) -> Result<Translation, RefusedLine> {
+        let in_command: BTreeSet<&str> = self.command.names().collect();
+        let variable = |(name, Assigned { line, value }): (&String, &Assigned)| {
+            // Swarm fills in templates such as `{{.Task.Slot}}`.
+            let value = value.known().filter(|text| !text.contains("{{"));
+            let value = value.filter(|_| !in_command.contains(name.as_str()));
+            Variable::new(
+                *line,
+                name.clone(),
+                value.map(|text| Zeroizing::new(text.into())),
+            )
+        };
+        let variables: Vec<Variable> = self.environment.variables.iter().map(variable).collect();
+        let source = self.mounts.source_of(APACHES_FILE);
+        let source = source.filter(|_| self.image == Image::Apache);
+        let mounted = match source.map(|path| entries_of(&path, self.line, files)) {
+            Some(Err(note)) if note.refusal.code == Code::NotChecked => None,
+            other => other.transpose()?,
+        };
+        let mounts = self.mounts.targets();
+        let container = Container {
+            has_all_variables: self.gaps.is_empty(),
+            mounts: &mounts,
+            mounted_entries: mounted.as_deref(),
+            ..Container::new(self.line, &variables)
+        };
+        translate(self.image, self.dialect, &container)
+    }
+}
+
+/// Reads a mounted `server.properties`, which the line `named_in` names.
+fn entries_of(
+    path: &str,
+    named_in: usize,
+    files: &mut Files<'_>,
+) -> Result<Vec<Entry>, RefusedLine> {
+    let file = files.read(path, named_in)?;
+    files.expansion.add(file.text.len(), named_in)?;
+    let pairs = load_with_lines(file.text.as_bytes()).map_err(|(line, error)| {
+        Refusal::new(Code::ServerProperties, error).in_line(file.lines_before.saturating_add(line))
+    })?;
+    let entry = |(line, key, value)| {
+        let line = file.lines_before.saturating_add(line);
+        files.expansion.add(0, line)?;
+        Ok(Entry::new(line, key, Some(Zeroizing::new(value))))
+    };
+    pairs.into_iter().map(entry).collect()
+}
+
+/// Forgets the values that a config provider completes, since it reads them in the container.
+fn hide_provided(entries: &mut [Entry]) {
+    if entries.iter().any(|entry| entry.key == "config.providers") {
+        for entry in entries {
+            entry.value.take_if(|value| value.contains("${"));
+        }
+    }
+}
+
+/// A container before it runs. The variables and files of this machine are not its own.
+struct NotRunning;
+
+impl Sources for NotRunning {
+    fn variable(&self, _: &str) -> Option<String> {
+        None
+    }
+
+    fn file(&self, _: &str) -> Result<Vec<u8>, Fault> {
+        Err(Fault::new(Operation::Open, ErrorKind::NotFound))
+    }
+}

@@ -1,0 +1,192 @@
+//! The services of a compose file, with what `include`, `extends` and an override file add to them.
+
+use alloc::collections::BTreeMap;
+use alloc::format;
+use alloc::rc::Rc;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use super::env_file::{EnvFile, Variables};
+use super::files::{File, Files, resolve, split_path};
+use super::interpolation::Text;
+use super::limits::{check_depth, not_checked};
+use super::service::{Scope, Service, Written};
+use super::yaml::Yaml;
+use crate::Code;
+use crate::config::refusal::RefusedLine;
+use crate::shown::Shown;
+
+/// The beginnings of the names that Compose looks for if no file is named.
+const DEFAULT_NAMES: [&str; 2] = ["compose", "docker-compose"];
+
+/// What Compose would run.
+#[derive(Default)]
+pub(super) struct Project {
+    /// The services, by their names.
+    pub(super) services: BTreeMap<String, Service>,
+    /// True if a network is shared with containers of other projects.
+    pub(super) has_external_network: bool,
+    /// The notes on included files that cannot be read.
+    pub(super) notes: Vec<RefusedLine>,
+}
+
+impl Project {
+    pub(super) fn load(file: &File, files: &mut Files<'_>) -> Result<Self, RefusedLine> {
+        let (folder, name) = split_path(&file.path);
+        let dotenv = optional(files.read(&resolve(folder, ".env"), file.first_line()))?;
+        let scope = scope_of(folder, dotenv.as_slice(), &Scope::default(), files)?;
+        let mut project = Self::default();
+        project.add(file, &scope, files, 0)?;
+        if let Some((stem, "yaml" | "yml")) = name.rsplit_once('.')
+            && DEFAULT_NAMES.contains(&stem)
+        {
+            for ending in ["yml", "yaml"] {
+                let path = resolve(folder, &format!("{stem}.override.{ending}"));
+                if let Some(file) = optional(files.read(&path, file.first_line()))? {
+                    project.add(&file, &scope, files, 0)?;
+                    break;
+                }
+            }
+        }
+        Ok(project)
+    }
+
+    /// Adds the documents of a file. Each changes the services of those before it.
+    fn add(
+        &mut self,
+        file: &File,
+        scope: &Scope,
+        files: &mut Files<'_>,
+        depth: usize,
+    ) -> Result<(), RefusedLine> {
+        for document in files.documents(file)?.iter() {
+            files.expansion.add(document.bytes(), document.line)?;
+            for include in document.get("include").map_or(&[][..], Yaml::items) {
+                check_depth(depth, include.line, "include")?;
+                match self.include(include, scope, files, depth.saturating_add(1)) {
+                    Err(note) if note.refusal.code == Code::NotChecked => self.notes.push(note),
+                    other => other?,
+                }
+            }
+            let mut networks = document.get("networks").into_iter().flat_map(Yaml::pairs);
+            self.has_external_network |= networks.any(|(_, network)| {
+                network.get("external").is_some() || network.get("name").is_some()
+            });
+            for (name, yaml) in document.get("services").into_iter().flat_map(Yaml::pairs) {
+                let service = self.services.entry(name.into());
+                let service = service.or_insert_with(|| Service::new(name, yaml.line));
+                match extend(service, scope.with(yaml), document, files, 0) {
+                    Err(note) if note.refusal.code == Code::NotChecked => {
+                        service.unread_base = Some(note);
+                    }
+                    other => other?,
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// Adds an included project, which has a folder and a `.env` of its own.
+    fn include(
+        &mut self,
+        include: &Yaml,
+        outer: &Scope,
+        files: &mut Files<'_>,
+        depth: usize,
+    ) -> Result<(), RefusedLine> {
+        let read_all = |paths: &Yaml, files: &mut Files<'_>| {
+            let paths = paths.one_or_more().iter();
+            let read = paths.map(|path| outer.with(path).file(files));
+            read.collect::<Result<Vec<_>, _>>()
+        };
+        let included = read_all(include.get("path").unwrap_or(include), files)?;
+        let folder = match (include.get("project_directory"), included.first()) {
+            (Some(folder), _) => outer.with(folder).path(files)?,
+            (None, Some(first)) => split_path(&first.path).0.into(),
+            (None, None) => return Ok(()),
+        };
+        let dotenv = match include.get("env_file") {
+            Some(paths) => read_all(paths, files)?,
+            None => Vec::from_iter(optional(
+                files.read(&resolve(&folder, ".env"), include.line),
+            )?),
+        };
+        let scope = scope_of(&folder, &dotenv, outer, files)?;
+        let mut all = included.iter();
+        all.try_for_each(|file| self.add(file, &scope, files, depth))
+    }
+}
+
+/// Returns `None` for a file that cannot be read.
+fn optional(read: Result<Rc<File>, RefusedLine>) -> Result<Option<Rc<File>>, RefusedLine> {
+    match read {
+        Err(note) if note.refusal.code == Code::NotChecked => Ok(None),
+        other => other.map(Some),
+    }
+}
+
+/// Returns the scope of a project. The variables of an including project count before its own.
+fn scope_of(
+    folder: &str,
+    dotenv: &[Rc<File>],
+    outer: &Scope,
+    files: &Files<'_>,
+) -> Result<Scope, RefusedLine> {
+    let lookup = |name: &str| -> Option<Text> { outer.variable(name, files) };
+    let mut variables = Variables::new();
+    for file in dotenv {
+        let reading = EnvFile {
+            file,
+            outer: &lookup,
+            expansion: &files.expansion,
+            is_raw: false,
+        };
+        reading.read(&mut variables)?;
+    }
+    Ok(outer.inner(folder, variables))
+}
+
+/// Adds a definition to a service, behind the definitions that it extends.
+fn extend(
+    service: &mut Service,
+    definition: Written,
+    document: &Yaml,
+    files: &mut Files<'_>,
+    depth: usize,
+) -> Result<(), RefusedLine> {
+    let Written { yaml, .. } = &definition;
+    files.expansion.add(yaml.bytes(), yaml.line)?;
+    let based = definition.get("extends").map_or(Ok(()), |extends| {
+        check_depth(depth, extends.yaml.line, "extends")?;
+        let (base, document) = base_of(&extends, document, files)?;
+        extend(service, base, &document, files, depth.saturating_add(1))
+    });
+    service.definitions.push(definition);
+    based
+}
+
+/// Returns the definition that `extends` names, and the document that has it.
+fn base_of(
+    extends: &Written,
+    document: &Yaml,
+    files: &mut Files<'_>,
+) -> Result<(Written, Yaml), RefusedLine> {
+    let name = extends.get("service").unwrap_or_else(|| extends.clone());
+    let name = name.text(files)?;
+    let (scope, documents) = match extends.get("file") {
+        Some(path) => {
+            let file = path.file(files)?;
+            let scope = extends.scope.in_folder(split_path(&file.path).0);
+            (scope, files.documents(&file)?)
+        }
+        None => (extends.scope.clone(), Rc::from([document.clone()])),
+    };
+    let found = documents.iter().find_map(|document| {
+        let base = document.get("services")?.get(&name.text)?;
+        Some((scope.with(base), document.clone()))
+    });
+    found.ok_or_else(|| {
+        let why = format!("it extends {}, which was not found.", Shown(&name.text));
+        not_checked(extends.yaml.line, why)
+    })
+}

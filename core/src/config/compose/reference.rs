@@ -1,0 +1,59 @@
+//! The family and the release of Kafka that the name of an image stands for.
+
+use super::interpolation::UNKNOWN;
+use crate::config::dialect::Dialect;
+use crate::config::environment::Image;
+use crate::config::release::parse_version;
+
+const REPOSITORIES: [(&str, Image); 8] = [
+    ("apache/kafka", Image::Apache),
+    ("apache/kafka-native", Image::Apache),
+    ("bitnami/kafka", Image::Bitnami),
+    ("bitnamilegacy/kafka", Image::Bitnami),
+    ("confluentinc/confluent-local", Image::ConfluentLocal),
+    ("confluentinc/cp-enterprise-kafka", Image::ConfluentServer),
+    ("confluentinc/cp-kafka", Image::Confluent),
+    ("confluentinc/cp-server", Image::ConfluentServer),
+];
+
+/// What the tag of an image says.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Release {
+    Known(Dialect),
+    /// A version that is older or newer than the known ones.
+    Other,
+    /// `latest`, a digest, a major version alone, or a variable without a value.
+    NotNamed,
+}
+
+/// An image whose start script is known.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) struct Reference {
+    pub(super) image: Image,
+    pub(super) release: Release,
+}
+
+impl Reference {
+    /// Parses `[REGISTRY/]REPOSITORY[:TAG][@DIGEST]`. Each registry is taken for a mirror.
+    pub(super) fn parse(text: &str) -> Option<Self> {
+        let name = text.split_once('@').map_or(text, |(name, _)| name);
+        let tagged = name.rsplit_once(':').filter(|(_, tag)| !tag.contains('/'));
+        let (repository, tag) = tagged.unwrap_or((name, ""));
+        let (_, image) = REPOSITORIES.into_iter().find(|(known, _)| {
+            let registry = repository.strip_suffix(known);
+            registry.is_some_and(|before| before.is_empty() || before.ends_with(['/', UNKNOWN]))
+        })?;
+        let mut numbers = tag.split(['.', '-']).map(str::parse::<u16>);
+        let has_version = matches!((numbers.next(), numbers.next()), (Some(Ok(_)), Some(Ok(_))));
+        // Confluent's 3.x and 4.x are much older than Kafka's.
+        let is_of_confluent = !matches!(image, Image::Apache | Image::Bitnami);
+        let release = match parse_version(tag, "") {
+            Ok(dialect) if is_of_confluent == tag.starts_with(['7', '8']) => {
+                Release::Known(dialect)
+            }
+            _ if has_version => Release::Other,
+            _ => Release::NotNamed,
+        };
+        Some(Self { image, release })
+    }
+}

@@ -1,0 +1,154 @@
+//! A service as its definitions have it. Only the values that are asked for are resolved, so that
+//! the services of other programs raise no alarm.
+
+use alloc::format;
+use alloc::rc::Rc;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use super::env_file::Variables;
+use super::files::{File, Files, resolve};
+use super::interpolation::{Interpolation, Text};
+use super::limits::not_checked;
+use super::yaml::Yaml;
+use crate::config::refusal::RefusedLine;
+
+/// What the paths and the variables in a part of a compose file refer to.
+#[derive(Clone, Default)]
+pub(super) struct Scope {
+    folder: Rc<str>,
+    /// The `.env` of each project, the outermost first.
+    dotenvs: Rc<[Rc<Variables>]>,
+}
+
+impl Scope {
+    /// Returns the scope of a project inside this one.
+    pub(super) fn inner(&self, folder: &str, dotenv: Variables) -> Self {
+        let dotenvs = self.dotenvs.iter().cloned();
+        Self {
+            folder: folder.into(),
+            dotenvs: dotenvs.chain([Rc::new(dotenv)]).collect(),
+        }
+    }
+
+    pub(super) fn in_folder(&self, folder: &str) -> Self {
+        Self {
+            folder: folder.into(),
+            dotenvs: Rc::clone(&self.dotenvs),
+        }
+    }
+
+    pub(super) fn with(&self, yaml: &Yaml) -> Written {
+        Written {
+            yaml: yaml.clone(),
+            scope: self.clone(),
+        }
+    }
+
+    /// Returns a variable of the environment, or else of a `.env`.
+    pub(super) fn variable(&self, name: &str, files: &Files<'_>) -> Option<Text> {
+        let of_dotenv = || self.dotenvs.iter().find_map(|dotenv| dotenv.get(name));
+        let of_process = files.sources.variable(name).map(Text::of);
+        of_process.or_else(|| Some(of_dotenv()?.value.clone()))
+    }
+
+    pub(super) fn resolve(&self, path: &str) -> String {
+        resolve(&self.folder, path)
+    }
+}
+
+/// A value in its scope.
+#[derive(Clone)]
+pub(super) struct Written {
+    pub(super) yaml: Yaml,
+    pub(super) scope: Scope,
+}
+
+impl Written {
+    pub(super) fn get(&self, key: &str) -> Option<Self> {
+        Some(self.scope.with(self.yaml.get(key)?))
+    }
+
+    /// Returns the items of a list, or else the value itself.
+    pub(super) fn one_or_more(&self) -> impl Iterator<Item = Self> {
+        let items = self.yaml.one_or_more().iter();
+        items.map(|item| self.scope.with(item))
+    }
+
+    /// Returns the text with its variables replaced. It is empty for a value that is no text.
+    pub(super) fn text(&self, files: &Files<'_>) -> Result<Text, RefusedLine> {
+        let interpolation = Interpolation {
+            lookup: &|name| self.scope.variable(name, files),
+            expansion: &files.expansion,
+            line: self.yaml.line,
+        };
+        interpolation.apply(self.yaml.text().unwrap_or_default())
+    }
+
+    pub(super) fn path(&self, files: &Files<'_>) -> Result<String, RefusedLine> {
+        let path = self.text(files)?;
+        match &path.unset {
+            None => Ok(self.scope.resolve(&path.text)),
+            Some(name) => {
+                let why = format!("a file whose path needs the variable {name}.");
+                Err(not_checked(self.yaml.line, why))
+            }
+        }
+    }
+
+    /// Reads the file that the value names.
+    pub(super) fn file(&self, files: &mut Files<'_>) -> Result<Rc<File>, RefusedLine> {
+        let path = self.path(files)?;
+        files.read(&path, self.yaml.line)
+    }
+}
+
+/// A service of a compose file.
+pub(super) struct Service {
+    pub(super) name: String,
+    pub(super) line: usize,
+    /// The definitions. A later one changes the earlier ones.
+    pub(super) definitions: Vec<Written>,
+    /// The note on a definition that it extends, if that cannot be read.
+    pub(super) unread_base: Option<RefusedLine>,
+}
+
+impl Service {
+    pub(super) fn new(name: &str, line: usize) -> Self {
+        Self {
+            name: name.into(),
+            line,
+            definitions: Vec::new(),
+            unread_base: None,
+        }
+    }
+
+    /// Returns whether the service has, or may have, something to run.
+    pub(super) fn can_run(&self) -> bool {
+        let mut keys = ["image", "build", "provider"].into_iter();
+        self.unread_base.is_some() || keys.any(|key| self.last(key).is_some())
+    }
+
+    /// Returns the values of a key that Compose merges, in their order.
+    pub(super) fn merged(&self, key: &str) -> Vec<Written> {
+        let mut values = Vec::new();
+        for value in self.definitions.iter().filter_map(|own| own.get(key)) {
+            if value.yaml.replaces {
+                values.clear();
+            }
+            values.push(value);
+        }
+        values
+    }
+
+    /// Returns the value of a key that a later definition replaces, unless it is null.
+    pub(super) fn last(&self, key: &str) -> Option<Written> {
+        self.merged(key).pop().filter(|last| !last.yaml.is_null())
+    }
+
+    /// Returns the items of a list that Compose merges.
+    pub(super) fn items(&self, key: &str) -> Vec<Written> {
+        let lists = self.merged(key);
+        lists.iter().flat_map(Written::one_or_more).collect()
+    }
+}

@@ -1,0 +1,119 @@
+//! The variables that the container of a service gets, from `env_file` and `environment`.
+
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use super::env_file::{Assigned, EnvFile, Variables};
+use super::files::Files;
+use super::interpolation::Text;
+use super::limits::refused;
+use super::service::{Service, Written};
+use crate::Code;
+use crate::config::refusal::RefusedLine;
+use crate::shown::Refused;
+
+/// The variables of a container.
+pub(super) struct Environment {
+    pub(super) variables: Variables,
+    /// The notes on the files of `env_file` that cannot be read.
+    pub(super) unread: Vec<RefusedLine>,
+}
+
+impl Environment {
+    /// Reads the variables. Those of `environment` count before those of a file.
+    pub(super) fn of(service: &Service, files: &mut Files<'_>) -> Result<Self, RefusedLine> {
+        let mut own = Variables::new();
+        for environment in service.merged("environment") {
+            add_map(&environment, files, &mut own)?;
+            add_list(&environment, files, &mut own)?;
+        }
+        let (mut variables, mut unread) = (Variables::new(), Vec::new());
+        for item in service.items("env_file") {
+            let path = item.get("path").unwrap_or_else(|| item.clone());
+            let file = match path.file(files) {
+                Ok(file) => file,
+                Err(note) if note.refusal.code == Code::NotChecked => {
+                    // The file may change each variable of the files before it.
+                    variables.clear();
+                    unread.push(note);
+                    continue;
+                }
+                Err(refusal) => return Err(refusal),
+            };
+            let outer = |name: &str| {
+                let of_project = item.scope.variable(name, files);
+                of_project.or_else(|| Some(own.get(name)?.value.clone()))
+            };
+            let reading = EnvFile {
+                file: &file,
+                outer: &outer,
+                expansion: &files.expansion,
+                is_raw: item.yaml.get("format").and_then(|format| format.text()) == Some("raw"),
+            };
+            reading.read(&mut variables)?;
+        }
+        variables.append(&mut own);
+        Ok(Self { variables, unread })
+    }
+
+    /// Returns whether a variable is set, and not empty.
+    pub(super) fn has(&self, name: &str) -> bool {
+        let assigned = self.variables.get(name);
+        assigned.is_some_and(|assigned| !assigned.value.text.is_empty())
+    }
+}
+
+/// Returns the value of a variable that is only named: Compose passes its own on.
+fn passed_on(name: &str, place: &Written, files: &Files<'_>) -> Result<Text, RefusedLine> {
+    let value = place.scope.variable(name, files);
+    let value = value.unwrap_or_else(|| Text::unset(name));
+    files.expansion.add(value.text.len(), place.yaml.line)?;
+    Ok(value)
+}
+
+/// Adds the form `NAME: VALUE`.
+fn add_map(map: &Written, files: &Files<'_>, into: &mut Variables) -> Result<(), RefusedLine> {
+    for (name, yaml) in map.yaml.pairs() {
+        let (line, written) = (yaml.line, map.scope.with(yaml));
+        let value = match yaml.text() {
+            Some(_) => written.text(files)?,
+            None if yaml.replaces => {
+                into.remove(name);
+                continue;
+            }
+            None if yaml.is_null() => passed_on(name, &written, files)?,
+            None => {
+                let name = Refused(name);
+                let text = format!("Compose refuses a list or map for {name}. Quote the value.");
+                return Err(refused(line, text));
+            }
+        };
+        into.insert(name.into(), Assigned { line, value });
+    }
+    Ok(())
+}
+
+/// Adds the form `- NAME=VALUE`.
+fn add_list(list: &Written, files: &Files<'_>, into: &mut Variables) -> Result<(), RefusedLine> {
+    for yaml in list.yaml.items() {
+        let (line, written) = (yaml.line, list.scope.with(yaml));
+        if yaml.is_map() {
+            let text = "Compose refuses this item. Write NAME=VALUE, and quote an item with `: `.";
+            return Err(refused(line, text));
+        }
+        let item = written.text(files)?;
+        let (name, value): (String, _) = match item.text.split_once('=') {
+            Some((name, value)) => (name.into(), item.part(value)),
+            None => (
+                item.text.as_str().into(),
+                passed_on(&item.text, &written, files)?,
+            ),
+        };
+        if name.ends_with(char::is_whitespace) {
+            return Err(refused(line, "Compose refuses a blank before the =."));
+        }
+        into.insert(name, Assigned { line, value });
+    }
+    Ok(())
+}

@@ -1,0 +1,44 @@
+//! `kafka-storage check` with any compose file, and any files beside it.
+
+use serde_json::Value;
+
+use super::assert_shown;
+use crate::memory::MemoryFilesystem;
+use crate::platform::MemoryPlatform;
+
+/// The files, which zero bytes separate in the input.
+const FILES: [&str; 5] = [
+    "compose.yaml",
+    ".env",
+    "kafka.env",
+    "other.yaml",
+    "server.properties",
+];
+
+/// Checks that no run panics or prints a control character, and that each finding is in one of the
+/// files, not far behind its end.
+pub(super) fn check(bytes: &[u8]) {
+    let contents = bytes.splitn(FILES.len(), |byte| *byte == 0);
+    let files: Vec<(&str, &[u8])> = FILES.into_iter().zip(contents).collect();
+    let disk = MemoryFilesystem::new();
+    let run = |arguments: &[&str]| {
+        let mut platform = MemoryPlatform::new(&disk);
+        for (path, content) in &files {
+            platform = platform.input(path, *content);
+        }
+        let code = platform.run_storage(arguments);
+        let lines = platform.stdout.iter().chain(&platform.stderr);
+        lines.map(String::as_str).for_each(assert_shown);
+        (code, platform.stdout.concat())
+    };
+    let (code, json) = run(&["check", "--json", "compose.yaml"]);
+    assert_eq!(run(&["check", "compose.yaml"]).0, code);
+    let checked: Value = serde_json::from_str(&json).expect("it is JSON");
+    for finding in checked["findings"].as_array().expect("an array") {
+        let file = files.iter().find(|(path, _)| finding["file"] == *path);
+        let (_, content) = file.expect("the finding names a file");
+        let line_ends = content.iter().filter(|byte| b"\r\n".contains(byte)).count();
+        let line = finding["line"].as_u64().expect("a number");
+        assert!((1..=line_ends as u64 + 2).contains(&line), "{finding}");
+    }
+}
