@@ -35,8 +35,12 @@ pub(super) fn check_depth(depth: usize, line: usize, what: &str) -> Result<(), R
     if depth <= MOST_DEPTH {
         return Ok(());
     }
+    Err(too_deep(line, what))
+}
+
+pub(super) fn too_deep(line: usize, what: &str) -> RefusedLine {
     let text = format!("{what} is nested more than {MOST_DEPTH} levels deep, or names itself.");
-    Err(refused(line, text))
+    refused(line, text)
 }
 
 /// The size of all text so far. A small file can name the same text billions of times.
@@ -48,7 +52,7 @@ impl Expansion {
     pub(super) fn add(&self, bytes: usize, line: usize) -> Result<(), RefusedLine> {
         let bytes = bytes.saturating_add(VALUE_BYTES);
         self.0.set(self.0.get().saturating_add(bytes));
-        if !self.is_exceeded() {
+        if self.0.get() <= MOST_EXPANDED_MIB << 20 {
             return Ok(());
         }
         let text = format!(
@@ -56,9 +60,5 @@ impl Expansion {
              MiB. Split it."
         );
         Err(refused(line, text))
-    }
-
-    pub(super) fn is_exceeded(&self) -> bool {
-        self.0.get() > MOST_EXPANDED_MIB << 20
     }
 }

@@ -9,7 +9,7 @@ use alloc::vec::Vec;
 use granit_parser::{ErrorKind, Event, Parser, ScalarStyle, ScanError, StrInput, Tag};
 use zeroize::Zeroizing;
 
-use super::limits::{Expansion, VALUE_BYTES, check_depth, not_checked, refused};
+use super::limits::{Expansion, VALUE_BYTES, check_depth, not_checked, refused, too_deep};
 use super::scalar;
 use crate::config::refusal::RefusedLine;
 use crate::shown::Refused;
@@ -159,6 +159,7 @@ impl<'a> Reader<'a> {
             ErrorKind::CommentNotSeparated => {
                 not_checked(line, "put a blank before the # of the comment.")
             }
+            ErrorKind::RecursionLimitExceeded => too_deep(line, "the YAML"),
             _ => refused(line, format!("this is not YAML: {}.", error.info())),
         }
     }
