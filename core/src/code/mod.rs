@@ -344,6 +344,9 @@ codes! {
     NotChecked "not-checked" Note;
     StartScript "start-script" USAGE;
     ComposeFile "compose-file" USAGE;
+    UnknownKey "unknown-key" Note;
+    RemovedKey "removed-key" Note;
+    ValueRefused "value-refused" Note;
 }
 
 impl Code {

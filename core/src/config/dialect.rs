@@ -17,6 +17,8 @@ pub struct Dialect {
     pub release: KafkaRelease,
     /// False if the release is not known, so that the latest one stands in for it.
     pub(super) is_known: bool,
+    /// True for a build of another vendor than Apache, which may accept other values.
+    pub(super) is_of_vendor: bool,
     /// The third number of a version of Apache Kafka. Other vendors count in their own way.
     patch: Option<u16>,
 }
@@ -25,6 +27,7 @@ impl Dialect {
     pub(super) const NOT_KNOWN: Self = Self {
         release: KafkaRelease::LATEST,
         is_known: false,
+        is_of_vendor: false,
         patch: None,
     };
 
@@ -33,6 +36,7 @@ impl Dialect {
         Self {
             release,
             is_known: true,
+            is_of_vendor: false,
             patch,
         }
     }

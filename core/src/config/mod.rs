@@ -32,6 +32,7 @@ mod storage;
 mod surroundings;
 #[cfg(test)]
 mod testing;
+mod values;
 
 pub use cluster::Cluster;
 pub use compose::{check_compose_file, is_compose_file};

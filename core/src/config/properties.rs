@@ -301,7 +301,7 @@ impl<'a> ServerProperties<'a> {
     }
 
     /// Returns a value whose variables are not replaced, as in the keys of the providers themselves.
-    fn literal(&self, key: &str) -> Option<&str> {
+    pub(super) fn literal(&self, key: &str) -> Option<&str> {
         self.values.get(key)?.as_ref().map(|value| trim(value))
     }
 

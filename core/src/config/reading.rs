@@ -1,10 +1,13 @@
 //! The two readings of a file: as its release of Kafka reads it, and for its directories only.
 
+use alloc::vec::Vec;
+
 use super::dialect::Dialect;
 use super::node::NodeConfig;
 use super::properties::ServerProperties;
-use super::refusal::Refusal;
+use super::refusal::{Refusal, RefusedLine};
 use super::storage::Storage;
+use super::values;
 use crate::format::Remark;
 
 /// The file of `--config`.
@@ -15,6 +18,8 @@ pub struct Reading {
     pub config: Result<NodeConfig, Refusal>,
     /// The directories, if any release may run with the file.
     pub storage: Option<Storage>,
+    /// The notes on values that a format does not need, but that Kafka refuses.
+    pub refused_values: Vec<RefusedLine>,
     dialect: Dialect,
 }
 
@@ -31,8 +36,11 @@ pub struct Directories {
 impl Reading {
     /// Reads a file in both ways.
     pub fn of(file: &ServerProperties<'_>) -> Self {
+        let config = NodeConfig::read(file).map_err(Refusal::from);
+        let refused_values = config.as_ref().map(|config| values::notes(file, config));
         Self {
-            config: NodeConfig::read(file).map_err(Refusal::from),
+            refused_values: refused_values.unwrap_or_default(),
+            config,
             storage: Storage::read_leniently(file),
             dialect: file.dialect,
         }

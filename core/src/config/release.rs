@@ -58,13 +58,16 @@ fn dialect_of(version: &str) -> Option<Dialect> {
     let (major, minor) = (numbers.next()?.ok()?, numbers.next()?.ok()?);
     // A vendor's build has more behind the third number.
     let patch = numbers.next().and_then(Result::ok);
-    let patch = patch.filter(|_| numbers.next().is_none());
-    Some(match major {
+    let has_more = numbers.next().is_some();
+    let patch = patch.filter(|_| !has_more);
+    let mut dialect = match major {
         // Confluent's 7.x is Kafka 3.x, and its 8.x is Kafka 4.x.
         7 => Dialect::new(KafkaRelease::new(3, minor)?, None),
         8 => Dialect::new(KafkaRelease::new(4, minor)?, None),
         _ => Dialect::new(KafkaRelease::new(major, minor)?, patch),
-    })
+    };
+    dialect.is_of_vendor = has_more || major >= 7;
+    Some(dialect)
 }
 
 #[cfg(test)]

@@ -10,6 +10,7 @@ use super::node::NodeConfig;
 use super::properties::{ServerProperties, ValueNote};
 use super::refusal::{Refusal, RefusedLine};
 use super::surroundings::Surroundings;
+use super::values;
 
 /// What the rules say about one node.
 #[derive(Debug)]
@@ -34,6 +35,7 @@ impl Review {
             findings.leave_out("keys from places that were not read");
             None
         };
+        values::review(&file, config.as_ref(), surroundings, &mut findings);
         for ValueNote { line, text } in file.into_notes() {
             findings.add(Refusal::new(ValueNote::CODE, text).in_line(line));
         }

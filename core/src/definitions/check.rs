@@ -7,6 +7,7 @@ use core::cmp::Ordering;
 use core::fmt::{self, Display};
 
 use crate::java::double;
+use crate::shown::Refused;
 
 /// A parsed value. It is displayed as Java prints it.
 #[derive(Debug)]
@@ -195,7 +196,7 @@ impl Check {
                  [partitionId]:[brokerId],[partitionId]:[brokerId],..."
             ),
             Self::Version(versions) if !versions.contains(&version_name(&text)) => {
-                format!("Version {text} is not a valid version")
+                format!("Version {} is not a valid version", Refused(&text))
             }
             _ => return Ok(()),
         };

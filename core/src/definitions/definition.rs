@@ -8,7 +8,7 @@ use super::check::{Check, Fault, Value};
 use super::table::Row;
 use crate::java::number::{parse_f64, parse_i16, parse_i32};
 use crate::java::text::trim;
-use crate::shown::Shown;
+use crate::shown::{Refused, Shown};
 
 /// A value that a release refuses. The message is Kafka's, with control characters escaped.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -127,6 +127,8 @@ impl Definition {
         fault.map_or(Ok(()), |fault| {
             Err(InvalidValue(match fault {
                 Fault::OfValue { value, why } => {
+                    // A line that ends with a backslash takes in the next one, with its password.
+                    let value = Refused(&value);
                     format!("Invalid value {value} for configuration {key}: {why}")
                 }
                 Fault::OfList(why) => format!("Configuration '{key}' {why}"),

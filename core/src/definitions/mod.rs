@@ -4,9 +4,12 @@
 
 mod check;
 mod definition;
+mod near;
 mod table;
 
 pub use definition::{Definition, InvalidValue};
+
+use alloc::vec::Vec;
 
 use crate::features::KafkaRelease;
 
@@ -26,6 +29,36 @@ impl Scope {
             Self::Broker => "broker",
             Self::Topic => "topic",
         }
+    }
+}
+
+/// A key that some release defines.
+#[derive(Debug)]
+pub(crate) struct Key(Vec<table::Row>);
+
+impl Key {
+    pub(crate) fn find(scope: Scope, name: &str) -> Option<Self> {
+        let rows = table::rows_of(scope.name(), name);
+        (!rows.is_empty()).then_some(Self(rows))
+    }
+
+    /// Returns the definition in one release.
+    pub(crate) fn definition(&self, release: Definitions) -> Option<Definition> {
+        Definition::of(self.0.iter().find(|row| row.holds_for(release.numbers))?)
+    }
+
+    /// Returns whether the value is a secret in some release.
+    pub(crate) fn is_secret(&self) -> bool {
+        self.definitions().any(Definition::is_secret)
+    }
+
+    /// Returns whether no release refuses any value by itself.
+    pub(crate) fn accepts_any_text(&self) -> bool {
+        self.definitions().all(Definition::accepts_any_text)
+    }
+
+    fn definitions(&self) -> impl Iterator<Item = Definition> {
+        self.0.iter().filter_map(Definition::of)
     }
 }
 
@@ -59,8 +92,13 @@ impl Definitions {
 
     /// Returns the definition of a key. Kafka ignores a key that has none.
     pub fn get(self, scope: Scope, key: &str) -> Option<Definition> {
-        let mut rows = table::rows_of(scope.name(), key);
-        Definition::of(&rows.find(|row| row.holds_for(self.numbers))?)
+        Key::find(scope, key)?.definition(self)
+    }
+
+    /// Returns the key that an unknown name is probably meant to be.
+    pub(crate) fn nearest(self, scope: Scope, name: &str) -> Option<&'static str> {
+        let nearest = near::nearest(name, table::names(scope.name()));
+        nearest.filter(|key| self.get(scope, key).is_some())
     }
 
     /// Returns the names of the keys, in alphabetical order.

@@ -1,6 +1,6 @@
 //! The rows of `table.tsv`. They are sorted, so a look-up reads only a dozen lines.
 
-use core::cmp::Ordering;
+use alloc::vec::Vec;
 
 pub(super) const TEXT: &str = include_str!("table.tsv");
 
@@ -65,13 +65,22 @@ pub(super) fn rows() -> impl Iterator<Item = Row> {
     TEXT.lines().filter_map(Row::parse)
 }
 
+/// Returns the names of the keys in all releases. A name with several rows is repeated.
+pub(super) fn names(scope: &str) -> impl Iterator<Item = &'static str> {
+    let rests = TEXT
+        .lines()
+        .filter_map(move |line| line.strip_prefix(scope));
+    rests.filter_map(|rest| rest.split('\t').nth(1))
+}
+
 /// Returns the rows of a key.
-pub(super) fn rows_of(scope: &str, key: &str) -> impl Iterator<Item = Row> {
-    let compare = move |line: &str| line.split('\t').take(2).cmp([scope, key]);
-    let lines = lines_from(|line| compare(line) == Ordering::Less).lines();
-    lines
-        .take_while(move |line| compare(line) == Ordering::Equal)
-        .filter_map(Row::parse)
+pub(super) fn rows_of(scope: &str, key: &str) -> Vec<Row> {
+    let start = [scope, "\t", key, "\t"].concat();
+    let lines = lines_from(|line| line < start.as_str()).lines();
+    let rows = lines
+        .take_while(|line| line.starts_with(&start))
+        .filter_map(Row::parse);
+    rows.filter(|row| row.key == key).collect()
 }
 
 /// Returns the text from the first line on that is not before the wanted one. The two lines of

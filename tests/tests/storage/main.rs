@@ -10,6 +10,7 @@ mod compose;
 mod directories;
 mod golden;
 mod habits;
+mod keys;
 mod release;
 mod releases;
 mod voters;

@@ -53,3 +53,12 @@ pub(super) fn config(call: &mut Call<'_>, dialect: Dialect) -> Result<Reading, R
     }
     Ok(reading)
 }
+
+/// Prints a note for each value in the file of `--config` that Kafka refuses.
+pub(super) fn note_refused_values(call: &mut Call<'_>, reading: &Reading) {
+    let path = call.arguments.get(Flag::Config).unwrap_or_default();
+    for RefusedLine { line, refusal, .. } in &reading.refused_values {
+        let note = render::located(path, *line, refusal.code, &refusal.text);
+        call.console.print(&note);
+    }
+}

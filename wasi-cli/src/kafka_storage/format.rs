@@ -93,6 +93,7 @@ fn waive(command: &FormatCommand<'_>, refusal: &Refusal, reading: &Reading) -> O
 pub(super) fn run(call: &mut Call<'_>) -> Result<ExitCode, Refusal> {
     let kafka = release::find(call)?;
     let reading = files::config(call, kafka.dialect)?;
+    files::note_refused_values(call, &reading);
     let command = FormatCommand::new(flags(&call.arguments), &kafka, call);
     let config = reading.config.as_ref().map_err(Refusal::clone);
     let Accepted {

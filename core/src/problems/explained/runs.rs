@@ -305,6 +305,19 @@ pub(super) const KAFKA_STORAGE: Section = Section {
             help: "Remove them, or write `/`.",
         },
         Row {
+            codes: &[Code::UnknownKey, Code::RemovedKey],
+            meaning: "Kafka ignores the key. It is misspelt, or belongs to topics or to another \
+                      release.",
+            help: "Correct the key, or remove it. If a plugin reads it, no action is needed.",
+        },
+        Row {
+            codes: &[Code::ValueRefused],
+            meaning: "Kafka refuses a value that `format` does not need. Or some releases refuse \
+                      it, and the node's Kafka is not known, or is a vendor's build.",
+            help: "Correct the value. `kafka-storage check --kafka-version` judges it for one \
+                   release.",
+        },
+        Row {
             codes: &[Code::ForeignKept],
             meaning: "The directory was formatted around other files.",
             help: "Check the path. `kafka-storage doctor` says whether the node starts.",

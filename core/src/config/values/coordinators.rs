@@ -1,0 +1,179 @@
+//! The rules between the keys of groups (`GroupCoordinatorConfig`, `ShareGroupConfig`,
+//! `ShareCoordinatorConfig`).
+
+use alloc::collections::BTreeSet;
+use alloc::format;
+
+use super::rules::Rules;
+use Order::{AtLeast, AtMost, Below};
+
+/// How a number has to compare with another. It is displayed in Kafka's words.
+#[derive(Debug, Clone, Copy, derive_more::Display)]
+enum Order {
+    #[display("greater than or equal to")]
+    AtLeast,
+    #[display("less than or equal to")]
+    AtMost,
+    #[display("less than")]
+    Below,
+}
+
+/// A rule between two keys, whose names lack the prefix of their kind of group.
+struct Rule {
+    key: &'static str,
+    order: Order,
+    other: &'static str,
+}
+
+const fn rule(key: &'static str, order: Order, other: &'static str) -> Rule {
+    Rule { key, order, other }
+}
+
+const CONSUMER: &str = "group.consumer.";
+const SHARE: &str = "group.share.";
+const STREAMS: &str = "group.streams.";
+
+/// The rules in Kafka's order. Each holds for every kind of group that has both of its keys.
+#[rustfmt::skip]
+const RULES: [Rule; 19] = [
+    rule("max.heartbeat.interval.ms", AtLeast, "min.heartbeat.interval.ms"),
+    rule("heartbeat.interval.ms", AtLeast, "min.heartbeat.interval.ms"),
+    rule("heartbeat.interval.ms", AtMost, "max.heartbeat.interval.ms"),
+    rule("max.session.timeout.ms", AtLeast, "min.session.timeout.ms"),
+    rule("session.timeout.ms", AtLeast, "min.session.timeout.ms"),
+    rule("session.timeout.ms", AtMost, "max.session.timeout.ms"),
+    rule("max.assignment.interval.ms", AtLeast, "min.assignment.interval.ms"),
+    rule("assignment.interval.ms", AtLeast, "min.assignment.interval.ms"),
+    rule("assignment.interval.ms", AtMost, "max.assignment.interval.ms"),
+    rule("num.standby.replicas", AtMost, "max.standby.replicas"),
+    rule("task.offset.interval.ms", AtLeast, "min.task.offset.interval.ms"),
+    rule("num.warmup.replicas", AtMost, "max.warmup.replicas"),
+    rule("max.delivery.count.limit", AtLeast, "delivery.count.limit"),
+    rule("delivery.count.limit", AtLeast, "min.delivery.count.limit"),
+    rule("max.partition.max.record.locks", AtLeast, "partition.max.record.locks"),
+    rule("partition.max.record.locks", AtLeast, "min.partition.max.record.locks"),
+    rule("record.lock.duration.ms", AtLeast, "min.record.lock.duration.ms"),
+    rule("max.record.lock.duration.ms", AtLeast, "record.lock.duration.ms"),
+    rule("max.share.sessions", AtLeast, "max.size"),
+];
+
+const HEARTBEAT_WITHIN_SESSION: Rule = rule("heartbeat.interval.ms", Below, "session.timeout.ms");
+
+pub(super) fn check(rules: &mut Rules<'_>) {
+    for prefix in [CONSUMER, SHARE, STREAMS] {
+        if !rules.has_any(prefix) {
+            continue;
+        }
+        for rule in &RULES {
+            rule.apply(prefix, rules);
+        }
+        if rules.is_since("4.0") {
+            HEARTBEAT_WITHIN_SESSION.apply(prefix, rules);
+        }
+    }
+    check_codecs(rules);
+    check_commit_acks(rules);
+    check_protocols(rules);
+    check_share_groups(rules);
+    check_rack_tags(rules);
+}
+
+impl Rule {
+    fn apply(&self, prefix: &str, rules: &mut Rules<'_>) {
+        let [key, other] = [self.key, self.other].map(|name| [prefix, name].concat());
+        let Some([first, second]) = rules.numbers([&key, &other]) else {
+            return;
+        };
+        let holds = match self.order {
+            AtLeast => first.value >= second.value,
+            AtMost => first.value <= second.value,
+            Below => first.value < second.value,
+        };
+        if !holds {
+            rules.refuse_pair(
+                [first, second],
+                &format!("{key} must be {} {other}", self.order),
+            );
+        }
+    }
+}
+
+/// A codec is given by its number (`CompressionType.forId`).
+fn check_codecs(rules: &mut Rules<'_>) {
+    for key in [
+        "offsets.topic.compression.codec",
+        "share.coordinator.state.topic.compression.codec",
+    ] {
+        if rules.has(key)
+            && let Some(codec) = rules.number(key)
+            && !(0..=4).contains(&codec.value)
+        {
+            let text = format!(
+                "Unknown compression type id: {}. {key} must be from 0 to 4.",
+                codec.value
+            );
+            rules.refuse(key, text);
+        }
+    }
+}
+
+/// Only Kafka 3.9 has this key.
+fn check_commit_acks(rules: &mut Rules<'_>) {
+    let keys = [
+        "offsets.commit.required.acks",
+        "offsets.topic.replication.factor",
+    ];
+    if let Some([acks, replicas]) = rules.numbers(keys)
+        && !(-1..=replicas.value).contains(&acks.value)
+    {
+        let text = format!(
+            "{} must be greater or equal to -1 and less or equal to {}",
+            acks.key, replicas.key
+        );
+        rules.refuse_pair([acks, replicas], &text);
+    }
+}
+
+/// `KafkaConfig.groupCoordinatorRebalanceProtocols`.
+fn check_protocols(rules: &mut Rules<'_>) {
+    let key = "group.coordinator.rebalance.protocols";
+    if rules
+        .items(key)
+        .is_some_and(|items| !items.contains(&"classic"))
+    {
+        let text = format!("Disabling the 'classic' protocol is not supported. Add it to {key}.");
+        rules.refuse(key, text);
+    }
+}
+
+fn check_share_groups(rules: &mut Rules<'_>) {
+    let key = "group.share.assignors";
+    if let Some(mut assignors) = rules.items(key) {
+        // From Kafka 4.2 on, `ConfigDef` drops repeated items.
+        if rules.is_since("4.2") {
+            assignors.sort_unstable();
+            assignors.dedup();
+        }
+        let count = assignors.len();
+        if count != 1 {
+            rules.refuse(
+                key,
+                format!("{key} must contain exactly one assignor, but found {count}"),
+            );
+        }
+    }
+    // From Kafka 4.3 on, the key's definition has this range.
+    let key = "share.coordinator.snapshot.update.records.per.snapshot";
+    if rules.has(key) && rules.number(key).is_some_and(|records| records.value > 500) {
+        rules.refuse(key, format!("{key} must be between [0, 500]"));
+    }
+}
+
+fn check_rack_tags(rules: &mut Rules<'_>) {
+    let key = "group.streams.rack.aware.assignment.tags";
+    if let Some(tags) = rules.items(key)
+        && tags.iter().collect::<BTreeSet<_>>().len() < tags.len()
+    {
+        rules.refuse(key, format!("{key} must not contain duplicate tag keys."));
+    }
+}

@@ -1,0 +1,89 @@
+//! The values of the keys that some release of Kafka defines.
+
+use alloc::collections::BTreeMap;
+use alloc::string::String;
+
+use crate::config::findings::Findings;
+use crate::config::node::NodeConfig;
+use crate::config::properties::ServerProperties;
+use crate::config::surroundings::Surroundings;
+use crate::definitions::{Key, Scope};
+
+/// The beginning of a key that holds for one listener.
+pub(super) const LISTENER_PREFIX: &str = "listener.name.";
+
+/// A key of the file.
+#[derive(Debug)]
+pub(super) struct Setting {
+    pub(super) key: Key,
+    /// The value, if it is known before the node runs.
+    pub(super) value: Option<String>,
+}
+
+/// The settings of a node. Secrets are not among them, so that no message can show one.
+#[derive(Debug)]
+pub(super) struct Given<'a> {
+    pub(super) file: &'a ServerProperties<'a>,
+    /// The settings by their names in the file.
+    pub(super) settings: BTreeMap<&'a str, Setting>,
+    /// True if a key that the file lacks has its default.
+    pub(super) is_complete: bool,
+}
+
+impl<'a> Given<'a> {
+    /// Reads the values. Those that cannot be resolved are added to `into`, if a rule needs them.
+    pub(super) fn read(
+        file: &'a ServerProperties<'a>,
+        config: Option<&NodeConfig>,
+        surroundings: &Surroundings,
+        into: &mut Findings,
+    ) -> Self {
+        let mut settings = BTreeMap::new();
+        for name in file.keys() {
+            let key = Key::find(Scope::Broker, name).or_else(|| of_listener(name, config?));
+            let Some(key) = key.filter(|key| !key.is_secret()) else {
+                continue;
+            };
+            let value = match file.literal(name) {
+                Some(value) if !may_be_provided(value, file, surroundings) => Some(value.into()),
+                _ if key.accepts_any_text() => None,
+                Some(_) => provided(name, file, surroundings, into),
+                None => into.keep(file.text(name)).flatten(),
+            };
+            settings.insert(name, Setting { key, value });
+        }
+        Self {
+            file,
+            settings,
+            is_complete: surroundings.is_complete,
+        }
+    }
+}
+
+/// Returns the key in `listener.name.LISTENER.[MECHANISM.]KEY`. Kafka parses it when it opens that
+/// listener, and ignores it otherwise (`AbstractConfig.valuesWithPrefixOverride`).
+fn of_listener(name: &str, config: &NodeConfig) -> Option<Key> {
+    let (listener, rest) = name.strip_prefix(LISTENER_PREFIX)?.split_once('.')?;
+    let mut bound = config.listeners.bound.iter();
+    bound.find(|bound| bound.name.to_lowercase() == listener)?;
+    Key::find(Scope::Broker, rest).or_else(|| Key::find(Scope::Broker, rest.split_once('.')?.1))
+}
+
+fn may_be_provided(value: &str, file: &ServerProperties<'_>, surroundings: &Surroundings) -> bool {
+    value.contains("${") && (file.has("config.providers") || !surroundings.is_complete)
+}
+
+/// Returns the value from a config provider. Only the node has its files and variables.
+fn provided(
+    name: &str,
+    file: &ServerProperties<'_>,
+    surroundings: &Surroundings,
+    into: &mut Findings,
+) -> Option<String> {
+    let resolved = surroundings.reads_files.then(|| file.text(name).ok()?);
+    let value = resolved.flatten().filter(|value| !value.contains("${"));
+    if value.is_none() {
+        into.leave_out("values from config providers");
+    }
+    value
+}

@@ -1,0 +1,91 @@
+//! Notes on keys that Kafka ignores without a word. Plugins, vendors and the images of containers
+//! have keys of their own, so an unknown key gets a note only if a known one was probably meant.
+
+use alloc::format;
+use alloc::string::String;
+
+use super::given::LISTENER_PREFIX;
+use crate::Code;
+use crate::config::dialect::Dialect;
+use crate::config::findings::Findings;
+use crate::config::properties::ServerProperties;
+use crate::config::refusal::Refusal;
+use crate::definitions::{Definitions, Key, Scope};
+use crate::shown::Shown;
+
+/// The beginnings of keys that others than `KafkaConfig` define.
+const OTHERS: [&str; 5] = [
+    "confluent.",
+    LISTENER_PREFIX,
+    "config.providers",
+    "rsm.config.",
+    "rlmm.config.",
+];
+
+/// Keys that Kafka 3.0 removed, so that the table lacks them, but that old examples still have.
+const BEFORE_ADVERTISED_LISTENERS: [&str; 2] = ["advertised.host.name", "advertised.port"];
+
+pub(super) fn review(file: &ServerProperties<'_>, definitions: Definitions, into: &mut Findings) {
+    for name in file.keys() {
+        if OTHERS.iter().any(|prefix| name.starts_with(prefix)) {
+            continue;
+        }
+        let note = match Key::find(Scope::Broker, name) {
+            Some(key) => of_other_release(name, &key, definitions, file.dialect),
+            None => of_no_release(name, definitions),
+        };
+        if let Some(note) = note {
+            into.add(note.in_line(file.lines.of(name)));
+        }
+    }
+}
+
+fn of_other_release(name: &str, key: &Key, own: Definitions, dialect: Dialect) -> Option<Refusal> {
+    if !dialect.is_known || key.definition(own).is_some() {
+        return None;
+    }
+    let release = own.release().name();
+    let is_defined = |definitions: &Definitions| key.definition(*definitions).is_some();
+    let mut from_first = Definitions::of_all_releases().skip_while(|it| !is_defined(it));
+    let first = from_first.next()?.release().name();
+    if own.release().is_since(first) {
+        let removal = from_first.find(|it| !is_defined(it))?.release().name();
+        let text = format!("{name} was removed in Kafka {removal}, and has no effect.");
+        return Some(Refusal::new(Code::RemovedKey, text));
+    }
+    // A vendor may have the key earlier.
+    let text = format!("Kafka {release} ignores {name}, which comes with Kafka {first}.");
+    (!dialect.is_of_vendor).then(|| Refusal::new(Code::UnknownKey, text))
+}
+
+fn of_no_release(name: &str, definitions: Definitions) -> Option<Refusal> {
+    if BEFORE_ADVERTISED_LISTENERS.contains(&name) {
+        let text = format!(
+            "{name} was removed in Kafka 3.0, and has no effect. Use advertised.listeners."
+        );
+        return Some(Refusal::new(Code::RemovedKey, text));
+    }
+    let text = if Key::find(Scope::Topic, name).is_some() {
+        let advice =
+            default_of_topics(name, definitions).map(|key| format!(" Did you mean {key}?"));
+        format!(
+            "{name} is a key of topics, which a node ignores.{}",
+            advice.unwrap_or_default()
+        )
+    } else {
+        let meant = definitions.nearest(Scope::Broker, name)?;
+        format!(
+            "Kafka ignores the unknown key {}. Did you mean {meant}?",
+            Shown(name)
+        )
+    };
+    Some(Refusal::new(Code::UnknownKey, text))
+}
+
+/// Returns the key of a node that has the words of a topic's key, such as `log.retention.ms`.
+fn default_of_topics(name: &str, definitions: Definitions) -> Option<String> {
+    let names = ["log.", "log.cleaner."].map(|prefix| [prefix, name].concat());
+    let mut names = names.into_iter();
+    let prefixed = names.find(|name| definitions.get(Scope::Broker, name).is_some());
+    prefixed.or_else(|| definitions.nearest(Scope::Broker, name).map(Into::into))
+}

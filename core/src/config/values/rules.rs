@@ -1,0 +1,164 @@
+//! What the rules of one release read and find. A rule is left out if a value that it needs is
+//! not known, is refused by itself, or belongs to a key that the release lacks.
+
+use alloc::collections::BTreeMap;
+use alloc::format;
+use alloc::string::{String, ToString as _};
+use alloc::vec::Vec;
+use core::fmt;
+
+use super::given::Given;
+use crate::definitions::{Definitions, Scope};
+use crate::java::text::trim;
+
+/// A refusal, and the key of the file that it is about.
+#[derive(Debug)]
+pub(super) struct Fault {
+    pub(super) key: String,
+    pub(super) text: String,
+}
+
+/// The number that a key has. It is displayed as a clause, such as `a.b is 5 by default`.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct Number<'k> {
+    pub(super) key: &'k str,
+    pub(super) value: i64,
+    is_given: bool,
+}
+
+impl fmt::Display for Number<'_> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let source = if self.is_given { "" } else { " by default" };
+        write!(f, "{} is {}{source}", self.key, self.value)
+    }
+}
+
+/// The settings of a node as one release reads them, and the faults so far.
+#[derive(Debug)]
+pub(super) struct Rules<'a> {
+    given: &'a Given<'a>,
+    pub(super) definitions: Definitions,
+    /// The values that the release accepts by themselves.
+    accepted: BTreeMap<&'a str, &'a str>,
+    faults: BTreeMap<String, String>,
+}
+
+impl<'a> Rules<'a> {
+    pub(super) const fn new(given: &'a Given<'a>, definitions: Definitions) -> Self {
+        Self {
+            given,
+            definitions,
+            accepted: BTreeMap::new(),
+            faults: BTreeMap::new(),
+        }
+    }
+
+    /// Checks each value by itself (`ConfigDef.parse`).
+    pub(super) fn check_each_value(&mut self) {
+        for (name, setting) in &self.given.settings {
+            let definition = setting.key.definition(self.definitions);
+            let Some((definition, value)) = definition.zip(setting.value.as_deref()) else {
+                continue;
+            };
+            match definition.check(value) {
+                Ok(()) => {
+                    self.accepted.insert(name, value);
+                }
+                Err(invalid) => self.refuse(name, invalid.to_string()),
+            }
+        }
+    }
+
+    pub(super) fn into_faults(self) -> Vec<Fault> {
+        let faults = self.faults.into_iter();
+        faults.map(|(key, text)| Fault { key, text }).collect()
+    }
+
+    pub(super) fn is_since(&self, first: &str) -> bool {
+        self.definitions.release().is_since(first)
+    }
+
+    pub(super) fn has(&self, key: &str) -> bool {
+        self.given.settings.contains_key(key)
+    }
+
+    /// Returns whether the file has a key with this beginning.
+    pub(super) fn has_any(&self, prefix: &str) -> bool {
+        let mut from_prefix = self.given.settings.range(prefix..);
+        from_prefix
+            .next()
+            .is_some_and(|(key, _)| key.starts_with(prefix))
+    }
+
+    /// Returns whether the node certainly has no such key.
+    pub(super) fn lacks(&self, key: &str) -> bool {
+        self.given.is_complete && !self.has(key)
+    }
+
+    /// Returns the value that the file gives a key.
+    pub(super) fn given(&self, key: &str) -> Option<&'a str> {
+        self.accepted.get(key).copied()
+    }
+
+    /// Returns the value of a key, or else its default.
+    pub(super) fn text(&self, key: &str) -> Option<&'a str> {
+        if self.lacks(key) {
+            return self.definitions.get(Scope::Broker, key)?.default();
+        }
+        self.given(key)
+    }
+
+    /// Returns the items that the file gives a key.
+    pub(super) fn items(&self, key: &str) -> Option<Vec<&'a str>> {
+        Some(match self.given(key)? {
+            "" => Vec::new(),
+            text => text.split(',').map(trim).collect(),
+        })
+    }
+
+    /// Returns whether the file sets a key to `true`.
+    pub(super) fn is_on(&self, key: &str) -> bool {
+        self.given(key)
+            .is_some_and(|value| value.eq_ignore_ascii_case("true"))
+    }
+
+    pub(super) fn number<'k>(&self, key: &'k str) -> Option<Number<'k>> {
+        let value = self.text(key)?.parse().ok()?;
+        Some(Number {
+            key,
+            value,
+            is_given: self.has(key),
+        })
+    }
+
+    /// Returns the number of the first key that the file has, or else the default of the last key.
+    pub(super) fn first_number<'k>(&self, keys: &[&'k str]) -> Option<Number<'k>> {
+        let first = keys.iter().find(|key| !self.lacks(key));
+        self.number(first.or(keys.last())?)
+    }
+
+    /// Returns the numbers of two keys, unless both are defaults, which fit each other.
+    pub(super) fn numbers<'k>(&self, keys: [&'k str; 2]) -> Option<[Number<'k>; 2]> {
+        let [first, second] = keys;
+        if !self.has(first) && !self.has(second) {
+            return None;
+        }
+        Some([self.number(first)?, self.number(second)?])
+    }
+
+    /// Refuses a key, unless it has a fault already.
+    pub(super) fn refuse(&mut self, key: &str, text: String) {
+        self.faults.entry(key.into()).or_insert(text);
+    }
+
+    /// Refuses the first of two keys that the file has. Kafka's message lacks their numbers.
+    pub(super) fn refuse_pair(&mut self, [first, second]: [Number<'_>; 2], text: &str) {
+        let key = if first.is_given {
+            first.key
+        } else {
+            second.key
+        };
+        let text = text.trim_end_matches('.');
+        self.refuse(key, format!("{text}. Here, {first}, and {second}."));
+    }
+}

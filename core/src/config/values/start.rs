@@ -1,0 +1,142 @@
+//! The values that `KafkaConfig` accepts, but with which a node does not start.
+
+use alloc::format;
+use alloc::string::ToString as _;
+
+use super::broker::RETENTION_TIMES;
+use super::rules::{Number, Rules};
+use crate::config::identity::BROKER;
+use crate::config::keys::ROLES;
+use crate::definitions::Scope;
+
+const REMOTE_STORAGE: &str = "remote.log.storage.system.enable";
+
+pub(super) fn check(rules: &mut Rules<'_>) {
+    check_recording_level(rules);
+    check_metadata_segments(rules);
+    // Only a broker has the logs of topics (`LogManager.apply`).
+    if rules
+        .items(ROLES)
+        .is_some_and(|roles| roles.contains(&BROKER))
+    {
+        check_topic_defaults(rules);
+        if rules.is_on(REMOTE_STORAGE) {
+            check_remote_storage(rules);
+        }
+    }
+}
+
+/// `Sensor.RecordingLevel.forName`.
+fn check_recording_level(rules: &mut Rules<'_>) {
+    let key = "metrics.recording.level";
+    if let Some(level) = rules.given(key).map(str::to_uppercase)
+        && !["INFO", "DEBUG", "TRACE"].contains(&&*level)
+    {
+        let text = format!(
+            "No enum constant org.apache.kafka.common.metrics.Sensor.RecordingLevel.{level}. {key} \
+             must be INFO, DEBUG or TRACE."
+        );
+        rules.refuse(key, text);
+    }
+}
+
+/// `KafkaMetadataLog.apply`. From Kafka 4.1 on, the key's definition has this range.
+fn check_metadata_segments(rules: &mut Rules<'_>) {
+    let keys = [
+        "metadata.log.segment.bytes",
+        "metadata.log.segment.min.bytes",
+    ];
+    if let Some([size, least]) = rules.numbers(keys)
+        && size.value < least.value
+    {
+        let text = format!(
+            "Cannot set {} below {}: {}",
+            size.key, least.value, size.value
+        );
+        rules.refuse_pair([size, least], &text);
+    }
+}
+
+/// The defaults of topics have to be valid for a topic (`LogConfig.validateBrokerLogConfigValues`).
+fn check_topic_defaults(rules: &mut Rules<'_>) {
+    let keys = [
+        "log.cleaner.min.compaction.lag.ms",
+        "log.cleaner.max.compaction.lag.ms",
+    ];
+    if let Some([least, most]) = rules.numbers(keys)
+        && least.value > most.value
+    {
+        let text = format!(
+            "conflict topic config setting min.compaction.lag.ms ({}) > max.compaction.lag.ms ({})",
+            least.value, most.value
+        );
+        rules.refuse_pair([least, most], &text);
+    }
+    // Of all these defaults, only this one has a wider range than the topic's key.
+    let keys = ["log.flush.interval.ms", "log.flush.scheduler.interval.ms"];
+    if let Some(time) = rules.first_number(&keys)
+        && let Err(invalid) =
+            rules
+                .definitions
+                .check(Scope::Topic, "flush.ms", &time.value.to_string())
+    {
+        rules.refuse(
+            time.key,
+            format!("{invalid}. It is the value of {}.", time.key),
+        );
+    }
+}
+
+fn check_remote_storage(rules: &mut Rules<'_>) {
+    if let Some([local, whole]) =
+        rules.numbers(["log.local.retention.bytes", "log.retention.bytes"])
+    {
+        check_local_retention(rules, [local, whole], "bytes", whole.value);
+    }
+    if let Some(local) = rules.number("log.local.retention.ms")
+        && let Some(whole) = rules.first_number(&RETENTION_TIMES)
+    {
+        let unit_ms = match whole.key {
+            "log.retention.hours" => 3_600_000,
+            "log.retention.minutes" => 60_000,
+            _ => 1,
+        };
+        check_local_retention(
+            rules,
+            [local, whole],
+            "ms",
+            whole.value.saturating_mul(unit_ms),
+        );
+    }
+    // `RemoteLogManager` loads the class without a check.
+    let class = "remote.log.storage.manager.class.name";
+    if rules.lacks(class) {
+        rules.refuse(
+            REMOTE_STORAGE,
+            format!("{REMOTE_STORAGE} is true, so {class} must be set."),
+        );
+    }
+}
+
+/// A broker keeps no more on its disks than it keeps at all. `limit` is the whole retention in the
+/// unit of the local one (`LogConfig.validateRemoteStorageRetentionSize` and `…Time`).
+fn check_local_retention(
+    rules: &mut Rules<'_>,
+    [local, whole]: [Number<'_>; 2],
+    unit: &str,
+    limit: i64,
+) {
+    let why = match local.value {
+        _ if limit < 0 => return,
+        -1 => format!("Value must not be -1 as retention.{unit} value is set as {limit}"),
+        value if value > limit => {
+            format!("Value must not be more than retention.{unit} property value: {limit}")
+        }
+        _ => return,
+    };
+    let text = format!(
+        "Invalid value {} for configuration local.retention.{unit}: {why}",
+        local.value
+    );
+    rules.refuse_pair([local, whole], &text);
+}

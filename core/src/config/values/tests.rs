@@ -1,0 +1,209 @@
+//! The messages of faults are Kafka's. `tests/kafka/tests/keys` compares every key with Kafka.
+
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use crate::config::dialect::Dialect;
+use crate::config::findings::Findings;
+use crate::config::node::NodeConfig;
+use crate::config::properties::ServerProperties;
+use crate::config::surroundings::Surroundings;
+use crate::config::testing::file;
+
+const PROVIDER: [&str; 2] = [
+    "config.providers=e",
+    "config.providers.e.class=org.apache.kafka.common.config.provider.EnvVarConfigProvider",
+];
+
+fn reviewed(file: &ServerProperties<'_>, surroundings: &Surroundings) -> Findings {
+    let mut findings = Findings::default();
+    let config = findings.keep(NodeConfig::read(file));
+    super::review(file, config.as_ref(), surroundings, &mut findings);
+    findings
+}
+
+fn lines(findings: &Findings) -> Vec<String> {
+    let found = findings.found.iter();
+    found
+        .map(|found| {
+            format!(
+                "{} {}: {}",
+                found.line,
+                found.refusal.code.name(),
+                found.refusal.text
+            )
+        })
+        .collect()
+}
+
+fn found(version: &str, changes: &[&str]) -> Vec<String> {
+    lines(&reviewed(&file(version, changes), &Surroundings::default()))
+}
+
+#[track_caller]
+fn assert_silent(version: &str, changes: &[&str]) {
+    assert_eq!(found(version, changes), [""; 0]);
+}
+
+#[test]
+fn reports_each_fault_once_in_its_line() {
+    let changes = [
+        "node.id=one",
+        "log.retention.bytes=10GB",
+        "replica.socket.timeout.ms=100",
+    ];
+    let found = found("4.3.1", &changes);
+    assert!(found[0].starts_with("2 server-properties: Invalid value one"));
+    assert_eq!(
+        found[1..],
+        [
+            "10 server-properties: Invalid value 10GB for configuration log.retention.bytes: Not a \
+             number of type LONG",
+            "11 server-properties: requirement failed: replica.socket.timeout.ms should always be \
+             at least replica.fetch.wait.max.ms to prevent unnecessary socket timeouts. Here, \
+             replica.fetch.wait.max.ms is 500 by default, and replica.socket.timeout.ms is 100."
+        ]
+    );
+}
+
+#[test]
+fn without_a_release_only_what_every_release_refuses_is_a_fault() {
+    let mut file = file("4.4.0", &["log.segment.bytes=4000", "num.partitions=0"]);
+    file.dialect = Dialect::NOT_KNOWN;
+    let found = lines(&reviewed(&file, &Surroundings::default()));
+    assert_eq!(found.len(), 2);
+    assert!(found[0].starts_with("10 value-refused: Apache Kafka 4.0, 4.1, 4.2, 4.3, 4.4"));
+    assert!(found[1].starts_with("11 server-properties: Invalid value 0"));
+}
+
+#[test]
+fn a_vendors_build_may_accept_what_another_release_does() {
+    let change = ["group.coordinator.rebalance.protocols=classic,streams"];
+    assert!(found("4.0.0", &change)[0].starts_with("10 server-properties"));
+    assert!(found("8.0.0", &change)[0].starts_with("10 value-refused"));
+    assert_silent("8.1.0", &change);
+}
+
+#[test]
+fn says_that_it_lacks_the_keys_of_an_earlier_release() {
+    let findings = reviewed(
+        &file("3.7.2", &["num.partitions=0"]),
+        &Surroundings::default(),
+    );
+    assert!(findings.found.is_empty());
+    assert_eq!(findings.not_checked.len(), 1);
+}
+
+#[test]
+fn no_rule_rests_on_a_default_if_keys_may_be_missing() {
+    let surroundings = Surroundings {
+        is_complete: false,
+        ..Surroundings::default()
+    };
+    let found = |changes| lines(&reviewed(&file("4.3.1", changes), &surroundings)).len();
+    assert_eq!(
+        found(&["replica.fetch.wait.max.ms=40000", "log.retention.hours=0"]),
+        0
+    );
+    assert_eq!(
+        found(&["replica.fetch.wait.max.ms=2", "replica.lag.time.max.ms=1"]),
+        1
+    );
+}
+
+#[test]
+fn resolves_a_provider_only_on_the_node() {
+    let file = file(
+        "4.3.1",
+        &[PROVIDER[0], PROVIDER[1], "num.partitions=${e:DATA}"],
+    );
+    let elsewhere = reviewed(&file, &Surroundings::default());
+    assert!(elsewhere.found.is_empty());
+    assert!(
+        elsewhere
+            .not_checked
+            .contains("values from config providers")
+    );
+    let on_node = Surroundings {
+        reads_files: true,
+        ..Surroundings::default()
+    };
+    assert!(lines(&reviewed(&file, &on_node))[0].contains("Invalid value /from/variable"));
+}
+
+#[test]
+fn shows_no_secret() {
+    let changes = [
+        "ssl.key.password=hunter2",
+        "ssl.keystore.pasword=hunter2",
+        "password.encoder.secret=hunter2",
+        "num.partitions=3\\\nssl.truststore.password=hunter2",
+    ];
+    let found = found("4.3.1", &changes);
+    assert_eq!(found.len(), 3);
+    assert!(!found.concat().contains("hunter2"), "{found:?}");
+}
+
+#[test]
+fn notes_a_key_that_was_probably_meant_otherwise() {
+    for (line, end) in [
+        ("log.retention.hour=1", "Did you mean log.retention.hours?"),
+        ("num.partitoins=1", "Did you mean num.partitions?"),
+        (
+            "AUTO_CREATE_TOPICS_ENABLE=true",
+            "Did you mean auto.create.topics.enable?",
+        ),
+        (
+            "auto.create.topic.enabled=true",
+            "Did you mean auto.create.topics.enable?",
+        ),
+        ("max.message.bytes=1", "Did you mean message.max.bytes?"),
+        ("retention.ms=1", "Did you mean log.retention.ms?"),
+        ("log.remote.copy.lag.ms=1", "which comes with Kafka 4.4."),
+    ] {
+        let found = found("4.3.1", &[line]).concat();
+        assert!(
+            found.starts_with("10 unknown-key") && found.ends_with(end),
+            "{found}"
+        );
+    }
+}
+
+#[test]
+fn notes_a_key_that_the_release_has_removed() {
+    let change = ["zookeeper.connect=localhost:2181"];
+    assert_silent("3.9.1", &change);
+    assert_eq!(
+        found("4.3.1", &change),
+        ["10 removed-key: zookeeper.connect was removed in Kafka 4.0, and has no effect."]
+    );
+}
+
+#[test]
+fn is_silent_about_the_keys_of_vendors_plugins_and_images() {
+    let lines = [
+        "confluent.license.topic.replication.factor=1",
+        "confluent.metrics.reporter.bootstrap.servers=localhost:9092",
+        "listener.name.plaintext.plain.sasl.jaas.config=x",
+        "listener.name.other.ssl.client.auth=x",
+        "super.users=User:admin",
+        "allow.everyone.if.no.acl.found=true",
+        "remote.log.metadata.topic.replication.factor=1",
+        "rsm.config.chunk.size=1",
+        "cruise.control.metrics.topic=x",
+        "leader.replication.throttled.rate=1",
+        "cluster.id=x",
+        "heap.opts=-Xmx1G",
+        "jmx.port=9101",
+        "log4j.loggers=x",
+        "port=tcp://localhost:9092",
+        "ssl.keystore.filename=x",
+        "ssl.key.credentials=x",
+        "version=1",
+    ];
+    for version in ["3.9.1", "4.4.0", "7.9.0"] {
+        assert_silent(version, &lines);
+        assert_silent(version, &PROVIDER);
+    }
+}

@@ -1,0 +1,18 @@
+//! Compares the check of keys and values with Kafka's own classes, and with real starts.
+//! `make test-keys` also runs the ignored tests.
+#![allow(
+    clippy::disallowed_methods,
+    reason = "the tests look at the real file system, beside the program under test"
+)]
+
+mod starts;
+mod table;
+mod values;
+
+use krabka_format_kafka_tests::release::Release;
+
+/// The releases of the table that `make test-kafka` fetches.
+const USUAL: [Release; 3] = [Release::V3_9_1, Release::V4_3_1, Release::V4_4_0];
+
+/// The other releases of the table.
+const OTHERS: [Release; 3] = [Release::V4_0_0, Release::V4_1_1, Release::V4_2_0];

@@ -1,0 +1,32 @@
+//! The committed table of keys is what its script writes.
+
+use std::fs;
+use std::process::Command;
+
+use krabka_format_kafka_tests::release::{Release, repository};
+
+use super::{OTHERS, USUAL};
+
+fn assert_current(releases: [Release; 3]) {
+    let mut script = Command::new(repository().join("scripts/definitions"));
+    script.arg("--print").args(releases.map(Release::version));
+    let output = script.output().expect("Python starts");
+    assert!(
+        output.status.success(),
+        "{}",
+        String::from_utf8_lossy(&output.stderr)
+    );
+    let committed = fs::read(repository().join("core/src/definitions/table.tsv")).unwrap();
+    assert!(output.stdout == committed, "run scripts/definitions");
+}
+
+#[test]
+fn has_the_keys_of_the_usual_releases() {
+    assert_current(USUAL);
+}
+
+#[test]
+#[ignore = "needs the releases of make test-keys"]
+fn has_the_keys_of_the_other_releases() {
+    assert_current(OTHERS);
+}

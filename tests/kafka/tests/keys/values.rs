@@ -1,0 +1,200 @@
+//! Every key gets values of a wrong type, at and beyond its bounds, and valid ones.
+//! `java/Values.java` chooses them from Kafka's definitions, and has Kafka's classes judge them.
+
+use std::collections::BTreeSet;
+use std::fmt::Write as _;
+use std::io::Write as _;
+use std::process::Stdio;
+
+use krabka_format_core::Code;
+use krabka_format_core::config::{Review, ServerProperties, Sources, Surroundings, parse_version};
+use krabka_format_core::definitions::{Definitions, Scope};
+use krabka_format_core::filesystem::{ErrorKind, Fault, Operation};
+use krabka_format_kafka_tests::release::{Release, repository};
+
+use super::{OTHERS, USUAL};
+
+const BASE: [&str; 7] = [
+    "process.roles=broker,controller",
+    "node.id=1",
+    "controller.quorum.voters=1@localhost:9093",
+    "listeners=PLAINTEXT://localhost:9092,CONTROLLER://localhost:9093",
+    "controller.listener.names=CONTROLLER",
+    "listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT",
+    "log.dirs=data",
+];
+
+const TIERED: &str =
+    "remote.log.storage.system.enable=true remote.log.storage.manager.class.name=org.example.Tier";
+
+/// The keys about which the answers may differ.
+const DIFFERENT: [&str; 8] = [
+    // `KafkaConfig` loads these classes. A name that is not Kafka's may be that of a plugin.
+    "group.consumer.assignors",
+    "group.share.assignors",
+    "group.streams.assignors",
+    // Only a start fails, which `starts` shows.
+    "metadata.log.segment.bytes",
+    "metadata.log.segment.min.bytes",
+    "remote.log.storage.system.enable",
+    // These are refused on purpose if they are empty: see docs/DIVERGENCES.md.
+    "metadata.log.dir",
+    "process.roles",
+];
+
+/// Settings, and what Kafka says to them.
+struct Trial<'a> {
+    /// `broker` or `topic` for one key, and `between` for the rules between keys.
+    kind: &'a str,
+    refusal: Option<&'a str>,
+    settings: Vec<&'a str>,
+}
+
+impl<'a> Trial<'a> {
+    fn parse(line: &'a str) -> Self {
+        let mut columns = line.split('\t');
+        Self {
+            kind: columns.next().unwrap(),
+            refusal: columns.next().filter(|refusal| !refusal.is_empty()),
+            settings: columns.collect(),
+        }
+    }
+
+    fn first_setting(&self) -> (&'a str, &'a str) {
+        self.settings[0].split_once('=').unwrap()
+    }
+
+    /// Returns the messages of our faults.
+    fn our_faults(&self, release: Release) -> Vec<String> {
+        let dialect = parse_version(release.version(), "test").unwrap();
+        if self.kind == "topic" {
+            let (key, value) = self.first_setting();
+            let checked = Definitions::of(dialect.release)
+                .unwrap()
+                .check(Scope::Topic, key, value);
+            return checked.err().iter().map(ToString::to_string).collect();
+        }
+        let text = [&BASE[..], &self.settings].concat().join("\n");
+        let file = ServerProperties::parse("test", text.into(), dialect, &Nothing).unwrap();
+        let found = Review::of(file, &Surroundings::default()).found;
+        let refusals = found.into_iter().map(|found| found.refusal);
+        let faults = refusals.filter(|refusal| refusal.code == Code::ServerProperties);
+        faults.map(|refusal| refusal.text).collect()
+    }
+}
+
+/// A machine without variables and files.
+struct Nothing;
+
+impl Sources for Nothing {
+    fn variable(&self, _name: &str) -> Option<String> {
+        None
+    }
+
+    fn file(&self, _path: &str) -> Result<Vec<u8>, Fault> {
+        Err(Fault::new(Operation::Open, ErrorKind::NotFound))
+    }
+}
+
+fn kafkas_answers(release: Release) -> String {
+    let mut java = release.java();
+    java.args(["-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"])
+        .arg("-Dorg.slf4j.simpleLogger.defaultLogLevel=off")
+        .arg(repository().join("tests/kafka/java/Values.java"))
+        .args(BASE);
+    let mut java = java
+        .stdin(Stdio::piped())
+        .stdout(Stdio::piped())
+        .spawn()
+        .expect("java starts");
+    let mut input = java.stdin.take().unwrap();
+    for trial in include_str!("between.txt")
+        .lines()
+        .filter(|line| !line.starts_with('#'))
+    {
+        writeln!(
+            input,
+            "{}",
+            trial.replace("TIERED", TIERED).replace(' ', "\t")
+        )
+        .unwrap();
+    }
+    drop(input);
+    let output = java.wait_with_output().unwrap();
+    assert!(output.status.success());
+    String::from_utf8(output.stdout).unwrap()
+}
+
+/// Returns whether one of our messages has Kafka's. Kafka 3.9 has a slip of grammar.
+fn has_kafkas_words(faults: &[String], refusal: &str) -> bool {
+    let words = refusal.replace("or equals to", "or equal to");
+    faults
+        .iter()
+        .any(|fault| fault.contains(words.trim_end_matches('.')))
+}
+
+fn assert_each_key_is_tried(release: Release, trials: &[Trial<'_>]) {
+    let release = parse_version(release.version(), "test").unwrap().release;
+    let definitions = Definitions::of(release).unwrap();
+    for (scope, kind) in [(Scope::Broker, "broker"), (Scope::Topic, "topic")] {
+        let of_kind = trials.iter().filter(|trial| trial.kind == kind);
+        let tried: BTreeSet<&str> = of_kind.map(|trial| trial.first_setting().0).collect();
+        let is_class = |key: &&str| definitions.get(scope, key).unwrap().is_class();
+        assert_eq!(
+            tried,
+            definitions
+                .keys(scope)
+                .filter(|key| !is_class(key))
+                .collect()
+        );
+    }
+}
+
+fn assert_agrees(release: Release) {
+    let answers = kafkas_answers(release);
+    let trials: Vec<Trial<'_>> = answers.lines().map(Trial::parse).collect();
+    assert_each_key_is_tried(release, &trials);
+    let (mut agreed, mut refused, mut worded) = (0, 0, 0);
+    let (mut report, mut unexplained) = (String::new(), BTreeSet::new());
+    for trial in &trials {
+        let faults = trial.our_faults(release);
+        if trial.refusal.is_some() == faults.is_empty() {
+            writeln!(
+                report,
+                "{:?}: Kafka {:?}, ours {faults:?}",
+                trial.settings, trial.refusal
+            )
+            .unwrap();
+            unexplained.insert(trial.first_setting().0);
+            continue;
+        }
+        agreed += 1;
+        if let Some(refusal) = trial.refusal {
+            refused += 1;
+            worded += usize::from(has_kafkas_words(&faults, refusal));
+        }
+    }
+    let count = trials.len();
+    println!(
+        "{report}Kafka {release}: {agreed} of {count} trials agree. Both refuse {refused}, \
+         {worded} of them in the same words."
+    );
+    unexplained.retain(|key| !DIFFERENT.contains(key));
+    assert!(unexplained.is_empty(), "{unexplained:?}");
+    assert!(agreed * 100 >= count * 99 && worded * 100 >= refused * 95);
+}
+
+#[test]
+fn agrees_with_the_usual_releases() {
+    for release in USUAL {
+        assert_agrees(release);
+    }
+}
+
+#[test]
+#[ignore = "needs the releases of make test-keys"]
+fn agrees_with_the_other_releases() {
+    for release in OTHERS {
+        assert_agrees(release);
+    }
+}
