@@ -6,8 +6,8 @@ use krabka_format_core::ExitCode;
 
 fn main() -> std::process::ExitCode {
     guest::main(|inputs, form, console| {
-        let variables = |name: &str| std::env::var(name).ok();
-        let code = krabka_format_cli::kafka_storage::run(inputs, &variables, form, console);
+        let environment: Vec<_> = std::env::vars_os().collect();
+        let code = krabka_format_cli::kafka_storage::run_in(inputs, &environment, form, console);
         ExitCode::from_number(code).unwrap_or(ExitCode::Write)
     })
 }

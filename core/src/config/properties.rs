@@ -12,7 +12,7 @@ use super::dialect::Dialect;
 use super::providers::{Provider, Sources};
 use super::refusal::{Refusal, RefusedLine};
 use crate::Code;
-use crate::java::properties::load_with_lines;
+use crate::java::properties::{load_with_lines, store_ascii};
 use crate::java::text::trim;
 use crate::shown::Shown;
 
@@ -147,6 +147,25 @@ impl<'a> ServerProperties<'a> {
             lines,
             dialect,
         }
+    }
+
+    /// Sets a key, whatever value it has.
+    pub fn set(&mut self, Entry { line, key, value }: Entry) {
+        self.lines.0.insert(key.clone(), line);
+        self.values.insert(key, value);
+    }
+
+    /// Returns the first key whose value is not known.
+    pub fn unresolved(&self) -> Option<&str> {
+        let mut values = self.values.iter();
+        values.find_map(|(key, value)| value.is_none().then_some(key.as_str()))
+    }
+
+    /// Returns a file from which Java loads the known values. Providers are left to the node.
+    pub fn store(&self) -> Zeroizing<String> {
+        let values = self.values.iter();
+        let pairs = values.filter_map(|(key, value)| Some((&**key, value.as_deref()?.as_str())));
+        Zeroizing::new(store_ascii(pairs))
     }
 
     /// Returns the keys, in the order of their names.

@@ -15,8 +15,8 @@ fn main() -> std::process::ExitCode {
             ThisProcess::new(NativeFilesystem),
             ProcessStreams::default(),
         );
-        let variables = |name: &str| std::env::var(name).ok();
-        code = kafka_storage::run(&inputs, &variables, &mut form, &mut console);
+        let environment: Vec<_> = std::env::vars_os().collect();
+        code = kafka_storage::run_in(&inputs, &environment, &mut form, &mut console);
         ExitCode::Success
     });
     code.into()

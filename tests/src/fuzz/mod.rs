@@ -14,6 +14,7 @@ mod compose;
 mod compression;
 mod directories;
 mod dump;
+mod environment;
 mod messages;
 mod nodes;
 mod properties;
@@ -37,7 +38,7 @@ pub struct Target {
 }
 
 /// Every target.
-pub const TARGETS: [Target; 20] = [
+pub const TARGETS: [Target; 21] = [
     Target::new("at_once", at_once::check),
     Target::new("boots", boot::check),
     Target::new("command_line", command_line::check),
@@ -45,6 +46,7 @@ pub const TARGETS: [Target; 20] = [
     Target::new("compression", compression::check),
     Target::new("directories", directories::check),
     Target::new("dump", dump::check),
+    Target::new("environment", environment::check),
     Target::new("features", values::features),
     Target::new("ids", values::ids),
     Target::new("krabka_records", records::krabka),

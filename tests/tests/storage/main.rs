@@ -8,6 +8,7 @@ mod callers;
 mod check;
 mod compose;
 mod directories;
+mod environment;
 mod golden;
 mod habits;
 mod keys;

@@ -21,6 +21,7 @@ pub(super) enum Command {
     RandomUuid,
     Doctor,
     Check,
+    Properties,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -38,6 +39,10 @@ pub(super) enum Flag {
     // Kafka lacks the flags from here on.
     AddScramFile,
     FoundUntil,
+    FromEnvironment,
+    Image,
+    Override,
+    Output,
     DryRun,
     Json,
     Deep,
@@ -47,7 +52,7 @@ pub(super) enum Flag {
 }
 
 impl Command {
-    pub(super) const ALL: [Self; 7] = [
+    pub(super) const ALL: [Self; 8] = [
         Self::Info,
         Self::Format,
         Self::VersionMapping,
@@ -55,6 +60,7 @@ impl Command {
         Self::RandomUuid,
         Self::Doctor,
         Self::Check,
+        Self::Properties,
     ];
 
     pub(super) const fn name(self) -> &'static str {
@@ -66,19 +72,25 @@ impl Command {
             Self::RandomUuid => "random-uuid",
             Self::Doctor => "doctor",
             Self::Check => "check",
+            Self::Properties => "properties",
         }
     }
 
     pub(super) const fn is_kafkas(self) -> bool {
-        !matches!(self, Self::Doctor | Self::Check)
+        !matches!(self, Self::Doctor | Self::Check | Self::Properties)
     }
 
     /// Returns the flags that a command requires, and its other flags.
     pub(super) const fn flags(command: Option<Self>) -> (&'static [Flag], &'static [Flag]) {
-        use Flag::{Config, Feature, Help, Json, KafkaVersion, Release};
+        use Flag::{
+            Config, Feature, FromEnvironment, Help, Image, Json, KafkaVersion, Override, Release,
+        };
         match command {
             None => (&[], &[Help, Flag::Version, KafkaVersion]),
-            Some(Self::Info) => (&[Config], &[Help, Json, KafkaVersion]),
+            Some(Self::Info) => (
+                &[Config],
+                &[Help, FromEnvironment, Image, Override, Json, KafkaVersion],
+            ),
             Some(Self::Format) => (
                 &[Config, Flag::ClusterId],
                 &[
@@ -90,6 +102,9 @@ impl Command {
                     Flag::Standalone,
                     Flag::NoInitialControllers,
                     Flag::InitialControllers,
+                    FromEnvironment,
+                    Image,
+                    Override,
                     Flag::AddScramFile,
                     Flag::FoundUntil,
                     Flag::DryRun,
@@ -105,9 +120,23 @@ impl Command {
                 &[
                     Help,
                     Flag::ClusterId,
+                    FromEnvironment,
+                    Image,
+                    Override,
                     Flag::Deep,
                     Flag::Ignore,
                     Json,
+                    KafkaVersion,
+                ],
+            ),
+            Some(Self::Properties) => (
+                &[Config],
+                &[
+                    Help,
+                    FromEnvironment,
+                    Image,
+                    Override,
+                    Flag::Output,
                     KafkaVersion,
                 ],
             ),
@@ -132,6 +161,10 @@ impl Flag {
             Self::InitialControllers => ("--initial-controllers", "-I", "INITIAL_CONTROLLERS"),
             Self::AddScramFile => ("--add-scram-file", "", "FILE"),
             Self::FoundUntil => ("--found-until", "", "TIME"),
+            Self::FromEnvironment => ("--from-environment", "", ""),
+            Self::Image => ("--image", "", "NAME"),
+            Self::Override => ("--override", "", "KEY=VALUE"),
+            Self::Output => ("--output", "", "FILE"),
             Self::DryRun => ("--dry-run", "", ""),
             Self::Json => ("--json", "", ""),
             Self::Deep => ("--deep", "", ""),
@@ -238,17 +271,30 @@ impl Parser<'_> {
                 }
             }
         }
-        let (required, _) = Command::flags(self.command);
-        let is_missing = |flag: &&Flag| self.given.iter().all(|(given, _)| given != *flag);
-        if let Some(flag) = required.iter().find(is_missing) {
-            return Err(format!("{} is required", flag.shown()));
-        }
+        self.check_required()?;
         let is_whole = |command: &Command| *command != Command::Check || !self.named.is_empty();
         Ok(Parsed::Command(Arguments {
             command: self.command.filter(is_whole).ok_or("too few arguments")?,
             given: std::mem::take(&mut self.given),
             files: std::mem::take(&mut self.named),
         }))
+    }
+
+    /// Checks that the flags that the command needs are there. The variables stand in for them.
+    fn check_required(&self) -> Result<(), String> {
+        let has = |flag: Flag| self.given.iter().any(|(given, _)| *given == flag);
+        let environment = Flag::FromEnvironment.shown();
+        let (required, _) = Command::flags(self.command);
+        match required.iter().find(|flag| !has(**flag)) {
+            _ if has(Flag::FromEnvironment) && has(Flag::Config) => Err(format!(
+                "{environment}: not allowed with {}",
+                Flag::Config.shown()
+            )),
+            _ if has(Flag::FromEnvironment) => Ok(()),
+            _ if has(Flag::Image) => Err(format!("{}: needs {environment}", Flag::Image.shown())),
+            Some(flag) => Err(format!("{} is required", flag.shown())),
+            None => Ok(()),
+        }
     }
 
     /// Returns the next word. `@FILE` stands for the lines of the file.

@@ -1,15 +1,20 @@
-//! Reads a `server.properties`, and the files and environment variables that it names.
+//! Reads the keys of a node, and the files and environment variables that they name.
 
+use krabka_format_core::Code;
 use krabka_format_core::config::{
-    Dialect, Reading, Refusal, RefusedLine, ServerProperties, Sources, ValueNote,
+    Dialect, Entry, Reading, Refusal, RefusedLine, ServerProperties, Sources, ValueNote,
 };
 use krabka_format_core::filesystem::{ErrorKind, Fault};
 use krabka_format_core::shown::Shown;
+use zeroize::Zeroizing;
 
-use super::Call;
 use super::arguments::Flag;
+use super::{Call, environment};
 use crate::process::MOST_INPUT_BYTES;
-use crate::render;
+use crate::render::{self, Line};
+
+/// The line of the keys of `--override`. No file and no environment has so many lines.
+const OVERRIDES: usize = usize::MAX;
 
 impl Sources for Call<'_> {
     fn variable(&self, name: &str) -> Option<String> {
@@ -41,24 +46,81 @@ pub(super) fn unreadable(path: &str, fault: Fault) -> RefusedLine {
     Refusal::new(code, text).in_line(1)
 }
 
-/// Reads the file of `--config`, and prints the notes on it.
-pub(super) fn config(call: &mut Call<'_>, dialect: Dialect) -> Result<Reading, Refusal> {
-    let path = call.arguments.get(Flag::Config).unwrap_or_default();
-    let file = properties(call, path, dialect)?;
-    let reading = Reading::of(&file);
-    let notes = file.into_notes();
-    for note in notes {
-        let line = render::located(path, note.line, ValueNote::CODE, &note.text);
-        call.console.print(&line);
+/// The keys of the one node that a command is about.
+pub(super) struct Given<'a> {
+    pub(super) file: ServerProperties<'a>,
+    /// The notes on the variables.
+    notes: Vec<RefusedLine>,
+}
+
+impl Given<'_> {
+    /// Returns the lines of the notes on the variables, and on the values that have been read.
+    pub(super) fn into_notes(self, call: &Call<'_>) -> Vec<Line> {
+        let on_variables = self
+            .notes
+            .into_iter()
+            .map(|note| (note.line, note.refusal.text));
+        let on_values = self
+            .file
+            .into_notes()
+            .into_iter()
+            .map(|note| (note.line, note.text));
+        let line = |(line, text): (usize, String)| {
+            render::placed(&place(call, line), ValueNote::CODE, &text)
+        };
+        on_variables.chain(on_values).map(line).collect()
     }
+}
+
+/// Names the source of a line of [`given`]: the file and its line, a variable, or `--override`.
+pub(super) fn place(call: &Call<'_>, line: usize) -> String {
+    match call.arguments.get(Flag::Config) {
+        _ if line == OVERRIDES => "--override".into(),
+        Some(path) => format!("{path}:{line}"),
+        None => environment::name_in_line(call, line).unwrap_or_else(|| "environment".into()),
+    }
+}
+
+/// Reads the file of `--config` or the variables, and applies each `--override`.
+pub(super) fn given<'a>(call: &'a Call<'_>, dialect: Dialect) -> Result<Given<'a>, Refusal> {
+    let (mut file, notes) = if let Some(path) = call.arguments.get(Flag::Config) {
+        (properties(call, path, dialect)?, Vec::new())
+    } else {
+        let translation = environment::translation(call, dialect)?;
+        let file = ServerProperties::of_entries(translation.entries, dialect, call);
+        (file, translation.notes)
+    };
+    let usage = |text: String| Refusal::new(Code::Usage, text).only_ours();
+    for pair in call.arguments.all(Flag::Override) {
+        // As in `kafka-server-start`, the value has no escapes. It may be a secret.
+        let parts = pair.split_once('=').filter(|(key, _)| !key.is_empty());
+        let (key, value) =
+            parts.ok_or_else(|| usage("argument --override: expected KEY=VALUE".into()))?;
+        let value = Some(Zeroizing::new(value.into()));
+        file.set(Entry::new(OVERRIDES, key.into(), value));
+    }
+    if let Some(key) = file.unresolved() {
+        return Err(usage(format!(
+            "the variable for {} is not UTF-8, or names a command. Give the value with --override.",
+            Shown(key)
+        )));
+    }
+    Ok(Given { file, notes })
+}
+
+/// Reads the node's configuration, and prints the notes on it.
+pub(super) fn config(call: &mut Call<'_>, dialect: Dialect) -> Result<Reading, Refusal> {
+    let given = given(call, dialect)?;
+    let reading = Reading::of(&given.file);
+    let notes = given.into_notes(call);
+    call.console.print_all(&notes);
     Ok(reading)
 }
 
-/// Prints a note for each value in the file of `--config` that Kafka refuses.
+/// Prints a note for each value that Kafka refuses.
 pub(super) fn note_refused_values(call: &mut Call<'_>, reading: &Reading) {
-    let path = call.arguments.get(Flag::Config).unwrap_or_default();
     for RefusedLine { line, refusal, .. } in &reading.refused_values {
-        let note = render::located(path, *line, refusal.code, &refusal.text);
+        let note = render::placed(&place(call, *line), refusal.code, &refusal.text);
         call.console.print(&note);
     }
 }

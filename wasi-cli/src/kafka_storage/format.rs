@@ -12,7 +12,7 @@ use krabka_format_core::shown::Shown;
 use krabka_format_core::{Code, ExitCode, doctor};
 
 use super::arguments::{Arguments, Flag};
-use super::{Call, files, java, release};
+use super::{Call, environment, files, java, release};
 use crate::commands::format::{FormatInvocation, Prepared, found_until, prepare};
 use crate::ending::close;
 use crate::render;
@@ -26,9 +26,9 @@ struct Accepted {
     waived: Option<Remark>,
 }
 
-fn flags(arguments: &Arguments) -> FormatFlags<'_> {
+fn flags<'a>(arguments: &'a Arguments, cluster_id: &'a str) -> FormatFlags<'a> {
     let mut flags = FormatFlags::default();
-    flags.cluster_id = arguments.get(Flag::ClusterId).unwrap_or_default();
+    flags.cluster_id = cluster_id;
     flags.release = arguments.get(Flag::Release);
     flags.features = arguments.all(Flag::Feature).collect();
     flags.ignore_formatted = arguments.has(Flag::IgnoreFormatted);
@@ -94,7 +94,8 @@ pub(super) fn run(call: &mut Call<'_>) -> Result<ExitCode, Refusal> {
     let kafka = release::find(call)?;
     let reading = files::config(call, kafka.dialect)?;
     files::note_refused_values(call, &reading);
-    let command = FormatCommand::new(flags(&call.arguments), &kafka, call);
+    let cluster_id = environment::required_cluster_id(call, kafka.dialect)?;
+    let command = FormatCommand::new(flags(&call.arguments, &cluster_id), &kafka, call);
     let config = reading.config.as_ref().map_err(Refusal::clone);
     let Accepted {
         prepared,

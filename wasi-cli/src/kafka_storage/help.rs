@@ -21,6 +21,7 @@ const fn purpose(command: Command) -> &'static str {
         Command::Check => {
             "Checks the server.properties of all nodes of a cluster, or compose files"
         }
+        Command::Properties => "Writes the server.properties of variables and overrides",
     }
 }
 
@@ -38,6 +39,15 @@ const fn effect(flag: Flag) -> &'static str {
         Flag::InitialControllers => "The first voters: ID@HOST:PORT:DIRECTORY_ID,…",
         Flag::AddScramFile => "A file of credentials, one per line; - for standard input",
         Flag::FoundUntil => "After this time, an empty directory joins instead of founding",
+        Flag::FromEnvironment => {
+            "Take the keys and the cluster id from variables, not from --config"
+        }
+        Flag::Image => {
+            "The image whose variables they are: apache (the default), cp-kafka, cp-server, \
+                        confluent-local or bitnami"
+        }
+        Flag::Override => "Set a key, whatever the file or the variables say; repeatable",
+        Flag::Output => "Replace this file, with mode 0600; by default standard output",
         Flag::DryRun => "Print what would be written, and change nothing",
         Flag::Json => "Print one JSON object",
         Flag::Deep => "Read every batch and index",

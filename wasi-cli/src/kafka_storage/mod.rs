@@ -3,13 +3,17 @@
 
 mod arguments;
 mod check;
+mod environment;
 mod files;
 mod format;
 mod help;
 mod java;
 mod marker;
+mod properties;
 mod questions;
 mod release;
+
+use std::ffi::OsString;
 
 use krabka_format_core::config::Refusal;
 use krabka_format_core::{Code, ExitCode};
@@ -29,6 +33,8 @@ struct Call<'a> {
     inputs: &'a Inputs,
     arguments: Arguments,
     variables: Variables<'a>,
+    /// All variables, if the caller has listed them.
+    environment: Option<&'a [(OsString, OsString)]>,
     form: &'a mut dyn Form,
     console: &'a mut dyn Console,
 }
@@ -46,9 +52,35 @@ fn answer(text: String, console: &mut dyn Console) -> u8 {
 }
 
 /// Runs the program, and returns its exit code. Kafka's commands end with 0 or 1, as in Kafka.
+///
+/// `--from-environment` is refused, since it needs all names: see [`run_in`].
 pub fn run(
     inputs: &Inputs,
     variables: Variables<'_>,
+    form: &mut dyn Form,
+    console: &mut dyn Console,
+) -> u8 {
+    run_with(inputs, variables, None, form, console)
+}
+
+/// Does what [`run`] does, with the names and values of all environment variables.
+pub fn run_in(
+    inputs: &Inputs,
+    environment: &[(OsString, OsString)],
+    form: &mut dyn Form,
+    console: &mut dyn Console,
+) -> u8 {
+    let variables = |wanted: &str| {
+        let (_, value) = environment.iter().find(|(name, _)| name == wanted)?;
+        value.to_str().map(String::from)
+    };
+    run_with(inputs, &variables, Some(environment), form, console)
+}
+
+fn run_with(
+    inputs: &Inputs,
+    variables: Variables<'_>,
+    environment: Option<&[(OsString, OsString)]>,
     form: &mut dyn Form,
     console: &mut dyn Console,
 ) -> u8 {
@@ -71,6 +103,7 @@ pub fn run(
         inputs,
         arguments,
         variables,
+        environment,
         form,
         console,
     };
@@ -81,6 +114,7 @@ pub fn run(
         Command::FeatureDependencies => questions::feature_dependencies(&mut call),
         Command::RandomUuid => Ok(random_uuid::run(1, call.form, call.console)),
         Command::Doctor => questions::doctor(&mut call),
+        Command::Properties => properties::run(&mut call),
         Command::Check => check::run(&mut call),
     };
     let code = ended.unwrap_or_else(|Refusal { code, text, .. }| {

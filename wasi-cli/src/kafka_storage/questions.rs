@@ -8,7 +8,7 @@ use krabka_format_core::shown::Shown;
 use krabka_format_core::{Code, ExitCode};
 
 use super::arguments::Flag;
-use super::{Call, files, java, marker, release};
+use super::{Call, environment, files, java, marker, release};
 use crate::commands::doctor::{self, DoctorInvocation};
 use crate::ending::close;
 use crate::render;
@@ -16,7 +16,8 @@ use crate::render;
 pub(super) fn doctor(call: &mut Call<'_>) -> Result<ExitCode, Refusal> {
     let dialect = release::find(call)?.dialect;
     let mut question = files::config(call, dialect)?.config?.question();
-    question.cluster_id = call.arguments.get(Flag::ClusterId).map(Into::into);
+    let cluster_id = environment::cluster_id(call, dialect)?.filter(|id| !id.is_default);
+    question.cluster_id = cluster_id.map(|id| id.text);
     question.is_deep = call.arguments.has(Flag::Deep);
     for name in call
         .arguments

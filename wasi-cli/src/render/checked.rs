@@ -52,9 +52,14 @@ fn finding(finding: &Finding) -> Line {
 
 /// Returns the line for an error or a note about a line of a file.
 pub(crate) fn located(path: &str, line: usize, code: Code, message: &str) -> Line {
+    placed(&format!("{path}:{line}"), code, message)
+}
+
+/// Returns the line for an error or a note about a place, such as a variable.
+pub(crate) fn placed(place: &str, code: Code, message: &str) -> Line {
     let label = if code.is_note() { "Note: " } else { "" };
     Line::of(
         code,
-        format_args!("{label}{}:{line}: {}", Shown(path), Shown(message)),
+        format_args!("{label}{}: {}", Shown(place), Shown(message)),
     )
 }

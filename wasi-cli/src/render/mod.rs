@@ -11,7 +11,7 @@ mod info;
 mod quorum;
 mod run;
 
-pub(crate) use checked::{checked, located};
+pub(crate) use checked::{checked, placed};
 pub(crate) use doctor::examination;
 pub(crate) use features::dependency;
 pub(crate) use info::{info, meta_properties};

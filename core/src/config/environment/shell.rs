@@ -115,7 +115,8 @@ impl<'a> Shell<'a> {
     /// Does what `NAME=${NAME:-default}` does.
     pub(super) fn default(&mut self, name: &str, default: &str) {
         if self.is_empty(name) {
-            self.export(name, known(default), name);
+            let variable = Variable::new(self.container.line, name.into(), known(default));
+            self.variables.insert(name.into(), variable);
         }
     }
 

@@ -70,6 +70,7 @@ impl Sources for Files {
     fn file(&self, path: &str) -> Result<Vec<u8>, Fault> {
         match path {
             "/etc/kafka/secrets/password" => Ok("secret\n\n".into()),
+            "/mnt/shared/config/server.properties" => Ok("node.id=1\nlisteners=A://:1".into()),
             _ => Err(Fault::new(Operation::Open, ErrorKind::NotFound)),
         }
     }
@@ -121,6 +122,30 @@ fn reads_passwords_only_in_the_container() {
     container.files = Some(&Files);
     let inside = run_in(Image::Apache, "4.3.1", &container);
     assert_eq!(value(&inside, "ssl.keystore.password"), "secret");
+}
+
+#[test]
+fn appends_the_variables_to_apaches_mounted_file() {
+    let variables = variables(&["KAFKA_NODE_ID=2"]);
+    let mut container = Container::new(SERVICE, &variables);
+    container.files = Some(&Files);
+    let node = run_in(Image::Apache, "4.3.1", &container);
+    assert_eq!(value(&node, "node.id"), "2");
+    assert_eq!(value(&node, "listeners"), "A://:1");
+}
+
+#[test]
+fn notes_a_value_that_java_reads_in_another_way() {
+    for (variable, notes) in [
+        ("KAFKA_A=a\nb", 1),
+        ("KAFKA_A=a\\\n b\n", 0),
+        ("KAFKA_A=a\\", 1),
+        ("KAFKA_A=a\\\\", 0),
+        ("KAFKA_A=é", 1),
+    ] {
+        let node = run(Image::Apache, "4.3.1", &[variable]);
+        assert_eq!(node.notes.len(), notes, "{variable}");
+    }
 }
 
 #[test]

@@ -1,5 +1,6 @@
 //! The writer, `java.util.Properties.store(Writer, "")`.
 
+use alloc::format;
 use alloc::string::String;
 
 /// Writes a properties file as Java does with an empty comment. The file has a line with
@@ -20,6 +21,37 @@ pub fn store(pairs: &[(&str, &str)], date: &str) -> String {
         file.push('\n');
     }
     file
+}
+
+/// Writes a line `key=value` for each pair, from which `Properties.load(InputStream)` gets the same
+/// pair. Characters that are not printable ASCII become `\uXXXX`. For the sake of human readers,
+/// `=`, `:`, `#` and `!` stay as they are in a value, where they have no meaning.
+pub(crate) fn store_ascii<'a>(pairs: impl Iterator<Item = (&'a str, &'a str)>) -> String {
+    let mut file = String::new();
+    for (key, value) in pairs {
+        push_ascii(&mut file, key, Part::Key);
+        file.push('=');
+        push_ascii(&mut file, value, Part::Value);
+        file.push('\n');
+    }
+    file
+}
+
+fn push_ascii(file: &mut String, text: &str, part: Part) {
+    for (position, character) in text.chars().enumerate() {
+        match character {
+            '=' | ':' | '#' | '!' if part == Part::Value => file.push(character),
+            ' ' if part == Part::Value && position > 0 => file.push(character),
+            '\t' | '\n' | '\r' | ' '..='~' => {
+                push_escaped(file, character.encode_utf8(&mut [0; 4]), part);
+            }
+            _ => {
+                for unit in character.encode_utf16(&mut [0; 2]) {
+                    file.extend(["\\u", &format!("{unit:04X}")]);
+                }
+            }
+        }
+    }
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -84,7 +116,7 @@ mod tests {
             ),
         ] {
             let date = "Mon Nov 30 06:10:30 UTC 2026";
-            let expected = alloc::format!("#\n#{date}\n{line}\n");
+            let expected = format!("#\n#{date}\n{line}\n");
             assert_eq!(store(&[(key, value)], date), expected, "{key:?} {value:?}");
         }
     }

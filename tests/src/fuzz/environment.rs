@@ -1,0 +1,69 @@
+//! The start scripts of the images, with any variables.
+
+use std::collections::BTreeMap;
+
+use krabka_format_core::config::environment::{Container, Image, Variable, translate};
+use krabka_format_core::config::{ServerProperties, Sources, parse_version};
+use krabka_format_core::filesystem::{ErrorKind, Fault, Operation};
+use krabka_format_core::java::properties::load;
+
+use super::assert_shown;
+
+/// A container in which only the secrets exist.
+struct Files;
+
+impl Sources for Files {
+    fn variable(&self, _: &str) -> Option<String> {
+        None
+    }
+
+    fn file(&self, path: &str) -> Result<Vec<u8>, Fault> {
+        if path.contains("secrets") {
+            return Ok(path.into());
+        }
+        Err(Fault::new(Operation::Open, ErrorKind::NotFound))
+    }
+}
+
+/// Checks that no script panics or has a control character in a message, and that Java loads the
+/// same entries from the file that is written.
+///
+/// A `|` or a line end separates the variables, and a `^` stands for a line end in a value. A
+/// variable without `=` is not resolved.
+pub(super) fn check(bytes: &[u8]) {
+    let text = String::from_utf8_lossy(bytes);
+    let variable = |(line, text): (usize, &str)| match text.split_once('=') {
+        Some((name, value)) => {
+            Variable::new(line, name.into(), Some(value.replace('^', "\n").into()))
+        }
+        None => Variable::new(line, text.into(), None),
+    };
+    let variables: Vec<Variable> = (2..).zip(text.split(['\n', '|'])).map(variable).collect();
+    let mut container = Container::new(1, &variables);
+    for (version, files) in [("3.9.1", None), ("4.3.1", Some(&Files as &dyn Sources))] {
+        container.files = files;
+        for image in Image::ALL {
+            check_image(image, version, &container);
+        }
+    }
+}
+
+fn check_image(image: Image, version: &str, container: &Container<'_>) {
+    let dialect = parse_version(version, "the fuzz target").expect("a known release");
+    let translation = match translate(image, dialect, container) {
+        Ok(translation) => translation,
+        Err(refused) => return assert_shown(&refused.refusal.text),
+    };
+    for found in translation.refusals.iter().chain(&translation.notes) {
+        assert_shown(&found.refusal.text);
+    }
+    let mut expected = BTreeMap::new();
+    for entry in &translation.entries {
+        match &entry.value {
+            Some(value) => expected.insert(entry.key.clone(), value.to_string()),
+            None => expected.remove(&entry.key),
+        };
+    }
+    let file = ServerProperties::of_entries(translation.entries, dialect, &Files).store();
+    assert_eq!(load(file.as_bytes()), Ok(expected));
+}

@@ -1,0 +1,103 @@
+//! `--from-environment`: the keys that the start script of an image would write.
+//!
+//! This program takes the place of the script, so the script's own refusals do not hold.
+
+use std::ffi::OsString;
+
+use krabka_format_core::Code;
+use krabka_format_core::config::environment::{Container, Image, Translation, Variable, translate};
+use krabka_format_core::config::{Dialect, Refusal};
+use krabka_format_core::shown::Refused;
+use zeroize::Zeroizing;
+
+use super::Call;
+use super::arguments::Flag;
+
+/// The line of what no variable sets. The variables have the lines after it.
+const DEFAULTS: usize = 1;
+
+fn usage(text: impl std::fmt::Display) -> Refusal {
+    Refusal::new(Code::Usage, text).only_ours()
+}
+
+fn image(call: &Call<'_>) -> Result<Image, Refusal> {
+    let Some(name) = call.arguments.get(Flag::Image) else {
+        return Ok(Image::Apache);
+    };
+    let found = Image::ALL.into_iter().find(|image| image.name() == name);
+    found.ok_or_else(|| {
+        let (name, known) = (Refused(name), Image::ALL.map(Image::name).join(", "));
+        usage(format!("argument --image: '{name}' is not one of {known}"))
+    })
+}
+
+fn variables(environment: &[(OsString, OsString)]) -> Vec<Variable> {
+    let variable = |(line, (name, value)): (usize, &(OsString, OsString))| {
+        let value = value.to_str().map(|text| Zeroizing::new(text.into()));
+        Variable::new(line, name.to_string_lossy().into(), value)
+    };
+    (DEFAULTS + 1..).zip(environment).map(variable).collect()
+}
+
+/// Returns the name of the variable that has this line.
+pub(super) fn name_in_line(call: &Call<'_>, line: usize) -> Option<String> {
+    let (name, _) = call.environment?.get(line.checked_sub(DEFAULTS + 1)?)?;
+    Some(name.to_string_lossy().into())
+}
+
+/// Does what the script of the chosen image does with the variables of this process.
+pub(super) fn translation(call: &Call<'_>, dialect: Dialect) -> Result<Translation, Refusal> {
+    let unlisted = || usage("--from-environment: this program was given no list of variables");
+    let variables = variables(call.environment.ok_or_else(unlisted)?);
+    let mut container = Container::new(DEFAULTS, &variables);
+    container.files = Some(call);
+    let translation = translate(image(call)?, dialect, &container)
+        .map_err(|refused| refused.refusal.only_ours())?;
+    if !translation.is_complete {
+        return Err(usage(
+            "--from-environment: what the image's script makes of these variables is not known. \
+             Give --config.",
+        ));
+    }
+    Ok(translation)
+}
+
+/// The cluster id of a command.
+pub(super) struct ClusterId {
+    pub(super) text: String,
+    /// True if nobody has given an id, and the image has one of its own.
+    pub(super) is_default: bool,
+}
+
+/// Returns the id of `--cluster-id`, or else that of the variables if they are asked for.
+pub(super) fn cluster_id(call: &Call<'_>, dialect: Dialect) -> Result<Option<ClusterId>, Refusal> {
+    let given = call.arguments.get(Flag::ClusterId);
+    if given.is_some() || !call.arguments.has(Flag::FromEnvironment) {
+        return Ok(given.map(|text| ClusterId {
+            text: text.into(),
+            is_default: false,
+        }));
+    }
+    let Some(variable) = translation(call, dialect)?.cluster_id else {
+        return Ok(None);
+    };
+    let not_text = || usage(format!("{} is not UTF-8", variable.name));
+    Ok(Some(ClusterId {
+        text: variable.value.as_deref().ok_or_else(not_text)?.clone(),
+        is_default: variable.line == DEFAULTS,
+    }))
+}
+
+/// Returns the cluster id of a format, which needs one.
+pub(super) fn required_cluster_id(call: &Call<'_>, dialect: Dialect) -> Result<String, Refusal> {
+    if let Some(id) = cluster_id(call, dialect)? {
+        return Ok(id.text);
+    }
+    let name = match image(call)? {
+        Image::Bitnami => "KAFKA_CLUSTER_ID",
+        _ => "CLUSTER_ID",
+    };
+    Err(usage(format!(
+        "{name} is not set. Set it, or give --cluster-id."
+    )))
+}
