@@ -6,10 +6,12 @@
 
 mod compare;
 mod drawn;
+mod example;
 mod quick_start;
 mod recorded;
 mod restart;
 mod situations;
+mod wrapper;
 
 /// Returns the settings that concern storage, roles, listeners and the quorum in one of the
 /// configurations that Kafka ships.
