@@ -141,3 +141,18 @@ fn replaces_a_file_with_one_that_only_its_owner_reads() {
     write("absent/file").says(2, "create the directory absent");
     assert_eq!(home.bash("ls -A etc").stdout, "file\nlink\n");
 }
+
+#[test]
+fn checks_the_nodes_of_the_compose_example() {
+    let example = include_str!("../../../deploy/compose.yaml");
+    let check = |text: &str| {
+        let home = Home::bare();
+        home.write("compose.yaml", text);
+        home.bash("CLUSTER_ID=c FOUND_UNTIL=t kafka-storage check compose.yaml")
+    };
+    assert_eq!(check(example).says(0, "3 nodes checked").stderr, "");
+    let repeated = example.replace("KAFKA_NODE_ID: \"3\"", "KAFKA_NODE_ID: \"2\"");
+    assert_eq!(check(&repeated).exit, 3);
+    let overridden = repeated.replace("--output", "--override node.id=9 --output");
+    check(&overridden).says(0, "its command replaces the start script");
+}

@@ -26,6 +26,18 @@ const WRAPPERS: [&str; 5] = ["sh", "bash", "-c", "-ec", "exec"];
 /// The beginning of the name of Kafka's own start script, with or without `.sh`.
 const SERVER_START: &str = "kafka-server-start";
 
+/// The beginnings of the words with which a command gives a node more than its variables.
+const CHANGES: [&str; 8] = [
+    "--override",
+    "--image",
+    "--cluster-id",
+    "-t",
+    "KAFKA_",
+    "export",
+    "source",
+    ">>",
+];
+
 /// What a container runs.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) enum Runs {
@@ -35,6 +47,8 @@ pub(super) enum Runs {
     CommandsAndStartScript,
     /// Kafka with this file, and nothing else.
     ServerWith(String),
+    /// Kafka with the file that `kafka-storage properties` writes from the variables as they are.
+    FromEnvironment,
     /// Kafka in another way.
     Server,
     /// No node, as far as the words show it.
@@ -62,15 +76,24 @@ impl Command {
         Ok(Self { line, runs, text })
     }
 
-    /// Returns the words, so that a caller sees which variables the command may set.
+    /// Returns the words, so that a caller sees which variables the command may set. `$NAME` only
+    /// reads one.
     pub(super) fn names(&self) -> impl Iterator<Item = &str> {
-        let is_of_name = |character: char| character.is_ascii_alphanumeric() || character == '_';
+        let is_of_name =
+            |character: char| character.is_ascii_alphanumeric() || "_$".contains(character);
         self.text.split(move |character| !is_of_name(character))
     }
 }
 
 fn file_name(word: &str) -> &str {
     word.rsplit('/').next().unwrap_or(word)
+}
+
+/// Returns whether `kafka-storage` writes the variables, and no word changes a key or the id.
+fn writes_variables(words: &[&str]) -> bool {
+    let changes = |word: &&str| CHANGES.iter().any(|start| word.starts_with(start)) || *word == ".";
+    let writes = |pair: &[&str]| pair == ["properties", "--from-environment"];
+    words.windows(2).any(writes) && !words.iter().any(changes)
 }
 
 fn runs(command: &str) -> Runs {
@@ -83,6 +106,7 @@ fn runs(command: &str) -> Runs {
         [] if command.trim().is_empty() => Runs::StartScript,
         [_, ..] if words.iter().all(is_script) => Runs::StartScript,
         [server, file] if is_server(server) => Runs::ServerWith((*file).into()),
+        _ if words.iter().any(is_server) && writes_variables(&words) => Runs::FromEnvironment,
         _ if words.iter().any(is_server) => Runs::Server,
         _ if words.iter().any(is_script) => Runs::CommandsAndStartScript,
         _ => Runs::Other,

@@ -199,7 +199,12 @@ impl Node {
                     ..Translation::default()
                 })
             }
-            Runs::Server | Runs::Other => Err(replaced),
+            Runs::FromEnvironment if self.image == Image::Apache => {
+                let mut keys = self.translate(files)?;
+                keys.refusals.clear();
+                Ok(keys)
+            }
+            Runs::FromEnvironment | Runs::Server | Runs::Other => Err(replaced),
         }
     }
 
