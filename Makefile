@@ -2,7 +2,7 @@
 
 .PHONY: help run build wasm wasm-programs wasm-target clean
 .PHONY: test test-release test-component test-containers test-runtimes test-krabka
-.PHONY: test-kafka test-kafka-releases test-doctor test-recovery test-cluster test-keys
+.PHONY: test-kafka test-kafka-releases test-doctor test-recovery test-cluster test-keys test-upgrades
 .PHONY: lint lint-format lint-clippy lint-guest lint-docs lint-scripts lint-packages advisories
 .PHONY: check-compatible check-consumers check-semver
 .PHONY: check-release dist dist-here check-dist check-packages check-reproducible
@@ -33,6 +33,7 @@ help:
 	@echo "make test-kafka     compare krabka-format with Apache Kafka; needs a JDK and Maven"
 	@echo "make test-kafka-releases  compare with the nodes and the tools of many Kafka releases"
 	@echo "make test-doctor    compare doctor with real nodes on every recorded state of a disk"
+	@echo "make test-upgrades  compare doctor --kafka-version with nodes that change their release"
 	@echo "make test-recovery  follow the steps of 'quorum' after a lost majority, ten times a release"
 	@echo "make test-cluster   follow every advice that involves other nodes on real clusters"
 	@echo "make test-keys      compare the check of every key with six releases of Kafka"
@@ -129,6 +130,11 @@ test-kafka: build
 test-doctor: build
 	scripts/kafka 3.9.1 4.1.1 4.3.1 4.4.0
 	$(CARGO) test $(SHARED) --test doctor -- --ignored --nocapture --test-threads=1 agreement:: full:: healthy:: used::
+
+# It is not part of CI, which upgrades once.
+test-upgrades: build
+	scripts/kafka 3.6.2 3.8.1 3.9.1 4.0.0 4.1.1 4.2.0 4.3.1 4.4.0
+	$(CARGO) test $(SHARED) --test doctor -- --ignored --nocapture upgrades::
 
 # It is not part of CI, which recovers once.
 test-recovery: build

@@ -94,6 +94,9 @@ pub struct Finding {
     /// The file, if several files are checked.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub file: Option<String>,
+    /// True if the user accepts the finding, so that it does not count for the exit code.
+    #[serde(default, skip_serializing_if = "core::ops::Not::not")]
+    pub ignored: bool,
 }
 
 impl Finding {
@@ -105,7 +108,13 @@ impl Finding {
             code,
             message,
             file: None,
+            ignored: false,
         }
+    }
+
+    /// Returns whether this is a fault that the user does not accept.
+    pub const fn counts(&self) -> bool {
+        !self.ignored && !self.code.is_note()
     }
 
     /// Names the file that has the line.
@@ -159,10 +168,9 @@ impl Checked {
     /// Creates the result from its findings. The first one that is no note decides the exit code.
     #[doc(hidden)]
     pub fn with(nodes: usize, findings: Vec<Finding>) -> Self {
-        let wrong = findings.iter().find(|finding| !finding.code.is_note());
         Self {
             schema: SCHEMA,
-            exit_code: wrong.map_or(ExitCode::Success, |finding| finding.code.exit_code()),
+            exit_code: exit_code(&findings),
             nodes,
             unread_files: 0,
             findings,
@@ -185,10 +193,24 @@ impl Checked {
         }
     }
 
+    /// Accepts the findings with these codes.
+    #[doc(hidden)]
+    pub fn ignore(&mut self, codes: &[Code]) {
+        for finding in &mut self.findings {
+            finding.ignored |= codes.contains(&finding.code);
+        }
+        self.exit_code = exit_code(&self.findings);
+    }
+
     /// Returns the findings as JSON, on one line and without control characters.
     pub fn to_json(&self) -> String {
         encoded(self)
     }
+}
+
+fn exit_code(findings: &[Finding]) -> ExitCode {
+    let wrong = findings.iter().find(|finding| finding.counts());
+    wrong.map_or(ExitCode::Success, |finding| finding.code.exit_code())
 }
 
 /// Returns the fault of a node whose first run would be refused for its release.

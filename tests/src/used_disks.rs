@@ -11,6 +11,8 @@ pub struct UsedState {
     pub name: String,
     /// The archive of the disk.
     pub archive: String,
+    /// The Kafka that has started on it.
+    pub kafka_version: String,
     /// The shell command that changes the unpacked disk.
     pub command: String,
     /// The arguments with which `doctor` has to see the change.
@@ -25,12 +27,13 @@ impl UsedState {
         let text = golden::text(&format!("used-disks/{table}.tsv"));
         let row = |line: &str| {
             let columns: Vec<&str> = line.split('\t').collect();
-            let [name, archive, _, command, arguments, node] = columns[..] else {
+            let [name, archive, version, command, arguments, node] = columns[..] else {
                 panic!("{table} has a row without six columns: {line}");
             };
             Self {
                 name: name.into(),
                 archive: archive.into(),
+                kafka_version: version.into(),
                 command: command.into(),
                 arguments: arguments.split(' ').map(Into::into).collect(),
                 node: node.into(),

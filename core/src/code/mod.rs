@@ -347,6 +347,10 @@ codes! {
     UnknownKey "unknown-key" Note;
     RemovedKey "removed-key" Note;
     ValueRefused "value-refused" Note;
+    // What a release of Kafka refuses on a disk
+    LevelNotSupported "level-not-supported" Finding;
+    RecordNotSupported "record-not-supported" Finding;
+    SettingRefused "setting-refused" Finding;
 }
 
 impl Code {

@@ -2,7 +2,7 @@
 
 use alloc::format;
 
-use crate::features::{KafkaRelease, MetadataVersion};
+use crate::features::{KafkaRelease, KafkaVersion, MetadataVersion};
 
 /// The versions whose refusals the tests compare with this program's.
 const COMPARED: [&str; 7] = [
@@ -39,6 +39,11 @@ impl Dialect {
             is_of_vendor: false,
             patch,
         }
+    }
+
+    /// Returns the version, unless another release only stands in for it.
+    pub fn version(self) -> Option<KafkaVersion> {
+        (self.is_known).then_some(KafkaVersion::new(self.release, self.patch))
     }
 
     /// Returns whether the release is `first`, or a later one.

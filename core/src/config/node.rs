@@ -2,6 +2,7 @@
 
 use alloc::string::String;
 
+use super::dialect::Dialect;
 use super::identity::{self, Roles};
 use super::keys::{ADVERTISED, LISTENERS, PROTOCOL_VERSION, ROLES, UNSTABLE_VERSIONS};
 use super::listeners::{self, Listeners};
@@ -10,6 +11,7 @@ use super::quorum::QuorumConfig;
 use super::refusal::RefusedLine;
 use super::storage::{self, Storage};
 use crate::doctor::Question;
+use crate::features::KafkaVersion;
 use crate::format::{QuorumSettings, Settings};
 use crate::ids::NodeId;
 use crate::layout::Layout;
@@ -105,6 +107,13 @@ impl NodeConfig {
             voters: self.quorum.voters.keys().copied().collect(),
             ..Question::default()
         }
+    }
+
+    /// Returns the Kafka that is to start with this configuration, if its release is known.
+    pub fn kafka_version(&self, dialect: Dialect) -> Option<KafkaVersion> {
+        let mut version = dialect.version()?;
+        version.is_unstable = Some(self.is_unstable);
+        Some(version)
     }
 
     /// Returns the settings of a format that the configuration has without any flag.

@@ -80,6 +80,9 @@ pub struct Assumed {
     pub voters: Vec<i32>,
     /// True if the metadata log directory is not among `log.dirs`.
     pub dedicated_metadata_directory: bool,
+    /// The version of Apache Kafka, if it was given or found.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub kafka_version: Option<String>,
     /// Whether a node runs on the directories, if the platform shows it.
     pub running: Option<bool>,
     /// The fields that the user gave. The others were inferred.

@@ -5,6 +5,8 @@ use alloc::vec::Vec;
 
 use super::Question;
 use super::answer::Assumed;
+use crate::definitions::Definitions;
+use crate::features::KafkaVersion;
 use crate::layout::Layout;
 use crate::rules::start::{Given, Roles, Start};
 
@@ -18,6 +20,7 @@ pub(super) fn given(question: &Question) -> Given<'_> {
         cluster_id: question.cluster_id.as_deref(),
         voters: &question.voters,
         metadata_holds_partitions: question.metadata_holds_partitions,
+        kafka: question.kafka,
     }
 }
 
@@ -41,6 +44,7 @@ pub(super) fn told(question: &Question, start: &Start<'_>) -> Assumed {
         cluster_id: start.cluster_id().map(String::from),
         voters: start.voters.clone(),
         dedicated_metadata_directory: !start.metadata_holds_partitions,
+        kafka_version: question.kafka.map(KafkaVersion::name),
         running: shows_locks.then_some(start.is_running),
         given: given.map(|(name, _)| name.into()).collect(),
     }
@@ -53,6 +57,18 @@ pub(super) fn not_read(question: &Question, start: &Start<'_>) -> Vec<String> {
     let shows_access = start.listed().all(|on| on.disk.shows_access);
     [
         (true, "the configuration, and the other nodes"),
+        (
+            !is_krabka && question.kafka.is_none(),
+            "whether the release of Kafka accepts these disks (--kafka-version names it)",
+        ),
+        (
+            (question.kafka).is_some_and(|kafka| Definitions::of(kafka.release).is_none()),
+            "the stored settings, whose keys are known only from Kafka 3.9 on",
+        ),
+        (
+            has_partitions && question.kafka.is_some(),
+            "whether that release knows the stored groups and transactions",
+        ),
         (
             has_partitions && !start.is_broker,
             "the partitions, since the node is no broker",

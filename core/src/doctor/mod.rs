@@ -11,6 +11,7 @@ use alloc::vec::Vec;
 
 use self::collect::Collector;
 use crate::Code;
+use crate::features::KafkaVersion;
 use crate::filesystem::Filesystem;
 use crate::layout::{BROKER_FILES, CLEAN_SHUTDOWN, Layout, PARTITION_FILES, TEMPORARY_MARKER};
 use crate::log::{Output, order};
@@ -46,6 +47,8 @@ pub struct Question {
     /// The codes of the findings that the user accepts. They do not count for the exit code, unless
     /// the node fails.
     pub ignored: Vec<Code>,
+    /// The Apache Kafka that is to start on the directories.
+    pub kafka: Option<KafkaVersion>,
 }
 
 /// Returns whether [`examine`] may read a file with this name.

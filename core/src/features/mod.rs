@@ -6,6 +6,7 @@ mod error;
 mod feature;
 mod finalized;
 mod kafka_release;
+mod kafka_version;
 mod metadata_version;
 mod queries;
 mod resolve;
@@ -16,6 +17,9 @@ pub use feature::Feature;
 pub use finalized::{FinalizedFeatures, bootstrap_levels};
 #[doc(hidden)]
 pub use kafka_release::KafkaRelease;
+#[doc(hidden)]
+pub use kafka_version::KafkaVersion;
+pub(crate) use kafka_version::Support;
 pub use metadata_version::{MetadataVersion, UnknownRelease};
 pub use queries::{Dependency, DependencyError, feature_dependency, version_mapping};
 pub(crate) use resolve::resolve_for_kafka;

@@ -1,6 +1,7 @@
 //! What is on the disks of a node. This module only reads, and judges nothing: `rules` does.
 
 mod bootstrap;
+mod demands;
 mod disk;
 mod folder;
 mod history;
@@ -28,6 +29,7 @@ use crate::log_directories::{BrokerData, MOST_ENTRIES, State, Survey, state_of};
 use crate::meta_properties::{FILE_NAME, MetaProperties};
 
 pub(crate) use bootstrap::{Bootstrap, Depth, MetadataLog, Unread};
+pub(crate) use demands::Level;
 pub(crate) use disk::{Checkpointed, Disk, RefusedFile, ShutdownMark};
 pub use folder::OpenLinked;
 pub(crate) use folder::{Files, Obstacles};

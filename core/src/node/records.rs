@@ -4,6 +4,7 @@ use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 use core::ops::Range;
 
+use super::demands::{Demands, Level};
 use super::folder::Folder;
 use super::history::{History, LogEnd};
 use super::topic_history::TopicHistory;
@@ -61,6 +62,8 @@ pub(crate) struct Replayed {
     pub(crate) state: State,
     /// True if Kafka throws an exception on one of its batches, or finds no record in it.
     pub(crate) is_refused: bool,
+    /// The feature levels of a bootstrap file.
+    pub(crate) levels: Vec<Level>,
 }
 
 /// The place from which on Kafka drops the log.
@@ -118,6 +121,7 @@ pub(crate) struct Records {
     pub(crate) not_known: Option<UnknownFile>,
     pub(crate) topics: TopicHistory,
     pub(crate) history: History,
+    pub(crate) demands: Demands,
     /// The offset after the last batch that Kafka keeps.
     pub(crate) end: i64,
     pub(crate) scope: Scope,
@@ -144,6 +148,7 @@ impl Replayed {
         let mut records = Records::default();
         let mut file = records.read(folder, name, output)?;
         file.is_refused |= !records.has_metadata_version();
+        file.levels = records.demands.levels.into_keys().collect();
         Some(file)
     }
 }
@@ -199,6 +204,7 @@ impl Records {
             return Some(Replayed {
                 state: State::Unreadable(fault),
                 is_refused: true,
+                levels: Vec::new(),
             });
         }
         (self.position, self.size) = (0, None);
@@ -230,6 +236,7 @@ impl Records {
         Some(Replayed {
             is_refused: has_length_zero || is_damaged && self.has_undecodable || size == 0,
             state,
+            levels: Vec::new(),
         })
     }
 
@@ -316,7 +323,8 @@ impl Sink for Records {
     fn record(&mut self, batch: &Batch, record: &Record<'_>, report: &mut Report<'_>) -> Payload {
         let is_control = batch.header.attributes.is_control();
         let mut value = Reader::new(record.value.unwrap_or_default());
-        let kind = Frame::read(&mut value).ok().map(|frame| frame.api_key);
+        let frame = Frame::read(&mut value).ok().filter(|_| !is_control);
+        let kind = frame.map(|frame| frame.api_key);
         if let Some(cut) = &mut self.cut {
             let is_read = || {
                 undecoded(batch, record, Log::Metadata).is_some_and(|content| content.is_sound())
@@ -326,10 +334,11 @@ impl Sink for Records {
             cut.lost = cut.lost.saturating_add(is_lost.into());
             return Payload::Sound;
         }
-        if self.scope == Scope::Nodes
-            && !is_control
-            && kind.is_some_and(|kind| !OF_NODES.contains(&kind))
-        {
+        let is_loaded = self.segment.is_none() || record.offset >= self.history.snapshot.offset;
+        if let (Some(frame), Some(value), true) = (frame, record.value, is_loaded) {
+            self.demands.add(frame, value, report.path);
+        }
+        if self.scope == Scope::Nodes && kind.is_some_and(|kind| !OF_NODES.contains(&kind)) {
             return Payload::Sound;
         }
         let is_sound =

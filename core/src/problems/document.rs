@@ -38,6 +38,7 @@ pub fn troubleshooting() -> String {
         metadata_log::LOGGED,
         partitions::LOGGED,
         quorum::LOGGED,
+        super::release::LOGGED,
     ];
     for logged in tables.into_iter().flatten() {
         causes.entry(logged.line).or_default().insert(logged.code);

@@ -7,6 +7,7 @@
 //! | `metadata_log` | `__cluster_metadata-0` |
 //! | `partitions` | partitions, their segments and their indexes |
 //! | `quorum` | several nodes side by side |
+//! | `release` | sound disks that a release of Kafka refuses |
 //! | `effects` | endings that several problems share |
 //! | `refusal` | the lines with which Kafka refuses a small file |
 //! | `explained` | the explanation of every code, of which `document` makes `docs/TROUBLESHOOTING.md` |
@@ -45,6 +46,7 @@ pub(crate) mod metadata_log;
 pub(crate) mod partitions;
 pub(crate) mod quorum;
 mod refusal;
+pub(crate) mod release;
 
 pub use document::troubleshooting;
 pub(crate) use refusal::Refusal;

@@ -7,6 +7,7 @@
 //! |---|---|
 //! | `directories`, `metadata_log`, `partitions` | the remedies for one node |
 //! | `peers` | all advice that involves other nodes |
+//! | `release` | what to do before an upgrade, or before going back |
 //! | `premise` | what has to be true still when a command is pasted |
 //! | `shell` | the one renderer, for `sh` |
 //! | `quoting` | names as words of `sh` |
@@ -17,6 +18,7 @@ pub(crate) mod partitions;
 pub(crate) mod peers;
 mod premise;
 mod quoting;
+pub(crate) mod release;
 mod shell;
 
 use alloc::string::String;
@@ -84,6 +86,8 @@ pub(crate) enum Action {
         /// True if the owner also needs the rights to read and write.
         opens: bool,
     },
+    /// Runs a tool of Kafka, the first word, against the cluster. It changes no disk by itself.
+    AskCluster(Vec<String>),
     /// Prints the records of a log from an offset on. It changes nothing.
     Show {
         log: String,

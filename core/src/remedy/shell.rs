@@ -17,11 +17,19 @@ const REFUSAL: &str = "! echo 'Nothing was changed: this is another node, or it 
 
 const VARIABLE: &str = "\"${DIR:?}\"";
 
-/// Returns the command for some actions. Without a premise, there is one only if it changes nothing.
+const BROKER: &str = "\"${BROKER:?set it to the host and port of a broker}\"";
+
+/// Returns the command for some actions. Without a premise, there is one only if it changes no disk.
 pub(crate) fn command(actions: &[Action], premise: Option<&Premise>) -> Option<String> {
     if let [Action::Show { log, from }] = actions {
         let log = quoting::path(log);
         return quoting::finished(format!("krabka-format dump --from {from} {log}"));
+    }
+    if let [Action::AskCluster(words)] = actions {
+        let words: Vec<String> = words.iter().map(|text| word(text)).collect();
+        let (tool, arguments) = words.split_first()?;
+        let arguments = arguments.join(" ");
+        return quoting::finished(format!("{tool} --bootstrap-server {BROKER} {arguments}"));
     }
     let shell = Shell {
         actions,
@@ -178,7 +186,7 @@ impl Shell<'_> {
                 let opened = opens.then(|| format!(" && chmod -R u+rwX {path}"));
                 format!("chown -R {user} {path}{}", opened.unwrap_or_default())
             }
-            Action::Show { .. } => return None,
+            Action::Show { .. } | Action::AskCluster(_) => return None,
         })
     }
 

@@ -6,15 +6,6 @@ use krabka_format_tests::used_disks::UsedState;
 
 use crate::doctor::{OURS, findings, json};
 
-/// The rows whose disks are sound. Only the release that is to start decides them, and `doctor` is
-/// not told the release.
-const NEED_THE_RELEASE: [&str; 2] = [
-    // Kafka 4.1 does not know the `metadata.version` of 4.3.
-    "downgrade-4.1",
-    // Kafka 4 refuses a `segment.bytes` below 1 MiB, which Kafka 3.9 has stored.
-    "upgrade-small-segment-bytes",
-];
-
 pub(crate) fn cases(suite: Suite) -> Suite {
     const SLOW: &str = "the same guest takes long to start elsewhere";
     suite
@@ -38,14 +29,14 @@ fn agrees(context: &Context, table: &str) {
     for state in UsedState::all(table) {
         let context = &Context::new(context.form());
         state.unpack(context.dir());
-        let is_open = NEED_THE_RELEASE.contains(&state.name.as_str());
-        let expected = if is_open { "starts" } else { &state.node };
-        let given: Vec<&str> = state.arguments.iter().map(String::as_str).collect();
+        let expected = &state.node;
+        let mut given: Vec<&str> = state.arguments.iter().map(String::as_str).collect();
+        given.extend(["--kafka-version", &state.kafka_version]);
         let deep = (!given.contains(&"--deep")).then(|| [&["--deep"], &given[..]].concat());
         for arguments in deep.into_iter().chain([given]) {
             let answer = json(context, &arguments);
             assert_valid("doctor", &answer);
-            if answer["verdict"] != expected {
+            if answer["verdict"] != **expected {
                 wrong.push(format!(
                     "{} {arguments:?}: {expected}, but {answer}",
                     state.name

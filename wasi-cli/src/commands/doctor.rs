@@ -2,7 +2,9 @@
 
 use clap::builder::{PossibleValuesParser, TypedValueParser as _};
 use clap::{Parser, value_parser};
+use krabka_format_core::config::{Dialect, parse_version};
 use krabka_format_core::doctor::{Examination, Question, examine};
+use krabka_format_core::features::{KafkaRelease, KafkaVersion};
 use krabka_format_core::layout::Layout;
 use krabka_format_core::{Code, ExitCode};
 
@@ -38,6 +40,10 @@ pub(crate) struct DoctorArguments {
         .map(|name| if name == "kafka" { Layout::Kafka } else { Layout::Krabka }))]
     broker: Option<Layout>,
 
+    /// The version of Apache Kafka that is to start, such as 4.3.1: can I upgrade, or go back?
+    #[arg(long, value_name = "VERSION", value_parser = kafka_version)]
+    kafka_version: Option<KafkaVersion>,
+
     /// The roles of the node, as in process.roles [default: inferred]
     #[arg(long, value_name = "ROLES", value_delimiter = ',', value_parser = ["broker", "controller"])]
     roles: Vec<String>,
@@ -63,6 +69,12 @@ pub(crate) struct DoctorArguments {
 /// Parses a value of `--ignore`.
 pub(crate) fn ignored_code(name: &str) -> Result<Code, &'static str> {
     Code::from_name(name).ok_or("there is no such code: --json shows the code of each finding")
+}
+
+fn kafka_version(text: &str) -> Result<KafkaVersion, String> {
+    let version = parse_version(text, "").ok().and_then(Dialect::version);
+    let latest = KafkaRelease::LATEST.name();
+    version.ok_or_else(|| format!("this program knows Kafka 3.3 to {latest}"))
 }
 
 const LONG_END: &str = "\
@@ -95,7 +107,16 @@ impl DoctorInvocation {
         let mut question = Question::default();
         (question.paths, question.metadata_holds_partitions) = arguments.directories.paths()?;
         question.roles = (!arguments.roles.is_empty()).then(|| (has("broker"), has("controller")));
-        question.broker = arguments.broker;
+        question.kafka = arguments.kafka_version;
+        question.broker = match (arguments.broker, question.kafka) {
+            (Some(Layout::Krabka), Some(_)) => {
+                return Err(Usage::new(
+                    "--kafka-version does not go with --broker krabka",
+                ));
+            }
+            (None, Some(_)) => Some(Layout::Kafka),
+            (broker, _) => broker,
+        };
         question.node_id = arguments.node_id;
         question.cluster_id = arguments.cluster_id;
         question.is_deep = arguments.deep;

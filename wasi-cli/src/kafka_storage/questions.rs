@@ -15,7 +15,9 @@ use crate::render;
 
 pub(super) fn doctor(call: &mut Call<'_>) -> Result<ExitCode, Refusal> {
     let dialect = release::find(call)?.dialect;
-    let mut question = files::config(call, dialect)?.config?.question();
+    let config = files::config(call, dialect)?.config?;
+    let mut question = config.question();
+    question.kafka = config.kafka_version(dialect);
     let cluster_id = environment::cluster_id(call, dialect)?.filter(|id| !id.is_default);
     question.cluster_id = cluster_id.map(|id| id.text);
     question.is_deep = call.arguments.has(Flag::Deep);

@@ -86,6 +86,7 @@ fn assumed(node: &Assumed) -> String {
     let voters: Vec<String> = node.voters.iter().map(i32::to_string).collect();
     let parts = [
         Some(marked("broker", node.broker.owner().into())),
+        (node.kafka_version.as_ref()).map(|version| format!("version {version}")),
         Some(marked("roles", node.roles.join(" and "))),
         node.node_id
             .map(|id| marked("nodeId", format!("node {id}"))),

@@ -241,6 +241,16 @@ pub(super) const WHAT_DOCTOR_FINDS: Section = Section {
             help: "",
         },
         Row {
+            codes: &[
+                Code::LevelNotSupported,
+                Code::RecordNotSupported,
+                Code::SettingRefused,
+            ],
+            meaning: "The release of `--kafka-version` [refuses](CONFIGURATION.md#before-an-upgrade) \
+                      a feature level, a record of the metadata log, or a stored setting.",
+            help: "",
+        },
+        Row {
             codes: &[Code::VotersChanged],
             meaning: "A note: `controller.quorum.voters` differs from the voters that the node \
                       last ran with.",

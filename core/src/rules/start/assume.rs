@@ -3,6 +3,7 @@
 use alloc::vec::Vec;
 
 use super::Start;
+use crate::features::KafkaVersion;
 use crate::node::{NodeOnDisk, QuorumState};
 
 /// What the user knows about a node.
@@ -14,6 +15,7 @@ pub(crate) struct Given<'a> {
     /// The voters of a static quorum.
     pub(crate) voters: &'a [i32],
     pub(crate) metadata_holds_partitions: Option<bool>,
+    pub(crate) kafka: Option<KafkaVersion>,
 }
 
 /// The value of `process.roles`.
@@ -37,6 +39,7 @@ impl<'a> Start<'a> {
             voters: Vec::new(),
             metadata_holds_partitions: true,
             is_running: node.is_running(),
+            kafka: given.kafka,
         };
         start.voters = start.latest_voters(given.voters);
         start.node_id = given.node_id.or_else(|| start.likely_node_id());

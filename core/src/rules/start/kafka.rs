@@ -8,7 +8,7 @@ use super::files::{self, Place};
 use super::segments::PartitionLog;
 use super::{
     Listed, PartitionDirectory, Start, Tell, cleaner, controller, directories, gaps, markers,
-    strays,
+    release, settings, strays,
 };
 use crate::Code;
 use crate::log_directories::State;
@@ -37,6 +37,10 @@ impl<'a> Judge<'a> {
             findings.extend(placement::judge(start.node));
         } else {
             findings.extend(controller::judge(start));
+        }
+        if let Some(kafka) = start.kafka {
+            findings.extend(release::judge(start, kafka));
+            findings.extend(settings::judge(start, kafka));
         }
         let lacks_log = |finding: &Finding| finding.code() == Code::MetadataLogMissing;
         let may_wait = findings.iter().any(lacks_log) && !start.is_observer();

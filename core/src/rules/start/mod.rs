@@ -14,7 +14,9 @@ pub(crate) mod kafka;
 pub(crate) mod krabka;
 mod markers;
 mod raft;
+mod release;
 mod segments;
+mod settings;
 mod strays;
 #[cfg(test)]
 mod testing;
@@ -27,6 +29,7 @@ use alloc::vec::Vec;
 
 use super::Consequence::{Degraded, Fails, Unknown};
 use super::Finding;
+use crate::features::KafkaVersion;
 use crate::ids::Uuid;
 use crate::image::{ClusterImage, Configured, List, Partition, Topic};
 use crate::layout::{Layout, METADATA_PARTITION};
@@ -57,6 +60,8 @@ pub(crate) struct Start<'a> {
     /// False if `metadata.log.dir` is not among `log.dirs`.
     pub(crate) metadata_holds_partitions: bool,
     pub(crate) is_running: bool,
+    /// The Kafka that is to start, if it is known.
+    kafka: Option<KafkaVersion>,
 }
 
 /// A log directory that could be listed.

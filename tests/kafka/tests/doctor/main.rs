@@ -34,5 +34,6 @@ mod record;
 mod remedy;
 mod report;
 mod table;
+mod upgrades;
 mod used;
 mod workers;

@@ -1,0 +1,70 @@
+//! What to do before a node gets another release of Kafka. The commands go to the running cluster.
+//! None lowers a feature that has data of its own, or removes a setting: a default could delete
+//! records.
+
+use alloc::format;
+use alloc::string::String;
+
+use super::{Action, Remedy};
+use crate::features::MetadataVersion;
+
+const THEN: &str = "Then keep the present release running until each node has written a snapshot, \
+                    which takes up to an hour by default, and ask doctor again.";
+
+fn ask(words: &[&str]) -> [Action; 1] {
+    let words = words.iter().copied().map(String::from).collect();
+    [Action::AskCluster(words)]
+}
+
+fn set_version(verb: &str, version: MetadataVersion) -> [Action; 1] {
+    let level = format!("metadata.version={}", version.feature_level());
+    ask(&["kafka-features.sh", verb, "--feature", &level])
+}
+
+pub(crate) fn raise_version() -> Remedy {
+    Remedy::say(format!(
+        "Before the upgrade, raise the level. This cannot be undone. {THEN}"
+    ))
+    .by(set_version("upgrade", MetadataVersion::MINIMUM))
+}
+
+pub(crate) fn lower_version(to: MetadataVersion) -> Remedy {
+    Remedy::say(format!(
+        "Before going back, lower the level. Both levels have the same records. {THEN}"
+    ))
+    .by(set_version("downgrade", to))
+}
+
+pub(crate) fn stay() -> Remedy {
+    Remedy::say("Keep a release that supports it. No way back is known that keeps all data.")
+}
+
+pub(crate) fn wait_for_snapshot() -> Remedy {
+    Remedy::say(
+        "Keep the present release running until this node has written a snapshot, which takes up to \
+         an hour by default, and ask doctor again.",
+    )
+}
+
+/// Larger segments only keep records longer.
+pub(crate) fn enlarge_segments(topic: &str, least: i32) -> Remedy {
+    let (topic, setting) = (format!("--topic={topic}"), format!("segment.bytes={least}"));
+    Remedy::say("Before the upgrade, raise the setting. No record is lost.").by(ask(&[
+        "kafka-configs.sh",
+        "--alter",
+        &topic,
+        "--add-config",
+        &setting,
+    ]))
+}
+
+pub(crate) fn change_topic_setting() -> Remedy {
+    Remedy::say(
+        "While the present release runs, give it a value that both releases accept, with \
+         kafka-configs. Do not delete it: the default may keep fewer records.",
+    )
+}
+
+pub(crate) fn change_broker_setting() -> Remedy {
+    Remedy::say("Give it a value that both releases accept, with kafka-configs.")
+}
