@@ -194,6 +194,7 @@ bench: build
 	scripts/kafka 4.3.1
 	scripts/bench-large $(TARGET)/release/krabka-format
 	scripts/bench-doctor $(TARGET)/release/krabka-format
+	scripts/bench-check $(TARGET)/release/kafka-storage
 	$(MAKE) bench-wasm
 
 bench-wasm: wasm-programs

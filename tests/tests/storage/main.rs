@@ -4,6 +4,7 @@
     reason = "the tests look at the real file system, beside the program under test"
 )]
 
+mod adoption;
 mod callers;
 mod check;
 mod compose;

@@ -47,6 +47,8 @@ pub(super) enum Flag {
     Json,
     Deep,
     Ignore,
+    Each,
+    GitHub,
     KafkaVersion,
     Version,
 }
@@ -140,7 +142,17 @@ impl Command {
                     KafkaVersion,
                 ],
             ),
-            Some(Self::Check) => (&[], &[Help, Json, KafkaVersion]),
+            Some(Self::Check) => (
+                &[],
+                &[
+                    Help,
+                    Flag::Each,
+                    Flag::Ignore,
+                    Flag::GitHub,
+                    Json,
+                    KafkaVersion,
+                ],
+            ),
         }
     }
 }
@@ -168,6 +180,8 @@ impl Flag {
             Self::DryRun => ("--dry-run", "", ""),
             Self::Json => ("--json", "", ""),
             Self::Deep => ("--deep", "", ""),
+            Self::Each => ("--each", "", ""),
+            Self::GitHub => ("--github", "", ""),
             Self::Ignore => ("--ignore", "", "CODE"),
             Self::KafkaVersion => ("--kafka-version", "", "VERSION"),
             Self::Version => ("--version", "", ""),

@@ -1,29 +1,45 @@
 //! `kafka-storage check`: whether the configurations of several nodes form one cluster.
 
-use krabka_format_core::ExitCode;
 use krabka_format_core::check::Checked;
 use krabka_format_core::config::{
     Cluster, Dialect, Refusal, ServerProperties, Sources as _, check_compose_file, is_compose_file,
 };
+use krabka_format_core::{Code, ExitCode};
 use zeroize::Zeroizing;
 
 use super::arguments::Flag;
 use super::{Call, files, release};
+use crate::console::{Console as _, Styled};
 use crate::ending::close;
 use crate::render;
 
 pub(super) fn run(call: &mut Call<'_>) -> Result<ExitCode, Refusal> {
-    let dialect = release::find(call)?.dialect;
-    let checked = check(call, dialect);
-    if call.arguments.has(Flag::Json) {
+    let (is_json, annotates) = (
+        call.arguments.has(Flag::Json),
+        call.arguments.has(Flag::GitHub),
+    );
+    if is_json && annotates {
+        return Err(Refusal::new(
+            Code::Usage,
+            "--github does not go with --json",
+        ));
+    }
+    let (dialect, ignored) = (release::find(call)?.dialect, call.ignored_codes()?);
+    let mut checked = check(call, dialect);
+    checked.ignore(&ignored);
+    if annotates {
+        call.console.print_all(&render::annotations(&checked));
+    }
+    if is_json {
         call.say(checked.to_json());
     } else {
-        call.console.print_all(&render::checked(&checked));
+        // `--ignore` takes the codes.
+        Styled::new(call.console, true).print_all(&render::checked(&checked));
     }
     Ok(close(checked.exit_code, call.console))
 }
 
-/// Checks all `server.properties` as one cluster, and each compose file by itself.
+/// Checks all `server.properties` as one cluster, unless `--each` is given, and each compose file by itself.
 fn check(call: &Call<'_>, dialect: Dialect) -> Checked {
     let (mut cluster, mut parts) = (Cluster::default(), Vec::new());
     for path in &call.arguments.files {
@@ -38,6 +54,9 @@ fn check(call: &Call<'_>, dialect: Dialect) -> Checked {
             }
             Ok(bytes) => cluster.add(path, ServerProperties::parse(path, bytes, dialect, call)),
             Err(fault) => cluster.add(path, Err(files::unreadable(path, fault))),
+        }
+        if call.arguments.has(Flag::Each) {
+            parts.push(std::mem::take(&mut cluster).check());
         }
     }
     parts.insert(0, cluster.check());

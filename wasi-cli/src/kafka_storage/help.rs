@@ -19,7 +19,7 @@ const fn purpose(command: Command) -> &'static str {
         Command::RandomUuid => "Prints a new id",
         Command::Doctor => "Says whether the node will start, and which command helps",
         Command::Check => {
-            "Checks the server.properties of all nodes of a cluster, or compose files"
+            "Checks the server.properties of a cluster's nodes, or compose files, or compose files"
         }
         Command::Properties => "Writes the server.properties of variables and overrides",
     }
@@ -51,7 +51,11 @@ const fn effect(flag: Flag) -> &'static str {
         Flag::DryRun => "Print what would be written, and change nothing",
         Flag::Json => "Print one JSON object",
         Flag::Deep => "Read every batch and index",
-        Flag::Ignore => "Accept the findings with this code, unless the node fails; repeatable",
+        Flag::Ignore => {
+            "Accept the findings with this code; repeatable. For doctor, a node that fails still counts"
+        }
+        Flag::Each => "Check each server.properties by itself, not as a node of one cluster",
+        Flag::GitHub => "Also print the findings as annotations of GitHub Actions",
         Flag::KafkaVersion => {
             "The Kafka to stand in for; by default that of the jars, or KAFKA_VERSION"
         }

@@ -16,8 +16,10 @@ mod release;
 use std::ffi::OsString;
 
 use krabka_format_core::config::Refusal;
+use krabka_format_core::shown::Shown;
 use krabka_format_core::{Code, ExitCode};
 
+use crate::commands::doctor::ignored_code;
 use crate::commands::random_uuid;
 use crate::console::Console;
 use crate::ending::close;
@@ -40,6 +42,16 @@ struct Call<'a> {
 }
 
 impl Call<'_> {
+    /// Returns the codes of `--ignore`.
+    fn ignored_codes(&self) -> Result<Vec<Code>, Refusal> {
+        let code = |name| {
+            let refusal = |why| format!("--ignore {}: {why}", Shown(name));
+            ignored_code(name).map_err(|why| Refusal::new(Code::Usage, refusal(why)))
+        };
+        let lists = self.arguments.all(Flag::Ignore);
+        lists.flat_map(|list| list.split(',')).map(code).collect()
+    }
+
     fn say(&mut self, line: impl Into<String>) {
         self.console.print(&render::answer(line.into()));
     }

@@ -21,16 +21,7 @@ pub(super) fn doctor(call: &mut Call<'_>) -> Result<ExitCode, Refusal> {
     let cluster_id = environment::cluster_id(call, dialect)?.filter(|id| !id.is_default);
     question.cluster_id = cluster_id.map(|id| id.text);
     question.is_deep = call.arguments.has(Flag::Deep);
-    for name in call
-        .arguments
-        .all(Flag::Ignore)
-        .flat_map(|list| list.split(','))
-    {
-        let refusal = |why| Refusal::new(Code::Usage, format!("--ignore {}: {why}", Shown(name)));
-        question
-            .ignored
-            .push(doctor::ignored_code(name).map_err(refusal)?);
-    }
+    question.ignored = call.ignored_codes()?;
     let json = call.arguments.has(Flag::Json);
     Ok(doctor::run(
         &DoctorInvocation { question, json },

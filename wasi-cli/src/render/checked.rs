@@ -6,30 +6,37 @@ use krabka_format_core::shown::{Shown, counted};
 
 use super::Line;
 
-/// Returns a line for each finding. If nothing is wrong, the last line says so.
+/// Returns a line for each finding that the user does not accept. If none is a fault, the last line
+/// has the verdict.
 pub(crate) fn checked(checked: &Checked) -> Vec<Line> {
-    let mut lines: Vec<Line> = checked.findings.iter().map(finding).collect();
-    if checked
-        .findings
-        .iter()
-        .all(|finding| finding.code.is_note())
-    {
-        let nodes = counted(checked.nodes, "node", "nodes");
-        let unread = match checked.unread_files {
-            0 => "",
-            _ => " No file of credentials was read.",
-        };
-        lines.push(Line::stdout(if checked.not_checked.is_empty() {
-            format!("{nodes} checked: nothing is wrong.{unread}")
-        } else {
-            let left_out = checked.not_checked.join("; ");
-            format!(
-                "{nodes} checked: no fault found. Not checked: {}.",
-                Shown(&left_out)
-            )
-        }));
+    let shown = checked.findings.iter().filter(|finding| !finding.ignored);
+    let mut lines: Vec<Line> = shown.map(finding).collect();
+    if !checked.findings.iter().any(Finding::counts) {
+        let ignored = checked.findings.len().saturating_sub(lines.len());
+        lines.push(Line::stdout(verdict(checked, ignored)));
     }
     lines
+}
+
+fn verdict(checked: &Checked, ignored: usize) -> String {
+    let nodes = counted(checked.nodes, "node", "nodes");
+    let is_all = checked.not_checked.is_empty();
+    let mut sentences = vec![match ignored {
+        0 if is_all => format!("{nodes} checked: nothing is wrong."),
+        0 => format!("{nodes} checked: no fault found."),
+        _ => {
+            let findings = counted(ignored, "finding is", "findings are");
+            format!("{nodes} checked: no other fault found. {findings} ignored.")
+        }
+    }];
+    if checked.unread_files > 0 {
+        sentences.push("No file of credentials was read.".into());
+    }
+    if !is_all {
+        let left_out = checked.not_checked.join("; ");
+        sentences.push(format!("Not checked: {}.", Shown(&left_out)));
+    }
+    sentences.join(" ")
 }
 
 fn finding(finding: &Finding) -> Line {

@@ -3,6 +3,7 @@
 //! Only this module creates a [`Line`], so that all output is in one place. The texts of
 //! errors, notes and verdicts come from their own types.
 
+mod annotations;
 mod checked;
 mod doctor;
 mod dry_run;
@@ -11,6 +12,7 @@ mod info;
 mod quorum;
 mod run;
 
+pub(crate) use annotations::annotations;
 pub(crate) use checked::{checked, placed};
 pub(crate) use doctor::examination;
 pub(crate) use features::dependency;
