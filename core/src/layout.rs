@@ -97,6 +97,18 @@ pub(crate) fn is_unfinished_zero_checkpoint(name: &str) -> bool {
     rest.is_some_and(|rest| rest.ends_with(end))
 }
 
+/// Returns whether a name is that of a snapshot or of a segment, as Kafka writes them.
+#[doc(hidden)]
+pub fn is_snapshot_or_segment(name: &str) -> bool {
+    let has_digits =
+        |text: &str, count| text.len() == count && text.bytes().all(|byte| byte.is_ascii_digit());
+    let snapshot = name.strip_suffix(".checkpoint");
+    match snapshot.and_then(|id| id.split_once('-')) {
+        Some((offset, epoch)) => has_digits(offset, 20) && has_digits(epoch, 10),
+        None => (name.strip_suffix(".log")).is_some_and(|offset| has_digits(offset, 20)),
+    }
+}
+
 /// The files that hold the records that seed the metadata log.
 pub const SEEDED_FILES: [&str; 4] = [
     BOOTSTRAP_CHECKPOINT,

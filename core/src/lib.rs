@@ -67,6 +67,8 @@ mod problems;
 pub mod quorum;
 pub mod records;
 mod remedy;
+#[doc(hidden)]
+pub mod restore;
 mod retry;
 mod rules;
 pub mod seed;

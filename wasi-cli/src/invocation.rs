@@ -14,6 +14,7 @@ use crate::commands::format::{self, FormatInvocation};
 use crate::commands::info::{InfoArguments, InfoInvocation};
 use crate::commands::quorum::QuorumInvocation;
 use crate::commands::random_uuid::RandomUuidArguments;
+use crate::commands::restore;
 use crate::form::Inputs;
 use crate::usage::Usage;
 
@@ -33,7 +34,7 @@ enum Other {
 /// Builds the whole command line: the flags of `format` at the top level, and the
 /// subcommands. With a subcommand, no flag of `format` is required.
 pub fn command() -> Command {
-    Other::augment_subcommands(format::command())
+    Other::augment_subcommands(restore::with_flags(format::command()))
 }
 
 /// One invocation of the program.
@@ -97,7 +98,7 @@ impl Typed {
     /// [`Usage`].
     pub fn parse(inputs: &Inputs) -> Result<Self, Usage> {
         let styled = |usage: Usage| usage.styled(inputs);
-        let matches = format::matches(command(), inputs).map_err(styled)?;
+        let matches = format::matches(command(), restore::with_flags, inputs).map_err(styled)?;
         Ok(Self {
             invocation: invocation(&matches, inputs).map_err(styled)?,
             sandbox: matches.get_flag("sandbox"),
@@ -107,7 +108,8 @@ impl Typed {
 
 fn invocation(matches: &ArgMatches, inputs: &Inputs) -> Result<Invocation, Usage> {
     let Some(name) = matches.subcommand_name() else {
-        let invocation = FormatInvocation::new(matches, inputs)?;
+        let mut invocation = FormatInvocation::new(matches, inputs)?;
+        restore::read(&mut invocation, matches, inputs)?;
         return Ok(Invocation::Format(Box::new(invocation)));
     };
     let usage = |error| Usage::of_clap(error, inputs);

@@ -1,9 +1,11 @@
 //! One run, from the command line to the exit code.
 
+use std::ffi::OsString;
+
 use krabka_format_core::ExitCode;
 use krabka_format_core::records::MetadataRecord;
 
-use crate::commands::{check, doctor, dump, features, format, info, quorum, random_uuid};
+use crate::commands::{check, doctor, dump, features, format, info, quorum, random_uuid, restore};
 use crate::console::{Console, Styled};
 use crate::ending::{Ended, print_usage};
 use crate::form::{Form, Inputs};
@@ -24,14 +26,16 @@ pub fn run(inputs: &Inputs, form: &mut dyn Form, console: &mut dyn Console) -> E
 #[doc(hidden)]
 pub fn run_init(inputs: &Inputs, form: &mut dyn Form, console: &mut dyn Console) -> ExitCode {
     let console = &mut Styled::new(console, inputs.has("--codes"));
+    let restores = |word: &OsString| word.as_encoded_bytes().starts_with(b"--restore-from");
     let usage = match format::FormatInvocation::parse(inputs) {
         Ok(Some(invocation)) => {
             return format::run(&invocation, Vec::new(), form, console).exit_code;
         }
-        Ok(None) => Usage::new(
-            "this program only formats: for other commands, use the .wasm without -init in its name",
+        Err(usage) if !inputs.arguments.iter().any(restores) => usage,
+        Ok(None) | Err(_) => Usage::new(
+            "this program only formats: for other commands and --restore-from, use the .wasm \
+             without -init in its name",
         ),
-        Err(usage) => usage,
     };
     print_usage(&usage.styled(inputs), console)
 }
@@ -45,7 +49,14 @@ pub fn execute(
     console: &mut dyn Console,
 ) -> Ended {
     match invocation {
-        Invocation::Format(invocation) => format::run(invocation, records, form, console),
+        Invocation::Format(invocation) => match &invocation.restore {
+            None => format::run(invocation, records, form, console),
+            Some(log) if records.is_empty() => restore::run(invocation, log, form, console),
+            Some(_) => {
+                let usage = Usage::new("--restore-from takes no records from the caller");
+                print_usage(&usage, console).into()
+            }
+        },
         Invocation::Dump(invocation) => dump::run(invocation, form, console).into(),
         Invocation::Info(invocation) => info::run(invocation, form, console).into(),
         Invocation::Doctor(invocation) => doctor::run(invocation, form, console).into(),

@@ -351,6 +351,16 @@ codes! {
     LevelNotSupported "level-not-supported" Finding;
     RecordNotSupported "record-not-supported" Finding;
     SettingRefused "setting-refused" Finding;
+    // A restore
+    SourceUnfit "source-unfit" Directory;
+    SourceInUse "source-in-use" Directory;
+    SourceBehind "source-behind" Directory;
+    NodesUnaccounted "nodes-unaccounted" Directory;
+    SurvivorsCanElect "survivors-can-elect" Directory;
+    RestoreUnsound "restore-unsound" helps("if the source stays as it is");
+    ReplicasLost "replicas-lost" Note;
+    UncleanElectionOff "unclean-election-off" Note;
+    NotRestored "not-restored" Note;
 }
 
 impl Code {

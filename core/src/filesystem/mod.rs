@@ -30,6 +30,8 @@ pub use nearest::{Nearest, nearest};
 pub use path::{clean, components, join, join_all};
 pub use read_file::ReadFile;
 pub(crate) use read_file::fill;
+#[doc(hidden)]
+pub use read_file::in_blocks;
 pub use room::Room;
 
 /// A file system that opens log directories by the path that the user gave.
@@ -100,7 +102,7 @@ pub struct Identity {
 /// A handle on one directory. Apart from [`open_parent`](Self::open_parent) and
 /// [`sync_parent`](Self::sync_parent), its methods reach nothing outside of the directory.
 ///
-/// Only [`access`](Self::access) has a default: every implementation has to state what its platform can do. If a
+/// Only [`access`](Self::access) and [`copy_file`](Self::copy_file) have defaults: every implementation has to state what its platform can do. If a
 /// platform may lack an operation, the method has a result that says so, such as
 /// [`Lock::Unsupported`] or [`Durability::BestEffort`].
 pub trait Directory: core::fmt::Debug {
@@ -178,6 +180,27 @@ pub trait Directory: core::fmt::Debug {
     /// until this directory is synced. A crash during the call can leave no file, or any prefix of
     /// the bytes, possibly followed by zeros.
     fn create_file(&self, name: &str, bytes: &[u8], readers: Readers) -> Result<(), Fault>;
+
+    /// Creates the file `name` as [`create_file`](Self::create_file) does, with the next `size` bytes
+    /// of `source`. The default holds them all in memory.
+    ///
+    /// # Errors
+    /// Those of `create_file`. A fault of `source` has [`Operation::Read`], and
+    /// [`ErrorKind::InputOutput`] if it ends early.
+    fn copy_file(
+        &self,
+        name: &str,
+        source: &mut dyn ReadFile,
+        size: u64,
+        readers: Readers,
+    ) -> Result<(), Fault> {
+        let mut bytes = Vec::new();
+        in_blocks(source, size, &mut |block| {
+            bytes.extend_from_slice(block);
+            Ok(())
+        })?;
+        self.create_file(name, &bytes, readers)
+    }
 
     /// Renames the entry `from` to `to` within this directory, atomically. Replaces an
     /// existing file `to` (`renameat`).

@@ -1,6 +1,9 @@
 //! A file that is read in parts, from its beginning to its end.
 
-use super::fault::Fault;
+use super::fault::{ErrorKind, Fault, Operation};
+
+/// The size of one read of [`in_blocks`].
+const BLOCK_BYTES: usize = 256 << 10;
 
 /// An open regular file. It is read in order. If a dump follows a log, a read at the end of the
 /// file waits until the node writes more.
@@ -46,6 +49,27 @@ pub(crate) fn fill(file: &mut dyn ReadFile, buffer: &mut [u8]) -> Result<usize, 
         }
     }
     Ok(filled)
+}
+
+/// Hands the next `size` bytes of a file to `take`, a block at a time.
+///
+/// # Errors
+/// Those of reading and of `take`. [`ErrorKind::InputOutput`] if the file ends early.
+pub fn in_blocks(
+    file: &mut dyn ReadFile,
+    size: u64,
+    take: &mut dyn FnMut(&[u8]) -> Result<(), Fault>,
+) -> Result<(), Fault> {
+    let (mut block, mut left) = (alloc::vec![0; BLOCK_BYTES], size);
+    while left > 0 {
+        block.truncate(usize::try_from(left).unwrap_or(usize::MAX));
+        if fill(file, &mut block)? < block.len() {
+            return Err(Fault::new(Operation::Read, ErrorKind::InputOutput));
+        }
+        take(&block)?;
+        left = left.saturating_sub(u64::try_from(block.len()).unwrap_or(u64::MAX));
+    }
+    Ok(())
 }
 
 /// Reads bytes in memory. Each read removes its bytes from the front of the slice.

@@ -3,6 +3,7 @@
 use alloc::format;
 use alloc::string::String;
 
+use super::restore_report::RestoreError;
 use crate::features::FeatureError;
 use crate::filesystem::FsError;
 use crate::ids::{DirectoryId, EntropyError, InvalidClusterId, InvalidDirectoryId, NodeId};
@@ -206,6 +207,9 @@ pub enum FormatError {
         /// The name of the topic.
         topic: String,
     },
+    /// A restore is refused, or its result is not sound.
+    #[error(transparent)]
+    Restore(RestoreError),
 }
 
 impl From<&FormatError> for ExitCode {
@@ -272,6 +276,7 @@ impl FormatError {
             | Self::BootstrapRecords(_) => Code::RecordTooLong,
             Self::Entropy(_) => Code::NoEntropy,
             Self::Step(error) => error.code(),
+            Self::Restore(error) => error.code,
         }
     }
 

@@ -6,18 +6,24 @@
 //! |---|---|
 //! | `request` | the settings, checked against each other |
 //! | `restored` | the records that a caller hands in |
+//! | `restoration` | what differs in a run that restores a metadata log |
 //! | `plan` | the steps of a run, as a value |
 //! | `notes` | the notes that a run prints besides its result |
 //! | `run` | one run, from the request to the report |
 //! | `report` | the result of a run, as a value |
+//! | `planned_file`, `remark`, `restore_report` | parts of a report |
 //! | `error` | the reasons why a run fails |
 
 mod error;
 mod founding;
 mod notes;
 mod plan;
+mod planned_file;
+mod remark;
 mod report;
 mod request;
+mod restoration;
+mod restore_report;
 mod restored;
 mod run;
 
@@ -28,10 +34,15 @@ pub use notes::{
     ClusterIdNote, Difference, ListNote, Note, RefusedValue, SeedNote, VoterNote, note_on_refusal,
     notes_on_plan, notes_on_request,
 };
+pub(crate) use plan::voter_record;
 pub use plan::{IdSource, Plan, PlannedDirectory, PlannedFile, plan};
+pub use remark::Remark;
 pub use report::{
-    DirectoryReport, FailedRun, Failure, QuorumMode, Refusal, Remark, Report, RunResult, SCHEMA,
-    Seeded, SeededCredential,
+    DirectoryReport, FailedRun, Failure, QuorumMode, Refusal, Report, RunResult, SCHEMA, Seeded,
+    SeededCredential,
 };
 pub use request::{Quorum, QuorumSettings, Request, Seed, Settings};
+pub(crate) use restoration::Restoration;
+pub use restore_report::{PartitionLoss, RestoreError, Restored, UncleanElection};
+pub(crate) use run::run_restoring;
 pub use run::{Event, Platform, RunOptions, check_outside, run};

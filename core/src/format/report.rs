@@ -1,6 +1,7 @@
 //! The result of a run as a value: for callers, and as JSON for scripts.
 
 use alloc::borrow::ToOwned as _;
+use alloc::boxed::Box;
 use alloc::collections::BTreeMap;
 use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
@@ -10,7 +11,9 @@ use serde::{Deserialize, Serialize};
 use super::error::FormatError;
 use super::notes::Note;
 use super::plan::{IdSource, Plan, PlannedFile};
+use super::remark::Remark;
 use super::request::{Quorum, Request};
+use super::restore_report::Restored;
 use crate::Code;
 use crate::exit_code::ExitCode;
 use crate::features::{Feature, MetadataVersion};
@@ -78,6 +81,9 @@ pub struct Report {
     pub notes: Vec<Remark>,
     /// The reason why the run ended, if it did not succeed.
     pub error: Option<Failure>,
+    /// The restore, if the run has planned one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub restored: Option<Box<Restored>>,
 }
 
 /// The outcome of a run.
@@ -156,16 +162,6 @@ pub struct DirectoryReport {
     pub files: Vec<PlannedFile>,
 }
 
-/// A note, as plain text.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
-pub struct Remark {
-    /// The code.
-    pub code: Code,
-    /// The text.
-    pub message: String,
-}
-
 /// An error, as plain text.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
@@ -196,14 +192,6 @@ pub struct Refusal {
     pub changed: bool,
     /// The cause.
     pub error: Failure,
-}
-
-impl Remark {
-    /// Creates a remark.
-    #[doc(hidden)]
-    pub const fn new(code: Code, message: String) -> Self {
-        Self { code, message }
-    }
 }
 
 impl Refusal {
@@ -264,6 +252,7 @@ impl Report {
             foresight: None,
             notes: Vec::new(),
             error: None,
+            restored: None,
         }
     }
 

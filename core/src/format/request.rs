@@ -212,6 +212,7 @@ impl Settings {
             layout: self.layout,
             like_kafka_storage: self.like_kafka_storage && self.layout == Layout::Kafka,
             is_late_founder: false,
+            restores: false,
             seed: Seed::default(),
         };
         request.check_directory_id()?;
@@ -377,6 +378,8 @@ pub struct Request {
     pub(super) like_kafka_storage: bool,
     /// True if the node joins only because the time for founding has passed.
     pub(super) is_late_founder: bool,
+    /// True if a restored log takes the place of the first records.
+    pub(super) restores: bool,
     pub(super) seed: Seed,
 }
 
@@ -466,6 +469,27 @@ impl Request {
         if self.features.metadata_version() < MetadataVersion::SCRAM {
             return Err(FormatError::ScramUnsupported);
         }
+        Ok(())
+    }
+
+    /// Returns the same request for a run that restores.
+    pub(crate) fn restoring(&self) -> Self {
+        Self {
+            restores: true,
+            ..self.clone()
+        }
+    }
+
+    /// Takes the cluster id, as it is spelled, and the version of a restored log.
+    pub(crate) fn take_from_source(
+        &mut self,
+        cluster_id: &str,
+        version: MetadataVersion,
+    ) -> Result<(), FormatError> {
+        self.feature_settings.release = Some(version.name().into());
+        self.feature_settings.unstable = true;
+        self.features = resolve_features(&self.feature_settings, self.quorum_kind, self.layout)?;
+        self.cluster_id = Some(GivenClusterId::as_typed(cluster_id));
         Ok(())
     }
 

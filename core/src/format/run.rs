@@ -6,9 +6,10 @@ use alloc::vec::Vec;
 
 use super::error::FormatError;
 use super::notes::{Note, note_on_modes, notes_on_plan, notes_on_request};
-use super::plan::{Plan, plan};
+use super::plan::{Plan, plan_with};
 use super::report::{FailedRun, Report, RunResult};
 use super::request::Request;
+use super::restoration::Restoration;
 use crate::filesystem::{Durability, Filesystem};
 use crate::ids::Entropy;
 use crate::layout::Layout;
@@ -76,8 +77,23 @@ pub fn run(
     platform: &mut dyn Platform,
     tell: &mut dyn FnMut(Event<'_>),
 ) -> Result<Report, Box<FailedRun>> {
+    run_restoring(request, options, platform, tell, None)
+}
+
+/// Carries out a request that may restore a metadata log.
+pub(crate) fn run_restoring(
+    request: &Request,
+    options: &RunOptions,
+    platform: &mut dyn Platform,
+    tell: &mut dyn FnMut(Event<'_>),
+    restoration: Option<&mut dyn Restoration>,
+) -> Result<Report, Box<FailedRun>> {
     let joiner = request.after_founding(options, platform);
-    Run::new(joiner.as_ref().unwrap_or(request), options, tell).end(|run| {
+    let mut run = Run::new(joiner.as_ref().unwrap_or(request), options, tell);
+    if let Some(restoration) = restoration {
+        run.restoration = Some(restoration);
+    }
+    run.end(|run| {
         options.notes.iter().for_each(|note| run.note(note));
         run.format(platform)
     })
@@ -136,6 +152,7 @@ struct Run<'a> {
     report: Report,
     /// The notes on the text of the cluster id, which hold only if no directory has that text.
     unless_on_disk: Vec<Note>,
+    restoration: Option<&'a mut dyn Restoration>,
 }
 
 impl<'a> Run<'a> {
@@ -150,6 +167,7 @@ impl<'a> Run<'a> {
             tell,
             report: Report::new(request, options.dry_run),
             unless_on_disk: Vec::new(),
+            restoration: None,
         }
     }
 
@@ -187,7 +205,7 @@ impl<'a> Run<'a> {
         }
     }
 
-    fn observe(&self, platform: &dyn Platform) -> Result<Survey, SurveyError> {
+    fn observe(&mut self, platform: &dyn Platform) -> Result<Survey, SurveyError> {
         let request = self.request;
         let mut survey = observe_nested(
             platform.filesystem(),
@@ -199,6 +217,9 @@ impl<'a> Run<'a> {
             survey.adopt_foreign(Adoption::All);
         } else if request.nesting.outer != Outer::None {
             survey.adopt_foreign(Adoption::AroundLogDirectories);
+        }
+        if let Some(restoration) = &mut self.restoration {
+            restoration.enter(&mut survey);
         }
         Ok(survey)
     }
@@ -243,7 +264,8 @@ impl<'a> Run<'a> {
         if credentials > 0 {
             (self.tell)(Event::DerivingKeys(credentials));
         }
-        let planned = plan(self.request, survey, platform, now_ms);
+        let restoration = self.restoration.as_deref_mut();
+        let planned = plan_with(self.request, survey, platform, now_ms, restoration);
         if let Ok(plan) = &planned {
             self.report.add_plan(self.request, plan);
             for mut note in notes_on_plan(self.request, survey, plan) {
@@ -254,6 +276,10 @@ impl<'a> Run<'a> {
             }
             if let Some(note) = note_on_modes(plan, platform.filesystem()) {
                 self.note(&note);
+            }
+            let remarks = self.restoration.as_ref().map(|log| log.notes());
+            for remark in remarks.unwrap_or_default() {
+                self.note(&Note::Restore(remark));
             }
         }
         // Kafka's text for this refusal speaks of removing all data.
@@ -314,11 +340,17 @@ impl<'a> Run<'a> {
             fail_after: self.options.fail_after.as_deref(),
         };
         let mut walk = Walk::new(&plan.steps, &plan.places, survey);
+        let mut unchecked = self.restoration.as_deref();
         let taken = loop {
+            if let Some(restoration) = unchecked.take_if(|_| walk.publishes_next())
+                && let Err(error) = restoration.check(platform.filesystem())
+            {
+                break Err(error);
+            }
             match walk.take_step(&mut journal) {
                 Ok(true) => {}
                 Ok(false) => break Ok(()),
-                Err(error) => break Err(error),
+                Err(error) => break Err(error.into()),
             }
         };
         self.report.changed = walk.has_changed();

@@ -80,6 +80,11 @@ impl Replay {
         self.too_large.map_or(Ok(&self.image), Err)
     }
 
+    /// Returns whether the records so far end in a transaction.
+    pub(crate) const fn is_in_transaction(&self) -> bool {
+        self.transaction.is_some()
+    }
+
     /// Begins a file. A snapshot replaces the image, but the zero checkpoint has bootstrap records.
     pub(crate) fn begin(&mut self, file: FileKind) {
         self.is_first = true;

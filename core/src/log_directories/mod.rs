@@ -31,3 +31,4 @@ pub use survey::{
     MisplacedLog, State, Survey, SurveyError, SurveyedDirectory, Unreadable, observe,
     observe_unmarked,
 };
+pub(crate) use survey::{Source, restoring};

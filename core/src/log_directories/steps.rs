@@ -139,6 +139,19 @@ pub enum Step {
         /// The log directory.
         directory: Place,
     },
+    /// Creates a file as [`WriteFile`](Self::WriteFile) does, with the first bytes of the file of
+    /// this name in the source of a restore.
+    #[non_exhaustive]
+    CopyFile {
+        /// The directory.
+        directory: Place,
+        /// The name of both files.
+        name: String,
+        /// The number of bytes.
+        size: u64,
+        /// The users who may read the new file.
+        readers: Readers,
+    },
 }
 
 /// The way to a log directory.
@@ -323,6 +336,28 @@ impl Steps {
         self.touch(directory);
     }
 
+    pub(crate) fn copy_file(&mut self, readers: Readers, directory: Place, name: &str, size: u64) {
+        self.listed.push(Step::CopyFile {
+            directory,
+            name: name.into(),
+            size,
+            readers,
+        });
+        self.touch(directory);
+    }
+
+    /// Removes the files that an unfinished run left in the directory of the metadata log, and
+    /// returns its place.
+    pub(crate) fn empty_metadata_log(&mut self, directory: Place, leftovers: &Leftovers) -> Place {
+        let log = self.metadata_log(directory);
+        let checkpoint = (leftovers.metadata_partition == Some(true)).then_some(ZERO_CHECKPOINT);
+        let others = leftovers.in_metadata_partition.iter().map(String::as_str);
+        for name in checkpoint.into_iter().chain(others) {
+            self.remove_file(log, name);
+        }
+        log
+    }
+
     pub(crate) fn remove_file(&mut self, directory: Place, name: &str) {
         self.listed.push(Step::RemoveFile {
             directory,
@@ -350,16 +385,8 @@ impl Steps {
                 self.remove_file(directory, name);
             }
         }
-        if let Some(has_checkpoint) = leftovers.metadata_partition {
-            let others = leftovers.in_metadata_partition.iter().map(String::as_str);
-            for name in has_checkpoint
-                .then_some(ZERO_CHECKPOINT)
-                .into_iter()
-                .chain(others)
-            {
-                let partition = self.metadata_log(directory);
-                self.remove_file(partition, name);
-            }
+        if leftovers.metadata_partition.is_some() {
+            self.empty_metadata_log(directory, leftovers);
             self.remove_directory(directory, METADATA_PARTITION);
         }
     }

@@ -14,6 +14,7 @@ mod records;
 mod replicas;
 mod segment;
 mod small_files;
+mod survivor;
 mod topic_history;
 mod transactions;
 
@@ -41,6 +42,7 @@ pub(crate) use records::{Cut, Misfit, Replayed, Scope};
 pub(crate) use replicas::{Replica, Replicas};
 pub(crate) use segment::{Segment, SegmentReader};
 pub(crate) use small_files::{QuorumState, partition_key};
+pub use survivor::{InvalidSurvivor, Survivor};
 pub(crate) use transactions::Check;
 
 /// The log directories of one node.

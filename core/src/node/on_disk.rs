@@ -36,6 +36,18 @@ pub(crate) struct OpenNode<'a> {
 }
 
 impl NodeOnDisk {
+    /// Reads only the metadata log of a directory, whether or not it is formatted.
+    pub(crate) fn of_log_alone(files: Files<'_>, path: &str, output: &mut dyn Output) -> Self {
+        let mut directories = Vec::from([DirectoryFacts::absent(path)]);
+        let log = OpenNode::open(files, &mut directories).log(Scope::All, output);
+        Self {
+            facts: NodeFacts::for_broker(directories, Some(Layout::Kafka)),
+            disks: [None].into(),
+            log,
+            bootstrap_checkpoint: None,
+        }
+    }
+
     pub(crate) fn is_running(&self) -> bool {
         self.disks
             .iter()

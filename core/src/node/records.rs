@@ -192,6 +192,11 @@ impl Records {
         self.size.take()
     }
 
+    /// Returns the position after the last whole batch of the last segment.
+    pub(crate) const fn whole_bytes(&self) -> u64 {
+        self.position
+    }
+
     pub(crate) fn has_metadata_version(&self) -> bool {
         let image = self.replay.image();
         image.is_ok_and(|image| image.metadata.features.contains_key("metadata.version"))

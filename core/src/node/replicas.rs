@@ -8,7 +8,7 @@ use alloc::vec::Vec;
 use super::folder::Folder;
 use super::{
     Depth, DirectoryFacts, Files, History, LoadedLog, LogEnd, NodeFacts, NodeOnDisk, OpenNode,
-    QuorumState, Scope,
+    QuorumState, Scope, Survivor,
 };
 use crate::ids::Uuid;
 use crate::layout::Layout;
@@ -68,14 +68,7 @@ impl Replicas {
     pub(crate) fn observe(files: Files<'_>, paths: &[String], output: &mut dyn Output) -> Self {
         let (mut replicas, mut cursors) = (Self::default(), Vec::new());
         for (number, path) in paths.iter().enumerate() {
-            let mut directories = Vec::from([directory(files, path)]);
-            let open = OpenNode::open(files, &mut directories);
-            let replica = Replica {
-                number,
-                path: path.clone(),
-                node: open.read(NodeFacts::of(directories), Scope::Nodes, output),
-                no_history: History::default(),
-            };
+            let (replica, open) = Replica::observe(number, files, path, Scope::Nodes, output);
             cursors.extend(Cursor::of(&replica, &open));
             replicas.all.push(replica);
         }
@@ -85,11 +78,19 @@ impl Replicas {
         replicas
     }
 
+    /// Reads one directory, and replays all its records.
+    pub(crate) fn of_one(files: Files<'_>, path: &str, output: &mut dyn Output) -> Self {
+        let (replica, _) = Replica::observe(0, files, path, Scope::All, output);
+        Self {
+            all: [replica].into(),
+            ..Self::default()
+        }
+    }
+
     /// Reads the log of a node again, and replays all its records.
     pub(crate) fn replay(&mut self, number: usize, files: Files<'_>, output: &mut dyn Output) {
         if let Some(Replica { path, node, .. }) = self.all.get_mut(number) {
-            node.log =
-                OpenNode::open(files, &mut [DirectoryFacts::absent(path)]).log(Scope::All, output);
+            node.log = NodeOnDisk::of_log_alone(files, path, output).log;
         }
     }
 
@@ -145,6 +146,32 @@ fn directory(files: Files<'_>, path: &str) -> DirectoryFacts {
 }
 
 impl Replica {
+    fn observe<'a>(
+        number: usize,
+        files: Files<'a>,
+        path: &str,
+        scope: Scope,
+        output: &mut dyn Output,
+    ) -> (Self, OpenNode<'a>) {
+        let mut directories = Vec::from([directory(files, path)]);
+        let open = OpenNode::open(files, &mut directories);
+        let replica = Self {
+            number,
+            path: path.into(),
+            node: open.read(NodeFacts::of(directories), scope, output),
+            no_history: History::default(),
+        };
+        (replica, open)
+    }
+
+    pub(crate) fn survivor(&self) -> Survivor {
+        Survivor {
+            node_id: self.node_id(),
+            end: self.end(),
+            known_epoch: self.known_epoch(),
+        }
+    }
+
     pub(crate) fn facts(&self) -> Option<&DirectoryFacts> {
         self.node.facts.directories.first()
     }

@@ -135,6 +135,11 @@ struct StaticVoter {
 }
 
 impl QuorumState {
+    /// Returns whether the node has run with `kraft.version` 1 (`KRaftVersion.quorumStateVersion`).
+    pub(crate) const fn is_dynamic(&self) -> bool {
+        self.version > 0
+    }
+
     /// Reads the first value in the first line (`FileQuorumStateStore`).
     pub(crate) fn parse(bytes: &[u8]) -> Result<Self, Refusal> {
         let line = lines(bytes)

@@ -10,3 +10,4 @@ pub(crate) mod format;
 pub(crate) mod info;
 pub(crate) mod quorum;
 pub(crate) mod random_uuid;
+pub(crate) mod restore;

@@ -39,6 +39,7 @@ pub(super) fn lines(report: &Report) -> Vec<Line> {
     if cluster_id.is_some() {
         let seeds = run::seeds(&report.seeded);
         lines.extend(seeds.map(|seeds| format!("To be seeded: {seeds}")));
+        lines.extend(run::restored(report).map(|log| format!("To be restored: {log}")));
         lines.push(conclusion(report.planned()));
     }
     if report.foresight == Some(Foresight::Unknown) {

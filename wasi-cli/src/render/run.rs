@@ -56,8 +56,18 @@ pub(super) fn end(report: &Report) -> Vec<Line> {
     let mut lines: Vec<Line> = seeds(&report.seeded)
         .map(|seeds| Line::stdout(format!("Seeded {seeds}.")))
         .collect();
+    lines.extend(restored(report).map(|log| Line::stdout(format!("Restored {log}."))));
     lines.push(Line::stdout(summary(report)));
     lines
+}
+
+/// Describes the restored log, if there is one.
+pub(super) fn restored(report: &Report) -> Option<String> {
+    let log = report.restored.as_ref()?;
+    Some(format!(
+        "the metadata log of node {} up to offset {}, and a segment of epoch {}",
+        log.source_node_id, log.offset, log.epoch
+    ))
 }
 
 fn summary(report: &Report) -> String {

@@ -180,6 +180,9 @@ pub enum Note {
          the volume only in containers that may read credentials, or format with the native image."
     )]
     ModesNotSet,
+    /// About a restore.
+    #[display("{}", _0.message)]
+    Restore(super::remark::Remark),
 }
 
 impl Note {
@@ -203,6 +206,7 @@ impl Note {
             Self::SeedWithoutEffect => Code::SeedWithoutEffect,
             Self::InsideLogDirectory { .. } => Code::InsideLogDirectory,
             Self::DirectoriesNotSynced => Code::DirectoriesNotSynced,
+            Self::Restore(remark) => remark.code,
             Self::ModesNotSet => Code::ModesNotSet,
             Self::ScramFileExposed { .. } => Code::ScramFileExposed,
             Self::Refused(value) => value.code(),

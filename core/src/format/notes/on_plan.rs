@@ -22,7 +22,7 @@ pub fn notes_on_plan(request: &Request, survey: &Survey, plan: &Plan) -> Vec<Not
     notes.extend(is_late.then_some(Note::FoundingOver));
     notes.extend(cluster_id::spelled_twice(survey, plan));
     notes.extend(cluster_id::generated(request, plan));
-    if survey.formatted().next().is_none() {
+    if survey.formatted().next().is_none() && !request.restores {
         notes.extend(cluster_id::note_on_sample_id(request));
     }
     notes.extend(placement::misplaced_log(&node).map(Note::MetadataLogElsewhere));
@@ -35,16 +35,18 @@ pub fn notes_on_plan(request: &Request, survey: &Survey, plan: &Plan) -> Vec<Not
     // A named release has refused the levels that it does not know.
     let is_for_any_kafka =
         request.layout == Layout::Kafka && request.feature_settings.kafka.is_none();
-    if plan.formats_metadata() && is_for_any_kafka {
+    if plan.formats_metadata() && is_for_any_kafka && !request.restores {
         notes.extend(bootstrap::later_levels(&request.features).map(Note::Finding));
     }
     notes.extend(placement::kept(survey).map(Note::Finding));
-    notes.extend(differences::on_differences(request, &node));
+    if !request.restores {
+        notes.extend(differences::on_differences(request, &node));
+    }
     let has_log = survey
         .directories
         .iter()
         .any(|one| one.kept == Some(crate::log_directories::Kept::MetadataLog));
-    let new_log = if has_log {
+    let new_log = if has_log || request.restores {
         NewLog::Supplied
     } else {
         new_log(request)

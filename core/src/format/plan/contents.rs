@@ -4,17 +4,18 @@
 use alloc::borrow::ToOwned as _;
 use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
-use core::fmt::Write as _;
 
 use alloc::{format, vec};
 use sha2::{Digest as _, Sha256};
 
 use super::ids::{Chosen, Ids, requested_cluster_id};
-use super::planned::{Plan, PlannedDirectory, PlannedFile};
+use super::planned::{Plan, PlannedDirectory};
 use crate::features::Feature;
 use crate::filesystem::Readers;
 use crate::format::error::FormatError;
+use crate::format::planned_file::PlannedFile;
 use crate::format::request::{Quorum, Request};
+use crate::format::restoration::Restoration;
 use crate::ids::ClusterId;
 use crate::layout::{
     BOOTSTRAP_CHECKPOINT, BOOTSTRAP_MANIFEST, BOOTSTRAP_RECORDS, DirectoryKind, Layout,
@@ -37,28 +38,9 @@ pub(super) fn lay_out(
     ids: &Ids,
     seed: Vec<MetadataRecord>,
     now_ms: i64,
+    mut restoration: Option<&mut (dyn Restoration + '_)>,
 ) -> Result<Plan, FormatError> {
-    let (cluster_id, cluster_id_source) = ids.cluster_id;
-    let mut plan = Plan {
-        cluster_id,
-        cluster_id_text: cluster_id_text(cluster_id, request, survey),
-        cluster_id_source,
-        node_id: request.node_id,
-        voters: None,
-        seed_records: 0,
-        seed,
-        directories: Vec::new(),
-        ignored: survey
-            .unreadable()
-            .map(|(directory, _)| directory.path.clone())
-            .collect(),
-        skipped: survey
-            .formatted()
-            .map(|(directory, _)| directory.path.clone())
-            .collect(),
-        steps: Vec::new(),
-        places: Vec::new(),
-    };
+    let mut plan = Plan::new(request, survey, ids, seed);
     let mut steps = Steps::default();
     let mut directories = Vec::new();
     let mut ways = Vec::new();
@@ -80,25 +62,30 @@ pub(super) fn lay_out(
             metadata_version: request.features.metadata_version(),
         });
         let properties = MetaProperties::spelled(&plan.cluster_id_text, request.node_id, chosen.id);
-        // A log that a node has written to has its first records already.
-        let has_log = directory.kept == Some(crate::log_directories::Kept::MetadataLog);
-        if has_log {
-            plan.seed.clear();
-        }
-        let written = if has_log { DirectoryKind::Data } else { kind };
-        let mut contents = Contents::of(written, request, &properties, &plan.seed, now_ms)?;
-        contents.marker = properties.write_spelled(now_ms.div_euclid(1000), &plan.cluster_id_text);
-        plan.add(&directory.path, kind, chosen, &contents);
-        match (&directory.state, survey.unfinished_publication()) {
-            (_, Some(leftovers)) if chosen.index == 0 => {
-                contents.stage_anew(&mut steps, place, leftovers);
+        let marker = properties.write_spelled(now_ms.div_euclid(1000), &plan.cluster_id_text);
+        let files = if let (0, Some(restoration)) = (chosen.index, &mut restoration) {
+            plan.voters = request.voters(chosen.id);
+            restoration.stage(survey, &mut steps, place, &marker)?
+        } else {
+            // A log that a node has written to has its first records already.
+            let has_log = directory.kept == Some(crate::log_directories::Kept::MetadataLog);
+            if has_log {
+                plan.seed.clear();
             }
-            (State::Interrupted(leftovers), _) => {
-                steps.clear(place, leftovers);
-                contents.stage(&mut steps, place);
+            let written = if has_log { DirectoryKind::Data } else { kind };
+            let mut contents = Contents::of(written, request, &properties, &plan.seed, now_ms)?;
+            contents.marker = marker;
+            if kind != DirectoryKind::Data {
+                plan.voters.clone_from(&contents.voters);
+                plan.seed_records = contents.seed_records;
             }
-            _ => contents.stage(&mut steps, place),
-        }
+            let published = survey
+                .unfinished_publication()
+                .filter(|_| chosen.index == 0);
+            contents.stage_over(&mut steps, place, &directory.state, published);
+            contents.files()
+        };
+        plan.add(&directory.path, kind, chosen, files);
         staged.push((kind, place));
     }
     steps.clear_formatted(survey);
@@ -132,17 +119,38 @@ fn publish(steps: &mut Steps, mut staged: Vec<(DirectoryKind, Place)>) {
 }
 
 impl Plan {
-    fn add(&mut self, path: &str, kind: DirectoryKind, chosen: &Chosen, contents: &Contents) {
-        if kind != DirectoryKind::Data {
-            self.voters.clone_from(&contents.voters);
-            self.seed_records = contents.seed_records;
+    /// Begins a plan that has no directories yet.
+    fn new(request: &Request, survey: &Survey, ids: &Ids, seed: Vec<MetadataRecord>) -> Self {
+        let (cluster_id, cluster_id_source) = ids.cluster_id;
+        Self {
+            cluster_id,
+            cluster_id_text: cluster_id_text(cluster_id, request, survey),
+            cluster_id_source,
+            node_id: request.node_id,
+            voters: None,
+            seed_records: 0,
+            seed,
+            directories: Vec::new(),
+            ignored: survey
+                .unreadable()
+                .map(|(directory, _)| directory.path.clone())
+                .collect(),
+            skipped: survey
+                .formatted()
+                .map(|(directory, _)| directory.path.clone())
+                .collect(),
+            steps: Vec::new(),
+            places: Vec::new(),
         }
+    }
+
+    fn add(&mut self, path: &str, kind: DirectoryKind, chosen: &Chosen, files: Vec<PlannedFile>) {
         self.directories.push(PlannedDirectory {
             path: path.to_owned(),
             kind,
             directory_id: chosen.id,
             id_source: chosen.source,
-            files: contents.files(),
+            files,
         });
     }
 }
@@ -253,11 +261,8 @@ impl Contents {
 
     /// Returns the files, with `meta.properties` last.
     fn files(&self) -> Vec<PlannedFile> {
-        let planned = |name: String, readers, bytes: &[u8]| PlannedFile {
-            name,
-            size_bytes: bytes.len(),
-            readers,
-            sha256: hexadecimal(&Sha256::digest(bytes)),
+        let planned = |name: String, readers, bytes: &[u8]| {
+            PlannedFile::new(name, bytes.len(), readers, &Sha256::digest(bytes))
         };
         let bootstrap = self.bootstrap.iter().map(|file| {
             let name = match file.name {
@@ -272,6 +277,25 @@ impl Contents {
             &self.marker,
         );
         bootstrap.chain([marker]).collect()
+    }
+
+    /// Adds the steps for a directory in this state. `published` has its files if it is the metadata
+    /// log directory of a run that was interrupted while it was publishing.
+    fn stage_over(
+        &self,
+        steps: &mut Steps,
+        place: Place,
+        state: &State,
+        published: Option<&Leftovers>,
+    ) {
+        match (state, published) {
+            (_, Some(leftovers)) => self.stage_anew(steps, place, leftovers),
+            (State::Interrupted(leftovers), _) => {
+                steps.clear(place, leftovers);
+                self.stage(steps, place);
+            }
+            _ => self.stage(steps, place),
+        }
     }
 
     /// Adds the steps that write the files, with `meta.properties` under its temporary
@@ -340,7 +364,7 @@ fn snapshot(
 
 /// Returns the record of a voter, with one endpoint, for kraft.version 0 to 1 (Kafka's
 /// `DynamicVoter.toVoterNode`).
-fn voter_record(voter: &Voter) -> VoterRecord {
+pub(crate) fn voter_record(voter: &Voter) -> VoterRecord {
     VoterRecord {
         voter_id: voter.node_id,
         directory_id: voter.directory_id,
@@ -369,13 +393,4 @@ fn with_feature_levels(
         })
         .chain(seed.iter().cloned())
         .collect()
-}
-
-fn hexadecimal(bytes: &[u8]) -> String {
-    let mut text = String::with_capacity(bytes.len().saturating_mul(2));
-    for byte in bytes {
-        // Writing to memory doesn't fail.
-        write!(text, "{byte:02x}").ok();
-    }
-    text
 }

@@ -37,7 +37,11 @@ pub(super) fn requested_cluster_id(request: &Request, survey: &Survey) -> Option
     let given = request.cluster_id.as_ref()?;
     Some(match request.layout {
         Layout::Krabka => given.id.to_string(),
-        Layout::Kafka if request.like_kafka_storage || survey.has_cluster_id(&given.text) => {
+        Layout::Kafka
+            if request.like_kafka_storage
+                || request.restores
+                || survey.has_cluster_id(&given.text) =>
+        {
             given.text.clone()
         }
         Layout::Kafka => given.kafka_text(),

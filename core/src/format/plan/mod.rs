@@ -26,13 +26,16 @@ use alloc::vec::Vec;
 
 use super::error::FormatError;
 use super::request::{Request, Seed};
+use super::restoration::Restoration;
 use crate::ids::{Entropy, EntropyError, Uuid};
 use crate::layout::Layout;
 use crate::log_directories::{State, Survey, SurveyedDirectory};
 use crate::records::{AccessControlEntry, MetadataRecord};
 use crate::rules::identity;
 
-pub use planned::{IdSource, Plan, PlannedDirectory, PlannedFile};
+pub use super::planned_file::PlannedFile;
+pub(crate) use contents::voter_record;
+pub use planned::{IdSource, Plan, PlannedDirectory};
 
 /// Creates the plan of a run.
 ///
@@ -52,6 +55,17 @@ pub fn plan(
     entropy: &mut dyn Entropy,
     now_ms: i64,
 ) -> Result<Plan, FormatError> {
+    plan_with(request, survey, entropy, now_ms, None)
+}
+
+/// Creates the plan of a run that may restore a metadata log.
+pub(super) fn plan_with(
+    request: &Request,
+    survey: &Survey,
+    entropy: &mut dyn Entropy,
+    now_ms: i64,
+    restoration: Option<&mut (dyn Restoration + '_)>,
+) -> Result<Plan, FormatError> {
     refuse_later_release(request, survey)?;
     refuse_foreign(request, survey)?;
     if let Some((path, _)) = survey.unreadable_metadata() {
@@ -68,7 +82,7 @@ pub fn plan(
     } else {
         Vec::new()
     };
-    contents::lay_out(request, survey, &ids, seed, now_ms)
+    contents::lay_out(request, survey, &ids, seed, now_ms, restoration)
 }
 
 /// Returns the records that are not feature levels: the caller's records, then a record for each

@@ -5,7 +5,7 @@ use alloc::vec::Vec;
 
 use serde::{Deserialize, Serialize};
 
-use crate::filesystem::Readers;
+use crate::format::planned_file::PlannedFile;
 use crate::ids::{ClusterId, DirectoryId, NodeId};
 use crate::layout::DirectoryKind;
 use crate::log_directories::{Place, PlaceOrigin, Step};
@@ -71,23 +71,6 @@ pub struct PlannedDirectory {
     pub id_source: IdSource,
     /// The files, with `meta.properties` last.
     pub files: Vec<PlannedFile>,
-}
-
-/// One file that the run writes.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
-pub struct PlannedFile {
-    /// The final path, relative to the log directory.
-    pub name: String,
-    /// The size in bytes.
-    #[serde(rename = "size")]
-    pub size_bytes: usize,
-    /// The mode with which the file is created. The umask can remove permissions from it. Some
-    /// platforms have no file modes.
-    #[serde(rename = "mode")]
-    pub readers: Readers,
-    /// The SHA-256 of the bytes, in hexadecimal.
-    pub sha256: String,
 }
 
 /// The source of an id.

@@ -73,6 +73,11 @@ impl<'a> Walk<'a> {
         self.run.durability()
     }
 
+    /// Returns whether the next step publishes a directory.
+    pub(crate) fn publishes_next(&self) -> bool {
+        matches!(self.steps.as_slice().first(), Some(Step::Publish { .. }))
+    }
+
     /// Carries out the next step. Returns false if no step is left.
     ///
     /// # Errors

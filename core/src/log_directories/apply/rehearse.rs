@@ -76,13 +76,17 @@ impl<'a> Rehearsal<'a> {
                 name,
                 bytes,
                 ..
-            } => {
-                let size = u64::try_from(bytes.len()).unwrap_or(u64::MAX);
-                self.change(Operation::Create, *directory, name, Room::take_entry)?;
-                self.change(Operation::Write, *directory, name, |room| {
-                    room.take_bytes(size)
-                })
-            }
+            } => self.create(
+                *directory,
+                name,
+                u64::try_from(bytes.len()).unwrap_or(u64::MAX),
+            ),
+            Step::CopyFile {
+                directory,
+                name,
+                size,
+                ..
+            } => self.create(*directory, name, *size),
             Step::RemoveFile { directory, name } => {
                 let size = self.size(*directory, name)?;
                 self.change(Operation::Remove, *directory, name, |room| {
@@ -104,6 +108,13 @@ impl<'a> Rehearsal<'a> {
             | Step::SyncParent { .. }
             | Step::Lock { .. } => Ok(()),
         }
+    }
+
+    fn create(&mut self, directory: Place, name: &str, size: u64) -> Result<(), StepError> {
+        self.change(Operation::Create, directory, name, Room::take_entry)?;
+        self.change(Operation::Write, directory, name, |room| {
+            room.take_bytes(size)
+        })
     }
 
     /// Simulates the change of an entry: checks that this user may change the directory,

@@ -6,7 +6,9 @@ use alloc::vec::Vec;
 
 use super::confirm::settled;
 use super::error::{StepError, closed, file};
-use crate::filesystem::{Directory, Durability, ErrorKind, Fault, FsError, Operation, join};
+use crate::filesystem::{
+    Directory, Durability, ErrorKind, Fault, FsError, Operation, Readers, join,
+};
 use crate::log_directories::progress::Journal;
 use crate::log_directories::steps::{Handle, Place, PlaceOrigin, Role, Step};
 use crate::log_directories::survey::{State, Survey};
@@ -110,6 +112,15 @@ impl<'a> Run<'a> {
                 self.written.push((*directory, name, bytes));
                 self.seam(*directory, name, journal)
             }
+            Step::CopyFile {
+                directory,
+                name,
+                size,
+                readers,
+            } => {
+                self.copy(*directory, name, *size, *readers)?;
+                self.seam(*directory, name, journal)
+            }
             Step::Rename {
                 directory,
                 from,
@@ -184,6 +195,27 @@ impl<'a> Run<'a> {
                 Handle::Below { .. } => None,
             });
         surveyed.is_some_and(|one| one.kept == Some(crate::log_directories::Kept::MetadataLog))
+    }
+
+    fn copy(
+        &mut self,
+        to: Place,
+        name: &str,
+        size: u64,
+        readers: Readers,
+    ) -> Result<(), StepError> {
+        self.require_same_marker(to)?;
+        let source = self.survey.source.as_ref();
+        let source = source.ok_or_else(|| closed(self.path(to)))?;
+        let unread = |fault| file(fault, join(&source.path, name));
+        let mut from = source.directory.open_file(name).map_err(unread)?;
+        let copy = |handle: &dyn Directory| handle.copy_file(name, from.as_mut(), size, readers);
+        match self.on(to, name, copy) {
+            Err(StepError::File(error)) if error.fault.operation == Operation::Read => {
+                Err(unread(error.fault))
+            }
+            copied => copied,
+        }
     }
 
     /// Removes a file that does no harm, if this user may change its directory.
@@ -328,7 +360,7 @@ fn changes(step: &Step, error: Option<&StepError>) -> bool {
             _,
         ) => false,
         (_, None | Some(StepError::Injected { .. })) => true,
-        (Step::WriteFile { .. }, Some(StepError::File(error))) => {
+        (Step::WriteFile { .. } | Step::CopyFile { .. }, Some(StepError::File(error))) => {
             matches!(error.fault.operation, Operation::Write | Operation::Sync)
         }
         _ => false,

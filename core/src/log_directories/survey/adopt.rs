@@ -51,17 +51,19 @@ impl Survey {
         let State::Foreign { entries, more } = &outer.state else {
             return false;
         };
-        let leads_to_log_directory = |entry: &Entry| {
-            let mut way = components(&outer.path);
-            way.push(&entry.name);
-            let mut paths = self.directories.iter().map(|inner| &inner.path);
-            entry.kind == EntryKind::Directory
-                && paths.any(|path| {
-                    path.starts_with('/') == outer.path.starts_with('/')
-                        && components(path).starts_with(&way)
-                })
-        };
-        !more && entries.iter().all(leads_to_log_directory)
+        let leads_on = |entry| self.leads_to_log_directory(outer, entry);
+        !more && entries.iter().all(leads_on)
+    }
+
+    pub(super) fn leads_to_log_directory(&self, outer: &SurveyedDirectory, entry: &Entry) -> bool {
+        let mut way = components(&outer.path);
+        way.push(&entry.name);
+        let mut paths = self.directories.iter().map(|inner| &inner.path);
+        entry.kind == EntryKind::Directory
+            && paths.any(|path| {
+                path.starts_with('/') == outer.path.starts_with('/')
+                    && components(path).starts_with(&way)
+            })
     }
 }
 

@@ -27,6 +27,7 @@ mod enclosing;
 mod error;
 mod misplaced;
 mod nesting;
+pub(crate) mod restoring;
 mod unmarked;
 
 pub(crate) use adopt::{Adoption, Kept};
@@ -54,6 +55,16 @@ pub struct Survey {
     pub(crate) layout: Layout,
     /// The foreign directories that the run formats too.
     adoption: Option<Adoption>,
+    /// Recognises further files of an unfinished run. Only a restore has such.
+    recognise: Option<fn(&mut Self)>,
+    pub(crate) source: Option<Source>,
+}
+
+/// The directory from which a plan copies files.
+#[derive(Debug)]
+pub(crate) struct Source {
+    pub(crate) path: String,
+    pub(crate) directory: Box<dyn Directory>,
 }
 
 /// A log directory and its state.
@@ -162,7 +173,15 @@ impl Survey {
             directories: found.map(|found| classify(found, layout)).collect(),
             layout,
             adoption: None,
+            recognise: None,
+            source: None,
         }
+    }
+
+    /// Applies `recognise` now, and again once the directories are locked.
+    pub(crate) fn recognise_with(&mut self, recognise: fn(&mut Self)) {
+        self.recognise = Some(recognise);
+        recognise(self);
     }
 
     /// Returns the path of the metadata log directory and the reason, if it cannot be read.
@@ -223,6 +242,9 @@ impl Survey {
         refuse_unreachable(self)?;
         if let Some(adoption) = self.adoption {
             self.adopt_foreign(adoption);
+        }
+        if let Some(recognise) = self.recognise {
+            recognise(self);
         }
         self.look_for_leftovers();
         Ok(())

@@ -3,6 +3,7 @@
 mod disks;
 mod machine;
 mod notes;
+mod restore;
 mod runs;
 
 use crate::Code;
@@ -33,5 +34,6 @@ pub(super) const SECTIONS: &[Section] = &[
     disks::FILES_THAT_DUMP_READS,
     disks::WHAT_DOCTOR_FINDS,
     disks::WHAT_QUORUM_FINDS,
+    restore::A_RESTORE,
     runs::KAFKA_STORAGE,
 ];

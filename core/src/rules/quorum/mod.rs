@@ -6,12 +6,16 @@
 //! | `nodes` | each node by itself, by the rules of a start |
 //! | `logs` | the nodes against each other |
 //! | `brokers` | the registered brokers against the given disks |
+//! | `restore` | whether a log may be the source of a restore |
+//! | `leaders` | who may lead a partition after a restore |
 //! | `recovery` | the way back from a lost majority |
 
 mod brokers;
+pub(crate) mod leaders;
 mod logs;
 mod nodes;
 pub(crate) mod recovery;
+pub(crate) mod restore;
 
 use alloc::collections::BTreeSet;
 use alloc::string::{String, ToString as _};
@@ -178,6 +182,17 @@ impl<'a> Quorum<'a> {
 
     fn metadata(&self) -> Option<&'a Metadata> {
         Some(&self.best()?.node.log.as_ref()?.image()?.metadata)
+    }
+
+    /// Returns the ids of the latest voters. A static quorum's snapshot has only the controllers that
+    /// have registered.
+    pub(crate) fn voter_ids(&self) -> BTreeSet<i32> {
+        match self.metadata() {
+            Some(metadata) if self.voters.is_empty() => {
+                metadata.controllers.keys().copied().collect()
+            }
+            _ => self.voters.iter().map(|voter| voter.node_id).collect(),
+        }
     }
 
     /// Returns the records of the voters, if the quorum is dynamic.

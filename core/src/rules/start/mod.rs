@@ -33,7 +33,7 @@ use crate::features::KafkaVersion;
 use crate::ids::Uuid;
 use crate::image::{ClusterImage, Configured, List, Partition, Topic};
 use crate::layout::{Layout, METADATA_PARTITION};
-use crate::node::{Disk, LoadedLog, NodeFacts, Replayed};
+use crate::node::{Disk, LoadedLog, NodeFacts, NodeOnDisk, Replayed};
 use crate::partition_name::PartitionName;
 use crate::problems::Problem;
 use crate::problems::effects::Offline;
@@ -250,6 +250,22 @@ impl<'a> Start<'a> {
             Layout::Krabka => krabka::controller(self),
         }
     }
+}
+
+/// Judges a metadata log that a controller is to load, before its directory is published. Returns
+/// notes too: a new log has no reason for any.
+pub(crate) fn judge_staged_log(node: &NodeOnDisk, node_id: i32) -> Vec<Finding> {
+    let given = Given {
+        roles: Some(Roles {
+            is_broker: false,
+            is_controller: true,
+        }),
+        node_id: Some(node_id),
+        ..Given::default()
+    };
+    let start = &Start::assume(node, given);
+    let logs = node.log.iter();
+    logs.flat_map(|log| raft::judge(start, log)).collect()
 }
 
 /// Returns the remedy for a metadata log that cannot be mended in place.

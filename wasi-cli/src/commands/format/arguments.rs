@@ -210,9 +210,14 @@ pub(super) fn command_alone() -> Command {
 }
 
 /// Matches the arguments against `command`. After the verb `format`, no other command may follow.
-pub(crate) fn matches(command: Command, inputs: &Inputs) -> Result<ArgMatches, Usage> {
+/// `more_flags` adds the flags that the program for init containers lacks.
+pub(crate) fn matches(
+    command: Command,
+    more_flags: fn(Command) -> Command,
+    inputs: &Inputs,
+) -> Result<ArgMatches, Usage> {
     let (mut command, words): (_, Vec<_>) = match without_verb(&inputs.arguments) {
-        Some(flags) => (Arguments::command(), flags.collect()),
+        Some(flags) => (more_flags(Arguments::command()), flags.collect()),
         None => (command, inputs.arguments.iter().collect()),
     };
     if inputs.has("--kafka-layout") {

@@ -8,6 +8,7 @@ use krabka_format_core::format::{QuorumSettings, RunOptions, Settings};
 use krabka_format_core::ids::NegativeNodeId;
 use krabka_format_core::java::properties::LAST_SECOND;
 use krabka_format_core::layout::Layout;
+use krabka_format_core::restore::Restore;
 use krabka_format_core::shown::Shown;
 
 use super::arguments::{Arguments, NegativeNumber, command_alone, matches};
@@ -34,6 +35,9 @@ pub struct FormatInvocation {
     pub(crate) scram_file: Option<String>,
     /// The entries of the access control list as they were given.
     pub(crate) acls: Vec<String>,
+    /// The restore, if the run writes a survivor's log.
+    #[doc(hidden)]
+    pub restore: Option<Restore>,
 }
 
 impl FormatInvocation {
@@ -52,6 +56,7 @@ impl FormatInvocation {
             scram: scram.map(SecretText::new).collect(),
             scram_file: scram_file.map(Into::into),
             acls: Vec::new(),
+            restore: None,
         })
     }
 
@@ -63,7 +68,7 @@ impl FormatInvocation {
     /// Parses a command line without knowing the flags of other commands. Returns `None` if it
     /// names another command.
     pub(crate) fn parse(inputs: &Inputs) -> Result<Option<Self>, Usage> {
-        let matches = matches(command_alone(), inputs)?;
+        let matches = matches(command_alone(), std::convert::identity, inputs)?;
         let formats = matches.subcommand().is_none();
         formats.then(|| Self::new(&matches, inputs)).transpose()
     }
@@ -84,6 +89,7 @@ impl FormatInvocation {
             scram: mem::take(&mut arguments.add_scram),
             scram_file: arguments.add_scram_file.take(),
             acls: mem::take(&mut arguments.add_acl),
+            restore: None,
             settings: settings(arguments)?,
         })
     }

@@ -53,7 +53,7 @@ pub(crate) fn run(
 
 /// Prints an event of a run. If the report is printed as JSON, standard output has nothing
 /// else.
-fn tell(event: &Event<'_>, is_json: bool, console: &mut dyn Console) {
+pub(super) fn tell(event: &Event<'_>, is_json: bool, console: &mut dyn Console) {
     if let Some(line) = render::event(event)
         && (!is_json || line.stream() == render::Stream::Stderr)
     {
@@ -81,7 +81,7 @@ pub fn succeed(report: Report, is_json: bool, console: &mut dyn Console) -> Ende
     }
 }
 
-fn fail(failed: FailedRun, is_json: bool, console: &mut dyn Console) -> Ended {
+pub(super) fn fail(failed: FailedRun, is_json: bool, console: &mut dyn Console) -> Ended {
     if is_json {
         console.print(&render::json(&failed.report));
     } else {
@@ -120,7 +120,7 @@ pub fn prepare_for_sandbox(
 
 /// Refuses an invocation. If the error does not name the wrong flag, a note before the error
 /// names the flag. The error comes last, because it is the reason for the end of the run.
-fn refuse_invocation(
+pub(super) fn refuse_invocation(
     invocation: &FormatInvocation,
     error: &FormatError,
     console: &mut dyn Console,

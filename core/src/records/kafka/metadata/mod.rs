@@ -22,6 +22,7 @@ use crate::records::{
     AclOperation, AclPermission, ClientQuota, PatternType, QuotaEntity, ResourceType,
 };
 
+pub(crate) mod changes;
 mod config;
 pub(super) mod epoch;
 
@@ -37,8 +38,16 @@ const ELR_SINCE: i16 = 23;
 /// version 0.
 pub const fn version_for(record: &MetadataRecord, metadata_version: i16) -> i16 {
     match record {
-        MetadataRecord::Partition(_) if metadata_version >= ELR_SINCE => 2,
-        MetadataRecord::Partition(_) if metadata_version >= DIRECTORIES_SINCE => 1,
+        MetadataRecord::Partition(_) => partition_version(metadata_version),
+        _ => 0,
+    }
+}
+
+/// Returns the version of the record of a partition, and of its change.
+const fn partition_version(metadata_version: i16) -> i16 {
+    match metadata_version {
+        ELR_SINCE.. => 2,
+        DIRECTORIES_SINCE.. => 1,
         _ => 0,
     }
 }

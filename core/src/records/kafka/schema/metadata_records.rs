@@ -76,7 +76,7 @@ pub(crate) static CONFIG: Schema = record(4, "CONFIG_RECORD", 0, &[
     field("value", String).nullable(0),
 ]);
 
-static PARTITION_CHANGE: Schema = record(5, "PARTITION_CHANGE_RECORD", 2, &[
+pub(crate) static PARTITION_CHANGE: Schema = record(5, "PARTITION_CHANGE_RECORD", 2, &[
     field("partitionId", Int32).default(Int(-1)),
     field("topicId", Uuid),
     field("isr", Array(&Int32)).nullable(0).tagged(0, 0).default(Null),
@@ -146,7 +146,7 @@ static PRODUCER_IDS: Schema = record(15, "PRODUCER_IDS_RECORD", 0, &[
     field("nextProducerId", Int64),
 ]);
 
-static BROKER_REGISTRATION_CHANGE: Schema = record(17, "BROKER_REGISTRATION_CHANGE_RECORD", 3, &[
+pub(crate) static BROKER_REGISTRATION_CHANGE: Schema = record(17, "BROKER_REGISTRATION_CHANGE_RECORD", 3, &[
     field("brokerId", Int32),
     field("brokerEpoch", Int64),
     field("fenced", Int8).tagged(0, 0),
@@ -187,7 +187,7 @@ static BEGIN_TRANSACTION: Schema = record(23, "BEGIN_TRANSACTION_RECORD", 0, &[
 
 static END_TRANSACTION: Schema = record(24, "END_TRANSACTION_RECORD", 0, &[]);
 
-static ABORT_TRANSACTION: Schema = record(25, "ABORT_TRANSACTION_RECORD", 0, &[
+pub(crate) static ABORT_TRANSACTION: Schema = record(25, "ABORT_TRANSACTION_RECORD", 0, &[
     field("reason", String).nullable(0).tagged(0, 0).default(Null),
 ]);
 

@@ -20,7 +20,8 @@ mod write;
 
 pub use super::batch::MAX_BATCH_BYTES;
 use read::{Kept, read};
-use write::{FileWriter, control_record, data_record};
+use write::data_record;
+pub(crate) use write::{FileWriter, control_record};
 pub use write::{Timestamps, zero_checkpoint};
 
 /// A decoded snapshot, from which the same bytes can be encoded again.

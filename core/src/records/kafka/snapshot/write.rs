@@ -108,24 +108,28 @@ fn encoded_length(record: &Record) -> Result<usize, EncodeError> {
 }
 
 /// A writer of consecutive batches. It numbers the records in them.
-pub(super) struct FileWriter {
+pub(crate) struct FileWriter {
     epoch: i32,
-    pub(super) next_offset: i64,
-    pub(super) out: Vec<u8>,
+    pub(crate) next_offset: i64,
+    pub(crate) out: Vec<u8>,
 }
 
 impl FileWriter {
     pub(super) const fn new(epoch: i32) -> Self {
+        Self::at(0, epoch)
+    }
+
+    pub(crate) const fn at(next_offset: i64, epoch: i32) -> Self {
         Self {
             epoch,
-            next_offset: 0,
+            next_offset,
             out: Vec::new(),
         }
     }
 
     /// Numbers the records, and writes them as a batch. Writes nothing if there are no
     /// records.
-    pub(super) fn batch(
+    pub(crate) fn batch(
         &mut self,
         kind: Attributes,
         timestamp_ms: i64,
@@ -165,7 +169,7 @@ impl FileWriter {
     }
 }
 
-pub(super) fn control_record(record: &ControlRecord) -> Result<Record, EncodeError> {
+pub(crate) fn control_record(record: &ControlRecord) -> Result<Record, EncodeError> {
     let (key, value) = control::encode(record)?;
     Ok(Record {
         key: Some(key),

@@ -1,0 +1,41 @@
+//! A file of a plan, as a report has it.
+
+use alloc::string::String;
+use core::fmt::Write as _;
+
+use serde::{Deserialize, Serialize};
+
+use crate::filesystem::Readers;
+
+/// One file that the run writes.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct PlannedFile {
+    /// The final path, relative to the log directory.
+    pub name: String,
+    /// The size in bytes.
+    #[serde(rename = "size")]
+    pub size_bytes: usize,
+    /// The mode with which the file is created. The umask can remove permissions from it. Some
+    /// platforms have no file modes.
+    #[serde(rename = "mode")]
+    pub readers: Readers,
+    /// The SHA-256 of the bytes, in hexadecimal.
+    pub sha256: String,
+}
+
+impl PlannedFile {
+    pub(crate) fn new(name: String, size_bytes: usize, readers: Readers, digest: &[u8]) -> Self {
+        let mut sha256 = String::new();
+        for byte in digest {
+            // Writing to memory doesn't fail.
+            write!(sha256, "{byte:02x}").ok();
+        }
+        Self {
+            name,
+            size_bytes,
+            readers,
+            sha256,
+        }
+    }
+}

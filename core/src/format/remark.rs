@@ -1,0 +1,25 @@
+//! A note, as a report has it.
+
+use alloc::string::String;
+
+use serde::{Deserialize, Serialize};
+
+use crate::Code;
+
+/// A note, as plain text.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Remark {
+    /// The code.
+    pub code: Code,
+    /// The text.
+    pub message: String,
+}
+
+impl Remark {
+    /// Creates a remark.
+    #[doc(hidden)]
+    pub const fn new(code: Code, message: String) -> Self {
+        Self { code, message }
+    }
+}

@@ -1,0 +1,112 @@
+//! The reasons why a restore ends.
+
+use alloc::string::{String, ToString as _};
+
+use crate::Code;
+use crate::filesystem::FsError;
+use crate::format::{FormatError, RestoreError};
+use crate::ids::Uuid;
+use crate::log_directories::restoring::MOST_FILES;
+use crate::records::kafka::EncodeError;
+use crate::rules::quorum::restore::Unsafe;
+use crate::shown::Shown;
+
+#[derive(Debug, Clone, thiserror::Error)]
+pub(super) enum Refusal {
+    #[error(transparent)]
+    Unsafe(#[from] Unsafe),
+    #[error("--restore-from: {0}")]
+    Unread(#[from] FsError),
+    #[error(
+        "{} has no meta.properties that can be read. Give --restore-from the metadata log directory \
+         of a survivor, or a copy of it.",
+        Shown(.0)
+    )]
+    NoSource(String),
+    #[error(
+        "The source is of the cluster {}, but --cluster-id is {}.",
+        Shown(found),
+        Shown(given)
+    )]
+    OtherCluster { found: String, given: String },
+    #[error(
+        "The source has no metadata.version from 3.3-IV3 to the latest that this program knows."
+    )]
+    Version,
+    #[error("The source has more than {MOST_FILES} segments after its snapshot.")]
+    TooManyFiles,
+    #[error("The epochs of the source leave no room for a higher one.")]
+    NoEpoch,
+    #[error("The new segment would have more than 2 GiB, which Kafka cannot read.")]
+    SegmentTooLarge,
+    #[error("The quorum of the source is dynamic. Give its new voters with --initial-controllers.")]
+    VotersMissing,
+    #[error(
+        "The quorum of the source is static. Leave out --initial-controllers: \
+         controller.quorum.voters names its voters."
+    )]
+    VotersOfStatic,
+    #[error(
+        "Node {node_id} keeps its disk, whose directory id is {kept}, but --initial-controllers has \
+         another id for it."
+    )]
+    SurvivorRenamed { node_id: i32, kept: Uuid },
+    #[error(
+        "Node {0} is a survivor, but this run gives it a new log. If its disks are lost, name it in \
+         --lost-nodes. If it keeps its partitions, name it in --replaced-logs."
+    )]
+    OwnFate(i32),
+    #[error(
+        "Node {0} is a broker that is not declared lost, but not all its log directories are given. \
+         Without its partitions, it could lead, and the other replicas would drop their records. \
+         Give them too, with --ignore-formatted."
+    )]
+    EmptyBroker(i32),
+    #[error(
+        "This node is declared lost, but {} has partitions. The node would cut them to what other \
+         replicas have. Keep that disk as it is, and give the node an empty one.",
+        Shown(.0)
+    )]
+    LostWithData(String),
+    #[error(transparent)]
+    Encode(#[from] EncodeError),
+    #[error("Another process changed the metadata log directory during this run.")]
+    Overtaken,
+    #[error(
+        "The restored log does not pass the check, so no directory was published: {0}. See whether \
+         the source has changed, and run the same command again."
+    )]
+    Unsound(String),
+}
+
+impl Refusal {
+    const fn code(&self) -> Code {
+        match self {
+            Self::Unsafe(cause) => cause.code(),
+            Self::Unread(error) => error.fault.code(),
+            Self::NoSource(_)
+            | Self::Version
+            | Self::TooManyFiles
+            | Self::NoEpoch
+            | Self::SegmentTooLarge => Code::SourceUnfit,
+            Self::OtherCluster { .. } => Code::ClusterIdMismatch,
+            Self::VotersMissing | Self::VotersOfStatic => Code::QuorumModesMixed,
+            Self::SurvivorRenamed { .. } => Code::VoterDirectoryIdMismatch,
+            Self::OwnFate(_) | Self::EmptyBroker(_) | Self::LostWithData(_) => {
+                Code::NodesUnaccounted
+            }
+            Self::Encode(_) => Code::RecordTooLong,
+            Self::Overtaken => Code::ConcurrentChange,
+            Self::Unsound(_) => Code::RestoreUnsound,
+        }
+    }
+}
+
+impl From<Refusal> for FormatError {
+    fn from(refusal: Refusal) -> Self {
+        Self::Restore(RestoreError {
+            code: refusal.code(),
+            message: refusal.to_string(),
+        })
+    }
+}

@@ -1,0 +1,100 @@
+//! Restores a quorum by formatting: empty directories get the metadata log of a survivor, and one
+//! more segment. No survivor is changed. `docs/RESTORE.md` is the operator's page.
+//!
+//! ```text
+//! source --read, judge--> Source --+--> the files to copy --+--> the plan of a format
+//!                                  +--> the new segment  ---+
+//! ```
+//!
+//! | file | job |
+//! |---|---|
+//! | `source` | reads the source, applies the rules, and chooses its files |
+//! | `segment` | the records of the new segment |
+//! | `staging` | the steps, and the check of their result |
+//! | `notes` | what the run says about losses |
+//! | `error` | the refusals beside those of `rules::quorum::restore` |
+
+mod error;
+mod notes;
+mod segment;
+mod source;
+mod staging;
+
+use alloc::boxed::Box;
+use alloc::collections::BTreeSet;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use crate::format::{Event, FailedRun, Platform, Report, Request, RunOptions, run_restoring};
+use crate::log_directories::{State, observe_nested};
+use error::Refusal;
+use staging::Staging;
+
+pub use crate::log_directories::restoring::{COMMENT, left_by_restore};
+pub use crate::node::{InvalidSurvivor, Survivor};
+
+/// The source of a restore, and what has become of the other nodes. Runs with equal sources and
+/// fates, and with the same voters, write the same log.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Restore {
+    /// The metadata log directory of a survivor, or a copy of it.
+    pub source: String,
+    /// The nodes whose disks are there. The source counts as one, unless it is among the lost.
+    pub survivors: Vec<Survivor>,
+    /// The voters and brokers that come back empty, or not at all.
+    pub lost: BTreeSet<i32>,
+    /// The survivors that keep their partitions, but get a restored metadata log.
+    pub replaced: BTreeSet<i32>,
+}
+
+/// How far a restore has come with a file.
+#[derive(Debug, Clone, Copy)]
+#[non_exhaustive]
+pub struct Reading<'a> {
+    /// The file, of the source or of the result.
+    pub path: &'a str,
+    /// The number of bytes so far.
+    pub position: u64,
+    /// The size of the file.
+    pub size: u64,
+}
+
+/// Carries out a request, with a restored log in place of the first records. The cluster id and the
+/// features are those of the source.
+///
+/// # Errors
+/// [`FailedRun`], as for [`format::run`](crate::format::run).
+pub fn run(
+    request: &Request,
+    restore: &Restore,
+    options: &RunOptions,
+    platform: &mut dyn Platform,
+    tell: &mut dyn FnMut(Event<'_>),
+    progress: &dyn Fn(Reading<'_>),
+) -> Result<Report, Box<FailedRun>> {
+    let mut request = request.restoring();
+    // A start script may repeat the command when the source is long gone (INV-5).
+    let log = if needs_log(&request, platform) {
+        source::read(&mut request, restore, platform.filesystem(), progress)
+    } else {
+        Err(Refusal::Overtaken)
+    };
+    let mut staging = Staging::new(&request, restore, log, progress);
+    let mut ended = run_restoring(&request, options, platform, tell, Some(&mut staging));
+    staging.complete(match &mut ended {
+        Ok(report) => report,
+        Err(failed) => &mut failed.report,
+    });
+    ended
+}
+
+/// Returns whether the run may format the metadata log directory.
+fn needs_log(request: &Request, platform: &dyn Platform) -> bool {
+    let (paths, layout) = (request.log_directories(), request.layout());
+    let survey = observe_nested(platform.filesystem(), paths, layout, request.nesting);
+    survey.is_ok_and(|survey| {
+        let mut metadata = survey.directories.iter().take(1);
+        metadata.all(|directory| !matches!(directory.state, State::Formatted(_)))
+    })
+}

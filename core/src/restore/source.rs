@@ -1,0 +1,257 @@
+//! Reads the source of a restore, applies the rules to it, and makes the restored log.
+
+use alloc::boxed::Box;
+use alloc::collections::{BTreeMap, BTreeSet};
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use sha2::{Digest as _, Sha256};
+
+use super::error::Refusal;
+use super::segment::{self, Segment};
+use super::{Reading, Restore};
+use crate::features::{Feature, MetadataVersion};
+use crate::filesystem::{
+    Directory, ErrorKind, Fault, Filesystem, Operation, ReadFile, in_blocks, join,
+};
+use crate::format::{Quorum as Requested, Request};
+use crate::ids::Uuid;
+use crate::image::ClusterImage;
+use crate::layout::METADATA_PARTITION;
+use crate::log::verdict::Verdict;
+use crate::log::{Diagnosis, Output};
+use crate::log_directories::restoring::MOST_FILES;
+use crate::node::{Files, LoadedLog, Replica, Replicas};
+use crate::rules::quorum::Quorum;
+use crate::rules::quorum::restore::{Fates, Members, judge_fates, judge_source};
+use crate::voters::VoterSet;
+
+/// A log that is ready to be staged.
+#[derive(Debug)]
+pub(super) struct RestoredLog {
+    /// The directory of the source's metadata log, until the survey takes it.
+    pub(super) directory: Option<Box<dyn Directory>>,
+    pub(super) copies: Vec<Copied>,
+    pub(super) segment: Segment,
+    pub(super) features: BTreeMap<String, i16>,
+    /// The log directories with which the node of this run has registered, if it is a broker.
+    pub(super) own_directories: Option<Vec<Uuid>>,
+}
+
+/// The beginning of a file of the source.
+#[derive(Debug)]
+pub(super) struct Copied {
+    pub(super) name: String,
+    pub(super) size: u64,
+    pub(super) sha256: [u8; 32],
+}
+
+/// An output that passes on only the progress. The rules report what a replay finds.
+pub(super) struct Watched<'a> {
+    progress: &'a dyn Fn(Reading<'_>),
+    text: String,
+}
+
+impl<'a> Watched<'a> {
+    pub(super) fn new(progress: &'a dyn Fn(Reading<'_>)) -> Self {
+        let text = String::new();
+        Self { progress, text }
+    }
+}
+
+impl Output for Watched<'_> {
+    fn text(&mut self) -> &mut String {
+        &mut self.text
+    }
+
+    fn end_line(&mut self) {
+        self.text.clear();
+    }
+
+    fn verdict(&mut self, _: &Verdict) {}
+
+    fn diagnosis(&mut self, _: &Diagnosis) {}
+
+    fn progress(&mut self, path: &str, position: u64, size: u64) {
+        (self.progress)(Reading {
+            path,
+            position,
+            size,
+        });
+    }
+}
+
+/// Returns the access to a log. It follows no link inside a directory, as the sandbox does not.
+pub(super) fn files(filesystem: &dyn Filesystem) -> Files<'_> {
+    Files {
+        filesystem,
+        open_linked: &|_| Err(Fault::new(Operation::Open, ErrorKind::NotARegularFile)),
+        checks_access: false,
+    }
+}
+
+/// Makes the restored log, and gives the request the cluster id and the version of the source.
+pub(super) fn read(
+    request: &mut Request,
+    restore: &Restore,
+    filesystem: &dyn Filesystem,
+    progress: &dyn Fn(Reading<'_>),
+) -> Result<RestoredLog, Refusal> {
+    let (path, output) = (&restore.source, &mut Watched::new(progress));
+    let replicas = Replicas::of_one(files(filesystem), path, output);
+    let quorum = Quorum::of(&replicas);
+    let source = (quorum.best()).ok_or_else(|| Refusal::NoSource(path.clone()))?;
+    let cluster_id = source.cluster_id().unwrap_or_default();
+    check_cluster(request, cluster_id)?;
+    judge_source(&quorum, source)?;
+    let log = source.node.log.as_ref().ok_or(Refusal::Version)?;
+    let image = log.image().ok_or(Refusal::Version)?;
+    let version = metadata_version(image)?;
+    let voters = new_voters(request, source, image)?;
+    check_nodes(request, restore, &quorum, source, image)?;
+    let segment = segment::write(source, image, restore, voters, version)?;
+    let directory = open_log(filesystem, path)?;
+    let copy = |(name, most)| copied(directory.as_ref(), &log.path, name, most, output);
+    let copies = chosen_files(log)?.into_iter().map(copy);
+    let copies = copies.collect::<Result<_, _>>()?;
+    request
+        .take_from_source(cluster_id, version)
+        .or(Err(Refusal::Version))?;
+    let own = image.metadata.brokers.get(&request.node_id().get());
+    Ok(RestoredLog {
+        directory: Some(directory),
+        copies,
+        segment,
+        features: image.metadata.features.clone(),
+        own_directories: own.map(|broker| broker.directories.clone()),
+    })
+}
+
+fn check_cluster(request: &Request, found: &str) -> Result<(), Refusal> {
+    match request.cluster_id() {
+        Some(given) if given.text != found && given.kafka_text() != found => {
+            Err(Refusal::OtherCluster {
+                found: found.into(),
+                given: given.text.clone(),
+            })
+        }
+        _ => Ok(()),
+    }
+}
+
+fn metadata_version(image: &ClusterImage) -> Result<MetadataVersion, Refusal> {
+    let level = image.metadata.features.get(Feature::MetadataVersion.name());
+    let version = level.and_then(|level| MetadataVersion::from_feature_level(*level));
+    version.ok_or(Refusal::Version)
+}
+
+/// Returns the voters to record. A restore keeps the kind of the quorum.
+fn new_voters<'a>(
+    request: &'a Request,
+    source: &Replica,
+    image: &ClusterImage,
+) -> Result<Option<&'a VoterSet>, Refusal> {
+    // The snapshot of a broker can lack the voters. Its election then still shows the kind.
+    let is_dynamic = image.kraft_version.is_some_and(|level| level > 0)
+        || (source.election()).is_some_and(|election| election.is_dynamic());
+    match (request.quorum(), is_dynamic) {
+        (Requested::InitialControllers(voters), true) => Ok(Some(voters)),
+        (Requested::Static, false) => Ok(None),
+        (_, true) => Err(Refusal::VotersMissing),
+        (_, false) => Err(Refusal::VotersOfStatic),
+    }
+}
+
+fn check_nodes(
+    request: &Request,
+    restore: &Restore,
+    quorum: &Quorum<'_>,
+    source: &Replica,
+    image: &ClusterImage,
+) -> Result<(), Refusal> {
+    let (lost, replaced) = (&restore.lost, &restore.replaced);
+    let members = Members {
+        voters: &quorum.voter_ids(),
+        brokers: &image.metadata.brokers.keys().copied().collect(),
+    };
+    let fates = Fates {
+        survivors: &restore.survivors,
+        lost,
+        replaced,
+    };
+    judge_fates(source.survivor(), members, fates)?;
+    let survivors = restore.survivors.iter().map(|survivor| survivor.node_id);
+    let mut untouched: BTreeSet<i32> = survivors.chain([source.node_id()]).collect();
+    untouched.retain(|id| !lost.contains(id) && !replaced.contains(id));
+    let own = request.node_id().get();
+    if untouched.contains(&own) {
+        return Err(Refusal::OwnFate(own));
+    }
+    let Requested::InitialControllers(voters) = request.quorum() else {
+        return Ok(());
+    };
+    for old in quorum.records() {
+        let (node_id, kept) = (old.voter_id, old.directory_id);
+        let is_renamed = (voters.get(node_id)).is_some_and(|new| new.directory_id != kept);
+        if untouched.contains(&node_id) && is_renamed {
+            return Err(Refusal::SurvivorRenamed { node_id, kept });
+        }
+    }
+    Ok(())
+}
+
+fn open_log(filesystem: &dyn Filesystem, path: &str) -> Result<Box<dyn Directory>, Refusal> {
+    let opened = filesystem.open(path);
+    let log = opened.and_then(|opened| opened.directory.open_directory(METADATA_PARTITION));
+    Ok(log.map_err(|fault| fault.at(join(path, METADATA_PARTITION)))?)
+}
+
+/// Returns the files that Kafka loads, each with the most bytes to copy: the latest snapshot, and the
+/// segments with later records. Kafka builds the indexes and the epochs anew. Without
+/// `quorum-state`, the new node has voted for nobody.
+fn chosen_files(log: &LoadedLog) -> Result<Vec<(&str, u64)>, Refusal> {
+    let (history, segments) = (log.history(), &log.files.segments);
+    let mut chosen: Vec<(&str, u64)> = Vec::new();
+    chosen.extend(log.snapshots.last().map(|file| (&*file.name, u64::MAX)));
+    if history.end > history.snapshot {
+        let first = segments.range(..=history.snapshot.offset).next_back();
+        let first = first.map_or(0, |(base, _)| *base);
+        let last = segments.keys().next_back();
+        for (base, name) in segments.range(first..history.end.offset) {
+            // A kill leaves a torn batch at the end.
+            let whole = (Some(base) == last).then(|| log.records.whole_bytes());
+            chosen.push((name, whole.unwrap_or(u64::MAX)));
+        }
+    }
+    if chosen.len() > MOST_FILES {
+        return Err(Refusal::TooManyFiles);
+    }
+    Ok(chosen)
+}
+
+fn copied(
+    directory: &dyn Directory,
+    log: &str,
+    name: &str,
+    most: u64,
+    output: &mut dyn Output,
+) -> Result<Copied, Refusal> {
+    let path = &join(log, name);
+    let read = |mut file: Box<dyn ReadFile>| {
+        let size = file.size().min(most);
+        let (mut digest, mut position) = (Sha256::new(), 0_u64);
+        in_blocks(file.as_mut(), size, &mut |block| {
+            digest.update(block);
+            position = position.saturating_add(u64::try_from(block.len()).unwrap_or(u64::MAX));
+            output.progress(path, position, size);
+            Ok(())
+        })?;
+        Ok(Copied {
+            name: name.into(),
+            size,
+            sha256: digest.finalize().into(),
+        })
+    };
+    let copied = directory.open_file(name).and_then(read);
+    Ok(copied.map_err(|fault| fault.at(path.clone()))?)
+}

@@ -1,0 +1,219 @@
+//! Whether a quorum may be restored from one metadata log. The run that restores and the plan of
+//! `quorum` both ask here.
+
+use alloc::collections::BTreeSet;
+use alloc::string::{String, ToString as _};
+
+use super::{Named, Quorum, listed};
+use crate::Code;
+use crate::node::{Replica, Survivor};
+use crate::rules::Consequence::Note;
+use crate::rules::Finding;
+
+/// What has become of the nodes of a cluster.
+#[derive(Clone, Copy)]
+pub(crate) struct Fates<'a> {
+    /// The nodes whose disks are there.
+    pub(crate) survivors: &'a [Survivor],
+    /// The nodes that come back empty, or not at all.
+    pub(crate) lost: &'a BTreeSet<i32>,
+    /// The survivors that keep their partitions, but give up their metadata log for a restored one.
+    pub(crate) replaced: &'a BTreeSet<i32>,
+}
+
+/// The nodes that the source knows.
+#[derive(Clone, Copy)]
+pub(crate) struct Members<'a> {
+    pub(crate) voters: &'a BTreeSet<i32>,
+    pub(crate) brokers: &'a BTreeSet<i32>,
+}
+
+/// The reason why a restore could lose data.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+pub(crate) enum Unsafe {
+    #[error("The source cannot be used: {0}. Take another survivor, or a new copy.")]
+    Unfit(String),
+    #[error("{0} has no metadata records. Take another survivor.")]
+    Empty(String),
+    #[error("{0} is running. Stop it first.")]
+    Running(String),
+    #[error("{0} has krabka's layout. Only clusters of Apache Kafka have tried a restore.")]
+    Krabka(String),
+    #[error("The source does not show its voters. Take a controller's log, with its quorum-state.")]
+    VotersNotKnown,
+    #[error(
+        "Node {node_id} has later records than the source. On the shorter log, a broker dies and \
+         renames its later topics to -stray. Take the log of node {node_id} as the source."
+    )]
+    Behind { node_id: i32 },
+    #[error(
+        "These voters or registered brokers are neither survivors nor declared lost: {0}. Each may \
+         have later records, or may come back empty and lead."
+    )]
+    Unaccounted(String),
+    #[error("These nodes are both survivors and declared lost: {0}.")]
+    BothFates(String),
+    #[error("These nodes are declared lost, but the source does not know them: {0}.")]
+    UnknownLost(String),
+    #[error("These nodes are to get a new log, but are no survivors: {0}.")]
+    ReplacedUnseen(String),
+    #[error(
+        "The surviving voters {0} can still elect a leader among themselves, and a restored log \
+         would erase what that leader commits. Start them instead."
+    )]
+    CanElect(String),
+}
+
+impl Unsafe {
+    pub(crate) const fn code(&self) -> Code {
+        match self {
+            Self::Unfit(_) | Self::Empty(_) | Self::Krabka(_) | Self::VotersNotKnown => {
+                Code::SourceUnfit
+            }
+            Self::Running(_) => Code::SourceInUse,
+            Self::Behind { .. } => Code::SourceBehind,
+            Self::Unaccounted(_)
+            | Self::BothFates(_)
+            | Self::UnknownLost(_)
+            | Self::ReplacedUnseen(_) => Code::NodesUnaccounted,
+            Self::CanElect(_) => Code::SurvivorsCanElect,
+        }
+    }
+}
+
+/// Refuses a log that the new voters could not load whole. They have no leader to fetch from.
+pub(crate) fn judge_source(quorum: &Quorum<'_>, source: &Replica) -> Result<(), Unsafe> {
+    let named = || Named(source).to_string();
+    if source.node.is_running() {
+        return Err(Unsafe::Running(named()));
+    }
+    let is_torn = (source.node.log.iter()).any(|log| log.records.cut.is_some());
+    let is_unfit = |finding: &&Finding| match finding.code() {
+        // The source need not vote.
+        Code::NotAVoter => false,
+        // These notes count on a leader that has the whole log.
+        Code::SegmentsOverlap | Code::SnapshotDamaged => true,
+        Code::MetadataLogCut if !is_torn => true,
+        _ => finding.consequence() != Note,
+    };
+    if let Some(finding) = quorum.findings_on(source).iter().find(is_unfit) {
+        let message = finding.message();
+        return Err(Unsafe::Unfit(message.trim_end_matches('.').into()));
+    }
+    if source.is_krabka() {
+        return Err(Unsafe::Krabka(named()));
+    }
+    if source.end().offset == 0 {
+        return Err(Unsafe::Empty(named()));
+    }
+    Ok(())
+}
+
+fn refuse_any<'a>(
+    nodes: impl Iterator<Item = &'a i32>,
+    why: fn(String) -> Unsafe,
+) -> Result<(), Unsafe> {
+    let nodes = listed(nodes.copied());
+    if nodes.is_empty() {
+        Ok(())
+    } else {
+        Err(why(nodes))
+    }
+}
+
+/// Refuses unless the source has every record that a survivor may have applied, and no other leader
+/// can arise.
+pub(crate) fn judge_fates(
+    source: Survivor,
+    members: Members<'_>,
+    fates: Fates<'_>,
+) -> Result<(), Unsafe> {
+    if members.voters.is_empty() {
+        return Err(Unsafe::VotersNotKnown);
+    }
+    // By Raft's order, a longer log of an earlier epoch has only uncommitted records to spare.
+    let latest = fates.survivors.iter().max_by_key(|survivor| survivor.end);
+    if let Some(Survivor { node_id, .. }) = latest.filter(|latest| latest.end > source.end) {
+        return Err(Unsafe::Behind { node_id: *node_id });
+    }
+    let survivors = fates.survivors.iter().map(|survivor| survivor.node_id);
+    let mut survivors: BTreeSet<i32> = survivors.collect();
+    refuse_any(survivors.intersection(fates.lost), Unsafe::BothFates)?;
+    // A source that is declared lost is a backup.
+    survivors.extend(Some(source.node_id).filter(|id| !fates.lost.contains(id)));
+    let known = members.voters | members.brokers;
+    refuse_any(fates.lost.difference(&known), Unsafe::UnknownLost)?;
+    refuse_any(
+        fates.replaced.difference(&survivors),
+        Unsafe::ReplacedUnseen,
+    )?;
+    let accounted = &survivors | fates.lost;
+    refuse_any(known.difference(&accounted), Unsafe::Unaccounted)?;
+    let electors = &(&survivors - fates.replaced) & members.voters;
+    if electors.len() > members.voters.len() / 2 {
+        return Err(Unsafe::CanElect(listed(electors.into_iter())));
+    }
+    Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use alloc::vec::Vec;
+
+    use super::*;
+    use crate::node::LogEnd;
+
+    fn at(node_id: i32, epoch: i32, offset: i64) -> Survivor {
+        Survivor {
+            node_id,
+            end: LogEnd { epoch, offset },
+            known_epoch: epoch,
+        }
+    }
+
+    /// Voters 1 to 3 and broker 4. The source is node 1, at offset 50 of epoch 5.
+    fn judged(survivors: &[Survivor], lost: &[i32], replaced: &[i32]) -> Result<(), Unsafe> {
+        let set = |ids: &[i32]| ids.iter().copied().collect::<BTreeSet<i32>>();
+        let members = Members {
+            voters: &set(&[1, 2, 3]),
+            brokers: &set(&[4]),
+        };
+        let fates = Fates {
+            survivors,
+            lost: &set(lost),
+            replaced: &set(replaced),
+        };
+        judge_fates(at(1, 5, 50), members, fates)
+    }
+
+    #[test]
+    fn compares_logs_as_raft_does() {
+        let with_broker = |epoch, offset| judged(&[at(4, epoch, offset)], &[2, 3], &[]);
+        assert_eq!(with_broker(5, 50), Ok(()));
+        assert_eq!(with_broker(4, 90), Ok(()));
+        assert_eq!(with_broker(5, 51), Err(Unsafe::Behind { node_id: 4 }));
+        assert_eq!(with_broker(6, 10), Err(Unsafe::Behind { node_id: 4 }));
+    }
+
+    #[test]
+    fn needs_one_fate_for_each_node() {
+        let broker = &[at(4, 5, 50)];
+        let unaccounted = |ids: &str| Err(Unsafe::Unaccounted(ids.into()));
+        assert_eq!(judged(&[], &[2, 3], &[]), unaccounted("4"));
+        assert_eq!(judged(broker, &[2], &[]), unaccounted("3"));
+        let both = Err(Unsafe::BothFates("4".into()));
+        assert_eq!(judged(broker, &[2, 3, 4], &[]), both);
+        let unknown = Err(Unsafe::UnknownLost("9".into()));
+        assert_eq!(judged(broker, &[2, 3, 9], &[]), unknown);
+        assert_eq!(judged(broker, &[1, 2, 3], &[]), Ok(()));
+    }
+
+    #[test]
+    fn leaves_no_majority_with_the_old_log() {
+        let all: Vec<Survivor> = (2..=4).map(|id| at(id, 5, 50)).collect();
+        let can_elect = |ids: &str| Err(Unsafe::CanElect(ids.into()));
+        assert_eq!(judged(&all, &[], &[]), can_elect("1, 2, 3"));
+        assert_eq!(judged(&all, &[], &[3]), can_elect("1, 2"));
+        assert_eq!(judged(&all, &[], &[2, 3]), Ok(()));
+    }
+}

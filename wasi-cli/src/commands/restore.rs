@@ -1,0 +1,131 @@
+//! `krabka-format --restore-from`: a format that writes a survivor's metadata log.
+
+use std::cell::{Cell, RefCell};
+
+use clap::builder::NonEmptyStringValueParser;
+use clap::{ArgMatches, Args, Command, FromArgMatches as _, value_parser};
+use krabka_format_core::features::MetadataVersion;
+use krabka_format_core::format::Event;
+use krabka_format_core::restore::{self, Reading, Restore, Survivor};
+use krabka_format_core::shown::Shown;
+
+use super::format::{self, FormatInvocation};
+use crate::console::{Console, Styled};
+use crate::ending::Ended;
+use crate::form::{Form, Inputs};
+use crate::usage::Usage;
+
+/// A smaller file is read too quickly to show its progress.
+const LEAST_SHOWN_BYTES: u64 = 8 << 20;
+
+/// The flags that do not go with a restore: the source has the features and the first records, and
+/// all nodes need the same voters.
+const CONFLICTS: [&str; 9] = [
+    "release_version",
+    "feature",
+    "unstable_feature_versions_enable",
+    "standalone",
+    "no_initial_controllers",
+    "found_until",
+    "add_scram",
+    "add_scram_file",
+    "add_acl",
+];
+
+// The flags of a restore. clap would print a doc comment.
+#[derive(Debug, Args)]
+#[command(next_help_heading = "Restoring a quorum (krabka-format quorum prints the command)")]
+struct RestoreArguments {
+    /// Write the metadata log of this survivor's log directory, or of a copy, instead of first
+    /// records; needs --kafka-layout. A dynamic quorum's new voters are those of
+    /// --initial-controllers
+    #[arg(long, value_name = "DIR", value_parser = NonEmptyStringValueParser::new(), conflicts_with_all = CONFLICTS)]
+    restore_from: Option<String>,
+
+    /// The voters and brokers that have lost their disks, separated by commas
+    #[arg(long, value_name = "IDS", value_delimiter = ',', value_parser = value_parser!(i32).range(0..), requires = "restore_from")]
+    lost_nodes: Vec<i32>,
+
+    /// A node that has its disks, as `node=ID,offset=N,epoch=N,known-epoch=N`; repeatable
+    #[arg(long, value_name = "STATE", requires = "restore_from")]
+    survivor: Vec<Survivor>,
+
+    /// The survivors that keep their partitions but get a restored log, separated by commas
+    #[arg(long, value_name = "IDS", value_delimiter = ',', value_parser = value_parser!(i32).range(0..), requires = "restore_from")]
+    replaced_logs: Vec<i32>,
+}
+
+/// Adds the flags of a restore to those of a format.
+pub(crate) fn with_flags(command: Command) -> Command {
+    RestoreArguments::augment_args(command).next_help_heading(None)
+}
+
+/// Adds the restore to an invocation, if the command line has one.
+pub(crate) fn read(
+    invocation: &mut FormatInvocation,
+    matches: &ArgMatches,
+    inputs: &Inputs,
+) -> Result<(), Usage> {
+    let arguments = RestoreArguments::from_arg_matches(matches);
+    let arguments = arguments.map_err(|error| Usage::of_clap(error, inputs))?;
+    let Some(source) = arguments.restore_from else {
+        return Ok(());
+    };
+    if !matches.get_flag("kafka_layout") {
+        return Err(Usage::new(
+            "--restore-from needs --kafka-layout: no cluster of krabka has tried a restored log",
+        ));
+    }
+    let mut restore = Restore::default();
+    restore.source = source;
+    restore.survivors = arguments.survivor;
+    restore.lost = arguments.lost_nodes.into_iter().collect();
+    restore.replaced = arguments.replaced_logs.into_iter().collect();
+    invocation.restore = Some(restore);
+    // Kafka's layout needs a release. The run replaces it by that of the source.
+    invocation.settings.features.release = Some(MetadataVersion::LATEST_PRODUCTION.name().into());
+    Ok(())
+}
+
+pub(crate) fn run(
+    invocation: &FormatInvocation,
+    restore: &Restore,
+    form: &mut dyn Form,
+    console: &mut dyn Console,
+) -> Ended {
+    let prepared = match format::prepare(invocation, Vec::new(), form) {
+        Ok(prepared) => prepared,
+        Err(error) => return format::refuse_invocation(invocation, &error, console).into(),
+    };
+    let console = RefCell::new(Styled::quiet(console, invocation.is_quiet()));
+    let shown = Cell::new(None);
+    let clear = || {
+        if shown.take().is_some() {
+            console.borrow_mut().show_progress("");
+        }
+    };
+    let progress = |reading: Reading<'_>| {
+        let percent = reading
+            .position
+            .saturating_mul(100)
+            .checked_div(reading.size);
+        if let Some(percent) = percent.filter(|_| reading.size >= LEAST_SHOWN_BYTES)
+            && shown.replace(Some(percent)) != Some(percent)
+        {
+            let text = format!("{percent}% of {}", Shown(reading.path));
+            console.borrow_mut().show_progress(&text);
+        }
+    };
+    let tell = &mut |event: Event<'_>| {
+        clear();
+        format::tell(&event, invocation.json, &mut *console.borrow_mut());
+    };
+    let (request, options) = (&prepared.request, &prepared.options);
+    let ended = restore::run(request, restore, options, form, tell, &progress);
+    clear();
+    let console = &mut console.into_inner();
+    match ended {
+        Ok(report) => format::succeed(report, invocation.json, console),
+        Err(failed) => format::fail(*failed, invocation.json, console),
+    }
+}
