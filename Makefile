@@ -195,6 +195,7 @@ bench: build
 	scripts/bench-large $(TARGET)/release/krabka-format
 	scripts/bench-doctor $(TARGET)/release/krabka-format
 	scripts/bench-check $(TARGET)/release/kafka-storage
+	scripts/bench-restore $(TARGET)/release/krabka-format
 	$(MAKE) bench-wasm
 
 bench-wasm: wasm-programs
