@@ -3,6 +3,7 @@
 .PHONY: help run build wasm wasm-programs wasm-target clean
 .PHONY: test test-release test-component test-containers test-runtimes test-krabka
 .PHONY: test-kafka test-kafka-releases test-doctor test-recovery test-cluster test-keys test-upgrades
+.PHONY: test-starts
 .PHONY: lint lint-format lint-clippy lint-guest lint-docs lint-scripts lint-packages advisories
 .PHONY: check-compatible check-consumers check-semver
 .PHONY: check-release dist dist-here check-dist check-packages check-reproducible
@@ -37,6 +38,7 @@ help:
 	@echo "make test-recovery  follow the steps of 'quorum' after a lost majority, ten times a release"
 	@echo "make test-cluster   follow every advice that involves other nodes on real clusters"
 	@echo "make test-keys      compare the check of every key with six releases of Kafka"
+	@echo "make test-starts    start real nodes with each recorded configuration"
 	@echo "make test-krabka    read the written records with krabka's own crates"
 	@echo "make troubleshooting  write docs/TROUBLESHOOTING.md from the table of problems"
 	@echo "make wasm           build $(WASM)"
@@ -123,7 +125,7 @@ test-runtimes: build wasm-programs
 # Not part of `make test`: these tests need a JVM, and fetch Apache Kafka.
 test-kafka: build
 	scripts/kafka 3.9.1 4.3.1 4.4.0
-	$(CARGO) test $(SHARED) --no-fail-fast --test conformance --test quorum --test doctor --test swap --test cluster --test keys
+	$(CARGO) test $(SHARED) --no-fail-fast --test conformance --test quorum --test doctor --test swap --test cluster --test keys --test starts
 
 # Starts about a thousand nodes, and prints how often doctor was right. It is not part of CI.
 # tests/kafka/tests/doctor/main.rs lists the variables that choose a part.
@@ -150,6 +152,11 @@ test-cluster: build
 test-keys: build
 	scripts/kafka 3.9.1 4.0.0 4.1.1 4.2.0 4.3.1 4.4.0
 	$(CARGO) test $(SHARED) --test keys -- --include-ignored --nocapture --test-threads=1
+
+# Starts about 200 nodes, in some ten minutes. CI starts four of them.
+test-starts: build
+	scripts/kafka 3.6.2 3.7.2 3.8.1 3.9.1 3.9.2 4.0.0 4.1.1 4.2.0 4.3.1 4.4.0
+	$(CARGO) test $(SHARED) --test starts -- --ignored --nocapture --test-threads=1
 
 # Also starts nodes of older releases. This takes some minutes, and is not part of CI.
 test-kafka-releases: build

@@ -13,6 +13,7 @@
 //! - [`fuzz`] has the checks that must hold for any bytes.
 //! - [`suite`] runs each case in every form of [`forms`].
 //! - [`storage`] runs the program `kafka-storage` from a shell.
+//! - [`starts`] has configurations, and what real nodes did with them.
 //! - [`releases`] has the recorded answers of that program in each release of Kafka.
 //! - [`tree`] compares real directory trees, time stamps included.
 //! - [`random`] draws reproducible random values.
@@ -43,6 +44,7 @@ pub mod random;
 pub mod releases;
 pub mod saved;
 pub mod schema;
+pub mod starts;
 pub mod storage;
 pub mod suite;
 pub mod tree;

@@ -351,6 +351,27 @@ codes! {
     LevelNotSupported "level-not-supported" Finding;
     RecordNotSupported "record-not-supported" Finding;
     SettingRefused "setting-refused" Finding;
+    // Security
+    LoginMissing "login-missing" USAGE;
+    LoginNotSeen "login-not-seen" Note;
+    LoginMalformed "login-malformed" USAGE;
+    LoginRefused "login-refused" USAGE;
+    TlsStore "tls-store" USAGE;
+    TlsKeyMissing "tls-key-missing" USAGE;
+    ListenerUnusable "listener-unusable" Note;
+    NamedFileUnreadable "named-file-unreadable" USAGE;
+    NodeLockedOut "node-locked-out" USAGE;
+    SuperUserMissing "super-user-missing" Note;
+    ClassRemoved "class-removed" USAGE;
+    ClassNotKnown "class-not-known" Note;
+    // Several nodes
+    ListenerProtocolsDiffer "listener-protocols-differ" Directory;
+    AddressAdvertisedTwice "address-advertised-twice" Directory;
+    ClientsMissBrokers "clients-miss-brokers" Note;
+    TooFewBrokers "too-few-brokers" Note;
+    NoVolume "no-volume" Note;
+    VotersNotConfigured "voters-not-configured" Finding;
+    VoterAddressesChanged "voter-addresses-changed" Finding;
 }
 
 impl Code {

@@ -3,12 +3,20 @@
 use alloc::string::String;
 use core::str::FromStr;
 
+use crate::voters::reach::Destination;
+
 /// A host and a port. Kafka parses the port of a listener as an `int`, and checks its range later.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct Address<Port = u16> {
     /// The name or the IP address, without brackets.
     pub(super) host: String,
     pub(super) port: Port,
+}
+
+impl Address {
+    pub(super) fn destination(&self) -> Destination {
+        Destination::new(&self.host, self.port)
+    }
 }
 
 impl<Port: FromStr> Address<Port> {

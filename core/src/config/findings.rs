@@ -23,6 +23,12 @@ impl Findings {
         }
     }
 
+    pub(super) fn extend(&mut self, found: Option<RefusedLine>) {
+        if let Some(found) = found {
+            self.add(found);
+        }
+    }
+
     /// Returns the value, or else adds the reason why there is none.
     pub(super) fn keep<T>(&mut self, result: Result<T, RefusedLine>) -> Option<T> {
         result.map_err(|found| self.add(found)).ok()

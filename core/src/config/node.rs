@@ -1,9 +1,11 @@
 //! The checked configuration of one node, and the order in which Kafka checks it (`KafkaConfig`).
 
 use alloc::string::String;
+use alloc::vec::Vec;
 
 use super::dialect::Dialect;
 use super::identity::{self, Roles};
+use super::internal_topics::Replication;
 use super::keys::{ADVERTISED, LISTENERS, PROTOCOL_VERSION, ROLES, UNSTABLE_VERSIONS};
 use super::listeners::{self, Listeners};
 use super::properties::{Lines, ServerProperties};
@@ -29,6 +31,7 @@ pub struct NodeConfig {
     pub(super) listeners: Listeners,
     /// The name of the listener that brokers use among each other.
     pub(super) inter_broker_listener: String,
+    pub(super) internal_topics: Vec<Replication>,
     /// True if the feature levels that are not yet stable may be used.
     pub(super) is_unstable: bool,
     /// The default of `--release-version`, which Kafka before 4.0 takes from the file.
@@ -89,6 +92,7 @@ impl NodeConfig {
             quorum,
             listeners,
             inter_broker_listener,
+            internal_topics: Replication::read_all(file),
             is_unstable,
             protocol_version,
             lines: file.lines.clone(),

@@ -5,6 +5,7 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 use core::cell::RefCell;
+use core::fmt::Display;
 
 use zeroize::Zeroizing;
 
@@ -77,7 +78,7 @@ pub struct ServerProperties<'a> {
     #[debug(skip)]
     bytes: Zeroizing<Vec<u8>>,
     #[debug(skip)]
-    sources: &'a dyn Sources,
+    pub(super) sources: &'a dyn Sources,
     notes: RefCell<Vec<ValueNote>>,
     pub(super) lines: Lines,
     /// The Kafka that reads the file.
@@ -185,6 +186,11 @@ impl<'a> ServerProperties<'a> {
     /// Returns a refusal in the line of a key.
     pub(super) fn refuse(&self, key: &str, text: &str) -> RefusedLine {
         Refusal::new(Code::ServerProperties, Shown(text)).in_line(self.lines.of(key))
+    }
+
+    /// Returns a fault or a note in the line of a key.
+    pub(super) fn finding(&self, code: Code, key: &str, text: impl Display) -> RefusedLine {
+        Refusal::new(code, text).in_line(self.lines.of(key))
     }
 
     /// Returns the refusal of a value, in the words of `ConfigException`.

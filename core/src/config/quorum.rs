@@ -38,6 +38,11 @@ impl QuorumConfig {
         !self.voters.is_empty()
     }
 
+    /// Returns whether the file names more than one controller.
+    pub(super) fn names_several(&self) -> bool {
+        self.voters.len() > 1 || self.bootstrap_servers.len() > 1
+    }
+
     /// Checks that the node can find a controller. Bootstrap servers came with KIP-853, in 3.9.
     pub(super) fn check_reachable(&self, file: &ServerProperties<'_>) -> Result<(), RefusedLine> {
         let text = if self.is_static() {

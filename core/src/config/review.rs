@@ -10,7 +10,7 @@ use super::node::NodeConfig;
 use super::properties::{ServerProperties, ValueNote};
 use super::refusal::{Refusal, RefusedLine};
 use super::surroundings::Surroundings;
-use super::values;
+use super::{lasting, security, values};
 
 /// What the rules say about one node.
 #[derive(Debug)]
@@ -36,6 +36,15 @@ impl Review {
             None
         };
         values::review(&file, config.as_ref(), surroundings, &mut findings);
+        security::review(&file, config.as_ref(), surroundings, &mut findings);
+        if let Some(config) = &config {
+            findings.keep(config.listeners.check_port_range(&file, config.roles));
+            lasting::review(&file, &config.storage, surroundings, &mut findings);
+            if config.roles.is_controller && !config.quorum.is_static() && !surroundings.reads_files
+            {
+                findings.leave_out("the voters with which a dynamic quorum is formatted");
+            }
+        }
         for ValueNote { line, text } in file.into_notes() {
             findings.add(Refusal::new(ValueNote::CODE, text).in_line(line));
         }

@@ -135,6 +135,23 @@ impl Entry {
         Remark { code, message }
     }
 
+    /// Creates the entry of a finding about the configuration, whose message has its own advice.
+    pub(super) const fn of_configuration(code: Code, consequence: Effect, message: String) -> Self {
+        Self {
+            code,
+            consequence,
+            path: None,
+            count: 1,
+            paths: Vec::new(),
+            message,
+            kafka_logs: None,
+            remedy: None,
+            command: None,
+            ignored: false,
+            needs_only_a_format: false,
+        }
+    }
+
     /// Without a premise, the entry has no command that changes a disk.
     pub(crate) fn of(finding: &Finding, premise: Option<&Premise>) -> Self {
         let (path, remedy) = (finding.path().map(String::from), finding.remedy());

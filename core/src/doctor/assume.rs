@@ -55,8 +55,14 @@ pub(super) fn not_read(question: &Question, start: &Start<'_>) -> Vec<String> {
     let is_krabka = start.node.broker == Layout::Krabka;
     let has_partitions = start.has_partitions();
     let shows_access = start.listed().all(|on| on.disk.shows_access);
+    let configuration = question.configuration.as_ref();
+    let of_configuration = configuration.into_iter().flat_map(|read| &read.not_checked);
     [
-        (true, "the configuration, and the other nodes"),
+        (
+            configuration.is_none(),
+            "the configuration, and the other nodes",
+        ),
+        (configuration.is_some(), "the other nodes"),
         (
             !is_krabka && question.kafka.is_none(),
             "whether the release of Kafka accepts these disks (--kafka-version names it)",
@@ -101,5 +107,6 @@ pub(super) fn not_read(question: &Question, start: &Start<'_>) -> Vec<String> {
     .into_iter()
     .filter(|(applies, _)| *applies)
     .map(|(_, text)| text.into())
+    .chain(of_configuration.cloned())
     .collect()
 }

@@ -38,6 +38,11 @@ impl Collector {
         self.entries.extend(later);
     }
 
+    /// Adds what is wrong with the configuration, which a node reads before its disks.
+    pub(super) fn put_entries_first(&mut self, entries: Vec<Entry>) {
+        self.entries.splice(..0, entries);
+    }
+
     pub(super) fn add(&mut self, finding: &Finding) {
         let new = Entry::of(finding, self.premise.as_ref());
         let is_same = |entry: &&mut Entry| {

@@ -4,6 +4,7 @@
 mod answer;
 mod assume;
 mod collect;
+mod configuration;
 mod walk;
 
 use alloc::string::String;
@@ -23,6 +24,7 @@ use crate::rules::start::Start;
 
 pub use crate::node::OpenLinked;
 pub use answer::{Assumed, Effect, Entry, Examination, Verdict};
+pub(crate) use configuration::Configuration;
 
 /// The log directories of a node, and what the user knows about it. The rest is inferred.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -49,6 +51,8 @@ pub struct Question {
     pub ignored: Vec<Code>,
     /// The Apache Kafka that is to start on the directories.
     pub kafka: Option<KafkaVersion>,
+    /// What the rules of `check` say, if the node's configuration was read.
+    pub(crate) configuration: Option<Configuration>,
 }
 
 /// Returns whether [`examine`] may read a file with this name.
@@ -89,8 +93,12 @@ pub fn examine(
         Err(error) => {
             let mut found = Collector::default();
             found.add(&identity::not_surveyed(&error, question.broker));
-            let not_read = ["the content of the log directories".into()];
-            return found.finish(&question.ignored, None, not_read.into());
+            let mut not_read = Vec::from(["the content of the log directories".into()]);
+            if let Some(configuration) = &question.configuration {
+                found.put_entries_first(configuration.entries(None));
+                not_read.extend_from_slice(&configuration.not_checked);
+            }
+            return found.finish(&question.ignored, None, not_read);
         }
     };
     let mut directories = NodeFacts::observe(&survey, Depth::Copies).directories;
@@ -112,6 +120,10 @@ pub fn examine(
     match node.facts.broker {
         Layout::Kafka => walk::kafka(start, &question.ignored, &open, reader, &mut found),
         Layout::Krabka => walk::krabka(start, &open, reader, &mut found),
+    }
+    if let Some(configuration) = &question.configuration {
+        found.add_all(configuration.quorum.judge(start).as_slice());
+        found.put_entries_first(configuration.entries(Some(start)));
     }
     let assumed = assume::told(question, start);
     found.finish(

@@ -11,6 +11,17 @@ problems! {
     election_damaged() => QuorumState, "is damaged, so the node stops";
     transaction_index_damaged() => WrongIndex, "is damaged, so the node stops",
         logs "Unexpected aborted transaction version";
+    sole_voter_not_configured() => VotersNotConfigured,
+        "is the log of a static quorum, but controller.quorum.voters is not set. This node is then no \
+         voter, and the quorum has no other",
+        logs "unable to register with the controller quorum";
+    voters_not_configured() => VotersNotConfigured,
+        "is the log of a static quorum, but controller.quorum.voters is not set. This node is then no \
+         voter, and starts only if a majority of the voters still has that key";
+    voters_moved(stored: Detail<'_>, configured: Detail<'_>) => VoterAddressesChanged,
+        "has this voter at {stored}, but the configuration has {configured}, and none of its bootstrap \
+         servers is in the log. The voters elect a leader only if a majority answers at the addresses \
+         of the log";
     voters_changed(configured: &str, stored: &str) => VotersChanged,
         "the configuration has the voters {configured}, but this node last ran with {stored}. Voters \
          without this log can elect a leader among themselves. They then found another cluster, and \

@@ -71,3 +71,11 @@ pub(crate) fn save_the_log(log: Target) -> Remedy {
 pub(crate) fn look_at_the_records(log: String, from: i64) -> Remedy {
     Remedy::say("Look at the records before a leader cuts them.").by([Action::Show { log, from }])
 }
+
+pub(crate) fn list_the_voters() -> Remedy {
+    Remedy::say("Set controller.quorum.voters again, as it was.")
+}
+
+pub(crate) fn restore_the_addresses() -> Remedy {
+    Remedy::say("Start the controllers at the addresses of the log again.")
+}

@@ -1,9 +1,11 @@
 //! The checks of the host that is recorded for a voter: other nodes must be able to reach
 //! the voter at this host.
 
-use core::net::IpAddr;
+use alloc::string::{String, ToString as _};
+use core::net::{IpAddr, Ipv4Addr, Ipv6Addr};
 
 use super::host::{parse_ip, parse_ipv6, split_scope};
+use crate::shown::Shown;
 
 /// The maximum length of a host name, and of a label in a host name. RFC 1035, section 2.3.4,
 /// allows 255 bytes for an encoded name, which is 253 characters of text.
@@ -24,6 +26,27 @@ pub fn is_own_machine(host: &str) -> bool {
     }
     let name = host.strip_suffix('.').unwrap_or(host).to_ascii_lowercase();
     name == "localhost" || name == "localhost.localdomain" || name.ends_with(".localhost")
+}
+
+/// A host and a port, in one spelling for all that lead to the same place.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, derive_more::Display)]
+#[display("{}:{port}", Shown(host))]
+pub(crate) struct Destination {
+    pub(crate) host: String,
+    pub(crate) port: u16,
+}
+
+impl Destination {
+    pub(crate) fn new(host: &str, port: u16) -> Self {
+        let host = match parse_ip(host) {
+            Some(address) if address == Ipv4Addr::LOCALHOST || address == Ipv6Addr::LOCALHOST => {
+                "localhost".into()
+            }
+            Some(address) => address.to_string(),
+            None => host.trim_end_matches('.').to_ascii_lowercase(),
+        };
+        Self { host, port }
+    }
 }
 
 fn is_address(host: &str) -> bool {

@@ -69,6 +69,7 @@ public final class Host {
             case "start": return start(JSON.treeToValue(call.get("properties"), Properties.class));
             case "phase": return ended ? "ended" : nodes.stream().allMatch(node -> node.ready) ? "ready" : "starting";
             case "stop": return stop();
+            case "jaas": return nameJaasFile(call.get("path").textValue());
             default: throw new IllegalArgumentException("no such call: " + call.get("call"));
         }
     }
@@ -77,6 +78,13 @@ public final class Host {
         Node node = new Node();
         nodes.add(node);
         new Thread(() -> node.run(properties), "start").start();
+        return true;
+    }
+
+    /** Does what the Java option does, or undoes it if the path is null. */
+    private boolean nameJaasFile(String path) {
+        System.getProperties().compute("java.security.auth.login.config", (key, earlier) -> path);
+        javax.security.auth.login.Configuration.setConfiguration(null);
         return true;
     }
 

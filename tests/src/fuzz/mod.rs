@@ -15,6 +15,7 @@ mod compression;
 mod directories;
 mod dump;
 mod environment;
+mod jaas;
 mod messages;
 mod nodes;
 mod properties;
@@ -38,7 +39,7 @@ pub struct Target {
 }
 
 /// Every target.
-pub const TARGETS: [Target; 21] = [
+pub const TARGETS: [Target; 22] = [
     Target::new("at_once", at_once::check),
     Target::new("boots", boot::check),
     Target::new("command_line", command_line::check),
@@ -49,6 +50,7 @@ pub const TARGETS: [Target; 21] = [
     Target::new("environment", environment::check),
     Target::new("features", values::features),
     Target::new("ids", values::ids),
+    Target::new("jaas", jaas::check),
     Target::new("krabka_records", records::krabka),
     Target::new("messages", messages::check),
     Target::new("meta_properties", properties::meta_properties),

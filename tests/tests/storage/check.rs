@@ -19,6 +19,8 @@ fn cluster() -> Home {
             "controller.listener.names=CONTROLLER".to_owned(),
             "controller.quorum.voters=1@c1:9093,2@c2:9093,3@c3:9093".to_owned(),
             "log.dirs=data".to_owned(),
+            "offsets.topic.replication.factor=1".to_owned(),
+            "transaction.state.log.replication.factor=1".to_owned(),
         ];
         home.write(&format!("n{id}"), lines.join("\n"));
     }

@@ -15,6 +15,7 @@ mod habits;
 mod keys;
 mod release;
 mod releases;
+mod starts;
 mod voters;
 
 use krabka_format_tests::storage::Home;

@@ -13,6 +13,8 @@ fn doctor_warns_of_voters_that_the_disk_does_not_have() {
     assert_eq!(answer["findings"][0]["code"], "voters-changed");
     home.bash("sed -i 's/,2@.*//' before/n1.properties")
         .says(0, "");
+    home.bash("printf '%s.replication.factor=1\n' offsets.topic transaction.state.log >> before/n1.properties")
+        .says(0, "");
     assert_eq!(home.bash(doctor).json()["findings"], serde_json::json!([]));
 }
 

@@ -2,14 +2,15 @@
 
 use krabka_format_core::Code;
 use krabka_format_core::config::{
-    Dialect, Entry, Reading, Refusal, RefusedLine, ServerProperties, Sources, ValueNote,
+    Dialect, Entry, NodeConfig, Reading, Refusal, RefusedLine, Review, ServerProperties, Sources,
+    ValueNote,
 };
 use krabka_format_core::filesystem::{ErrorKind, Fault};
 use krabka_format_core::shown::Shown;
 use zeroize::Zeroizing;
 
 use super::arguments::Flag;
-use super::{Call, environment};
+use super::{Call, environment, surroundings};
 use crate::process::MOST_INPUT_BYTES;
 use crate::render::{self, Line};
 
@@ -115,6 +116,27 @@ pub(super) fn config(call: &mut Call<'_>, dialect: Dialect) -> Result<Reading, R
     let notes = given.into_notes(call);
     call.console.print_all(&notes);
     Ok(reading)
+}
+
+/// Reads the node's configuration, and applies the rules of `check` on the node's own machine. A
+/// refusal of the roles, listeners, directories or quorum ends the command, as it ends a format.
+pub(super) fn reviewed(
+    call: &mut Call<'_>,
+    dialect: Dialect,
+) -> Result<(NodeConfig, Review), Refusal> {
+    let given = given(call, dialect)?;
+    match Reading::of(&given.file).config {
+        Ok(config) => {
+            let mut review = Review::of(given.file, &surroundings::of_this_machine(call));
+            review.found.extend(given.notes);
+            Ok((config, review))
+        }
+        Err(refusal) => {
+            let notes = given.into_notes(call);
+            call.console.print_all(&notes);
+            Err(refusal)
+        }
+    }
 }
 
 /// Prints a note for each value that Kafka refuses.

@@ -12,6 +12,7 @@ mod marker;
 mod properties;
 mod questions;
 mod release;
+mod surroundings;
 
 use std::ffi::OsString;
 

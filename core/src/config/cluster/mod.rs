@@ -1,22 +1,28 @@
 //! `kafka-storage check`: whether the configurations of several nodes form one cluster. Kafka checks
 //! each by itself, and shows these faults only once the nodes run.
 
+mod addresses;
+mod listeners;
+mod node;
 mod problem;
+mod replicas;
 mod report;
 mod rules;
+mod voters;
 
 use alloc::vec::Vec;
 use core::mem;
 
+use super::node::NodeConfig;
 use super::origin::Origin;
 use super::properties::ServerProperties;
-use super::refusal::RefusedLine;
+use super::refusal::{Refusal, RefusedLine};
 use super::review::Review;
 use super::surroundings::Surroundings;
 use crate::check::Checked;
+pub(super) use node::Node;
 use problem::{Found, Problem};
 use report::Report;
-pub(super) use rules::Node;
 
 /// The files of a cluster, or the services of a compose file.
 #[derive(Debug, Default)]
@@ -89,6 +95,18 @@ impl Cluster {
             self.report.add(found);
         }
     }
+}
+
+/// Returns what these rules find in one node whose directories are read too. `source` names its keys.
+pub(super) fn alone(source: &str, config: &NodeConfig) -> Vec<RefusedLine> {
+    let node = Node {
+        origin: Origin::File(source.into()),
+        config: config.clone(),
+        surroundings: Surroundings::default(),
+    };
+    let line = |Found { place, problem }| Refusal::new(problem.code(), problem).in_line(place.line);
+    let found = rules::without_directories(&[node], false);
+    found.into_iter().map(line).collect()
 }
 
 #[cfg(test)]

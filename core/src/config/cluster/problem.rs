@@ -4,13 +4,14 @@ use alloc::string::String;
 
 use crate::Code;
 use crate::config::address::Address;
+use crate::config::internal_topics::Replication;
 use crate::config::keys::VOTERS;
-use crate::config::listeners::Listener;
+use crate::config::listeners::{Listener, Protocol};
 pub(super) use crate::config::origin::Place;
 use crate::config::refusal::Refusal;
 use crate::format::{FormatError, Note};
 use crate::ids::NodeId;
-use crate::shown::Shown;
+use crate::shown::{Shown, counted};
 
 /// A problem, and the line to change.
 #[derive(Debug)]
@@ -83,10 +84,56 @@ pub(super) enum Problem {
         other: Place,
     },
     #[display(
-        "{} is in a directory that the system empties. Set {key} to a path that lasts.",
-        Shown(path)
+        "{key} has the host {}, which is this container itself for each of the nodes. Give the name \
+         of a service.",
+        Shown(host)
     )]
-    TemporaryLogDirectory { key: &'static str, path: String },
+    LocalhostInContainer { key: &'static str, host: String },
+    #[display("{_0} These nodes cannot talk to each other. Give all nodes the same protocol.")]
+    Protocols(Protocols),
+    #[display("{_0} A client of this listener reaches only some of the brokers.")]
+    ProtocolsForClients(Protocols),
+    #[display(
+        "the listener {} advertises {}:{}, as {other} does, so only one of the nodes is reached. \
+         Give each node its own address.",
+        Shown(&listener.name),
+        Shown(&listener.host),
+        listener.port
+    )]
+    AddressTwice { listener: Listener, other: Place },
+    #[display(
+        "the listener {} advertises {}:{}, as {other} does. A client of this listener reaches only \
+         one of the brokers.",
+        Shown(&listener.name),
+        Shown(&listener.host),
+        listener.port
+    )]
+    LocalAddressTwice { listener: Listener, other: Place },
+    #[display(
+        "{} is {}{}, so {} do not work with the {} seen here. Lower it, unless the cluster has more.",
+        replication.key,
+        replication.replicas,
+        if replication.is_default { " by default" } else { "" },
+        replication.users,
+        counted(*count, "broker", "brokers")
+    )]
+    TooFewBrokers {
+        replication: Replication,
+        count: usize,
+    },
+}
+
+/// The protocols that two nodes have for one listener.
+#[derive(Debug, derive_more::Display)]
+#[display(
+    "the listener {} has the protocol {own}, but {other} has {others}.",
+    Shown(name)
+)]
+pub(super) struct Protocols {
+    pub(super) name: String,
+    pub(super) own: Protocol,
+    pub(super) others: Protocol,
+    pub(super) other: Place,
 }
 
 impl Problem {
@@ -104,8 +151,15 @@ impl Problem {
             Self::ControllerListenerMissing { .. } | Self::InterBrokerListenerMissing { .. } => {
                 Code::ListenerNamesDiffer
             }
-            Self::LocalhostAmongHosts { .. } => Code::LocalhostAmongHosts,
-            Self::TemporaryLogDirectory { .. } => Code::TemporaryLogDirectory,
+            Self::LocalhostAmongHosts { .. } | Self::LocalhostInContainer { .. } => {
+                Code::LocalhostAmongHosts
+            }
+            Self::Protocols(_) => Code::ListenerProtocolsDiffer,
+            Self::AddressTwice { .. } => Code::AddressAdvertisedTwice,
+            Self::ProtocolsForClients(_) | Self::LocalAddressTwice { .. } => {
+                Code::ClientsMissBrokers
+            }
+            Self::TooFewBrokers { .. } => Code::TooFewBrokers,
         }
     }
 }

@@ -4,9 +4,17 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::Cluster;
+use super::node::Node;
+use super::{Cluster, rules};
 use crate::check::Finding;
-use crate::config::testing::file;
+use crate::config::origin::Origin;
+use crate::config::surroundings::Surroundings;
+use crate::config::testing::{accepted, file};
+
+const TWO_REPLICAS: [&str; 2] = [
+    "offsets.topic.replication.factor=2",
+    "transaction.state.log.replication.factor=2",
+];
 
 fn check(changes: &[&str]) -> Vec<Finding> {
     let mut cluster = Cluster::default();
@@ -21,7 +29,7 @@ fn check(changes: &[&str]) -> Vec<Finding> {
             .iter()
             .map(String::as_str)
             .chain(changes.iter().copied());
-        let lines: Vec<&str> = lines.collect();
+        let lines: Vec<&str> = lines.chain(TWO_REPLICAS).collect();
         cluster.add(&format!("n{id}"), Ok(file("4.3.1", &lines)));
     }
     cluster.check().findings
@@ -95,8 +103,8 @@ fn accepts_localhost_only_for_clients() {
     );
     assert_found(
         &[
-            "listeners=PLAINTEXT://h2:9092,CONTROLLER://h2:9093,SSL://localhost:9094",
-            "listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,SSL:SSL",
+            "listeners=PLAINTEXT://h2:9092,CONTROLLER://h2:9093,HOST://localhost:9094",
+            "listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,HOST:PLAINTEXT",
         ],
         &[],
     );
@@ -111,4 +119,84 @@ fn judges_the_directories_of_each_node() {
     );
     assert_found(&["log.dirs=data/topics", "metadata.log.dir=data"], &[]);
     assert_found(&["log.dirs=/tmp/kafka"], &["n2:9 temporary-log-directory"]);
+}
+
+#[test]
+fn reports_a_repeated_id_beside_nested_directories() {
+    assert_found(
+        &["node.id=1", "metadata.log.dir=data/metadata"],
+        &[
+            "n1:3 voter-without-node",
+            "n2:2 node-id-repeated",
+            "n2:9 nested-log-directories",
+        ],
+    );
+}
+
+#[test]
+fn compares_addresses_and_protocols() {
+    assert_found(
+        &["advertised.listeners=PLAINTEXT://H1:9092"],
+        &["n2:10 address-advertised-twice"],
+    );
+    assert_found(&["advertised.listeners=PLAINTEXT://h1:9094"], &[]);
+    assert_found(
+        &["share.coordinator.state.topic.replication.factor=3"],
+        &["n2:10 too-few-brokers"],
+    );
+}
+
+/// Returns the codes for a controller and some brokers. Each broker is its machine, and its listeners
+/// between brokers and for clients.
+fn codes_on_machines(brokers: &[[&str; 3]]) -> Vec<&'static str> {
+    let node = |machine: &str, lines: &[&str]| {
+        let shared = [
+            "controller.quorum.voters=9@c:9093",
+            "listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,HOST:PLAINTEXT",
+            "advertised.listeners",
+        ];
+        Node {
+            origin: Origin::File(machine.into()),
+            config: accepted(&[&shared[..], lines].concat()),
+            surroundings: Surroundings {
+                machine: Some(machine.into()),
+                ..Surroundings::default()
+            },
+        }
+    };
+    let controller = [
+        "process.roles=controller",
+        "node.id=9",
+        "listeners=CONTROLLER://:9093",
+    ];
+    let mut nodes = Vec::from([node("c", &controller)]);
+    for (id, [machine, between, clients]) in brokers.iter().enumerate() {
+        let id = format!("node.id={id}");
+        let listeners = format!("listeners=PLAINTEXT://{between},HOST://{clients}");
+        nodes.push(node(machine, &["process.roles=broker", &id, &listeners]));
+    }
+    let found = rules::all(&nodes, false);
+    found
+        .iter()
+        .map(|found| found.problem.code().name())
+        .collect()
+}
+
+#[test]
+fn gives_each_container_a_localhost_of_its_own() {
+    let first = ["a", "a:1", "localhost:2"];
+    for (second, expected) in [
+        (["b", "b:1", "localhost:3"], &[][..]),
+        (["b", "b:1", "127.0.0.1:2"], &["clients-miss-brokers"]),
+        (["a", "a:3", "127.0.0.1:2"], &["address-advertised-twice"]),
+        (["b", "localhost:1", "b:2"], &["localhost-among-hosts"]),
+    ] {
+        assert_eq!(codes_on_machines(&[first, second]), expected, "{second:?}");
+    }
+    // A sole broker finds itself there, and an empty host is the name of each container.
+    assert_eq!(codes_on_machines(&[["a", "localhost:1", "a:2"]]), [""; 0]);
+    assert_eq!(
+        codes_on_machines(&[["a", ":1", ":2"], ["b", ":1", ":2"]]),
+        [""; 0]
+    );
 }

@@ -2,7 +2,6 @@
 
 mod parse;
 
-use alloc::collections::BTreeSet;
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -14,9 +13,9 @@ use super::keys::{
 };
 use super::properties::ServerProperties;
 use super::refusal::RefusedLine;
-use parse::{PLAINTEXT, PROTOCOLS};
+use parse::{PLAINTEXT, PROTOCOLS, ProtocolMap};
 
-pub(super) use parse::{Listener, controller_names};
+pub(super) use parse::{Listener, Protocol, controller_names};
 
 const DEFAULT_LISTENER: &str = "PLAINTEXT://:9092";
 const EVERY_INTERFACE: &str = "0.0.0.0";
@@ -29,8 +28,7 @@ pub(super) struct Listeners {
     pub(super) advertised: Option<Vec<Listener>>,
     /// `controller.listener.names`, as typed. The node connects to the quorum with the first.
     pub(super) controller_names: Vec<String>,
-    /// The names that have a security protocol.
-    mapped_names: BTreeSet<String>,
+    protocols: ProtocolMap,
 }
 
 impl Listeners {
@@ -41,23 +39,32 @@ impl Listeners {
         let bound = file.filled_list(LISTENERS)?;
         let bound = bound.unwrap_or_else(|| Vec::from([DEFAULT_LISTENER.into()]));
         let advertised = file.filled_list(ADVERTISED)?;
-        let mapped_names = parse::mapped_names(file, &controller_names, &bound)?;
-        let parse = |key, entries: &[String]| parse::listeners(file, key, entries, &mapped_names);
+        let protocols = parse::protocol_map(file, &controller_names, &bound)?;
+        let parse = |key, entries: &[String]| parse::listeners(file, key, entries, &protocols);
         Ok(Self {
             bound: parse(LISTENERS, &bound)?,
             advertised: advertised
                 .map(|entries| parse(ADVERTISED, &entries))
                 .transpose()?,
             controller_names,
-            mapped_names,
+            protocols,
         })
+    }
+
+    pub(super) fn protocol(&self, name: &str) -> Option<Protocol> {
+        self.protocols.get(name).copied()
+    }
+
+    /// Returns the name of the listener with which the node connects to the controllers.
+    pub(super) fn of_quorum(&self) -> Option<String> {
+        Some(self.controller_names.first()?.to_uppercase())
     }
 
     fn is_of_controller(&self, listener: &Listener) -> bool {
         self.controller_names.contains(&listener.name)
     }
 
-    fn is_bound(&self, name: &str) -> bool {
+    pub(super) fn is_bound(&self, name: &str) -> bool {
         self.bound.iter().any(|listener| listener.name == name)
     }
 
@@ -99,7 +106,7 @@ impl Listeners {
                 );
                 Err(file.refuse(INTER_BROKER, &text))
             }
-            (Some(name), None) if self.mapped_names.contains(&name) => Ok(name),
+            (Some(name), None) if self.protocols.contains_key(&name) => Ok(name),
             (Some(name), None) => {
                 let text = format!(
                     "Listener with name {name} defined in {INTER_BROKER} not found in \
@@ -157,7 +164,7 @@ impl Listeners {
         );
         file.require(LISTENERS, !are_bound.any(|is_bound| is_bound), &text)?;
         let mut names = self.controller_names.iter().map(|name| name.to_uppercase());
-        let Some(name) = names.find(|name| !self.mapped_names.contains(name)) else {
+        let Some(name) = names.find(|name| !self.protocols.contains_key(name)) else {
             return Ok(());
         };
         let text = format!(
@@ -206,6 +213,25 @@ impl Listeners {
         );
         let are_bound = advertised.iter().all(|name| self.is_bound(name));
         file.require(ADVERTISED, are_bound, &text)
+    }
+
+    /// Checks the ports, which `KafkaConfig` takes for any number. A node stops when it binds one that
+    /// is too large, or registers it (`BrokerRegistrationRequest`).
+    pub(super) fn check_port_range(
+        &self,
+        file: &ServerProperties<'_>,
+        roles: Roles,
+    ) -> Result<(), RefusedLine> {
+        let bound = self.bound.iter().map(|listener| (LISTENERS, listener));
+        let registered = self.of_broker().filter(|_| roles.is_broker);
+        let mut all = bound.chain(registered.map(|listener| (ADVERTISED, listener)));
+        match all.find(|(_, listener)| listener.port > i32::from(u16::MAX)) {
+            Some((key, Listener { name, port, .. })) => {
+                let text = format!("{key} has the port {port} for {name}, but ports end at 65535.");
+                Err(file.refuse(key, &text))
+            }
+            None => Ok(()),
+        }
     }
 
     /// Checks that the listeners that start early exist (`KafkaConfig.earlyStartListeners`).

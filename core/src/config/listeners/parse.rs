@@ -15,6 +15,28 @@ use crate::java::text::{is_blank, trim};
 pub(super) const PLAINTEXT: &str = "PLAINTEXT";
 pub(super) const PROTOCOLS: [&str; 4] = [PLAINTEXT, "SSL", "SASL_PLAINTEXT", "SASL_SSL"];
 
+/// A security protocol: one of [`PROTOCOLS`].
+#[derive(Debug, Clone, Copy, PartialEq, Eq, derive_more::Display)]
+pub(in crate::config) struct Protocol(&'static str);
+
+impl Protocol {
+    fn named(name: &str) -> Option<Self> {
+        let name = name.to_uppercase();
+        PROTOCOLS.into_iter().find(|known| *known == name).map(Self)
+    }
+
+    pub(in crate::config) fn has_sasl(self) -> bool {
+        self.0.starts_with("SASL")
+    }
+
+    pub(in crate::config) fn has_tls(self) -> bool {
+        self.0.ends_with("SSL")
+    }
+}
+
+/// The security protocol of each listener name.
+pub(super) type ProtocolMap = BTreeMap<String, Protocol>;
+
 /// A listener. An empty host stands for every interface.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(in crate::config) struct Listener {
@@ -51,13 +73,13 @@ pub(in crate::config) fn controller_names(
     Ok(names)
 }
 
-/// Returns the listener names that have a security protocol
+/// Returns the security protocol of each listener name
 /// (`KafkaConfig.effectiveListenerSecurityProtocolMap`).
-pub(super) fn mapped_names(
+pub(super) fn protocol_map(
     file: &ServerProperties<'_>,
     controller_names: &[String],
     bound: &[String],
-) -> Result<BTreeSet<String>, RefusedLine> {
+) -> Result<ProtocolMap, RefusedLine> {
     let Some(text) = file.text(PROTOCOL_MAP)? else {
         return Ok(mapped_by_default(controller_names, bound));
     };
@@ -73,26 +95,28 @@ pub(super) fn mapped_names(
         })?;
         protocols.insert(trim(name), trim(protocol));
     }
-    let is_unknown = |protocol: &&&str| !PROTOCOLS.contains(&protocol.to_uppercase().as_str());
-    if let Some(unknown) = protocols.values().find(is_unknown) {
-        let text = format!("Invalid security protocol `{unknown}` defined in {PROTOCOL_MAP}");
-        return Err(file.refuse(PROTOCOL_MAP, &text));
-    }
-    Ok(protocols.keys().map(|name| name.to_uppercase()).collect())
+    let parse = |(name, protocol): (&str, &str)| {
+        let protocol = Protocol::named(protocol).ok_or_else(|| {
+            let text = format!("Invalid security protocol `{protocol}` defined in {PROTOCOL_MAP}");
+            file.refuse(PROTOCOL_MAP, &text)
+        })?;
+        Ok((name.to_uppercase(), protocol))
+    };
+    protocols.into_iter().map(parse).collect()
 }
 
-/// Returns the names of the default map, in which each protocol is a name too. The controller
+/// Returns the default map, in which each protocol is a name too. The controller
 /// listeners get `PLAINTEXT` only if no listener is secured, so that none is open by accident.
-fn mapped_by_default(controller_names: &[String], bound: &[String]) -> BTreeSet<String> {
+fn mapped_by_default(controller_names: &[String], bound: &[String]) -> ProtocolMap {
     let name_of = |entry: &String| entry.split(':').next().unwrap_or_default().to_uppercase();
     let is_secured = |name: String| name != PLAINTEXT && PROTOCOLS.contains(&name.as_str());
     let controllers = controller_names.iter().cloned();
     let mut used = controllers.clone().chain(bound.iter().map(name_of));
-    let mut names = BTreeSet::from(PROTOCOLS.map(String::from));
+    let mut map = ProtocolMap::from(PROTOCOLS.map(|name| (name.into(), Protocol(name))));
     if !used.any(is_secured) {
-        names.extend(controllers);
+        map.extend(controllers.map(|name| (name, Protocol(PLAINTEXT))));
     }
-    names
+    map
 }
 
 /// Parses the entries of `listeners` or `advertised.listeners` (`listenerListToEndPoints`).
@@ -100,7 +124,7 @@ pub(super) fn listeners(
     file: &ServerProperties<'_>,
     key: &str,
     entries: &[String],
-    mapped_names: &BTreeSet<String>,
+    protocols: &ProtocolMap,
 ) -> Result<Vec<Listener>, RefusedLine> {
     let all = format!("[{}]", entries.join(", "));
     let refuse = |why: String| {
@@ -111,7 +135,7 @@ pub(super) fn listeners(
     for entry in entries {
         let listener = Listener::parse(entry)
             .ok_or_else(|| refuse(format!("Unable to parse {entry} to a broker endpoint")))?;
-        if !mapped_names.contains(&listener.name) {
+        if !protocols.contains_key(&listener.name) {
             return Err(refuse(format!(
                 "No security protocol defined for listener {}",
                 listener.name

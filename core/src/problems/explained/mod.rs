@@ -4,6 +4,7 @@ mod disks;
 mod machine;
 mod notes;
 mod runs;
+mod security;
 
 use crate::Code;
 
@@ -34,4 +35,5 @@ pub(super) const SECTIONS: &[Section] = &[
     disks::WHAT_DOCTOR_FINDS,
     disks::WHAT_QUORUM_FINDS,
     runs::KAFKA_STORAGE,
+    security::SECURITY_AND_SEVERAL_NODES,
 ];

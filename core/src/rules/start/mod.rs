@@ -17,6 +17,7 @@ mod raft;
 mod release;
 mod segments;
 mod settings;
+mod stored_quorum;
 mod strays;
 #[cfg(test)]
 mod testing;
@@ -41,6 +42,7 @@ use crate::remedy::peers::{self, Peers};
 use crate::remedy::{LastSegment, Premise, Remedy, Root, Target, metadata_log};
 
 pub(crate) use assume::{Given, Roles};
+pub(crate) use stored_quorum::ConfiguredQuorum;
 
 /// A node that is to start: its facts, and what is assumed about it.
 pub(crate) struct Start<'a> {

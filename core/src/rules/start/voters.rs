@@ -15,13 +15,7 @@ use crate::rules::Finding;
 ///
 /// This is a note: a gate that kept this node down would leave the election to the new voters.
 pub(super) fn judge(start: &Start<'_>, log: &LoadedLog) -> Option<Finding> {
-    let elected = log.election().map(QuorumState::voters).unwrap_or_default();
-    let stored = if elected.is_empty() {
-        log.history().electors()
-    } else {
-        &elected
-    };
-    let stored: BTreeSet<i32> = stored.iter().copied().collect();
+    let stored = last_voters(log);
     let configured: BTreeSet<i32> = start.voters.iter().copied().collect();
     let is_dynamic = start.image().is_none_or(|image| !image.voters.is_empty());
     if is_dynamic || stored.is_empty() || stored == configured {
@@ -29,6 +23,17 @@ pub(super) fn judge(start: &Start<'_>, log: &LoadedLog) -> Option<Finding> {
     }
     let problem = voters_changed(&listed(&configured), &listed(&stored));
     Some(Note.about(&log.path, problem).with(undo_the_voters()))
+}
+
+/// Returns the voters that the node last ran with.
+pub(super) fn last_voters(log: &LoadedLog) -> BTreeSet<i32> {
+    let elected = log.election().map(QuorumState::voters).unwrap_or_default();
+    let stored = if elected.is_empty() {
+        log.history().electors()
+    } else {
+        &elected
+    };
+    stored.iter().copied().collect()
 }
 
 fn listed(ids: &BTreeSet<i32>) -> String {

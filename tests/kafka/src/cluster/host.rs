@@ -56,6 +56,16 @@ impl Host {
 
     /// Starts a node with these settings beside those that run, and does not wait for it.
     pub fn start(&mut self, properties: &BTreeMap<String, String>) {
+        self.demand(&json!({"call": "start", "properties": properties}));
+    }
+
+    /// Sets or removes the Java option that names a JAAS file, for the next nodes.
+    pub fn name_jaas_file(&mut self, path: Option<&Path>) {
+        self.demand(&json!({"call": "jaas", "path": path}));
+    }
+
+    /// Makes a call that needs a JVM, and an answer.
+    fn demand(&mut self, call: &Value) {
         let jvm = self.jvm.get_or_insert_with(|| {
             let directory = self.log.parent().expect("the log lies in a directory");
             let command;
@@ -70,8 +80,8 @@ impl Host {
             };
             Resident::start(command, &self.log)
         });
-        let started = jvm.call(&json!({"call": "start", "properties": properties}));
-        assert!(started.is_some(), "the host has ended:\n{}", self.log());
+        let answer = jvm.call(call);
+        assert!(answer.is_some(), "the host has ended:\n{}", self.log());
     }
 
     /// Returns how far the nodes have come.

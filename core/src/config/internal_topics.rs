@@ -1,0 +1,55 @@
+//! The topics that a broker creates for itself, and the number of replicas that it demands for them.
+
+use alloc::vec::Vec;
+
+use super::properties::ServerProperties;
+
+/// A number of replicas that an internal topic needs.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct Replication {
+    pub(super) key: &'static str,
+    pub(super) replicas: usize,
+    pub(super) is_default: bool,
+    /// What needs the topic.
+    pub(super) users: &'static str,
+}
+
+impl Replication {
+    /// Returns the numbers that are known. Other rules refuse a wrong value.
+    pub(super) fn read_all(file: &ServerProperties<'_>) -> Vec<Self> {
+        let read = |key, default, users| {
+            let is_default = !file.has(key);
+            let replicas = if is_default {
+                default
+            } else {
+                file.literal(key)?.parse().ok()?
+            };
+            Some(Self {
+                key,
+                replicas,
+                is_default,
+                users,
+            })
+        };
+        let groups = read("offsets.topic.replication.factor", 3, "consumer groups");
+        let transactions = read(
+            "transaction.state.log.replication.factor",
+            3,
+            "transactions",
+        );
+        // From 3.7 on, Kafka lowers a minimum to the number of replicas (`Partition.effectiveMinIsr`).
+        let in_sync = read("transaction.state.log.min.isr", 2, "transactions");
+        let in_sync = in_sync.filter(|_| !file.dialect.is_since("3.7"));
+        // Few clusters have share groups, so their default is no sign of a mistake.
+        let shares = read(
+            "share.coordinator.state.topic.replication.factor",
+            3,
+            "share groups",
+        );
+        let shares = shares.filter(|shares| !shares.is_default && file.dialect.is_since("4.1"));
+        [groups, transactions, in_sync, shares]
+            .into_iter()
+            .flatten()
+            .collect()
+    }
+}

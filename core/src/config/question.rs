@@ -1,0 +1,59 @@
+//! The question to `doctor` about a node whose configuration is known.
+
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use super::address::Address;
+use super::cluster;
+use super::node::NodeConfig;
+use super::refusal::RefusedLine;
+use super::review::Review;
+use crate::doctor::{Configuration, Question};
+use crate::format::Remark;
+use crate::rules::start::ConfiguredQuorum;
+use crate::shown::Shown;
+use crate::voters::reach::Destination;
+
+impl NodeConfig {
+    /// Returns the question with all that `check` would find. `source` names the keys as a whole, and
+    /// `place` one of their lines.
+    pub fn question_after(
+        &self,
+        review: Review,
+        source: &str,
+        place: &dyn Fn(usize) -> String,
+    ) -> Question {
+        let mut found = review.found;
+        found.extend(cluster::alone(source, self));
+        found.sort_by_key(|found| found.line);
+        let remark = |RefusedLine { line, refusal }| {
+            let message = format!("{}: {}", Shown(&place(line)), refusal.text);
+            Remark::new(refusal.code, message)
+        };
+        let configuration = Configuration {
+            found: found.into_iter().map(remark).collect(),
+            not_checked: review
+                .not_checked
+                .iter()
+                .map(|what| format!("{}", Shown(what)))
+                .collect(),
+            quorum: quorum(self),
+        };
+        let mut question = self.question();
+        question.configuration = Some(configuration);
+        question
+    }
+}
+
+fn quorum(config: &NodeConfig) -> ConfiguredQuorum {
+    let own = config.listeners.of_controller().into_iter().next();
+    let own = own.and_then(|own| Some((own.host, u16::try_from(own.port).ok()?)));
+    let servers = config.quorum.bootstrap_servers.iter();
+    let servers: Vec<_> = servers.map(Address::destination).collect();
+    ConfiguredQuorum {
+        is_static: config.quorum.is_static(),
+        own: own.map(|(host, port)| Destination::new(&host, port)),
+        bootstrap_servers: servers,
+    }
+}

@@ -1,0 +1,133 @@
+//! Whether Kafka's own authorizer lets the nodes talk to a controller (`StandardAuthorizer`).
+
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use zeroize::Zeroizing;
+
+use super::sasl::own_user;
+use super::settings::{ListenerSettings, Unknown, text};
+use crate::Code;
+use crate::config::findings::Findings;
+use crate::config::node::NodeConfig;
+use crate::java::text::trim;
+use crate::shown::Shown;
+
+const AUTHORIZER: &str = "authorizer.class.name";
+const STANDARD: &str = "org.apache.kafka.metadata.authorizer.StandardAuthorizer";
+const SUPER_USERS: &str = "super.users";
+const ALLOW_EVERYONE: &str = "allow.everyone.if.no.acl.found";
+const PRINCIPAL_BUILDER: &str = "principal.builder.class";
+const ANONYMOUS: &str = "User:ANONYMOUS";
+
+/// Who the node is for a controller (`DefaultKafkaPrincipalBuilder`).
+enum Principal {
+    /// The listener does not authenticate, so all nodes have the same name.
+    Anonymous,
+    User(Zeroizing<String>),
+    /// A certificate, a file or a class decides.
+    NotKnown,
+}
+
+/// `listener` is the one with which the node connects to the controllers.
+pub(super) fn review(
+    listener: &ListenerSettings<'_>,
+    config: &NodeConfig,
+    into: &mut Findings,
+) -> Result<(), Unknown> {
+    let file = listener.file;
+    if text(file, AUTHORIZER)?.as_deref() != Some(STANDARD) {
+        return Ok(());
+    }
+    into.leave_out("what the access control entries allow");
+    let list = text(file, SUPER_USERS)?.unwrap_or_default();
+    let super_users = list.split(';').map(trim).filter(|user| !user.is_empty());
+    let super_users: Vec<&str> = super_users.collect();
+    if super_users.iter().any(|user| !user.contains(':')) {
+        let text = "super.users: expected a string in format principalType:principalName. Write \
+                    User:NAME for each, with semicolons between them.";
+        into.add(file.refuse(SUPER_USERS, text));
+        return Ok(());
+    }
+    // The controllers decide, and a broker does not have their keys.
+    if !config.roles.is_controller {
+        return Ok(());
+    }
+    let principal = principal(listener)?;
+    let (is_super_user, who) = match &principal {
+        Principal::Anonymous => (super_users.contains(&ANONYMOUS), ANONYMOUS),
+        Principal::User(name) => {
+            let is_own = |user: &&str| user.strip_prefix("User:") == Some(name.as_str());
+            (
+                super_users.iter().any(is_own),
+                "the user of its login entry",
+            )
+        }
+        Principal::NotKnown if super_users.is_empty() => (false, "its principal"),
+        Principal::NotKnown => {
+            into.leave_out("whether the nodes are among super.users");
+            return Ok(());
+        }
+    };
+    let is_open = text(file, ALLOW_EVERYONE)?.is_some_and(|flag| flag.eq_ignore_ascii_case("true"));
+    let hits_every_node = super_users.is_empty() || matches!(principal, Principal::Anonymous);
+    let effect = effect(config, is_open, hits_every_node).filter(|_| !is_super_user);
+    if let Some((code, effect)) = effect {
+        let text = format!(
+            "on the listener {} this node is {who}, which {SUPER_USERS} lacks. {effect}. Let the \
+             nodes log in there, and name them in {SUPER_USERS}, with semicolons between them.",
+            Shown(&listener.name)
+        );
+        let key = if file.has(SUPER_USERS) {
+            SUPER_USERS
+        } else {
+            AUTHORIZER
+        };
+        into.add(file.finding(code, key, text));
+    }
+    Ok(())
+}
+
+fn principal(listener: &ListenerSettings<'_>) -> Result<Principal, Unknown> {
+    if listener.has(PRINCIPAL_BUILDER) {
+        return Ok(Principal::NotKnown);
+    }
+    if listener.protocol.has_sasl() {
+        return Ok(own_user(listener).map_or(Principal::NotKnown, Principal::User));
+    }
+    let asks = listener.text("ssl.client.auth")?;
+    let asks = asks.is_some_and(|asks| !asks.eq_ignore_ascii_case("none"));
+    let may_ask = asks || listener.has("ssl.engine.factory.class");
+    Ok(if listener.protocol.has_tls() && may_ask {
+        Principal::NotKnown
+    } else {
+        Principal::Anonymous
+    })
+}
+
+/// Returns what happens to a controller that is no super user.
+///
+/// Until the authorizer has loaded the log, it refuses all but the super users. It loads the log only
+/// after an election (`StandardAuthorizerData.authorize`).
+fn effect(
+    config: &NodeConfig,
+    is_open: bool,
+    hits_every_node: bool,
+) -> Option<(Code, &'static str)> {
+    let quorum = &config.quorum;
+    let no_election = "Voters that start together cannot elect a leader, whatever the access \
+                       control entries allow";
+    let no_broker = "Unless an access control entry allows it, a broker with this name cannot \
+                     register";
+    let has_peers = quorum.names_several();
+    if quorum.voters.len() > 1 && hits_every_node {
+        Some((Code::NodeLockedOut, no_election))
+    } else if !is_open && config.roles.is_broker && (hits_every_node || !has_peers) {
+        Some((Code::NodeLockedOut, no_broker))
+    } else if has_peers {
+        Some((Code::SuperUserMissing, no_election))
+    } else {
+        (!is_open).then_some((Code::SuperUserMissing, no_broker))
+    }
+}

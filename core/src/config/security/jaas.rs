@@ -1,0 +1,240 @@
+//! The grammar of `sasl.jaas.config`: Kafka's `JaasConfig`, over Java's `StreamTokenizer`.
+//!
+//! The reader makes one pass, and has no recursion. Its errors have no part of the line, since a
+//! wrong quotation mark can move a password to any place.
+
+use alloc::string::String;
+use alloc::vec::Vec;
+use core::iter::Peekable;
+use core::str::Chars;
+
+use zeroize::Zeroizing;
+
+/// The maximum length of a line that is checked.
+pub(super) const MOST_BYTES: usize = 256 << 10;
+
+const FLAGS: [&str; 4] = ["REQUIRED", "REQUISITE", "SUFFICIENT", "OPTIONAL"];
+
+type Secret = Zeroizing<String>;
+
+/// `MODULE FLAG [NAME=VALUE]... ;`
+pub(super) struct LoginEntry {
+    pub(super) module: Secret,
+    options: Vec<LoginOption>,
+}
+
+struct LoginOption {
+    name: Secret,
+    value: Secret,
+}
+
+/// The reason why Kafka refuses a line.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, derive_more::Display)]
+pub(super) enum Malformed {
+    #[display("Login module not specified in JAAS config. Begin with the name of its class.")]
+    NoModule,
+    #[display(
+        "Invalid login module control flag in JAAS config. Write 'required' after the class, and \
+         no braces or quotation marks around the entry."
+    )]
+    NoFlag,
+    #[display(
+        "Value not specified for option {number} in JAAS config. Write NAME=\"VALUE\", with \
+         quotation marks, and without commas between the options."
+    )]
+    NoValue { number: usize },
+    #[display(
+        "JAAS config entry not terminated by semi-colon. End it with one, and each of its earlier \
+         lines with a backslash."
+    )]
+    NoSemicolon,
+    #[display("JAAS config goes on after the semi-colon, but should be 1 module. Remove the rest.")]
+    MoreModules,
+}
+
+impl LoginEntry {
+    pub(super) fn parse(line: &str) -> Result<Self, Malformed> {
+        let mut tokens = Tokens(line.chars().peekable());
+        let module = tokens.text().filter(|module| !module.is_empty());
+        let module = module.ok_or(Malformed::NoModule)?;
+        let is_flag = |flag: &Secret| FLAGS.contains(&Zeroizing::new(flag.to_uppercase()).as_str());
+        tokens.text().filter(is_flag).ok_or(Malformed::NoFlag)?;
+        let mut options = Vec::new();
+        loop {
+            let name = match tokens.next().ok_or(Malformed::NoSemicolon)? {
+                Token::Sign(';') => break,
+                Token::Text(name) => name,
+                // Kafka takes any other token for an option without a name.
+                Token::Sign(_) | Token::Number => Secret::default(),
+            };
+            let has_equals_sign = matches!(tokens.next(), Some(Token::Sign('=')));
+            let number = options.len().saturating_add(1);
+            let value = tokens.text().filter(|_| has_equals_sign);
+            let value = value.ok_or(Malformed::NoValue { number })?;
+            options.push(LoginOption { name, value });
+        }
+        match tokens.next() {
+            Some(_) => Err(Malformed::MoreModules),
+            None => Ok(Self { module, options }),
+        }
+    }
+
+    /// Returns the value of the last option with this name.
+    pub(super) fn option(&self, name: &str) -> Option<&str> {
+        let found = self.options.iter().rfind(|option| *option.name == name)?;
+        Some(&found.value)
+    }
+}
+
+/// Returns the names before the opening braces of a JAAS file. Java's `ConfigFile` has the same
+/// comments and quotation marks.
+pub(super) fn section_names(file: &str) -> Vec<Secret> {
+    let (mut names, mut last_text) = (Vec::new(), None);
+    for token in Tokens(file.chars().peekable()) {
+        match token {
+            Token::Text(text) => last_text = Some(text),
+            Token::Sign('{') => names.extend(last_text.take()),
+            Token::Sign(_) | Token::Number => last_text = None,
+        }
+    }
+    names
+}
+
+enum Token {
+    /// A word, or what is between quotation marks.
+    Text(Secret),
+    Number,
+    Sign(char),
+}
+
+struct Tokens<'a>(Peekable<Chars<'a>>);
+
+impl Iterator for Tokens<'_> {
+    type Item = Token;
+
+    fn next(&mut self) -> Option<Token> {
+        loop {
+            match self.0.next()? {
+                '\0'..=' ' => {}
+                '/' => self.skip_comment(),
+                quote @ ('"' | '\'') => return Some(Token::Text(self.quoted(quote))),
+                first @ ('0'..='9' | '.' | '-') => return Some(self.number(first)),
+                first if is_letter(first) => return Some(Token::Text(self.word(first))),
+                sign => return Some(Token::Sign(sign)),
+            }
+        }
+    }
+}
+
+impl Tokens<'_> {
+    /// Takes the next token, and returns its text if it has one.
+    fn text(&mut self) -> Option<Secret> {
+        match self.next()? {
+            Token::Text(text) => Some(text),
+            Token::Number | Token::Sign(_) => None,
+        }
+    }
+
+    /// Skips what follows a slash. Even a single one hides the rest of its line.
+    fn skip_comment(&mut self) {
+        if self.0.next_if_eq(&'*').is_none() {
+            while self.0.next_if(|next| !is_line_end(*next)).is_some() {}
+            return;
+        }
+        while let Some(character) = self.0.next() {
+            if character == '*' && self.0.next_if_eq(&'/').is_some() {
+                return;
+            }
+        }
+    }
+
+    /// A number ends at its second point, or at the first letter.
+    fn number(&mut self, first: char) -> Token {
+        let mut has_point = first == '.';
+        while let Some(character) =
+            (self.0).next_if(|next| next.is_ascii_digit() || *next == '.' && !has_point)
+        {
+            has_point |= character == '.';
+        }
+        Token::Number
+    }
+
+    fn word(&mut self, first: char) -> Secret {
+        let mut word = Zeroizing::new(String::from(first));
+        let goes_on = |next: &char| is_letter(*next) || matches!(next, '0'..='9' | '.' | '-');
+        while let Some(character) = self.0.next_if(goes_on) {
+            word.push(character);
+        }
+        word
+    }
+
+    /// The end of the line stands for a missing quotation mark.
+    fn quoted(&mut self, quote: char) -> Secret {
+        let mut text = Secret::default();
+        let goes_on = |character: &char| *character != quote && !is_line_end(*character);
+        while let Some(character) = self.0.next().filter(goes_on) {
+            match character {
+                '\\' => text.extend(self.escaped()),
+                _ => text.push(character),
+            }
+        }
+        text
+    }
+
+    fn escaped(&mut self) -> Option<char> {
+        Some(match self.0.next()? {
+            first @ '0'..='7' => {
+                let mut code = first.to_digit(8)?;
+                for _ in 0..if first <= '3' { 2 } else { 1 } {
+                    if let Some(digit) = self.0.next_if(|next| next.is_digit(8)) {
+                        code = (code << 3) | digit.to_digit(8)?;
+                    }
+                }
+                char::from_u32(code)?
+            }
+            'a' => '\x07',
+            'b' => '\x08',
+            'f' => '\x0c',
+            'n' => '\n',
+            'r' => '\r',
+            't' => '\t',
+            'v' => '\x0b',
+            other => other,
+        })
+    }
+}
+
+const fn is_letter(character: char) -> bool {
+    matches!(character, 'a'..='z' | 'A'..='Z' | '_' | '$' | '\u{a0}'..)
+}
+
+const fn is_line_end(character: char) -> bool {
+    matches!(character, '\n' | '\r')
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// The escapes are those of the documentation of `StreamTokenizer.quoteChar`.
+    #[test]
+    fn reads_the_last_value_of_an_option() {
+        let entry = LoginEntry::parse(r#"M optional a=x a='\101\t\"' /* b=1 */ b=x-1.$;"#).unwrap();
+        assert_eq!(entry.option("a"), Some("A\t\""));
+        assert_eq!(entry.option("b"), Some("x-1.$"));
+        assert_eq!(entry.option("c"), None);
+    }
+
+    #[test]
+    fn says_which_part_is_wrong() {
+        for (line, expected) in [
+            ("", Malformed::NoModule),
+            ("KafkaServer { M required; };", Malformed::NoFlag),
+            ("M required a=b, c=d;", Malformed::NoValue { number: 2 }),
+            ("M required a=b/c;", Malformed::NoSemicolon),
+            ("M required; N required;", Malformed::MoreModules),
+        ] {
+            assert_eq!(LoginEntry::parse(line).err(), Some(expected), "{line}");
+        }
+    }
+}

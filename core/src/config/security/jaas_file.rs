@@ -1,0 +1,114 @@
+//! The JAAS file that the Java options name. It has the login entries that the keys lack.
+
+use alloc::collections::BTreeSet;
+use alloc::string::{String, ToString as _};
+
+use zeroize::Zeroizing;
+
+use super::jaas::section_names;
+use super::settings::read;
+use crate::config::properties::ServerProperties;
+use crate::config::surroundings::Surroundings;
+use crate::filesystem::ErrorKind;
+
+pub(super) const SERVICE_NAME: &str = "serviceName";
+pub(super) const OPTION: &str = "-Djava.security.auth.login.config=";
+
+/// The beginnings of options that bring more options, or another source of login entries.
+const INDIRECT: [&str; 6] = [
+    "@",
+    "$",
+    "-XX:Flags=",
+    "-XX:VMOptionsFile=",
+    "-javaagent:",
+    "-Djava.security.properties=",
+];
+
+/// What is known about the file.
+#[derive(Debug, PartialEq, Eq)]
+pub(super) enum JaasFile {
+    /// It is not known whether the options name one.
+    NotKnown,
+    /// They name none.
+    NotNamed,
+    /// They name one, which is not read.
+    NotRead,
+    /// The message of the failure to read it.
+    Unreadable(String),
+    Read {
+        path: String,
+        sections: BTreeSet<String>,
+        /// True if any entry may have the option that Kerberos needs.
+        has_service_name: bool,
+    },
+}
+
+impl JaasFile {
+    pub(super) fn find(file: &ServerProperties<'_>, surroundings: &Surroundings) -> Self {
+        let Some(options) = &surroundings.java_options else {
+            return Self::NotKnown;
+        };
+        let unquoted = |option| str::trim_start_matches(option, ['"', '\'']);
+        let mut options = options.split_ascii_whitespace().map(unquoted);
+        let mut named = options
+            .clone()
+            .filter_map(|option| option.strip_prefix(OPTION));
+        let Some(path) = named.next_back() else {
+            // The usual agent exports metrics, and sets no login.
+            let is_indirect = |option: &str| {
+                INDIRECT.iter().any(|start| option.starts_with(start)) && !option.contains("jmx")
+            };
+            return if options.any(is_indirect) {
+                Self::NotKnown
+            } else {
+                Self::NotNamed
+            };
+        };
+        // `ConfigFile` drops a second `=`, takes a URL too, and replaces `${PROPERTY}`.
+        let path = path.strip_prefix('=').unwrap_or(path);
+        if !surroundings.reads_files || path.contains([':', '$', '"', '\'']) {
+            return Self::NotRead;
+        }
+        match read(file, path).map(Zeroizing::new) {
+            Ok(bytes) => {
+                let text = Zeroizing::new(String::from_utf8_lossy(&bytes).into_owned());
+                Self::Read {
+                    path: path.into(),
+                    sections: section_names(&text)
+                        .iter()
+                        .map(|name| String::clone(name))
+                        .collect(),
+                    has_service_name: text.contains(SERVICE_NAME),
+                }
+            }
+            Err(fault) if fault.kind == ErrorKind::FileTooLarge => Self::NotRead,
+            Err(fault) => Self::Unreadable(fault.at(path).to_string()),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::config::testing::file;
+
+    #[test]
+    fn concludes_nothing_from_options_that_lead_elsewhere() {
+        for (options, expected) in [
+            ("-Xmx1g -javaagent:jmx_exporter.jar", JaasFile::NotNamed),
+            ("@options.txt", JaasFile::NotKnown),
+            ("-Djava.security.properties=own", JaasFile::NotKnown),
+            (
+                "-Djava.security.auth.login.config=file:/a",
+                JaasFile::NotRead,
+            ),
+        ] {
+            let surroundings = Surroundings {
+                java_options: Some(Zeroizing::new(options.into())),
+                reads_files: true,
+                ..Surroundings::default()
+            };
+            assert_eq!(JaasFile::find(&file("4.3.1", &[]), &surroundings), expected);
+        }
+    }
+}

@@ -1,0 +1,135 @@
+//! The keys as one listener sees them (`AbstractConfig.valuesWithPrefixOverride`).
+
+use alloc::collections::BTreeSet;
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+use core::fmt::Display;
+
+use crate::Code;
+use crate::config::findings::Findings;
+use crate::config::identity::Roles;
+use crate::config::keys::{LISTENERS, PROTOCOL_MAP};
+use crate::config::listeners::Protocol;
+use crate::config::node::NodeConfig;
+use crate::config::properties::ServerProperties;
+use crate::config::refusal::RefusedLine;
+use crate::filesystem::Fault;
+use crate::shown::Shown;
+
+pub(super) const LISTENER_PREFIX: &str = "listener.name.";
+
+/// The key of a value that is known only where the node runs. It ends the rules that need it.
+#[derive(Debug)]
+pub(super) struct Unknown(pub(super) String);
+
+/// Lists the value that has ended a rule as not checked.
+pub(super) fn settle(result: Result<(), Unknown>, into: &mut Findings) {
+    if let Err(Unknown(key)) = result {
+        into.leave_out(format!("the value of {key}"));
+    }
+}
+
+/// Returns a value that is no secret. A provider that fails here may work beside the node.
+pub(super) fn text(file: &ServerProperties<'_>, key: &str) -> Result<Option<String>, Unknown> {
+    match file.text(key) {
+        Ok(Some(text)) if needs_provider(file, &text) => Err(Unknown(key.into())),
+        result => result.map_err(|_| Unknown(key.into())),
+    }
+}
+
+/// Returns a value that may be a secret. No provider is asked for it.
+pub(super) fn secret<'a>(
+    file: &'a ServerProperties<'_>,
+    key: &str,
+) -> Result<Option<&'a str>, Unknown> {
+    match file.literal(key) {
+        Some(text) if !needs_provider(file, text) => Ok(Some(text)),
+        None if !file.has(key) => Ok(None),
+        _ => Err(Unknown(key.into())),
+    }
+}
+
+fn needs_provider(file: &ServerProperties<'_>, text: &str) -> bool {
+    text.contains("${") && file.has("config.providers")
+}
+
+/// Returns the bytes of a file that the node opens.
+pub(super) fn read(file: &ServerProperties<'_>, path: &str) -> Result<Vec<u8>, Fault> {
+    // For Java, `-` is a name like any other.
+    file.sources.file(if path == "-" { "./-" } else { path })
+}
+
+/// A listener that the node has, or that it connects to.
+#[derive(Debug)]
+pub(super) struct ListenerSettings<'a> {
+    pub(super) file: &'a ServerProperties<'a>,
+    pub(super) name: String,
+    /// `listener.name.NAME.`, in small letters (`ListenerName.configPrefix`).
+    pub(super) prefix: String,
+    pub(super) protocol: Protocol,
+    pub(super) roles: Roles,
+    /// True if the node listens on it.
+    pub(super) is_bound: bool,
+    /// True if the node connects to the controllers with it.
+    pub(super) leads_to_quorum: bool,
+    /// True if the node connects to the brokers with it.
+    pub(super) leads_to_brokers: bool,
+}
+
+impl<'a> ListenerSettings<'a> {
+    /// Returns the listeners that the node opens, and the one with which it reaches the controllers.
+    pub(super) fn all(file: &'a ServerProperties<'a>, config: &NodeConfig) -> Vec<Self> {
+        let bound = config.listeners.bound.iter();
+        let mut names: BTreeSet<String> = bound.map(|listener| listener.name.clone()).collect();
+        names.extend(config.listeners.of_quorum());
+        let settings = |name: String| Self::named(&name, file, config);
+        names.into_iter().filter_map(settings).collect()
+    }
+
+    pub(super) fn named(
+        name: &str,
+        file: &'a ServerProperties<'a>,
+        config: &NodeConfig,
+    ) -> Option<Self> {
+        let (listeners, roles) = (&config.listeners, config.roles);
+        Some(Self {
+            file,
+            name: name.into(),
+            prefix: format!("{LISTENER_PREFIX}{}.", name.to_lowercase()),
+            protocol: listeners.protocol(name)?,
+            roles,
+            is_bound: listeners.is_bound(name),
+            leads_to_quorum: listeners.of_quorum().as_deref() == Some(name),
+            leads_to_brokers: roles.is_broker && name == config.inter_broker_listener,
+        })
+    }
+
+    /// Returns the key that counts: the listener's own if it is set, or else the general one.
+    pub(super) fn key(&self, general: &str) -> String {
+        let own = format!("{}{general}", self.prefix);
+        if self.file.has(&own) {
+            own
+        } else {
+            general.into()
+        }
+    }
+
+    pub(super) fn has(&self, general: &str) -> bool {
+        self.file.has(&self.key(general))
+    }
+
+    pub(super) fn text(&self, general: &str) -> Result<Option<String>, Unknown> {
+        text(self.file, &self.key(general))
+    }
+
+    /// Returns a finding in the line of a key, or else in the line that secures the listener. The
+    /// text goes on after the listener's name.
+    pub(super) fn finding(&self, code: Code, general: &str, text: impl Display) -> RefusedLine {
+        let key = self.key(general);
+        let mut keys = [key.as_str(), PROTOCOL_MAP].into_iter();
+        let key = keys.find(|key| self.file.has(key)).unwrap_or(LISTENERS);
+        let text = format!("the listener {} {text}", self.name);
+        self.file.finding(code, key, Shown(&text))
+    }
+}

@@ -1,0 +1,107 @@
+//! The codes of the rules about security, and about the nodes of a cluster together.
+
+use super::{Row, Section};
+use crate::Code;
+
+pub(super) const SECURITY_AND_SEVERAL_NODES: Section = Section {
+    title: "Security, and several nodes",
+    introduction: "[CONFIGURATION.md](CONFIGURATION.md#security) has the rules.",
+    rows: &[
+        Row {
+            codes: &[Code::LoginMissing, Code::LoginNotSeen],
+            meaning: "A listener has SASL, but no key has a login entry for one of its \
+                      mechanisms. The second code is a note: a JAAS file may have the entry, and \
+                      the Java options are not known.",
+            help: "Set `listener.name.LISTENER.MECHANISM.sasl.jaas.config`, in small letters. \
+                   Run `doctor` with the node's `KAFKA_OPTS`.",
+        },
+        Row {
+            codes: &[Code::LoginMalformed],
+            meaning: "Kafka cannot parse a JAAS line. The message has no part of it.",
+            help: "Write `CLASS required NAME=\"VALUE\";`.",
+        },
+        Row {
+            codes: &[Code::LoginRefused],
+            meaning: "The node cannot log in at its own controller.",
+            help: "Enable its mechanism on the listener, and give the login entry its user.",
+        },
+        Row {
+            codes: &[Code::TlsStore],
+            meaning: "The keys of a key store or a trust store contradict each other, or one is \
+                      missing.",
+            help: "Give a file and its password, or PEM without the store's password.",
+        },
+        Row {
+            codes: &[Code::TlsKeyMissing],
+            meaning: "A listener between nodes has TLS, but no private key.",
+            help: "Set `ssl.keystore.location`.",
+        },
+        Row {
+            codes: &[Code::ListenerUnusable],
+            meaning: "A note: the node starts, but a login or a handshake on this listener \
+                      fails.",
+            help: "Add what the message names, or remove the listener.",
+        },
+        Row {
+            codes: &[Code::NamedFileUnreadable],
+            meaning: "`doctor`: a key store, a trust store or the JAAS file cannot be read.",
+            help: "Check the path and the mount. Run `doctor` as the node's user, in its \
+                   working directory.",
+        },
+        Row {
+            codes: &[Code::NodeLockedOut, Code::SuperUserMissing],
+            meaning: "The authorizer refuses the nodes themselves. The second code is a note: \
+                      access control entries or other principals may let them in.",
+            help: "Name the nodes in `super.users`, with semicolons between them.",
+        },
+        Row {
+            codes: &[Code::ClassRemoved],
+            meaning: "This release of Kafka lacks the class, or it needs ZooKeeper.",
+            help: "Use the successor that the message names.",
+        },
+        Row {
+            codes: &[Code::ClassNotKnown],
+            meaning: "A note: the class is in a package of Kafka, but the release may lack it.",
+            help: "Check its spelling.",
+        },
+        Row {
+            codes: &[Code::ListenerProtocolsDiffer],
+            meaning: "`check`: two nodes have different security protocols for a listener \
+                      between them.",
+            help: "Use the same `listener.security.protocol.map` on all nodes.",
+        },
+        Row {
+            codes: &[Code::AddressAdvertisedTwice],
+            meaning: "`check`: two nodes advertise one host and port.",
+            help: "Give each node its own address in `advertised.listeners`.",
+        },
+        Row {
+            codes: &[Code::ClientsMissBrokers],
+            meaning: "A note of `check`: the clients of a listener cannot reach every broker, \
+                      for its address or its protocol.",
+            help: "Give each broker its own address, and all the same protocol.",
+        },
+        Row {
+            codes: &[Code::TooFewBrokers],
+            meaning: "A note: an internal topic needs more replicas than there are brokers.",
+            help: "Lower the replication factor, or add brokers.",
+        },
+        Row {
+            codes: &[Code::NoVolume],
+            meaning: "A note of `check`: a log directory is lost when its container is removed.",
+            help: "Mount a volume there.",
+        },
+        Row {
+            codes: &[Code::VotersNotConfigured],
+            meaning: "`doctor`: the disk is that of a static quorum, but the configuration has \
+                      only bootstrap servers.",
+            help: "",
+        },
+        Row {
+            codes: &[Code::VoterAddressesChanged],
+            meaning: "`doctor`: the controllers of a dynamic quorum have other addresses in the \
+                      configuration than in the log.",
+            help: "",
+        },
+    ],
+};

@@ -1,0 +1,105 @@
+//! Kafka's `JaasConfig` and our reader get the same random lines.
+
+use krabka_format_core::Code;
+use krabka_format_kafka_tests::cluster::Client;
+use krabka_format_kafka_tests::release::Release;
+use krabka_format_tests::random::Random;
+use krabka_format_tests::starts::review_login;
+use serde_json::json;
+
+const SOUND: [&str; 11] = [
+    "a.Module",
+    " ",
+    "required",
+    " ",
+    "key",
+    "=",
+    "\"value\"",
+    " ",
+    "other=",
+    "word",
+    ";",
+];
+
+const PIECES: [&str; 36] = [
+    "",
+    " ",
+    "\t",
+    "\n",
+    "\r",
+    "\0",
+    ";",
+    "=",
+    "\"",
+    "'",
+    "\\",
+    "\\\"",
+    "\\12",
+    "/",
+    "//",
+    "/*",
+    "*/",
+    "*",
+    "#",
+    "-",
+    "_",
+    "$",
+    ".",
+    "1",
+    "-1.5.",
+    "x",
+    "é",
+    "\u{90}",
+    "\u{a0}",
+    "€",
+    "😀",
+    "@",
+    "OPTIONAL",
+    "'requisite'",
+    "b sufficient;",
+    "k=v",
+];
+
+fn assert_agreement(release: Release) {
+    let mut random = Random::new(1);
+    let mut line = || {
+        let mut parts = SOUND.to_vec();
+        for _ in 0..=random.below(3) {
+            let (at, piece) = (random.below(11), random.pick(&PIECES));
+            if random.below(3) == 0 {
+                parts[at] = piece;
+            } else {
+                parts.insert(at + random.below(2), piece);
+            }
+        }
+        parts.concat()
+    };
+    let lines: Vec<String> = (0..5000).map(|_| line()).collect();
+    let directory = tempfile::tempdir().unwrap();
+    let mut kafka = Client::of(release, directory.path(), "Trial");
+    let refusals = kafka.succeed(&json!({}), "jaas", json!({"lines": lines}));
+    let refusals: Vec<Option<String>> = serde_json::from_value(refusals).unwrap();
+    let accepted = refusals.iter().filter(|why| why.is_none()).count();
+    assert!((500..4500).contains(&accepted), "{accepted}");
+    let mut differing = Vec::new();
+    for (line, refusal) in lines.iter().zip(refusals) {
+        let found = review_login(release.version(), line).found;
+        let mut codes = found.iter().map(|found| found.refusal.code);
+        if codes.any(|code| code == Code::LoginMalformed) != refusal.is_some() {
+            differing.push(format!("{line:?}: {refusal:?}"));
+        }
+    }
+    let (count, first) = (differing.len(), &differing[..differing.len().min(20)]);
+    assert_eq!(count, 0, "{release}: {first:#?}");
+}
+
+#[test]
+fn the_latest_release_refuses_the_same_lines() {
+    assert_agreement(Release::V4_4_0);
+}
+
+#[test]
+#[ignore = "needs ten releases: make test-starts"]
+fn every_release_refuses_the_same_lines() {
+    Release::EVERY.into_iter().for_each(assert_agreement);
+}

@@ -1,0 +1,11 @@
+//! Real nodes judge the rules about security and about several nodes.
+//! `KRABKA_FORMAT_CASES=sasl,tls-pem` limits the whole table to the names that begin so.
+#![allow(
+    clippy::disallowed_methods,
+    clippy::print_stdout,
+    reason = "the tests look at the real file system, and print their table"
+)]
+
+mod classes;
+mod jaas;
+mod table;

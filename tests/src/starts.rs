@@ -1,0 +1,289 @@
+//! The cases of `tests/data/starts/cases.txt`: configurations, and what real nodes did with them.
+//!
+//! | line | meaning |
+//! |---|---|
+//! | `== NAME [like OTHER]` | begins a case, with the keys of another one's first start |
+//! | `KEY=VALUE`, `-KEY` | sets or removes a key, on all nodes |
+//! | `> node N` | limits the next keys to one node. A new node begins as a copy of the first |
+//! | `> format FLAGS` | adds flags to the format |
+//! | `> jaas [TEXT]` | lets the Java options name a JAAS file, which is absent without a text |
+//! | `> try WHAT` | lets a client work after the first start: see `tests/kafka/java/Trial.java` |
+//! | `> restart` | starts and stops the nodes, before the next keys apply |
+//! | `> kafka OUTCOME`, `> VERSION OUTCOME` | `starts`, `starts, but: LOGGED` or `fails: LOGGED` |
+//! | `> check CODES`, `> doctor CODES`, `> both CODES` | the findings; `VERSION:` limits a code |
+//!
+//! A value may have `$HERE` for the folder of the case, `$IP` for the loopback address, `$PLAIN` for
+//! Kafka's login module, and `$KEY` and `$CERTIFICATE` in PEM.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::fmt::Write as _;
+
+use krabka_format_core::config::{
+    Entry, Review, ServerProperties, Sources, Surroundings, parse_version,
+};
+use krabka_format_core::filesystem::{ErrorKind, Fault, Operation};
+
+use crate::storage::{Home, Ran};
+
+/// The versions whose nodes were started.
+pub const VERSIONS: [&str; 2] = ["3.9.1", "4.4.0"];
+
+/// A part of every password of the cases.
+pub const SECRET: &str = "hunter2";
+
+const CASES: &str = include_str!("../data/starts/cases.txt");
+const PLAIN: &str = "org.apache.kafka.common.security.plain.PlainLoginModule";
+
+/// The keys of a node.
+pub type Keys = BTreeMap<String, String>;
+
+/// What the nodes of a case did.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Outcome {
+    /// They became ready, and the client's work succeeded.
+    Starts,
+    /// They became ready, but the client's work failed. A node or the client said this.
+    StartsBut(&'static str),
+    /// One ended, or gave up waiting. It logged this.
+    Fails(&'static str),
+}
+
+/// One case.
+#[derive(Debug, Clone, Default)]
+pub struct Case {
+    /// The name.
+    pub name: &'static str,
+    /// The keys of the nodes at an earlier start, if there is one.
+    pub earlier: Option<Vec<Keys>>,
+    /// The keys of the nodes.
+    pub nodes: Vec<Keys>,
+    /// The work of a client.
+    pub trial: Option<&'static str>,
+    /// The text of the JAAS file, if the Java options name one.
+    pub jaas: Option<&'static str>,
+    format: &'static str,
+    outcomes: BTreeMap<&'static str, Outcome>,
+    check: &'static str,
+    doctor: &'static str,
+}
+
+/// Returns all cases.
+pub fn cases() -> Vec<Case> {
+    let mut cases: Vec<Case> = Vec::new();
+    for block in CASES.split("\n== ").skip(1) {
+        let (title, lines) = block.split_once('\n').expect("a case has lines");
+        let (name, nodes) = match title.split_once(" like ") {
+            None => (title, vec![Keys::new()]),
+            Some((name, like)) => {
+                let like = cases.iter().find(|case| case.name == like).expect(title);
+                (name, like.earlier.as_ref().unwrap_or(&like.nodes).clone())
+            }
+        };
+        let mut case = Case {
+            name,
+            nodes,
+            ..Case::default()
+        };
+        case.read(lines);
+        cases.push(case);
+    }
+    cases
+}
+
+impl Case {
+    fn read(&mut self, lines: &'static str) {
+        let mut chosen = None;
+        for line in lines.lines() {
+            if let Some(number) = line.strip_prefix("> node ") {
+                let number: usize = number.parse().expect(line);
+                if number > self.nodes.len() {
+                    self.nodes.push(self.nodes[0].clone());
+                }
+                chosen = Some(number - 1);
+            } else if let Some(directive) = line.strip_prefix("> ") {
+                self.direct(directive);
+            } else if !line.is_empty() && !line.starts_with('#') {
+                let range = chosen.map_or(0..self.nodes.len(), |index| index..index + 1);
+                for keys in &mut self.nodes[range] {
+                    match line.split_once('=') {
+                        Some((key, value)) => keys.insert(key.into(), value.into()),
+                        None => Some(keys.remove(&line[1..]).expect(line)),
+                    };
+                }
+            }
+        }
+    }
+
+    fn direct(&mut self, directive: &'static str) {
+        let (word, rest) = directive.split_once(' ').unwrap_or((directive, ""));
+        match word {
+            "format" => self.format = rest,
+            "jaas" => self.jaas = Some(rest),
+            "try" => self.trial = Some(rest),
+            "restart" => self.earlier = Some(self.nodes.clone()),
+            "check" => self.check = rest,
+            "doctor" => self.doctor = rest,
+            "both" => (self.check, self.doctor) = (rest, rest),
+            version => {
+                let outcome = match rest.split_once(": ") {
+                    Some(("fails", logged)) => Outcome::Fails(logged),
+                    Some(("starts, but", logged)) => Outcome::StartsBut(logged),
+                    None if rest == "starts" => Outcome::Starts,
+                    _ => panic!("{directive}"),
+                };
+                self.outcomes.insert(version, outcome);
+            }
+        }
+    }
+
+    /// Returns what the nodes of a version did.
+    pub fn outcome(&self, version: &str) -> Outcome {
+        let own = self.outcomes.get(version);
+        *own.or(self.outcomes.get("kafka")).expect(self.name)
+    }
+}
+
+/// A folder with the files of a case.
+#[derive(Debug)]
+pub struct Site<'a> {
+    /// The folder. The caller writes `key.p12` and `key.pem` there.
+    pub home: Home,
+    case: &'a Case,
+    version: &'a str,
+    /// The texts that stand for others in the case.
+    replaced: Vec<(String, String)>,
+}
+
+impl<'a> Site<'a> {
+    /// Formats the nodes. `replaced` has `$KEY`, `$CERTIFICATE`, and the ports that have to differ.
+    pub fn new(case: &'a Case, version: &'a str, mut replaced: Vec<(String, String)>) -> Self {
+        let home = Home::of(version);
+        replaced.push(("$HERE".into(), home.path().display().to_string()));
+        replaced.push(("$IP".into(), "127.0.0.1".into()));
+        replaced.push(("$PLAIN".into(), PLAIN.into()));
+        let site = Self {
+            home,
+            case,
+            version,
+            replaced,
+        };
+        if let Some(text) = case.jaas.filter(|text| !text.is_empty()) {
+            site.home.write("jaas.conf", site.filled(text));
+        }
+        let flags = site.filled(case.format);
+        let nodes = site.write(case.earlier.as_ref().unwrap_or(&case.nodes));
+        for number in 1..=nodes.len() {
+            let format = format!("kafka-storage format -t 4L6g3nShT-eMCtK--X86sw -c n{number}");
+            site.home.bash(&format!("{format} {flags}")).says(0, "");
+        }
+        site
+    }
+
+    /// Replaces the texts that stand for others, each once.
+    pub fn filled(&self, mut text: &str) -> String {
+        let mut filled = String::new();
+        while let Some(character) = text.chars().next() {
+            let mut all = self.replaced.iter();
+            if let Some((old, new)) = all.find(|(old, _)| text.starts_with(old)) {
+                filled.push_str(new);
+                text = &text[old.len()..];
+            } else {
+                filled.push(character);
+                text = &text[character.len_utf8()..];
+            }
+        }
+        filled
+    }
+
+    /// Writes the files `n1`, `n2` and so on, and returns their keys.
+    pub fn write(&self, nodes: &[Keys]) -> Vec<Keys> {
+        let mut written = Vec::new();
+        for node in nodes {
+            let (mut keys, mut text) = (node.clone(), String::new());
+            for (key, value) in &mut keys {
+                *value = self.filled(value);
+                writeln!(text, "{key}={value}").expect("a text grows");
+            }
+            written.push(keys);
+            self.home.write(&format!("n{}", written.len()), text);
+        }
+        written
+    }
+
+    /// Returns how the findings of `check` differ from the expected ones, if they do.
+    pub fn misjudged_by_check(&self) -> Option<String> {
+        let ran = self.home.bash("kafka-storage check --json n?");
+        self.misjudged("check", &ran, self.case.check)
+    }
+
+    /// Returns the same for `doctor`, on the first node.
+    pub fn misjudged_by_doctor(&self) -> Option<String> {
+        self.misjudged("doctor", &self.doctor(), self.case.doctor)
+    }
+
+    /// Runs `doctor` on the first node, with the Java options of the case.
+    pub fn doctor(&self) -> Ran {
+        let options = self.case.jaas.map_or(
+            "",
+            |_| "KAFKA_OPTS='-Xss1m -Djava.security.auth.login.config=jaas.conf'",
+        );
+        self.home
+            .bash(&format!("{options} kafka-storage doctor --json -c n1"))
+    }
+
+    fn misjudged(&self, command: &str, ran: &Ran, expected: &str) -> Option<String> {
+        assert!(!format!("{ran:?}").contains(SECRET), "{ran:?}");
+        let answer = ran.json();
+        let findings = answer["findings"].as_array().into_iter().flatten();
+        let mut found: BTreeSet<&str> = findings.filter_map(|item| item["code"].as_str()).collect();
+        // The folder of a test is a temporary one.
+        found.remove("temporary-log-directory");
+        let of_version = |code| match str::split_once(code, ':') {
+            Some((version, code)) => (version == self.version).then_some(code),
+            None => Some(code),
+        };
+        let expected = expected.split_whitespace().filter_map(of_version).collect();
+        let is_right = answer["findings"].is_array() && found == expected;
+        let (name, version) = (self.case.name, self.version);
+        (!is_right).then(|| format!("{name}, {version}: {command}: not {expected:?}: {answer}"))
+    }
+}
+
+/// A machine without variables and files.
+struct Nowhere;
+
+impl Sources for Nowhere {
+    fn variable(&self, _: &str) -> Option<String> {
+        None
+    }
+
+    fn file(&self, _: &str) -> Result<Vec<u8>, Fault> {
+        Err(Fault::new(Operation::Open, ErrorKind::NotFound))
+    }
+}
+
+/// Reviews a node that logs in at its own controller with this JAAS line.
+pub fn review_login(version: &str, line: &str) -> Review {
+    let keys = [
+        ("process.roles", "broker,controller"),
+        ("node.id", "1"),
+        ("log.dirs", "data"),
+        ("listeners", "PLAINTEXT://a:1,C://a:2"),
+        (
+            "listener.security.protocol.map",
+            "PLAINTEXT:PLAINTEXT,C:SASL_PLAINTEXT",
+        ),
+        ("controller.listener.names", "C"),
+        ("controller.quorum.voters", "1@a:2"),
+        ("sasl.enabled.mechanisms", "PLAIN"),
+        ("sasl.mechanism.controller.protocol", "PLAIN"),
+        ("listener.name.c.plain.sasl.jaas.config", line),
+    ];
+    let entry = |(number, (key, value)): (usize, (&str, &str))| {
+        Entry::new(number, key.into(), Some(String::from(value).into()))
+    };
+    let entries = (1..).zip(keys).map(entry).collect();
+    let dialect = parse_version(version, "test").expect(version);
+    let file = ServerProperties::of_entries(entries, dialect, &Nowhere);
+    Review::of(file, &Surroundings::default())
+}
