@@ -361,6 +361,27 @@ codes! {
     ReplicasLost "replicas-lost" Note;
     UncleanElectionOff "unclean-election-off" Note;
     NotRestored "not-restored" Note;
+    // Security
+    LoginMissing "login-missing" USAGE;
+    LoginNotSeen "login-not-seen" Note;
+    LoginMalformed "login-malformed" USAGE;
+    LoginRefused "login-refused" USAGE;
+    TlsStore "tls-store" USAGE;
+    TlsKeyMissing "tls-key-missing" USAGE;
+    ListenerUnusable "listener-unusable" Note;
+    NamedFileUnreadable "named-file-unreadable" USAGE;
+    NodeLockedOut "node-locked-out" USAGE;
+    SuperUserMissing "super-user-missing" Note;
+    ClassRemoved "class-removed" USAGE;
+    ClassNotKnown "class-not-known" Note;
+    // Several nodes
+    ListenerProtocolsDiffer "listener-protocols-differ" Directory;
+    AddressAdvertisedTwice "address-advertised-twice" Directory;
+    ClientsMissBrokers "clients-miss-brokers" Note;
+    TooFewBrokers "too-few-brokers" Note;
+    NoVolume "no-volume" Note;
+    VotersNotConfigured "voters-not-configured" Finding;
+    VoterAddressesChanged "voter-addresses-changed" Finding;
 }
 
 impl Code {

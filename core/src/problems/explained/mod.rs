@@ -5,6 +5,7 @@ mod machine;
 mod notes;
 mod restore;
 mod runs;
+mod security;
 
 use crate::Code;
 
@@ -36,4 +37,5 @@ pub(super) const SECTIONS: &[Section] = &[
     disks::WHAT_QUORUM_FINDS,
     restore::A_RESTORE,
     runs::KAFKA_STORAGE,
+    security::SECURITY_AND_SEVERAL_NODES,
 ];
