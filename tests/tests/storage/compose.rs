@@ -279,3 +279,54 @@ fn reads_a_thousand_files_in_little_memory() {
                   ulimit -v 200000; kafka-storage check --json n*";
     assert_eq!(summary(&project(), script), "1000 nodes");
 }
+
+/// Public files of these kinds run.
+#[test]
+fn accepts_other_ways_to_reach_a_controller() {
+    let only_first = "sed -i 's/,2@two:9093//; s/ROLES=broker,controller/ROLES=broker/' compose.yaml; \
+                      sed -i '21a\\      - KAFKA_LISTENERS=PLAINTEXT://:9094' compose.yaml; \
+                      sed -i s/two:9092/two:9094/ compose.yaml";
+    assert_after(&[
+        (
+            &format!("{only_first}; sed -i 's/@one/@localhost/; 2a\\  network_mode: host' compose.yaml"),
+            "2 nodes",
+        ),
+        (
+            "sed -i 's/one:9093,2@two:9093/host.docker.internal:19093,2@host.docker.internal:29093/' compose.yaml",
+            "2 nodes",
+        ),
+        (
+            "sed -i s,apache/kafka:.*,bitnami/kafka, compose.yaml; sed -i s/KAFKA_/KAFKA_CFG_/ *.yaml *.env",
+            "2 nodes",
+        ),
+    ]);
+}
+
+#[test]
+fn does_not_take_a_template_or_a_part_for_a_node() {
+    let partial = "{image: apache/kafka:4.3.1, environment: [KAFKA_NUM_PARTITIONS=2]}";
+    assert_after(&[
+        (
+            &format!("echo 'services: {{kafka-base: {partial}}}' > compose.yaml"),
+            "0 nodes, compose.yaml:1 not-checked",
+        ),
+        (
+            &format!("echo 'services: {{kafka: {partial}, db: {{ports: [1]}}}}' > compose.yaml"),
+            "0 nodes, compose.yaml:1 not-checked",
+        ),
+    ]);
+}
+
+#[test]
+fn reads_the_mounted_file_that_a_node_starts_with() {
+    for service in [
+        "image: bitnami/kafka:3.9, volumes: [./c:/bitnami/kafka/config]",
+        "image: apache/kafka, volumes: [./c:/c], command: kafka-server-start.sh /c/server.properties",
+    ] {
+        let change = format!(
+            "mkdir c; printf 'process.roles=broker\\nnode.id=x' > c/server.properties; \
+             echo 'services: {{k: {{{service}}}}}' > compose.yaml"
+        );
+        assert_after(&[(&change, "0 nodes, c/server.properties:2 server-properties")]);
+    }
+}

@@ -41,6 +41,8 @@ pub(super) struct Group {
 enum Link<'a> {
     /// The controller is this member.
     Member(usize),
+    /// The controller is at `localhost`, which containers share in the network of the host.
+    Local { machine: &'a str, port: u16 },
     /// The controller is not exactly one member, so that only the cluster id tells clusters apart.
     Address {
         host: String,
@@ -67,9 +69,11 @@ pub(super) fn groups(members: Vec<Member>, has_external_network: bool) -> Vec<Gr
     for (first, member) in first_members(&members, &hosts).into_iter().zip(members) {
         clusters.entry(first).or_default().push(member);
     }
+    // A host outside the file may lead back into it, through a published port.
+    let mut all = clusters.values();
+    let is_closed = all.all(|cluster| is_closed(cluster, &hosts, has_external_network));
     let mut groups = Vec::new();
     for cluster in clusters.into_values() {
-        let is_closed = is_closed(&cluster, &hosts, has_external_network);
         let parts = by_profiles(cluster);
         let is_whole = is_closed && parts.len() == 1;
         groups.extend(parts.into_iter().map(|members| Group { members, is_whole }));
@@ -92,8 +96,16 @@ fn links<'a>(index: usize, member: &'a Member, hosts: &Hosts) -> Vec<Link<'a>> {
             },
         }
     };
-    let links = member.controllers().map(link);
-    links.chain([Link::Member(index)]).collect()
+    let local = |address: &Address| {
+        is_own_machine(&address.host).then_some(Link::Local {
+            machine: &member.placement.machine,
+            port: address.port,
+        })
+    };
+    let mut links: Vec<Link<'_>> = member.controllers().map(link).collect();
+    links.extend(member.controllers().filter_map(local));
+    links.push(Link::Member(index));
+    links
 }
 
 /// Returns for each member the first one that a chain of links joins it with.

@@ -40,6 +40,9 @@ const OF_A_NODE: [&str; 6] = [
 /// The file to which the image `apache/kafka` appends the variables.
 const APACHES_FILE: &str = "/mnt/shared/config/server.properties";
 
+/// The file that takes the place of the variables in Bitnami's image.
+const BITNAMIS_FILE: &str = "/bitnami/kafka/config/server.properties";
+
 /// The result for a service that runs a node.
 pub(super) struct Reviewed {
     pub(super) review: Review,
@@ -75,7 +78,8 @@ pub(super) fn review(
         Command::of(service, files)?,
         Environment::of(service, files)?,
     );
-    if command.runs == Runs::Other && !is_of_node(&environment) {
+    // A client needs no published port.
+    if command.runs == Runs::Other && !is_of_node(&environment) && service.last("ports").is_none() {
         return Ok(None);
     }
     let dialect = match reference.release {
@@ -88,8 +92,8 @@ pub(super) fn review(
     };
     let mut gaps = environment.unread.clone();
     gaps.extend(service.unread_base.clone());
-    if context.is_fragment {
-        let why = "Compose takes this file only together with another, which may set more keys.";
+    if context.is_fragment || is_template(service, &environment) {
+        let why = "it seems to be a part, to which another file or service adds keys.";
         gaps.push(not_checked(service.line, why));
     }
     let node = Node {
@@ -108,16 +112,25 @@ fn is_of_node(environment: &Environment) -> bool {
     OF_A_NODE.iter().any(|name| environment.has(name))
 }
 
+/// Returns whether a service seems to be only there for `extends`, perhaps in another file.
+fn is_template(service: &Service, environment: &Environment) -> bool {
+    let mut words = service.name.split(['-', '_', '.']);
+    words.any(|word| matches!(word, "base" | "common" | "template"))
+        && !environment.has("KAFKA_NODE_ID")
+        && !environment.has("KAFKA_CFG_NODE_ID")
+}
+
 /// Returns the note on a service that may run a node, although its image is not known.
 fn of_other_image(service: &Service, files: &mut Files<'_>) -> Option<RefusedLine> {
     let has_image = service.last("image").or(service.last("build")).is_some();
     if !has_image && service.unread_base.is_some() {
         return service.unread_base.clone();
     }
-    let why = if has_image {
-        "the start script of its image is not known."
-    } else {
-        "it has no image. Check what `docker compose config` makes of all its files."
+    let image = service.last("image").map(|image| image.text(files));
+    let why = match image.and_then(|image| image.ok()?.unset) {
+        Some(name) => format!("its image needs the variable {name}."),
+        None if has_image => "the start script of its image is not known.".into(),
+        None => "it has no image. Check what `docker compose config` makes of all files.".into(),
     };
     let is_node = Environment::of(service, files).is_ok_and(|found| is_of_node(&found));
     is_node.then(|| not_checked(service.line, why))
@@ -141,10 +154,10 @@ impl Node {
         hide_provided(&mut keys.entries);
         let file = ServerProperties::of_entries(keys.entries, self.dialect, &NotRunning);
         if is_legacy(&file) {
-            return Err(not_checked(self.line, "it is a broker with ZooKeeper."));
+            return Err(not_checked(self.line, "it needs ZooKeeper, which Kafka has only before 4.0."));
         }
         if !keys.is_complete && self.gaps.is_empty() {
-            let why = "a mounted file or script may set more keys.";
+            let why = "a mounted file, or this build of the image, may set more keys.";
             self.gaps.push(not_checked(self.line, why));
         }
         let surroundings = Surroundings {
@@ -221,8 +234,11 @@ impl Node {
             )
         };
         let variables: Vec<Variable> = self.environment.variables.iter().map(variable).collect();
-        let source = self.mounts.source_of(APACHES_FILE);
-        let source = source.filter(|_| self.image == Image::Apache);
+        let source = match self.image {
+            Image::Apache => self.mounts.source_of(APACHES_FILE),
+            Image::Bitnami => self.mounts.source_of(BITNAMIS_FILE),
+            _ => None,
+        };
         let mounted = match source.map(|path| entries_of(&path, self.line, files)) {
             Some(Err(note)) if note.refusal.code == Code::NotChecked => None,
             other => other.transpose()?,

@@ -109,7 +109,7 @@ fn read(
     }
     let mut notes = project.notes;
     if candidates.is_empty() {
-        let why = "the file has no service that runs a node with an image of Kafka.";
+        let why = "the file has no service that runs a node with a known image of Kafka.";
         notes.push(not_checked(FIRST_LINE, why));
     }
     Ok(Read {

@@ -40,7 +40,7 @@ pub struct Container<'a> {
     /// The paths in the container on which something is mounted. They tell whether a file takes
     /// the place of the variables, or of the script.
     pub mounts: &'a [String],
-    /// The entries of the `server.properties` that is mounted for Apache's script, if the caller has
+    /// The entries of the `server.properties` that is mounted for the script, if the caller has
     /// read it outside the container.
     pub mounted_entries: Option<&'a [Entry]>,
     /// The files, if this program runs in the container. Otherwise, a value that the script reads

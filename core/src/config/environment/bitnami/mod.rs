@@ -30,6 +30,10 @@ pub(super) fn run(shell: &mut Shell<'_>) -> Result<(), RefusedLine> {
     if let Some(bytes) = shell.file(&mounted)? {
         return shell.copy(&mounted, &bytes).map(drop);
     }
+    if let Some(entries) = shell.container.mounted_entries {
+        shell.result.entries.extend_from_slice(entries);
+        return Ok(());
+    }
     if shell.container.may_mount(&mounted)
         || shell
             .container

@@ -128,7 +128,9 @@ pub(super) fn resolve(shell: &mut Shell<'_>) -> Result<(), RefusedLine> {
         }
     }
     // Only the later builds of 4.0 have this default, and only they start without voters.
-    if shell.dialect.is_since("4.1") || shell.dialect.is_since("4.0") && shell.is_empty(VOTERS) {
+    // An image without a version may be any of these builds.
+    let is_later = shell.dialect.is_known && shell.dialect.is_since("4.1");
+    if is_later || shell.dialect.is_since("4.0") && shell.is_empty(VOTERS) {
         shell.default(BOOTSTRAP_SERVERS, "localhost:9093");
     }
     Ok(())
