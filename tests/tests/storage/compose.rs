@@ -288,7 +288,9 @@ fn accepts_other_ways_to_reach_a_controller() {
                       sed -i s/two:9092/two:9094/ compose.yaml";
     assert_after(&[
         (
-            &format!("{only_first}; sed -i 's/@one/@localhost/; 2a\\  network_mode: host' compose.yaml"),
+            &format!(
+                "{only_first}; sed -i 's/@one/@localhost/; 2a\\  network_mode: host' compose.yaml"
+            ),
             "2 nodes",
         ),
         (

@@ -18,6 +18,7 @@ mod mounts;
 mod node;
 mod placement;
 mod project;
+mod recognition;
 mod reference;
 mod run;
 mod scalar;

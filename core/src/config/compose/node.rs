@@ -12,8 +12,6 @@ use super::env_file::Assigned;
 use super::files::Files;
 use super::limits::not_checked;
 use super::mounts::Mounts;
-use super::reference::{Reference, Release};
-use super::service::Service;
 use super::variables::Environment;
 use crate::Code;
 use crate::config::dialect::Dialect;
@@ -26,16 +24,6 @@ use crate::config::review::Review;
 use crate::config::surroundings::Surroundings;
 use crate::filesystem::{ErrorKind, Fault, Operation};
 use crate::java::properties::load_with_lines;
-
-/// The variables that only a node has, whatever its image is.
-const OF_A_NODE: [&str; 6] = [
-    "KAFKA_PROCESS_ROLES",
-    "KAFKA_CFG_PROCESS_ROLES",
-    "KAFKA_ADVERTISED_LISTENERS",
-    "KAFKA_CFG_ADVERTISED_LISTENERS",
-    "KAFKA_NODE_ID",
-    "KAFKA_CFG_NODE_ID",
-];
 
 /// The file to which the image `apache/kafka` appends the variables.
 const APACHES_FILE: &str = "/mnt/shared/config/server.properties";
@@ -50,111 +38,32 @@ pub(super) struct Reviewed {
     pub(super) cluster_id: Option<Variable>,
 }
 
-/// What is known about all services of a file.
-#[derive(Clone, Copy)]
-pub(super) struct Context {
-    /// The rules for an image whose tag names no release.
-    pub(super) dialect: Dialect,
-    /// True if Compose takes the file only together with another, which may set more variables.
-    pub(super) is_fragment: bool,
-}
-
-/// Reviews a service. Returns `None` if it runs no node, and fails if its keys are not known.
-pub(super) fn review(
-    service: &Service,
-    machine: &str,
-    context: Context,
-    files: &mut Files<'_>,
-) -> Result<Option<Reviewed>, RefusedLine> {
-    let image = service.last("image").map(|image| image.text(files));
-    let reference = image
-        .transpose()?
-        .and_then(|image| Reference::parse(&image.text));
-    // What `build` makes only has the name of the image.
-    let Some(reference) = reference.filter(|_| service.last("build").is_none()) else {
-        return of_other_image(service, files).map_or(Ok(None), Err);
-    };
-    let (command, environment) = (
-        Command::of(service, files)?,
-        Environment::of(service, files)?,
-    );
-    // A client needs no published port.
-    if command.runs == Runs::Other && !is_of_node(&environment) && service.last("ports").is_none() {
-        return Ok(None);
-    }
-    let dialect = match reference.release {
-        Release::Known(dialect) => dialect,
-        Release::NotNamed => context.dialect,
-        Release::Other => {
-            let why = "the release of its image is older or newer than the known ones.";
-            return Err(not_checked(service.line, why));
-        }
-    };
-    let mut gaps = environment.unread.clone();
-    gaps.extend(service.unread_base.clone());
-    if context.is_fragment || is_template(service, &environment) {
-        let why = "it seems to be a part, to which another file or service adds keys.";
-        gaps.push(not_checked(service.line, why));
-    }
-    let node = Node {
-        line: service.line,
-        image: reference.image,
-        dialect,
-        mounts: Mounts::of(service, files)?,
-        command,
-        environment,
-        gaps,
-    };
-    node.review(machine, files).map(Some)
-}
-
-fn is_of_node(environment: &Environment) -> bool {
-    OF_A_NODE.iter().any(|name| environment.has(name))
-}
-
-/// Returns whether a service seems to be only there for `extends`, perhaps in another file.
-fn is_template(service: &Service, environment: &Environment) -> bool {
-    let mut words = service.name.split(['-', '_', '.']);
-    words.any(|word| matches!(word, "base" | "common" | "template"))
-        && !environment.has("KAFKA_NODE_ID")
-        && !environment.has("KAFKA_CFG_NODE_ID")
-}
-
-/// Returns the note on a service that may run a node, although its image is not known.
-fn of_other_image(service: &Service, files: &mut Files<'_>) -> Option<RefusedLine> {
-    let has_image = service.last("image").or(service.last("build")).is_some();
-    if !has_image && service.unread_base.is_some() {
-        return service.unread_base.clone();
-    }
-    let image = service.last("image").map(|image| image.text(files));
-    let why = match image.and_then(|image| image.ok()?.unset) {
-        Some(name) => format!("its image needs the variable {name}."),
-        None if has_image => "the start script of its image is not known.".into(),
-        None => "it has no image. Check what `docker compose config` makes of all files.".into(),
-    };
-    let is_node = Environment::of(service, files).is_ok_and(|found| is_of_node(&found));
-    is_node.then(|| not_checked(service.line, why))
-}
-
 /// A service with a known image.
-struct Node {
-    line: usize,
-    image: Image,
-    dialect: Dialect,
-    command: Command,
-    environment: Environment,
-    mounts: Mounts,
+pub(super) struct Node {
+    pub(super) line: usize,
+    pub(super) image: Image,
+    pub(super) dialect: Dialect,
+    pub(super) command: Command,
+    pub(super) environment: Environment,
+    pub(super) mounts: Mounts,
     /// The notes on places that may set more variables.
-    gaps: Vec<RefusedLine>,
+    pub(super) gaps: Vec<RefusedLine>,
 }
 
 impl Node {
-    fn review(mut self, machine: &str, files: &mut Files<'_>) -> Result<Reviewed, RefusedLine> {
+    pub(super) fn review(
+        mut self,
+        machine: &str,
+        files: &mut Files<'_>,
+    ) -> Result<Reviewed, RefusedLine> {
         let mut keys = self.keys(files)?;
         hide_provided(&mut keys.entries);
         let file = ServerProperties::of_entries(keys.entries, self.dialect, &NotRunning);
         if is_legacy(&file) {
-            return Err(not_checked(self.line, "it needs ZooKeeper, which Kafka has only before 4.0."));
+            return Err(not_checked(
+                self.line,
+                "it needs ZooKeeper, which Kafka has only before 4.0.",
+            ));
         }
         if !keys.is_complete && self.gaps.is_empty() {
             let why = "a mounted file, or this build of the image, may set more keys.";

@@ -9,9 +9,10 @@ use core::mem;
 use super::files::{Files, split_path};
 use super::groups::{Group, Member, groups};
 use super::limits::not_checked;
-use super::node::{self, Context, Reviewed};
+use super::node::Reviewed;
 use super::placement::Placement;
 use super::project::Project;
+use super::recognition::{self, Context};
 use super::service::Service;
 use crate::Code;
 use crate::check::Checked;
@@ -93,7 +94,7 @@ fn read(
     let mut candidates = Vec::new();
     for service in services {
         let placement = Placement::of(service, files);
-        let reviewed = node::review(service, &placement.machine, context, files);
+        let reviewed = recognition::review(service, &placement.machine, context, files);
         // A limit holds for the whole file, whichever service reaches it.
         files.expansion.add(0, service.line)?;
         if let Some(reviewed) = reviewed.transpose()
