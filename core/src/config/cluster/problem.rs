@@ -47,7 +47,7 @@ pub(super) enum Problem {
         address.port
     )]
     VoterAddressRepeated { id: i32, address: Address },
-    #[display("{VOTERS} names node {id}, but no file is that of this controller.")]
+    #[display("{VOTERS} names node {id}, but no file or service is this controller.")]
     VoterWithoutNode { id: i32 },
     #[display(
         "the listener {} has port {}, but {other} has port {listed_port} for node {id}.",

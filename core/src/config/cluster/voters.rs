@@ -8,7 +8,7 @@ use super::problem::{Found, Problem};
 use crate::config::address::Address;
 use crate::config::keys::{BOOTSTRAP_SERVERS, LISTENERS, VOTERS};
 use crate::config::listeners::Listener;
-use crate::voters::reach::Destination;
+use crate::voters::reach::{Destination, is_own_machine};
 
 pub(super) fn compare(nodes: &[Node], is_whole_cluster: bool) -> Vec<Found> {
     let Some(reference) = with_static_voters(nodes) else {
@@ -74,6 +74,11 @@ fn voter_without_node(reference: &Node, id: i32) -> Found {
 /// The other nodes connect to the port in the voter set, with the first controller listener
 /// (`KafkaRaftManager`). The advertised port counts too, since a port may be forwarded.
 fn other_port(voter: &Node, listed: &Address, reference: &Node) -> Option<Found> {
+    // Such a host is no name of a container, so the port may be a published one.
+    let is_outside = listed.host.contains(['.', ':']) && !is_own_machine(&listed.host);
+    if voter.machine().is_some() && is_outside {
+        return None;
+    }
     let listeners = &voter.config.listeners;
     let name = listeners.controller_names.first()?;
     let advertised = listeners.advertised.iter().flatten();

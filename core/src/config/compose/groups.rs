@@ -153,11 +153,11 @@ fn is_closed(cluster: &[Member], hosts: &Hosts, has_external_network: bool) -> b
 fn by_profiles(cluster: Vec<Member>) -> Vec<Vec<Member>> {
     let mut all = cluster.iter().map(|member| &member.placement.profiles);
     let first = all.find(|own| !own.is_empty()).cloned().unwrap_or_default();
-    let mut parts = BTreeMap::<BTreeSet<String>, Vec<Member>>::new();
+    let mut parts = BTreeMap::<Option<BTreeSet<String>>, Vec<Member>>::new();
     for member in cluster {
         let own = &member.placement.profiles;
-        let profiles = if own.is_empty() { &first } else { own };
-        parts.entry(profiles.clone()).or_default().push(member);
+        let other = (!own.is_empty() && *own != first).then(|| own.clone());
+        parts.entry(other).or_default().push(member);
     }
     parts.into_values().collect()
 }

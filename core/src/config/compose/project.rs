@@ -9,7 +9,7 @@ use alloc::vec::Vec;
 use super::env_file::{EnvFile, Variables};
 use super::files::{File, Files, resolve, split_path};
 use super::interpolation::Text;
-use super::limits::{check_depth, not_checked};
+use super::limits::{VALUE_BYTES, check_depth, not_checked};
 use super::service::{Scope, Service, Written};
 use super::yaml::Yaml;
 use crate::Code;
@@ -181,6 +181,9 @@ fn base_of(
         }
         None => (extends.scope.clone(), Rc::from([document.clone()])),
     };
+    // The search costs time for each document.
+    let searched = documents.len().saturating_mul(VALUE_BYTES);
+    files.expansion.add(searched, extends.yaml.line)?;
     let found = documents.iter().find_map(|document| {
         let base = document.get("services")?.get(&name.text)?;
         Some((scope.with(base), document.clone()))

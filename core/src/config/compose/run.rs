@@ -24,6 +24,9 @@ use crate::config::providers::Sources;
 use crate::config::refusal::{Refusal, RefusedLine};
 use crate::shown::Shown;
 
+/// The length of a service's name in a finding, since each finding repeats it.
+const MOST_NAME_CHARACTERS: usize = 128;
+
 /// Returns whether a file is YAML by its name, or has a line that only a compose file has.
 pub fn is_compose_file(path: &str, bytes: &[u8]) -> bool {
     let ending = path.rsplit_once('.').map_or("", |(_, ending)| ending);
@@ -101,7 +104,7 @@ fn read(
             && placement.replicas != Some(0)
         {
             candidates.push(Candidate {
-                name: service.name.clone(),
+                name: service.name.chars().take(MOST_NAME_CHARACTERS).collect(),
                 line: service.line,
                 placement,
                 reviewed,
