@@ -9,9 +9,10 @@ use core::mem;
 use super::files::{Files, split_path};
 use super::groups::{Group, Member, groups};
 use super::limits::not_checked;
-use super::node::{self, Context, Reviewed};
+use super::node::Reviewed;
 use super::placement::Placement;
 use super::project::Project;
+use super::recognition::{self, Context};
 use super::service::Service;
 use crate::Code;
 use crate::check::Checked;
@@ -22,6 +23,9 @@ use crate::config::properties::FIRST_LINE;
 use crate::config::providers::Sources;
 use crate::config::refusal::{Refusal, RefusedLine};
 use crate::shown::Shown;
+
+/// The length of a service's name in a finding, since each finding repeats it.
+const MOST_NAME_CHARACTERS: usize = 128;
 
 /// Returns whether a file is YAML by its name, or has a line that only a compose file has.
 pub fn is_compose_file(path: &str, bytes: &[u8]) -> bool {
@@ -93,14 +97,14 @@ fn read(
     let mut candidates = Vec::new();
     for service in services {
         let placement = Placement::of(service, files);
-        let reviewed = node::review(service, &placement.machine, context, files);
+        let reviewed = recognition::review(service, &placement.machine, context, files);
         // A limit holds for the whole file, whichever service reaches it.
         files.expansion.add(0, service.line)?;
         if let Some(reviewed) = reviewed.transpose()
             && placement.replicas != Some(0)
         {
             candidates.push(Candidate {
-                name: service.name.clone(),
+                name: service.name.chars().take(MOST_NAME_CHARACTERS).collect(),
                 line: service.line,
                 placement,
                 reviewed,
@@ -109,7 +113,7 @@ fn read(
     }
     let mut notes = project.notes;
     if candidates.is_empty() {
-        let why = "the file has no service that runs a node with an image of Kafka.";
+        let why = "the file has no service that runs a node with a known image of Kafka.";
         notes.push(not_checked(FIRST_LINE, why));
     }
     Ok(Read {
