@@ -50,4 +50,4 @@ pub use refusal::{Refusal, RefusedLine};
 pub use release::{Kafka, parse_version};
 pub use review::Review;
 pub use storage::Storage;
-pub use surroundings::Surroundings;
+pub use surroundings::{JAVA_OPTIONS, Surroundings};

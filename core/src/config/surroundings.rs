@@ -5,6 +5,20 @@ use alloc::vec::Vec;
 
 use zeroize::Zeroizing;
 
+/// The variables from which Java and `kafka-run-class.sh` take options. A later option wins.
+pub const JAVA_OPTIONS: [&str; 10] = [
+    "JAVA_TOOL_OPTIONS",
+    "JDK_JAVA_OPTIONS",
+    "KAFKA_HEAP_OPTS",
+    "KAFKA_JVM_PERFORMANCE_OPTS",
+    "KAFKA_GC_LOG_OPTS",
+    "KAFKA_JMX_OPTS",
+    "KAFKA_LOG4J_OPTS",
+    "KAFKA_OPTS",
+    "EXTRA_ARGS",
+    "_JAVA_OPTIONS",
+];
+
 /// The place where a node runs. `None` is not known.
 #[derive(derive_more::Debug, Clone)]
 #[non_exhaustive]

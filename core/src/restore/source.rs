@@ -21,7 +21,7 @@ use crate::layout::METADATA_PARTITION;
 use crate::log::verdict::Verdict;
 use crate::log::{Diagnosis, Output};
 use crate::log_directories::restoring::MOST_FILES;
-use crate::node::{Files, LoadedLog, Replica, Replicas};
+use crate::node::{Files, LoadedLog, QuorumState, Replica, Replicas};
 use crate::rules::quorum::Quorum;
 use crate::rules::quorum::restore::{Fates, Members, judge_fates, judge_source};
 use crate::voters::VoterSet;
@@ -153,7 +153,7 @@ fn new_voters<'a>(
 ) -> Result<Option<&'a VoterSet>, Refusal> {
     // The snapshot of a broker can lack the voters. Its election then still shows the kind.
     let is_dynamic = image.kraft_version.is_some_and(|level| level > 0)
-        || (source.election()).is_some_and(|election| election.is_dynamic());
+        || source.election().is_some_and(QuorumState::is_dynamic);
     match (request.quorum(), is_dynamic) {
         (Requested::InitialControllers(voters), true) => Ok(Some(voters)),
         (Requested::Static, false) => Ok(None),

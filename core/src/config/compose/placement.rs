@@ -8,6 +8,7 @@ use alloc::vec::Vec;
 use super::files::Files;
 use super::interpolation::Text;
 use super::service::{Service, Written};
+use super::yaml::Yaml;
 
 /// The network mode in which containers share the addresses of the machine.
 const HOST: &str = "host";
@@ -37,7 +38,7 @@ impl Placement {
                 .pairs()
                 .filter_map(|(_, own)| own.get("aliases"));
             lists
-                .flat_map(|list| list.items())
+                .flat_map(Yaml::items)
                 .map(|alias| networks.scope.with(alias))
         });
         let own = ["container_name", "hostname"].map(|key| service.last(key));

@@ -58,13 +58,12 @@ pub(super) fn run(shell: &mut Shell<'_>) -> Result<(), RefusedLine> {
 /// Writes the file (`KafkaDockerWrapper.prepareServerConfigs`). One variable is enough to lose all
 /// defaults.
 fn write(shell: &mut Shell<'_>) -> Result<(), RefusedLine> {
-    let has_file = match shell.file(MOUNTED)? {
-        Some(bytes) => shell.copy(MOUNTED, &bytes)?,
-        None => {
-            let entries = shell.container.mounted_entries.unwrap_or_default();
-            shell.result.entries.extend_from_slice(entries);
-            !entries.is_empty()
-        }
+    let has_file = if let Some(bytes) = shell.file(MOUNTED)? {
+        shell.copy(MOUNTED, &bytes)?
+    } else {
+        let entries = shell.container.mounted_entries.unwrap_or_default();
+        shell.result.entries.extend_from_slice(entries);
+        !entries.is_empty()
     };
     let mut variables = shell.with_prefix(PREFIX);
     variables.retain(|variable| {

@@ -56,7 +56,8 @@ fn on_all_interfaces(advertised: &str) -> String {
         listeners.extend([name, "://0.0.0.0:"]);
         rest = after;
     }
-    listeners + rest
+    listeners.push_str(rest);
+    listeners
 }
 
 /// Returns whether the name of an advertised listener ends with `SSL`, if that is known. The

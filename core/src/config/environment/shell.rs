@@ -14,25 +14,13 @@ use crate::Code;
 use crate::config::dialect::Dialect;
 use crate::config::properties::{Entry, ValueNote};
 use crate::config::refusal::{Refusal, RefusedLine};
+use crate::config::surroundings::JAVA_OPTIONS;
 use crate::filesystem::ErrorKind;
 use crate::java::properties::load_with_lines;
 use crate::shown::Shown;
 
 /// A value, or `None` if it is not known before the node runs.
 pub(super) type Value = Option<Zeroizing<String>>;
-
-/// The variables whose words reach the JVM's command line (`kafka-run-class.sh`), or the JVM.
-const JAVA_OPTIONS: [&str; 9] = [
-    "JAVA_TOOL_OPTIONS",
-    "JDK_JAVA_OPTIONS",
-    "KAFKA_HEAP_OPTS",
-    "KAFKA_JVM_PERFORMANCE_OPTS",
-    "KAFKA_JMX_OPTS",
-    "KAFKA_LOG4J_OPTS",
-    "KAFKA_OPTS",
-    "EXTRA_ARGS",
-    "_JAVA_OPTIONS",
-];
 
 #[expect(clippy::unnecessary_wraps, reason = "it makes a value of a text")]
 pub(super) fn known(text: impl Into<String>) -> Value {

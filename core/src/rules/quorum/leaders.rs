@@ -61,10 +61,10 @@ pub(crate) fn succession(partition: &Partition, lost: &BTreeSet<i32>) -> Success
 }
 
 impl Lists<'_> {
-    fn without(self, lost: &BTreeSet<i32>) -> Succession {
-        let is_lost = |id: &i32| lost.contains(id);
-        let kept = |list: &[i32]| -> Vec<i32> {
-            let ids = list.iter().copied();
+    fn without(self, lost_nodes: &BTreeSet<i32>) -> Succession {
+        let is_lost = |id: &i32| lost_nodes.contains(id);
+        let kept = |nodes: &[i32]| -> Vec<i32> {
+            let ids = nodes.iter().copied();
             ids.filter(|id| !is_lost(id)).collect()
         };
         let mut candidates = self.isr.iter().chain(self.eligible).chain(self.last_known);

@@ -149,7 +149,8 @@ pub(crate) fn judge_fates(
     )?;
     let accounted = &survivors | fates.lost;
     refuse_any(known.difference(&accounted), Unsafe::Unaccounted)?;
-    let electors = &(&survivors - fates.replaced) & members.voters;
+    let mut electors = &survivors & members.voters;
+    electors.retain(|id| !fates.replaced.contains(id));
     if electors.len() > members.voters.len() / 2 {
         return Err(Unsafe::CanElect(listed(electors.into_iter())));
     }

@@ -4,6 +4,7 @@
     clippy::disallowed_methods,
     reason = "the tests look at the real file system, beside the program under test"
 )]
+#![allow(clippy::print_stdout, reason = "the results are reports")]
 
 mod starts;
 mod table;
