@@ -60,7 +60,8 @@ pub fn in_blocks(
     size: u64,
     take: &mut dyn FnMut(&[u8]) -> Result<(), Fault>,
 ) -> Result<(), Fault> {
-    let (mut block, mut left) = (alloc::vec![0; BLOCK_BYTES], size);
+    let length = usize::try_from(size).map_or(BLOCK_BYTES, |size| size.min(BLOCK_BYTES));
+    let (mut block, mut left) = (alloc::vec![0; length], size);
     while left > 0 {
         block.truncate(usize::try_from(left).unwrap_or(usize::MAX));
         if fill(file, &mut block)? < block.len() {

@@ -6,7 +6,7 @@ use std::rc::Rc;
 
 use krabka_format_core::filesystem::{
     Directory, Durability, Entry, EntryKind, ErrorKind, Fault, Holder, Identity, Lock, Opened,
-    Operation, ReadFile, Readers, Room,
+    Operation, ReadFile, Readers, Room, in_blocks,
 };
 
 use super::image::{Body, Image, Inode, ROOT};
@@ -195,7 +195,25 @@ impl Directory for Handle {
     }
 
     fn create_file(&self, name: &str, bytes: &[u8], _readers: Readers) -> Result<(), Fault> {
-        self.state.borrow_mut().create_file(self.inode, name, bytes)
+        let mut state = self.state.borrow_mut();
+        state.create_file(self.inode, name, bytes, Ok(()))
+    }
+
+    /// Takes the steps of `create_file`. A source that fails leaves a file that is not synced.
+    fn copy_file(
+        &self,
+        name: &str,
+        source: &mut dyn ReadFile,
+        size: u64,
+        _readers: Readers,
+    ) -> Result<(), Fault> {
+        let mut bytes = Vec::new();
+        let read = in_blocks(source, size, &mut |block| {
+            bytes.extend_from_slice(block);
+            Ok(())
+        });
+        let mut state = self.state.borrow_mut();
+        state.create_file(self.inode, name, &bytes, read)
     }
 
     fn rename_replacing(&self, from: &str, to: &str) -> Result<(), Fault> {

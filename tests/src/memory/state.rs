@@ -108,11 +108,13 @@ impl State {
         Ok(())
     }
 
+    /// Creates a file. `read` says whether these bytes are all that it was to get.
     pub(super) fn create_file(
         &mut self,
         directory: Inode,
         name: &str,
         bytes: &[u8],
+        read: Result<(), Fault>,
     ) -> Result<(), Fault> {
         let path = self.path(directory, name);
         let size = bytes.len();
@@ -136,6 +138,7 @@ impl State {
             }
         }
 
+        read?;
         self.steps.push(format!("sync {path}"));
         if let Gate::Proceed = self.gate(Operation::Sync)? {
             self.settle_file(directory, inode);

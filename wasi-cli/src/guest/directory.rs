@@ -11,7 +11,7 @@ use std::os::fd::{BorrowedFd, OwnedFd};
 use krabka_format_cli::{OpenFile, fault, read_bounded};
 use krabka_format_core::filesystem::{
     Access, Directory, Durability, Entry, EntryKind, ErrorKind, Fault, Holder, Identity, Lock,
-    Operation, ReadFile, Readers, Room, join,
+    Operation, ReadFile, Readers, Room, in_blocks, join,
 };
 use rustix::fs::{
     AtFlags, Dir, DirEntry, FileType, Mode, OFlags, Stat, fcntl_setfl, fstat, fsync, mkdirat,
@@ -168,13 +168,28 @@ impl Directory for GuestDirectory {
         mkdirat(&self.handle, name, Mode::empty()).map_err(failed(Operation::Create))
     }
 
+    fn create_file(&self, name: &str, mut bytes: &[u8], readers: Readers) -> Result<(), Fault> {
+        let size = bytes.size();
+        self.copy_file(name, &mut bytes, size, readers)
+    }
+
     /// Ignores the readers, because WASI has no permissions. The sandbox's host knows which
     /// files only their owner may read.
-    fn create_file(&self, name: &str, bytes: &[u8], _readers: Readers) -> Result<(), Fault> {
+    fn copy_file(
+        &self,
+        name: &str,
+        source: &mut dyn ReadFile,
+        size: u64,
+        _readers: Readers,
+    ) -> Result<(), Fault> {
         let flags = OFlags::WRONLY | OFlags::CREATE | OFlags::EXCL;
         let created = self.open(name, flags).map_err(failed(Operation::Create))?;
-        let file = File::from(created);
-        write_all(&file, bytes).map_err(|error| fault(Operation::Write, &error))?;
+        let (file, mut position) = (File::from(created), 0);
+        in_blocks(source, size, &mut |block| {
+            write_all(&file, block, position).map_err(|error| fault(Operation::Write, &error))?;
+            position += block.len() as u64;
+            Ok(())
+        })?;
         fsync(&file).map_err(failed(Operation::Sync))
     }
 
@@ -275,17 +290,17 @@ impl Directory for GuestDirectory {
 }
 
 #[cfg(target_env = "p1")]
-fn write_all(mut file: &File, bytes: &[u8]) -> io::Result<()> {
+fn write_all(mut file: &File, bytes: &[u8], _position: u64) -> io::Result<()> {
     io::Write::write_all(&mut file, bytes)
 }
 
 /// Writes at offsets. Otherwise, the C library of a component writes to a stream, and reports a full
 /// disk as an input/output error.
 #[cfg(target_env = "p2")]
-fn write_all(file: &File, bytes: &[u8]) -> io::Result<()> {
+fn write_all(file: &File, bytes: &[u8], position: u64) -> io::Result<()> {
     let mut written = 0;
     while written < bytes.len() {
-        match rustix::io::pwrite(file, &bytes[written..], written as u64)? {
+        match rustix::io::pwrite(file, &bytes[written..], position + written as u64)? {
             0 => return Err(io::ErrorKind::WriteZero.into()),
             length => written += length,
         }

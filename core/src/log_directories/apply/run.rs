@@ -361,7 +361,11 @@ fn changes(step: &Step, error: Option<&StepError>) -> bool {
         ) => false,
         (_, None | Some(StepError::Injected { .. })) => true,
         (Step::WriteFile { .. } | Step::CopyFile { .. }, Some(StepError::File(error))) => {
-            matches!(error.fault.operation, Operation::Write | Operation::Sync)
+            // The source is read when the copy exists.
+            matches!(
+                error.fault.operation,
+                Operation::Read | Operation::Write | Operation::Sync
+            )
         }
         _ => false,
     }

@@ -10,7 +10,7 @@ use cap_std::fs::{
 use krabka_format_cli::{OpenFile, fault, read_bounded};
 use krabka_format_core::filesystem::{
     Access, Directory, Durability, Entry, EntryKind, ErrorKind, Fault, Holder, Identity, Lock,
-    Operation, ReadFile, Readers, Room,
+    Operation, ReadFile, Readers, Room, in_blocks,
 };
 use rustix::io::Errno;
 
@@ -103,6 +103,21 @@ impl Directory for NativeDirectory {
         let created = create_file(&self.directory, name, readers);
         let mut file = created.map_err(failed(Operation::Create))?;
         file.write_all(bytes).map_err(failed(Operation::Write))?;
+        file.sync_all().map_err(failed(Operation::Sync))
+    }
+
+    fn copy_file(
+        &self,
+        name: &str,
+        source: &mut dyn ReadFile,
+        size: u64,
+        readers: Readers,
+    ) -> Result<(), Fault> {
+        let created = create_file(&self.directory, name, readers);
+        let mut file = created.map_err(failed(Operation::Create))?;
+        in_blocks(source, size, &mut |block| {
+            file.write_all(block).map_err(failed(Operation::Write))
+        })?;
         file.sync_all().map_err(failed(Operation::Sync))
     }
 
