@@ -18,7 +18,6 @@ use crate::layout::{BROKER_FILES, CLEAN_SHUTDOWN, Layout, PARTITION_FILES, TEMPO
 use crate::log::{Output, order};
 use crate::log_directories::{Nesting, Outer, observe_nested};
 use crate::node::{Depth, Files, NodeFacts, OpenNode, Scope, SegmentReader};
-use crate::remedy::Root;
 use crate::rules::identity;
 use crate::rules::start::Start;
 
@@ -115,7 +114,7 @@ pub fn examine(
         output,
     );
     let start = &Start::assume(&node, assume::given(question));
-    let mut found = Collector::new(start.premise(Root::AsGiven));
+    let mut found = Collector::new(start.premise());
     let reader = &mut SegmentReader::new(question.is_deep, output);
     match node.facts.broker {
         Layout::Kafka => walk::kafka(start, &question.ignored, &open, reader, &mut found),

@@ -10,7 +10,7 @@ use crate::records::{ControlRecord, VoterRecord};
 
 /// The maximum number of changes of the leader, and of voter sets, that are kept of one log.
 const MOST_LEADERS: usize = 5;
-const MOST_VOTER_SETS: usize = 200;
+const MOST_VOTER_SETS: usize = 5;
 
 /// The end of a log or a snapshot. By Raft's rule, the greater one is more up to date.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
@@ -47,7 +47,6 @@ pub(crate) struct History {
     /// The voters of the log's first batch, if the disk still has it.
     pub(crate) founders: Vec<VoterRecord>,
     pub(crate) voter_sets: VecDeque<Change<Vec<VoterRecord>>>,
-    pub(crate) has_more_voter_sets: bool,
     pub(crate) leaders: VecDeque<Change<Election>>,
     /// The segment with the first batch that does not follow the one before it.
     pub(crate) broken_in: Option<String>,
@@ -117,7 +116,7 @@ impl History {
                 self.voter_sets
                     .push_back(Change::at(header, offset, voters));
                 if self.voter_sets.len() > MOST_VOTER_SETS {
-                    self.has_more_voter_sets = self.voter_sets.pop_front().is_some();
+                    self.voter_sets.pop_front();
                 }
             }
             ControlRecord::LeaderChange(change) => {

@@ -1,16 +1,18 @@
 //! The metadata log directories of several nodes, and where their logs differ. The logs are compared
 //! side by side and by rising offset, so memory does not depend on their length.
 
-use alloc::collections::BTreeMap;
+use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::folder::Folder;
+use super::loaded_log::SegmentFile;
 use super::{
     Depth, DirectoryFacts, Files, History, LoadedLog, LogEnd, NodeFacts, NodeOnDisk, OpenNode,
     QuorumState, Scope, Survivor,
 };
 use crate::ids::Uuid;
+use crate::image::ClusterImage;
 use crate::layout::Layout;
 use crate::log::Output;
 use crate::log_directories::{State, Unreadable};
@@ -219,6 +221,38 @@ impl Replica {
 
     pub(crate) fn election(&self) -> Option<&QuorumState> {
         self.node.log.as_ref()?.election()
+    }
+
+    pub(crate) fn is_running(&self) -> bool {
+        self.node.is_running()
+    }
+
+    pub(crate) fn last_segment(&self) -> Option<&SegmentFile> {
+        self.node.log.as_ref()?.last_segment.as_ref()
+    }
+
+    fn image(&self) -> Option<&ClusterImage> {
+        self.node.log.as_ref()?.image()
+    }
+
+    /// Returns the ids of the registered brokers, if the log could be replayed.
+    pub(crate) fn brokers(&self) -> Option<BTreeSet<i32>> {
+        Some(self.image()?.metadata.brokers.keys().copied().collect())
+    }
+
+    /// Returns the ids of the registered controllers.
+    pub(crate) fn controllers(&self) -> BTreeSet<i32> {
+        let images = self.image().into_iter();
+        images
+            .flat_map(|image| image.metadata.controllers.keys().copied())
+            .collect()
+    }
+
+    /// Returns whether the log has the voters (KIP-853). The snapshot of a broker can lack them, and
+    /// its election then still shows the kind.
+    pub(crate) fn is_dynamic(&self) -> bool {
+        let level = self.image().and_then(|image| image.kraft_version);
+        level.is_some_and(|level| level > 0) || self.election().is_some_and(QuorumState::is_dynamic)
     }
 
     /// Returns the latest epoch that the node has heard of.

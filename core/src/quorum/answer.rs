@@ -36,7 +36,7 @@ pub struct Description {
     pub can_elect: Option<bool>,
     /// The findings, the worst first.
     pub findings: Vec<Entry>,
-    /// What to do if they cannot, and the other voters' disks are lost.
+    /// How to restore the quorum, if they cannot, or if the circumstances ask for it.
     pub recovery: Option<Recovery>,
     /// The directories with a long log, of which only the batches and the records about nodes were
     /// checked.
@@ -101,16 +101,16 @@ pub struct Changed {
     pub voters: Vec<i32>,
 }
 
-/// The way back from a lost majority.
+/// The plan of a restore.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "camelCase")]
 #[non_exhaustive]
 pub struct Recovery {
-    /// The given voter with the most up-to-date log.
+    /// The source: the given voter or broker with the most up-to-date log.
     pub survivor: Option<i32>,
     /// The end of its log. If the lost voters had later records, those are lost.
     pub at_risk_from: Option<i64>,
-    /// The reason why no order is safe.
+    /// The reason why no restore is safe.
     pub refused: Option<String>,
     /// The steps, in their order.
     pub steps: Vec<Step>,

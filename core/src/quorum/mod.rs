@@ -15,12 +15,12 @@ use crate::ids::Uuid;
 use crate::log::verdict::Verdict;
 use crate::log::{Diagnosis, Output};
 use crate::node::{Change, Files, History, Replica, Replicas, Scope};
-use crate::remedy::command;
 use crate::rules::quorum::{Quorum, ReplicaKey, recovery};
 use crate::rules::{Consequence, Finding};
 use crate::shown::Shown;
 use crate::{Code, ExitCode};
 
+pub use crate::rules::quorum::recovery::Circumstances;
 pub use answer::{Changed, Description, Recovery, Row, Step, Voter};
 
 /// The maximum number of changes of the voters that an answer lists.
@@ -32,6 +32,16 @@ pub fn describe(
     filesystem: &dyn Filesystem,
     open_linked: OpenLinked<'_>,
 ) -> Description {
+    describe_in(&Circumstances::default(), paths, filesystem, open_linked)
+}
+
+/// Does what [`describe`] does, and plans a restore for lost brokers or new addresses too.
+pub fn describe_in(
+    circumstances: &Circumstances,
+    paths: &[String],
+    filesystem: &dyn Filesystem,
+    open_linked: OpenLinked<'_>,
+) -> Description {
     let files = Files {
         filesystem,
         open_linked,
@@ -39,7 +49,7 @@ pub fn describe(
     };
     let output = &mut Silent::default();
     let mut replicas = Replicas::observe(files, paths, output);
-    for number in Quorum::of(&replicas).needs_replay() {
+    for number in Quorum::of(&replicas).needs_replay(circumstances) {
         replicas.replay(number, files, output);
     }
     let quorum = Quorum::of(&replicas);
@@ -82,7 +92,8 @@ pub fn describe(
             .unwrap_or_default(),
         can_elect,
         findings: entries,
-        recovery: (can_elect == Some(false)).then(|| recovery(&quorum, &findings)),
+        recovery: recovery::is_wanted(&quorum, circumstances)
+            .then(|| recovery(&quorum, &findings, circumstances)),
         not_replayed: replicas
             .all
             .iter()
@@ -192,12 +203,13 @@ fn changes(history: &History) -> Vec<Changed> {
     changes
 }
 
-fn recovery(quorum: &Quorum<'_>, findings: &[Finding]) -> Recovery {
-    let (survivor, planned) = (recovery::survivor(quorum), recovery::plan(quorum, findings));
+fn recovery(quorum: &Quorum<'_>, findings: &[Finding], circumstances: &Circumstances) -> Recovery {
+    let survivor = recovery::source(quorum);
+    let planned = recovery::plan(quorum, findings, circumstances);
     let step = |step: recovery::Step| Step {
-        text: step.remedy.advice().into(),
-        command: command(step.remedy.actions(), step.premise.as_ref()),
+        text: step.text,
         nodes: step.nodes,
+        command: step.command,
     };
     Recovery {
         survivor: survivor.map(Replica::node_id),

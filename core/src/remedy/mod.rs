@@ -6,7 +6,8 @@
 //! | file | job |
 //! |---|---|
 //! | `directories`, `metadata_log`, `partitions` | the remedies for one node |
-//! | `peers` | all advice that involves other nodes |
+//! | `peers` | all other advice that involves other nodes |
+//! | `restore` | the steps of a restore |
 //! | `release` | what to do before an upgrade, or before going back |
 //! | `premise` | what has to be true still when a command is pasted |
 //! | `shell` | the one renderer, for `sh` |
@@ -19,13 +20,13 @@ pub(crate) mod peers;
 mod premise;
 mod quoting;
 pub(crate) mod release;
+pub(crate) mod restore;
 mod shell;
 
 use alloc::string::String;
 use alloc::vec::Vec;
 
 use crate::filesystem::join;
-use crate::ids::Uuid;
 
 pub(crate) use premise::{LastSegment, Premise, Root};
 pub(crate) use shell::command;
@@ -73,11 +74,12 @@ pub(crate) enum Action {
         /// mount point of one.
         may_be_unmounted: bool,
     },
-    /// Formats a new metadata log directory for a lost voter.
-    FormatVoter {
+    /// Formats `$DIR` with the metadata log at `$FROM`.
+    Restore {
         node_id: i32,
-        /// `None` in a static quorum, and zero for a new id.
-        directory_id: Option<Uuid>,
+        /// True if the node keeps the log directories at `$KEPT`.
+        keeps_partitions: bool,
+        flags: Vec<String>,
     },
     /// Makes a user the owner of a directory and all in it.
     GiveTo {

@@ -10,8 +10,7 @@
 
 use alloc::format;
 
-use super::{Action, Remedy, Target};
-use crate::ids::Uuid;
+use super::Remedy;
 use crate::image::{List, Partition};
 use crate::layout::{Layout, METADATA_PARTITION};
 
@@ -206,56 +205,4 @@ pub(crate) fn keep_the_empty_voters_down() -> Remedy {
 
 pub(crate) fn keep_the_empty_brokers_down() -> Remedy {
     Remedy::say("Do not start such a node on an empty disk.")
-}
-
-// The steps that bring back a lost majority of controllers that are no brokers. `rules::quorum::recovery`
-// has their order.
-
-const SHOWS: &str = "Wait until kafka-metadata-quorum describe --replication shows";
-
-pub(crate) fn save_the_survivor(node_id: i32, log: Target) -> Remedy {
-    Remedy::say(format!(
-        "Stop node {node_id}. On it, set DIR to its metadata log directory, and copy its metadata log."
-    ))
-    .by([Action::CopyAside(log)])
-}
-
-pub(crate) fn forget_the_leader(node_id: i32, quorum_state: Target) -> Remedy {
-    Remedy::say(format!(
-        "On node {node_id}, with the same DIR, move quorum-state away. An empty node can stop on \
-         hearing of the last leader."
-    ))
-    .by_moving(quorum_state)
-}
-
-pub(crate) fn format_the_voter(node_id: i32, directory_id: Option<Uuid>) -> Remedy {
-    Remedy::say(format!(
-        "On node {node_id}, set DIR to its new, empty metadata log directory, and format it."
-    ))
-    .by([Action::FormatVoter {
-        node_id,
-        directory_id,
-    }])
-}
-
-pub(crate) fn start_a_majority(nodes: &str) -> Remedy {
-    Remedy::say(format!(
-        "Start only nodes {nodes}. {SHOWS} a leader, and Lag 0 for them."
-    ))
-}
-
-pub(crate) fn start_the_next(node_id: i32) -> Remedy {
-    Remedy::say(format!("Start node {node_id}. {SHOWS} Lag 0 for it."))
-}
-
-pub(crate) fn start_and_replace(node_id: i32, former: Uuid) -> Remedy {
-    Remedy::say(format!(
-        "Start node {node_id}. It was once the only voter, so its former directory id is not safe. \
-         Replace that with kafka-metadata-quorum: remove-controller -i {node_id} -d={former}, then \
-         add-controller."
-    ))
-}
-
-pub(crate) fn start_the_brokers() -> Remedy {
-    Remedy::say("Start the brokers.")
 }

@@ -21,8 +21,8 @@ pub(crate) struct Premise {
 pub(crate) enum Root {
     /// At the given paths.
     AsGiven,
-    /// At `$DIR`, which the operator sets: the given directory may be a copy.
-    Variable,
+    /// At the first directory in `$KEPT`, which the operator sets: the given one may be a copy.
+    Kept,
 }
 
 /// The last segment of the metadata log.

@@ -7,7 +7,6 @@ use alloc::vec::Vec;
 use super::quoting::{self, is_plain, word};
 use super::{Action, Premise, Root, Target};
 use crate::filesystem::join;
-use crate::ids::Uuid;
 use crate::layout::{ASIDE, BROKER_LOCK};
 use crate::meta_properties::FILE_NAME;
 use crate::records::crc32c;
@@ -15,11 +14,11 @@ use crate::records::crc32c;
 const REFUSAL: &str = "! echo 'Nothing was changed: this is another node, or it has run since, or \
                        this is done already.' >&2";
 
-const VARIABLE: &str = "\"${DIR:?}\"";
+const FIRST_KEPT: &str = "\"${KEPT%%,*}\"";
 
 const BROKER: &str = "\"${BROKER:?set it to the host and port of a broker}\"";
 
-/// Returns the command for some actions. Without a premise, there is one only if it changes no disk.
+/// Returns the command for some actions. One that changes a used disk needs a premise.
 pub(crate) fn command(actions: &[Action], premise: Option<&Premise>) -> Option<String> {
     if let [Action::Show { log, from }] = actions {
         let log = quoting::path(log);
@@ -31,17 +30,39 @@ pub(crate) fn command(actions: &[Action], premise: Option<&Premise>) -> Option<S
         let arguments = arguments.join(" ");
         return quoting::finished(format!("{tool} --bootstrap-server {BROKER} {arguments}"));
     }
+    if let [
+        Action::Restore {
+            node_id,
+            keeps_partitions,
+            flags,
+        },
+    ] = actions
+    {
+        return quoting::finished(restore(*node_id, *keeps_partitions, flags));
+    }
     let shell = Shell {
         actions,
         premise: premise?,
     };
     let steps = actions.iter().map(|action| shell.step(action));
     let steps = steps.collect::<Option<Vec<String>>>()?.join(" && ");
-    quoting::finished(match actions.first()? {
-        // The formatter itself refuses a directory that is not empty.
-        Action::FormatVoter { .. } => steps,
-        first => format!("{{ {} || {REFUSAL}; }} && {steps}", shell.checks(first)),
-    })
+    let checks = shell.checks(actions.first()?);
+    quoting::finished(format!("{{ {checks} || {REFUSAL}; }} && {steps}"))
+}
+
+/// Returns a command without a premise: the formatter checks the source and the directories itself.
+fn restore(node_id: i32, keeps_partitions: bool, flags: &[String]) -> String {
+    let directories = if keeps_partitions {
+        "--ignore-formatted --metadata-log-dir \"${DIR:?}\" --log-dir \"${KEPT:?}\""
+    } else {
+        "--log-dir \"${DIR:?}\""
+    };
+    let flags: Vec<String> = flags.iter().map(|flag| word(flag)).collect();
+    format!(
+        "krabka-format --kafka-layout --restore-from \"${{FROM:?}}\" --node-id {node_id} \
+         {directories} {}",
+        flags.join(" ")
+    )
 }
 
 struct Shell<'a> {
@@ -73,7 +94,7 @@ impl Shell<'_> {
     fn path(&self, directory: &str, entry: &str) -> String {
         match self.premise.root {
             Root::AsGiven => quoting::path(&join(directory, entry)),
-            Root::Variable => format!("{VARIABLE}/{}", word(entry)),
+            Root::Kept => format!("{FIRST_KEPT}/{}", word(entry)),
         }
     }
 
@@ -177,16 +198,12 @@ impl Shell<'_> {
                 all,
                 may_be_unmounted,
             } => self.add_directory(directory, all, *may_be_unmounted)?,
-            Action::FormatVoter {
-                node_id,
-                directory_id,
-            } => self.format_voter(*node_id, *directory_id)?,
             Action::GiveTo { user, path, opens } => {
                 let path = quoting::path(path);
                 let opened = opens.then(|| format!(" && chmod -R u+rwX {path}"));
                 format!("chown -R {user} {path}{}", opened.unwrap_or_default())
             }
-            Action::Show { .. } | Action::AskCluster(_) => return None,
+            Action::Show { .. } | Action::AskCluster(_) | Action::Restore { .. } => return None,
         })
     }
 
@@ -237,22 +254,6 @@ impl Shell<'_> {
             word(&format!("--cluster-id={}", premise.cluster_id.as_ref()?)),
             word(&format!("--log-dir={}", all.join(","))),
             owned_like(&quoting::path(new), &self.path(witness, FILE_NAME)),
-        ))
-    }
-
-    /// The node takes its features from the log. Every Kafka with such a quorum knows the release.
-    fn format_voter(&self, node_id: i32, directory_id: Option<Uuid>) -> Option<String> {
-        let flags = match directory_id {
-            None => "--release-version 3.3".into(),
-            Some(Uuid::ZERO) => "--release-version 3.9 --no-initial-controllers".into(),
-            Some(id) => {
-                format!("--release-version 3.9 --no-initial-controllers --directory-id={id}")
-            }
-        };
-        let cluster = word(self.premise.cluster_id.as_ref()?);
-        Some(format!(
-            "krabka-format --kafka-layout --cluster-id={cluster} --node-id {node_id} {flags} \
-             --log-dir {VARIABLE}"
         ))
     }
 }

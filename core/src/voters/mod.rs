@@ -1,6 +1,7 @@
 //! The voters of a dynamic quorum (KIP-853): their form on the command line,
 //! and their form in the records.
 
+mod addresses;
 mod host;
 mod initial_controllers;
 mod listener;
@@ -8,6 +9,7 @@ mod listener_name;
 pub(crate) mod reach;
 mod voter_set;
 
+pub use addresses::{Addresses, AddressesError};
 pub use host::recorded_host;
 pub(crate) use initial_controllers::refused_voter;
 pub use initial_controllers::{VoterError, parse_initial_controllers};

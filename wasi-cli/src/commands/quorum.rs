@@ -1,9 +1,10 @@
 //! `krabka-format quorum`: a quorum, as its disks show it.
 
-use clap::Parser;
 use clap::builder::NonEmptyStringValueParser;
+use clap::{Parser, value_parser};
 use krabka_format_core::ExitCode;
-use krabka_format_core::quorum::describe;
+use krabka_format_core::quorum::{Circumstances, describe_in};
+use krabka_format_core::voters::{Addresses, ListenerName};
 
 use crate::console::Console;
 use crate::ending::close;
@@ -26,6 +27,21 @@ pub struct QuorumInvocation {
     /// The metadata log directory of a node, or a copy of it; at most 100
     #[arg(value_name = "DIR", required = true, value_parser = NonEmptyStringValueParser::new())]
     pub directories: Vec<String>,
+
+    /// For a restore: the brokers that have lost all their disks, separated by commas. A voter
+    /// whose directory is not given counts as lost anyway
+    #[arg(long, value_name = "IDS", value_delimiter = ',', value_parser = value_parser!(i32).range(0..))]
+    pub lost_brokers: Vec<i32>,
+
+    /// For a restore: all voters afterwards, each as `ID@HOST:PORT`, separated by commas [default:
+    /// the ids and addresses in the log]
+    #[arg(long, value_name = "VOTERS")]
+    pub new_addresses: Option<Addresses>,
+
+    /// For a restore: the first entry of controller.listener.names [default: the only one in the
+    /// log]
+    #[arg(long, value_name = "NAME", value_parser = ListenerName::parse)]
+    pub controller_listener_name: Option<ListenerName>,
 
     /// Print one JSON object
     #[arg(long)]
@@ -65,7 +81,16 @@ pub(crate) fn run(
     console: &mut dyn Console,
 ) -> ExitCode {
     let open = |path: &str| form.open_input_file(path);
-    let answer = describe(&invocation.directories, form.filesystem(), &open);
+    let mut circumstances = Circumstances::default();
+    circumstances.lost_brokers.extend(&invocation.lost_brokers);
+    circumstances
+        .new_addresses
+        .clone_from(&invocation.new_addresses);
+    circumstances
+        .listener_name
+        .clone_from(&invocation.controller_listener_name);
+    let paths = &invocation.directories;
+    let answer = describe_in(&circumstances, paths, form.filesystem(), &open);
     if invocation.json {
         console.print(&render::answer(answer.to_json()));
     } else {

@@ -129,14 +129,16 @@ fn recovery(recovery: &Recovery) -> Vec<String> {
         lines.push(format!("There is no safe recovery from these disks. {why}"));
         return lines;
     }
-    lines.extend(
-        [
-            "",
-            "Go on only if the other voters' disks are lost for good, and no broker has lost a disk.",
-            "Changes of the metadata that only the lost disks had are gone.",
-        ]
-        .map(String::from),
-    );
+    lines.push(String::new());
+    if recovery.steps.iter().any(|step| step.command.is_some()) {
+        lines.extend(
+            [
+                "These steps restore the quorum. Go on only if every disk that is left was given.",
+                "What only the lost disks had is gone.",
+            ]
+            .map(String::from),
+        );
+    }
     for (step, number) in recovery.steps.iter().zip(1..) {
         lines.push(format!("{number:3}. {}", step.text));
         lines.extend(

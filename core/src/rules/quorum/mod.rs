@@ -8,7 +8,7 @@
 //! | `brokers` | the registered brokers against the given disks |
 //! | `restore` | whether a log may be the source of a restore |
 //! | `leaders` | who may lead a partition after a restore |
-//! | `recovery` | the way back from a lost majority |
+//! | `recovery` | the plan of a restore |
 
 mod brokers;
 pub(crate) mod leaders;
@@ -119,6 +119,15 @@ fn known_voters(replica: &Replica) -> Option<(BTreeSet<ReplicaKey>, Source<'_>)>
     Some((voters, Source { replica, place }))
 }
 
+/// Returns the ids of the voters that a node knows. A snapshot may have only the controllers that
+/// have registered.
+fn voter_ids_of(replica: &Replica) -> BTreeSet<i32> {
+    match known_voters(replica) {
+        Some((voters, _)) => voters.iter().map(|voter| voter.node_id).collect(),
+        None => replica.controllers(),
+    }
+}
+
 fn is_same_cluster(replica: &Replica, other: &Replica) -> bool {
     let ids = replica.cluster_id().zip(other.cluster_id());
     ids.is_some_and(|(id, other)| identity::is_same_cluster(replica.node.facts.broker, id, other))
@@ -156,7 +165,7 @@ impl<'a> Quorum<'a> {
     }
 
     /// Lists the nodes whose records are all to be replayed, and not only those about nodes.
-    pub(crate) fn needs_replay(&self) -> BTreeSet<usize> {
+    pub(crate) fn needs_replay(&self, circumstances: &recovery::Circumstances) -> BTreeSet<usize> {
         // What a flaw means depends on the records after it.
         let is_worth_it = |replica: &&Replica| {
             let log = replica.node.log.as_ref();
@@ -164,8 +173,9 @@ impl<'a> Quorum<'a> {
                 || nodes::flawed_file(replica).is_some()
         };
         let mut needed: Vec<&Replica> = self.replicas.all.iter().filter(is_worth_it).collect();
-        // A recovery relies on the logs of the survivors.
-        if self.can_elect() == Some(false) {
+        // A recovery relies on the logs of the source and the surviving voters.
+        if recovery::is_wanted(self, circumstances) {
+            needed.extend(recovery::source(self));
             needed.extend(self.survivors());
         }
         // The advice for a lost broker depends on the replicas in sync.
@@ -184,15 +194,10 @@ impl<'a> Quorum<'a> {
         Some(&self.best()?.node.log.as_ref()?.image()?.metadata)
     }
 
-    /// Returns the ids of the latest voters. A static quorum's snapshot has only the controllers that
-    /// have registered.
+    /// Returns the ids of the latest voters.
     pub(crate) fn voter_ids(&self) -> BTreeSet<i32> {
-        match self.metadata() {
-            Some(metadata) if self.voters.is_empty() => {
-                metadata.controllers.keys().copied().collect()
-            }
-            _ => self.voters.iter().map(|voter| voter.node_id).collect(),
-        }
+        let knowing = self.source.map(|source| source.replica).or(self.best());
+        knowing.map(voter_ids_of).unwrap_or_default()
     }
 
     /// Returns the records of the voters, if the quorum is dynamic.

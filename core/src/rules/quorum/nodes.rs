@@ -18,7 +18,7 @@ use crate::rules::{Finding, identity};
 use crate::shown::Shown;
 
 /// Takes the node for the one that its `meta.properties` names. `logs` compares that with the others.
-pub(super) fn start(replica: &Replica) -> Start<'_> {
+fn start(replica: &Replica) -> Start<'_> {
     let given = Given {
         node_id: replica.cluster_id().map(|_| replica.node_id()),
         ..Given::default()

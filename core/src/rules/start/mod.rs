@@ -219,7 +219,7 @@ impl<'a> Start<'a> {
 
     /// Returns what a command has to check before it changes this node. A running node gets no
     /// commands, and neither does one whose id is not known.
-    pub(crate) fn premise(&self, root: Root) -> Option<Premise> {
+    pub(crate) fn premise(&self) -> Option<Premise> {
         let node_id = self.node_id.filter(|_| !self.is_running)?;
         let cluster_id = self.cluster_id();
         let witnesses = self.node.formatted().filter(|(_, stored)| {
@@ -227,7 +227,7 @@ impl<'a> Start<'a> {
         });
         let last = self.log.and_then(|log| log.last_segment.as_ref());
         Some(Premise {
-            root,
+            root: Root::AsGiven,
             node_id,
             cluster_id: cluster_id.map(Into::into),
             witnesses: witnesses.map(|(path, _)| path.into()).collect(),

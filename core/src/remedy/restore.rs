@@ -1,0 +1,121 @@
+//! The steps of a restore. `rules::quorum::recovery` has their order, and the suite `cluster`
+//! follows them on real clusters.
+
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use super::{Action, Remedy, Target};
+
+/// What a node that gets a restored log still has.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Disks {
+    /// It has nothing.
+    Lost,
+    /// It is only a controller, and gives up its directory.
+    Replaced,
+    /// It is a broker too, and keeps its log directories.
+    WithPartitions,
+}
+
+pub(crate) fn stop_all() -> Remedy {
+    Remedy::say(
+        "Stop all nodes, brokers too, and keep them from restarting. If one has run since its disk \
+         was read, ask again.",
+    )
+}
+
+pub(crate) fn stop_without_restore() -> Remedy {
+    Remedy::say("A static quorum needs no restore for new addresses. Stop all nodes, brokers too.")
+}
+
+pub(crate) fn keep_lost_disks_away(nodes: &str) -> Remedy {
+    Remedy::say(format!(
+        "These nodes count as lost, with all their disks: {nodes}. If such a disk turns up, keep \
+         it away from the cluster: never start a node on it."
+    ))
+}
+
+pub(crate) fn keep_a_way_back(survivors: &str) -> Remedy {
+    Remedy::say(format!(
+        "For a way back, back up all log directories of these nodes: {survivors}. Their first \
+         start changes them."
+    ))
+}
+
+pub(crate) fn copy_the_source(source: i32, nodes: &str) -> Remedy {
+    Remedy::say(format!(
+        "Copy meta.properties and __cluster_metadata-0 from the metadata log directory of node \
+         {source} into a private directory on each of these nodes: {nodes}. Set FROM to it, \
+         outside any log directory. The copy holds keys: SCRAM credentials, tokens and stored \
+         passwords."
+    ))
+}
+
+pub(crate) fn set_log_aside(node_id: i32, log: Target) -> Remedy {
+    Remedy::say(format!(
+        "On node {node_id}, as the user that runs Kafka, set KEPT to all its present log \
+         directories, separated by commas, the metadata log directory first. Move its old metadata \
+         log aside."
+    ))
+    .by_moving(log)
+}
+
+pub(crate) fn restore(node_id: i32, disks: Disks, flags: &[String]) -> Remedy {
+    let what = match disks {
+        Disks::Lost => {
+            "set DIR to its new, empty log directories, separated by commas, the metadata log \
+             directory first. Format them."
+        }
+        Disks::Replaced => {
+            "set DIR to a new, empty directory, and format it. Make it the only log directory in \
+             the node's configuration, and never start a node on the old one."
+        }
+        Disks::WithPartitions => {
+            "with the same KEPT, set DIR to one new, empty directory, and format it. In the node's \
+             configuration, set metadata.log.dir to it, and keep log.dirs."
+        }
+    };
+    Remedy::say(format!(
+        "On node {node_id}, as the user that runs Kafka, {what}"
+    ))
+    .by([Action::Restore {
+        node_id,
+        keeps_partitions: disks == Disks::WithPartitions,
+        flags: Vec::from(flags),
+    }])
+}
+
+pub(crate) fn set_static_voters(voters: &str) -> Remedy {
+    Remedy::say(format!(
+        "In the configuration of every node, set controller.quorum.voters={voters}. Give each \
+         voter its id, and its address in listeners."
+    ))
+}
+
+pub(crate) fn set_bootstrap_servers(voters: &str) -> Remedy {
+    Remedy::say(format!(
+        "Configure each voter with its id and address, in listeners and advertised.listeners: \
+         {voters}. On every node, put these addresses into controller.quorum.bootstrap.servers."
+    ))
+}
+
+pub(crate) fn start(nodes: &str) -> Remedy {
+    Remedy::say(format!(
+        "Once the steps above have succeeded on every node, start these nodes, in any order: \
+         {nodes}. Wait until kafka-metadata-quorum describe --replication shows a leader, and all \
+         of them."
+    ))
+}
+
+pub(crate) fn allow_unclean_elections_again() -> Remedy {
+    Remedy::say(
+        "The restore sets unclean.leader.election.enable to false, so that no empty replica is \
+         elected; its notes say where. If you had it enabled, wait until kafka-topics --describe \
+         --under-replicated-partitions lists nothing. Then undo that with kafka-configs.",
+    )
+}
+
+pub(crate) fn remove_the_copies() -> Remedy {
+    Remedy::say("Once the cluster serves, remove the copies at FROM, since they hold keys.")
+}

@@ -1,0 +1,189 @@
+//! Plans the restore of a quorum: the source, the fate of each node, and the new voters.
+//!
+//! | file | job |
+//! |---|---|
+//! | this one | the source and the fates, by the rules of the run |
+//! | `voters` | the voters after the restore |
+//! | `steps` | the plan as steps for an operator |
+//! | `refusal` | the reasons why there is no plan |
+
+mod refusal;
+mod steps;
+mod voters;
+
+use alloc::collections::BTreeSet;
+use alloc::string::{String, ToString as _};
+use alloc::vec::Vec;
+use core::cmp::Reverse;
+
+use super::restore::{Fates, Members, Unsafe, judge_fates, judge_source};
+use super::{Named, Quorum, listed, voter_ids_of};
+use crate::Code;
+use crate::node::{Replica, Survivor};
+use crate::rules::Consequence::Note;
+use crate::rules::Finding;
+use crate::voters::{Addresses, ListenerName, VoterSet};
+
+pub(crate) use refusal::Refusal;
+pub(crate) use steps::Step;
+
+/// What an operator knows about a cluster, and its disks do not show.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Circumstances {
+    /// The brokers that are no voters, and have lost all their disks.
+    pub lost_brokers: BTreeSet<i32>,
+    /// All voters after the restore, if an address changes.
+    pub new_addresses: Option<Addresses>,
+    /// The listener that the voters use among themselves, if the log has several.
+    pub listener_name: Option<ListenerName>,
+}
+
+/// A restore that the rules allow.
+struct Plan<'a> {
+    source: &'a Replica,
+    /// By node id, so that the order of the arguments changes no command.
+    survivors: Vec<&'a Replica>,
+    /// The old voters and registered brokers without a disk.
+    lost: BTreeSet<i32>,
+    /// The surviving voters that get a restored log.
+    replaced: BTreeSet<i32>,
+    brokers: BTreeSet<i32>,
+    /// The ids of the voters after the restore.
+    voter_ids: BTreeSet<i32>,
+    /// These voters, if the quorum is dynamic.
+    voters: Option<VoterSet>,
+}
+
+fn has_records(replica: &Replica) -> bool {
+    replica.end().offset > 0
+}
+
+/// Returns whether the answer has a recovery, or the reason why there is none.
+pub(crate) fn is_wanted(quorum: &Quorum<'_>, circumstances: &Circumstances) -> bool {
+    // The snapshot of a broker can lack the voters.
+    let lacks_voters = quorum.voters.is_empty() && quorum.best().is_some_and(has_records);
+    quorum.can_elect() == Some(false) || lacks_voters || *circumstances != Circumstances::default()
+}
+
+/// Returns the node with the most up-to-date log, if it has records. Among equals, it is a sound
+/// one, and a voter rather than a broker.
+pub(crate) fn source<'a>(quorum: &Quorum<'a>) -> Option<&'a Replica> {
+    let members = quorum.members.iter().copied();
+    let best = members.min_by_key(|member| {
+        let is_unfit = judge_source(quorum, member).is_err();
+        let is_observer = quorum.voter(member).is_none();
+        (
+            Reverse(member.end()),
+            is_unfit,
+            is_observer,
+            member.node_id(),
+        )
+    });
+    best.filter(|best| has_records(best))
+}
+
+pub(crate) fn plan(
+    quorum: &Quorum<'_>,
+    findings: &[Finding],
+    circumstances: &Circumstances,
+) -> Result<Vec<Step>, Refusal> {
+    let source = source(quorum).ok_or(Refusal::NoSurvivor)?;
+    judge_source(quorum, source)?;
+    let survivors = survivors(quorum, findings)?;
+    let kept: BTreeSet<i32> = survivors.iter().map(|node| node.node_id()).collect();
+    let brokers = source.brokers();
+    let brokers = brokers.ok_or_else(|| Refusal::NotReplayed(Named(source).to_string()))?;
+    let old_voters = voter_ids_of(source);
+    let mut plan = Plan {
+        source,
+        survivors,
+        lost: &(&old_voters - &kept) | &circumstances.lost_brokers,
+        replaced: BTreeSet::new(),
+        brokers,
+        voter_ids: voters::ids(quorum, &old_voters, &kept, circumstances)?,
+        voters: None,
+    };
+    if let Some(id) = (&plan.voter_ids - &old_voters)
+        .intersection(&plan.brokers)
+        .next()
+    {
+        return Err(Refusal::BrokerAsVoter(*id));
+    }
+    let is_dynamic = source.is_dynamic();
+    if is_dynamic {
+        voters::choose(&mut plan, quorum, circumstances)?;
+    }
+    let new_addresses = circumstances.new_addresses.as_ref();
+    match (plan.judge(&old_voters), new_addresses) {
+        // Only the configuration has the addresses of a static quorum.
+        (Err(Unsafe::CanElect(_)), Some(addresses)) if !is_dynamic && plan.lost.is_empty() => {
+            Ok(steps::of_new_addresses(&plan, addresses))
+        }
+        (Err(Unsafe::CanElect(voters)), Some(_)) if !is_dynamic => {
+            Err(Refusal::StaticCanElect(voters))
+        }
+        (Err(Unsafe::Unaccounted(brokers)), _) => Err(Refusal::UnseenBrokers(brokers)),
+        (Err(cause), _) => Err(cause.into()),
+        (Ok(()), _) => steps::of_restore(&plan, new_addresses),
+    }
+}
+
+/// Lists the nodes with records. Each has to start again, and to follow the new leader.
+fn survivors<'a>(quorum: &Quorum<'a>, findings: &[Finding]) -> Result<Vec<&'a Replica>, Refusal> {
+    let mut survivors = quorum.members.clone();
+    if let Some(running) = survivors.iter().find(|node| node.is_running()) {
+        return Err(Unsafe::Running(Named(running).to_string()).into());
+    }
+    // A voter that was formatted anew is lost, whatever its directory id is.
+    let is_grave =
+        |finding: &Finding| finding.consequence() != Note && finding.code() != Code::NotAVoter;
+    if findings.iter().any(is_grave) {
+        return Err(Refusal::Findings);
+    }
+    survivors.retain(|node| has_records(node));
+    survivors.sort_by_key(|node| node.node_id());
+    let is_renamed = |node: &&&Replica| {
+        let mut voters = quorum.voters.iter();
+        quorum.voter(node).is_none() && voters.any(|voter| voter.node_id == node.node_id())
+    };
+    match survivors.iter().find(is_renamed) {
+        Some(node) => Err(Refusal::PerhapsAVoter(Named(node).to_string())),
+        None => Ok(survivors),
+    }
+}
+
+impl Plan<'_> {
+    fn states(&self) -> Vec<Survivor> {
+        self.survivors.iter().map(|node| node.survivor()).collect()
+    }
+
+    fn survivor(&self, node_id: i32) -> Option<&Replica> {
+        let mut survivors = self.survivors.iter().copied();
+        survivors.find(|node| node.node_id() == node_id)
+    }
+
+    fn judge(&self, old_voters: &BTreeSet<i32>) -> Result<(), Unsafe> {
+        let members = Members {
+            voters: old_voters,
+            brokers: &self.brokers,
+        };
+        let fates = Fates {
+            survivors: &self.states(),
+            lost: &self.lost,
+            replaced: &self.replaced,
+        };
+        judge_fates(self.source.survivor(), members, fates)
+    }
+
+    /// Lists the nodes that get a restored log.
+    fn restored(&self) -> BTreeSet<i32> {
+        let mut nodes = &self.voter_ids | &(&self.lost & &self.brokers);
+        nodes.retain(|id| self.survivor(*id).is_none() || self.replaced.contains(id));
+        nodes
+    }
+}
+
+fn listed_set(ids: &BTreeSet<i32>) -> String {
+    listed(ids.iter().copied())
+}

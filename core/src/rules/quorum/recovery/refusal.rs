@@ -1,0 +1,61 @@
+//! The reasons why `quorum` plans no restore, beside those for which the run would refuse.
+
+use alloc::string::String;
+
+use crate::rules::quorum::restore::Unsafe;
+use crate::voters::VoterSetError;
+
+#[derive(Debug, thiserror::Error)]
+pub(crate) enum Refusal {
+    #[error(transparent)]
+    Unsafe(#[from] Unsafe),
+    #[error("No given node has metadata records.")]
+    NoSurvivor,
+    #[error("Settle the findings above first.")]
+    Findings,
+    #[error("{0} has records and a voter's node id, but another directory id. Settle that first.")]
+    PerhapsAVoter(String),
+    #[error("The log of {0} cannot be replayed.")]
+    NotReplayed(String),
+    #[error(
+        "These brokers may have records that no survivor has: {0}. Give their metadata log \
+         directories too. Name a broker in --lost-brokers only if all its disks are lost."
+    )]
+    UnseenBrokers(String),
+    #[error(
+        "No given log has the voters of this dynamic quorum, which a broker's snapshot can lack. \
+         Name them with --new-addresses."
+    )]
+    AddressesNotKnown,
+    #[error(
+        "--new-addresses must name all voters, also those that keep their address. It lacks: {0}."
+    )]
+    VotersLeftOut(String),
+    #[error(
+        "--new-addresses has nodes that were no voters: {0}. New ids are safe only if all voters \
+         are lost. Add voters after the restore."
+    )]
+    NewVoters(String),
+    #[error("--new-addresses has node {0}, which is a broker and was no voter. Choose another id.")]
+    BrokerAsVoter(i32),
+    #[error(
+        "The log does not show which listener the voters use among themselves. Give the first \
+         entry of controller.listener.names with --controller-listener-name."
+    )]
+    ListenerNotKnown,
+    #[error(
+        "The log has no address of node {0} on that listener that a command can take. Check \
+         --controller-listener-name, or give --new-addresses."
+    )]
+    NoAddress(i32),
+    #[error(
+        "The surviving voters {0} can still elect a leader, and the quorum is static. Put the new \
+         addresses into controller.quorum.voters of every node, and ask again without \
+         --new-addresses."
+    )]
+    StaticCanElect(String),
+    #[error(transparent)]
+    Voters(#[from] VoterSetError),
+    #[error("The cluster id or an address is not UTF-8, so no command can have it.")]
+    Unwritable,
+}

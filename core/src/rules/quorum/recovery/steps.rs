@@ -1,0 +1,148 @@
+//! A plan as steps for an operator.
+
+use alloc::collections::BTreeSet;
+use alloc::format;
+use alloc::string::{String, ToString};
+use alloc::vec::Vec;
+
+use super::{Plan, Refusal, listed_set};
+use crate::ids::GivenClusterId;
+use crate::layout::METADATA_PARTITION;
+use crate::node::Replica;
+use crate::remedy::restore::{self as advice, Disks};
+use crate::remedy::{LastSegment, Premise, Remedy, Root, Target, command};
+use crate::rules::quorum::listed;
+use crate::voters::Addresses;
+
+/// A step of the recovery.
+pub(crate) struct Step {
+    pub(crate) text: String,
+    /// The nodes on which its command runs, or else those to start.
+    pub(crate) nodes: Vec<i32>,
+    pub(crate) command: Option<String>,
+}
+
+impl Step {
+    fn saying(remedy: &Remedy) -> Self {
+        Self {
+            text: remedy.advice().into(),
+            nodes: Vec::new(),
+            command: None,
+        }
+    }
+
+    fn on(node_id: i32, remedy: &Remedy, premise: Option<&Premise>) -> Result<Self, Refusal> {
+        Ok(Self {
+            nodes: [node_id].into(),
+            command: Some(command(remedy.actions(), premise).ok_or(Refusal::Unwritable)?),
+            ..Self::saying(remedy)
+        })
+    }
+
+    fn starting(plan: &Plan<'_>) -> Self {
+        let mut nodes = plan.restored();
+        nodes.extend(plan.survivors.iter().map(|node| node.node_id()));
+        let remedy = advice::start(&listed_set(&nodes));
+        Self {
+            nodes: nodes.into_iter().collect(),
+            ..Self::saying(&remedy)
+        }
+    }
+}
+
+/// Returns the steps for a static quorum that has all its disks.
+pub(super) fn of_new_addresses(plan: &Plan<'_>, addresses: &Addresses) -> Vec<Step> {
+    let configure = advice::set_static_voters(&addresses.to_string());
+    [
+        Step::saying(&advice::stop_without_restore()),
+        Step::saying(&configure),
+        Step::starting(plan),
+    ]
+    .into()
+}
+
+pub(super) fn of_restore(
+    plan: &Plan<'_>,
+    addresses: Option<&Addresses>,
+) -> Result<Vec<Step>, Refusal> {
+    let survivors = listed(plan.survivors.iter().map(|node| node.node_id()));
+    let mut before = Vec::from([advice::stop_all()]);
+    if !plan.lost.is_empty() {
+        before.push(advice::keep_lost_disks_away(&listed_set(&plan.lost)));
+    }
+    before.push(advice::keep_a_way_back(&survivors));
+    let restored = plan.restored();
+    before.push(advice::copy_the_source(
+        plan.source.node_id(),
+        &listed_set(&restored),
+    ));
+    let mut steps: Vec<Step> = before.iter().map(Step::saying).collect();
+    let flags = flags(plan);
+    for node_id in restored {
+        let survivor = plan.survivor(node_id);
+        let disks = match survivor {
+            Some(node) if plan.brokers.contains(&node_id) => {
+                steps.push(set_log_aside(node)?);
+                Disks::WithPartitions
+            }
+            Some(_) => Disks::Replaced,
+            None => Disks::Lost,
+        };
+        let remedy = advice::restore(node_id, disks, &flags);
+        steps.push(Step::on(node_id, &remedy, None)?);
+    }
+    if let Some(addresses) = addresses {
+        steps.push(Step::saying(&match plan.voters {
+            Some(_) => advice::set_bootstrap_servers(&addresses.to_string()),
+            None => advice::set_static_voters(&addresses.to_string()),
+        }));
+    }
+    steps.push(Step::starting(plan));
+    if !plan.lost.is_disjoint(&plan.brokers) {
+        steps.push(Step::saying(&advice::allow_unclean_elections_again()));
+    }
+    steps.push(Step::saying(&advice::remove_the_copies()));
+    Ok(steps)
+}
+
+/// The command checks that `$KEPT` is this node's, and that the node has not run since.
+fn set_log_aside(node: &Replica) -> Result<Step, Refusal> {
+    let log = Target::new(&node.path, METADATA_PARTITION);
+    let premise = Premise {
+        root: Root::Kept,
+        node_id: node.node_id(),
+        cluster_id: node.cluster_id().map(Into::into),
+        witnesses: [node.path.clone()].into(),
+        last_segment: node.last_segment().map(|last| LastSegment {
+            segment: log.file(&last.name),
+            size: last.size,
+        }),
+    };
+    let remedy = advice::set_log_aside(node.node_id(), log);
+    Step::on(node.node_id(), &remedy, Some(&premise))
+}
+
+/// Returns the flags that are the same on all nodes.
+fn flags(plan: &Plan<'_>) -> Vec<String> {
+    let mut flags = Vec::new();
+    let cluster_id = plan.source.cluster_id().unwrap_or_default();
+    // The run takes the id from the source. The flag only refuses a copy from another cluster.
+    if GivenClusterId::parse_for_kafka(cluster_id).is_ok() {
+        flags.push(format!("--cluster-id={cluster_id}"));
+    }
+    if let Some(voters) = &plan.voters {
+        let texts: Vec<String> = voters.iter().map(ToString::to_string).collect();
+        flags.push(format!("--initial-controllers={}", texts.join(",")));
+        let listener = voters.iter().take(1).map(|voter| &voter.endpoint.listener);
+        flags.extend(listener.map(|name| format!("--controller-listener-name={name}")));
+    }
+    let ids = |flag: &str, ids: &BTreeSet<i32>| {
+        (!ids.is_empty()).then(|| format!("{flag}={}", listed_set(ids).replace(' ', "")))
+    };
+    flags.extend(ids("--lost-nodes", &plan.lost));
+    flags.extend(ids("--replaced-logs", &plan.replaced));
+    // With the source among them, the run refuses a copy that is out of date.
+    let states = plan.states().into_iter();
+    flags.extend(states.map(|state| format!("--survivor={state}")));
+    flags
+}

@@ -1,0 +1,146 @@
+//! The voters after a restore.
+
+use alloc::collections::BTreeSet;
+use alloc::format;
+use alloc::string::ToString as _;
+use alloc::vec::Vec;
+
+use sha2::{Digest as _, Sha256};
+
+use super::{Circumstances, Plan, Refusal, listed_set};
+use crate::ids::Uuid;
+use crate::records::VoterRecord;
+use crate::rules::quorum::Quorum;
+use crate::voters::{ControllerListener, Endpoint, ListenerName, Voter, VoterSet};
+
+/// Returns the node ids of the new voters.
+pub(super) fn ids(
+    quorum: &Quorum<'_>,
+    known_to_source: &BTreeSet<i32>,
+    survivors: &BTreeSet<i32>,
+    circumstances: &Circumstances,
+) -> Result<BTreeSet<i32>, Refusal> {
+    let old = quorum.voter_ids();
+    let Some(addresses) = &circumstances.new_addresses else {
+        return Ok(old);
+    };
+    let new: BTreeSet<i32> = addresses.0.keys().copied().collect();
+    let (left_out, added) = (&old - &new, &new - &old);
+    // A list of only the moved voters must not shrink the quorum. But a registered controller may
+    // have been removed long ago.
+    let is_shorter = new.len() < quorum.voters.len();
+    if is_shorter || !left_out.is_disjoint(survivors) {
+        return Err(Refusal::VotersLeftOut(listed_set(&left_out)));
+    }
+    if !added.is_empty() && !(&old | known_to_source).is_disjoint(survivors) {
+        return Err(Refusal::NewVoters(listed_set(&added)));
+    }
+    Ok(new)
+}
+
+/// Gives the plan the voters of a dynamic quorum, and the survivors whose logs they replace.
+pub(super) fn choose(
+    plan: &mut Plan<'_>,
+    quorum: &Quorum<'_>,
+    circumstances: &Circumstances,
+) -> Result<(), Refusal> {
+    let records = quorum.records();
+    if records.is_empty() && circumstances.new_addresses.is_none() {
+        return Err(Refusal::AddressesNotKnown);
+    }
+    let listener = match &circumstances.listener_name {
+        Some(name) => name.clone(),
+        None => common_listener(records).ok_or(Refusal::ListenerNotKnown)?,
+    };
+    let old = |node_id| recorded_endpoint(records, node_id, &listener);
+    let mut voters = Vec::new();
+    for &node_id in &plan.voter_ids {
+        let given = circumstances.new_addresses.as_ref();
+        let given = given.and_then(|addresses| addresses.0.get(&node_id));
+        let endpoint = given.map(|address| address.endpoint(&listener));
+        let endpoint = endpoint.or_else(|| old(node_id));
+        let endpoint = endpoint.ok_or(Refusal::NoAddress(node_id))?;
+        voters.push(Voter::new(node_id, Uuid::ZERO, endpoint));
+    }
+    let surviving = voters
+        .iter()
+        .filter(|voter| plan.survivor(voter.node_id).is_some());
+    let stays = |voter: &&Voter| {
+        old(voter.node_id).is_some_and(|old| old.address() == voter.endpoint.address())
+    };
+    let (all, staying) = (
+        surviving.clone().count(),
+        surviving.clone().filter(stays).count(),
+    );
+    // A majority that finds each other tells the others their addresses (`UpdateRaftVoter`), and a
+    // sole voter needs no address. Otherwise, no voter may go on with the old addresses.
+    if staying < all && staying < quorum.majority() && records.len() != 1 {
+        plan.replaced = surviving.map(|voter| voter.node_id).collect();
+    }
+    let facts = digest(plan, &voters);
+    for voter in &mut voters {
+        let kept = plan.survivor(voter.node_id);
+        let kept = kept.filter(|_| !plan.replaced.contains(&voter.node_id));
+        voter.directory_id = kept.map_or_else(
+            || derived_id(facts.clone(), voter.node_id),
+            |survivor| survivor.directory_id(),
+        );
+    }
+    plan.voters = Some(VoterSet::new(voters)?);
+    Ok(())
+}
+
+/// Returns the only listener that all voters have. A record does not say which of several is the
+/// first of `controller.listener.names`.
+fn common_listener(records: &[VoterRecord]) -> Option<ListenerName> {
+    let names = records
+        .first()?
+        .endpoints
+        .iter()
+        .map(|endpoint| &endpoint.name);
+    let mut common = names.filter(|name| {
+        let has_it = |voter: &VoterRecord| voter.endpoints.iter().any(|other| other.name == **name);
+        records.iter().all(has_it)
+    });
+    let name = common.next().filter(|_| common.next().is_none())?;
+    ListenerName::parse(name).ok()
+}
+
+/// Returns the address in the log, if it is one that `--initial-controllers` reads back.
+fn recorded_endpoint(
+    records: &[VoterRecord],
+    node_id: i32,
+    listener: &ListenerName,
+) -> Option<Endpoint> {
+    let record = records.iter().find(|record| record.voter_id == node_id)?;
+    let mut endpoints = record.endpoints.iter();
+    let found = endpoints.find(|endpoint| endpoint.name.eq_ignore_ascii_case(listener.as_str()))?;
+    let endpoint = Endpoint::new(listener, &found.host, found.port);
+    ControllerListener::parse(&endpoint.to_string()).ok()?;
+    Some(endpoint)
+}
+
+/// Digests all that the commands say, so that asking again prints the same commands.
+fn digest(plan: &Plan<'_>, voters: &[Voter]) -> Sha256 {
+    let mut digest = Sha256::new();
+    digest.update(plan.source.cluster_id().unwrap_or_default());
+    digest.update(format!("\n{}\n", listed_set(&plan.lost)));
+    for survivor in &plan.survivors {
+        let (state, id) = (survivor.survivor(), survivor.directory_id());
+        digest.update(format!("{state} {id}\n"));
+    }
+    for voter in voters {
+        digest.update(format!("{voter} {}\n", voter.endpoint.listener));
+    }
+    digest
+}
+
+/// A new directory id keeps a lost disk that turns up from voting.
+fn derived_id(facts: Sha256, node_id: i32) -> Uuid {
+    let digest = facts.chain_update(node_id.to_be_bytes()).finalize();
+    let mut bytes = digest.first_chunk::<16>().copied().unwrap_or_default();
+    // The id is then not reserved, and its text does not begin with a dash.
+    let [first, ..] = &mut bytes;
+    *first = *first & 0x3f | 0x40;
+    Uuid::from_bytes(bytes)
+}
