@@ -35,7 +35,7 @@ help:
 	@echo "make test-kafka-releases  compare with the nodes and the tools of many Kafka releases"
 	@echo "make test-doctor    compare doctor with real nodes on every recorded state of a disk"
 	@echo "make test-upgrades  compare doctor --kafka-version with nodes that change their release"
-	@echo "make test-recovery  follow the steps of 'quorum' after a lost majority, ten times a release"
+	@echo "make test-recovery  restore the quorums of real clusters by the steps of 'quorum'"
 	@echo "make test-cluster   follow every advice that involves other nodes on real clusters"
 	@echo "make test-keys      compare the check of every key with six releases of Kafka"
 	@echo "make test-starts    start real nodes with each recorded configuration"
@@ -140,13 +140,13 @@ test-upgrades: build
 
 # It is not part of CI, which recovers once.
 test-recovery: build
-	scripts/kafka
-	$(CARGO) test $(SHARED) --test quorum -- --ignored dead::
+	scripts/kafka 3.9.1 4.4.0
+	$(CARGO) test $(SHARED) --test cluster -- --ignored --nocapture --test-threads=2 recovery::
 
 # It is not part of CI, which runs the suite's other tests.
 test-cluster: build
 	scripts/kafka 3.9.1 4.4.0
-	$(CARGO) test $(SHARED) --test cluster -- --ignored --nocapture
+	$(CARGO) test $(SHARED) --test cluster -- --ignored --nocapture --skip recovery::
 
 # CI compares three of these releases, and starts no node.
 test-keys: build

@@ -17,6 +17,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.QuorumInfo;
@@ -32,6 +34,15 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.acl.AccessControlEntry;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclBindingFilter;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
@@ -39,8 +50,8 @@ import org.apache.kafka.common.serialization.StringSerializer;
  * Writes to a cluster, notes what it acknowledges, and reads all of that again. Calls and answers
  * are those of Client.java. Each call has a new client, which knows nothing of an earlier cluster.
  *
- * An entry of the ledger is one line of text: "record orders-0 7 value", "offset group orders-0 5"
- * or "user name".
+ * An entry of the ledger is one line of text: "record orders-0 7 value", "offset group orders-0 5",
+ * "user name", "setting orders key value", or "acl" and the text of an ACL.
  */
 public final class Ledger {
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -91,6 +102,9 @@ public final class Ledger {
             case "createTopic": return createTopic(admin, call);
             case "commit": return commit(admin, call);
             case "addUser": return addUser(admin, text(call, "user"));
+            case "addAcl": return addAcl(admin, text(call, "user"));
+            case "configure": return configure(admin, call);
+            case "setting": return setting(admin, call);
             case "partitions": return partitions(admin);
             case "quorum": return quorum(admin.describeMetadataQuorum().quorumInfo().get());
             case "electUnclean":
@@ -105,7 +119,7 @@ public final class Ledger {
         for (JsonNode replicas : call.get("assignment")) {
             assignment.put(assignment.size(), List.of(JSON.treeToValue(replicas, Integer[].class)));
         }
-        String least = assignment.get(0).size() > 1 ? "2" : "1";
+        String least = call.path("minInSync").asText(assignment.get(0).size() > 1 ? "2" : "1");
         NewTopic topic = new NewTopic(text(call, "topic"), assignment).configs(Map.of("min.insync.replicas", least));
         return admin.createTopics(List.of(topic)).all().get();
     }
@@ -122,6 +136,38 @@ public final class Ledger {
         ScramCredentialInfo kind = new ScramCredentialInfo(ScramMechanism.SCRAM_SHA_256, 4096);
         admin.alterUserScramCredentials(List.of(new UserScramCredentialUpsertion(user, kind, "password"))).all().get();
         return acknowledged.add("user " + user);
+    }
+
+    private Object addAcl(Admin admin, String user) throws Exception {
+        AclBinding acl = new AclBinding(
+            new ResourcePattern(ResourceType.TOPIC, user, PatternType.PREFIXED),
+            new AccessControlEntry("User:" + user, "*", AclOperation.READ, AclPermissionType.ALLOW));
+        admin.createAcls(List.of(acl)).all().get();
+        return acknowledged.add("acl " + acl);
+    }
+
+    /** Sets a key as kafka-configs does, or deletes it if the call has no value. */
+    private Object configure(Admin admin, JsonNode call) throws Exception {
+        ConfigResource owner = owner(call);
+        ConfigEntry entry = new ConfigEntry(text(call, "key"), call.path("value").textValue());
+        AlterConfigOp.OpType kind = entry.value() == null ? AlterConfigOp.OpType.DELETE : AlterConfigOp.OpType.SET;
+        admin.incrementalAlterConfigs(Map.of(owner, List.of(new AlterConfigOp(entry, kind)))).all().get();
+        return owner.type() == ConfigResource.Type.TOPIC && acknowledged.add(settingEntry(owner, entry));
+    }
+
+    /** Returns the value that is in force, wherever it is set. */
+    private static Object setting(Admin admin, JsonNode call) throws Exception {
+        ConfigResource owner = owner(call);
+        return admin.describeConfigs(List.of(owner)).all().get().get(owner).get(text(call, "key")).value();
+    }
+
+    private static ConfigResource owner(JsonNode call) {
+        boolean isTopic = text(call, "entityType").equals("topics");
+        return new ConfigResource(isTopic ? ConfigResource.Type.TOPIC : ConfigResource.Type.BROKER, text(call, "entityName"));
+    }
+
+    private static String settingEntry(ConfigResource topic, ConfigEntry entry) {
+        return "setting " + topic.name() + " " + entry.name() + " " + entry.value();
     }
 
     /** Returns what kafka-topics --describe shows. */
@@ -207,7 +253,7 @@ public final class Ledger {
         return new KafkaProducer<>(config, new StringSerializer(), new StringSerializer());
     }
 
-    /** Returns the entries that the cluster has of these partitions and groups, and of all users. */
+    /** Returns the entries that the cluster has of these partitions and groups, and of all users and ACLs. */
     private static Object read(Admin admin, JsonNode call) throws Exception {
         List<String> entries = new ArrayList<>();
         admin.describeUserScramCredentials().users().get().forEach(user -> entries.add("user " + user));
@@ -217,6 +263,12 @@ public final class Ledger {
         }
         List<TopicPartition> partitions = new ArrayList<>();
         call.get("partitions").forEach(name -> partitions.add(partition(name.textValue())));
+        admin.describeAcls(AclBindingFilter.ANY).values().get().forEach(acl -> entries.add("acl " + acl));
+        List<ConfigResource> topics = partitions.stream()
+            .map(partition -> new ConfigResource(ConfigResource.Type.TOPIC, partition.topic())).distinct().toList();
+        admin.describeConfigs(topics).all().get().forEach((topic, settings) -> settings.entries().stream()
+            .filter(entry -> entry.source() == ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG)
+            .forEach(entry -> entries.add(settingEntry(topic, entry))));
         Map<String, Object> config = config(call);
         config.put("default.api.timeout.ms", PATIENCE_MS);
         config.put("auto.offset.reset", "earliest");

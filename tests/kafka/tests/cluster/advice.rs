@@ -1,15 +1,13 @@
 //! Follows printed advice, one sentence after another.
 
 use std::collections::BTreeMap;
-use std::fs;
 
 use krabka_format_kafka_tests::cluster::until;
 use serde_json::{Value, json};
 
 use crate::cluster::{Cluster, Quorum, VOTERS};
 use crate::ledger::{Ledger, Partition};
-
-const LOG: &str = "d1/__cluster_metadata-0";
+use crate::segments::{self, LOG};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Step {
@@ -304,14 +302,7 @@ impl Operator<'_> {
     }
 
     fn copy_partition(&mut self, name: &str) {
-        let replica = |id: u32| {
-            let folders = ["d1", "d2"].map(|disk| {
-                let node = self.cluster.directory(id);
-                format!("{node}/{disk}/{name}")
-            });
-            let mut folders = folders.into_iter();
-            folders.find_map(|folder| Some((last_batch(&folder)?, folder)))
-        };
+        let replica = |id| segments::replica(self.cluster, id, name);
         let own = replica(self.node).map(|(end, _)| end);
         let latest = self.others().into_iter().filter_map(replica).max();
         if let Some((_, folder)) = latest.filter(|(end, _)| Some(*end) > own) {
@@ -350,27 +341,4 @@ impl Operator<'_> {
 fn partition_in(path: &str) -> Option<&str> {
     let is_partition = |name: &&str| name.starts_with("ledger-") || name.starts_with("__consumer_");
     path.split('/').find(is_partition)
-}
-
-/// The end of a replica. The greater one is the later one.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-struct End {
-    leader_epoch: u32,
-    last_offset: u32,
-}
-
-/// Reads the header of the last whole batch, as `kafka-dump-log` prints it.
-fn last_batch(folder: &str) -> Option<End> {
-    let bytes = fs::read(format!("{folder}/00000000000000000000.log")).ok()?;
-    let (mut rest, mut last) = (&bytes[..], None);
-    let number = |batch: &[u8], at: usize| u32::from_be_bytes(batch[at..][..4].try_into().unwrap());
-    while rest.len() > 12
-        && let Some(batch) = rest.split_off(..12 + number(rest, 8) as usize)
-    {
-        last = Some(End {
-            leader_epoch: number(batch, 12),
-            last_offset: number(batch, 4) + number(batch, 23),
-        });
-    }
-    last
 }

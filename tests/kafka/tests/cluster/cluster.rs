@@ -48,8 +48,19 @@ const SMALL: [(&str, &str); 15] = [
     ("replica.high.watermark.checkpoint.interval.ms", "500"),
 ];
 
+/// Settings with which the cluster stores ACLs, and still serves every client.
+const AUTHORIZER: [(&str, &str); 2] = [
+    (
+        "authorizer.class.name",
+        "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+    ),
+    ("super.users", "User:ANONYMOUS"),
+];
+
 struct Member {
     settings: Settings,
+    /// The settings that belong to the disks in `base`.
+    kept: Option<Settings>,
     host: Host,
 }
 
@@ -69,11 +80,8 @@ impl Cluster {
         let home = Home::of(release.version());
         let last = if roles == Roles::Combined { 3 } else { 6 };
         let member = |id| Member {
-            settings: match (roles, id) {
-                (Roles::Combined, _) => Settings::combined(id, home.path()),
-                (Roles::Dedicated, 1..=3) => Settings::controller(id, home.path()),
-                (Roles::Dedicated, _) => Settings::broker(id, home.path()),
-            },
+            settings: on_free_ports(roles, id, &home),
+            kept: None,
             host: Host::new(release, &home.path().join(format!("node-{id}.log"))),
         };
         let mut cluster = Self {
@@ -100,13 +108,18 @@ impl Cluster {
         cluster
     }
 
+    /// Returns the voters, as in `controller.quorum.voters`.
+    pub(crate) fn voters(&self) -> String {
+        VOTERS.map(|id| self.voter(id)).join(",")
+    }
+
     fn voter(&self, id: u32) -> String {
         format!("{id}@{}", self.members[&id].settings.controller_address())
     }
 
     fn configure(&mut self, id: u32) {
         let addresses = VOTERS.map(|id| self.members[&id].settings.controller_address());
-        let voters = VOTERS.map(|id| self.voter(id)).join(",");
+        let voters = self.voters();
         let [first, second] = ["d1", "d2"].map(|disk| format!("{}/{disk}", self.directory(id)));
         let settings = &mut self.members.get_mut(&id).unwrap().settings;
         settings.log_directories(&[&first, &second]);
@@ -116,12 +129,47 @@ impl Cluster {
                 .unset("controller.quorum.bootstrap.servers")
                 .set("controller.quorum.voters", &voters),
         };
-        for (key, value) in SMALL {
+        for (key, value) in SMALL.into_iter().chain(AUTHORIZER) {
             settings.set(key, value);
         }
         // Without a quorum, a controlled shutdown waits for five minutes.
         settings.set("controlled.shutdown.enable", "false");
         settings.write();
+    }
+
+    /// Gives every node other ports, and writes them into all settings.
+    pub(crate) fn change_addresses(&mut self) {
+        for (id, member) in &mut self.members {
+            member.settings = on_free_ports(self.roles, *id, &self.home);
+        }
+        for id in self.nodes() {
+            self.configure(id);
+        }
+    }
+
+    /// Copies the disks to `base`, and notes the settings.
+    pub(crate) fn keep(&mut self) {
+        self.run("mkdir base && cp -a n? base");
+        for member in self.members.values_mut() {
+            member.kept = Some(member.settings.clone());
+        }
+    }
+
+    /// Brings back the disks and the settings that were kept.
+    pub(crate) fn rewind(&mut self) {
+        self.run("rm -rf n? aside && mkdir aside && cp -a base/* .");
+        for member in self.members.values_mut() {
+            member.settings = member.kept.clone().unwrap();
+            member.settings.write();
+        }
+    }
+
+    /// Runs a script that must succeed, and returns its output.
+    #[track_caller]
+    pub(crate) fn run(&self, script: &str) -> String {
+        let ran = self.home.bash(&format!("set -e; {script}"));
+        assert_eq!(ran.exit, 0, "{script}\n{}{}", ran.stdout, ran.stderr);
+        ran.stdout
     }
 
     pub(crate) fn format(&self, id: u32, flags: &str) {
@@ -149,13 +197,24 @@ impl Cluster {
         self.members.get_mut(&id).unwrap().settings.set(key, value);
     }
 
-    /// Starts those of the nodes that do not run, and waits until all running nodes serve.
-    pub(crate) fn start(&mut self, ids: &[u32]) {
+    pub(crate) fn set_all(&mut self, key: &str, value: &str) {
+        for id in self.nodes() {
+            self.set(id, key, value);
+        }
+    }
+
+    /// Starts those of the nodes that do not run, and does not wait for them.
+    pub(crate) fn launch(&mut self, ids: &[u32]) {
         for (id, member) in &mut self.members {
             if ids.contains(id) && self.running.insert(*id) {
                 member.host.start(member.settings.properties());
             }
         }
+    }
+
+    /// Starts those of the nodes that do not run, and waits until all running nodes serve.
+    pub(crate) fn start(&mut self, ids: &[u32]) {
+        self.launch(ids);
         for id in &self.running {
             let host = &mut self.members.get_mut(id).unwrap().host;
             let deadline = Instant::now() + Duration::from_mins(3);
@@ -189,6 +248,13 @@ impl Cluster {
         }
     }
 
+    /// Prints what the running nodes complain of.
+    pub(crate) fn print_troubles(&self) {
+        for id in &self.running {
+            println!("node {id}:\n{}", troubles(&self.members[id].host.log()));
+        }
+    }
+
     /// Returns the configuration of a client of the running brokers.
     pub(crate) fn client(&self) -> Value {
         let brokers = self.brokers().into_iter();
@@ -203,11 +269,6 @@ impl Cluster {
         addresses.collect::<Vec<_>>().join(",")
     }
 
-    /// Returns the configuration of a client of the running controllers.
-    pub(crate) fn controller_client(&self) -> Value {
-        json!({"bootstrap.controllers": self.controllers()})
-    }
-
     /// Runs `kafka-metadata-quorum` with the configuration of a controller.
     pub(crate) fn metadata_quorum(&self, id: u32, command: &[&str]) {
         let (controllers, file) = (self.controllers(), format!("node-{id}.properties"));
@@ -218,6 +279,14 @@ impl Cluster {
         arguments.extend(command);
         let home = self.home.path();
         tool::succeed(self.release, home, tool::METADATA_QUORUM, &arguments);
+    }
+}
+
+fn on_free_ports(roles: Roles, id: u32, home: &Home) -> Settings {
+    match (roles, id) {
+        (Roles::Combined, _) => Settings::combined(id, home.path()),
+        (Roles::Dedicated, 1..=3) => Settings::controller(id, home.path()),
+        (Roles::Dedicated, _) => Settings::broker(id, home.path()),
     }
 }
 

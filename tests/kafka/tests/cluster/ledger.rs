@@ -20,6 +20,10 @@ pub(crate) enum History {
     /// Node 1 is killed early, and lacks half of the ledger. Then the others are killed. Each broker
     /// also has a topic without other replicas.
     Uneven,
+    /// The second broker is killed early, and the third later. The first then takes records of the
+    /// topic `split` alone. These are not in the ledger, which so has what the third broker holds.
+    /// Each broker also has a topic without other replicas.
+    Scattered,
 }
 
 /// A row of `kafka-topics --describe`.
@@ -46,7 +50,7 @@ pub(crate) struct Ledger {
 const GROUPS: [&str; 2] = ["early", "late"];
 
 impl Ledger {
-    /// Starts the cluster, fills it, stops it, and copies its disks to `base`.
+    /// Starts the cluster, and fills it.
     pub(crate) fn fill(cluster: &mut Cluster, history: History) -> Self {
         let mut ledger = Self {
             client: Client::of(cluster.release, cluster.home.path(), "Ledger"),
@@ -70,30 +74,54 @@ impl Ledger {
         ledger.create(cluster, history);
         ledger.acknowledge(cluster, "early");
         ledger.wait_until_in_sync(cluster, &|_| true);
-        if history == History::Uneven {
-            cluster.kill(&[1]);
-            until("node 1 to leave the ISR", || {
-                let mut all = ledger.describe(cluster).into_values();
-                all.all(|row| row.replicas == [1] || !row.isr.contains(&1))
-                    .then_some(())
-            });
+        match history {
+            History::Killed | History::Stopped => {}
+            History::Uneven => ledger.leave_behind(cluster, brokers[0]),
+            History::Scattered => {
+                ledger.write(cluster, "split", 10);
+                ledger.leave_behind(cluster, brokers[1]);
+                ledger.write(cluster, "split", 10);
+            }
         }
         ledger.acknowledge(cluster, "late");
         ledger.partitions = ledger.describe(cluster).into_keys().collect();
+        ledger
+    }
+
+    /// Stops the cluster, and takes no more entries.
+    pub(crate) fn close(&mut self, cluster: &mut Cluster, history: History) {
+        let (nodes, brokers) = (cluster.nodes(), cluster.brokers());
+        if history == History::Scattered {
+            self.entries = self.acknowledged();
+            self.leave_behind(cluster, brokers[2]);
+            self.write(cluster, "split", 10);
+            self.acknowledged();
+            return cluster.kill(&nodes);
+        }
         if history == History::Stopped {
             let controllers = nodes.iter().filter(|id| !brokers.contains(id));
             for id in brokers.iter().chain(controllers) {
                 assert!(cluster.stop(&[*id]), "node {id} does not shut down");
             }
         } else {
-            ledger.call(cluster, "beginLoad", &json!({"topic": "ledger"}));
+            if history == History::Killed {
+                self.wait_until_in_sync(cluster, &|_| true);
+            }
+            self.call(cluster, "beginLoad", &json!({"topic": "ledger"}));
             sleep(Duration::from_secs(2));
             cluster.kill(&nodes);
         }
-        ledger.entries = ledger.acknowledged();
-        assert!(ledger.entries.len() >= 604, "{:?}", ledger.entries);
-        cluster.home.bash("mkdir base && cp -a n? base").says(0, "");
-        ledger
+        self.entries = self.acknowledged();
+    }
+
+    /// Kills a broker, and waits until it is in no ISR that has others.
+    fn leave_behind(&mut self, cluster: &mut Cluster, broker: u32) {
+        cluster.kill(&[broker]);
+        until("a broker to leave the ISR", || {
+            let mut all = self.describe(cluster).into_values();
+            all.all(|row| row.replicas == [broker] || !row.isr.contains(&broker))
+                .then_some(())
+        });
     }
 
     fn create(&mut self, cluster: &Cluster, history: History) {
@@ -108,24 +136,44 @@ impl Ledger {
         ]);
         let topic = json!({"topic": "ledger", "assignment": orders});
         self.call(cluster, "createTopic", &topic);
-        for id in cluster
-            .brokers()
-            .iter()
-            .filter(|_| history == History::Uneven)
-        {
-            let topic = json!({"topic": format!("solo{id}"), "assignment": [[id]], "count": 10});
+        if history == History::Scattered {
+            let topic = json!({"topic": "split", "assignment": [[a, b, c]], "minInSync": 1});
             self.call(cluster, "createTopic", &topic);
-            assert_eq!(self.call(cluster, "write", &topic), 10);
+        }
+        if matches!(history, History::Uneven | History::Scattered) {
+            for id in cluster.brokers() {
+                let name = format!("solo{id}");
+                let topic = json!({"topic": name, "assignment": [[id]]});
+                self.call(cluster, "createTopic", &topic);
+                self.write(cluster, &name, 10);
+            }
         }
     }
 
-    /// Adds 300 records, the offset of a group and a user.
+    fn write(&mut self, cluster: &Cluster, topic: &str, count: u32) {
+        let written = self.call(cluster, "write", &json!({"topic": topic, "count": count}));
+        assert_eq!(written, count, "{topic} takes no records");
+    }
+
+    /// Stores a setting of the topic `ledger`.
+    pub(crate) fn configure(&mut self, cluster: &Cluster, key: &str, value: &str) {
+        let setting =
+            json!({"entityType": "topics", "entityName": "ledger", "key": key, "value": value});
+        self.call(cluster, "configure", &setting);
+    }
+
+    /// Adds 300 records, the offset of a group, a user, an ACL and a setting.
     fn acknowledge(&mut self, cluster: &Cluster, name: &str) {
-        let records = json!({"topic": "ledger", "count": 300});
-        assert_eq!(self.call(cluster, "write", &records), 300);
+        self.write(cluster, "ledger", 300);
         let offset = json!({"group": name, "partition": "ledger-0", "offset": 42});
         self.call(cluster, "commit", &offset);
         self.call(cluster, "addUser", &json!({"user": name}));
+        self.call(cluster, "addAcl", &json!({"user": name}));
+        let key = match name {
+            "early" => "retention.ms",
+            _ => "delete.retention.ms",
+        };
+        self.configure(cluster, key, "987654321");
     }
 
     fn acknowledged(&mut self) -> BTreeSet<String> {
@@ -135,10 +183,7 @@ impl Ledger {
 
     /// Makes a call as a client does: again and again while the cluster is not ready for it.
     pub(crate) fn call(&mut self, cluster: &Cluster, call: &str, members: &Value) -> Value {
-        self.call_with(&cluster.client(), call, members)
-    }
-
-    pub(crate) fn call_with(&mut self, config: &Value, call: &str, members: &Value) -> Value {
+        let config = &cluster.client();
         until(call, || {
             match self.client.call(config, call, members.clone()) {
                 Ok(value) => Some(value),
@@ -160,7 +205,7 @@ impl Ledger {
         serde_json::from_value(self.call(cluster, "partitions", &json!({}))).unwrap()
     }
 
-    fn wait_until_in_sync(&mut self, cluster: &Cluster, counts: &dyn Fn(&str) -> bool) {
+    pub(crate) fn wait_until_in_sync(&mut self, cluster: &Cluster, counts: &dyn Fn(&str) -> bool) {
         until("all replicas to be in sync", || {
             let is_in_sync = |(name, row): (String, Partition)| {
                 !counts(&name) || row.leader().is_some() && row.isr.len() == row.replicas.len()
@@ -170,22 +215,27 @@ impl Ledger {
         });
     }
 
-    /// Waits until every replica is in sync, so that none has more than its leader. Returns the
-    /// entries that the cluster then lacks, apart from those of the partition `gone`.
+    /// Waits until every replica is in sync, so that none has more than its leader. Adds records
+    /// and a topic. Returns the entries that the cluster then lacks, apart from those of the
+    /// partition `gone`.
     pub(crate) fn lost(&mut self, cluster: &Cluster, gone: Option<&str>) -> Vec<String> {
         let counts = |name: &str| Some(name) != gone;
         self.wait_until_in_sync(cluster, &counts);
-        let records = json!({"topic": "ledger", "count": 6});
-        let written = self.call(cluster, "write", &records);
-        assert_eq!(written, 6, "the cluster takes no new records");
         self.acknowledged();
-        let partitions = self.partitions.iter();
+        let topic = json!({"topic": "new", "assignment": [cluster.brokers()]});
+        self.call(cluster, "createTopic", &topic);
+        self.write(cluster, "new", 3);
+        self.write(cluster, "ledger", 6);
+        let new = self.acknowledged();
+        let partitions = self.partitions.iter().map(String::as_str);
         let partitions: Vec<_> = partitions
+            .chain(["new-0"])
             .filter(|name| counts(name) && !name.starts_with("__"))
             .collect();
         let wanted = json!({"partitions": partitions, "groups": GROUPS});
         let found: BTreeSet<String> =
             serde_json::from_value(self.call(cluster, "read", &wanted)).unwrap();
+        assert!(new.is_subset(&found), "new records are missing: {new:?}");
         let lost = self.entries.difference(&found);
         lost.filter(|entry| entry.split(' ').all(counts))
             .cloned()

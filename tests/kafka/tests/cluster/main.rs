@@ -1,10 +1,13 @@
 //! The judge of all advice that involves other nodes (INV-8).
 //!
-//! A real cluster acknowledges records, group offsets and users, and is stopped. A trial damages one
-//! node, follows what the program prints, and then looks for every entry of that ledger. Who leads
-//! after a cold start depends on the node ids, so each trial runs for every choice of the node.
+//! A real cluster acknowledges records, group offsets, users, ACLs and settings, and is stopped. A
+//! trial damages disks, follows what the program prints, and then looks for every entry of that
+//! ledger. Who leads after a cold start depends on the node ids, so each trial runs for every choice
+//! of the node.
 //!
-//! Each trial runs once. `make test-cluster` runs the whole table, and `DAMAGE=NodeLost` a part.
+//! Each trial runs once. `make test-cluster` runs the table of one damaged node, and
+//! `make test-recovery` that of restored quorums. `DAMAGE=NodeLost` chooses a part.
+//! `FAILED_DISKS=FOLDER` keeps the disks and the logs of each trial that fails.
 #![allow(
     clippy::disallowed_methods,
     clippy::print_stdout,
@@ -12,8 +15,10 @@
 )]
 
 mod advice;
+mod base;
 mod cluster;
 mod damage;
 mod ledger;
-mod majority;
+mod recovery;
+mod segments;
 mod table;

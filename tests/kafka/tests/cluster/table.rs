@@ -1,36 +1,14 @@
-//! The trials.
-
-use std::env;
-use std::panic::{AssertUnwindSafe, catch_unwind};
-use std::time::Instant;
+//! The trials in which one node is damaged.
 
 use krabka_format_kafka_tests::release::Release;
-use krabka_format_tests::schema::assert_valid;
 use serde_json::Value;
 
 use crate::advice::{Advice, Operator};
+use crate::base::{Base, ask_quorum};
 use crate::cluster::{Cluster, Quorum, Roles, VOTERS};
 use crate::damage::Damage;
-use crate::ledger::{History, Ledger};
-use crate::majority;
-
-/// A stopped cluster, from whose disks each trial begins.
-struct Base {
-    cluster: Cluster,
-    ledger: Ledger,
-    history: History,
-    failures: Vec<String>,
-}
-
-/// Returns the answer of `quorum` about the nodes that have a metadata log directory.
-pub(crate) fn ask_quorum(cluster: &Cluster) -> Value {
-    let answer = cluster
-        .home
-        .bash("krabka-format quorum --json n?/d1")
-        .json();
-    assert_valid("quorum", &answer);
-    answer
-}
+use crate::ledger::History;
+use crate::recovery::{Disaster, Order};
 
 /// Runs the commands that `doctor` prints, and returns its answer after them.
 fn ask_doctor(cluster: &Cluster, node: u32) -> Value {
@@ -47,51 +25,9 @@ fn ask_doctor(cluster: &Cluster, node: u32) -> Value {
 }
 
 impl Base {
-    fn new(release: Release, roles: Roles, quorum: Quorum, history: History) -> Self {
-        let mut cluster = Cluster::new(release, roles, quorum);
-        let ledger = Ledger::fill(&mut cluster, history);
-        Self {
-            cluster,
-            ledger,
-            history,
-            failures: Vec::new(),
-        }
-    }
-
     fn damage(&self, damage: Damage, node: u32) {
         let script = format!("set -e; cd n{node}; {}", damage.script());
         self.cluster.home.bash(&script).says(0, "");
-    }
-
-    /// Runs one trial on a copy of the disks, and prints its row. A failure ends only this trial.
-    fn trial(&mut self, what: &str, node: u32, act: impl FnOnce(&mut Self) -> String) {
-        if env::var("DAMAGE").is_ok_and(|chosen| !chosen.contains(what)) {
-            return println!("{what}, node {node}: left out by DAMAGE");
-        }
-        let (begun, cluster) = (Instant::now(), &self.cluster);
-        let (release, roles, quorum) = (cluster.release, cluster.roles, cluster.quorum);
-        let name = format!(
-            "{release} {roles:?} {quorum:?} {:?}: {what}, node {node}",
-            self.history
-        );
-        cluster.home.bash("rm -rf n? && cp -a base/* .").says(0, "");
-        let result = catch_unwind(AssertUnwindSafe(|| act(self))).unwrap_or_else(|_| {
-            self.failures.push(name.clone());
-            "FAILED".into()
-        });
-        self.cluster.stop(&self.cluster.nodes());
-        println!("{name}: {result} ({} s)", begun.elapsed().as_secs());
-    }
-
-    fn assert_all_kept(&mut self, gone: Option<&str>) -> String {
-        let (lost, size) = (self.ledger.lost(&self.cluster, gone), self.ledger.size());
-        assert!(
-            lost.is_empty(),
-            "{} of {size} are lost: {}, …",
-            lost.len(),
-            lost[0]
-        );
-        format!("kept {size}")
     }
 
     fn follow(&mut self, damage: Damage, node: u32) -> String {
@@ -99,7 +35,7 @@ impl Base {
         self.damage(damage, node);
         let is_there = self.cluster.home.bash(&format!("ls n{node}/d?/{solo}"));
         let answer = match damage {
-            Damage::NodeLost => ask_quorum(&self.cluster),
+            Damage::NodeLost => ask_quorum(&self.cluster, "n?/d1"),
             _ => ask_doctor(&self.cluster, node),
         };
         let advice = Advice::of(&answer);
@@ -119,7 +55,7 @@ impl Base {
         }
         if matches!(damage, Damage::NodeLost | Damage::MetadataDiskLost) {
             // Now that the node has the log, its directory id can be compared with the voter set.
-            let later = Advice::of(&ask_quorum(operator.cluster));
+            let later = Advice::of(&ask_quorum(operator.cluster, "n?/d1"));
             assert_eq!(later.is_empty(), operator.cluster.quorum == Quorum::Static);
             assert!(operator.follow(&later));
         }
@@ -132,48 +68,24 @@ impl Base {
     fn advice(mut self, damages: &[Damage], nodes: &[u32]) -> Self {
         for damage in damages {
             for node in nodes {
-                let what = format!("{damage:?}");
-                self.trial(&what, *node, |base| base.follow(*damage, *node));
+                let what = format!("{damage:?}, node {node}");
+                self.trial(&what, |base| base.follow(*damage, *node));
             }
         }
         self
     }
-
-    fn lost_majority(mut self) -> Self {
-        for survivor in VOTERS {
-            self.trial("OnlySurvivor", survivor, |base| {
-                let Err(why) = majority::recover(&mut base.cluster, &mut base.ledger, survivor)
-                else {
-                    return base.assert_all_kept(None);
-                };
-                // A leader that shuts down hands over, and may hear of its successor before it ends.
-                let has_resigned = base.history == History::Stopped
-                    && why.contains("of whose epoch it has no record");
-                assert!(
-                    base.cluster.roles == Roles::Combined || has_resigned,
-                    "{why}"
-                );
-                format!("no steps: {why}")
-            });
-        }
-        self
-    }
-
-    fn assert_passed(self) {
-        assert!(self.failures.is_empty(), "{:#?}", self.failures);
-    }
 }
 
-/// The case of CI.
+/// The cases of CI, which share a cluster.
 #[test]
-fn a_node_without_its_partitions_erases_nothing() {
+fn neither_a_restore_nor_a_node_without_its_partitions_erases_anything() {
     Base::new(
         Release::V4_4_0,
         Roles::Combined,
         Quorum::Dynamic,
         History::Killed,
     )
-    .lost_majority()
+    .recovery(Disaster::OnlySurvivor(1), Order::RestoredFirst)
     .advice(&[Damage::PartitionsRemoved], &[2])
     .assert_passed();
 }
@@ -191,7 +103,7 @@ fn the_order_of_starts_alone_loses_records() {
     );
     let mut most = 0;
     for node in VOTERS {
-        base.trial("OnlyOrder", node, |base| {
+        base.trial(&format!("OnlyOrder, node {node}"), |base| {
             base.damage(Damage::PartitionsRemoved, node);
             let others: Vec<u32> = VOTERS.into_iter().filter(|id| *id != node).collect();
             base.cluster.start(&others);
@@ -219,7 +131,6 @@ fn killed(release: Release) {
         Damage::NodeLost,
     ];
     Base::new(release, Roles::Combined, Quorum::Dynamic, History::Killed)
-        .lost_majority()
         .advice(&damages, &VOTERS)
         .assert_passed();
 }
@@ -231,7 +142,6 @@ fn stopped(release: Release) {
         Damage::NodeLost,
     ];
     Base::new(release, Roles::Combined, Quorum::Static, History::Stopped)
-        .lost_majority()
         .advice(&damages, &VOTERS)
         .assert_passed();
 }
@@ -250,13 +160,6 @@ fn uneven(release: Release) {
 fn dedicated_killed(release: Release) {
     Base::new(release, Roles::Dedicated, Quorum::Dynamic, History::Killed)
         .advice(&[Damage::MetadataLogDamaged], &[4, 5, 6])
-        .lost_majority()
-        .assert_passed();
-}
-
-fn dedicated_stopped(release: Release) {
-    Base::new(release, Roles::Dedicated, Quorum::Static, History::Stopped)
-        .lost_majority()
         .assert_passed();
 }
 
@@ -278,4 +181,4 @@ macro_rules! on_both_releases {
     )*};
 }
 
-on_both_releases!(killed, stopped, uneven, dedicated_killed, dedicated_stopped);
+on_both_releases!(killed, stopped, uneven, dedicated_killed);

@@ -1,0 +1,95 @@
+//! A filled cluster, and trials on copies of its disks.
+
+use std::env;
+use std::panic::{AssertUnwindSafe, catch_unwind};
+use std::time::Instant;
+
+use krabka_format_kafka_tests::release::Release;
+use krabka_format_tests::schema::assert_valid;
+use serde_json::Value;
+
+use crate::cluster::{Cluster, Quorum, Roles};
+use crate::ledger::{History, Ledger};
+
+/// A stopped cluster, from whose disks each trial begins.
+pub(crate) struct Base {
+    pub(crate) cluster: Cluster,
+    pub(crate) ledger: Ledger,
+    pub(crate) history: History,
+    failures: Vec<String>,
+}
+
+pub(crate) fn ask_quorum(cluster: &Cluster, arguments: &str) -> Value {
+    let command = format!("krabka-format quorum --json {arguments}");
+    let answer = cluster.home.bash(&command).json();
+    assert_valid("quorum", &answer);
+    answer
+}
+
+impl Base {
+    pub(crate) fn new(release: Release, roles: Roles, quorum: Quorum, history: History) -> Self {
+        Self::filling(Cluster::new(release, roles, quorum), history, |_, _| {})
+    }
+
+    /// Fills a cluster and stops it. `before_stop` runs in between.
+    pub(crate) fn filling(
+        mut cluster: Cluster,
+        history: History,
+        before_stop: impl FnOnce(&Cluster, &mut Ledger),
+    ) -> Self {
+        let mut ledger = Ledger::fill(&mut cluster, history);
+        before_stop(&cluster, &mut ledger);
+        ledger.close(&mut cluster, history);
+        assert!(ledger.size() >= 608, "{}", ledger.size());
+        cluster.keep();
+        Self {
+            cluster,
+            ledger,
+            history,
+            failures: Vec::new(),
+        }
+    }
+
+    /// Returns the kind of the cluster.
+    pub(crate) fn name(&self) -> String {
+        let cluster = &self.cluster;
+        let (release, roles, quorum) = (cluster.release, cluster.roles, cluster.quorum);
+        format!("{release} {roles:?} {quorum:?} {:?}", self.history)
+    }
+
+    /// Runs one trial on a copy of the disks, and prints its row. A failure ends only this trial.
+    pub(crate) fn trial(&mut self, what: &str, act: impl FnOnce(&mut Self) -> String) {
+        let is_chosen = |chosen: String| chosen.split(',').any(|part| what.contains(part));
+        if !env::var("DAMAGE").map_or(true, is_chosen) {
+            return println!("{what}: left out by DAMAGE");
+        }
+        let (begun, name) = (Instant::now(), format!("{}: {what}", self.name()));
+        self.cluster.rewind();
+        let result = catch_unwind(AssertUnwindSafe(|| act(self))).unwrap_or_else(|_| {
+            self.cluster.print_troubles();
+            if let Ok(folder) = env::var("FAILED_DISKS") {
+                let copy = format!("cp -a . $(mktemp -dp {folder})");
+                self.cluster.home.bash(&copy);
+            }
+            self.failures.push(name.clone());
+            "FAILED".into()
+        });
+        self.cluster.stop(&self.cluster.nodes());
+        println!("{name}: {result} ({} s)", begun.elapsed().as_secs());
+    }
+
+    pub(crate) fn assert_all_kept(&mut self, gone: Option<&str>) -> String {
+        let (lost, size) = (self.ledger.lost(&self.cluster, gone), self.ledger.size());
+        assert!(
+            lost.is_empty(),
+            "{} of {size} are lost: {}, …",
+            lost.len(),
+            lost[0]
+        );
+        format!("kept {size}")
+    }
+
+    pub(crate) fn assert_passed(self) {
+        assert!(self.failures.is_empty(), "{:#?}", self.failures);
+    }
+}

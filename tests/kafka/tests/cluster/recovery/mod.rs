@@ -1,0 +1,72 @@
+//! The trials in which a quorum is restored.
+//!
+//! No entry is excused: the ledger has only what was acknowledged while a surviving replica was in
+//! sync. `KRABKA_FORMAT_SEED=7` draws other orders of starts.
+
+mod leaderless;
+mod special;
+mod starts;
+mod steps;
+mod table;
+
+use krabka_format_kafka_tests::cluster::until;
+use serde_json::{Value, json};
+
+pub(crate) use starts::Order;
+
+use crate::base::Base;
+use crate::cluster::VOTERS;
+use steps::{Evidence, Restored};
+
+/// What happens to the cluster.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Disaster {
+    /// The other two voters lose their disks.
+    OnlySurvivor(u32),
+    AllControllersLost,
+    /// Controller 1 and the last two brokers are left.
+    MajorityAndBrokerLost,
+    AddressesChanged,
+}
+
+impl Disaster {
+    fn lost_nodes(self) -> Vec<u32> {
+        match self {
+            Self::OnlySurvivor(survivor) => {
+                VOTERS.into_iter().filter(|id| *id != survivor).collect()
+            }
+            Self::AllControllersLost => VOTERS.into(),
+            Self::MajorityAndBrokerLost => vec![2, 3, 4],
+            Self::AddressesChanged => Vec::new(),
+        }
+    }
+}
+
+impl Base {
+    /// Adds the trial of a whole recovery.
+    pub(crate) fn recovery(mut self, disaster: Disaster, order: Order) -> Self {
+        self.trial(&format!("{disaster:?}, {order:?}"), |base| {
+            let restored = steps::follow(&mut base.cluster, disaster, Evidence::Directories);
+            base.start_and_judge(&restored, order)
+        });
+        self
+    }
+
+    fn start_and_judge(&mut self, restored: &Restored, order: Order) -> String {
+        let starts = self.start_in(order, &restored.nodes);
+        format!("{}, started {starts}", self.assert_recovered(None))
+    }
+
+    fn assert_recovered(&mut self, gone: Option<&str>) -> String {
+        let kept = self.assert_all_kept(gone);
+        until("three voters without lag", || {
+            let voters = self.ledger.call(&self.cluster, "quorum", &json!({}));
+            let ends = VOTERS.map(|id| voters[id.to_string()].get("end").and_then(Value::as_i64));
+            ends.iter()
+                .all(|end| *end > Some(0) && *end == ends[0])
+                .then_some(())
+        });
+        assert_eq!(self.cluster.run("find n? -name '*-stray'"), "");
+        kept
+    }
+}

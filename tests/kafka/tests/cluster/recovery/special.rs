@@ -1,0 +1,164 @@
+//! Sources and settings that need more than the table has.
+
+use std::thread::sleep;
+
+use krabka_format_kafka_tests::cluster::until;
+use krabka_format_kafka_tests::release::Release;
+use serde_json::json;
+
+use super::starts::PAST_TIMEOUTS;
+use super::steps::{self, Evidence, Restored};
+use super::{Disaster, Order};
+use crate::base::Base;
+use crate::cluster::{Cluster, Quorum, Roles, VOTERS};
+use crate::ledger::History;
+use crate::segments::{self, LOG};
+
+const UNCLEAN: &str = "unclean.leader.election.enable";
+
+/// A `BeginTransactionRecord` without a name.
+const BEGIN_TRANSACTION: &[u8] = b"\x01\x17\x00\x00";
+/// A `RemoveUserScramCredentialRecord`, which would take a user of the ledger.
+const REMOVE_USER: &[u8] = b"\x01\x16\x00\x06early\x01\x00";
+
+impl Base {
+    fn restore_from(&mut self, survivor: u32, evidence: Evidence) -> Restored {
+        steps::follow(
+            &mut self.cluster,
+            Disaster::OnlySurvivor(survivor),
+            evidence,
+        )
+    }
+
+    /// Undoes each setting of the restore, as its note says.
+    fn put_back_unclean_elections(&mut self, restored: &Restored) {
+        for setting in restored.report["uncleanElections"].as_array().unwrap() {
+            let mut change = setting.clone();
+            change["key"] = json!(UNCLEAN);
+            if setting["wasStored"] == true {
+                change["value"] = json!("true");
+            }
+            self.ledger.call(&self.cluster, "configure", &change);
+        }
+        let topic = json!({"entityType": "topics", "entityName": "ledger", "key": UNCLEAN});
+        until("the setting to be in force again", || {
+            (self.ledger.call(&self.cluster, "setting", &topic) == "true").then_some(())
+        });
+    }
+
+    fn with_unclean_elections(&mut self, survivor: u32) -> String {
+        let restored = self.restore_from(survivor, Evidence::Directories);
+        let starts = self.start_in(Order::RestoredFirst, &restored.nodes);
+        self.ledger.wait_until_in_sync(&self.cluster, &|_| true);
+        self.put_back_unclean_elections(&restored);
+        format!("{}, started {starts}", self.assert_recovered(None))
+    }
+
+    /// Shows that the judge sees the loss from which the changed setting protects.
+    fn with_unclean_elections_too_early(&mut self) -> String {
+        let restored = self.restore_from(1, Evidence::Directories);
+        self.cluster.start(&restored.nodes);
+        self.put_back_unclean_elections(&restored);
+        sleep(PAST_TIMEOUTS);
+        self.cluster.start(&VOTERS);
+        let lost = self.ledger.lost(&self.cluster, None).len();
+        assert!(lost >= 600, "{lost}");
+        format!("lost {lost}, as expected")
+    }
+
+    fn in_open_transaction(&mut self) -> String {
+        let log = format!("{}/{LOG}", self.cluster.directory(2));
+        segments::append(&log, &[BEGIN_TRANSACTION, REMOVE_USER]);
+        let restored = self.restore_from(2, Evidence::Directories);
+        assert_eq!(restored.report["abortedTransaction"], true);
+        self.start_and_judge(&restored, Order::RestoredFirst)
+    }
+
+    /// The survivor looks like a follower that has just fetched a snapshot.
+    fn with_only_a_snapshot(&mut self) -> String {
+        let log = format!("{}/{LOG}", self.cluster.directory(3));
+        let end = segments::snapshot_end(&log);
+        assert_eq!(segments::last_batch(&log).unwrap().last_offset + 1, end);
+        self.cluster.run(&format!(
+            "cd {log}; ls | grep -v -e '^{end:020}-' -e quorum-state -e partition.metadata | xargs rm
+             : > {end:020}.log"
+        ));
+        let restored = self.restore_from(3, Evidence::Directories);
+        self.start_and_judge(&restored, Order::Mixed)
+    }
+
+    /// The restored cluster runs and takes records. Then the lost disks turn up again.
+    fn way_back(&mut self) -> String {
+        let restored = self.restore_from(1, Evidence::Directories);
+        self.start_and_judge(&restored, Order::Mixed);
+        self.cluster.stop(&VOTERS);
+        self.cluster
+            .run("rm -r n?; mv aside/kept/n1 aside/lost/n2 aside/lost/n3 .");
+        self.cluster.start(&VOTERS);
+        let partitions = self.ledger.describe(&self.cluster);
+        assert!(
+            partitions.keys().eq(&self.ledger.partitions),
+            "{partitions:?}"
+        );
+        self.assert_recovered(None)
+    }
+
+    fn by_reports(&mut self) -> String {
+        let restored = self.restore_from(2, Evidence::Reports);
+        let first = self.start_and_judge(&restored, Order::SurvivorsFirst);
+        self.cluster.stop(&VOTERS);
+        self.cluster.start(&VOTERS);
+        format!("{first}; after a restart {}", self.assert_recovered(None))
+    }
+}
+
+fn eager_to_elect(release: Release, quorum: Quorum) -> Cluster {
+    let mut cluster = Cluster::new(release, Roles::Combined, quorum);
+    cluster.set_all("unclean.leader.election.interval.ms", "1000");
+    cluster
+}
+
+fn unclean_in_the_file(release: Release, quorum: Quorum) {
+    let mut cluster = eager_to_elect(release, quorum);
+    cluster.set_all(UNCLEAN, "true");
+    let mut base = Base::filling(cluster, History::Killed, |_, _| {});
+    base.trial("UncleanInFile", |base| base.with_unclean_elections(2));
+    base.assert_passed();
+}
+
+#[test]
+#[ignore = "make test-recovery"]
+fn unclean_elections_in_the_file_of_3_9_1_take_no_empty_replica() {
+    unclean_in_the_file(Release::V3_9_1, Quorum::Static);
+}
+
+#[test]
+#[ignore = "make test-recovery"]
+fn unclean_elections_in_the_file_of_4_4_0_take_no_empty_replica() {
+    unclean_in_the_file(Release::V4_4_0, Quorum::Dynamic);
+}
+
+#[test]
+#[ignore = "make test-recovery"]
+fn unclean_elections_of_a_topic_take_no_empty_replica() {
+    let cluster = eager_to_elect(Release::V4_4_0, Quorum::Static);
+    let mut base = Base::filling(cluster, History::Killed, |cluster, ledger| {
+        ledger.configure(cluster, UNCLEAN, "true");
+    });
+    base.trial("UncleanOfTopic", |base| base.with_unclean_elections(3));
+    base.trial("UncleanTooEarly", Base::with_unclean_elections_too_early);
+    base.assert_passed();
+}
+
+#[test]
+#[ignore = "make test-recovery"]
+fn restores_from_rare_sources_and_from_reports_and_goes_back() {
+    let mut cluster = Cluster::new(Release::V4_4_0, Roles::Combined, Quorum::Dynamic);
+    cluster.set_all("metadata.log.max.record.bytes.between.snapshots", "1");
+    let mut base = Base::filling(cluster, History::Killed, |_, _| {});
+    base.trial("OpenTransaction", Base::in_open_transaction);
+    base.trial("OnlySnapshot", Base::with_only_a_snapshot);
+    base.trial("WayBack", Base::way_back);
+    base.trial("Reports", Base::by_reports);
+    base.assert_passed();
+}

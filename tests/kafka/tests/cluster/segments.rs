@@ -1,0 +1,100 @@
+//! The ends of logs, read and extended without the program under test.
+
+use std::fs::{self, OpenOptions};
+use std::io::Write as _;
+use std::path::PathBuf;
+
+use crate::cluster::Cluster;
+
+/// The metadata log, in the folder of a node.
+pub(crate) const LOG: &str = "d1/__cluster_metadata-0";
+
+/// The end of a replica. The greater one is the later one.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct End {
+    pub(crate) leader_epoch: u32,
+    pub(crate) last_offset: u32,
+}
+
+/// Returns the files of a folder that have this extension, in the order of their offsets.
+pub(crate) fn files(folder: &str, extension: &str) -> Vec<PathBuf> {
+    let entries = fs::read_dir(folder).into_iter().flatten();
+    let mut paths: Vec<PathBuf> = entries.map(|entry| entry.unwrap().path()).collect();
+    paths.retain(|path| path.extension().is_some_and(|found| found == extension));
+    paths.sort();
+    paths
+}
+
+/// Returns the offset at which the latest snapshot ends, or 0.
+pub(crate) fn snapshot_end(folder: &str) -> u32 {
+    let latest = files(folder, "checkpoint").pop();
+    latest.map_or(0, |path| {
+        let name = path.file_name().unwrap().to_str().unwrap();
+        name[..20].parse().unwrap()
+    })
+}
+
+/// Reads the header of the last whole batch, as `kafka-dump-log` prints it.
+pub(crate) fn last_batch(folder: &str) -> Option<End> {
+    let number = |batch: &[u8], at: usize| u32::from_be_bytes(batch[at..][..4].try_into().unwrap());
+    files(folder, "log").iter().rev().find_map(|segment| {
+        let bytes = fs::read(segment).ok()?;
+        let (mut rest, mut last) = (&bytes[..], None);
+        while rest.len() > 12
+            && let Some(batch) = rest.split_off(..12 + number(rest, 8) as usize)
+        {
+            last = Some(End {
+                leader_epoch: number(batch, 12),
+                last_offset: number(batch, 4) + number(batch, 23),
+            });
+        }
+        last
+    })
+}
+
+/// Returns the end and the folder of a node's replica of a partition.
+pub(crate) fn replica(cluster: &Cluster, id: u32, partition: &str) -> Option<(End, String)> {
+    ["d1", "d2"].into_iter().find_map(|disk| {
+        let folder = format!("{}/{disk}/{partition}", cluster.directory(id));
+        Some((last_batch(&folder)?, folder))
+    })
+}
+
+/// Appends a batch with these short values, in the epoch of the last batch (`DefaultRecordBatch`).
+pub(crate) fn append(folder: &str, values: &[&[u8]]) {
+    let zigzag = |number: usize| {
+        u8::try_from(number * 2)
+            .ok()
+            .filter(|byte| *byte < 128)
+            .unwrap()
+    };
+    let count = u32::try_from(values.len()).unwrap();
+    let time_ms = 1_700_000_000_000_u64.to_be_bytes();
+    let no_producer = [0xff; 14];
+    let mut checked = [
+        &[0, 0][..],
+        &(count - 1).to_be_bytes(),
+        &time_ms,
+        &time_ms,
+        &no_producer,
+        &count.to_be_bytes(),
+    ]
+    .concat();
+    for (delta, value) in values.iter().enumerate() {
+        let (size, no_key) = (value.len(), 1);
+        checked.extend([zigzag(size + 6), 0, 0, zigzag(delta), no_key, zigzag(size)]);
+        checked.extend(value.iter().chain(&[0]));
+    }
+    let end = last_batch(folder).unwrap();
+    let batch = [
+        &u64::from(end.last_offset + 1).to_be_bytes()[..],
+        &u32::try_from(checked.len() + 9).unwrap().to_be_bytes(),
+        &end.leader_epoch.to_be_bytes(),
+        &[2],
+        &crc32c::crc32c(&checked).to_be_bytes(),
+        &checked,
+    ];
+    let segment = files(folder, "log").pop().unwrap();
+    let mut file = OpenOptions::new().append(true).open(segment).unwrap();
+    file.write_all(&batch.concat()).unwrap();
+}
