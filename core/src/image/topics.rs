@@ -42,6 +42,11 @@ impl Topics {
         self.by_name.values().filter_map(|id| self.by_id.get(id))
     }
 
+    /// Returns the number of partitions.
+    pub(crate) const fn partitions(&self) -> usize {
+        self.count
+    }
+
     pub(crate) fn named(&self, name: &str) -> Option<&Topic> {
         self.by_id.get(self.by_name.get(name)?)
     }

@@ -39,6 +39,8 @@ pub(super) enum Refusal {
     NoEpoch,
     #[error("The new segment would have more than 2 GiB, which Kafka cannot read.")]
     SegmentTooLarge,
+    #[error("There is not enough memory for the new segment. Run the command with more.")]
+    NoMemory,
     #[error("The quorum of the source is dynamic. Give its new voters with --initial-controllers.")]
     VotersMissing,
     #[error(
@@ -89,6 +91,7 @@ impl Refusal {
             | Self::TooManyFiles
             | Self::NoEpoch
             | Self::SegmentTooLarge => Code::SourceUnfit,
+            Self::NoMemory => Code::StateTooLarge,
             Self::OtherCluster { .. } => Code::ClusterIdMismatch,
             Self::VotersMissing | Self::VotersOfStatic => Code::QuorumModesMixed,
             Self::SurvivorRenamed { .. } => Code::VoterDirectoryIdMismatch,

@@ -33,6 +33,9 @@ const EPOCH_CHOICES: u32 = 10_000;
 /// With this many records, a batch stays far below the size that a follower fetches.
 const BATCH_RECORDS: usize = 2000;
 
+/// The size of the record of a partition with three replicas, rounded up.
+const USUAL_CHANGE_BYTES: usize = 64;
+
 const UNCLEAN: &str = "unclean.leader.election.enable";
 
 /// The new segment, and what it does.
@@ -109,6 +112,15 @@ pub(super) fn write(
         time_ms: source.history().last_time_ms.unwrap_or(0),
         open: Vec::new(),
     };
+    if !restore.lost.is_empty() {
+        // Growing in steps would leave copies in memory. Room that is not used costs nothing.
+        let room = metadata
+            .topics
+            .partitions()
+            .saturating_mul(USUAL_CHANGE_BYTES);
+        let reserved = writer.file.out.try_reserve_exact(room);
+        reserved.or(Err(Refusal::NoMemory))?;
+    }
     // The next controller would abort the transaction, and the records below with it.
     if restored.aborted_transaction {
         writer.add(changes::abort_transaction("Restore of the quorum"))?;

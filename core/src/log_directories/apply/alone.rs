@@ -3,11 +3,13 @@
 
 use super::error::{StepError, file};
 use super::run::Run;
-use crate::filesystem::{ErrorKind, Fault, Operation, join};
+use crate::filesystem::{Directory, ErrorKind, Fault, Operation, in_blocks, join};
 use crate::layout::Layout;
 use crate::layout::METADATA_PARTITION;
 use crate::log_directories::steps::Place;
 use crate::meta_properties::{FILE_NAME, MetaProperties, ReadError};
+
+const MOST_BYTES_AT_ONCE: usize = 1 << 20;
 
 impl Run<'_> {
     /// Renames a file to its final name. If an entry with that name exists already, the error has
@@ -51,9 +53,9 @@ impl Run<'_> {
                 continue;
             }
             let path = join(&self.path(directory), name);
-            match self.handle(directory)?.read(name, bytes.len()) {
-                Ok(read) if read == bytes => {}
-                Ok(_)
+            match has_bytes(self.handle(directory)?, name, bytes) {
+                Ok(true) => {}
+                Ok(false)
                 | Err(Fault {
                     kind: ErrorKind::FileTooLarge | ErrorKind::NotARegularFile,
                     ..
@@ -95,4 +97,18 @@ impl Run<'_> {
             Err(fault) => Err(file(fault, join(&path, FILE_NAME))),
         }
     }
+}
+
+/// Compares a file with its bytes. The segment of a restore is too large to be held twice.
+fn has_bytes(directory: &dyn Directory, name: &str, bytes: &[u8]) -> Result<bool, Fault> {
+    if bytes.len() <= MOST_BYTES_AT_ONCE {
+        return Ok(directory.read(name, bytes.len())? == bytes);
+    }
+    let mut file = directory.open_file(name)?;
+    let (size, mut rest) = (file.size(), Some(bytes));
+    in_blocks(file.as_mut(), size, &mut |block| {
+        rest = rest.and_then(|rest| rest.strip_prefix(block));
+        Ok(())
+    })?;
+    Ok(rest.is_some_and(<[u8]>::is_empty))
 }
