@@ -71,7 +71,7 @@ mod with_guest {
             Invocation::Dump(dump) => ask(Job::Task(Task::Dump(dump)), console),
             Invocation::Info(info) => ask(Job::Task(Task::Look(&info.paths)), console),
             Invocation::Doctor(doctor) => ask(Job::Examine(&doctor.question.paths), console),
-            Invocation::Quorum(quorum) => ask(Job::Examine(&quorum.directories), console),
+            Invocation::Quorum(quorum) => ask(Job::Compare(&quorum.directories), console),
             Invocation::Check(invocation) => match read_nodes(invocation, form, console) {
                 Ok(bytes) => {
                     let inputs = reading_stdin(inputs, &invocation.file);

@@ -382,6 +382,7 @@ codes! {
     NoVolume "no-volume" Note;
     VotersNotConfigured "voters-not-configured" Finding;
     VoterAddressesChanged "voter-addresses-changed" Finding;
+    ReportUnusable "report-unusable" Finding;
 }
 
 impl Code {

@@ -4,6 +4,8 @@ use alloc::collections::VecDeque;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use serde::{Deserialize, Serialize};
+
 use crate::log::continuity::Seam;
 use crate::records::kafka::batch::BatchHeader;
 use crate::records::{ControlRecord, VoterRecord};
@@ -12,13 +14,27 @@ use crate::records::{ControlRecord, VoterRecord};
 const MOST_LEADERS: usize = 5;
 const MOST_VOTER_SETS: usize = 5;
 
+/// The maximum number of epochs that are kept of one log.
+pub(super) const MOST_EPOCHS: usize = 100;
+
 /// The end of a log or a snapshot. By Raft's rule, the greater one is more up to date.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub(crate) struct LogEnd {
     /// The epoch of the last record.
     pub(crate) epoch: i32,
     /// The offset after that record.
     pub(crate) offset: i64,
+}
+
+/// The batches of one epoch that a log has in a row.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct EpochRange {
+    pub(crate) epoch: i32,
+    pub(crate) from: i64,
+    /// The offset after the last record.
+    pub(crate) to: i64,
+    /// The checksum of the first batch.
+    pub(crate) checksum: u32,
 }
 
 /// A control record, and its place in the log.
@@ -48,6 +64,7 @@ pub(crate) struct History {
     pub(crate) founders: Vec<VoterRecord>,
     pub(crate) voter_sets: VecDeque<Change<Vec<VoterRecord>>>,
     pub(crate) leaders: VecDeque<Change<Election>>,
+    pub(super) epochs: VecDeque<EpochRange>,
     /// The segment with the first batch that does not follow the one before it.
     pub(crate) broken_in: Option<String>,
     /// The offset after the latest `LeaderChange` that a metadata record of its epoch follows.
@@ -93,6 +110,7 @@ impl History {
             offset: header.last_offset().saturating_add(1),
         };
         self.due = Some(end.offset);
+        self.add_to_epoch(header, end);
         // Kafka drops a log that is behind its snapshot.
         if end >= self.end {
             (self.end, self.last_time_ms) = (end, Some(header.max_timestamp_ms));
@@ -102,6 +120,23 @@ impl History {
             && !header.attributes.is_control()
         {
             self.active_from = change.offset.saturating_add(1);
+        }
+    }
+
+    fn add_to_epoch(&mut self, header: &BatchHeader, end: LogEnd) {
+        match self.epochs.back_mut() {
+            Some(last) if last.epoch == end.epoch && last.to == header.base_offset => {
+                last.to = end.offset;
+            }
+            _ => self.epochs.push_back(EpochRange {
+                epoch: end.epoch,
+                from: header.base_offset,
+                to: end.offset,
+                checksum: header.checksum,
+            }),
+        }
+        if self.epochs.len() > MOST_EPOCHS {
+            self.epochs.pop_front();
         }
     }
 

@@ -5,6 +5,8 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::ops::Range;
 
+use serde::{Deserialize, Serialize};
+
 use super::folder::{Folder, Obstacles};
 use super::history::{History, LogEnd};
 use super::partition::{PartitionFiles, segment_file};
@@ -43,7 +45,7 @@ pub(crate) struct SnapshotFile {
     pub(crate) end: LogEnd,
 }
 
-#[derive(Debug)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct SegmentFile {
     pub(crate) name: String,
     pub(crate) size: u64,

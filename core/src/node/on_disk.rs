@@ -13,7 +13,7 @@ use crate::log::Output;
 use crate::partition_name::{PartitionName, PartitionState};
 
 /// All that was read of a node, apart from its partitions.
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub(crate) struct NodeOnDisk {
     pub(crate) facts: NodeFacts,
     /// The directories that could be listed, in the order of the facts.

@@ -1,22 +1,19 @@
 //! The metadata log directories of several nodes, and where their logs differ. The logs are compared
 //! side by side and by rising offset, so memory does not depend on their length.
 
-use alloc::collections::{BTreeMap, BTreeSet};
+use alloc::collections::BTreeMap;
 use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::folder::Folder;
-use super::loaded_log::SegmentFile;
 use super::{
-    Depth, DirectoryFacts, Files, History, LoadedLog, LogEnd, NodeFacts, NodeOnDisk, OpenNode,
-    QuorumState, Scope, Survivor,
+    Coverage, Depth, DirectoryFacts, Files, History, LoadedLog, LogEnd, NodeFacts, NodeOnDisk,
+    OpenNode, ReplicaKey, Scope, Summary, Survivor,
 };
 use crate::ids::Uuid;
-use crate::image::ClusterImage;
 use crate::layout::Layout;
 use crate::log::Output;
 use crate::log_directories::{State, Unreadable};
-use crate::meta_properties::MetaProperties;
 use crate::records::kafka::batch::BatchHeader;
 use crate::records::kafka::log::Steps;
 
@@ -26,6 +23,9 @@ pub(crate) struct Replica {
     /// Its place among the given directories.
     pub(crate) number: usize,
     pub(crate) path: String,
+    pub(crate) summary: Summary,
+    /// True if the path is that of a report from another machine. The node then has no directory.
+    pub(crate) is_reported: bool,
     pub(crate) node: NodeOnDisk,
     /// What stands in for the history of a node without a log.
     no_history: History,
@@ -66,10 +66,20 @@ struct Cursor<'a> {
 }
 
 impl Replicas {
-    /// Reads each directory as `doctor` does, but replays only the records about nodes.
-    pub(crate) fn observe(files: Files<'_>, paths: &[String], output: &mut dyn Output) -> Self {
+    /// Reads each directory as `doctor` does, but replays only the records about nodes. `reported`
+    /// has the summaries of those paths that are reports, by their numbers.
+    pub(crate) fn observe(
+        files: Files<'_>,
+        paths: &[String],
+        mut reported: BTreeMap<usize, Summary>,
+        output: &mut dyn Output,
+    ) -> Self {
         let (mut replicas, mut cursors) = (Self::default(), Vec::new());
         for (number, path) in paths.iter().enumerate() {
+            if let Some(summary) = reported.remove(&number) {
+                replicas.all.push(Replica::reported(number, path, summary));
+                continue;
+            }
             let (replica, open) = Replica::observe(number, files, path, Scope::Nodes, output);
             cursors.extend(Cursor::of(&replica, &open));
             replicas.all.push(replica);
@@ -91,8 +101,9 @@ impl Replicas {
 
     /// Reads the log of a node again, and replays all its records.
     pub(crate) fn replay(&mut self, number: usize, files: Files<'_>, output: &mut dyn Output) {
-        if let Some(Replica { path, node, .. }) = self.all.get_mut(number) {
-            node.log = NodeOnDisk::of_log_alone(files, path, output).log;
+        if let Some(replica) = self.all.get_mut(number).filter(|found| !found.is_reported) {
+            replica.node.log = NodeOnDisk::of_log_alone(files, &replica.path, output).log;
+            replica.summary = Summary::of(&replica.node);
         }
     }
 
@@ -124,10 +135,33 @@ impl Replicas {
     }
 
     pub(crate) fn parting(&self, replica: &Replica, other: &Replica) -> Option<Parting> {
+        if replica.is_reported || other.is_reported {
+            return parting_of_epochs(&replica.summary, &other.summary);
+        }
         self.partings
             .get(&pair(replica.number, other.number))
             .copied()
     }
+}
+
+/// Compares logs as Raft does, by the epoch at each offset, and also by the first batch of each epoch.
+/// That batch differs if two leaders have had the same epoch.
+fn parting_of_epochs(summary: &Summary, other: &Summary) -> Option<Parting> {
+    let mut parting: Option<Parting> = None;
+    for ours in &summary.epochs {
+        for theirs in &other.epochs {
+            let (offset, epoch) = (ours.from.max(theirs.from), ours.epoch);
+            let is_same_epoch = epoch == theirs.epoch;
+            let conflicts =
+                is_same_epoch && ours.from == theirs.from && ours.checksum != theirs.checksum;
+            if offset < ours.to.min(theirs.to) && (conflicts || !is_same_epoch) {
+                let conflict = conflicts.then_some(Conflict { offset, epoch });
+                let first = parting.get_or_insert(Parting { offset, conflict });
+                first.conflict = first.conflict.or(conflict);
+            }
+        }
+    }
+    parting
 }
 
 fn pair(number: usize, other: usize) -> [usize; 2] {
@@ -157,13 +191,34 @@ impl Replica {
     ) -> (Self, OpenNode<'a>) {
         let mut directories = Vec::from([directory(files, path)]);
         let open = OpenNode::open(files, &mut directories);
+        let node = open.read(NodeFacts::of(directories), scope, output);
         let replica = Self {
             number,
             path: path.into(),
-            node: open.read(NodeFacts::of(directories), scope, output),
+            summary: Summary::of(&node),
+            is_reported: false,
+            node,
             no_history: History::default(),
         };
         (replica, open)
+    }
+
+    fn reported(number: usize, path: &str, summary: Summary) -> Self {
+        Self {
+            number,
+            path: path.into(),
+            summary,
+            is_reported: true,
+            node: NodeOnDisk::default(),
+            no_history: History::default(),
+        }
+    }
+
+    pub(crate) fn key(&self) -> ReplicaKey {
+        ReplicaKey {
+            node_id: self.node_id(),
+            directory_id: self.directory_id(),
+        }
     }
 
     pub(crate) fn survivor(&self) -> Survivor {
@@ -178,28 +233,25 @@ impl Replica {
         self.node.facts.directories.first()
     }
 
-    fn properties(&self) -> Option<&MetaProperties> {
-        self.facts()?.properties()
-    }
-
     pub(crate) fn is_krabka(&self) -> bool {
-        self.node.facts.broker == Layout::Krabka
+        self.summary.layout == Layout::Krabka
     }
 
     pub(crate) fn cluster_id(&self) -> Option<&str> {
-        self.properties().map(MetaProperties::cluster_id_text)
+        Some(&self.summary.owner.as_ref()?.cluster_id)
     }
 
     pub(crate) fn node_id(&self) -> i32 {
-        self.properties().map_or(-1, MetaProperties::node_id)
+        let owner = self.summary.owner.as_ref();
+        owner.map_or(-1, |owner| owner.node_id)
     }
 
     pub(crate) fn directory_id(&self) -> Uuid {
-        self.facts()
-            .and_then(DirectoryFacts::directory_id)
-            .unwrap_or(Uuid::ZERO)
+        let owner = self.summary.owner.as_ref();
+        owner.map_or(Uuid::ZERO, |owner| owner.directory_id)
     }
 
+    /// Returns the history of a log that is at hand. Rules about several nodes ask the summary.
     pub(crate) fn history(&self) -> &History {
         self.node
             .log
@@ -207,64 +259,26 @@ impl Replica {
             .map_or(&self.no_history, LoadedLog::history)
     }
 
-    pub(crate) fn end(&self) -> LogEnd {
-        self.history().end
+    pub(crate) const fn end(&self) -> LogEnd {
+        self.summary.end
     }
 
     /// Returns whether no file of the log was hidden.
     pub(crate) fn is_read(&self) -> bool {
-        self.node
-            .log
-            .as_ref()
-            .is_none_or(|log| !log.obstacles.hide_something())
-    }
-
-    pub(crate) fn election(&self) -> Option<&QuorumState> {
-        self.node.log.as_ref()?.election()
-    }
-
-    pub(crate) fn is_running(&self) -> bool {
-        self.node.is_running()
-    }
-
-    pub(crate) fn last_segment(&self) -> Option<&SegmentFile> {
-        self.node.log.as_ref()?.last_segment.as_ref()
-    }
-
-    fn image(&self) -> Option<&ClusterImage> {
-        self.node.log.as_ref()?.image()
-    }
-
-    /// Returns the ids of the registered brokers, if the log could be replayed.
-    pub(crate) fn brokers(&self) -> Option<BTreeSet<i32>> {
-        Some(self.image()?.metadata.brokers.keys().copied().collect())
-    }
-
-    /// Returns the ids of the registered controllers.
-    pub(crate) fn controllers(&self) -> BTreeSet<i32> {
-        let images = self.image().into_iter();
-        images
-            .flat_map(|image| image.metadata.controllers.keys().copied())
-            .collect()
-    }
-
-    /// Returns whether the log has the voters (KIP-853). The snapshot of a broker can lack them, and
-    /// its election then still shows the kind.
-    pub(crate) fn is_dynamic(&self) -> bool {
-        let level = self.image().and_then(|image| image.kraft_version);
-        level.is_some_and(|level| level > 0) || self.election().is_some_and(QuorumState::is_dynamic)
+        self.summary.coverage != Coverage::Partial
     }
 
     /// Returns the latest epoch that the node has heard of.
     pub(crate) fn known_epoch(&self) -> i32 {
-        let elected = self.election().map_or(0, |election| election.leader_epoch);
+        let election = self.summary.election.as_ref();
+        let elected = election.map_or(0, |election| election.leader_epoch);
         elected.max(self.end().epoch)
     }
 }
 
 impl<'a> Cursor<'a> {
     fn of(replica: &Replica, open: &OpenNode<'a>) -> Option<Self> {
-        replica.properties()?;
+        replica.cluster_id()?;
         let mut cursor = Self {
             number: replica.number,
             folder: open.enter_log()?.ok()?,

@@ -11,6 +11,8 @@ problems! {
         "{path} is damaged, unreadable or incomplete. The row counts up to offset {end}";
     not_a_voter(node: Detail<'_>, found: Uuid, voter: Uuid) => NotAVoter,
         "{node} has directory id {found}, but the voter set has {voter}. The node does not vote";
+    report_unusable(why: Detail<'_>) => ReportUnusable,
+        "is no directory, and cannot be used as the report of a node: {why}";
 
     // Two nodes that cannot be in one quorum
     other_cluster(node: Detail<'_>, id: Shown<'_>, best: Detail<'_>, expected: Shown<'_>)

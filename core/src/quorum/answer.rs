@@ -5,11 +5,12 @@ use alloc::vec::Vec;
 
 use serde::Serialize;
 
+use super::report_file::Sealed;
 use crate::ExitCode;
 use crate::doctor::Entry;
 use crate::ids::Uuid;
 use crate::json::encoded;
-use crate::rules::quorum::ReplicaKey;
+use crate::node::ReplicaKey;
 
 /// A quorum, as far as the given disks show it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
@@ -41,6 +42,11 @@ pub struct Description {
     /// The directories with a long log, of which only the batches and the records about nodes were
     /// checked.
     pub not_replayed: Vec<String>,
+    /// The reports among several nodes. Their logs were compared by their epochs, and not batch by
+    /// batch.
+    pub not_compared: Vec<String>,
+    /// What another run needs in place of the directory, if exactly one was given.
+    pub(super) report: Option<Sealed>,
 }
 
 /// A node.
@@ -68,7 +74,7 @@ pub struct Row {
     pub status_epoch: Option<i32>,
     /// True if the node is among the latest voters.
     pub voter: bool,
-    /// The directory, if it was given.
+    /// The directory or the report, if one was given.
     pub path: Option<String>,
 }
 

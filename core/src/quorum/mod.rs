@@ -2,7 +2,9 @@
 //! changes nothing, and locks nothing.
 
 mod answer;
+mod report_file;
 
+use alloc::collections::BTreeMap;
 use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
@@ -14,19 +16,19 @@ use crate::format::SCHEMA;
 use crate::ids::Uuid;
 use crate::log::verdict::Verdict;
 use crate::log::{Diagnosis, Output};
-use crate::node::{Change, Files, History, Replica, Replicas, Scope};
-use crate::rules::quorum::{Quorum, ReplicaKey, recovery};
+use crate::node::{Coverage, Files, QuorumChange, Replica, ReplicaKey, Replicas, Summary};
+use crate::rules::quorum::report::{Judgement, Report};
+use crate::rules::quorum::{Quorum, recovery};
 use crate::rules::{Consequence, Finding};
 use crate::shown::Shown;
 use crate::{Code, ExitCode};
+use report_file::Sealed;
 
 pub use crate::rules::quorum::recovery::Circumstances;
 pub use answer::{Changed, Description, Recovery, Row, Step, Voter};
 
-/// The maximum number of changes of the voters that an answer lists.
-const MOST_CHANGES: usize = 5;
-
-/// Reads the metadata log directories of some nodes, and compares them.
+/// Reads the metadata log directories of some nodes, and compares them. A file with the JSON of the
+/// answer for one directory can stand in for that directory.
 pub fn describe(
     paths: &[String],
     filesystem: &dyn Filesystem,
@@ -48,18 +50,52 @@ pub fn describe_in(
         checks_access: false,
     };
     let output = &mut Silent::default();
-    let mut replicas = Replicas::observe(files, paths, output);
-    for number in Quorum::of(&replicas).needs_replay(circumstances) {
+    let Reports {
+        summaries,
+        judgements,
+    } = Reports::among(paths, files);
+    let mut replicas = Replicas::observe(files, paths, summaries, output);
+    for number in Quorum::with_reports(&replicas, &judgements).needs_replay(circumstances) {
         replicas.replay(number, files, output);
     }
-    let quorum = Quorum::of(&replicas);
+    let quorum = Quorum::with_reports(&replicas, &judgements);
+    answer(&quorum, &replicas, circumstances)
+}
+
+/// The given paths that are files, by their numbers.
+#[derive(Default)]
+struct Reports {
+    summaries: BTreeMap<usize, Summary>,
+    judgements: BTreeMap<usize, Judgement>,
+}
+
+impl Reports {
+    fn among(paths: &[String], files: Files<'_>) -> Self {
+        let mut reports = Self::default();
+        for (number, path) in paths.iter().enumerate() {
+            let is_directory = files.filesystem.open(path).is_ok();
+            let Some(Ok(mut file)) = (!is_directory).then(|| (files.open_linked)(path)) else {
+                continue;
+            };
+            let (judgement, summary) = match report_file::read(file.as_mut(), path) {
+                Ok(report) => (report.judgement(path), report.summary),
+                Err(why) => (Judgement::of_unusable(path, &why), Summary::default()),
+            };
+            reports.judgements.insert(number, judgement);
+            reports.summaries.insert(number, summary);
+        }
+        reports
+    }
+}
+
+fn answer(quorum: &Quorum<'_>, replicas: &Replicas, circumstances: &Circumstances) -> Description {
     let findings = quorum.judge();
     let formatted = replicas
         .all
         .iter()
         .filter(|replica| replica.cluster_id().is_some());
     let mut nodes: Vec<Row> = formatted
-        .map(|replica| row(&quorum, replica, &findings))
+        .map(|replica| row(quorum, replica, &findings))
         .collect();
     nodes.extend(quorum.missing().map(|key| Row::new(key, true)));
     nodes.sort_by_key(|row| (row.status != "Leader", !row.voter, row.node_id));
@@ -69,9 +105,9 @@ pub fn describe_in(
         .map(|finding| Entry::of(finding, None))
         .collect();
     entries.sort_by_key(|entry| entry.consequence);
-    let is_skimmed = |replica: &&Replica| {
-        let log = replica.node.log.as_ref();
-        log.is_some_and(|log| log.records.scope == Scope::Nodes)
+    let paths = |is_listed: &dyn Fn(&Replica) -> bool| {
+        let listed = replicas.all.iter().filter(|replica| is_listed(replica));
+        listed.map(|replica| replica.path.clone()).collect()
     };
     Description {
         schema: SCHEMA,
@@ -82,24 +118,25 @@ pub fn describe_in(
         voters: quorum
             .voters
             .iter()
-            .map(|key| voter(&quorum, *key))
+            .map(|key| voter(quorum, *key))
             .collect(),
         voters_from: (quorum.source)
             .map(|source| format!("{} of {}", source.place, Shown(&source.replica.path))),
-        changes: quorum
-            .best()
-            .map(|best| changes(best.history()))
-            .unwrap_or_default(),
+        changes: (quorum.best().iter())
+            .flat_map(|best| best.summary.changes.iter().map(changed))
+            .collect(),
         can_elect,
         findings: entries,
-        recovery: recovery::is_wanted(&quorum, circumstances)
-            .then(|| recovery(&quorum, &findings, circumstances)),
-        not_replayed: replicas
-            .all
-            .iter()
-            .filter(is_skimmed)
-            .map(|replica| replica.path.clone())
-            .collect(),
+        recovery: recovery::is_wanted(quorum, circumstances)
+            .then(|| recovery(quorum, &findings, circumstances)),
+        not_replayed: paths(&|replica| replica.summary.coverage == Coverage::Skimmed),
+        not_compared: paths(&|replica| {
+            replica.is_reported && quorum.has_member(replica) && quorum.members.len() > 1
+        }),
+        report: match &*replicas.all {
+            [only] if !only.is_reported => Some(Sealed::new(Report::of(quorum, only))),
+            _ => None,
+        },
     }
 }
 
@@ -118,7 +155,7 @@ fn exit_code(findings: &[Finding]) -> ExitCode {
 }
 
 fn row(quorum: &Quorum<'_>, replica: &Replica, findings: &[Finding]) -> Row {
-    let (own, history) = (ReplicaKey::of(replica), replica.history());
+    let (own, summary) = (replica.key(), &replica.summary);
     let is_member = quorum.has_member(replica);
     let voter = quorum.voter(replica).filter(|_| is_member);
     let is_apart = |finding: &Finding| {
@@ -126,10 +163,10 @@ fn row(quorum: &Quorum<'_>, replica: &Replica, findings: &[Finding]) -> Row {
     };
     let is_comparable = is_member && replica.is_read() && !findings.iter().any(is_apart);
     let lag = |best: &Replica| {
-        let shared = quorum.beyond(replica, best).unwrap_or(history.end.offset);
+        let shared = quorum.beyond(replica, best).unwrap_or(summary.end.offset);
         best.end().offset.saturating_sub(shared)
     };
-    let status = match replica.election() {
+    let status = match &summary.election {
         Some(election) if election.leader_id == own.node_id => "Leader",
         None if voter.is_some() || quorum.voters.is_empty() => "Unknown",
         _ if voter.is_none() => "Observer",
@@ -137,15 +174,18 @@ fn row(quorum: &Quorum<'_>, replica: &Replica, findings: &[Finding]) -> Row {
         Some(election) if election.voted_id == own.node_id => "Candidate",
         _ => "Unattached",
     };
-    let end = replica.is_read().then_some(history.end);
+    let end = replica.is_read().then_some(summary.end);
     Row {
         log_end_offset: end.map(|end| end.offset),
         lag: quorum.best().filter(|_| is_comparable).map(lag),
         last_epoch: end.map(|end| end.epoch),
-        last_record_time: history.last_time_ms.map(|ms| IsoTime(ms).to_string()),
-        snapshot: Some(history.snapshot.offset).filter(|end| *end > 0),
+        last_record_time: summary.last_time_ms.map(|ms| IsoTime(ms).to_string()),
+        snapshot: Some(summary.snapshot).filter(|end| *end > 0),
         status,
-        status_epoch: replica.election().map(|election| election.leader_epoch),
+        status_epoch: summary
+            .election
+            .as_ref()
+            .map(|election| election.leader_epoch),
         path: Some(replica.path.clone()),
         ..Row::new(voter.unwrap_or(own), voter.is_some())
     }
@@ -165,8 +205,10 @@ fn voter(
     let endpoints = records
         .flat_map(|record| &record.endpoints)
         .map(|endpoint| match &*endpoint.host {
-            host if host.contains(':') => format!("{}://[{host}]:{}", endpoint.name, endpoint.port),
-            host => format!("{}://{host}:{}", endpoint.name, endpoint.port),
+            host if host.contains(':') => {
+                format!("{}://[{host}]:{}", endpoint.listener, endpoint.port)
+            }
+            host => format!("{}://{host}:{}", endpoint.listener, endpoint.port),
         });
     Voter {
         node_id,
@@ -175,32 +217,14 @@ fn voter(
     }
 }
 
-fn changed<T>(change: &Change<T>, leader: Option<i32>, mut voters: Vec<i32>) -> Changed {
-    voters.sort_unstable();
+fn changed(change: &QuorumChange) -> Changed {
     Changed {
         offset: change.offset,
         epoch: change.epoch,
         time: IsoTime(change.time_ms).to_string(),
-        leader,
-        voters,
+        leader: change.leader,
+        voters: change.voters.clone(),
     }
-}
-
-fn changes(history: &History) -> Vec<Changed> {
-    let leaders = history.leaders.iter();
-    let leaders =
-        leaders.map(|change| changed(change, Some(change.to.leader_id), change.to.voters.clone()));
-    let voters = history.voter_sets.iter().rev().take(MOST_CHANGES);
-    let voters = voters.map(|change| {
-        changed(
-            change,
-            None,
-            change.to.iter().map(|voter| voter.voter_id).collect(),
-        )
-    });
-    let mut changes: Vec<Changed> = leaders.chain(voters).collect();
-    changes.sort_by_key(|change| change.offset);
-    changes
 }
 
 fn recovery(quorum: &Quorum<'_>, findings: &[Finding], circumstances: &Circumstances) -> Recovery {

@@ -24,6 +24,13 @@ pub(crate) fn ask_doctor() -> Remedy {
     Remedy::say("krabka-format doctor says more about this node.")
 }
 
+pub(crate) fn report_again() -> Remedy {
+    Remedy::say(
+        "On that node, run this release's krabka-format quorum --json with its metadata log \
+         directory alone, and keep standard output.",
+    )
+}
+
 pub(crate) fn drop_transaction_index(index: Target) -> Remedy {
     Remedy::say("Move it away. A metadata log needs no such file.").by_moving(index)
 }

@@ -10,12 +10,15 @@
 
 use alloc::format;
 
+use serde::{Deserialize, Serialize};
+
 use super::Remedy;
 use crate::image::{List, Partition};
 use crate::layout::{Layout, METADATA_PARTITION};
 
 /// The other replicas of a partition, as one copy of the metadata has them. Their disks may differ.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
 pub(crate) enum Peers {
     /// There are none.
     None,

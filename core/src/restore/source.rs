@@ -21,7 +21,7 @@ use crate::layout::METADATA_PARTITION;
 use crate::log::verdict::Verdict;
 use crate::log::{Diagnosis, Output};
 use crate::log_directories::restoring::MOST_FILES;
-use crate::node::{Files, LoadedLog, QuorumState, Replica, Replicas};
+use crate::node::{Files, LoadedLog, Replica, Replicas};
 use crate::rules::quorum::Quorum;
 use crate::rules::quorum::restore::{Fates, Members, judge_fates, judge_source};
 use crate::voters::VoterSet;
@@ -107,7 +107,7 @@ pub(super) fn read(
     let log = source.node.log.as_ref().ok_or(Refusal::Version)?;
     let image = log.image().ok_or(Refusal::Version)?;
     let version = metadata_version(image)?;
-    let voters = new_voters(request, source, image)?;
+    let voters = new_voters(request, source)?;
     check_nodes(request, restore, &quorum, source, image)?;
     let segment = segment::write(source, image, restore, voters, version)?;
     let directory = open_log(filesystem, path)?;
@@ -146,15 +146,8 @@ fn metadata_version(image: &ClusterImage) -> Result<MetadataVersion, Refusal> {
 }
 
 /// Returns the voters to record. A restore keeps the kind of the quorum.
-fn new_voters<'a>(
-    request: &'a Request,
-    source: &Replica,
-    image: &ClusterImage,
-) -> Result<Option<&'a VoterSet>, Refusal> {
-    // The snapshot of a broker can lack the voters. Its election then still shows the kind.
-    let is_dynamic = image.kraft_version.is_some_and(|level| level > 0)
-        || source.election().is_some_and(QuorumState::is_dynamic);
-    match (request.quorum(), is_dynamic) {
+fn new_voters<'a>(request: &'a Request, source: &Replica) -> Result<Option<&'a VoterSet>, Refusal> {
+    match (request.quorum(), source.summary.is_dynamic) {
         (Requested::InitialControllers(voters), true) => Ok(Some(voters)),
         (Requested::Static, false) => Ok(None),
         (_, true) => Err(Refusal::VotersMissing),

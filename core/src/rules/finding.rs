@@ -5,6 +5,8 @@ use alloc::format;
 use alloc::string::String;
 use core::fmt;
 
+use serde::{Deserialize, Serialize};
+
 use crate::Code;
 use crate::filesystem::FsError;
 use crate::problems::Problem;
@@ -32,7 +34,8 @@ enum Subject {
 }
 
 /// What a finding means for the node, the mildest first.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
 pub(crate) enum Consequence {
     /// Nothing, or it depends on roles or on other nodes that the disks do not show.
     Note,

@@ -131,6 +131,8 @@ pub enum Job<'a> {
     Task(Task<'a>),
     /// To read what a start of the node on these log directories reads.
     Examine(&'a [String]),
+    /// To do the same, and to read those of the paths that are files.
+    Compare(&'a [String]),
 }
 
 /// The captured output of the guest.
@@ -215,6 +217,7 @@ impl Given {
         match job {
             Job::Task(task) => Self::to_do(task),
             Job::Examine(paths) => Self::of(handles::open_to_examine(paths)),
+            Job::Compare(paths) => Self::of(handles::open_to_compare(paths)),
         }
     }
 

@@ -24,7 +24,8 @@ use crate::usage::Usage;
 )]
 #[non_exhaustive]
 pub struct QuorumInvocation {
-    /// The metadata log directory of a node, or a copy of it; at most 100
+    /// The metadata log directory of a node, a copy of it, or a file with the output of --json for
+    /// that directory alone; at most 100
     #[arg(value_name = "DIR", required = true, value_parser = NonEmptyStringValueParser::new())]
     pub directories: Vec<String>,
 
@@ -50,10 +51,15 @@ pub struct QuorumInvocation {
 
 const LONG_END: &str = "\
 This command changes nothing, and opens no connection. Give it the directories
-of all controllers that still have one, and those of brokers.
+of all controllers that still have one, and those of brokers. If they cannot
+elect a leader, it prints the steps that restore the quorum.
 
-Example:
+Examples:
   krabka-format quorum controller-1 controller-2 broker-4
+
+  ssh node-1 krabka-format quorum --json /var/lib/kafka > 1.json
+  ssh node-4 krabka-format quorum --json /var/lib/kafka > 4.json
+  krabka-format quorum 1.json 4.json
 
 Exit codes:
   0  the disks agree, whether or not they are a majority

@@ -64,6 +64,11 @@ pub(crate) fn description(answer: &Description) -> Vec<Line> {
             "Not read: the topics and settings in the long log of {path}. doctor reads them."
         ))
     }));
+    lines.extend((!answer.not_compared.is_empty()).then(|| {
+        Line::stdout(
+            "Not compared: single batches. A report shows where each epoch lies, and its first batch.",
+        )
+    }));
     let missing = answer.nodes.iter().filter(|row| row.path.is_none()).count();
     let all = answer.voters.len();
     let count = format!(

@@ -339,6 +339,12 @@ pub(super) const WHAT_QUORUM_FINDS: Section = Section {
             help: "",
         },
         Row {
+            codes: &[Code::ReportUnusable],
+            meaning: "A given file is damaged, too large, or not this release's `quorum --json` for \
+                      one directory.",
+            help: "",
+        },
+        Row {
             codes: &[Code::UncommittedTail],
             meaning: "A note: a leader with the most up-to-date log cuts these records. Nothing \
                       shows that they were committed.",

@@ -3,12 +3,12 @@
 use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
 
-use super::{Named, Quorum, ReplicaKey, is_same_cluster, keys, listed, recorded_voters};
+use super::{Named, Quorum, is_same_cluster, listed, recorded_voters};
 use crate::Code;
 use crate::filesystem::join;
 use crate::ids::Uuid;
 use crate::layout::METADATA_PARTITION;
-use crate::node::Replica;
+use crate::node::{Replica, ReplicaKey};
 use crate::problems::{Problem, quorum as problem};
 use crate::remedy::metadata_log::look_at_the_records;
 use crate::remedy::peers;
@@ -51,24 +51,6 @@ fn other_cluster(replica: &Replica, best: &Replica) -> Option<Finding> {
     })
 }
 
-/// Returns the voters with which the quorum began, if the disk still has them.
-fn founders(replica: &Replica) -> BTreeSet<ReplicaKey> {
-    let logged = keys(&replica.history().founders);
-    let checkpoint = replica
-        .facts()
-        .and_then(|facts| facts.bootstrap.zero_checkpoint.as_ref().ok());
-    match checkpoint.and_then(|file| file.voters.as_ref()) {
-        Some(voters) if logged.is_empty() => voters
-            .iter()
-            .map(|voter| ReplicaKey {
-                node_id: voter.node_id,
-                directory_id: voter.directory_id,
-            })
-            .collect(),
-        _ => logged,
-    }
-}
-
 /// Returns the reason why two nodes of one cluster cannot be in one quorum.
 fn incompatible(quorum: &Quorum<'_>, first: &Replica, second: &Replica) -> Option<Problem> {
     let (first_name, second_name) = (&Named(first), &Named(second));
@@ -79,7 +61,10 @@ fn incompatible(quorum: &Quorum<'_>, first: &Replica, second: &Replica) -> Optio
     if id == second.directory_id() && id != Uuid::ZERO {
         return Some(problem::same_directory_id(first_name, second_name, id));
     }
-    match (of_both(founders), of_both(recorded_voters)) {
+    match (
+        of_both(|node| node.summary.founders.clone()),
+        of_both(recorded_voters),
+    ) {
         (Some([voters, others]), _) if voters != others => {
             return Some(problem::other_founders(first_name, second_name));
         }
@@ -133,11 +118,11 @@ fn other_directory(quorum: &Quorum<'_>, replica: &Replica) -> Option<Finding> {
 /// A snapshot has only committed records. And a controller of Kafka writes nothing before the first
 /// record of its epoch is committed (`KafkaRaftClient.maybeFireLeaderChange`).
 fn committed_to(replica: &Replica) -> i64 {
-    let history = replica.history();
+    let summary = &replica.summary;
     if replica.is_krabka() {
-        history.snapshot.offset
+        summary.snapshot
     } else {
-        history.snapshot.offset.max(history.active_from)
+        summary.snapshot.max(summary.active_from)
     }
 }
 
@@ -164,7 +149,7 @@ fn empty_majority(quorum: &Quorum<'_>, best: &Replica) -> Option<Finding> {
     let mut empty = quorum.survivors();
     empty.retain(|voter| voter.end().offset == 0);
     let is_candidate =
-        |voter: &&Replica| quorum.records().is_empty() || !voter.history().voters().is_empty();
+        |voter: &&Replica| quorum.records().is_empty() || !voter.summary.voters.is_empty();
     let holds =
         best.end().offset > 0 && empty.len() >= quorum.majority() && empty.iter().any(is_candidate);
     holds.then(|| {
@@ -182,6 +167,7 @@ fn observer_ahead(quorum: &Quorum<'_>, best: &Replica) -> Option<Finding> {
         .beyond(best, voter)
         .filter(|_| best.end() > voter.end())?;
     let problem = problem::observer_ahead(&Named(best), &Named(voter), offset);
-    let remedy = look_at_the_records(join(&best.path, METADATA_PARTITION), offset);
+    let log = (!best.is_reported).then(|| join(&best.path, METADATA_PARTITION));
+    let remedy = log.map(|log| look_at_the_records(log, offset));
     Some(Note.about(&best.path, problem).with(remedy))
 }

@@ -6,6 +6,7 @@
 //! | `nodes` | each node by itself, by the rules of a start |
 //! | `logs` | the nodes against each other |
 //! | `brokers` | the registered brokers against the given disks |
+//! | `report` | what stands in for a directory on another machine |
 //! | `restore` | whether a log may be the source of a restore |
 //! | `leaders` | who may lead a partition after a restore |
 //! | `recovery` | the plan of a restore |
@@ -15,9 +16,10 @@ pub(crate) mod leaders;
 mod logs;
 mod nodes;
 pub(crate) mod recovery;
+pub(crate) mod report;
 pub(crate) mod restore;
 
-use alloc::collections::BTreeSet;
+use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 use core::cmp::Reverse;
@@ -26,20 +28,12 @@ use core::fmt;
 use super::Consequence::{Fails, MayNotStart, Unknown};
 use super::{Finding, identity};
 use crate::ids::Uuid;
-use crate::image::Metadata;
-use crate::node::{QuorumState, Replica, Replicas};
-use crate::records::VoterRecord;
+use crate::node::{RecordedVoter, Replica, ReplicaKey, Replicas};
 use crate::shown::Shown;
+use report::Judgement;
 
 /// The size up to which a log with its snapshot is replayed whole in any case, since that is quick.
 const SHORT_LOG_BYTES: u64 = 16 << 20;
-
-/// Kafka's `ReplicaKey`. In a static quorum, the directory id is zero.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) struct ReplicaKey {
-    pub(crate) node_id: i32,
-    pub(crate) directory_id: Uuid,
-}
 
 /// The node whose disk has the latest voters.
 #[derive(Clone, Copy)]
@@ -53,7 +47,7 @@ pub(crate) struct Source<'a> {
 pub(crate) struct Quorum<'a> {
     replicas: &'a Replicas,
     /// The findings on each given directory by itself.
-    own: Vec<Vec<Finding>>,
+    own: Vec<Judgement>,
     /// The formatted directories of the cluster that most of them name, the most up to date first.
     pub(crate) members: Vec<&'a Replica>,
     pub(crate) voters: BTreeSet<ReplicaKey>,
@@ -69,26 +63,14 @@ impl fmt::Display for Named<'_> {
     }
 }
 
-impl ReplicaKey {
-    pub(crate) fn of(replica: &Replica) -> Self {
-        Self {
-            node_id: replica.node_id(),
-            directory_id: replica.directory_id(),
-        }
-    }
-}
-
-fn keys(voters: &[VoterRecord]) -> BTreeSet<ReplicaKey> {
-    let key = |voter: &VoterRecord| ReplicaKey {
-        node_id: voter.voter_id,
-        directory_id: voter.directory_id,
-    };
-    voters.iter().map(key).collect()
-}
-
 /// Returns the voters of a dynamic quorum, as far as this node knows.
 fn recorded_voters(replica: &Replica) -> BTreeSet<ReplicaKey> {
-    keys(replica.history().voters())
+    replica
+        .summary
+        .voters
+        .iter()
+        .map(RecordedVoter::key)
+        .collect()
 }
 
 /// Returns the latest voters that a node knows. Only the configuration has those of a static quorum,
@@ -103,15 +85,13 @@ fn known_voters(replica: &Replica) -> Option<(BTreeSet<ReplicaKey>, Source<'_>)>
             })
             .collect()
     };
-    let elected = replica
-        .election()
-        .map(QuorumState::voters)
-        .unwrap_or_default();
+    let election = replica.summary.election.as_ref();
+    let elected = election.map_or(&[][..], |election| &election.voters);
     let places = [
         (recorded_voters(replica), "the latest VotersRecord"),
-        (of_static(&elected), "quorum-state"),
+        (of_static(elected), "quorum-state"),
         (
-            of_static(replica.history().electors()),
+            of_static(replica.summary.electors()),
             "the latest LeaderChange record",
         ),
     ];
@@ -124,13 +104,13 @@ fn known_voters(replica: &Replica) -> Option<(BTreeSet<ReplicaKey>, Source<'_>)>
 fn voter_ids_of(replica: &Replica) -> BTreeSet<i32> {
     match known_voters(replica) {
         Some((voters, _)) => voters.iter().map(|voter| voter.node_id).collect(),
-        None => replica.controllers(),
+        None => replica.summary.controllers.clone(),
     }
 }
 
 fn is_same_cluster(replica: &Replica, other: &Replica) -> bool {
     let ids = replica.cluster_id().zip(other.cluster_id());
-    ids.is_some_and(|(id, other)| identity::is_same_cluster(replica.node.facts.broker, id, other))
+    ids.is_some_and(|(id, other)| identity::is_same_cluster(replica.summary.layout, id, other))
 }
 
 fn listed(ids: impl Iterator<Item = i32>) -> String {
@@ -139,6 +119,18 @@ fn listed(ids: impl Iterator<Item = i32>) -> String {
 
 impl<'a> Quorum<'a> {
     pub(crate) fn of(replicas: &'a Replicas) -> Self {
+        Self::with_reports(replicas, &BTreeMap::new())
+    }
+
+    /// `reported` has the judgements of those nodes that are reports, by their numbers.
+    pub(crate) fn with_reports(
+        replicas: &'a Replicas,
+        reported: &BTreeMap<usize, Judgement>,
+    ) -> Self {
+        let own = |replica: &Replica| {
+            let told = reported.get(&replica.number).cloned();
+            told.unwrap_or_else(|| nodes::judgement(replica))
+        };
         let like = |replica: &'a Replica| {
             replicas
                 .all
@@ -157,7 +149,7 @@ impl<'a> Quorum<'a> {
             .unzip();
         Self {
             replicas,
-            own: replicas.all.iter().map(nodes::judge).collect(),
+            own: replicas.all.iter().map(own).collect(),
             members,
             voters: voters.unwrap_or_default(),
             source,
@@ -169,8 +161,7 @@ impl<'a> Quorum<'a> {
         // What a flaw means depends on the records after it.
         let is_worth_it = |replica: &&Replica| {
             let log = replica.node.log.as_ref();
-            log.is_some_and(|log| log.records.bytes <= SHORT_LOG_BYTES)
-                || nodes::flawed_file(replica).is_some()
+            log.is_some_and(|log| log.records.bytes <= SHORT_LOG_BYTES) || self.is_flawed(replica)
         };
         let mut needed: Vec<&Replica> = self.replicas.all.iter().filter(is_worth_it).collect();
         // A recovery relies on the logs of the source and the surviving voters.
@@ -190,10 +181,6 @@ impl<'a> Quorum<'a> {
         self.members.first().copied()
     }
 
-    fn metadata(&self) -> Option<&'a Metadata> {
-        Some(&self.best()?.node.log.as_ref()?.image()?.metadata)
-    }
-
     /// Returns the ids of the latest voters.
     pub(crate) fn voter_ids(&self) -> BTreeSet<i32> {
         let knowing = self.source.map(|source| source.replica).or(self.best());
@@ -201,13 +188,21 @@ impl<'a> Quorum<'a> {
     }
 
     /// Returns the records of the voters, if the quorum is dynamic.
-    pub(crate) fn records(&self) -> &'a [VoterRecord] {
+    pub(crate) fn records(&self) -> &'a [RecordedVoter] {
         self.source
-            .map_or(&[], |source| source.replica.history().voters())
+            .map_or(&[], |source| &source.replica.summary.voters)
     }
 
     fn findings_on(&self, replica: &Replica) -> &[Finding] {
-        self.own.get(replica.number).map_or(&[], Vec::as_slice)
+        self.own
+            .get(replica.number)
+            .map_or(&[], |own| &own.findings)
+    }
+
+    fn is_flawed(&self, replica: &Replica) -> bool {
+        self.own
+            .get(replica.number)
+            .is_some_and(|own| own.is_flawed)
     }
 
     pub(crate) fn has_member(&self, replica: &Replica) -> bool {
@@ -259,15 +254,13 @@ impl<'a> Quorum<'a> {
         let mut voting = self.survivors();
         voting.retain(|survivor| !has(survivor, Fails));
         let has_votes = |candidate: &&Replica| {
-            let stands = self.records().is_empty()
-                || recorded_voters(candidate).contains(&ReplicaKey::of(candidate));
+            let stands =
+                self.records().is_empty() || recorded_voters(candidate).contains(&candidate.key());
             let votes = voting.iter().filter(|voter| voter.end() <= candidate.end());
             stands && votes.count() >= self.majority()
         };
         let is_hidden = |replica: &Replica| {
-            has(replica, Unknown)
-                || has(replica, MayNotStart)
-                || nodes::flawed_file(replica).is_some()
+            has(replica, Unknown) || has(replica, MayNotStart) || self.is_flawed(replica)
         };
         let is_known = !self.voters.is_empty() && !self.replicas.all.iter().any(is_hidden);
         is_known.then(|| voting.iter().any(has_votes))
@@ -283,7 +276,8 @@ impl<'a> Quorum<'a> {
     }
 
     pub(crate) fn judge(&self) -> Vec<Finding> {
-        let mut findings = self.own.concat();
+        let own = self.own.iter().flat_map(|own| &own.findings);
+        let mut findings: Vec<Finding> = own.cloned().collect();
         findings.extend(logs::judge(self));
         findings.extend(brokers::judge(self));
         findings

@@ -4,6 +4,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::Named;
+use super::report::Judgement;
 use crate::Code;
 use crate::filesystem::join;
 use crate::layout::QUORUM_STATE;
@@ -26,7 +27,15 @@ fn start(replica: &Replica) -> Start<'_> {
     Start::assume(&replica.node, given)
 }
 
-pub(super) fn judge(replica: &Replica) -> Vec<Finding> {
+pub(super) fn judgement(replica: &Replica) -> Judgement {
+    Judgement {
+        findings: judge(replica),
+        is_flawed: flawed_file(replica).is_some(),
+        peers: None,
+    }
+}
+
+fn judge(replica: &Replica) -> Vec<Finding> {
     let Some(facts) = replica.facts() else {
         return Vec::new();
     };
@@ -60,7 +69,7 @@ pub(super) fn judge(replica: &Replica) -> Vec<Finding> {
 
 /// Returns the file because of which the end of the log, or the node's vote, may be other than its
 /// row says. A kill leaves a torn batch at the end, which hides nothing.
-pub(super) fn flawed_file(replica: &Replica) -> Option<String> {
+fn flawed_file(replica: &Replica) -> Option<String> {
     let log = replica
         .node
         .log

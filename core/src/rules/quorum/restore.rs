@@ -84,16 +84,15 @@ impl Unsafe {
 /// Refuses a log that the new voters could not load whole. They have no leader to fetch from.
 pub(crate) fn judge_source(quorum: &Quorum<'_>, source: &Replica) -> Result<(), Unsafe> {
     let named = || Named(source).to_string();
-    if source.node.is_running() {
+    if source.summary.is_running {
         return Err(Unsafe::Running(named()));
     }
-    let is_torn = (source.node.log.iter()).any(|log| log.records.cut.is_some());
     let is_unfit = |finding: &&Finding| match finding.code() {
         // The source need not vote.
         Code::NotAVoter => false,
         // These notes count on a leader that has the whole log.
         Code::SegmentsOverlap | Code::SnapshotDamaged => true,
-        Code::MetadataLogCut if !is_torn => true,
+        Code::MetadataLogCut if !source.summary.is_cut => true,
         _ => finding.consequence() != Note,
     };
     if let Some(finding) = quorum.findings_on(source).iter().find(is_unfit) {

@@ -109,6 +109,20 @@ pub(crate) fn open_to_examine(log_directories: &[String]) -> Opened {
     opened
 }
 
+/// Opens log directories and the reports of nodes for `quorum`.
+pub(crate) fn open_to_compare(paths: &[String]) -> Opened {
+    let mut opened = open_to_examine(paths);
+    for path in paths {
+        let name = guest_name(path);
+        if matches!(opened.named.get(&name), Some(Preopened::Refused(_)))
+            && let Ok(report @ Preopened::Input(_)) = opened.input(path, Form::Verdict)
+        {
+            add(&mut opened.named, &name, report);
+        }
+    }
+    opened
+}
+
 /// Gives all handles on one directory the same grant. A directory with several names has
 /// several handles, and the guest may reach the entries through any of them.
 fn share(named: &mut BTreeMap<String, Preopened>) {

@@ -92,7 +92,7 @@ pub(crate) fn plan(
     judge_source(quorum, source)?;
     let survivors = survivors(quorum, findings)?;
     let kept: BTreeSet<i32> = survivors.iter().map(|node| node.node_id()).collect();
-    let brokers = source.brokers();
+    let brokers = source.summary.brokers.clone();
     let brokers = brokers.ok_or_else(|| Refusal::NotReplayed(Named(source).to_string()))?;
     let old_voters = voter_ids_of(source);
     let mut plan = Plan {
@@ -110,7 +110,7 @@ pub(crate) fn plan(
     {
         return Err(Refusal::BrokerAsVoter(*id));
     }
-    let is_dynamic = source.is_dynamic();
+    let is_dynamic = source.summary.is_dynamic;
     if is_dynamic {
         voters::choose(&mut plan, quorum, circumstances)?;
     }
@@ -132,7 +132,7 @@ pub(crate) fn plan(
 /// Lists the nodes with records. Each has to start again, and to follow the new leader.
 fn survivors<'a>(quorum: &Quorum<'a>, findings: &[Finding]) -> Result<Vec<&'a Replica>, Refusal> {
     let mut survivors = quorum.members.clone();
-    if let Some(running) = survivors.iter().find(|node| node.is_running()) {
+    if let Some(running) = survivors.iter().find(|node| node.summary.is_running) {
         return Err(Unsafe::Running(Named(running).to_string()).into());
     }
     // A voter that was formatted anew is lost, whatever its directory id is.

@@ -113,7 +113,7 @@ fn set_log_aside(node: &Replica) -> Result<Step, Refusal> {
         node_id: node.node_id(),
         cluster_id: node.cluster_id().map(Into::into),
         witnesses: [node.path.clone()].into(),
-        last_segment: node.last_segment().map(|last| LastSegment {
+        last_segment: node.summary.last_segment.as_ref().map(|last| LastSegment {
             segment: log.file(&last.name),
             size: last.size,
         }),

@@ -9,7 +9,7 @@ use sha2::{Digest as _, Sha256};
 
 use super::{Circumstances, Plan, Refusal, listed_set};
 use crate::ids::Uuid;
-use crate::records::VoterRecord;
+use crate::node::RecordedVoter;
 use crate::rules::quorum::Quorum;
 use crate::voters::{ControllerListener, Endpoint, ListenerName, Voter, VoterSet};
 
@@ -92,14 +92,15 @@ pub(super) fn choose(
 
 /// Returns the only listener that all voters have. A record does not say which of several is the
 /// first of `controller.listener.names`.
-fn common_listener(records: &[VoterRecord]) -> Option<ListenerName> {
+fn common_listener(records: &[RecordedVoter]) -> Option<ListenerName> {
     let names = records
         .first()?
         .endpoints
         .iter()
-        .map(|endpoint| &endpoint.name);
+        .map(|endpoint| &endpoint.listener);
     let mut common = names.filter(|name| {
-        let has_it = |voter: &VoterRecord| voter.endpoints.iter().any(|other| other.name == **name);
+        let has_it =
+            |voter: &RecordedVoter| voter.endpoints.iter().any(|other| other.listener == **name);
         records.iter().all(has_it)
     });
     let name = common.next().filter(|_| common.next().is_none())?;
@@ -108,13 +109,14 @@ fn common_listener(records: &[VoterRecord]) -> Option<ListenerName> {
 
 /// Returns the address in the log, if it is one that `--initial-controllers` reads back.
 fn recorded_endpoint(
-    records: &[VoterRecord],
+    records: &[RecordedVoter],
     node_id: i32,
     listener: &ListenerName,
 ) -> Option<Endpoint> {
     let record = records.iter().find(|record| record.voter_id == node_id)?;
     let mut endpoints = record.endpoints.iter();
-    let found = endpoints.find(|endpoint| endpoint.name.eq_ignore_ascii_case(listener.as_str()))?;
+    let found =
+        endpoints.find(|endpoint| endpoint.listener.eq_ignore_ascii_case(listener.as_str()))?;
     let endpoint = Endpoint::new(listener, &found.host, found.port);
     ControllerListener::parse(&endpoint.to_string()).ok()?;
     Some(endpoint)

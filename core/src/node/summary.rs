@@ -1,0 +1,260 @@
+//! All that a comparison of nodes needs to know of one metadata log directory. It has no record, and
+//! so no secret: as JSON, it goes from the node's machine to the one that plans.
+
+use alloc::collections::BTreeSet;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use serde::{Deserialize, Serialize};
+
+use super::history::{Change, EpochRange, History, MOST_EPOCHS};
+use super::loaded_log::SegmentFile;
+use super::{DirectoryFacts, LoadedLog, LogEnd, NodeOnDisk, QuorumState, Scope};
+use crate::ids::Uuid;
+use crate::layout::Layout;
+use crate::records::{VoterEndpoint, VoterRecord};
+use crate::voters::Endpoint;
+
+/// The maximum number of voters, and of listeners of one voter, in a summary from another machine.
+pub(crate) const MOST_VOTERS: usize = 100;
+
+/// Kafka's `ReplicaKey`. In a static quorum, the directory id is zero.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub(crate) struct ReplicaKey {
+    pub(crate) node_id: i32,
+    pub(crate) directory_id: Uuid,
+}
+
+/// A voter of a dynamic quorum.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub(crate) struct RecordedVoter {
+    pub(crate) voter_id: i32,
+    pub(crate) directory_id: Uuid,
+    pub(crate) endpoints: Vec<Endpoint>,
+}
+
+/// The last election that a node has stored.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub(crate) struct StoredElection {
+    pub(crate) leader_id: i32,
+    pub(crate) leader_epoch: i32,
+    pub(crate) voted_id: i32,
+    /// Only the file of a static quorum lists them.
+    pub(crate) voters: Vec<i32>,
+}
+
+/// A new leader, or else a new voter set.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub(crate) struct QuorumChange {
+    pub(crate) offset: i64,
+    pub(crate) epoch: i32,
+    pub(crate) time_ms: i64,
+    pub(crate) leader: Option<i32>,
+    pub(crate) voters: Vec<i32>,
+}
+
+/// The node that a directory belongs to.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub(crate) struct Owner {
+    pub(crate) cluster_id: String,
+    pub(crate) node_id: i32,
+    pub(crate) directory_id: Uuid,
+}
+
+/// How much of a log was read.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub(crate) enum Coverage {
+    /// All that there is.
+    #[default]
+    Whole,
+    /// Every batch, but only the records about nodes.
+    Skimmed,
+    /// Some file was hidden.
+    Partial,
+}
+
+/// One metadata log directory.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub(crate) struct Summary {
+    /// `None` if the directory is not formatted.
+    pub(crate) owner: Option<Owner>,
+    pub(crate) layout: Layout,
+    pub(crate) coverage: Coverage,
+    pub(crate) is_running: bool,
+    /// True if the log has bytes after its last whole batch.
+    pub(crate) is_cut: bool,
+    /// True if the log has the voters (KIP-853).
+    pub(crate) is_dynamic: bool,
+    pub(crate) end: LogEnd,
+    pub(crate) last_time_ms: Option<i64>,
+    pub(crate) last_segment: Option<SegmentFile>,
+    /// The end offset of the latest snapshot.
+    pub(crate) snapshot: i64,
+    /// The offset after the latest `LeaderChange` that a metadata record of its epoch follows.
+    pub(crate) active_from: i64,
+    pub(crate) epochs: Vec<EpochRange>,
+    pub(crate) election: Option<StoredElection>,
+    /// The latest voters of a dynamic quorum.
+    pub(crate) voters: Vec<RecordedVoter>,
+    /// The voters with which the quorum began, if the disk still has them.
+    pub(crate) founders: BTreeSet<ReplicaKey>,
+    /// By rising offset.
+    pub(crate) changes: Vec<QuorumChange>,
+    /// The registered brokers, if the log could be replayed.
+    pub(crate) brokers: Option<BTreeSet<i32>>,
+    /// The registered controllers.
+    pub(crate) controllers: BTreeSet<i32>,
+}
+
+impl Summary {
+    pub(super) fn of(node: &NodeOnDisk) -> Self {
+        let (facts, log) = (node.facts.directories.first(), node.log.as_ref());
+        let no_history = History::default();
+        let history = log.map_or(&no_history, LoadedLog::history);
+        let (image, election) = (
+            log.and_then(LoadedLog::image),
+            log.and_then(LoadedLog::election),
+        );
+        let metadata = image.map(|image| &image.metadata);
+        let level = image.and_then(|image| image.kraft_version);
+        let controllers = metadata.iter().flat_map(|all| all.controllers.keys());
+        Self {
+            owner: facts.and_then(Owner::of),
+            layout: node.facts.broker,
+            coverage: match log {
+                Some(log) if log.obstacles.hide_something() => Coverage::Partial,
+                Some(log) if log.records.scope == Scope::Nodes => Coverage::Skimmed,
+                _ => Coverage::Whole,
+            },
+            is_running: node.is_running(),
+            is_cut: log.is_some_and(|log| log.records.cut.is_some()),
+            // The snapshot of a broker can lack the voters. Its election then still shows the kind.
+            is_dynamic: level.is_some_and(|level| level > 0)
+                || election.is_some_and(QuorumState::is_dynamic),
+            end: history.end,
+            last_time_ms: history.last_time_ms,
+            last_segment: log.and_then(|log| log.last_segment.clone()),
+            snapshot: history.snapshot.offset,
+            active_from: history.active_from,
+            epochs: history.epochs.iter().copied().collect(),
+            election: election.map(StoredElection::of),
+            voters: history.voters().iter().map(RecordedVoter::of).collect(),
+            founders: founders(history, facts),
+            changes: changes(history),
+            brokers: metadata.map(|all| all.brokers.keys().copied().collect()),
+            controllers: controllers.copied().collect(),
+        }
+    }
+
+    /// Returns the voters of the last election in the log.
+    pub(crate) fn electors(&self) -> &[i32] {
+        let last = self.changes.iter().rfind(|change| change.leader.is_some());
+        last.map_or(&[], |change| &change.voters)
+    }
+
+    /// Returns whether the lists are so short that comparing all with all is quick.
+    pub(crate) fn is_within_limits(&self) -> bool {
+        let of_voters = self.voters.iter().map(|voter| voter.endpoints.len());
+        let elected = self.election.iter().map(|election| election.voters.len());
+        let own = [
+            self.voters.len(),
+            self.controllers.len(),
+            self.electors().len(),
+        ];
+        let mut lengths = of_voters.chain(elected).chain(own);
+        lengths.all(|length| length <= MOST_VOTERS) && self.epochs.len() <= MOST_EPOCHS
+    }
+}
+
+impl Owner {
+    fn of(facts: &DirectoryFacts) -> Option<Self> {
+        let properties = facts.properties()?;
+        Some(Self {
+            cluster_id: properties.cluster_id_text().into(),
+            node_id: properties.node_id(),
+            directory_id: facts.directory_id().unwrap_or(Uuid::ZERO),
+        })
+    }
+}
+
+impl StoredElection {
+    fn of(state: &QuorumState) -> Self {
+        Self {
+            leader_id: state.leader_id,
+            leader_epoch: state.leader_epoch,
+            voted_id: state.voted_id,
+            voters: state.voters(),
+        }
+    }
+}
+
+impl RecordedVoter {
+    fn of(record: &VoterRecord) -> Self {
+        let endpoint = |endpoint: &VoterEndpoint| Endpoint {
+            listener: endpoint.name.clone(),
+            host: endpoint.host.clone(),
+            port: endpoint.port,
+        };
+        Self {
+            voter_id: record.voter_id,
+            directory_id: record.directory_id,
+            endpoints: record.endpoints.iter().map(endpoint).collect(),
+        }
+    }
+
+    pub(crate) const fn key(&self) -> ReplicaKey {
+        ReplicaKey {
+            node_id: self.voter_id,
+            directory_id: self.directory_id,
+        }
+    }
+}
+
+fn founders(history: &History, facts: Option<&DirectoryFacts>) -> BTreeSet<ReplicaKey> {
+    let key = |node_id, directory_id| ReplicaKey {
+        node_id,
+        directory_id,
+    };
+    let checkpoint = facts.and_then(|facts| facts.bootstrap.zero_checkpoint.as_ref().ok());
+    match checkpoint.and_then(|file| file.voters.as_ref()) {
+        Some(voters) if history.founders.is_empty() => (voters.iter())
+            .map(|voter| key(voter.node_id, voter.directory_id))
+            .collect(),
+        _ => (history.founders.iter())
+            .map(|voter| key(voter.voter_id, voter.directory_id))
+            .collect(),
+    }
+}
+
+impl QuorumChange {
+    fn of<T>(change: &Change<T>, leader: Option<i32>, mut voters: Vec<i32>) -> Self {
+        voters.sort_unstable();
+        Self {
+            offset: change.offset,
+            epoch: change.epoch,
+            time_ms: change.time_ms,
+            leader,
+            voters,
+        }
+    }
+}
+
+fn changes(history: &History) -> Vec<QuorumChange> {
+    let leaders = history.leaders.iter().map(|change| {
+        QuorumChange::of(change, Some(change.to.leader_id), change.to.voters.clone())
+    });
+    let voters = history.voter_sets.iter().map(|change| {
+        let ids = change.to.iter().map(|voter| voter.voter_id);
+        QuorumChange::of(change, None, ids.collect())
+    });
+    let mut changes: Vec<QuorumChange> = leaders.chain(voters).collect();
+    changes.sort_by_key(|change| change.offset);
+    changes
+}
