@@ -132,6 +132,7 @@ test-kafka: build
 test-doctor: build
 	scripts/kafka 3.9.1 4.1.1 4.3.1 4.4.0
 	$(CARGO) test $(SHARED) --test doctor -- --ignored --nocapture --test-threads=1 agreement:: full:: healthy:: used::
+	$(CARGO) test $(SHARED) --test quorum -- --ignored dead::
 
 # It is not part of CI, which upgrades once.
 test-upgrades: build

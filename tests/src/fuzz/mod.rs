@@ -18,6 +18,7 @@ mod environment;
 mod jaas;
 mod messages;
 mod nodes;
+mod plans;
 mod properties;
 mod records;
 mod run;
@@ -39,7 +40,7 @@ pub struct Target {
 }
 
 /// Every target.
-pub const TARGETS: [Target; 22] = [
+pub const TARGETS: [Target; 23] = [
     Target::new("at_once", at_once::check),
     Target::new("boots", boot::check),
     Target::new("command_line", command_line::check),
@@ -55,6 +56,7 @@ pub const TARGETS: [Target; 22] = [
     Target::new("messages", messages::check),
     Target::new("meta_properties", properties::meta_properties),
     Target::new("nodes", nodes::check),
+    Target::new("plans", plans::check),
     Target::new("properties", properties::properties),
     Target::new("reports", answers::reports),
     Target::new("runs", run::check),

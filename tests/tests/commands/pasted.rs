@@ -221,28 +221,30 @@ fn without_the_disk(context: &Context) {
 }
 
 fn beside_copies(context: &Context) {
-    unpack("quorums/static-idle.tar.gz", context.dir());
-    shell("cp -a n1 copy1; cp -a n4 copy4", context.dir());
-    let invocation = context.invocation(&["quorum", "--json", "copy1", "copy4"]);
+    unpack("used-disks/cl-kill.tar.gz", context.dir());
+    shell(
+        "rm -r n?/d2/*-* n?/d1/*/*index; cp -a n1/d1 copy1; cp -a n1/d1 later",
+        context.dir(),
+    );
+    let moved = "--new-addresses=1@a:1,2@b:1,3@c:1";
+    let invocation = context.invocation(&["quorum", "--json", moved, "copy1"]);
     let run = invocation.preopened(context.dir(), ".").run();
     let answer: Value = serde_json::from_str(&run.stdout).unwrap();
-    let steps = answer["recovery"]["steps"].as_array().unwrap().iter();
-    let of_survivor: Vec<&str> = steps
-        .filter(|step| step["nodes"] == serde_json::json!([1]))
-        .filter_map(|step| step["command"].as_str())
-        .collect();
-    assert_eq!(of_survivor.len(), 2, "{answer:#}");
-    for command in of_survivor {
-        assert_refused(context, command);
-        assert_refused(context, &format!("DIR=n2; {command}"));
-        assert!(paste(context, &format!("DIR=n1; {command}")), "{command}");
-    }
-    let has_vote = |node: &str| {
+    let mut steps = answer["recovery"]["steps"].as_array().unwrap().iter();
+    let command = steps.find_map(|step| step["command"].as_str()).unwrap();
+    assert_refused(context, command);
+    assert_refused(context, &format!("KEPT=n2/d1,n2/d2; {command}"));
+    shell(&HAS_RUN.replace("d1", "later"), context.dir());
+    assert_refused(context, &format!("KEPT=later; {command}"));
+    let on_the_node = &format!("KEPT=n1/d1,n1/d2; {command}");
+    assert!(paste(context, on_the_node), "{command}");
+    assert_refused(context, on_the_node);
+    let has_log = |node: &str| {
         context
             .dir()
             .join(node)
-            .join("__cluster_metadata-0/quorum-state")
+            .join("__cluster_metadata-0")
             .exists()
     };
-    assert!(has_vote("copy1") && !has_vote("n1"));
+    assert!(has_log("copy1") && !has_log("n1/d1"));
 }

@@ -1,4 +1,4 @@
-//! `krabka-format quorum` on the disks of real quorums, and the recovery that it prints.
+//! `krabka-format quorum` on the disks of real quorums. The suite `cluster` follows its plans.
 
 mod site;
 
@@ -89,59 +89,7 @@ fn elect_by_themselves(site: &mut Site, ids: &[u32]) -> bool {
     has_leader
 }
 
-/// Loses the other controllers' disks, follows the steps, and looks for all topics and users.
-fn recover(site: &mut Site, survivor: u32, names: &[&str]) {
-    let lost: Vec<u32> = (1..=3).filter(|id| *id != survivor).collect();
-    site.home
-        .bash(&format!("rm -r n{} n{}", lost[0], lost[1]))
-        .says(0, "");
-    let answer = site.ask("n?");
-    let recovery = &answer["recovery"];
-    assert_eq!(
-        (&recovery["survivor"], &recovery["refused"]),
-        (&json!(survivor), &Value::Null)
-    );
-    let mut is_first = true;
-    for step in recovery["steps"].as_array().unwrap() {
-        let mut ids: Vec<u32> = serde_json::from_value(step["nodes"].clone()).unwrap();
-        if let Some(command) = step["command"].as_str() {
-            site.home
-                .bash(&format!("DIR=n{}; {command}", ids[0]))
-                .says(0, "");
-            continue;
-        }
-        if std::mem::take(&mut is_first) {
-            // In a dynamic quorum, not even all empty nodes together elect a leader.
-            let is_tried = |id: &&u32| answer["dynamic"] == true || ids.contains(id);
-            let empty: Vec<u32> = lost.iter().filter(is_tried).copied().collect();
-            assert!(!elect_by_themselves(site, &empty));
-        }
-        ids.extend(ids.is_empty().then_some(BROKER));
-        site.start(&ids);
-        site.caught_up();
-        let text = step["text"].as_str().unwrap();
-        if let Some((_, commands)) = text.split_once("kafka-metadata-quorum: ") {
-            for command in commands.trim_end_matches('.').split(", then ") {
-                site.reconfigure(ids[0], command);
-            }
-        }
-    }
-    for name in names {
-        assert_eq!(
-            site.call("consume", &json!({"topic": name, "count": 1})),
-            json!([name])
-        );
-        let users = site.call("describeScram", &json!({}));
-        assert!(users.as_array().unwrap().contains(&json!(name)), "{users}");
-    }
-    let voters = site
-        .caught_up()
-        .into_iter()
-        .filter(|row| row.status != "Observer");
-    assert_eq!(voters.count(), 3);
-}
-
-/// A follower stops early, and the leader is the survivor.
+/// A follower stops early.
 fn follower_stops(release: Release, founding: Founding) {
     let mut site = running(release, founding);
     let before = site.caught_up();
@@ -156,14 +104,9 @@ fn follower_stops(release: Release, founding: Founding) {
     assert_eq!(told[early as usize - 1].progress, [stopped, end - stopped]);
     let behind = site.ask(&format!("n{early} n4"));
     assert_eq!(codes(&behind), ["observer-ahead"]);
-    recover(
-        &mut site,
-        with_status(&told, "Leader"),
-        &["first", "second"],
-    );
 }
 
-/// The leader is killed, and a follower is the survivor.
+/// The leader is killed.
 fn leader_dies(release: Release, founding: Founding) {
     let mut site = running(release, founding);
     let before = site.caught_up();
@@ -185,12 +128,8 @@ fn leader_dies(release: Release, founding: Founding) {
         .find(|row| row.status == "Leader" && row.node != killed);
     let changes = answer["changes"].as_array().unwrap();
     assert_eq!(changes.last().unwrap()["leader"], next.unwrap().node);
-    assert!(site.ask(&format!("n{killed} n4"))["recovery"]["refused"].is_string());
-    recover(
-        &mut site,
-        with_status(&told, "Follower"),
-        &["first", "second"],
-    );
+    let behind = site.ask(&format!("n{killed} n4"));
+    assert_eq!(behind["recovery"]["survivor"], BROKER);
 }
 
 fn voters_change(release: Release) {
@@ -220,12 +159,12 @@ fn voters_change(release: Release) {
 }
 
 #[test]
-fn tells_a_stopped_follower_and_recovers_in_4_3_1() {
+fn tells_a_stopped_follower_in_4_3_1() {
     follower_stops(Release::V4_3_1, Founding::Three);
 }
 
 #[test]
-fn tells_a_killed_leader_and_recovers_in_4_4_0() {
+fn tells_a_killed_leader_in_4_4_0() {
     leader_dies(Release::V4_4_0, Founding::Three);
 }
 
@@ -235,14 +174,14 @@ fn tells_changed_voters_and_two_founders_in_4_4_0() {
 }
 
 #[test]
-#[ignore = "make test-recovery"]
+#[ignore = "make test-doctor"]
 fn tells_changed_voters_and_two_founders_in_4_3_1() {
     voters_change(Release::V4_3_1);
 }
 
 /// This shows that [`elect_by_themselves`] sees an election, and that `empty-majority` is true.
 #[test]
-#[ignore = "make test-recovery"]
+#[ignore = "make test-doctor"]
 fn empty_static_voters_elect_one_of_themselves() {
     let mut site = running(Release::V4_4_0, Founding::Static);
     stop_and_compare(&mut site, "static-idle");
@@ -256,25 +195,3 @@ fn empty_static_voters_elect_one_of_themselves() {
             .any(|code| ["logs-conflict", "founded-separately"].contains(code))
     );
 }
-
-/// Defines ten recoveries for a release: each way to found a quorum, and both ways to break it.
-macro_rules! ten_times {
-    ($module:ident, $release:expr) => {
-        mod $module {
-            use super::*;
-            ten_times!($release; a Three follower_stops, b Alone leader_dies, c Static follower_stops,
-                d Three leader_dies, e Alone follower_stops, f Static leader_dies, g Three follower_stops,
-                h Alone leader_dies, i Three leader_dies, j Three leader_dies);
-        }
-    };
-    ($release:expr; $($name:ident $founding:ident $scene:ident),*) => {$(
-        #[test]
-        #[ignore = "make test-recovery"]
-        fn $name() {
-            $scene($release, Founding::$founding);
-        }
-    )*};
-}
-
-ten_times!(recovers_in_4_3_1, Release::V4_3_1);
-ten_times!(recovers_in_4_4_0, Release::V4_4_0);

@@ -1,25 +1,25 @@
 //! `quorum` on the disks of real quorums. In each archive of `tests/data/quorums`, `live` has the last
 //! answer of `kafka-metadata-quorum`. `tests/kafka/tests/quorum/dead` records them.
 
+mod plans;
+mod reports;
+
 use std::fs;
 
 use krabka_format_tests::forms::Run;
 use krabka_format_tests::golden::{shell, unpack};
 use krabka_format_tests::schema::assert_valid;
 use krabka_format_tests::suite::{Context, Suite};
-use serde_json::{Value, json};
+use serde_json::Value;
 
 const ALL: [&str; 4] = ["n1", "n2", "n3", "n4"];
 const SEGMENT: &str = "__cluster_metadata-0/00000000000000000000.log";
 
 pub(crate) fn cases(suite: Suite) -> Suite {
-    suite
+    reports::cases(plans::cases(suite))
         .case("quorum_prints_the_rows_of_the_live_tool", live)
         .case("quorum_finds_disks_that_are_not_of_one_quorum", findings)
         .case("quorum_tells_a_tail_from_a_conflict", records)
-        .case("quorum_prints_commands_only_if_they_are_safe", recovery)
-        .case("quorum_prints_no_steps_for_lost_brokers", lost_brokers)
-        .case("quorum_prints_no_steps_for_a_log_that_does_not_load", unfit)
         .case("quorum_warns_of_a_broker_without_a_disk", without_disk)
         .case("quorum_finds_a_cluster_that_new_voters_founded", grown)
         .case("quorum_says_where_static_voters_are_from", fixed)
@@ -139,6 +139,7 @@ fn records(context: &Context) {
         message.contains(&format!("from offset {offset} on")),
         "{message}"
     );
+    reports::assert_same(context, &[leader, killed], &[], 0);
 
     // The same batch in its own epoch, with another time.
     batch[15] += 1;
@@ -148,80 +149,16 @@ fn records(context: &Context) {
     log.extend(&batch);
     fs::write(&path, &log).unwrap();
     assert_eq!(ask(context, &ALL, 3).1, "logs-conflict");
+    reports::assert_same(context, &[leader, killed], &[], 3);
 
     fs::write(&path, &log[..log.len() - 1]).unwrap();
     assert_eq!(ask(context, &ALL, 0).1, "metadata-log-cut");
-}
-
-fn recovery(context: &Context) {
-    let [killed, leader, follower] = roles(&disks(context, "three-leader-killed"));
-    let (answer, _) = ask(context, &[follower, "n4"], 0);
-    assert_eq!(answer["canElect"], false);
-    let rows = answer["nodes"].as_array().unwrap().iter();
-    assert_eq!(rows.filter(|row| row["status"] == "NotGiven").count(), 2);
-    let text = quorum(context, &[follower, "n4"]).stdout;
-    for id in [&killed[1..], &leader[1..]] {
-        let flags = format!("--no-initial-controllers --directory-id={id}QIDBAUGBwgJCgsMDQ4PEA");
-        let is_it =
-            |line: &str| line.contains(&format!("--node-id {id} ")) && line.contains(&flags);
-        assert!(text.lines().any(is_it), "{text}");
-    }
-    let (answer, codes) = ask(context, &[killed, "n4"], 0);
-    assert_eq!(
-        (&*codes, &answer["recovery"]["steps"]),
-        ("observer-ahead", &json!([]))
-    );
-    assert_eq!(ask(context, &["n4"], 0).0["recovery"]["steps"], json!([]));
-
-    // Node 1 founded the quorum alone, and is one of two voters.
-    disks(context, "voters-changed");
-    let refused = ask(context, &["n2", "n4"], 0).0["recovery"]["refused"].take();
-    assert!(
-        refused.as_str().unwrap().contains("once a majority"),
-        "{refused}"
-    );
-    assert_eq!(
-        ask(context, &["n1", "n4"], 0).0["recovery"]["refused"],
-        Value::Null
-    );
 }
 
 /// Unpacks the metadata log directories of three killed nodes that are each broker and controller.
 fn combined(context: &Context) {
     unpack("used-disks/cl-kill.tar.gz", context.dir());
     shell("rm -r n?/d2 n?/d1/*/*index", context.dir());
-}
-
-fn assert_no_steps(answer: &Value, why: &str) {
-    assert_eq!(answer["recovery"]["steps"], json!([]), "{answer:#}");
-    let refused = answer["recovery"]["refused"].as_str().unwrap();
-    assert!(refused.contains(why), "{refused}");
-}
-
-/// On these three combined nodes, steps that format two of them erase the records of the third.
-fn lost_brokers(context: &Context) {
-    combined(context);
-    for survivor in ["n1/d1", "n2/d1", "n3/d1"] {
-        assert_no_steps(&ask(context, &[survivor], 0).0, "are brokers too");
-    }
-    let [_, _, follower] = roles(&disks(context, "three-leader-killed"));
-    assert_no_steps(&ask(context, &[follower], 0).0, "These brokers may have");
-}
-
-/// A real node hangs on an empty last segment after a gap, and stops on the other two.
-fn unfit(context: &Context) {
-    for change in [
-        ": > __cluster_metadata-0/00000000000000000099.log",
-        "echo x > __cluster_metadata-0/partition.metadata",
-        ": > bootstrap.checkpoint",
-    ] {
-        let [_, _, follower] = roles(&disks(context, "three-leader-killed"));
-        shell(&format!("cd {follower} && {change}"), context.dir());
-        assert_no_steps(
-            &ask(context, &[follower, "n4"], 3).0,
-            "may not load its log",
-        );
-    }
 }
 
 fn without_disk(context: &Context) {

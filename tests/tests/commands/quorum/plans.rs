@@ -1,0 +1,241 @@
+//! The plans of a restore. The suite `cluster` follows them on real clusters; here, the run has to
+//! accept each printed command.
+
+use std::collections::BTreeSet;
+use std::fs;
+
+use krabka_format_tests::golden::{shell, unpack};
+use krabka_format_tests::suite::{Context, Suite};
+use serde_json::{Value, json};
+
+use super::{ALL, ask, combined, disks, quorum, roles};
+use crate::pasted::paste;
+
+const MOVED: &str = "--new-addresses=1@a:9093,2@b:9093,3@[::1]:9093";
+
+pub(super) fn cases(suite: Suite) -> Suite {
+    suite
+        .case("quorum_plans_for_a_lost_majority", lost_majority)
+        .case("quorum_plans_from_the_log_of_a_broker", from_a_broker)
+        .case("quorum_plans_for_lost_brokers", lost_brokers)
+        .case("quorum_plans_for_new_addresses", new_addresses)
+        .case("quorum_plans_nothing_that_is_unsafe", refusals)
+        .case("quorum_prints_no_steps_for_a_log_that_does_not_load", unfit)
+}
+
+/// The commands of a plan, which have all succeeded.
+struct Followed {
+    source: i64,
+    /// The nodes that got a restored log, in the directories `new1` and so on.
+    restored: Vec<i64>,
+    commands: String,
+    texts: String,
+}
+
+fn follow(context: &Context, arguments: &[&str]) -> Followed {
+    let (answer, _) = ask(context, arguments, 0);
+    let recovery = &answer["recovery"];
+    assert_eq!(recovery["refused"], Value::Null, "{arguments:?}");
+    let mut rows = answer["nodes"].as_array().unwrap().iter();
+    let source = rows.find(|row| row["nodeId"] == recovery["survivor"]);
+    let path = source.unwrap()["path"].as_str().unwrap();
+    let copy = format!("cp -r {path}/meta.properties {path}/__cluster_metadata-0 from");
+    shell(
+        &format!("rm -rf from new*; mkdir from; {copy}"),
+        context.dir(),
+    );
+    let mut followed = Followed {
+        source: recovery["survivor"].as_i64().unwrap(),
+        restored: Vec::new(),
+        commands: String::new(),
+        texts: String::new(),
+    };
+    for step in recovery["steps"].as_array().unwrap() {
+        followed.texts += step["text"].as_str().unwrap();
+        let Some(command) = step["command"].as_str() else {
+            continue;
+        };
+        let id = step["nodes"][0].as_i64().unwrap();
+        let variables = format!("FROM=from DIR=new{id} KEPT=n{id}/d1,n{id}/d2");
+        assert!(
+            paste(context, &format!("{variables}; {command}")),
+            "{command}"
+        );
+        followed.commands += command;
+        followed
+            .restored
+            .extend(command.contains("--restore-from").then_some(id));
+    }
+    followed.restored.dedup();
+    followed
+}
+
+fn directory_id(context: &Context, directory: &str) -> String {
+    let marker = fs::read_to_string(context.path(&format!("{directory}/meta.properties"))).unwrap();
+    let mut lines = marker.lines();
+    let id = lines.find_map(|line| line.strip_prefix("directory.id="));
+    id.unwrap().into()
+}
+
+/// Asserts that these directories are all the voters of one quorum, and returns the voters.
+fn assert_quorum(context: &Context, directories: &[&str]) -> Value {
+    let (mut answer, _) = ask(context, directories, 0);
+    assert_eq!(answer["canElect"], true, "{answer:#}");
+    let mut rows = answer["nodes"].as_array().unwrap().iter();
+    assert!(rows.all(|row| row["status"] != "NotGiven"), "{answer:#}");
+    answer["voters"].take()
+}
+
+fn assert_refused(context: &Context, arguments: &[&str], exit: u8, why: &str) {
+    let (answer, _) = ask(context, arguments, exit);
+    assert_eq!(answer["recovery"]["steps"], json!([]), "{answer:#}");
+    let refused = answer["recovery"]["refused"].as_str().unwrap();
+    assert!(refused.contains(why), "{refused}");
+}
+
+fn lost_majority(context: &Context) {
+    assert_eq!(
+        roles(&disks(context, "three-leader-killed")),
+        ["n3", "n2", "n1"]
+    );
+    let before = assert_quorum(context, &ALL);
+    let plan = follow(context, &["n1", "n4"]);
+    assert_eq!((plan.source, &*plan.restored), (1, &[2, 3][..]));
+    assert!(plan.texts.contains("The copy holds keys"));
+    let after = assert_quorum(context, &["n1", "new2", "new3", "n4"]);
+    assert_eq!(after[0], before[0]);
+    for lost in [1, 2] {
+        assert_eq!(after[lost]["endpoints"], before[lost]["endpoints"]);
+    }
+    let ids = ["n2", "n3", "new2", "new3"].map(|node| directory_id(context, node));
+    assert_eq!(BTreeSet::from(ids).len(), 4);
+    assert_eq!(follow(context, &["n4", "n1"]).commands, plan.commands);
+    let text = quorum(context, &["n1", "n4"]).stdout;
+    assert_eq!(text.matches("--restore-from \"${FROM:?}\"").count(), 2);
+
+    // Node 1 founded the quorum alone, and is one of two voters.
+    disks(context, "voters-changed");
+    assert_eq!(follow(context, &["n2", "n3", "n4"]).restored, [1]);
+    assert_quorum(context, &["new1", "n2", "n4"]);
+
+    disks(context, "static-idle");
+    let plan = follow(context, &["n2", "n4"]);
+    assert_eq!(plan.restored, [1, 3]);
+    assert!(!plan.commands.contains("--initial-controllers"));
+}
+
+fn from_a_broker(context: &Context) {
+    let [killed, ..] = roles(&disks(context, "three-leader-killed"));
+    assert_eq!(follow(context, &[killed, "n4"]).source, 4);
+    let plan = follow(context, &["n4", "--new-addresses=7@a:1,8@b:1,9@c:1"]);
+    assert_eq!(plan.restored, [7, 8, 9]);
+    assert_quorum(context, &["new7", "new8", "new9", "n4"]);
+    for name in ["three-leader-killed", "static-idle"] {
+        disks(context, name);
+        let plan = follow(context, &["n4"]);
+        assert_eq!((plan.source, &*plan.restored), (4, &[1, 2, 3][..]));
+        assert_quorum(context, &["new1", "new2", "new3", "n4"]);
+    }
+}
+
+fn lost_brokers(context: &Context) {
+    combined(context);
+    for (survivor, lost) in [("n1/d1", [2, 3]), ("n2/d1", [1, 3]), ("n3/d1", [1, 2])] {
+        let plan = follow(context, &[survivor]);
+        assert_eq!(plan.restored, lost);
+        assert!(plan.texts.contains("unclean.leader.election.enable"));
+    }
+    disks(context, "three-leader-killed");
+    assert_refused(context, &["n1"], 0, "no survivor has: 4.");
+    assert_eq!(
+        follow(context, &["n1", "--lost-brokers=4"]).restored,
+        [2, 3, 4]
+    );
+}
+
+fn new_addresses(context: &Context) {
+    disks(context, "three-leader-killed");
+    assert_eq!(
+        follow(context, &[&ALL[..], &[MOVED]].concat()).restored,
+        [1, 2, 3]
+    );
+    let voters = assert_quorum(context, &["new1", "new2", "new3", "n4"]);
+    assert_eq!(voters[1]["endpoints"], json!(["CONTROLLER://b:9093"]));
+
+    disks(context, "static-idle");
+    let plan = follow(context, &[&ALL[..], &[MOVED]].concat());
+    assert_eq!(plan.commands, "");
+    assert!(
+        plan.texts
+            .contains("controller.quorum.voters=1@a:9093,2@b:9093,3@[")
+    );
+    assert_refused(
+        context,
+        &["n1", "n2", "n4", MOVED],
+        0,
+        "the quorum is static",
+    );
+
+    shell("rm -rf ./*", context.dir());
+    unpack("used-disks/cl-kill.tar.gz", context.dir());
+    shell("rm n?/d?/*/*index", context.dir());
+    let plan = follow(context, &["n1/d1", "n2/d1", "n3/d1", MOVED]);
+    assert_eq!(plan.restored, [1, 2, 3]);
+    assert!(!plan.commands.contains("--lost-nodes"));
+    assert_quorum(context, &["new1", "new2", "new3"]);
+}
+
+fn refusals(context: &Context) {
+    disks(context, "three-leader-killed");
+    let voters = assert_quorum(context, &ALL);
+    let kept = |at: usize| {
+        voters[at]["endpoints"][0]
+            .as_str()
+            .unwrap()
+            .replace("CONTROLLER://", "")
+    };
+    let one_moved = format!(
+        "n1 n2 n3 n4 --new-addresses=1@{},2@{},3@c:1",
+        kept(0),
+        kept(1)
+    );
+    for (arguments, why) in [
+        ("n1 n2 --lost-brokers=4", "can still elect"),
+        (&one_moved, "can still elect"),
+        (
+            "n1 n4 --lost-brokers=4",
+            "both survivors and declared lost: 4",
+        ),
+        ("n1 n4 --lost-brokers=9", "does not know them: 9"),
+        ("n1 n4 --new-addresses=1@a:1,2@b:1", "It lacks: 3"),
+        ("n1 n4 --new-addresses=1@a:1,2@b:1,9@c:1", "no voters: 9"),
+        ("n4 --new-addresses=1@a:1,2@b:1,4@c:1", "which is a broker"),
+        (
+            "n1 n4 --controller-listener-name=other",
+            "no address of node 1",
+        ),
+    ] {
+        assert_refused(context, &arguments.split(' ').collect::<Vec<_>>(), 0, why);
+    }
+    assert_refused(context, &["n1", "n4", "misspelt"], 3, "Settle the findings");
+    shell(
+        "sed -i s/id=2QID/id=2RID/ n2/meta.properties",
+        context.dir(),
+    );
+    assert_refused(context, &["n1", "n2", "n4"], 3, "another directory id");
+    quorum(context, &["n1", "--new-addresses=1@a"]).assert_code(2);
+}
+
+/// A real node hangs on an empty last segment after a gap, and stops on the other two.
+fn unfit(context: &Context) {
+    for change in [
+        ": > __cluster_metadata-0/00000000000000000099.log",
+        "echo x > __cluster_metadata-0/partition.metadata",
+        ": > bootstrap.checkpoint",
+    ] {
+        let [killed, _, follower] = roles(&disks(context, "three-leader-killed"));
+        shell(&format!("cd {follower} && {change}"), context.dir());
+        assert_refused(context, &[follower, "n4"], 3, "Settle the findings");
+        assert_refused(context, &[follower, killed], 3, "The source cannot be used");
+    }
+}

@@ -1,0 +1,148 @@
+//! The JSON of a run on one node stands in for that node's directory.
+
+use std::fs;
+
+use krabka_format_tests::golden::{shell, unpack};
+use krabka_format_tests::suite::{Context, Suite};
+use serde_json::{Value, json};
+
+use super::{ALL, ask, combined, disks, quorum};
+
+pub(super) fn cases(suite: Suite) -> Suite {
+    suite
+        .case("quorum_answers_from_reports_as_from_disks", same)
+        .case("quorum_finds_in_reports_what_the_disks_show", findings)
+        .case("quorum_reads_a_report_that_was_saved_anew", saved_anew)
+        .case("quorum_plans_nothing_from_an_unusable_report", unusable)
+}
+
+/// Saves the answer for a directory, and returns the name of the file.
+fn report(context: &Context, directory: &str) -> String {
+    let name = format!("{directory}.json");
+    let run = quorum(context, &["--json", directory]);
+    fs::write(context.path(&name), run.stdout).unwrap();
+    name
+}
+
+/// Returns the answer without what only tells a report from a directory.
+fn comparable(context: &Context, arguments: &[&str], exit: u8) -> Value {
+    let (answer, _) = ask(context, arguments, exit);
+    let mut answer: Value = serde_json::from_str(&answer.to_string().replace(".json", "")).unwrap();
+    for member in ["report", "notCompared"] {
+        answer[member].take();
+    }
+    for finding in answer["findings"].as_array_mut().unwrap() {
+        // These findings name files, which are on the node's machine.
+        let is_own = finding["remedy"].to_string().contains("doctor says more");
+        if is_own || finding["code"] == "observer-ahead" {
+            *finding = json!([finding["code"], finding["consequence"]]);
+        }
+    }
+    answer
+}
+
+/// Compares the answers from the directories, from their reports, and from both.
+pub(super) fn assert_same(context: &Context, directories: &[&str], flags: &[&str], exit: u8) {
+    let expected = comparable(context, &[directories, flags].concat(), exit);
+    let reports: Vec<String> = directories
+        .iter()
+        .map(|path| report(context, path))
+        .collect();
+    let reports: Vec<&str> = reports.iter().map(String::as_str).collect();
+    for given in [&reports, &[&directories[..1], &reports[1..]].concat()] {
+        let found = comparable(context, &[given, flags].concat(), exit);
+        assert_eq!(found, expected, "{given:?} {flags:?}");
+    }
+}
+
+fn same(context: &Context) {
+    let moved = &["--new-addresses=1@a:1,2@b:1,3@c:1"];
+    for name in ["three-leader-killed", "static-idle"] {
+        disks(context, name);
+        assert_same(context, &ALL, moved, 0);
+        assert_same(context, &["n3", "n4"], &[], 0);
+    }
+    let (answer, _) = ask(context, &["n1", "n4.json"], 0);
+    assert_eq!(answer["notCompared"], json!(["n4.json"]));
+    assert!(
+        quorum(context, &["n1", "n4.json"])
+            .stdout
+            .contains("Not compared:")
+    );
+
+    shell("rm -rf ./*", context.dir());
+    combined(context);
+    assert_same(context, &["n1/d1", "n2/d1", "n3/d1"], moved, 0);
+    assert_same(context, &["n2/d1", "n3/d1"], &[], 0);
+    assert_same(context, &["n3/d1"], &[], 0);
+}
+
+fn findings(context: &Context) {
+    unpack("quorums/grown-voters.tar.gz", context.dir());
+    assert_same(context, &["split/n1", "split/n2", "split/n3"], &[], 3);
+    disks(context, "two-standalone");
+    assert_same(context, &["n1", "n2"], &[], 3);
+    disks(context, "three-leader-killed");
+    shell(": >n2/__cluster_metadata-0/quorum-state", context.dir());
+    assert_same(context, &["n1", "n2", "n4"], &[], 3);
+}
+
+fn saved_anew(context: &Context) {
+    disks(context, "three-leader-killed");
+    let file = &report(context, "n4");
+    let text = fs::read_to_string(context.path(file)).unwrap();
+    let answer: Value = serde_json::from_str(&text).unwrap();
+    // The quorum has the user `first`, and a topic of that name.
+    assert!(!answer["report"].to_string().contains("first"), "{text}");
+    let expected = ask(context, &["n1", file], 0).0;
+    let indented = format!("{answer:#}");
+    let marked = format!("\u{feff}{text}");
+    for bytes in [
+        indented.replace('\n', "\r\n").into_bytes(),
+        marked.encode_utf16().flat_map(u16::to_le_bytes).collect(),
+        text.as_bytes().chunks(80).collect::<Vec<_>>().join(&b'\n'),
+    ] {
+        fs::write(context.path(file), bytes).unwrap();
+        assert_eq!(ask(context, &["n1", file], 0).0, expected);
+    }
+}
+
+fn unusable(context: &Context) {
+    disks(context, "three-leader-killed");
+    let file = &report(context, "n2");
+    let text = fs::read_to_string(context.path(file)).unwrap();
+    let mut earlier: Value = serde_json::from_str(&text).unwrap();
+    earlier.as_object_mut().unwrap().remove("report");
+    for (contents, why) in [
+        (String::new(), "it is empty"),
+        (text[..text.len() / 2].into(), "ends in the middle"),
+        (format!("Welcome\n{text}"), "other text around it"),
+        (text.repeat(2), "other text around it"),
+        ("{}".into(), "not the answer of"),
+        (earlier.to_string(), "An earlier release"),
+        (
+            quorum(context, &["--json", "n1", "n2"]).stdout,
+            "exactly one directory",
+        ),
+        (
+            text.replace("\"version\":1", "\"version\":2"),
+            "has version 2",
+        ),
+        (
+            text.replace("\"offset\":26", "\"offset\":25"),
+            "it was changed",
+        ),
+        (text.replace("\"isCut\"", "\"x\""), "missing field `isCut`"),
+        (text.clone() + &" ".repeat(1 << 20), "at most 1 MiB"),
+    ] {
+        fs::write(context.path(file), contents).unwrap();
+        let (answer, codes) = ask(context, &["n1", file, "--lost-brokers=4"], 4);
+        assert_eq!(codes, "report-unusable broker-without-disk");
+        let message = answer["findings"][0]["message"].as_str().unwrap();
+        assert!(
+            message.starts_with(file) && message.contains(why),
+            "{message}"
+        );
+        assert_eq!(answer["recovery"]["steps"], json!([]));
+    }
+}
