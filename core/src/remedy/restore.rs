@@ -21,7 +21,7 @@ pub(crate) enum Disks {
 pub(crate) fn stop_all() -> Remedy {
     Remedy::say(
         "Stop all nodes, brokers too, and keep them from restarting. If one has run since its disk \
-         was read, ask again.",
+         was read, ask again. quorum reads no partitions, so ask doctor about each broker.",
     )
 }
 

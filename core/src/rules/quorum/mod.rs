@@ -143,8 +143,11 @@ impl<'a> Quorum<'a> {
             .min_by_key(|replica| Reverse(like(replica).count()));
         let mut members: Vec<&Replica> = most.into_iter().flat_map(like).collect();
         members.sort_by_key(|member| Reverse(member.end()));
-        let (voters, source) = members
-            .iter()
+        // The snapshot of a broker can lack the voters. Its elections then have only their ids.
+        let is_complete =
+            |member: &&&Replica| !member.summary.is_dynamic || !member.summary.voters.is_empty();
+        let (voters, source) = (members.iter().filter(is_complete))
+            .chain(&members)
             .find_map(|member| known_voters(member))
             .unzip();
         Self {

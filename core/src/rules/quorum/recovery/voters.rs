@@ -143,6 +143,6 @@ fn derived_id(facts: Sha256, node_id: i32) -> Uuid {
     let mut bytes = digest.first_chunk::<16>().copied().unwrap_or_default();
     // The id is then not reserved, and its text does not begin with a dash.
     let [first, ..] = &mut bytes;
-    *first = *first & 0x3f | 0x40;
+    *first = (*first & 0x3f) | 0x40;
     Uuid::from_bytes(bytes)
 }
