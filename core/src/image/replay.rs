@@ -37,6 +37,8 @@ pub(crate) struct Replay {
     taken: usize,
     /// The offsets and values of the records in the open transaction.
     transaction: Option<LinkedList<(i64, Vec<u8>)>>,
+    /// The offset at which the first transaction after the snapshot begins.
+    pub(crate) first_transaction: Option<i64>,
     source: Source,
     /// The first offset that counts in this file. A snapshot or another segment had those before.
     first: i64,
@@ -100,6 +102,7 @@ impl Replay {
                     self.image.end = Some((end, epoch));
                     (self.next, self.rules.has_log, self.has_gap) = (end, true, false);
                     (self.transaction, self.cut_at) = (None, None);
+                    self.first_transaction = None;
                     Source::Snapshot
                 }
             }
@@ -209,7 +212,10 @@ impl Replay {
         self.rules.has_log |= self.source != Source::Bootstrap;
         let frame = Frame::read(&mut Reader::new(value)).ok();
         match (frame.map(|frame| frame.api_key), &mut self.transaction) {
-            (Some(key::BEGIN_TRANSACTION), None) => self.transaction = Some(LinkedList::new()),
+            (Some(key::BEGIN_TRANSACTION), None) => {
+                self.transaction = Some(LinkedList::new());
+                self.first_transaction.get_or_insert(offset);
+            }
             (Some(key::BEGIN_TRANSACTION), _) => self.reject(offset, Conflict::InTransaction),
             (Some(key::END_TRANSACTION | key::ABORT_TRANSACTION), None) => {
                 self.reject(offset, Conflict::NoTransaction);

@@ -97,6 +97,8 @@ pub(crate) struct Summary {
     pub(crate) last_segment: Option<SegmentFile>,
     /// The end offset of the latest snapshot.
     pub(crate) snapshot: i64,
+    /// The offset at which the first metadata transaction after it begins.
+    pub(crate) first_transaction: Option<i64>,
     /// The offset after the latest `LeaderChange` that a metadata record of its epoch follows.
     pub(crate) active_from: i64,
     pub(crate) epochs: Vec<EpochRange>,
@@ -142,6 +144,7 @@ impl Summary {
             last_time_ms: history.last_time_ms,
             last_segment: log.and_then(|log| log.last_segment.clone()),
             snapshot: history.snapshot.offset,
+            first_transaction: log.and_then(|log| log.records.replay.first_transaction),
             active_from: history.active_from,
             epochs: history.epochs.iter().copied().collect(),
             election: election.map(StoredElection::of),

@@ -39,6 +39,11 @@ pub(crate) enum Unsafe {
     Running(String),
     #[error("{0} has krabka's layout. Only clusters of Apache Kafka have tried a restore.")]
     Krabka(String),
+    #[error(
+        "{0} has a metadata transaction that begins where its snapshot ends, and a controller of \
+         Kafka dies on that. Take another survivor."
+    )]
+    TransactionAtSnapshot(String),
     #[error("The source does not show its voters. Take a controller's log, with its quorum-state.")]
     VotersNotKnown,
     #[error(
@@ -67,9 +72,11 @@ pub(crate) enum Unsafe {
 impl Unsafe {
     pub(crate) const fn code(&self) -> Code {
         match self {
-            Self::Unfit(_) | Self::Empty(_) | Self::Krabka(_) | Self::VotersNotKnown => {
-                Code::SourceUnfit
-            }
+            Self::Unfit(_)
+            | Self::Empty(_)
+            | Self::Krabka(_)
+            | Self::TransactionAtSnapshot(_)
+            | Self::VotersNotKnown => Code::SourceUnfit,
             Self::Running(_) => Code::SourceInUse,
             Self::Behind { .. } => Code::SourceBehind,
             Self::Unaccounted(_)
@@ -104,6 +111,11 @@ pub(crate) fn judge_source(quorum: &Quorum<'_>, source: &Replica) -> Result<(), 
     }
     if source.end().offset == 0 {
         return Err(Unsafe::Empty(named()));
+    }
+    // `OffsetControlManager` counts the snapshot's end as replayed, and then needs the offset before.
+    let snapshot = source.summary.snapshot;
+    if snapshot > 0 && source.summary.first_transaction == Some(snapshot) {
+        return Err(Unsafe::TransactionAtSnapshot(named()));
     }
     Ok(())
 }
