@@ -292,7 +292,8 @@ fn on_free_ports(roles: Roles, id: u32, home: &Home) -> Settings {
 
 /// Returns the last lines of a log that are not routine.
 fn troubles(log: &str) -> String {
-    let is_routine = |line: &&str| line.contains(" INFO ") || line.contains(" = ");
+    let routine = [" INFO ", " = ", "could not be established", "\tat "];
+    let is_routine = |line: &&str| routine.iter().any(|text| line.contains(text));
     let lines: Vec<&str> = log.lines().filter(|line| !is_routine(line)).collect();
     lines[lines.len().saturating_sub(40)..].join("\n")
 }

@@ -66,7 +66,9 @@ impl Base {
                 .all(|end| *end > Some(0) && *end == ends[0])
                 .then_some(())
         });
-        assert_eq!(self.cluster.run("find n? -name '*-stray'"), "");
+        // A log that a step has moved aside has such a name on purpose.
+        let strays = "find n? -name '*-stray' ! -name '__cluster_metadata-0.aside-*'";
+        assert_eq!(self.cluster.run(strays), "");
         kept
     }
 }

@@ -9,13 +9,14 @@ use serde_json::json;
 use super::starts::PAST_TIMEOUTS;
 use super::steps::{self, Evidence, Restored};
 use super::{Disaster, Order};
-use crate::base::Base;
+use crate::base::{Base, ask_quorum};
 use crate::cluster::{Cluster, Quorum, Roles, VOTERS};
 use crate::ledger::History;
 use crate::segments::{self, LOG};
 
 const UNCLEAN: &str = "unclean.leader.election.enable";
 
+const NO_OP: &[u8] = b"\x01\x14\x00\x00";
 /// A `BeginTransactionRecord` without a name.
 const BEGIN_TRANSACTION: &[u8] = b"\x01\x17\x00\x00";
 /// A `RemoveUserScramCredentialRecord`, which would take a user of the ledger.
@@ -68,10 +69,31 @@ impl Base {
 
     fn in_open_transaction(&mut self) -> String {
         let log = format!("{}/{LOG}", self.cluster.directory(2));
+        segments::append(&log, &[NO_OP]);
         segments::append(&log, &[BEGIN_TRANSACTION, REMOVE_USER]);
         let restored = self.restore_from(2, Evidence::Directories);
         assert_eq!(restored.report["abortedTransaction"], true);
         self.start_and_judge(&restored, Order::RestoredFirst)
+    }
+
+    /// A controller dies on this log, restored or not.
+    fn with_transaction_at_snapshot(&mut self) -> String {
+        let log = format!("{}/{LOG}", self.cluster.directory(2));
+        let end = segments::snapshot_end(&log);
+        assert_eq!(segments::last_batch(&log).unwrap().last_offset + 1, end);
+        segments::append(&log, &[BEGIN_TRANSACTION, REMOVE_USER]);
+        let answer = ask_quorum(&self.cluster, "n2/d1");
+        let why = answer["recovery"]["refused"].as_str().unwrap_or_default();
+        assert!(why.contains("where its snapshot ends"), "{answer:#}");
+        let restore = "krabka-format --kafka-layout --restore-from n2/d1 --node-id 1 \
+                       --log-dir aside/new --lost-nodes 1,3";
+        let ran = self.cluster.home.bash(restore);
+        assert!(
+            ran.exit != 0 && ran.stderr.contains("where its snapshot ends"),
+            "{ran:?}"
+        );
+        self.cluster.run("test ! -e aside/new");
+        "refused".into()
     }
 
     /// The survivor looks like a follower that has just fetched a snapshot.
@@ -157,6 +179,7 @@ fn restores_from_rare_sources_and_from_reports_and_goes_back() {
     cluster.set_all("metadata.log.max.record.bytes.between.snapshots", "1");
     let mut base = Base::filling(cluster, History::Killed, |_, _| {});
     base.trial("OpenTransaction", Base::in_open_transaction);
+    base.trial("TransactionAtSnapshot", Base::with_transaction_at_snapshot);
     base.trial("OnlySnapshot", Base::with_only_a_snapshot);
     base.trial("WayBack", Base::way_back);
     base.trial("Reports", Base::by_reports);
