@@ -361,6 +361,8 @@ codes! {
     ReplicasLost "replicas-lost" Note;
     UncleanElectionOff "unclean-election-off" Note;
     NotRestored "not-restored" Note;
+    RestoreUnfinished "restore-unfinished" Directory;
+    RestoredEmpty "restored-empty" Note;
     // Security
     LoginMissing "login-missing" USAGE;
     LoginNotSeen "login-not-seen" Note;

@@ -18,8 +18,8 @@ use crate::layout::{BROKER_FILES, CLEAN_SHUTDOWN, Layout, PARTITION_FILES, TEMPO
 use crate::log::{Output, order};
 use crate::log_directories::{Nesting, Outer, observe_nested};
 use crate::node::{Depth, Files, NodeFacts, OpenNode, Scope, SegmentReader};
-use crate::rules::identity;
 use crate::rules::start::Start;
+use crate::rules::{Finding, identity};
 
 pub use crate::node::OpenLinked;
 pub use answer::{Assumed, Effect, Entry, Examination, Verdict};
@@ -89,17 +89,11 @@ pub fn examine(
         nesting(question),
     ) {
         Ok(survey) => survey,
-        Err(error) => {
-            let mut found = Collector::default();
-            found.add(&identity::not_surveyed(&error, question.broker));
-            let mut not_read = Vec::from(["the content of the log directories".into()]);
-            if let Some(configuration) = &question.configuration {
-                found.put_entries_first(configuration.entries(None));
-                not_read.extend_from_slice(&configuration.not_checked);
-            }
-            return found.finish(&question.ignored, None, not_read);
-        }
+        Err(error) => return ended(question, &identity::not_surveyed(&error, question.broker)),
     };
+    if let Some(finding) = identity::unfinished_restore(&survey) {
+        return ended(question, &finding);
+    }
     let mut directories = NodeFacts::observe(&survey, Depth::Copies).directories;
     drop(survey);
     let files = Files {
@@ -130,6 +124,18 @@ pub fn examine(
         Some(assumed),
         assume::not_read(question, start),
     )
+}
+
+/// Returns the answer if a finding ends the examination before the directories are read.
+fn ended(question: &Question, finding: &Finding) -> Examination {
+    let mut found = Collector::default();
+    found.add(finding);
+    let mut not_read = Vec::from(["the content of the log directories".into()]);
+    if let Some(configuration) = &question.configuration {
+        found.put_entries_first(configuration.entries(None));
+        not_read.extend_from_slice(&configuration.not_checked);
+    }
+    found.finish(&question.ignored, None, not_read)
 }
 
 /// A broker stops on a log directory inside one that it loads, but on no other nested one.

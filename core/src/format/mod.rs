@@ -44,5 +44,5 @@ pub use report::{
 pub use request::{Quorum, QuorumSettings, Request, Seed, Settings};
 pub(crate) use restoration::Restoration;
 pub use restore_report::{PartitionLoss, RestoreError, Restored, UncleanElection};
-pub(crate) use run::run_restoring;
 pub use run::{Event, Platform, RunOptions, check_outside, run};
+pub(crate) use run::{check_outside_restoring, run_restoring};

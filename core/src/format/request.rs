@@ -59,6 +59,10 @@ pub struct Settings {
     /// foreign entries is formatted too.
     #[doc(hidden)]
     pub like_kafka_storage: bool,
+    /// True if the settings are those of a restore. A plain format refuses them: with their voters,
+    /// it would found an empty cluster.
+    #[doc(hidden)]
+    pub restores: bool,
 }
 
 /// The requested kind of quorum (KIP-853).
@@ -118,6 +122,7 @@ impl Settings {
             layout: Layout::default(),
             is_only_controller: false,
             like_kafka_storage: false,
+            restores: false,
         }
     }
 
@@ -212,7 +217,7 @@ impl Settings {
             layout: self.layout,
             like_kafka_storage: self.like_kafka_storage && self.layout == Layout::Kafka,
             is_late_founder: false,
-            restores: false,
+            restores: self.restores,
             seed: Seed::default(),
         };
         request.check_directory_id()?;

@@ -113,6 +113,17 @@ pub fn check_outside(
     platform: &mut dyn Platform,
     tell: &mut dyn FnMut(Event<'_>),
 ) -> Result<(), Box<FailedRun>> {
+    check_outside_restoring(request, options, platform, tell, None)
+}
+
+/// Does what [`check_outside`] does, for a request that may restore a metadata log.
+pub(crate) fn check_outside_restoring(
+    request: &Request,
+    options: &RunOptions,
+    platform: &mut dyn Platform,
+    tell: &mut dyn FnMut(Event<'_>),
+    mut restoration: Option<&mut dyn Restoration>,
+) -> Result<(), Box<FailedRun>> {
     for note in &options.notes {
         tell(Event::Note(note));
     }
@@ -123,6 +134,9 @@ pub fn check_outside(
         request.nesting,
     );
     let is_free = |survey: &mut Survey| {
+        if let Some(restoration) = &mut restoration {
+            restoration.enter(survey);
+        }
         let broker = survey.foreign().and_then(|foreign| foreign.in_use);
         broker.is_none() && claim(survey, options).is_ok()
     };
@@ -130,7 +144,10 @@ pub fn check_outside(
         return Ok(());
     }
     let joiner = request.after_founding(options, platform);
-    let run = Run::new(joiner.as_ref().unwrap_or(request), options, tell);
+    let mut run = Run::new(joiner.as_ref().unwrap_or(request), options, tell);
+    if let Some(restoration) = restoration {
+        run.restoration = Some(restoration);
+    }
     let decided = run.end(|run| {
         // `tell` has received these notes already, so they are only added to the report.
         for note in &options.notes {

@@ -114,7 +114,13 @@ impl Info {
         match observe(filesystem, paths, Layout::Kafka) {
             Ok(survey) => {
                 let directories = NodeFacts::observe(&survey, Depth::Copies).directories;
-                info.add_node(&NodeFacts::of(directories));
+                match identity::unfinished_restore(&survey) {
+                    None => info.add_node(&NodeFacts::of(directories)),
+                    Some(finding) => {
+                        info.directories = directories.iter().map(DirectoryInfo::of).collect();
+                        info.add_finding(&finding);
+                    }
+                }
             }
             Err(error) => {
                 if matches!(error, SurveyError::Nested { .. })

@@ -9,11 +9,12 @@ use super::folder::{Files, Folder, Obstacles, whole};
 use super::listing::Listing;
 use super::small_files::{self, partition_key};
 use super::{Depth, DirectoryFacts};
-use crate::filesystem::{Access, EntryKind, Fault, Holder, Room, join};
+use crate::filesystem::{Access, EntryKind, Fault, Holder, Room, fill, join};
 use crate::layout::{
     BROKER_LOCK, CLEAN_SHUTDOWN, CLEANER_OFFSETS, HIGH_WATERMARKS, LOG_START_OFFSETS,
     METADATA_TOPIC, RECOVERY_POINTS, REMOTE_INDEX_CACHE,
 };
+use crate::log_directories::restoring::COMMENT;
 use crate::log_directories::{State, Unreadable};
 use crate::meta_properties::{FILE_NAME, MetaProperties};
 use crate::partition_name::PartitionName;
@@ -59,6 +60,8 @@ pub(crate) struct Disk {
     pub(crate) shutdown_mark: ShutdownMark,
     /// True if a broker has left the mark of a clean shutdown.
     pub(crate) is_clean: bool,
+    /// True if a restore has written its `meta.properties`.
+    pub(crate) is_restored: bool,
     /// The node that runs on it.
     pub(crate) holder: Option<Holder>,
     /// True if the platform shows permissions and locks.
@@ -118,6 +121,7 @@ impl Disk {
             obstacles: Obstacles::default(),
             shutdown_mark: ShutdownMark::observe(folder),
             is_clean: folder.kind(CLEAN_SHUTDOWN).is_some(),
+            is_restored: is_restored(folder),
             holder: has_lock
                 .then(|| folder.handle.file_locked_by(BROKER_LOCK))
                 .flatten(),
@@ -173,6 +177,14 @@ impl Disk {
         let has = |name: &&str| self.listing.kind(name).is_some();
         self.is_clean || CHECKPOINTS.iter().any(has)
     }
+}
+
+/// The survey has reported a `meta.properties` that cannot be read.
+fn is_restored(folder: &Folder<'_>) -> bool {
+    let mut beginning = [0; COMMENT.len()];
+    let marker = folder.file(FILE_NAME);
+    let read = marker.and_then(|mut marker| fill(marker.as_mut(), &mut beginning));
+    read.is_ok() && beginning == *COMMENT
 }
 
 impl ShutdownMark {

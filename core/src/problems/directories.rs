@@ -9,6 +9,8 @@ problems! {
     absent() => NotFormatted, "does not exist";
     empty() => NotFormatted, "is not formatted.";
     interrupted() => NotFormatted, "is not formatted: it holds the files of an interrupted run";
+    restore_unfinished() => RestoreUnfinished,
+        "holds the files of an interrupted restore, which may be only a part of the metadata log";
     adopted() => NotFormatted, "is not formatted: krabka adopts it";
     no_directory() => NotADirectory, "is not a directory", logs "Not a directory";
     marker_not_loaded(path: Shown<'_>, cause: Detail<'_>) => MetaProperties,

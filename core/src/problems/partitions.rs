@@ -30,6 +30,9 @@ problems! {
     missing() => PartitionMissing, "is missing. The node creates it again, without records";
     missing_after(end: i64) => PartitionMissing,
         "is missing, although it reached offset {end}. The node creates it again, without records";
+    restored_empty(replicas: Detail<'_>, leaderless: usize) => RestoredEmpty,
+        "was restored, and the node has not started since. It lacks {replicas}, and cannot lead them. \
+         It fetches each from its leader; {leaderless} have no leader";
     no_directory() => NotADirectory, "is not a directory", logs "FileAlreadyExistsException";
     dangling_link() => NotADirectory, "is a link that leads nowhere",
         logs "FileAlreadyExistsException";

@@ -76,6 +76,10 @@ pub(crate) fn finish_the_run() -> Remedy {
     Remedy::say("To finish that run, repeat its command with --ignore-formatted.")
 }
 
+pub(crate) fn restore_again() -> Remedy {
+    Remedy::say("Run the same command with --restore-from again. Do not start the node before.")
+}
+
 pub(crate) fn format_it() -> Remedy {
     Remedy::say(
         "Check the mount, then format it with --ignore-formatted. If it replaces a lost disk, first \

@@ -15,6 +15,14 @@ use crate::shown::Shown;
 pub(super) enum Refusal {
     #[error(transparent)]
     Unsafe(#[from] Unsafe),
+    #[error("A restore needs the layout of Apache Kafka, and takes no first records.")]
+    Request,
+    #[error(
+        "Log directory {} lies inside the source, which a restore does not change. Choose a \
+         directory outside of it.",
+        Shown(.0)
+    )]
+    InsideSource(String),
     #[error("--restore-from: {0}")]
     Unread(#[from] FsError),
     #[error(
@@ -85,6 +93,8 @@ impl Refusal {
     const fn code(&self) -> Code {
         match self {
             Self::Unsafe(cause) => cause.code(),
+            Self::Request => Code::Usage,
+            Self::InsideSource(_) => Code::NestedLogDirectories,
             Self::Unread(error) => error.fault.code(),
             Self::NoSource(_)
             | Self::Version

@@ -25,12 +25,15 @@ use alloc::collections::BTreeSet;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use crate::format::{Event, FailedRun, Platform, Report, Request, RunOptions, run_restoring};
+use crate::format::{
+    Event, FailedRun, Platform, Report, Request, RunOptions, check_outside_restoring, run_restoring,
+};
 use crate::log_directories::{State, observe_nested};
 use error::Refusal;
 use staging::Staging;
 
-pub use crate::log_directories::restoring::{COMMENT, left_by_restore};
+#[doc(hidden)]
+pub use crate::log_directories::restoring::{Unfinished, files_to_replace};
 pub use crate::node::{InvalidSurvivor, Survivor};
 
 /// The source of a restore, and what has become of the other nodes. Runs with equal sources and
@@ -87,6 +90,25 @@ pub fn run(
         Err(failed) => &mut failed.report,
     });
     ended
+}
+
+/// Does what [`format::check_outside`](crate::format::check_outside) does, before a restore in a
+/// sandbox. Only the guest reads the source.
+///
+/// # Errors
+/// [`FailedRun`], if the run is refused.
+#[doc(hidden)]
+pub fn check_outside(
+    request: &Request,
+    restore: &Restore,
+    options: &RunOptions,
+    platform: &mut dyn Platform,
+    tell: &mut dyn FnMut(Event<'_>),
+) -> Result<(), Box<FailedRun>> {
+    let request = &request.restoring();
+    // The check comes to the log only if a directory was in use a moment ago.
+    let staging = &mut Staging::new(request, restore, Err(Refusal::Overtaken), &|_| {});
+    check_outside_restoring(request, options, platform, tell, Some(staging))
 }
 
 /// Returns whether the run may format the metadata log directory.

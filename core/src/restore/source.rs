@@ -12,12 +12,12 @@ use super::segment::{self, Segment};
 use super::{Reading, Restore};
 use crate::features::{Feature, MetadataVersion};
 use crate::filesystem::{
-    Directory, ErrorKind, Fault, Filesystem, Operation, ReadFile, in_blocks, join,
+    Directory, ErrorKind, Fault, Filesystem, Opened, Operation, ReadFile, in_blocks, join,
 };
 use crate::format::{Quorum as Requested, Request};
 use crate::ids::Uuid;
 use crate::image::ClusterImage;
-use crate::layout::METADATA_PARTITION;
+use crate::layout::{Layout, METADATA_PARTITION};
 use crate::log::verdict::Verdict;
 use crate::log::{Diagnosis, Output};
 use crate::log_directories::restoring::MOST_FILES;
@@ -98,6 +98,7 @@ pub(super) fn read(
     progress: &dyn Fn(Reading<'_>),
 ) -> Result<RestoredLog, Refusal> {
     let (path, output) = (&restore.source, &mut Watched::new(progress));
+    check_request(request, path, filesystem)?;
     let replicas = Replicas::of_one(files(filesystem), path, output);
     let quorum = Quorum::of(&replicas);
     let source = (quorum.best()).ok_or_else(|| Refusal::NoSource(path.clone()))?;
@@ -125,6 +126,33 @@ pub(super) fn read(
         features: image.metadata.features.clone(),
         own_directories: own.map(|broker| broker.directories.clone()),
     })
+}
+
+/// Refuses a request that does not go with a restore, or with this source.
+fn check_request(
+    request: &Request,
+    source: &str,
+    filesystem: &dyn Filesystem,
+) -> Result<(), Refusal> {
+    let seed = request.seed();
+    let is_seeded =
+        !(seed.records.is_empty() && seed.credentials.is_empty() && seed.acls.is_empty());
+    if request.layout() != Layout::Kafka || is_seeded {
+        return Err(Refusal::Request);
+    }
+    let source = filesystem.open(source).ok();
+    let source = source.filter(|opened| opened.missing.is_empty());
+    let Some(source) = source.and_then(|opened| opened.directory.identity().ok()) else {
+        return Ok(());
+    };
+    // A broker stops on a directory that is no partition.
+    let is_inside = |opened: Opened| {
+        opened.above.contains(&source)
+            || !opened.missing.is_empty() && opened.directory.identity() == Ok(source)
+    };
+    let mut paths = request.log_directories().iter();
+    let inner = paths.find(|path| filesystem.open(path).is_ok_and(is_inside));
+    inner.map_or(Ok(()), |path| Err(Refusal::InsideSource(path.clone())))
 }
 
 fn check_cluster(request: &Request, found: &str) -> Result<(), Refusal> {

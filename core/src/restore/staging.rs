@@ -97,9 +97,12 @@ fn clear(steps: &mut Steps, place: Place, leftovers: &Leftovers) -> Place {
         None => steps.create_metadata_log(place),
         Some(_) => steps.empty_metadata_log(place, leftovers),
     };
-    if !leftovers.files.is_empty() {
-        // The marker is what makes the files of the log ours, so it outlasts them.
+    // The marker is what makes the files of the log ours. So the old one outlasts them, and no file
+    // comes back beside a torn new one.
+    if leftovers.metadata_partition.is_some() {
         steps.sync(log);
+    }
+    if !leftovers.files.is_empty() {
         steps.sync(place);
         for name in &leftovers.files {
             steps.remove_file(place, name);

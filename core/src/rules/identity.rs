@@ -59,6 +59,13 @@ pub(super) fn without_marker(directory: &DirectoryFacts) -> Option<Problem> {
     }
 }
 
+/// Judges a node whose restore was interrupted. The finding stands for all others, whose remedies
+/// would complete half a log, or replace it by an empty one.
+pub(crate) fn unfinished_restore(survey: &Survey) -> Option<Finding> {
+    let finding = Fails.at(survey.unfinished_restore()?, problem::restore_unfinished());
+    Some(finding.with(remedy::restore_again()))
+}
+
 /// Judges directories that could not be surveyed. krabka starts with nested ones.
 pub(crate) fn not_surveyed(error: &SurveyError, broker: Option<Layout>) -> Finding {
     let is_nested = matches!(error, SurveyError::Nested { .. });

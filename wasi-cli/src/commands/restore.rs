@@ -82,6 +82,7 @@ pub(crate) fn read(
     restore.lost = arguments.lost_nodes.into_iter().collect();
     restore.replaced = arguments.replaced_logs.into_iter().collect();
     invocation.restore = Some(restore);
+    invocation.settings.restores = true;
     // Kafka's layout needs a release. The run replaces it by that of the source.
     invocation.settings.features.release = Some(MetadataVersion::LATEST_PRODUCTION.name().into());
     Ok(())

@@ -27,6 +27,8 @@ use alloc::vec::Vec;
 use super::error::FormatError;
 use super::request::{Request, Seed};
 use super::restoration::Restoration;
+use super::restore_report::RestoreError;
+use crate::Code;
 use crate::ids::{Entropy, EntropyError, Uuid};
 use crate::layout::Layout;
 use crate::log_directories::{State, Survey, SurveyedDirectory};
@@ -66,6 +68,12 @@ pub(super) fn plan_with(
     now_ms: i64,
     restoration: Option<&mut (dyn Restoration + '_)>,
 ) -> Result<Plan, FormatError> {
+    if request.restores && restoration.is_none() {
+        return Err(FormatError::Restore(RestoreError {
+            code: Code::Usage,
+            message: "This function cannot restore.".into(),
+        }));
+    }
     refuse_later_release(request, survey)?;
     refuse_foreign(request, survey)?;
     if let Some((path, _)) = survey.unreadable_metadata() {

@@ -8,8 +8,8 @@ use core::fmt;
 use super::broker_data::BrokerData;
 use crate::Code;
 use crate::filesystem::{Entry, FsError, Holder, join};
-use crate::layout::{BROKER_LOCK, LOST_AND_FOUND};
-use crate::meta_properties::FILE_NAME;
+use crate::layout::{BROKER_LOCK, LOST_AND_FOUND, METADATA_PARTITION};
+use crate::meta_properties::{FILE_NAME, TEMPORARY_FILE_NAME};
 use crate::shown::{Shown, joined};
 
 /// The maximum number of foreign entries that a refusal names.
@@ -94,12 +94,23 @@ pub struct ForeignDirectory {
     pub in_use: Option<Holder>,
     /// The files of a broker among the foreign entries, if there are any.
     pub broker_data: Option<BrokerData>,
+    /// True if the entries have the names of an unfinished restore. Its half of a log must not get a
+    /// `meta.properties`.
+    may_be_restore: bool,
 }
 
 impl ForeignDirectory {
     /// Creates the refusal of a directory with these foreign entries.
     pub(crate) fn new(path: &str, entries: &[Entry], more: bool, in_use: Option<Holder>) -> Self {
         let names = entries.iter().map(|entry| &entry.name);
+        let is_copy = |name: &String| {
+            name.starts_with(METADATA_PARTITION)
+                && (name.ends_with("log") || name.ends_with(".checkpoint"))
+        };
+        let may_be_restore = matches!(entries, [copies @ .., marker]
+            if marker.name == TEMPORARY_FILE_NAME
+                && !copies.is_empty()
+                && copies.iter().all(|copy| is_copy(&copy.name)));
         Self {
             path: path.to_owned(),
             entries: names.clone().take(MOST_NAMED).cloned().collect(),
@@ -107,7 +118,8 @@ impl ForeignDirectory {
             may_be_unfinished: false,
             mounted_volume: names.into_iter().any(|name| name == LOST_AND_FOUND),
             in_use,
-            broker_data: BrokerData::among(entries, more),
+            broker_data: BrokerData::among(entries, more).filter(|_| !may_be_restore),
+            may_be_restore,
         }
     }
 
@@ -154,6 +166,9 @@ impl fmt::Display for ForeignDirectory {
                 ". If an interrupted run with --kafka-layout left this file, add --kafka-layout to \
                  finish that run. Otherwise, check the path, or move the file away.",
             );
+        }
+        if self.may_be_restore {
+            return f.write_str(". If a restore was interrupted, run its command again.");
         }
         f.write_str(", which krabka-format did not write. ")?;
         match &self.broker_data {

@@ -36,6 +36,17 @@ pub(super) const A_RESTORE: Section = Section {
             help: "See whether the source has changed, or the new disk is faulty.",
         },
         Row {
+            codes: &[Code::RestoreUnfinished],
+            meaning: "A restore was interrupted, so the directory may have only a part of the log.",
+            help: "Run the same command again.",
+        },
+        Row {
+            codes: &[Code::RestoredEmpty],
+            meaning: "A note: a restored node has not started yet, and has no partitions. The log \
+                      lets it lead none of them.",
+            help: "Nothing.",
+        },
+        Row {
             codes: &[Code::ReplicasLost],
             meaning: "A note: these partitions have lost every replica that was in sync.",
             help: "See [what is lost](RESTORE.md#what-is-lost).",

@@ -6,6 +6,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::files::Place;
+use super::restored::Awaited;
 use super::{Listed, PartitionDirectory, Replica, Start, Tell, loss, strays};
 use crate::Code;
 use crate::filesystem::{EntryKind, join};
@@ -247,6 +248,7 @@ impl<'a> Census<'a> {
             .image()
             .into_iter()
             .flat_map(|image| image.metadata.topics.iter());
+        let mut awaited = Awaited::of(start);
         for topic in topics {
             for (index, partition) in &topic.partitions {
                 let of = TopicPartition {
@@ -254,11 +256,18 @@ impl<'a> Census<'a> {
                     partition: *index,
                 };
                 let replica = start.replica_of(topic, partition);
-                if let Some(finding) = replica.and_then(|replica| self.replica(start, of, replica))
+                if let Some(replica) = replica
+                    && !awaited
+                        .as_mut()
+                        .is_some_and(|awaited| awaited.add(partition))
+                    && let Some(finding) = self.replica(start, of, replica)
                 {
                     tell(finding);
                 }
             }
+        }
+        if let Some(note) = awaited.and_then(|awaited| awaited.note(start)) {
+            tell(note);
         }
     }
 

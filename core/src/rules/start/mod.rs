@@ -15,6 +15,7 @@ pub(crate) mod krabka;
 mod markers;
 mod raft;
 mod release;
+mod restored;
 mod segments;
 mod settings;
 mod stored_quorum;

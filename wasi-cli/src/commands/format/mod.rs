@@ -10,6 +10,7 @@ mod secret;
 use krabka_format_core::ExitCode;
 use krabka_format_core::format::{self, Event, FailedRun, FormatError, Report, note_on_refusal};
 use krabka_format_core::records::MetadataRecord;
+use krabka_format_core::restore;
 
 use crate::console::{Console, Stdout, Styled};
 use crate::ending::{Ended, close, refuse};
@@ -109,9 +110,11 @@ pub fn prepare_for_sandbox(
         .map_err(|error| Box::new(refuse_invocation(invocation, &error, console).into()))?;
     let (request, options) = (&prepared.request, &prepared.options);
     let is_json = invocation.json;
-    let checked = format::check_outside(request, options, form, &mut |event| {
-        tell(&event, is_json, console);
-    });
+    let told = &mut |event: Event<'_>| tell(&event, is_json, console);
+    let checked = match &invocation.restore {
+        None => format::check_outside(request, options, form, told),
+        Some(log) => restore::check_outside(request, log, options, form, told),
+    };
     match checked {
         Ok(()) => Ok(prepared),
         Err(failed) => Err(Box::new(fail(*failed, is_json, console))),
