@@ -59,13 +59,17 @@ mod with_guest {
                     Ok(prepared) => prepared,
                     Err(ended) => return *ended,
                 };
-                let (task, options) = (Task::Format(&prepared), &prepared.options);
+                let options = &prepared.options;
+                let job = match &invocation.restore {
+                    None => Job::Task(Task::Format(&prepared)),
+                    Some(restore) => Job::Restore(&prepared, &restore.source),
+                };
                 // The guest does not know the notes of this process: its JSON lacks them.
                 let lacks_notes = invocation.json && !options.notes.is_empty();
                 if caller == Caller::Library || lacks_notes {
-                    format_quietly(inputs, invocation, task, options, console)
+                    format_quietly(inputs, invocation, job, options, console)
                 } else {
-                    sandbox::run(inputs, task).map(Ended::from)
+                    sandbox::run_job(inputs, job).map(Ended::from)
                 }
             }
             Invocation::Dump(dump) => ask(Job::Task(Task::Dump(dump)), console),
@@ -134,7 +138,7 @@ mod with_guest {
     fn format_quietly(
         inputs: &Inputs,
         invocation: &FormatInvocation,
-        task: Task<'_>,
+        job: Job<'_>,
         options: &RunOptions,
         console: &mut dyn Console,
     ) -> Result<Ended, SandboxError> {
@@ -148,7 +152,7 @@ mod with_guest {
             let first = common.saturating_add(if has_verb { 2 } else { 1 });
             inputs.arguments.insert(first, "--json".into());
         }
-        let finished = sandbox::run_quietly(&inputs, task);
+        let finished = sandbox::run_job_quietly(&inputs, job);
         inputs.wipe();
         let (code, printed) = finished?;
         let Ok(mut report) = Report::from_json(&printed.stdout) else {

@@ -133,6 +133,8 @@ pub enum Job<'a> {
     Examine(&'a [String]),
     /// To do the same, and to read those of the paths that are files.
     Compare(&'a [String]),
+    /// To format the log directories of a request with the metadata log of this source.
+    Restore(&'a Prepared, &'a str),
 }
 
 /// The captured output of the guest.
@@ -218,6 +220,11 @@ impl Given {
             Job::Task(task) => Self::to_do(task),
             Job::Examine(paths) => Self::of(handles::open_to_examine(paths)),
             Job::Compare(paths) => Self::of(handles::open_to_compare(paths)),
+            Job::Restore(prepared, source) => {
+                let (paths, dry_run) =
+                    (prepared.request.log_directories(), prepared.options.dry_run);
+                Self::of(handles::restore::open(paths, source, dry_run))
+            }
         }
     }
 
@@ -288,7 +295,11 @@ fn services(
     opened: handles::Opened,
     streams: Streams,
 ) -> Result<Services, SandboxError> {
-    let allowances = Allowances::new(opened.most_handles(), opened.bytes_to_read());
+    let allowances = Allowances::new(
+        opened.most_handles(),
+        opened.bytes_to_read(),
+        opened.bytes_to_restore(),
+    );
     let table = Table::new();
     let entropy = Box::new(entropy::entropy());
     let mut wasi = WasiCtx::new(entropy, clocks_ctx(), Box::new(NoSleep), table);
@@ -339,7 +350,7 @@ fn execute(services: Services, guest: &Module, time: RunningTime) -> Result<u8, 
     wipe(instance, &mut store);
     match ended.map_or_else(exit_code, |()| Ok(0)) {
         Ok(0) | Err(_) if store.data().growth.refusals > 0 => {
-            Err(SandboxError::Limit(Limit::Memory))
+            Err(SandboxError::Limit(Limit::Memory(store.data().growth.most)))
         }
         ended => ended,
     }

@@ -32,6 +32,15 @@ pub(crate) const OUTPUT_LIMIT: u64 = 16 << 20;
 /// these bytes in its memory before it writes the first file.
 pub(crate) const WRITE_LIMIT: u64 = 256 << 20;
 
+/// The additional bytes of memory for each byte of a log that is restored. For each partition, the
+/// guest holds its image, and its record in the new segment. A growing buffer needs its old and its new
+/// place at once, and a snapshot is more compact than a log.
+const MEMORY_PER_RESTORED_BYTE: u64 = 8;
+
+/// The additional bytes that the guest may write for each byte of a log that is restored: the copy,
+/// and the new segment, whose records are shorter than those of the partitions.
+const WRITTEN_PER_RESTORED_BYTE: u64 = 2;
+
 /// The number of additional bytes that the guest may print for each byte that it has to
 /// read. In a compressed batch, the shortest record takes half a byte. The printed line for
 /// this record is much longer, and may contain a path.
@@ -116,8 +125,8 @@ impl Default for RunningTime {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum Limit {
     /// The guest asked for too much memory.
-    #[error("it needs more than {} MiB of memory", MEMORY_LIMIT >> 20)]
-    Memory,
+    #[error("it needs more than {} MiB of memory", .0 >> 20)]
+    Memory(usize),
     /// The guest asked for too large a function table.
     #[error("it needs a table of more than {TABLE_LIMIT} entries")]
     Table,
@@ -128,8 +137,8 @@ pub enum Limit {
     #[error("it prints more than {} MiB", .0 >> 20)]
     Output(u64),
     /// The guest wrote too many bytes to files.
-    #[error("it writes more than {} MiB", WRITE_LIMIT >> 20)]
-    Written,
+    #[error("it writes more than {} MiB", .0 >> 20)]
+    Written(u64),
     /// The guest passed too many buffers or events in one call.
     #[error("it hands over more than {BUFFER_LIMIT} buffers at once")]
     Buffers,
@@ -171,6 +180,8 @@ impl Allowance {
 /// the limits of memory, instructions and time.
 #[derive(Debug)]
 pub(crate) struct Allowances {
+    /// The maximum memory in bytes, for the store.
+    pub(crate) memory: usize,
     pub(crate) printed: Allowance,
     pub(crate) written: Allowance,
     handles: Allowance,
@@ -180,12 +191,16 @@ pub(crate) struct Allowances {
 
 impl Allowances {
     /// Creates the allowances of a run that needs this number of handles at a time, and
-    /// reads this number of bytes.
-    pub(crate) fn new(handles: u64, bytes_to_read: u64) -> Arc<Self> {
+    /// reads and restores these numbers of bytes.
+    pub(crate) fn new(handles: u64, bytes_to_read: u64, bytes_to_restore: u64) -> Arc<Self> {
+        let image = bytes_to_restore.saturating_mul(MEMORY_PER_RESTORED_BYTE);
+        let log = bytes_to_restore.saturating_mul(WRITTEN_PER_RESTORED_BYTE);
+        let written = WRITE_LIMIT.saturating_add(log);
         let output = OUTPUT_LIMIT.saturating_add(bytes_to_read.saturating_mul(OUTPUT_PER_BYTE));
         Arc::new(Self {
+            memory: MEMORY_LIMIT.saturating_add(usize::try_from(image).unwrap_or(usize::MAX)),
             printed: Allowance::new(output, Limit::Output(output)),
-            written: Allowance::new(WRITE_LIMIT, Limit::Written),
+            written: Allowance::new(written, Limit::Written(written)),
             handles: Allowance::new(handles.saturating_add(SPARE_HANDLES), Limit::Handles),
             printing: AtomicU64::new(0),
         })

@@ -6,9 +6,11 @@ mod tables;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use krabka_format_core::layout::SEEDED_FILES;
+use krabka_format_core::layout::{SEEDED_FILES, is_snapshot_or_segment};
 
-pub(crate) use tables::{ToDump, formatted_log_directory, log_directory, to_compare};
+pub(crate) use tables::{
+    ToDump, formatted_log_directory, log_directory, source, to_compare, to_restore,
+};
 
 /// The name that a grant uses for the directory itself. Entering and inspecting the directory
 /// itself need no grant, because every handle on it allows both.
@@ -54,6 +56,9 @@ pub(crate) enum Operation {
     RenameTo,
     /// To remove the regular file, if an unfinished run can have left it.
     Remove,
+    /// To remove the regular file whatever its first bytes are, if `Remove` is granted too. The host
+    /// has seen that an unfinished restore left it.
+    Discard,
     /// To remove the empty directory.
     RemoveDirectory,
     /// To end all changes in the directory and below it once an entry has this
@@ -85,6 +90,8 @@ impl Operation {
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub(crate) struct Grant {
     names: BTreeMap<String, Allowed>,
+    /// The operations on each name of a snapshot or a segment, if the metadata log is restored.
+    restored: BTreeSet<Operation>,
     /// The rule for all other names, if the directory is dumped.
     to_dump: Option<ToDump>,
     /// True if another run has locked the directory. The guest then gets EBUSY when it opens the
@@ -131,6 +138,7 @@ impl Grant {
             ours.operations.extend(&theirs.operations);
             Arc::make_mut(&mut ours.below).merge(&theirs.below);
         }
+        self.restored.extend(&other.restored);
         self.to_dump = self.to_dump.or(other.to_dump);
         self.taken_by_another |= other.taken_by_another;
     }
@@ -191,8 +199,10 @@ impl Grant {
             };
             (name.clone(), allowed)
         });
+        let restored = self.restored.iter().copied();
         Self {
             names: names.collect(),
+            restored: restored.filter(|operation| kept(*operation)).collect(),
             to_dump: self.to_dump,
             taken_by_another: self.taken_by_another,
         }
@@ -203,6 +213,7 @@ impl Grant {
         let allowed = self.names.get(name);
         allowed.is_some_and(|allowed| allowed.operations.contains(&operation))
             || self.by_rule(name).contains(&operation)
+            || self.restored.contains(&operation) && is_snapshot_or_segment(name)
     }
 
     fn by_rule(&self, name: &str) -> &'static [Operation] {
@@ -211,7 +222,9 @@ impl Grant {
 
     /// Returns whether the grant allows any operation on a name.
     pub(crate) fn knows(&self, name: &str) -> bool {
-        self.names.contains_key(name) || !self.by_rule(name).is_empty()
+        self.names.contains_key(name)
+            || !self.by_rule(name).is_empty()
+            || !self.restored.is_empty() && is_snapshot_or_segment(name)
     }
 
     /// Returns the grant for the directory `name`.

@@ -8,10 +8,11 @@ use krabka_format_core::layout::{
     ZERO_CHECKPOINT,
 };
 use krabka_format_core::meta_properties::{FILE_NAME, TEMPORARY_FILE_NAME};
+use krabka_format_core::restore::Unfinished;
 
 use super::Operation::{
-    self, Create, CreateDirectory, Enter, Foresee, Inspect, List, Probe, Read, ReadBeginning,
-    Remove, RemoveDirectory, RenameFrom, RenameTo, Seal, Sync, Take,
+    self, Conceal, Create, CreateDirectory, Discard, Enter, Foresee, Inspect, List, Probe, Read,
+    ReadBeginning, Remove, RemoveDirectory, RenameFrom, RenameTo, Seal, Sync, Take,
 };
 use super::{ABOVE_ITSELF, Grant, ITSELF};
 
@@ -75,6 +76,10 @@ const FURTHER_ABOVE: [Row; 1] = [(FILE_NAME, &[Inspect, Read])];
 /// A file that is only read.
 const FILE_TO_READ: [Operation; 2] = [Inspect, Read];
 
+/// A snapshot or a segment that a restore writes. The guest checks the whole log before it publishes
+/// it, and `Probe` lets it step over bytes.
+const RESTORED: [Operation; 5] = [Inspect, Read, Probe, Create, Conceal];
+
 /// Returns the grant for a log directory that has no `meta.properties`. If the log directory
 /// does not exist yet, this is the grant for its nearest existing ancestor. `missing` then has
 /// the names of the directories below this ancestor, down to the log directory itself.
@@ -115,6 +120,32 @@ pub(crate) fn to_compare() -> Grant {
     Grant::of([(BOOTSTRAP_MANIFEST, &FILE_TO_READ[..])])
 }
 
+/// Returns the additional grant for the metadata log directory of a restore. `missing` is that of
+/// [`log_directory`]. The guest removes only what the host has seen before the guest began, so a
+/// marker that the guest writes gives it no file.
+pub(crate) fn to_restore(missing: &[String], unfinished: &Unfinished) -> Grant {
+    let files = unfinished.files.iter();
+    let mut log = Grant::of(files.map(|name| (name.as_str(), &[Remove, Discard][..])));
+    log.restored.extend(RESTORED);
+    let marker = unfinished
+        .has_marker
+        .then_some((TEMPORARY_FILE_NAME, &[Discard][..]));
+    let directory = Grant::of(marker).with_below(METADATA_PARTITION, &log);
+    let missing = missing.iter().rev();
+    missing.fold(directory, |below, name| {
+        Grant::default().with_below(name, &below)
+    })
+}
+
+/// Returns the grant for the source of a restore. The metadata log is named, since the source may be
+/// one of the log directories, whose grant names it too.
+pub(crate) fn source() -> Grant {
+    let log = Grant::to_dump(ToDump::NodePartition);
+    let mut grant = Grant::to_dump(ToDump::Source).with_below(METADATA_PARTITION, &log);
+    grant.merge(&Grant::of([(METADATA_PARTITION, &[Inspect, Enter][..])]));
+    grant
+}
+
 /// A directory whose entries a dump reads. A rule selects the entries by name, because a node
 /// may add segments and partitions during the dump.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -129,13 +160,15 @@ pub(crate) enum ToDump {
     Node,
     /// The directory of a partition, in such a log directory.
     NodePartition,
+    /// The source of a restore, which is examined without its partitions.
+    Source,
 }
 
 impl ToDump {
     /// Returns the rule for a partition in this directory.
     pub(super) const fn below(self) -> Self {
         match self {
-            Self::Node => Self::NodePartition,
+            Self::Node | Self::Source => Self::NodePartition,
             Self::LogDirectory(Form::State) => Self::StateLog,
             _ => Self::Partition,
         }
@@ -148,12 +181,15 @@ impl ToDump {
         match self {
             _ if name.contains('/') || name == ABOVE_ITSELF => &[],
             Self::Node if name == ITSELF => &[List, Probe, Foresee],
-            Self::NodePartition if name == ITSELF => &[List, Probe],
+            Self::NodePartition | Self::Source if name == ITSELF => &[List, Probe],
+            Self::Source if doctor::enters_other(name) => &[Inspect, Enter],
             Self::Node if reads_directory(name, Form::Verdict) || doctor::enters_other(name) => {
                 &[Inspect, Enter, Probe]
             }
-            Self::Node | Self::NodePartition if doctor::reads_file(name) => &[Inspect, Read, Probe],
-            Self::Node | Self::NodePartition => &[Inspect, Probe],
+            Self::Node | Self::NodePartition | Self::Source if doctor::reads_file(name) => {
+                &[Inspect, Read, Probe]
+            }
+            Self::Node | Self::NodePartition | Self::Source => &[Inspect, Probe],
             _ if name == ITSELF => &[List],
             _ if reads_file(name) => &FILE_TO_READ,
             Self::LogDirectory(form) if reads_directory(name, form) => &[Inspect, Enter],

@@ -2,6 +2,7 @@
 
 pub(crate) mod arguments;
 mod bytes_to_dump;
+pub(crate) mod restore;
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -35,6 +36,8 @@ pub(crate) struct Opened {
     layout: Layout,
     /// The total size of the files that are only read.
     bytes_to_read: u64,
+    /// The size of the log that is restored.
+    bytes_to_restore: u64,
     named: BTreeMap<String, Preopened>,
     /// The locks of this run on log directories.
     locks: Arc<DirectoryLocks>,
@@ -60,13 +63,27 @@ enum Preopened {
 /// has the lock, the guest may change nothing in the directory, and gets an error when it
 /// asks to write. With `changes_nothing`, no directory is locked, and the guest may only look.
 pub(crate) fn open(log_directories: &[String], changes_nothing: bool, layout: Layout) -> Opened {
+    open_each(log_directories, changes_nothing, layout, |_| {
+        Grant::default()
+    })
+}
+
+/// Does what [`open`] does. `more` returns what else the guest may do in the metadata log directory,
+/// once the directory is locked.
+fn open_each(
+    log_directories: &[String],
+    changes_nothing: bool,
+    layout: Layout,
+    more: fn(&Found) -> Grant,
+) -> Opened {
     let mut opened = Opened {
         asked_for: log_directories.len(),
         layout,
         ..Opened::default()
     };
+    let mut more = Some(more);
     for spelling in log_directories {
-        let (path, preopened) = match opened.log_directory(spelling, changes_nothing) {
+        let (path, preopened) = match opened.log_directory(spelling, changes_nothing, more.take()) {
             Ok((found, grant)) => (found.path.clone(), Preopened::Granted(found, grant)),
             Err(fault) => {
                 let refused = RefusedDirectory(fault.kind);
@@ -177,11 +194,18 @@ fn add(named: &mut BTreeMap<String, Preopened>, name: &str, opened: Preopened) {
 
 /// Returns the grant for a log directory. The directory counts as formatted if it has an
 /// entry named `meta.properties`, even if that entry is not a regular file.
-fn grant(found: &Found, changes_nothing: bool, layout: Layout) -> Grant {
+fn grant(
+    found: &Found,
+    changes_nothing: bool,
+    layout: Layout,
+    more: Option<fn(&Found) -> Grant>,
+) -> Grant {
     let grant = if is_marked(found) {
         formatted_log_directory()
     } else {
-        log_directory(&found.missing, layout)
+        let mut grant = log_directory(&found.missing, layout);
+        grant.merge(&more.map(|more| more(found)).unwrap_or_default());
+        grant
     };
     if changes_nothing {
         grant.without_changes()
@@ -208,6 +232,7 @@ impl Opened {
         &self,
         spelling: &str,
         changes_nothing: bool,
+        more: Option<fn(&Found) -> Grant>,
     ) -> Result<(Found, Grant), Fault> {
         let found = ambient::open(spelling)?;
         let may_write = !changes_nothing && found.missing.is_empty() && !is_marked(&found);
@@ -216,7 +241,7 @@ impl Opened {
                 .locks
                 .take(&found.directory)
                 .map_err(|error| fault(Operation::Lock, &error))?;
-        let grant = grant(&found, changes_nothing, self.layout);
+        let grant = grant(&found, changes_nothing, self.layout, more);
         if taken_by_another {
             return Ok((found, grant.of_another_run()));
         }
@@ -242,6 +267,11 @@ impl Opened {
     /// Returns the total size of the files that are only read.
     pub(crate) const fn bytes_to_read(&self) -> u64 {
         self.bytes_to_read
+    }
+
+    /// Returns the size of the log that is restored.
+    pub(crate) const fn bytes_to_restore(&self) -> u64 {
+        self.bytes_to_restore
     }
 
     /// Returns the number of handles that the formatter needs for directories. It needs the
@@ -376,7 +406,7 @@ mod tests {
     /// number is for getting the status of the directory. The second number is for opening
     /// the directory for writing, which always fails.
     fn refusal(opened: Opened, path: &str) -> (Option<u16>, Option<u16>) {
-        let allowances = Allowances::new(8, 0);
+        let allowances = Allowances::new(8, 0, 0);
         let handles = opened.into_handles(&allowances).expect("handles");
         let [(name, handle)] = &handles[..] else {
             panic!("one handle");

@@ -6,7 +6,7 @@ use std::time::Instant;
 use wasi_common::WasiCtx;
 use wasmtime::{CustomCodeMemory, Engine, ResourceLimiter, Store};
 
-use crate::limits::{Allowances, Limit, MEMORY_LIMIT, RunningTime, TABLE_LIMIT};
+use crate::limits::{Allowances, Limit, RunningTime, TABLE_LIMIT};
 use crate::runtime::config::config;
 
 /// The services that the guest gets, and its allowances.
@@ -43,7 +43,10 @@ pub(crate) fn store(
     time: RunningTime,
 ) -> wasmtime::Result<Store<State>> {
     let Services { wasi, allowances } = services;
-    let growth = Growth { refusals: 0 };
+    let growth = Growth {
+        most: allowances.memory,
+        refusals: 0,
+    };
     let mut store = Store::new(engine, State { wasi, growth });
     store.limiter(|state| &mut state.growth);
     store.set_fuel(time.fuel)?;
@@ -62,6 +65,8 @@ pub(crate) fn store(
 /// an error that names the limit. But it only refuses the first 255 such growths of the memory, so
 /// that the guest can say what needed it.
 pub(crate) struct Growth {
+    /// The maximum memory in bytes.
+    pub(crate) most: usize,
     pub(crate) refusals: u8,
 }
 
@@ -72,12 +77,12 @@ impl ResourceLimiter for Growth {
         desired: usize,
         _maximum: Option<usize>,
     ) -> wasmtime::Result<bool> {
-        if desired > MEMORY_LIMIT {
+        if desired > self.most {
             // A guest without its initial memory can say nothing.
             let refusals = self.refusals.checked_add(1).filter(|_| current > 0);
-            self.refusals = refusals.ok_or(Limit::Memory)?;
+            self.refusals = refusals.ok_or(Limit::Memory(self.most))?;
         }
-        Ok(desired <= MEMORY_LIMIT)
+        Ok(desired <= self.most)
     }
 
     fn table_growing(

@@ -8,6 +8,7 @@ mod at_random;
 mod intruders;
 mod puppet;
 mod readers;
+mod restorers;
 mod scene;
 mod sealed;
 mod spendthrifts;

@@ -71,7 +71,7 @@ fn grant() -> Grant {
 /// Opens a directory, and returns the handle that a guest with this grant gets.
 fn handle_on(folder: &Path, grant: Grant) -> GuestDirectory {
     let found = ambient::open(folder.to_str().expect("it is UTF-8")).expect("open");
-    let allowances = Allowances::new(0, 0);
+    let allowances = Allowances::new(0, 0, 0);
     let handle = GuestDirectory::new(found.directory, found.above, grant, &allowances);
     handle.expect("a handle is left")
 }
