@@ -55,3 +55,13 @@ impl UsedState {
         golden::shell(&self.command, into);
     }
 }
+
+/// Unpacks three combined nodes after a kill. Empties the indexes that Kafka has preallocated, which
+/// are too large for a [`Tree`](crate::tree::Tree).
+pub fn killed_cluster(into: &Path) {
+    golden::unpack("used-disks/cl-kill.tar.gz", into);
+    golden::shell(
+        "find . -name '*index' -size +1M -exec truncate -s 0 {} +",
+        into,
+    );
+}

@@ -20,6 +20,7 @@ mod one_answer;
 mod pasted;
 mod quorum;
 mod released;
+mod restoring;
 mod scripts;
 mod used_disks;
 
@@ -67,6 +68,7 @@ fn main() -> ExitCode {
         one_answer::cases,
         pasted::cases,
         released::cases,
+        restoring::cases,
         scripts::cases,
         used_disks::cases,
     ]

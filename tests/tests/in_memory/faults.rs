@@ -187,25 +187,29 @@ fn confirmations(expected: &Expected) -> usize {
     expected.steps.iter().take_while(is_sync).count()
 }
 
-#[test]
-fn finishes_the_job_after_a_fault_at_any_step() {
+/// Fails each step of a run with each of its errors. Returns the number of faults.
+pub(crate) fn check_each(expected: &Expected) -> usize {
     let mut checked = 0;
-    for run in runs::of_both_programs() {
-        let expected = Expected::of(run);
-        for (step, line) in expected.steps.iter().enumerate() {
-            for kind in kinds(line) {
-                if is_tolerated(&expected, step, kind) {
-                    continue;
-                }
-                check(&expected, step, kind, false);
+    for (step, line) in expected.steps.iter().enumerate() {
+        for kind in kinds(line) {
+            if is_tolerated(expected, step, kind) {
+                continue;
+            }
+            check(expected, step, kind, false);
+            checked += 1;
+            if line.starts_with("write ") {
+                check(expected, step, kind, true);
                 checked += 1;
-                if line.starts_with("write ") {
-                    check(&expected, step, kind, true);
-                    checked += 1;
-                }
             }
         }
     }
+    checked
+}
+
+#[test]
+fn finishes_the_job_after_a_fault_at_any_step() {
+    let runs = runs::of_both_programs().into_iter();
+    let checked: usize = runs.map(|run| check_each(&Expected::of(run))).sum();
     println!("{checked} faults");
     assert!(checked > 1500, "only {checked} faults");
 }

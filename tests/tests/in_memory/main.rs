@@ -13,6 +13,7 @@ mod hostile;
 mod mutation;
 mod plans;
 mod refused;
+mod restore;
 mod runs;
 mod swapped;
 mod twice;

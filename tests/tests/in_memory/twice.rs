@@ -47,7 +47,7 @@ fn finishes_the_job_after_a_crash_of_the_rerun() {
 
 /// Runs the same command on the disk that the first crash left, and crashes it
 /// at each of its steps. Returns the number of checked states.
-fn crash_again(expected: &Expected, first: &CrashState) -> usize {
+pub(crate) fn crash_again(expected: &Expected, first: &CrashState) -> usize {
     let mut visited = 0;
     for step in 0.. {
         let disk = copy(&first.disk);
@@ -75,7 +75,7 @@ fn crash_again(expected: &Expected, first: &CrashState) -> usize {
 }
 
 /// Copies a durable disk. The copy is the only state that a crash can leave.
-fn copy(disk: &MemoryFilesystem) -> MemoryFilesystem {
+pub(crate) fn copy(disk: &MemoryFilesystem) -> MemoryFilesystem {
     let mut states = disk.crash_states();
     assert_eq!(states.len(), 1, "only a durable disk is copied");
     states.remove(0).disk

@@ -1,0 +1,176 @@
+//! The tables of crashes and faults, on restores (INV-1 to INV-6).
+
+use std::collections::BTreeSet;
+
+use krabka_format_tests::memory::{CrashState, MemoryFilesystem};
+use krabka_format_tests::platform::{MemoryPlatform, invocation};
+use serde_json::Value;
+
+use super::runs::{self, ZERO_CHECKPOINT, log_of};
+use crate::crash::{check_end, states};
+use crate::expected::{Expected, is_formatted};
+use crate::faults::check_each;
+use crate::twice::{copy, crash_again};
+
+/// Returns the different states that a crash may leave, at most `most` for each step.
+fn different_states(expected: &Expected, most: usize) -> Vec<CrashState> {
+    let mut met = BTreeSet::new();
+    let all = (0..expected.steps.len()).flat_map(|step| states(expected, None, step, most));
+    all.filter(|state| met.insert(state.disk.contents()))
+        .collect()
+}
+
+#[test]
+fn finishes_the_restore_after_a_crash_at_any_step() {
+    for expected in runs::ALL.map(Expected::of) {
+        check_end(&expected, None).unwrap();
+        let states = different_states(&expected, 4096);
+        println!("{:6} crash states: {}", states.len(), expected.run.name);
+        assert!(states.len() > expected.steps.len());
+        for state in states {
+            let checked = expected.check(&state.disk, 2);
+            assert_eq!(checked, Ok(()), "{}: {}", expected.run.name, state.id);
+        }
+    }
+}
+
+#[test]
+fn finishes_the_restore_after_a_fault_at_any_step() {
+    for expected in runs::ALL.map(Expected::of) {
+        let checked = check_each(&expected);
+        println!("{checked:6} faults: {}", expected.run.name);
+        assert!(checked > 4 * expected.steps.len());
+    }
+}
+
+/// With two states for a step, the first crash loses all that was not synced, or none of it.
+#[test]
+fn finishes_the_restore_after_a_crash_of_the_rerun() {
+    for run in [runs::ONE_DIRECTORY, runs::OVER_A_FORMAT] {
+        let expected = Expected::of(run);
+        let first = different_states(&expected, 2);
+        let visited: usize = first.iter().map(|at| crash_again(&expected, at)).sum();
+        println!("{visited:6} states after two: {}", expected.run.name);
+        assert!(visited > 100);
+    }
+}
+
+/// A failed run leaves changes that are not synced, which a later crash may undo.
+#[test]
+fn finishes_the_restore_after_a_kill_and_then_a_power_cut() {
+    let expected = Expected::of(runs::BESIDE_FORMATTED);
+    let mut met = BTreeSet::new();
+    for killed in 0..expected.steps.len() {
+        for cut in 0.. {
+            let disk = (expected.run.build)();
+            for step in [killed, cut] {
+                disk.revive();
+                disk.crash_at(step);
+                MemoryPlatform::new(&disk).execute(&expected.invocation);
+            }
+            for state in disk.crash_states_up_to(4) {
+                if met.insert(state.disk.contents()) {
+                    let checked = expected.check(&state.disk, 2);
+                    assert_eq!(checked, Ok(()), "{killed}, {cut}: {}", state.id);
+                }
+            }
+            // The rerun has cleared the log by then, and goes on as the first run does.
+            let is_staging = |step: &String| step.starts_with("write /d1/__cluster");
+            if disk.steps().len() <= cut || disk.steps().iter().any(is_staging) {
+                break;
+            }
+        }
+    }
+    assert!(met.len() > expected.steps.len());
+}
+
+/// Lists the states in which `/d1` has files of the restore, but is not published.
+fn half_logs(expected: &Expected) -> impl Iterator<Item = CrashState> {
+    different_states(expected, 16).into_iter().filter(|state| {
+        !is_formatted(&state.disk.contents(), "/d1") && !log_of(&state.disk).is_empty()
+    })
+}
+
+#[test]
+fn no_other_run_touches_half_a_log() {
+    let mut tried = 0;
+    for expected in [runs::ONE_DIRECTORY, runs::TWO_DIRECTORIES].map(Expected::of) {
+        let directories = format!("--log-dir={}", expected.run.directories.join(","));
+        let plain = ["--node-id=1", "-g", "--standalone", &directories];
+        let plain = [&plain[..], &["--controller-listener=c1:9093"]].concat();
+        let kafka = [&plain[..], &["--kafka-layout", "--release-version=4.3"]].concat();
+        let mut storage = invocation(&kafka);
+        storage.settings.like_kafka_storage = true;
+        let others = [invocation(&plain), invocation(&kafka), storage];
+        for state in half_logs(&expected) {
+            for other in &others {
+                let disk = copy(&state.disk);
+                let mut platform = MemoryPlatform::new(&disk);
+                assert_eq!(platform.execute(other), 3, "{}", state.id);
+                assert_eq!(disk.steps(), [""; 0], "{}", state.id);
+                let refusal = platform.stderr.join("\n");
+                assert!(!refusal.contains("copy the meta.properties"), "{refusal}");
+                // A zero checkpoint alone is no log: a format leaves one too.
+                if log_of(&disk).keys().any(|path| path != ZERO_CHECKPOINT) {
+                    assert!(refusal.ends_with("run its command again."), "{refusal}");
+                }
+                tried += 1;
+            }
+        }
+    }
+    assert!(tried > 100, "{tried}");
+}
+
+fn answer(disk: &MemoryFilesystem, arguments: &[&str]) -> Value {
+    let mut platform = MemoryPlatform::new(disk);
+    assert_eq!(platform.run(arguments), 3, "{:?}", platform.stdout);
+    serde_json::from_str(&platform.stdout.concat()).unwrap()
+}
+
+#[test]
+fn doctor_and_info_only_say_to_restore_again() {
+    let mut asked = 0;
+    for expected in [runs::TWO_DIRECTORIES, runs::BESIDE_FORMATTED].map(Expected::of) {
+        for state in half_logs(&expected) {
+            let ask = |command| {
+                let arguments = [&[command, "--json"], expected.run.directories].concat();
+                answer(&state.disk, &arguments)
+            };
+            let (doctor, info) = (ask("doctor"), ask("info"));
+            assert_eq!(doctor["verdict"], "fails");
+            for found in [&doctor["findings"], &info["problems"]] {
+                let [only] = &found.as_array().unwrap()[..] else {
+                    panic!("{}: {found:#}", state.id);
+                };
+                assert_eq!(only["code"], "restore-unfinished");
+                assert_eq!(only["command"], Value::Null);
+                assert!(only.to_string().contains("--restore-from again"), "{only}");
+            }
+            asked += 1;
+        }
+    }
+    assert!(asked > 40, "{asked}");
+}
+
+/// The disk reports each write as done, but one file stays empty.
+#[test]
+fn publishes_no_log_that_was_written_wrongly() {
+    for expected in runs::ALL.map(Expected::of) {
+        let steps = expected.steps.iter().enumerate();
+        let writes: Vec<_> = steps
+            .filter(|(_, line)| line.starts_with("write /d1/__cluster"))
+            .collect();
+        assert!(writes.len() >= 2);
+        for (step, line) in writes {
+            let disk = (expected.run.build)();
+            disk.skip_at(step);
+            let mut platform = MemoryPlatform::new(&disk);
+            assert_eq!(platform.execute(&expected.invocation), 4, "{line}");
+            let printed = platform.stderr.join("\n");
+            assert!(printed.contains("does not pass the check"), "{printed}");
+            assert!(!disk.steps().iter().any(|step| step.starts_with("rename")));
+            disk.revive();
+            assert_eq!(expected.check(&disk, 2), Ok(()), "{line}");
+        }
+    }
+}

@@ -1,0 +1,58 @@
+//! What a restore takes for its own leftovers, and what it keeps (INV-3).
+
+use krabka_format_tests::memory::MemoryFilesystem;
+use krabka_format_tests::platform::MemoryPlatform;
+
+use super::runs::{ONE_DIRECTORY, log_of};
+
+const COMMENT: &str = "#restored from a metadata log\n";
+const MARKER: &str = "/d1/meta.properties.tmp";
+const SEGMENT: &str = "/d1/__cluster_metadata-0/00000000000000000000.log";
+
+fn restore(disk: &MemoryFilesystem) -> u8 {
+    MemoryPlatform::new(disk).run(&ONE_DIRECTORY.arguments())
+}
+
+#[test]
+fn keeps_a_log_that_has_lost_its_meta_properties() {
+    let log = || (ONE_DIRECTORY.build)().file(SEGMENT, "the only copy");
+    let marked = || log().file(MARKER, COMMENT);
+    let in_log = |name: &str| format!("/d1/__cluster_metadata-0/{name}");
+    for (number, disk) in [
+        log(),
+        // The marker of a format, and those that a crash has torn.
+        log().file(MARKER, "#\n#Mon Nov 30 06:10:30 UTC 2026\n"),
+        log().file(MARKER, ""),
+        log().file(MARKER, [0; 150]),
+        log().file(MARKER, COMMENT.trim_end()),
+        log().file("/marker", COMMENT).link(MARKER, "/marker"),
+        // A restored node has run, and somebody has renamed its meta.properties.
+        marked().file(&in_log("quorum-state"), "{}"),
+        marked().file(&in_log("00000000000000000000.index"), ""),
+        marked().file("/d1/.lock", ""),
+        marked().directory("/d1/orders-0"),
+        marked().link(&in_log("00000000000000000009.log"), "/old"),
+    ]
+    .into_iter()
+    .enumerate()
+    {
+        assert_eq!(restore(&disk), 3, "{number}");
+        assert_eq!(disk.steps(), [""; 0], "{number}");
+    }
+    assert_eq!(restore(&marked()), 0);
+}
+
+#[test]
+fn finishes_after_a_marker_that_is_torn_anywhere() {
+    let undisturbed = (ONE_DIRECTORY.build)();
+    assert_eq!(restore(&undisturbed), 0);
+    for length in 0..=COMMENT.len() {
+        for zeros in [0, 100] {
+            let torn = [&COMMENT.as_bytes()[..length], &vec![0; zeros]].concat();
+            let disk = (ONE_DIRECTORY.build)().directory("/d1/__cluster_metadata-0");
+            let disk = disk.file(MARKER, torn);
+            assert_eq!(restore(&disk), 0, "{length}");
+            assert_eq!(log_of(&disk), log_of(&undisturbed));
+        }
+    }
+}
