@@ -22,6 +22,7 @@ use crate::voters::{self, ControllerListener, Endpoint, ListenerName, Voter, Vot
 /// feature names and the initial controllers are still text.
 #[derive(Debug, Clone)]
 #[non_exhaustive]
+#[expect(clippy::struct_excessive_bools, reason = "each is a separate setting")]
 pub struct Settings {
     /// The log directories, as they were given. Empty paths are ignored. At least one path must not
     /// be empty, here or in `metadata_log_directory`. The first one is the metadata log directory,

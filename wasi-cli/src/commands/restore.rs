@@ -34,7 +34,7 @@ const CONFLICTS: [&str; 9] = [
 
 // The flags of a restore. clap would print a doc comment.
 #[derive(Debug, Args)]
-#[command(next_help_heading = "Restoring a quorum (krabka-format quorum prints the command)")]
+#[command(next_help_heading = "Restoring (krabka-format quorum prints the command)")]
 struct RestoreArguments {
     /// Write the metadata log of this survivor's log directory, or of a copy, instead of first
     /// records; needs --kafka-layout. A dynamic quorum's new voters are those of

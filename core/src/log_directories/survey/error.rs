@@ -78,6 +78,7 @@ impl SurveyError {
 /// A directory with entries that the run does not accept.
 #[derive(Debug, Clone, PartialEq, Eq)]
 #[non_exhaustive]
+#[expect(clippy::struct_excessive_bools, reason = "each is a separate fact")]
 pub struct ForeignDirectory {
     /// The directory, as it was given.
     pub path: String,
