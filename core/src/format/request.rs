@@ -466,6 +466,27 @@ impl Request {
         Ok(self)
     }
 
+    /// Sets a seed without records. A program that calls only this lacks the code that checks records.
+    ///
+    /// # Errors
+    /// The same as [`check_scram`](Self::check_scram), if there are credentials.
+    #[doc(hidden)]
+    pub fn with_users(
+        mut self,
+        credentials: Vec<ScramSpecification>,
+        acls: Vec<AclSpecification>,
+    ) -> Result<Self, FormatError> {
+        if !credentials.is_empty() {
+            self.check_scram()?;
+        }
+        self.seed = Seed {
+            records: Vec::new(),
+            credentials,
+            acls,
+        };
+        Ok(self)
+    }
+
     /// Checks that the metadata log may hold SCRAM credentials: from
     /// metadata.version 3.5-IV2 on (KIP-900).
     ///

@@ -1,7 +1,7 @@
 //! The conversion of an invocation to a request: it checks the settings, and reads and
 //! parses the records that seed the metadata log.
 
-use krabka_format_core::format::{FormatError, Note, Request, RunOptions, Seed};
+use krabka_format_core::format::{FormatError, Note, Request, RunOptions};
 use krabka_format_core::records::MetadataRecord;
 use krabka_format_core::seed::{AclSpecification, ScramSpecification, parse_scram_file};
 use krabka_format_core::shown::NOT_SHOWN;
@@ -37,6 +37,18 @@ pub fn prepare(
     records: Vec<MetadataRecord>,
     files: &dyn InputFiles,
 ) -> Result<Prepared, FormatError> {
+    let mut prepared = prepare_flags(invocation, files)?;
+    let mut seed = prepared.request.seed().clone();
+    seed.records = records;
+    prepared.request = prepared.request.with_seed(seed)?;
+    Ok(prepared)
+}
+
+/// Checks an invocation without records from a caller.
+pub(crate) fn prepare_flags(
+    invocation: &FormatInvocation,
+    files: &dyn InputFiles,
+) -> Result<Prepared, FormatError> {
     let request = invocation.settings.clone().check()?;
     if !invocation.scram.is_empty() || invocation.scram_file.is_some() {
         // Like Kafka, this checks the release before any credential is parsed.
@@ -61,11 +73,7 @@ pub fn prepare(
         let parsed = AclSpecification::parse(text);
         acls.push(parsed.map_err(|cause| FormatError::Acl { number, cause })?);
     }
-    let mut seed = Seed::default();
-    seed.records = records;
-    seed.credentials = credentials;
-    seed.acls = acls;
-    let request = request.with_seed(seed)?;
+    let request = request.with_users(credentials, acls)?;
     let mut options = invocation.options.clone();
     if let Some(path) = &invocation.scram_file
         && files.is_input_file_exposed(path)
