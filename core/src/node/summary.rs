@@ -60,6 +60,7 @@ pub(crate) struct QuorumChange {
 /// The node that a directory belongs to.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
+#[expect(clippy::struct_field_names, reason = "Kafka's own names")]
 pub(crate) struct Owner {
     pub(crate) cluster_id: String,
     pub(crate) node_id: i32,

@@ -54,14 +54,14 @@ impl Run<'_> {
             }
             let path = join(&self.path(directory), name);
             match has_bytes(self.handle(directory)?, name, bytes) {
-                Ok(true) => {}
                 Ok(false)
                 | Err(Fault {
                     kind: ErrorKind::FileTooLarge | ErrorKind::NotARegularFile,
                     ..
                 }) => return Err(StepError::Replaced { path }),
                 // The umask may keep a run from reading its own files.
-                Err(Fault {
+                Ok(true)
+                | Err(Fault {
                     kind: ErrorKind::PermissionDenied,
                     ..
                 }) => {}

@@ -98,16 +98,18 @@ pub(crate) fn plan(
     let mut plan = Plan {
         source,
         survivors,
-        lost: &(&old_voters - &kept) | &circumstances.lost_brokers,
+        lost: (old_voters
+            .difference(&kept)
+            .chain(&circumstances.lost_brokers))
+        .copied()
+        .collect(),
         replaced: BTreeSet::new(),
         brokers,
         voter_ids: voters::ids(quorum, &old_voters, &kept, circumstances)?,
         voters: None,
     };
-    if let Some(id) = (&plan.voter_ids - &old_voters)
-        .intersection(&plan.brokers)
-        .next()
-    {
+    let mut added = plan.voter_ids.difference(&old_voters);
+    if let Some(id) = added.find(|id| plan.brokers.contains(id)) {
         return Err(Refusal::BrokerAsVoter(*id));
     }
     let is_dynamic = source.summary.is_dynamic;

@@ -9,7 +9,7 @@ use sha2::{Digest as _, Sha256};
 
 use super::{Circumstances, Plan, Refusal, listed_set};
 use crate::ids::Uuid;
-use crate::node::RecordedVoter;
+use crate::node::{RecordedVoter, Replica};
 use crate::rules::quorum::Quorum;
 use crate::voters::{ControllerListener, Endpoint, ListenerName, Voter, VoterSet};
 
@@ -25,7 +25,8 @@ pub(super) fn ids(
         return Ok(old);
     };
     let new: BTreeSet<i32> = addresses.0.keys().copied().collect();
-    let (left_out, added) = (&old - &new, &new - &old);
+    let left_out: BTreeSet<i32> = old.difference(&new).copied().collect();
+    let added: BTreeSet<i32> = new.difference(&old).copied().collect();
     // A list of only the moved voters must not shrink the quorum. But a registered controller may
     // have been removed long ago.
     let is_shorter = new.len() < quorum.voters.len();
@@ -83,7 +84,7 @@ pub(super) fn choose(
         let kept = kept.filter(|_| !plan.replaced.contains(&voter.node_id));
         voter.directory_id = kept.map_or_else(
             || derived_id(facts.clone(), voter.node_id),
-            |survivor| survivor.directory_id(),
+            Replica::directory_id,
         );
     }
     plan.voters = Some(VoterSet::new(voters)?);
