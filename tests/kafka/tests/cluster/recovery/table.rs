@@ -74,6 +74,21 @@ fn dedicated(release: Release, quorum: Quorum) {
         .assert_passed();
 }
 
+/// The brokers have stopped one after another, so their logs end at different offsets.
+#[test]
+#[ignore = "make test-recovery"]
+fn dedicated_stopped() {
+    base(
+        Release::V4_4_0,
+        Roles::Dedicated,
+        Quorum::Dynamic,
+        History::Stopped,
+    )
+    .recovery(Disaster::OnlySurvivor(2), Order::Mixed)
+    .recovery(Disaster::AllControllersLost, Order::RestoredFirst)
+    .assert_passed();
+}
+
 macro_rules! on_all_kinds {
     ($($trials:ident),*) => {$(
         mod $trials {
