@@ -146,24 +146,21 @@ public final class Ledger {
         return acknowledged.add("acl " + acl);
     }
 
-    /** Sets a key as kafka-configs does, or deletes it if the call has no value. */
     private Object configure(Admin admin, JsonNode call) throws Exception {
-        ConfigResource owner = owner(call);
-        ConfigEntry entry = new ConfigEntry(text(call, "key"), call.path("value").textValue());
-        AlterConfigOp.OpType kind = entry.value() == null ? AlterConfigOp.OpType.DELETE : AlterConfigOp.OpType.SET;
-        admin.incrementalAlterConfigs(Map.of(owner, List.of(new AlterConfigOp(entry, kind)))).all().get();
-        return owner.type() == ConfigResource.Type.TOPIC && acknowledged.add(settingEntry(owner, entry));
+        ConfigResource topic = topic(text(call, "topic"));
+        ConfigEntry entry = new ConfigEntry(text(call, "key"), text(call, "value"));
+        admin.incrementalAlterConfigs(Map.of(topic, List.of(new AlterConfigOp(entry, AlterConfigOp.OpType.SET)))).all().get();
+        return acknowledged.add(settingEntry(topic, entry));
     }
 
-    /** Returns the value that is in force, wherever it is set. */
+    /** Returns the value that is in force for a topic, wherever it is set. */
     private static Object setting(Admin admin, JsonNode call) throws Exception {
-        ConfigResource owner = owner(call);
-        return admin.describeConfigs(List.of(owner)).all().get().get(owner).get(text(call, "key")).value();
+        ConfigResource topic = topic(text(call, "topic"));
+        return admin.describeConfigs(List.of(topic)).all().get().get(topic).get(text(call, "key")).value();
     }
 
-    private static ConfigResource owner(JsonNode call) {
-        boolean isTopic = text(call, "entityType").equals("topics");
-        return new ConfigResource(isTopic ? ConfigResource.Type.TOPIC : ConfigResource.Type.BROKER, text(call, "entityName"));
+    private static ConfigResource topic(String name) {
+        return new ConfigResource(ConfigResource.Type.TOPIC, name);
     }
 
     private static String settingEntry(ConfigResource topic, ConfigEntry entry) {
@@ -264,8 +261,7 @@ public final class Ledger {
         List<TopicPartition> partitions = new ArrayList<>();
         call.get("partitions").forEach(name -> partitions.add(partition(name.textValue())));
         admin.describeAcls(AclBindingFilter.ANY).values().get().forEach(acl -> entries.add("acl " + acl));
-        List<ConfigResource> topics = partitions.stream()
-            .map(partition -> new ConfigResource(ConfigResource.Type.TOPIC, partition.topic())).distinct().toList();
+        List<ConfigResource> topics = partitions.stream().map(partition -> topic(partition.topic())).distinct().toList();
         admin.describeConfigs(topics).all().get().forEach((topic, settings) -> settings.entries().stream()
             .filter(entry -> entry.source() == ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG)
             .forEach(entry -> entries.add(settingEntry(topic, entry))));

@@ -269,6 +269,17 @@ impl Cluster {
         addresses.collect::<Vec<_>>().join(",")
     }
 
+    /// Runs the tool with this main class against the brokers. Spaces separate its arguments.
+    pub(crate) fn administer(&self, main: &str, arguments: &str) {
+        let client = self.client();
+        let mut all = vec![
+            "--bootstrap-server",
+            client["bootstrap.servers"].as_str().unwrap(),
+        ];
+        all.extend(arguments.split(' '));
+        tool::succeed(self.release, self.home.path(), main, &all);
+    }
+
     /// Runs `kafka-metadata-quorum` with the configuration of a controller.
     pub(crate) fn metadata_quorum(&self, id: u32, command: &[&str]) {
         let (controllers, file) = (self.controllers(), format!("node-{id}.properties"));

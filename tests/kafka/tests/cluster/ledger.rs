@@ -157,8 +157,7 @@ impl Ledger {
 
     /// Stores a setting of the topic `ledger`.
     pub(crate) fn configure(&mut self, cluster: &Cluster, key: &str, value: &str) {
-        let setting =
-            json!({"entityType": "topics", "entityName": "ledger", "key": key, "value": value});
+        let setting = json!({"topic": "ledger", "key": key, "value": value});
         self.call(cluster, "configure", &setting);
     }
 

@@ -2,7 +2,6 @@
 
 use std::thread::sleep;
 
-use krabka_format_kafka_tests::cluster::tool;
 use krabka_format_kafka_tests::release::Release;
 use serde::Deserialize;
 use serde_json::{Value, json};
@@ -75,23 +74,10 @@ impl Base {
         let (cluster, file) = (&self.cluster, "leaders.json");
         let contents = json!({"version": 1, "partitions": partitions});
         cluster.home.write(file, contents.to_string());
-        let client = cluster.client();
-        let servers = [
-            "--bootstrap-server",
-            client["bootstrap.servers"].as_str().unwrap(),
-        ];
-        let run = |main, arguments: &[&str]| {
-            let arguments = [&servers, arguments].concat();
-            tool::succeed(cluster.release, cluster.home.path(), main, &arguments);
-        };
-        run(
-            REASSIGN_PARTITIONS,
-            &["--execute", "--reassignment-json-file", file],
-        );
-        run(
-            LEADER_ELECTION,
-            &["--election-type", "unclean", "--path-to-json-file", file],
-        );
+        let order = format!("--execute --reassignment-json-file {file}");
+        cluster.administer(REASSIGN_PARTITIONS, &order);
+        let election = format!("--election-type unclean --path-to-json-file {file}");
+        cluster.administer(LEADER_ELECTION, &election);
     }
 }
 

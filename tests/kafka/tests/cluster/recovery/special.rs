@@ -14,6 +14,7 @@ use crate::cluster::{Cluster, Quorum, Roles, VOTERS};
 use crate::ledger::History;
 use crate::segments::{self, LOG};
 
+const CONFIGS: &str = "kafka.admin.ConfigCommand";
 const UNCLEAN: &str = "unclean.leader.election.enable";
 
 const NO_OP: &[u8] = b"\x01\x14\x00\x00";
@@ -31,17 +32,23 @@ impl Base {
         )
     }
 
-    /// Undoes each setting of the restore, as its note says.
+    /// Undoes each setting of the restore, with the commands of `docs/RESTORE.md`.
     fn put_back_unclean_elections(&mut self, restored: &Restored) {
         for setting in restored.report["uncleanElections"].as_array().unwrap() {
-            let mut change = setting.clone();
-            change["key"] = json!(UNCLEAN);
-            if setting["wasStored"] == true {
-                change["value"] = json!("true");
-            }
-            self.ledger.call(&self.cluster, "configure", &change);
+            let kind = setting["entityType"].as_str().unwrap();
+            let owner = match setting["entityName"].as_str().unwrap() {
+                "" => "--entity-default".into(),
+                name => format!("--entity-name {name}"),
+            };
+            let change = if setting["wasStored"] == true {
+                format!("--add-config {UNCLEAN}=true")
+            } else {
+                format!("--delete-config {UNCLEAN}")
+            };
+            let arguments = format!("--alter --entity-type {kind} {owner} {change}");
+            self.cluster.administer(CONFIGS, &arguments);
         }
-        let topic = json!({"entityType": "topics", "entityName": "ledger", "key": UNCLEAN});
+        let topic = json!({"topic": "ledger", "key": UNCLEAN});
         until("the setting to be in force again", || {
             (self.ledger.call(&self.cluster, "setting", &topic) == "true").then_some(())
         });
