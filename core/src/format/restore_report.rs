@@ -29,8 +29,6 @@ pub struct Restored {
     pub offset: i64,
     /// The epoch of the new segment.
     pub epoch: i32,
-    /// True if the source ended in a metadata transaction, which is aborted.
-    pub aborted_transaction: bool,
     /// The number of partitions whose lists had a lost broker.
     pub changed_partitions: usize,
     /// The settings in which `unclean.leader.election.enable` is turned off.

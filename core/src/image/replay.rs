@@ -39,6 +39,8 @@ pub(crate) struct Replay {
     transaction: Option<LinkedList<(i64, Vec<u8>)>>,
     /// The offset at which the first transaction after the snapshot begins.
     pub(crate) first_transaction: Option<i64>,
+    /// The offset at which the latest transaction begins.
+    last_transaction: i64,
     source: Source,
     /// The first offset that counts in this file. A snapshot or another segment had those before.
     first: i64,
@@ -82,9 +84,9 @@ impl Replay {
         self.too_large.map_or(Ok(&self.image), Err)
     }
 
-    /// Returns whether the records so far end in a transaction.
-    pub(crate) const fn is_in_transaction(&self) -> bool {
-        self.transaction.is_some()
+    /// Returns the offset at which the open transaction begins, if the records so far end in one.
+    pub(crate) fn open_transaction(&self) -> Option<i64> {
+        self.transaction.as_ref().map(|_| self.last_transaction)
     }
 
     /// Begins a file. A snapshot replaces the image, but the zero checkpoint has bootstrap records.
@@ -215,6 +217,7 @@ impl Replay {
             (Some(key::BEGIN_TRANSACTION), None) => {
                 self.transaction = Some(LinkedList::new());
                 self.first_transaction.get_or_insert(offset);
+                self.last_transaction = offset;
             }
             (Some(key::BEGIN_TRANSACTION), _) => self.reject(offset, Conflict::InTransaction),
             (Some(key::END_TRANSACTION | key::ABORT_TRANSACTION), None) => {

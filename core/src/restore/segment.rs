@@ -101,8 +101,6 @@ pub(super) fn write(
         source_node_id: source.node_id(),
         offset,
         epoch: epoch(source, restore, voters).ok_or(Refusal::NoEpoch)?,
-        aborted_transaction: (source.node.log.iter())
-            .any(|log| log.records.replay.is_in_transaction()),
         changed_partitions: 0,
         unclean_elections: Vec::new(),
         losses: Vec::new(),
@@ -120,10 +118,6 @@ pub(super) fn write(
             .saturating_mul(USUAL_CHANGE_BYTES);
         let reserved = writer.file.out.try_reserve_exact(room);
         reserved.or(Err(Refusal::NoMemory))?;
-    }
-    // The next controller would abort the transaction, and the records below with it.
-    if restored.aborted_transaction {
-        writer.add(changes::abort_transaction("Restore of the quorum"))?;
     }
     // Without a record, the log would not have the epoch.
     writer.add(changes::no_op())?;

@@ -44,6 +44,12 @@ pub(crate) enum Unsafe {
          Kafka dies on that. Take another survivor."
     )]
     TransactionAtSnapshot(String),
+    #[error(
+        "{0} ends in a metadata transaction that is open since offset {1}, as in an unfinished \
+         migration from ZooKeeper. Brokers could apply its records even after an abort. Keep all \
+         disks as they are."
+    )]
+    OpenTransaction(String, i64),
     #[error("The source does not show its voters. Take a controller's log, with its quorum-state.")]
     VotersNotKnown,
     #[error(
@@ -76,6 +82,7 @@ impl Unsafe {
             | Self::Empty(_)
             | Self::Krabka(_)
             | Self::TransactionAtSnapshot(_)
+            | Self::OpenTransaction(..)
             | Self::VotersNotKnown => Code::SourceUnfit,
             Self::Running(_) => Code::SourceInUse,
             Self::Behind { .. } => Code::SourceBehind,
@@ -111,6 +118,11 @@ pub(crate) fn judge_source(quorum: &Quorum<'_>, source: &Replica) -> Result<(), 
     }
     if source.end().offset == 0 {
         return Err(Unsafe::Empty(named()));
+    }
+    // `MetadataBatchLoader` drops an aborted transaction only if no record follows in the same
+    // fetch. The records of the restore would follow, and brokers and controllers would then differ.
+    if let Some(offset) = source.summary.open_transaction {
+        return Err(Unsafe::OpenTransaction(named(), offset));
     }
     // `OffsetControlManager` counts the snapshot's end as replayed, and then needs the offset before.
     let snapshot = source.summary.snapshot;

@@ -85,6 +85,7 @@ fn neither_a_restore_nor_a_node_without_its_partitions_erases_anything() {
         Quorum::Dynamic,
         History::Killed,
     )
+    .open_transaction()
     .recovery(Disaster::OnlySurvivor(1), Order::RestoredFirst)
     .advice(&[Damage::PartitionsRemoved], &[2])
     .assert_passed();

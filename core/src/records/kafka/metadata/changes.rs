@@ -7,7 +7,7 @@ use crate::ids::Uuid;
 use crate::records::kafka::batch::int;
 use crate::records::kafka::error::EncodeError;
 use crate::records::kafka::schema::metadata_records::{
-    ABORT_TRANSACTION, BROKER_REGISTRATION_CHANGE, CONFIG, NO_OP, PARTITION_CHANGE,
+    BROKER_REGISTRATION_CHANGE, CONFIG, NO_OP, PARTITION_CHANGE,
 };
 use crate::records::kafka::schema::{Frame, Message};
 use crate::records::kafka::varint::write_unsigned;
@@ -37,12 +37,6 @@ pub(crate) enum Resource {
 
 pub(crate) fn no_op() -> Result<Vec<u8>, EncodeError> {
     Message::new(&NO_OP, 0)?.encode()
-}
-
-pub(crate) fn abort_transaction(reason: &str) -> Result<Vec<u8>, EncodeError> {
-    let mut message = Message::new(&ABORT_TRANSACTION, 0)?;
-    message.body_mut().set("reason", reason);
-    message.encode()
 }
 
 pub(crate) fn fence_broker(id: i32, epoch: i64) -> Result<Vec<u8>, EncodeError> {

@@ -187,7 +187,7 @@ static BEGIN_TRANSACTION: Schema = record(23, "BEGIN_TRANSACTION_RECORD", 0, &[
 
 static END_TRANSACTION: Schema = record(24, "END_TRANSACTION_RECORD", 0, &[]);
 
-pub(crate) static ABORT_TRANSACTION: Schema = record(25, "ABORT_TRANSACTION_RECORD", 0, &[
+static ABORT_TRANSACTION: Schema = record(25, "ABORT_TRANSACTION_RECORD", 0, &[
     field("reason", String).nullable(0).tagged(0, 0).default(Null),
 ]);
 

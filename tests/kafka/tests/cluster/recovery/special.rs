@@ -14,12 +14,11 @@ use crate::cluster::{Cluster, Quorum, Roles, VOTERS};
 use crate::ledger::History;
 use crate::segments::{self, LOG};
 
-const CONFIGS: &str = "kafka.admin.ConfigCommand";
 const UNCLEAN: &str = "unclean.leader.election.enable";
 
-const NO_OP: &[u8] = b"\x01\x14\x00\x00";
 /// A `BeginTransactionRecord` without a name.
 const BEGIN_TRANSACTION: &[u8] = b"\x01\x17\x00\x00";
+const END_TRANSACTION: &[u8] = b"\x01\x18\x00\x00";
 /// A `RemoveUserScramCredentialRecord`, which would take a user of the ledger.
 const REMOVE_USER: &[u8] = b"\x01\x16\x00\x06early\x01\x00";
 
@@ -34,6 +33,10 @@ impl Base {
 
     /// Undoes each setting of the restore, with the commands of `docs/RESTORE.md`.
     fn put_back_unclean_elections(&mut self, restored: &Restored) {
+        let configs = match self.cluster.release {
+            Release::V3_9_1 => "kafka.admin.ConfigCommand",
+            _ => "org.apache.kafka.tools.ConfigCommand",
+        };
         for setting in restored.report["uncleanElections"].as_array().unwrap() {
             let kind = setting["entityType"].as_str().unwrap();
             let owner = match setting["entityName"].as_str().unwrap() {
@@ -46,7 +49,7 @@ impl Base {
                 format!("--delete-config {UNCLEAN}")
             };
             let arguments = format!("--alter --entity-type {kind} {owner} {change}");
-            self.cluster.administer(CONFIGS, &arguments);
+            self.cluster.administer(configs, &arguments);
         }
         let topic = json!({"topic": "ledger", "key": UNCLEAN});
         until("the setting to be in force again", || {
@@ -74,13 +77,28 @@ impl Base {
         format!("lost {lost}, as expected")
     }
 
-    fn in_open_transaction(&mut self) -> String {
-        let log = format!("{}/{LOG}", self.cluster.directory(2));
-        segments::append(&log, &[NO_OP]);
-        segments::append(&log, &[BEGIN_TRANSACTION, REMOVE_USER]);
-        let restored = self.restore_from(2, Evidence::Directories);
-        assert_eq!(restored.report["abortedTransaction"], true);
-        self.start_and_judge(&restored, Order::RestoredFirst)
+    /// Appends records to the log of node 2, which neither the plan nor the run may then take.
+    fn assert_refused(&self, records: &[&[u8]], cause: &str) -> String {
+        segments::append(&format!("{}/{LOG}", self.cluster.directory(2)), records);
+        for evidence in [Evidence::Directories, Evidence::Reports] {
+            let answer = ask_quorum(&self.cluster, &evidence.of(&self.cluster, 2));
+            let why = answer["recovery"]["refused"].as_str().unwrap_or_default();
+            assert!(why.contains(cause), "{answer:#}");
+        }
+        let restore = "krabka-format --kafka-layout --restore-from n2/d1 --node-id 1 \
+                       --log-dir aside/new --lost-nodes 1,3";
+        let ran = self.cluster.home.bash(restore);
+        assert!(ran.exit != 0 && ran.stderr.contains(cause), "{ran:?}");
+        self.cluster.run("test ! -e aside/new");
+        "refused".into()
+    }
+
+    /// Adds a trial that starts no node. If the segment aborts the transaction, brokers lose the user.
+    pub(crate) fn open_transaction(mut self) -> Self {
+        self.trial("OpenTransaction", |base| {
+            base.assert_refused(&[BEGIN_TRANSACTION, REMOVE_USER], "that is open since")
+        });
+        self
     }
 
     /// A controller dies on this log, restored or not.
@@ -88,19 +106,8 @@ impl Base {
         let log = format!("{}/{LOG}", self.cluster.directory(2));
         let end = segments::snapshot_end(&log);
         assert_eq!(segments::last_batch(&log).unwrap().last_offset + 1, end);
-        segments::append(&log, &[BEGIN_TRANSACTION, REMOVE_USER]);
-        let answer = ask_quorum(&self.cluster, "n2/d1");
-        let why = answer["recovery"]["refused"].as_str().unwrap_or_default();
-        assert!(why.contains("where its snapshot ends"), "{answer:#}");
-        let restore = "krabka-format --kafka-layout --restore-from n2/d1 --node-id 1 \
-                       --log-dir aside/new --lost-nodes 1,3";
-        let ran = self.cluster.home.bash(restore);
-        assert!(
-            ran.exit != 0 && ran.stderr.contains("where its snapshot ends"),
-            "{ran:?}"
-        );
-        self.cluster.run("test ! -e aside/new");
-        "refused".into()
+        let records = [BEGIN_TRANSACTION, REMOVE_USER, END_TRANSACTION];
+        self.assert_refused(&records, "where its snapshot ends")
     }
 
     /// The survivor looks like a follower that has just fetched a snapshot.
@@ -185,7 +192,6 @@ fn restores_from_rare_sources_and_from_reports_and_goes_back() {
     let mut cluster = Cluster::new(Release::V4_4_0, Roles::Combined, Quorum::Dynamic);
     cluster.set_all("metadata.log.max.record.bytes.between.snapshots", "1");
     let mut base = Base::filling(cluster, History::Killed, |_, _| {});
-    base.trial("OpenTransaction", Base::in_open_transaction);
     base.trial("TransactionAtSnapshot", Base::with_transaction_at_snapshot);
     base.trial("OnlySnapshot", Base::with_only_a_snapshot);
     base.trial("WayBack", Base::way_back);

@@ -17,6 +17,20 @@ pub(super) enum Evidence {
     Reports,
 }
 
+impl Evidence {
+    /// Returns the argument of `quorum` for a node.
+    pub(super) fn of(self, cluster: &Cluster, id: u32) -> String {
+        let directory = format!("n{id}/d1");
+        if self == Self::Directories {
+            return directory;
+        }
+        let report = format!("aside/node-{id}.json");
+        let answer = ask_quorum(cluster, &directory);
+        cluster.home.write(&report, answer.to_string());
+        report
+    }
+}
+
 /// The result of the commands.
 #[derive(Debug, Default)]
 pub(super) struct Restored {
@@ -100,11 +114,7 @@ pub(super) fn follow(cluster: &mut Cluster, disaster: Disaster, evidence: Eviden
         cluster.change_addresses();
         arguments.push(format!("--new-addresses {}", cluster.voters()));
     }
-    arguments.extend(
-        survivors
-            .iter()
-            .map(|id| evidence_of(cluster, *id, evidence)),
-    );
+    arguments.extend(survivors.iter().map(|id| evidence.of(cluster, *id)));
     let answer = ask_quorum(cluster, &arguments.join(" "));
     let steps = Vec::<Step>::deserialize(&answer["recovery"]["steps"]).unwrap_or_default();
     let starts = |step: &Step| act_of(step) == Act::Start;
@@ -122,17 +132,6 @@ pub(super) fn follow(cluster: &mut Cluster, disaster: Disaster, evidence: Eviden
     }
     assert!(operator.logs.len() <= 1, "{:#?}", operator.logs);
     operator.restored
-}
-
-fn evidence_of(cluster: &Cluster, id: u32, evidence: Evidence) -> String {
-    let directory = format!("n{id}/d1");
-    if evidence == Evidence::Directories {
-        return directory;
-    }
-    let report = format!("aside/node-{id}.json");
-    let answer = ask_quorum(cluster, &directory);
-    cluster.home.write(&report, answer.to_string());
-    report
 }
 
 fn act_of(step: &Step) -> Act {
