@@ -38,7 +38,7 @@ pub(crate) struct Replay {
     /// The offsets and values of the records in the open transaction.
     transaction: Option<LinkedList<(i64, Vec<u8>)>>,
     /// The offset at which the first transaction after the snapshot begins.
-    pub(crate) first_transaction: Option<i64>,
+    pub(crate) earliest_transaction: Option<i64>,
     /// The offset at which the latest transaction begins.
     last_transaction: i64,
     source: Source,
@@ -104,7 +104,7 @@ impl Replay {
                     self.image.end = Some((end, epoch));
                     (self.next, self.rules.has_log, self.has_gap) = (end, true, false);
                     (self.transaction, self.cut_at) = (None, None);
-                    self.first_transaction = None;
+                    self.earliest_transaction = None;
                     Source::Snapshot
                 }
             }
@@ -216,7 +216,7 @@ impl Replay {
         match (frame.map(|frame| frame.api_key), &mut self.transaction) {
             (Some(key::BEGIN_TRANSACTION), None) => {
                 self.transaction = Some(LinkedList::new());
-                self.first_transaction.get_or_insert(offset);
+                self.earliest_transaction.get_or_insert(offset);
                 self.last_transaction = offset;
             }
             (Some(key::BEGIN_TRANSACTION), _) => self.reject(offset, Conflict::InTransaction),

@@ -99,7 +99,7 @@ pub(crate) struct Summary {
     /// The end offset of the latest snapshot.
     pub(crate) snapshot: i64,
     /// The offset at which the first metadata transaction after it begins.
-    pub(crate) first_transaction: Option<i64>,
+    pub(crate) earliest_transaction: Option<i64>,
     /// The offset at which a metadata transaction begins that the log does not end.
     pub(crate) open_transaction: Option<i64>,
     /// The offset after the latest `LeaderChange` that a metadata record of its epoch follows.
@@ -147,7 +147,7 @@ impl Summary {
             last_time_ms: history.last_time_ms,
             last_segment: log.and_then(|log| log.last_segment.clone()),
             snapshot: history.snapshot.offset,
-            first_transaction: log.and_then(|log| log.records.replay.first_transaction),
+            earliest_transaction: log.and_then(|log| log.records.replay.earliest_transaction),
             open_transaction: log.and_then(|log| log.records.replay.open_transaction()),
             active_from: history.active_from,
             epochs: history.epochs.iter().copied().collect(),

@@ -126,7 +126,7 @@ pub(crate) fn judge_source(quorum: &Quorum<'_>, source: &Replica) -> Result<(), 
     }
     // `OffsetControlManager` counts the snapshot's end as replayed, and then needs the offset before.
     let snapshot = source.summary.snapshot;
-    if snapshot > 0 && source.summary.first_transaction == Some(snapshot) {
+    if snapshot > 0 && source.summary.earliest_transaction == Some(snapshot) {
         return Err(Unsafe::TransactionAtSnapshot(named()));
     }
     Ok(())
