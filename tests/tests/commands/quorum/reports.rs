@@ -93,7 +93,9 @@ fn saved_anew(context: &Context) {
     let text = fs::read_to_string(context.path(file)).unwrap();
     let answer: Value = serde_json::from_str(&text).unwrap();
     // The quorum has the user `first`, and a topic of that name.
-    assert!(!answer["report"].to_string().contains("first"), "{text}");
+    let facts = answer["report"].to_string();
+    let facts = facts.replace("\"firstTransaction\":", "");
+    assert!(!facts.contains("first"), "{text}");
     let expected = ask(context, &["n1", file], 0).0;
     let indented = format!("{answer:#}");
     let marked = format!("\u{feff}{text}");
