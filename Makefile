@@ -203,8 +203,8 @@ bench: build
 	scripts/bench-large $(TARGET)/release/krabka-format
 	scripts/bench-doctor $(TARGET)/release/krabka-format
 	scripts/bench-check $(TARGET)/release/kafka-storage
-	scripts/bench-restore $(TARGET)/release/krabka-format
 	$(MAKE) bench-wasm
+	scripts/bench-restore $(TARGET)/release/krabka-format
 
 bench-wasm: wasm-programs
 	scripts/test-tools
