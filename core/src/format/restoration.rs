@@ -28,5 +28,5 @@ pub(crate) trait Restoration {
     fn notes(&self) -> Vec<Remark>;
 
     /// Checks the staged log, before any directory is published.
-    fn check(&self, filesystem: &dyn Filesystem) -> Result<(), FormatError>;
+    fn check(&mut self, filesystem: &dyn Filesystem) -> Result<(), FormatError>;
 }

@@ -357,7 +357,7 @@ impl<'a> Run<'a> {
             fail_after: self.options.fail_after.as_deref(),
         };
         let mut walk = Walk::new(&plan.steps, &plan.places, survey);
-        let mut unchecked = self.restoration.as_deref();
+        let mut unchecked = self.restoration.as_deref_mut();
         let taken = loop {
             if let Some(restoration) = unchecked.take_if(|_| walk.publishes_next())
                 && let Err(error) = restoration.check(platform.filesystem())

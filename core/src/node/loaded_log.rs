@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 use super::folder::{Folder, Obstacles};
 use super::history::{History, LogEnd};
 use super::partition::{PartitionFiles, segment_file};
-use super::records::{Records, Replayed, Scope};
+use super::records::{Beginning, Records, Replayed, Scope};
 use super::small_files::QuorumState;
 use super::transactions::{Check, TransactionIndex};
 use crate::image::ClusterImage;
@@ -78,7 +78,13 @@ impl LoadedLog {
         log
     }
 
-    pub(super) fn observe(folder: &Folder<'_>, scope: Scope, output: &mut dyn Output) -> Self {
+    /// Reads the log. With a `beginning`, the scope holds only up to its end.
+    pub(super) fn observe(
+        folder: &Folder<'_>,
+        scope: Scope,
+        mut beginning: Option<Beginning>,
+        output: &mut dyn Output,
+    ) -> Self {
         let mut log = Self::list(folder);
         let latest = log.snapshots.last();
         let mut records = Records::new(scope, latest.map(|file| file.end).unwrap_or_default());
@@ -91,6 +97,9 @@ impl LoadedLog {
                 && folder.kind(&segment_file(*base, "index")).is_some()
             {
                 log.wrong_transactions.push(*base);
+            }
+            if let Some(beginning) = beginning.take_if(|beginning| beginning.end == *base) {
+                records.go_on_from(beginning);
             }
             let size = records.read_segment(folder, *base, name, output);
             log.last_segment = size.map(|size| SegmentFile {

@@ -39,7 +39,7 @@ pub(crate) use history::{History, LogEnd};
 pub(crate) use loaded_log::LoadedLog;
 pub(crate) use on_disk::{NodeOnDisk, OpenNode, PartitionFacts};
 pub(crate) use partition::{NEW_EPOCHS, PartitionFiles, segment_file};
-pub(crate) use records::{Cut, Misfit, Replayed, Scope};
+pub(crate) use records::{Beginning, Cut, Misfit, Replayed, Scope};
 pub(crate) use replicas::{Replica, Replicas};
 pub(crate) use segment::{Segment, SegmentReader};
 pub(crate) use small_files::{QuorumState, partition_key};

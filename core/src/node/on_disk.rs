@@ -4,8 +4,8 @@ use alloc::vec::Vec;
 
 use super::folder::{Files, Folder, Obstacles};
 use super::{
-    DirectoryFacts, Disk, LoadedLog, NodeFacts, PartitionFiles, Replayed, Scope, Segment,
-    SegmentReader,
+    Beginning, DirectoryFacts, Disk, LoadedLog, NodeFacts, PartitionFiles, Replayed, Scope,
+    Segment, SegmentReader,
 };
 use crate::filesystem::{EntryKind, join};
 use crate::layout::{BOOTSTRAP_CHECKPOINT, Layout, METADATA_PARTITION};
@@ -36,10 +36,17 @@ pub(crate) struct OpenNode<'a> {
 }
 
 impl NodeOnDisk {
-    /// Reads only the metadata log of a directory, whether or not it is formatted.
-    pub(crate) fn of_log_alone(files: Files<'_>, path: &str, output: &mut dyn Output) -> Self {
+    /// Reads only the metadata log of a directory, whether or not it is formatted. The records of a
+    /// `beginning` are not replayed again. If the log has others, its scope is [`Scope::Nodes`].
+    pub(crate) fn of_log_alone(
+        files: Files<'_>,
+        path: &str,
+        beginning: Option<Beginning>,
+        output: &mut dyn Output,
+    ) -> Self {
         let mut directories = Vec::from([DirectoryFacts::absent(path)]);
-        let log = OpenNode::open(files, &mut directories).log(Scope::All, output);
+        let scope = beginning.as_ref().map_or(Scope::All, |_| Scope::Nodes);
+        let log = OpenNode::open(files, &mut directories).log(scope, beginning, output);
         Self {
             facts: NodeFacts::for_broker(directories, Some(Layout::Kafka)),
             disks: [None].into(),
@@ -94,7 +101,7 @@ impl<'a> OpenNode<'a> {
             disks: folders
                 .map(|folder| folder.as_ref().map(Disk::observe))
                 .collect(),
-            log: self.log(scope, output),
+            log: self.log(scope, None, output),
             bootstrap_checkpoint,
         }
     }
@@ -106,9 +113,14 @@ impl<'a> OpenNode<'a> {
         is_there.then(|| folder.enter(METADATA_PARTITION))
     }
 
-    pub(super) fn log(&self, scope: Scope, output: &mut dyn Output) -> Option<LoadedLog> {
+    pub(super) fn log(
+        &self,
+        scope: Scope,
+        beginning: Option<Beginning>,
+        output: &mut dyn Output,
+    ) -> Option<LoadedLog> {
         Some(match self.enter_log()? {
-            Ok(folder) => LoadedLog::observe(&folder, scope, output),
+            Ok(folder) => LoadedLog::observe(&folder, scope, beginning, output),
             Err(obstacles) => {
                 LoadedLog::unread(join(&self.folder(0)?.path, METADATA_PARTITION), obstacles)
             }

@@ -15,12 +15,12 @@ use crate::log::continuity::Seam;
 use crate::log::file_name::FileKind;
 use crate::log::verdict::State;
 use crate::log::{Event, Output, Payload, Purpose, Report, Scan, Sink, Totals};
-use crate::records::ControlRecord;
 use crate::records::kafka::batch::MAGIC;
 use crate::records::kafka::control;
 use crate::records::kafka::log::{Batch, Log, Record};
 use crate::records::kafka::message::Reader;
 use crate::records::kafka::schema::Frame;
+use crate::records::{ControlRecord, crc32c_append};
 
 /// The records that nodes write again by themselves.
 const PASSING: [i16; 8] = [
@@ -105,6 +105,25 @@ pub(crate) struct UnknownFile {
     pub(crate) why: String,
 }
 
+/// The replay of a log. A copy of that log with further segments need not be replayed again.
+#[derive(Debug)]
+pub(crate) struct Beginning {
+    replay: Replay,
+    fingerprint: u32,
+    /// The offset at which the further segments begin.
+    pub(super) end: i64,
+}
+
+impl From<Records> for Beginning {
+    fn from(records: Records) -> Self {
+        Self {
+            replay: records.replay,
+            fingerprint: records.fingerprint,
+            end: records.history.end.offset,
+        }
+    }
+}
+
 /// What the records of the log show.
 #[derive(Debug, Default)]
 pub(crate) struct Records {
@@ -127,6 +146,8 @@ pub(crate) struct Records {
     pub(crate) scope: Scope,
     /// The size of all files that were read.
     pub(crate) bytes: u64,
+    /// The checksum of the checksums of all batches that were loaded.
+    fingerprint: u32,
     /// The first offset of the present file, if it is a segment.
     segment: Option<i64>,
     /// The size of the present file, if it could be opened.
@@ -159,6 +180,14 @@ impl Records {
             scope,
             history: History::after(snapshot),
             ..Self::default()
+        }
+    }
+
+    /// Replays all further records on `beginning`, if that is the replay of the batches so far.
+    /// Otherwise, the scope stays as it is.
+    pub(super) fn go_on_from(&mut self, beginning: Beginning) {
+        if beginning.fingerprint == self.fingerprint {
+            (self.replay, self.scope) = (beginning.replay, Scope::All);
         }
     }
 
@@ -283,6 +312,7 @@ impl Records {
         if self.segment.is_none() {
             self.has_wrong_checksum |= !batch.is_valid || header.magic != MAGIC;
             self.has_undecodable |= !follows;
+            self.add_to_fingerprint(batch);
             return;
         }
         let is_replayed = self.end >= snapshot.offset;
@@ -311,6 +341,13 @@ impl Records {
         self.gaps.pop_if(|gap| header.base_offset <= gap.start);
         self.history.add_batch(header, path);
         self.end = header.last_offset().saturating_add(1);
+        if self.end > snapshot.offset {
+            self.add_to_fingerprint(batch);
+        }
+    }
+
+    fn add_to_fingerprint(&mut self, batch: &Batch) {
+        self.fingerprint = crc32c_append(self.fingerprint, &batch.header.checksum.to_be_bytes());
     }
 }
 

@@ -102,7 +102,7 @@ impl Replicas {
     /// Reads the log of a node again, and replays all its records.
     pub(crate) fn replay(&mut self, number: usize, files: Files<'_>, output: &mut dyn Output) {
         if let Some(replica) = self.all.get_mut(number).filter(|found| !found.is_reported) {
-            replica.node.log = NodeOnDisk::of_log_alone(files, &replica.path, output).log;
+            replica.node.log = NodeOnDisk::of_log_alone(files, &replica.path, None, output).log;
             replica.summary = Summary::of(&replica.node);
         }
     }

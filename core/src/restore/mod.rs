@@ -11,10 +11,12 @@
 //! | `source` | reads the source, applies the rules, and chooses its files |
 //! | `segment` | the records of the new segment |
 //! | `staging` | the steps, and the check of their result |
+//! | `losses` | the partitions that have lost data |
 //! | `notes` | what the run says about losses |
 //! | `error` | the refusals beside those of `rules::quorum::restore` |
 
 mod error;
+mod losses;
 mod notes;
 mod segment;
 mod source;

@@ -4,8 +4,9 @@ use alloc::format;
 use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 
+use super::segment::Segment;
 use crate::Code;
-use crate::format::{PartitionLoss, Remark, Restored, UncleanElection};
+use crate::format::{PartitionLoss, Remark, UncleanElection};
 use crate::shown::{Shown, noun};
 
 /// The maximum number of notes of one kind. The JSON has all.
@@ -24,16 +25,17 @@ pub(super) fn not_restored(path: &str) -> Remark {
     note(Code::NotRestored, text)
 }
 
-pub(super) fn of(restored: &Restored) -> Vec<Remark> {
-    let losses = restored.losses.iter().map(loss);
-    let settings = restored.unclean_elections.iter().map(unclean_election);
-    let mut notes = capped(Code::ReplicasLost, losses);
-    notes.extend(capped(Code::UncleanElectionOff, settings));
+pub(super) fn of(segment: &Segment) -> Vec<Remark> {
+    let (losses, settings) = (&segment.losses, &segment.restored.unclean_elections);
+    let texts = losses.iter().map(|group| loss(&group));
+    let mut notes = capped(Code::ReplicasLost, texts, losses.count());
+    let texts = settings.iter().map(unclean_election);
+    notes.extend(capped(Code::UncleanElectionOff, texts, settings.len()));
     notes
 }
 
-fn capped(code: Code, texts: impl ExactSizeIterator<Item = String>) -> Vec<Remark> {
-    let more = texts.len().saturating_sub(MOST_NOTES);
+fn capped(code: Code, texts: impl Iterator<Item = String>, count: usize) -> Vec<Remark> {
+    let more = count.saturating_sub(MOST_NOTES);
     let last =
         (more > 0).then(|| format!("there are {more} more such notes. --json has them all."));
     let texts = texts.take(MOST_NOTES).chain(last);

@@ -1,7 +1,7 @@
 //! The segment that a restore adds. Its bytes depend only on the source and the flags, so that runs on
 //! different machines write the same log.
 
-use alloc::collections::{BTreeMap, BTreeSet};
+use alloc::collections::BTreeSet;
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -9,8 +9,9 @@ use core::mem;
 
 use super::Restore;
 use super::error::Refusal;
+use super::losses::{Losses, Lost};
 use crate::features::MetadataVersion;
-use crate::format::{PartitionLoss, Restored, UncleanElection, voter_record};
+use crate::format::{Restored, UncleanElection, voter_record};
 use crate::image::{ClusterImage, Configured, List, Metadata, Topic};
 use crate::node::{LogEnd, Replica, segment_file};
 use crate::records::kafka::EncodeError;
@@ -18,7 +19,7 @@ use crate::records::kafka::batch::{Attributes, Record};
 use crate::records::kafka::metadata::changes::{self, PartitionChange, Resource};
 use crate::records::kafka::snapshot::{FileWriter, control_record};
 use crate::records::{ControlRecord, crc32c};
-use crate::rules::quorum::leaders::{Loss, succession};
+use crate::rules::quorum::leaders::succession;
 use crate::voters::VoterSet;
 
 /// The least distance to every epoch that a survivor knows. A survivor that was started meanwhile
@@ -45,7 +46,9 @@ pub(super) struct Segment {
     pub(super) bytes: Vec<u8>,
     /// The end of the restored log.
     pub(super) end: LogEnd,
+    /// Its list of losses is empty until the run ends.
     pub(super) restored: Restored,
+    pub(super) losses: Losses,
 }
 
 /// Collects records into batches.
@@ -105,6 +108,7 @@ pub(super) fn write(
         unclean_elections: Vec::new(),
         losses: Vec::new(),
     };
+    let mut losses = Losses::default();
     let mut writer = Writer {
         file: FileWriter::at(offset, restored.epoch),
         time_ms: source.history().last_time_ms.unwrap_or(0),
@@ -128,7 +132,8 @@ pub(super) fn write(
             }
         }
         for topic in metadata.topics.iter() {
-            change_leaders(topic, &restore.lost, version, &mut writer, &mut restored)?;
+            let hit = change_leaders(topic, &restore.lost, version, &mut writer, &mut restored)?;
+            losses.add(&topic.name, hit);
         }
     }
     if !lost.is_empty() {
@@ -147,6 +152,7 @@ pub(super) fn write(
         },
         bytes: writer.file.out,
         restored,
+        losses,
     })
 }
 
@@ -169,26 +175,26 @@ fn epoch(source: &Replica, restore: &Restore, voters: Option<&VoterSet>) -> Opti
     (epoch < i32::MAX / 2).then_some(epoch)
 }
 
+/// Returns the partitions that have lost data.
 fn change_leaders(
     topic: &Topic,
     lost: &BTreeSet<i32>,
     version: MetadataVersion,
     writer: &mut Writer,
     restored: &mut Restored,
-) -> Result<(), EncodeError> {
-    let mut losses: BTreeMap<Loss, Vec<i32>> = BTreeMap::new();
-    for (index, partition) in &topic.partitions {
+) -> Result<Vec<Lost>, EncodeError> {
+    let mut losses = Vec::new();
+    for (&index, partition) in &topic.partitions {
         let next = succession(partition, lost);
-        if let Some(loss) = next.loss {
-            losses.entry(loss).or_default().push(*index);
-        }
+        losses.extend(next.loss.map(|loss| Lost { index, loss }));
         let Some(new) = next.change else {
             continue;
         };
-        let changed = |list, new| Some(new).filter(|new| partition.list(list) != *new);
+        // `!=` calls `memcmp`, which some processors take long for if a list is empty.
+        let changed = |list, new| Some(new).filter(|new| partition.list(list).iter().ne(*new));
         let change = PartitionChange {
             topic_id: topic.id,
-            index: *index,
+            index,
             leader: new.leader,
             isr: &new.isr,
             eligible: changed(List::Eligible, &*new.eligible),
@@ -197,18 +203,7 @@ fn change_leaders(
         writer.add(change.encode(version.feature_level()))?;
         restored.changed_partitions = restored.changed_partitions.saturating_add(1);
     }
-    for (loss, partitions) in losses {
-        restored.losses.push(PartitionLoss {
-            topic: topic.name.clone(),
-            partitions,
-            replicas: match loss {
-                Loss::NoData => Vec::new(),
-                Loss::OutOfSync(id) => [id].into(),
-                Loss::Undecided(ids) => ids,
-            },
-        });
-    }
-    Ok(())
+    Ok(losses)
 }
 
 /// An unclean election takes any live replica, so an empty one if it starts before the survivor. The

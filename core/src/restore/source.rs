@@ -21,7 +21,7 @@ use crate::layout::{Layout, METADATA_PARTITION};
 use crate::log::verdict::Verdict;
 use crate::log::{Diagnosis, Output};
 use crate::log_directories::restoring::MOST_FILES;
-use crate::node::{Files, LoadedLog, Replica, Replicas};
+use crate::node::{Beginning, Files, LoadedLog, Replica, Replicas};
 use crate::rules::quorum::Quorum;
 use crate::rules::quorum::restore::{Fates, Members, judge_fates, judge_source};
 use crate::voters::VoterSet;
@@ -32,6 +32,8 @@ pub(super) struct RestoredLog {
     /// The directory of the source's metadata log, until the survey takes it.
     pub(super) directory: Option<Box<dyn Directory>>,
     pub(super) copies: Vec<Copied>,
+    /// The replay of the source, until the check of the result goes on from it.
+    pub(super) beginning: Option<Beginning>,
     pub(super) segment: Segment,
     pub(super) features: BTreeMap<String, i16>,
     /// The log directories with which the node of this run has registered, if it is a broker.
@@ -119,12 +121,16 @@ pub(super) fn read(
         .take_from_source(cluster_id, version)
         .or(Err(Refusal::Version))?;
     let own = image.metadata.brokers.get(&request.node_id().get());
+    let own_directories = own.map(|broker| broker.directories.clone());
+    let features = image.metadata.features.clone();
+    let log = replicas.all.into_iter().find_map(|source| source.node.log);
     Ok(RestoredLog {
         directory: Some(directory),
         copies,
+        beginning: log.map(|log| log.records.into()),
         segment,
-        features: image.metadata.features.clone(),
-        own_directories: own.map(|broker| broker.directories.clone()),
+        features,
+        own_directories,
     })
 }
 

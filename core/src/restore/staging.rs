@@ -17,7 +17,7 @@ use crate::layout::METADATA_PARTITION;
 use crate::log_directories::restoring::COMMENT;
 use crate::log_directories::{BrokerData, Leftovers, Place, Source, State, Steps, Survey};
 use crate::meta_properties::{FILE_NAME, TEMPORARY_FILE_NAME};
-use crate::node::{Depth, NodeFacts, NodeOnDisk};
+use crate::node::{Depth, NodeFacts, NodeOnDisk, Scope};
 use crate::rules::start::judge_staged_log;
 
 /// A log may have credentials and stored passwords.
@@ -57,8 +57,12 @@ impl<'a> Staging<'a> {
     /// Adds the restore to the report of the run.
     pub(super) fn complete(self, report: &mut Report) {
         if let (Ok(log), true) = (self.log, self.is_staged) {
+            // The list of losses takes the place of the image in memory.
+            drop(log.beginning);
+            let mut restored = log.segment.restored;
+            restored.losses = log.segment.losses.iter().collect();
             report.features = log.features;
-            report.restored = Some(log.segment.restored.into());
+            report.restored = Some(restored.into());
         }
     }
 
@@ -175,22 +179,28 @@ impl Restoration for Staging<'_> {
 
     fn notes(&self) -> Vec<Remark> {
         match &self.log {
-            Ok(log) if self.is_staged => notes::of(&log.segment.restored),
+            Ok(log) if self.is_staged => notes::of(&log.segment),
             _ => [notes::not_restored(self.path())].into(),
         }
     }
 
-    fn check(&self, filesystem: &dyn Filesystem) -> Result<(), FormatError> {
-        let (Ok(restored), true) = (&self.log, self.is_staged) else {
+    fn check(&mut self, filesystem: &dyn Filesystem) -> Result<(), FormatError> {
+        let (Ok(restored), true) = (&mut self.log, self.is_staged) else {
             return Ok(());
         };
+        let (planned, beginning) = (restored.segment.end, restored.beginning.take());
         let output = &mut Watched::new(self.progress);
-        let node = NodeOnDisk::of_log_alone(files(filesystem), self.path(), output);
+        let node = NodeOnDisk::of_log_alone(files(filesystem), self.path(), beginning, output);
         let findings = judge_staged_log(&node, self.request.node_id().get());
-        let end = node.log.as_ref().map(|log| log.history().end);
+        let log = node.log.as_ref();
         let fault = match findings.first() {
             Some(finding) => finding.message(),
-            None if end != Some(restored.segment.end) => "it does not end as planned".into(),
+            None if log.is_none_or(|log| log.history().end != planned) => {
+                "it does not end as planned".into()
+            }
+            None if log.is_some_and(|log| log.records.scope != Scope::All) => {
+                "it has other records than the source had at first".into()
+            }
             None => return Ok(()),
         };
         Err(Refusal::Unsound(fault.trim_end_matches('.').into()).into())

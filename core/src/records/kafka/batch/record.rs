@@ -7,6 +7,9 @@ use alloc::vec::Vec;
 use crate::records::kafka::error::EncodeError;
 use crate::records::kafka::varint;
 
+/// The bytes that a record without a key has beside its value, rounded up.
+const USUAL_OVERHEAD_BYTES: usize = 16;
+
 /// A record of a batch. It has no headers, and its time stamp is that of the batch. Its
 /// `Debug` form shows only the lengths of key and value, because they may
 /// contain a credential.
@@ -29,7 +32,8 @@ impl Record {
     ///
     /// [`EncodeError::FieldTooLong`] if a length exceeds Java's `int`.
     pub fn encode_to(&self, out: &mut Vec<u8>) -> Result<(), EncodeError> {
-        let mut body = Vec::new();
+        let value_bytes = self.value.as_ref().map_or(0, Vec::len);
+        let mut body = Vec::with_capacity(value_bytes.saturating_add(USUAL_OVERHEAD_BYTES));
         // The attributes and the time stamp delta are 0.
         body.extend_from_slice(&[0, 0]);
         varint::write_signed(&mut body, self.offset_delta);
