@@ -66,11 +66,12 @@ pub(crate) fn read(
     matches: &ArgMatches,
     inputs: &Inputs,
 ) -> Result<(), Usage> {
-    let arguments = RestoreArguments::from_arg_matches(matches);
-    let arguments = arguments.map_err(|error| Usage::of_clap(error, inputs))?;
-    let Some(source) = arguments.restore_from else {
+    // `from_arg_matches` copies all matches, which is a tenth of the work of a format.
+    let Some(source) = matches.get_one::<String>("restore_from").cloned() else {
         return Ok(());
     };
+    let arguments = RestoreArguments::from_arg_matches(matches);
+    let arguments = arguments.map_err(|error| Usage::of_clap(error, inputs))?;
     if !matches.get_flag("kafka_layout") {
         return Err(Usage::new(
             "--restore-from needs --kafka-layout: no cluster of krabka has tried a restored log",
