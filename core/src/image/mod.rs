@@ -7,6 +7,7 @@ mod apply;
 mod error;
 pub(crate) mod key;
 mod partition;
+mod partitions;
 mod replay;
 mod topics;
 

@@ -1,6 +1,6 @@
 //! A partition, and its two records. A large log has millions of them, so they are read in place.
 
-use alloc::boxed::Box;
+use smallvec::SmallVec;
 
 use crate::ids::Uuid;
 use crate::records::kafka::message::{FieldError, Reader};
@@ -33,7 +33,8 @@ pub(crate) struct Partition {
     pub(crate) epoch: i32,
     pub(crate) is_recovering: bool,
     /// The length and the elements of each [`List`]. Empty lists at the end may be left out.
-    pub(super) packed: Box<[i32]>,
+    /// Three replicas with their directories need no allocation.
+    pub(super) packed: SmallVec<[i32; 12]>,
 }
 
 impl Partition {

@@ -5,15 +5,18 @@ use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 use core::{iter, mem};
 
+use smallvec::SmallVec;
+
 use super::error::Conflict;
 use super::partition::{List, Partition, Update};
+use super::partitions::Partitions;
 use crate::ids::Uuid;
 
 #[derive(Debug)]
 pub(crate) struct Topic {
     pub(crate) name: String,
     pub(crate) id: Uuid,
-    pub(crate) partitions: BTreeMap<i32, Partition>,
+    pub(crate) partitions: Partitions,
     /// False if the replay leaves out the partitions.
     is_held: bool,
 }
@@ -78,7 +81,7 @@ impl Topics {
     pub(super) fn create(&mut self, name: String, id: Uuid, is_held: bool) {
         self.remove(id).ok();
         self.by_name.insert(name.clone(), key(id));
-        let partitions = BTreeMap::new();
+        let partitions = Partitions::default();
         self.by_id.insert(
             key(id),
             Topic {
@@ -108,7 +111,7 @@ impl Topics {
         let mut new = Partition::default();
         let partition = match update.epochs {
             Some(_) => &mut new,
-            None => (topic.partitions.get_mut(&index)).ok_or(Conflict::NoPartition(id, index))?,
+            None => (topic.partitions.get_mut(index)).ok_or(Conflict::NoPartition(id, index))?,
         };
         check_directories(partition, update, is_krabka)?;
         self.packer.merge(partition, &update.lists);
@@ -119,7 +122,7 @@ impl Topics {
         }
         if let Some(epochs) = update.epochs {
             (new.leader_epoch, new.epoch) = epochs;
-            let is_added = topic.partitions.insert(index, new).is_none();
+            let is_added = topic.partitions.insert(index, new);
             self.count = self.count.saturating_add(is_added.into());
         }
         Ok(())
@@ -215,7 +218,7 @@ impl Packer {
                 front.copy_from_slice(used);
                 rest.fill(0);
             }
-            None => partition.packed = used.into(),
+            None => partition.packed = SmallVec::from_slice(used),
         }
         partition.epoch = partition.epoch.wrapping_add(1);
         self.scratch = packed;

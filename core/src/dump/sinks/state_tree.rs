@@ -125,10 +125,14 @@ impl Tree<'_> {
     fn topic(&mut self, topic: &Topic, topics: &Topics) {
         self.object(&topic.name, topic.partitions.is_empty(), |tree| {
             tree.values([("id", topic.id)]);
-            tree.section("partitions", &topic.partitions, |tree, (index, one)| {
-                let members = |tree: &mut Self| tree.partition(one, topics);
-                tree.object(itoa::Buffer::new().format(*index), true, members);
-            });
+            tree.section(
+                "partitions",
+                topic.partitions.iter(),
+                |tree, (index, one)| {
+                    let members = |tree: &mut Self| tree.partition(one, topics);
+                    tree.object(itoa::Buffer::new().format(index), true, members);
+                },
+            );
         });
     }
 

@@ -250,10 +250,10 @@ impl<'a> Census<'a> {
             .flat_map(|image| image.metadata.topics.iter());
         let mut awaited = Awaited::of(start);
         for topic in topics {
-            for (index, partition) in &topic.partitions {
+            for (index, partition) in topic.partitions.iter() {
                 let of = TopicPartition {
                     topic: &topic.name,
-                    partition: *index,
+                    partition: index,
                 };
                 let replica = start.replica_of(topic, partition);
                 if let Some(replica) = replica

@@ -176,7 +176,7 @@ impl<'a> Start<'a> {
 
     fn replica(&self, topic: &str, index: i32) -> Option<Replica<'a>> {
         let topic = self.image()?.metadata.topics.named(topic)?;
-        self.replica_of(topic, topic.partitions.get(&index)?)
+        self.replica_of(topic, topic.partitions.get(index)?)
     }
 
     fn replica_of(&self, topic: &'a Topic, partition: &Partition) -> Option<Replica<'a>> {
