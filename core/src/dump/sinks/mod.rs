@@ -21,7 +21,7 @@ pub(super) fn choose(options: &Options) -> (Purpose, Box<dyn Sink>) {
     let (printer, is_json): (Box<dyn Sink>, _) = match options.form {
         Form::Verdict => return (Purpose::Verify, Box::new(Verdicts)),
         Form::State => return (Purpose::Replay, Box::new(state::StateSink::new(options))),
-        Form::Text => (Box::new(text::Text(options.clone())), false),
+        Form::Text => (Box::new(text::Text::new(options.clone())), false),
         Form::Json => (Box::new(json::Json::new(options)), true),
     };
     let mut sinks = alloc::vec![printer];

@@ -33,6 +33,7 @@ pub(super) fn print_or_decode(
 }
 
 /// Appends `before`, and the members of a JSON object up to the value of `data`.
+#[inline]
 pub(super) fn begin(out: &mut String, before: &str, type_name: &str, version: i16) {
     append::short(out, before);
     out.push_str("\"type\":\"");

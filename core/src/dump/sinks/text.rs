@@ -23,11 +23,38 @@ use crate::shown::Shown;
 /// The text before a metadata record.
 const PAYLOAD: &str = " payload: {";
 
-pub(super) struct Text(pub(super) Options);
+pub(super) struct Text {
+    options: Options,
+    time: Time,
+}
+
+/// The text of the last record's time. The records of a metadata batch have the same one.
+#[derive(Default)]
+struct Time {
+    ms: Option<i64>,
+    text: String,
+}
+
+impl Text {
+    pub(super) fn new(options: Options) -> Self {
+        let time = Time::default();
+        Self { options, time }
+    }
+}
+
+impl Time {
+    fn of(&mut self, header: &BatchHeader, ms: i64, iso: bool) -> &str {
+        if self.ms.replace(ms) != Some(ms) {
+            self.text.clear();
+            timestamp(&mut self.text, header, ms, iso).ok();
+        }
+        &self.text
+    }
+}
 
 impl Sink for Text {
     fn event(&mut self, event: Event<'_>, report: &mut Report<'_>) {
-        let (Self(options), output) = (&*self, &mut *report.output);
+        let (options, output) = (&self.options, &mut *report.output);
         match event {
             Event::File(kind) => {
                 output.line(&format!("Dumping {}", Shown(report.path)));
@@ -43,6 +70,8 @@ impl Sink for Text {
                 });
             }
             Event::Batch(begun) => {
+                // The batch says of which kind its times are.
+                self.time.ms = None;
                 // Writing to memory doesn't fail.
                 batch(output.text(), begun, options.iso_time).ok();
                 output.end_line();
@@ -68,9 +97,10 @@ impl Sink for Text {
     }
 
     fn record(&mut self, batch: &Batch, record: &Record<'_>, report: &mut Report<'_>) -> Payload {
-        let (Self(options), out) = (&*self, report.output.text());
+        let (options, out) = (&self.options, report.output.text());
         if !options.skip_record_metadata {
-            record_metadata(out, &batch.header, record, options.iso_time).ok();
+            let time = (self.time).of(&batch.header, record.timestamp_ms, options.iso_time);
+            record_metadata(out, record, time).ok();
         } else if options.log == Log::Metadata && !batch.header.attributes.is_control() {
             out.push('|');
         } else {
@@ -180,14 +210,9 @@ fn content(out: &mut String, offset: i64, content: &Content) -> fmt::Result {
 }
 
 /// Writes the beginning of the line of a record (`printRecordMetadata`).
-fn record_metadata(
-    out: &mut String,
-    header: &BatchHeader,
-    record: &Record<'_>,
-    iso: bool,
-) -> fmt::Result {
+fn record_metadata(out: &mut String, record: &Record<'_>, time: &str) -> fmt::Result {
     append::labelled(out, "| offset: ", record.offset);
-    timestamp(out, header, record.timestamp_ms, iso)?;
+    append::short(out, time);
     append::labelled(out, " keySize: ", size(record.key));
     append::labelled(out, " valueSize: ", size(record.value));
     append::labelled(out, " sequence: ", record.sequence);

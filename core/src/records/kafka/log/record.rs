@@ -102,7 +102,14 @@ impl<'a> Record<'a> {
     fn read_body(reader: &mut Reader<'a>, batch: &BatchHeader) -> Result<Self, RecordError> {
         let structure = |_| RecordError::Structure;
         reader.i8().map_err(structure)?; // the attributes, all of which are unused
-        let timestamp_delta = reader.varlong().map_err(structure)?;
+        // The records of a metadata batch have the time of the batch.
+        let timestamp_delta = match reader.rest() {
+            [0, rest @ ..] => {
+                *reader = Reader::new(rest);
+                0
+            }
+            _ => reader.varlong().map_err(structure)?,
+        };
         let offset_delta = reader.varint().map_err(structure)?;
         let key = part(reader).map_err(structure)?;
         let value = part(reader).map_err(structure)?;

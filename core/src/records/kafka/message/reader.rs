@@ -39,12 +39,17 @@ impl<'a> Reader<'a> {
 
     /// Reads `N` bytes as they are.
     pub(crate) fn chunk<const N: usize>(&mut self) -> Result<[u8; N], FieldError> {
+        self.borrowed().copied()
+    }
+
+    /// Reads `N` bytes in place.
+    pub(crate) fn borrowed<const N: usize>(&mut self) -> Result<&'a [u8; N], FieldError> {
         let (bytes, rest) = self.rest.split_first_chunk().ok_or(FieldError::Underflow {
             needed: N,
             left: self.rest.len(),
         })?;
         self.rest = rest;
-        Ok(*bytes)
+        Ok(bytes)
     }
 
     /// Reads an 8-bit integer.

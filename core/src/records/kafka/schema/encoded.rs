@@ -4,10 +4,12 @@
 use alloc::string::String;
 
 use super::json::{write_bytes, write_float, write_string, write_uuid};
+use super::metadata_records::{PARTITION, PARTITION_FIELDS};
 use super::payload::{Frame, schema};
 use super::read::{Fields, Item, Walk};
-use super::table::{Default, Field, Part, Schema};
+use super::table::{Default, Field, Kind, Part, Schema};
 use crate::append;
+use crate::ids::Uuid;
 use crate::records::kafka::message::Reader;
 
 /// A metadata record of a known type and version, whose fields are still encoded.
@@ -48,7 +50,7 @@ impl<'a> EncodedMessage<'a> {
     /// Returns whether the record can be decoded.
     pub(crate) fn is_sound(&self) -> bool {
         let mut walk = Walk::new(self.fields, self.schema, self.version);
-        walk.skip(&self.schema.body).is_ok() && walk.reader.rest().is_empty()
+        walk.skip(&self.schema.body).is_some() && walk.reader.rest().is_empty()
     }
 
     /// Appends the JSON that [`Message::write_json`](super::Message::write_json) writes. Returns
@@ -57,23 +59,86 @@ impl<'a> EncodedMessage<'a> {
     /// the JSON may be appended by then.
     pub(crate) fn write_json(&self, out: &mut String) -> Option<()> {
         let mut walk = Walk::new(self.fields, self.schema, self.version);
-        object(&mut walk, &self.schema.body, out)?;
+        if self.schema.api_key == PARTITION.api_key {
+            partition(&mut walk, out)?;
+        } else {
+            object(&mut walk, &self.schema.body, out)?;
+        }
         walk.reader.rest().is_empty().then_some(())
     }
 }
 
 fn object(walk: &mut Walk<'_>, part: &'static Part, out: &mut String) -> Option<()> {
     out.push('{');
-    let (begin, mut left, mut last) = (out.len(), Fields::of(part), None);
+    members(walk, Fields::of(part), &mut Object::begun(out), out)
+}
+
+/// Does what [`object`] does, for the record that fills most of a long log. The loop over its first
+/// fields is written out, so that the compiler knows the name and the kind of each.
+fn partition(walk: &mut Walk<'_>, out: &mut String) -> Option<()> {
+    out.push('{');
+    let (object, mut count) = (&mut Object::begun(out), 0);
+    macro_rules! fields {
+        ($($index:literal)*) => {$(
+            if let Some(field) = PARTITION_FIELDS.get($index)
+                && field.is_untagged_in(walk.version)
+            {
+                object.member(walk, $index, field, out)?;
+                count = $index + 1;
+            }
+        )*};
+    }
+    fields!(0 1 2 3 4 5 6 7 8 9 10);
+    members(walk, Fields::of(&PARTITION.body).after(count), object, out)
+}
+
+/// Appends the fields that are left, and ends the object.
+fn members(
+    walk: &mut Walk<'_>,
+    mut left: Fields,
+    object: &mut Object,
+    out: &mut String,
+) -> Option<()> {
     while let Some((index, field)) = walk.field(&mut left).ok()? {
-        if last.replace(index) >= Some(index) {
+        object.member(walk, index, field, out)?;
+    }
+    out.push('}');
+    Some(())
+}
+
+/// An object that is being printed.
+struct Object {
+    /// The length of the text before its first member.
+    begin: usize,
+    /// The index of the last field.
+    last: Option<usize>,
+}
+
+#[expect(clippy::inline_always, reason = "as for `Walk::item` and `partition`")]
+impl Object {
+    const fn begun(out: &str) -> Self {
+        Self {
+            begin: out.len(),
+            last: None,
+        }
+    }
+
+    #[inline(always)]
+    fn member(
+        &mut self,
+        walk: &mut Walk<'_>,
+        index: usize,
+        field: &Field,
+        out: &mut String,
+    ) -> Option<()> {
+        if self.last.replace(index) >= Some(index) {
             return None;
         }
         let item = walk.item(field, None).ok()?;
         if field.tagged.contains(walk.version) && is_default(field, &item)? {
-            continue;
+            return Some(());
         }
-        if out.len() > begin {
+        if out.len() > self.begin {
             out.push_str(",\"");
         } else {
             out.push('"');
@@ -81,24 +146,47 @@ fn object(walk: &mut Walk<'_>, part: &'static Part, out: &mut String) -> Option<
         append::short(out, field.name);
         let Item::Array(element, length) = item else {
             out.push_str("\":");
-            value(walk, &item, out)?;
-            continue;
+            return value(walk, &item, out);
         };
         out.push_str("\":[");
-        for at in 0..length {
-            if at > 0 {
-                out.push(',');
-            }
-            let item = walk.item(field, Some(element)).ok()?;
-            value(walk, &item, out)?;
-        }
+        // Nearly all elements of a long log are ids of nodes and of directories.
+        match element {
+            Kind::Int32 => list(out, walk.elements(length)?, |out, bytes| {
+                append::number(out, i32::from_be_bytes(*bytes));
+                Some(())
+            }),
+            Kind::Uuid => list(out, walk.elements(length)?, |out, bytes| {
+                write_uuid(out, Uuid::from_bytes(*bytes));
+                Some(())
+            }),
+            _ => list(out, 0..length, |out, _| {
+                let item = walk.item(field, Some(element)).ok()?;
+                value(walk, &item, out)
+            }),
+        }?;
         out.push(']');
+        Some(())
     }
-    out.push('}');
+}
+
+/// Appends elements, with commas between them.
+#[inline]
+fn list<T>(
+    out: &mut String,
+    elements: impl IntoIterator<Item = T>,
+    mut write: impl FnMut(&mut String, T) -> Option<()>,
+) -> Option<()> {
+    for (at, element) in elements.into_iter().enumerate() {
+        if at > 0 {
+            out.push(',');
+        }
+        write(out, element)?;
+    }
     Some(())
 }
 
 /// Returns whether a field has its default, or `None` if only its decoded value shows this.
+#[inline]
 fn is_default(field: &Field, item: &Item<'_>) -> Option<bool> {
     match (field.default, item) {
         (Default::Null, item) => Some(matches!(item, Item::Null)),
@@ -117,7 +205,7 @@ fn value(walk: &mut Walk<'_>, item: &Item<'_>, out: &mut String) -> Option<()> {
         Item::Bool(value) => append::flag(out, "", value),
         Item::Int(value) => append::number(out, value),
         Item::Float(value) => write_float(out, value),
-        Item::Uuid(value) => write_uuid(out, value),
+        Item::Uuid(bytes) => write_uuid(out, Uuid::from_bytes(*bytes)),
         Item::String(bytes) => write_string(out, str::from_utf8(bytes).ok()?),
         Item::Bytes(bytes) => write_bytes(out, bytes),
         Item::Struct(part) => object(walk, part, out)?,

@@ -67,6 +67,7 @@ pub(super) fn write_float(out: &mut String, value: f64) {
     out.push_str(quote);
 }
 
+#[inline]
 pub(super) fn write_uuid(out: &mut String, value: Uuid) {
     out.push('"');
     value.append_to(out);

@@ -2,7 +2,7 @@
 //! (`metadata/src/main/resources/common/metadata/*.json`). Kafka 4.3.1 has the
 //! same records, except `UnregisterControllerRecord`.
 
-use super::table::{Part, Schema, field, part, record};
+use super::table::{Field, Part, Schema, field, part, record};
 use super::table::Default::{Int, Null, True};
 use super::table::Kind::{Array, Bool, Bytes, Float64, Int16, Int32, Int64, Int8, String, Struct, Uint16, Uuid};
 
@@ -53,7 +53,10 @@ pub(crate) static TOPIC: Schema = record(2, "TOPIC_RECORD", 0, &[
     field("topicId", Uuid),
 ]);
 
-pub(crate) static PARTITION: Schema = record(3, "PARTITION_RECORD", 2, &[
+pub(crate) static PARTITION: Schema = record(3, "PARTITION_RECORD", 2, PARTITION_FIELDS);
+
+/// It is a constant, so that the compiler can make a printer of it.
+pub(super) const PARTITION_FIELDS: &[Field] = &[
     field("partitionId", Int32).default(Int(-1)),
     field("topicId", Uuid),
     field("replicas", Array(&Int32)),
@@ -67,7 +70,7 @@ pub(crate) static PARTITION: Schema = record(3, "PARTITION_RECORD", 2, &[
     field("directories", Array(&Uuid)).since(1),
     field("eligibleLeaderReplicas", Array(&Int32)).since(2).nullable(2).tagged(1, 2).default(Null),
     field("lastKnownElr", Array(&Int32)).since(2).nullable(2).tagged(2, 2).default(Null),
-]);
+];
 
 pub(crate) static CONFIG: Schema = record(4, "CONFIG_RECORD", 0, &[
     field("resourceType", Int8),

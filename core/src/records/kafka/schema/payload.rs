@@ -159,6 +159,19 @@ impl Frame {
     /// Reads the frame.
     #[inline]
     pub(crate) fn read(reader: &mut Reader<'_>) -> Result<Self, PayloadError> {
+        // In every frame that Kafka writes, each varint has one byte.
+        let [1, api_key @ ..0x80, version @ ..0x80, message @ ..] = reader.rest() else {
+            return Self::read_unusual(reader);
+        };
+        *reader = Reader::new(message);
+        Ok(Self {
+            api_key: (*api_key).into(),
+            version: (*version).into(),
+        })
+    }
+
+    #[cold]
+    fn read_unusual(reader: &mut Reader<'_>) -> Result<Self, PayloadError> {
         match read_entity(reader, "frame version")? {
             FRAME_VERSION => {}
             0 => return Err(PayloadError::PreviewFrame),

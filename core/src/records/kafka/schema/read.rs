@@ -22,7 +22,7 @@ pub(super) enum Item<'a> {
     Bool(bool),
     Int(i64),
     Float(f64),
-    Uuid(Uuid),
+    Uuid(&'a [u8; 16]),
     String(&'a [u8]),
     Bytes(&'a [u8]),
     Array(Kind, usize),
@@ -63,7 +63,7 @@ impl<'a> Walk<'a> {
     ) -> Result<Option<(usize, &'static Field)>, FieldError> {
         let version = self.version;
         for (index, field) in &mut left.untagged {
-            if field.versions.contains(version) && !field.tagged.contains(version) {
+            if field.is_untagged_in(version) {
                 return Ok(Some((index, field)));
             }
         }
@@ -102,7 +102,7 @@ impl<'a> Walk<'a> {
             Kind::Int32 => Item::Int(reader.i32()?.into()),
             Kind::Int64 => Item::Int(reader.i64()?),
             Kind::Float64 => Item::Float(reader.f64()?),
-            Kind::Uuid => Item::Uuid(reader.uuid()?),
+            Kind::Uuid => Item::Uuid(reader.borrowed()?),
             Kind::Struct(Part { name, .. }) if version > self.highest => {
                 return Err(FieldError::StructVersion { name, version });
             }
@@ -138,16 +138,23 @@ impl<'a> Walk<'a> {
         Ok(to_usize(length))
     }
 
-    /// Steps over a struct.
-    pub(super) fn skip(&mut self, part: &'static Part) -> Result<(), FieldError> {
+    /// Steps over a struct. Returns `None` if it cannot be decoded.
+    pub(super) fn skip(&mut self, part: &'static Part) -> Option<()> {
         let mut left = Fields::of(part);
-        while let Some((_, field)) = self.field(&mut left)? {
-            match self.item(field, None)? {
+        while let Some((_, field)) = self.field(&mut left).ok()? {
+            if let Some(width) = field.kind.width() {
+                self.reader.raw(width).ok()?;
+                continue;
+            }
+            match self.item(field, None).ok()? {
                 Item::Struct(part) => self.skip(part)?,
+                Item::Array(element, length) if let Some(width) = element.width() => {
+                    self.reader.raw(length.checked_mul(width)?).ok()?;
+                }
                 // Kafka has no arrays of arrays.
                 Item::Array(element, length) => {
                     for _ in 0..length {
-                        if let Item::Struct(part) = self.item(field, Some(element))? {
+                        if let Item::Struct(part) = self.item(field, Some(element)).ok()? {
                             self.skip(part)?;
                         }
                     }
@@ -155,7 +162,13 @@ impl<'a> Walk<'a> {
                 _ => {}
             }
         }
-        Ok(())
+        Some(())
+    }
+
+    /// Reads all elements of an array, each of which has `N` bytes.
+    #[inline]
+    pub(super) fn elements<const N: usize>(&mut self, length: usize) -> Option<&'a [[u8; N]]> {
+        Some(self.reader.raw(length.checked_mul(N)?).ok()?.as_chunks().0)
     }
 
     /// Decodes a struct. If a tag is repeated, the last field counts.
@@ -175,7 +188,7 @@ impl<'a> Walk<'a> {
             Item::Bool(value) => Value::Bool(value),
             Item::Int(value) => Value::Int(value),
             Item::Float(value) => Value::Float(value),
-            Item::Uuid(value) => Value::Uuid(value),
+            Item::Uuid(bytes) => Value::Uuid(Uuid::from_bytes(*bytes)),
             Item::String(bytes) => Value::String(java_text::decode_utf8(bytes)),
             Item::Bytes(bytes) => Value::Bytes(bytes.to_vec()),
             Item::Struct(part) => Value::Struct(self.decode(part)?),
@@ -199,12 +212,23 @@ pub(super) struct Fields {
 }
 
 impl Fields {
+    #[inline]
     pub(super) fn of(part: &'static Part) -> Self {
+        let front = part.fields.get(..part.tagged_from);
         Self {
             all: part.fields,
-            untagged: part.fields.iter().enumerate(),
+            untagged: front.unwrap_or(part.fields).iter().enumerate(),
             tagged: None,
         }
+    }
+
+    /// Leaves out the first fields, which the caller has read.
+    #[inline]
+    pub(super) fn after(mut self, count: usize) -> Self {
+        if let Some(last) = count.checked_sub(1) {
+            self.untagged.nth(last);
+        }
+        self
     }
 }
 

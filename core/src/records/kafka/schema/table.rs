@@ -36,6 +36,8 @@ pub(crate) struct Part {
     pub(super) name: &'static str,
     /// The fields. The untagged fields are in the order in which they are encoded.
     pub(super) fields: &'static [Field],
+    /// The index from which on every field is tagged in all its versions.
+    pub(super) tagged_from: usize,
 }
 
 /// One field.
@@ -84,6 +86,20 @@ pub(crate) enum Kind {
     Array(&'static Kind),
     /// A struct, with tagged fields of its own.
     Struct(&'static Part),
+}
+
+impl Kind {
+    /// Returns the size of each value, if any bytes of that size are a value.
+    pub(super) const fn width(self) -> Option<usize> {
+        match self {
+            Self::Bool | Self::Int8 => Some(1),
+            Self::Int16 | Self::Uint16 => Some(2),
+            Self::Int32 => Some(4),
+            Self::Int64 | Self::Float64 => Some(8),
+            Self::Uuid => Some(16),
+            Self::String | Self::Bytes | Self::Array(_) | Self::Struct(_) => None,
+        }
+    }
 }
 
 /// The value of a field that is left out.
@@ -146,7 +162,18 @@ pub(super) const fn control(name: &'static str, highest: i16, fields: &'static [
 
 /// Creates the schema of a struct inside a message.
 pub(super) const fn part(name: &'static str, fields: &'static [Field]) -> Part {
-    Part { name, fields }
+    let mut front = fields;
+    while let [before @ .., last] = front
+        && last.tag.is_some()
+        && last.tagged.first <= last.versions.first
+    {
+        front = before;
+    }
+    Part {
+        name,
+        fields,
+        tagged_from: front.len(),
+    }
 }
 
 /// Creates a field that every version has.
@@ -163,6 +190,12 @@ pub(super) const fn field(name: &'static str, kind: Kind) -> Field {
 }
 
 impl Field {
+    /// Returns whether the field has a fixed place in this version.
+    #[inline]
+    pub(super) const fn is_untagged_in(&self, version: i16) -> bool {
+        self.versions.contains(version) && !self.tagged.contains(version)
+    }
+
     /// Limits the field to `version` and later versions.
     pub(super) const fn since(self, version: i16) -> Self {
         Self {
