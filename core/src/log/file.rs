@@ -200,6 +200,10 @@ impl Visitor for Reading<'_, '_> {
         self.sink.event(Event::Batch(batch), self.report);
     }
 
+    fn skips_records(&self, batch: &Batch) -> bool {
+        self.sink.skips_records(batch)
+    }
+
     fn record(&mut self, batch: &Batch, record: &Record<'_>) {
         self.report.tally.record();
         self.ends_with_footer = false;

@@ -14,6 +14,11 @@ pub(crate) trait Sink {
     /// Receives everything in a file but the records of batches.
     fn event(&mut self, _event: Event<'_>, _report: &mut Report<'_>) {}
 
+    /// Returns whether the scan is to check only the checksum of this batch, and not its records.
+    fn skips_records(&self, _: &Batch) -> bool {
+        false
+    }
+
     /// Receives a record of the last batch. Its key and its value are not decoded.
     fn record(&mut self, _: &Batch, _: &Record<'_>, _: &mut Report<'_>) -> Payload {
         Payload::Unchecked

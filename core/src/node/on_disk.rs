@@ -37,7 +37,7 @@ pub(crate) struct OpenNode<'a> {
 
 impl NodeOnDisk {
     /// Reads only the metadata log of a directory, whether or not it is formatted. The records of a
-    /// `beginning` are not replayed again. If the log has others, its scope is [`Scope::Nodes`].
+    /// `beginning` are not replayed again. If the log has others, its scope is [`Scope::Control`].
     pub(crate) fn of_log_alone(
         files: Files<'_>,
         path: &str,
@@ -45,7 +45,7 @@ impl NodeOnDisk {
         output: &mut dyn Output,
     ) -> Self {
         let mut directories = Vec::from([DirectoryFacts::absent(path)]);
-        let scope = beginning.as_ref().map_or(Scope::All, |_| Scope::Nodes);
+        let scope = beginning.as_ref().map_or(Scope::All, |_| Scope::Control);
         let log = OpenNode::open(files, &mut directories).log(scope, beginning, output);
         Self {
             facts: NodeFacts::for_broker(directories, Some(Layout::Kafka)),

@@ -54,6 +54,8 @@ pub(crate) enum Scope {
     All,
     /// Only those of the voters, brokers and features. Memory then does not depend on the topics.
     Nodes,
+    /// Only control records. The others are not even read.
+    Control,
 }
 
 /// A file that was replayed.
@@ -360,6 +362,10 @@ impl Sink for Records {
             Event::Batch(batch) => self.batch(batch, report.path),
             _ => {}
         }
+    }
+
+    fn skips_records(&self, batch: &Batch) -> bool {
+        self.scope == Scope::Control && !batch.header.attributes.is_control()
     }
 
     fn record(&mut self, batch: &Batch, record: &Record<'_>, report: &mut Report<'_>) -> Payload {

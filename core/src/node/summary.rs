@@ -135,7 +135,7 @@ impl Summary {
             layout: node.facts.broker,
             coverage: match log {
                 Some(log) if log.obstacles.hide_something() => Coverage::Partial,
-                Some(log) if log.records.scope == Scope::Nodes => Coverage::Skimmed,
+                Some(log) if log.records.scope != Scope::All => Coverage::Skimmed,
                 _ => Coverage::Whole,
             },
             is_running: node.is_running(),

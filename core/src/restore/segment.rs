@@ -58,6 +58,8 @@ struct Writer {
     /// make the logs differ.
     time_ms: i64,
     open: Vec<Record>,
+    /// The records of the last batch, whose memory the next ones take.
+    written: Vec<Record>,
 }
 
 impl Writer {
@@ -74,7 +76,13 @@ impl Writer {
 
     fn end_batch(&mut self, kind: Attributes) -> Result<(), EncodeError> {
         let records = mem::take(&mut self.open);
-        self.file.batch(kind, self.time_ms, records)
+        self.written = self.file.batch(kind, self.time_ms, records)?;
+        Ok(())
+    }
+
+    fn buffer(&mut self) -> Vec<u8> {
+        let used = self.written.pop().and_then(|record| record.value);
+        used.unwrap_or_default()
     }
 
     /// The voters come last, so that a node that knows them has the whole segment.
@@ -113,6 +121,7 @@ pub(super) fn write(
         file: FileWriter::at(offset, restored.epoch),
         time_ms: source.history().last_time_ms.unwrap_or(0),
         open: Vec::new(),
+        written: Vec::new(),
     };
     if !restore.lost.is_empty() {
         // Growing in steps would leave copies in memory. Room that is not used costs nothing.
@@ -184,7 +193,7 @@ fn change_leaders(
     restored: &mut Restored,
 ) -> Result<Vec<Lost>, EncodeError> {
     let mut losses = Vec::new();
-    for (&index, partition) in &topic.partitions {
+    for (index, partition) in topic.partitions.iter() {
         let next = succession(partition, lost);
         losses.extend(next.loss.map(|loss| Lost { index, loss }));
         let Some(new) = next.change else {
@@ -200,7 +209,8 @@ fn change_leaders(
             eligible: changed(List::Eligible, &*new.eligible),
             last_known: changed(List::LastKnownEligible, &[]),
         };
-        writer.add(change.encode(version.feature_level()))?;
+        let buffer = writer.buffer();
+        writer.add(change.encode(version.feature_level(), buffer))?;
         restored.changed_partitions = restored.changed_partitions.saturating_add(1);
     }
     Ok(losses)

@@ -7,16 +7,21 @@
 use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
 
+use smallvec::SmallVec;
+
 use crate::image::{List, Partition};
 
 const NO_LEADER: i32 = -1;
+
+/// A list of replicas. Those of a million partitions should need no allocation.
+type Nodes = SmallVec<[i32; 6]>;
 
 /// The new leader and lists of a partition. The last known leader is cleared.
 #[derive(Debug, PartialEq, Eq)]
 pub(crate) struct Leadership {
     pub(crate) leader: i32,
-    pub(crate) isr: Vec<i32>,
-    pub(crate) eligible: Vec<i32>,
+    pub(crate) isr: Nodes,
+    pub(crate) eligible: Nodes,
 }
 
 /// What a partition has lost.
@@ -63,7 +68,7 @@ pub(crate) fn succession(partition: &Partition, lost: &BTreeSet<i32>) -> Success
 impl Lists<'_> {
     fn without(self, lost_nodes: &BTreeSet<i32>) -> Succession {
         let is_lost = |id: &i32| lost_nodes.contains(id);
-        let kept = |nodes: &[i32]| -> Vec<i32> {
+        let kept = |nodes: &[i32]| -> Nodes {
             let ids = nodes.iter().copied();
             ids.filter(|id| !is_lost(id)).collect()
         };
@@ -85,7 +90,7 @@ impl Lists<'_> {
                     Loss::OutOfSync(*only)
                 }
                 (_, []) => Loss::NoData,
-                _ => Loss::Undecided(replicas),
+                _ => Loss::Undecided(replicas.into_vec()),
             });
         }
         // Kafka notes the leader as the last known one when it fences it. Without that, a survivor
@@ -117,7 +122,7 @@ mod tests {
         let change = Some(Leadership {
             leader,
             isr: isr.into(),
-            eligible: Vec::new(),
+            eligible: Nodes::new(),
         });
         Succession { change, loss }
     }

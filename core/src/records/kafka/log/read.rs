@@ -172,7 +172,8 @@ fn read_batch(
         return Ok(false);
     }
     let records = bytes.get(HEADER_LENGTH..).unwrap_or_default();
-    let is_read = read_records(records, &batch, expected, visitor);
+    let is_read =
+        !visitor.skips_records(&batch) && read_records(records, &batch, expected, visitor);
     if !is_valid && !leads_on(window, length, expected)? {
         return search_on(window, expected, visitor);
     }

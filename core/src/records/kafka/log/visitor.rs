@@ -13,6 +13,12 @@ pub(crate) trait Visitor {
     /// Receives a batch, before its records.
     fn batch(&mut self, batch: &Batch);
 
+    /// Returns whether the records of `batch` are to be left unread. Its checksum is checked in any
+    /// case.
+    fn skips_records(&self, _batch: &Batch) -> bool {
+        false
+    }
+
     /// Receives a record of `batch`, the last batch that was received.
     fn record(&mut self, batch: &Batch, record: &Record<'_>);
 

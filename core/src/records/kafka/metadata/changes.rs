@@ -68,13 +68,18 @@ pub(crate) fn setting(
 }
 
 impl PartitionChange<'_> {
-    /// Encodes the record without a [`Message`], which is too slow for a million of them.
-    pub(crate) fn encode(&self, metadata_version: i16) -> Result<Vec<u8>, EncodeError> {
+    /// Encodes the record without a [`Message`], which is too slow for a million of them. The record
+    /// replaces the bytes of `out`.
+    pub(crate) fn encode(
+        &self,
+        metadata_version: i16,
+        mut out: Vec<u8>,
+    ) -> Result<Vec<u8>, EncodeError> {
         let (api_key, version) = (
             PARTITION_CHANGE.api_key,
             partition_version(metadata_version),
         );
-        let mut out = Vec::with_capacity(64);
+        out.clear();
         Frame { api_key, version }.write(&mut out);
         out.extend(self.index.to_be_bytes());
         out.extend(self.topic_id.as_bytes());
@@ -153,7 +158,11 @@ mod tests {
                         fields.set(name, node_ids(name, list).unwrap());
                     }
                 }
-                assert_eq!(change.encode(level), message.encode(), "{count} {level}");
+                assert_eq!(
+                    change.encode(level, [9].into()),
+                    message.encode(),
+                    "{count} {level}"
+                );
             }
         }
     }

@@ -128,18 +128,18 @@ impl FileWriter {
     }
 
     /// Numbers the records, and writes them as a batch. Writes nothing if there are no
-    /// records.
+    /// records. Returns the records, so that their memory can be used again.
     pub(crate) fn batch(
         &mut self,
         kind: Attributes,
         timestamp_ms: i64,
         mut records: Vec<Record>,
-    ) -> Result<(), EncodeError> {
+    ) -> Result<Vec<Record>, EncodeError> {
         for (offset_delta, record) in (0..).zip(&mut records) {
             record.offset_delta = offset_delta;
         }
         let Some(last_offset_delta) = records.last().map(|record| record.offset_delta) else {
-            return Ok(());
+            return Ok(records);
         };
         let batch = Batch {
             base_offset: self.next_offset,
@@ -165,7 +165,7 @@ impl FileWriter {
             .next_offset
             .saturating_add(batch.last_offset_delta.into())
             .saturating_add(1);
-        Ok(())
+        Ok(batch.records)
     }
 }
 
