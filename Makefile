@@ -106,7 +106,7 @@ test-release: dist-here
 # The form `wasmtime` runs the component. The suite `same_in_all_forms` compares it with the binary.
 test-component:
 	scripts/test-tools
-	export CI=true KRABKA_FORMAT_ALL_CASES=1 KRABKA_FORMAT_WASM="$$(echo dist/*-component.wasm)" && \
+	export CI=true KRABKA_FORMAT_ALL_CASES=1 KRABKA_FORMAT_WASM="$$(echo $(CURDIR)/dist/*-component.wasm)" && \
 	KRABKA_FORMAT_FORMS=native,wasmtime $(CARGO) test $(SHARED) --test same_in_all_forms && \
 	KRABKA_FORMAT_FORMS=wasmtime $(CARGO) test $(SHARED) --no-fail-fast $(RUNTIME_SUITES:%=--test %)
 
