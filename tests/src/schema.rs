@@ -1,12 +1,22 @@
 //! Checks JSON against the schemas in docs/schema, and against the released ones.
 
-use boon::{Compiler, Schemas};
+use std::collections::BTreeMap;
+use std::sync::{Arc, Mutex, PoisonError};
+
+use boon::{Compiler, SchemaIndex, Schemas};
 use serde_json::Value;
 
 use crate::golden;
 
 /// The released commits that have schemas.
 const RELEASES: [&str; 2] = ["7f3c32c", "838b5b4f"];
+
+/// One file with a schema, compiled.
+struct Schema {
+    path: String,
+    compiled: Schemas,
+    root: SchemaIndex,
+}
 
 /// Checks a value against the schema of this name, which must describe every field. Also checks the
 /// value against each released schema of this name.
@@ -15,26 +25,44 @@ const RELEASES: [&str; 2] = ["7f3c32c", "838b5b4f"];
 /// If the value does not match.
 #[track_caller]
 pub fn assert_valid(name: &str, value: &Value) {
-    let read = |path: &str| serde_json::from_str(&golden::text(path)).expect("it is JSON");
-    let path = format!("../../docs/schema/{name}.schema.json");
-    let mut present = read(&path);
-    close(&mut present);
-    validate(&path, present, value);
-    for release in RELEASES {
-        let path = format!("released/schema/{release}/{name}.schema.json");
-        if golden::exists(&path) {
-            validate(&path, read(&path), value);
+    for schema in named(name).iter() {
+        if let Err(why) = schema.compiled.validate(value, schema.root) {
+            panic!("{}: {why:#}\n{value:#}", schema.path);
         }
     }
 }
 
-#[track_caller]
-fn validate(path: &str, schema: Value, value: &Value) {
+/// Returns the schemas of this name. A suite compiles them once, since that takes longer than a run.
+fn named(name: &str) -> Arc<[Schema]> {
+    static COMPILED: Mutex<BTreeMap<String, Arc<[Schema]>>> = Mutex::new(BTreeMap::new());
+    let mut compiled = COMPILED.lock().unwrap_or_else(PoisonError::into_inner);
+    let schemas = compiled.entry(name.to_owned());
+    Arc::clone(schemas.or_insert_with(|| present_and_released(name).into()))
+}
+
+fn present_and_released(name: &str) -> Vec<Schema> {
+    let read = |path: &str| serde_json::from_str(&golden::text(path)).expect("it is JSON");
+    let path = format!("../../docs/schema/{name}.schema.json");
+    let mut present = read(&path);
+    close(&mut present);
+    let mut schemas = vec![compile(&path, present)];
+    for release in RELEASES {
+        let path = format!("released/schema/{release}/{name}.schema.json");
+        if golden::exists(&path) {
+            schemas.push(compile(&path, read(&path)));
+        }
+    }
+    schemas
+}
+
+fn compile(path: &str, schema: Value) -> Schema {
     let (mut compiler, mut schemas) = (Compiler::new(), Schemas::new());
     compiler.add_resource("urn:schema", schema).expect(path);
-    let index = compiler.compile("urn:schema", &mut schemas).expect(path);
-    if let Err(why) = schemas.validate(value, index) {
-        panic!("{path}: {why:#}\n{value:#}");
+    let root = compiler.compile("urn:schema", &mut schemas).expect(path);
+    Schema {
+        path: path.to_owned(),
+        compiled: schemas,
+        root,
     }
 }
 

@@ -23,6 +23,12 @@ impl MemoryFilesystem {
         self.build(|live| put(live, path, Body::File(bytes.into())))
     }
 
+    /// Adds many empty files. A call of [`file`](Self::file) for each would copy the disk each time.
+    #[must_use]
+    pub fn empty_files(self, paths: impl Iterator<Item = String>) -> Self {
+        self.build(|live| paths.for_each(|path| put(live, &path, Body::File(Vec::new()))))
+    }
+
     /// Adds a symbolic link that leads to `target`, whether `target` exists or not.
     #[must_use]
     pub fn link(self, path: &str, target: &str) -> Self {

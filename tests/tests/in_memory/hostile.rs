@@ -36,12 +36,13 @@ fn refused(disk: &MemoryFilesystem, code: u8) -> Vec<String> {
     platform.stderr
 }
 
+fn crowded() -> MemoryFilesystem {
+    MemoryFilesystem::new().empty_files((0..5000).map(|number| format!("/d1/{number:04}")))
+}
+
 #[test]
 fn names_five_entries_of_a_crowded_directory() {
-    let crowded = (0..5000).fold(MemoryFilesystem::new(), |disk, number| {
-        disk.file(&format!("/d1/{number:04}"), "")
-    });
-    let [line] = &refused(&crowded, 3)[..] else {
+    let [line] = &refused(&crowded(), 3)[..] else {
         panic!("there is not one line")
     };
     let (_, names) = line.split_once("it holds ").unwrap();
@@ -51,10 +52,7 @@ fn names_five_entries_of_a_crowded_directory() {
 
 #[test]
 fn keeps_the_leftovers_in_a_crowded_directory() {
-    let crowded = (0..5000).fold(MemoryFilesystem::new(), |disk, number| {
-        disk.file(&format!("/d1/{number:04}"), "")
-    });
-    let disk = crowded
+    let disk = crowded()
         .file("/d1/meta.properties.tmp", "")
         .file("/d1/bootstrap.json", "");
     refused(&disk, 3);
