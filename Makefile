@@ -1,7 +1,7 @@
 # Builds, tests and packages krabka-format. `make help` lists the main targets.
 
 .PHONY: help run build wasm wasm-programs wasm-target clean
-.PHONY: test test-release test-component test-containers test-runtimes test-krabka
+.PHONY: test test-slow test-programs test-release test-component test-containers test-runtimes test-krabka
 .PHONY: test-kafka test-kafka-releases test-doctor test-recovery test-cluster test-keys test-upgrades
 .PHONY: test-starts
 .PHONY: lint lint-format lint-clippy lint-guest lint-docs lint-scripts lint-packages advisories
@@ -20,13 +20,20 @@ WASM_PROGRAMS := $(TARGET)/wasm-programs
 MACHINE := $(shell uname -m)
 DIST_BINARY := $(CURDIR)/target/dist/$(MACHINE)-unknown-linux-gnu/dist/krabka-format
 # Another choice of packages would give the dependencies other features, and compile them again.
-SHARED := --release --locked --workspace
+SHARED := --locked --workspace
+OPTIMISED := --release $(SHARED)
+# `make test TEST_PROFILE=release` tests the programs of `make build`.
+TEST_PROFILE ?= dev
+TESTED := --profile $(TEST_PROFILE) $(SHARED)
+PROGRAMS := --bin krabka-format --bin kafka-storage
+WITHOUT_JVM := $(TESTED) --no-fail-fast --exclude krabka-format-kafka-tests
 # The suites whose cases run in a WASI runtime.
 RUNTIME_SUITES := commands decisions disk_trouble divergences dump golden_bytes regressions report seeds wasi
 
 help:
 	@echo "make run ARGS='…'   build what is missing, and run krabka-format with these arguments"
-	@echo "make test           run the test suites that need no JVM"
+	@echo "make test           run the test suites that need no JVM, without their slow tests"
+	@echo "make test-slow      run those slow tests: long tables, and long searches"
 	@echo "make test-release   run some of the test suites on the release build"
 	@echo "make test-component run the suites that depend on the runtime on the component in dist/"
 	@echo "make test-containers      run the images in dist/ in crun, and Kafka on the volume; needs root"
@@ -67,22 +74,30 @@ run: build
 endif
 
 build: wasm-target
-	@$(CARGO) build $(SHARED) --bin krabka-format --bin kafka-storage
+	@$(CARGO) build $(OPTIMISED) $(PROGRAMS)
 
 # The WASI program is the guest that the binary embeds.
 wasm: build
 	cp $(GUEST) $(WASM)
 
-test: build
+test-programs: wasm-target
+	$(CARGO) build $(TESTED) $(PROGRAMS)
+
+test: test-programs
 	scripts/test-tools || test -z "$$CI"
-	$(CARGO) test $(SHARED) --no-fail-fast --exclude krabka-format-kafka-tests
+	$(CARGO) test $(WITHOUT_JVM) -- --skip slow_
+	@echo "test: the tests named slow_* were NOT run: 'make test-slow' does that"
+
+test-slow: test-programs
+	scripts/test-tools || test -z "$$CI"
+	$(CARGO) test $(WITHOUT_JVM) --tests -- slow_
 
 # The checks that .ci/run leaves out, for this machine's architecture. With CI set, a missing tool
 # fails a test instead of skipping it. The runtimes get the .wasm of the release, as users do.
 check-release: export CI = true
 check-release:
 	scripts/require chromium=chromium skopeo=skopeo strace=strace valgrind=valgrind
-	KRABKA_FORMAT_ALL_CASES=1 $(MAKE) test
+	KRABKA_FORMAT_ALL_CASES=1 $(MAKE) test test-slow TEST_PROFILE=release
 	$(MAKE) test-release
 	scripts/check-dist
 	scripts/instructions $(DIST_BINARY)
@@ -92,26 +107,26 @@ check-release:
 	$(MAKE) check-packages
 
 # Tests the programs that `scripts/dist` packs into dist/. The binary is static, and more optimised
-# than the binary of `make test`. The `.wasm` is optimised for size. The suite `smoke` does not run
+# than the binary of `make build`. The `.wasm` is optimised for size. The suite `smoke` does not run
 # this `.wasm`: it needs the guest that the binary embeds.
 test-release: export KRABKA_FORMAT_BIN = $(DIST_BINARY)
 test-release: dist-here
-	$(CARGO) test $(SHARED) --test smoke --test storage
+	$(CARGO) test $(OPTIMISED) --test smoke --test storage
 	for wasm in $(CURDIR)/dist/krabka-format-*[0-9].wasm $(CURDIR)/dist/*-init.wasm; do \
 		export KRABKA_FORMAT_WASM=$$wasm; \
-		$(CARGO) test $(SHARED) --test golden_bytes || exit; \
-		$(CARGO) test $(SHARED) --test tidy imports || exit; \
+		$(CARGO) test $(OPTIMISED) --test golden_bytes || exit; \
+		$(CARGO) test $(OPTIMISED) --test tidy imports || exit; \
 	done
 
 # The form `wasmtime` runs the component. The suite `same_in_all_forms` compares it with the binary.
 test-component:
 	scripts/test-tools
 	export CI=true KRABKA_FORMAT_ALL_CASES=1 KRABKA_FORMAT_WASM="$$(echo $(CURDIR)/dist/*-component.wasm)" && \
-	KRABKA_FORMAT_FORMS=native,wasmtime $(CARGO) test $(SHARED) --test same_in_all_forms && \
-	KRABKA_FORMAT_FORMS=wasmtime $(CARGO) test $(SHARED) --no-fail-fast $(RUNTIME_SUITES:%=--test %)
+	KRABKA_FORMAT_FORMS=native,wasmtime $(CARGO) test $(OPTIMISED) --test same_in_all_forms && \
+	KRABKA_FORMAT_FORMS=wasmtime $(CARGO) test $(OPTIMISED) --no-fail-fast $(RUNTIME_SUITES:%=--test %)
 
 test-containers:
-	scripts/test-containers $(SHARED)
+	scripts/test-containers $(OPTIMISED)
 
 # Builds dist/ for this machine only, with the guest of `make build`.
 dist-here: build
@@ -123,51 +138,51 @@ test-runtimes: build wasm-programs
 	scripts/test-runtimes $(TARGET)/release/krabka-format $(WASM_PROGRAMS)
 
 # Not part of `make test`: these tests need a JVM, and fetch Apache Kafka.
-test-kafka: build
+test-kafka: test-programs
 	scripts/kafka 3.9.1 4.3.1 4.4.0
-	$(CARGO) test $(SHARED) --no-fail-fast --test conformance --test quorum --test doctor --test swap --test cluster --test keys --test starts
+	$(CARGO) test $(TESTED) --no-fail-fast --test conformance --test quorum --test doctor --test swap --test cluster --test keys --test starts
 
 # Starts about a thousand nodes, and prints how often doctor was right. It is not part of CI.
 # tests/kafka/tests/doctor/main.rs lists the variables that choose a part.
-test-doctor: build
+test-doctor: test-programs
 	scripts/kafka 3.9.1 4.1.1 4.3.1 4.4.0
-	$(CARGO) test $(SHARED) --test doctor -- --ignored --nocapture --test-threads=1 agreement:: full:: healthy:: used::
-	$(CARGO) test $(SHARED) --test quorum -- --ignored dead::
+	$(CARGO) test $(TESTED) --test doctor -- --ignored --nocapture --test-threads=1 agreement:: full:: healthy:: used::
+	$(CARGO) test $(TESTED) --test quorum -- --ignored dead::
 
 # It is not part of CI, which upgrades once.
-test-upgrades: build
+test-upgrades: test-programs
 	scripts/kafka 3.6.2 3.8.1 3.9.1 4.0.0 4.1.1 4.2.0 4.3.1 4.4.0
-	$(CARGO) test $(SHARED) --test doctor -- --ignored --nocapture upgrades::
+	$(CARGO) test $(TESTED) --test doctor -- --ignored --nocapture upgrades::
 
 # It is not part of CI, which recovers once.
-test-recovery: build
+test-recovery: test-programs
 	scripts/kafka 3.9.1 4.4.0
-	$(CARGO) test $(SHARED) --test cluster -- --ignored --nocapture --test-threads=2 recovery::
+	$(CARGO) test $(TESTED) --test cluster -- --ignored --nocapture --test-threads=2 recovery::
 
 # It is not part of CI, which runs the suite's other tests.
-test-cluster: build
+test-cluster: test-programs
 	scripts/kafka 3.9.1 4.4.0
-	$(CARGO) test $(SHARED) --test cluster -- --ignored --nocapture --skip recovery::
+	$(CARGO) test $(TESTED) --test cluster -- --ignored --nocapture --skip recovery::
 
 # CI compares three of these releases, and starts no node.
-test-keys: build
+test-keys: test-programs
 	scripts/kafka 3.9.1 4.0.0 4.1.1 4.2.0 4.3.1 4.4.0
-	$(CARGO) test $(SHARED) --test keys -- --include-ignored --nocapture --test-threads=1
+	$(CARGO) test $(TESTED) --test keys -- --include-ignored --nocapture --test-threads=1
 
 # Starts about 200 nodes, in some ten minutes. CI starts four of them.
-test-starts: build
+test-starts: test-programs
 	scripts/kafka 3.6.2 3.7.2 3.8.1 3.9.1 3.9.2 4.0.0 4.1.1 4.2.0 4.3.1 4.4.0
-	$(CARGO) test $(SHARED) --test starts -- --ignored --nocapture --test-threads=1
+	$(CARGO) test $(TESTED) --test starts -- --ignored --nocapture --test-threads=1
 
 # Also starts nodes of older releases. This takes some minutes, and is not part of CI.
-test-kafka-releases: build
+test-kafka-releases: test-programs
 	scripts/kafka 3.6.2 3.7.2 3.8.1 3.9.1 3.9.2 4.0.0 4.1.1 4.2.0 4.3.1 4.4.0
-	$(CARGO) test $(SHARED) --test quorum -- --ignored --skip dead::
-	$(CARGO) test $(SHARED) --test swap -- --ignored
+	$(CARGO) test $(TESTED) --test quorum -- --ignored --skip dead::
+	$(CARGO) test $(TESTED) --test swap -- --ignored
 
 troubleshooting:
 	$(CARGO) build $(SHARED) --example troubleshooting
-	target/release/examples/troubleshooting > docs/TROUBLESHOOTING.md
+	$(TARGET)/debug/examples/troubleshooting > docs/TROUBLESHOOTING.md
 
 # tests/krabka is a workspace of its own. krabka's crates declare a newer Rust than they need.
 # clippy compiles the tests, since a run of its own would go through all dependencies again.
@@ -222,9 +237,9 @@ lint-clippy:
 	KRABKA_FORMAT_SKIP_GUEST=1 $(CARGO) clippy $(SHARED) --all-targets --keep-going -- -D warnings
 
 lint-guest: wasm-target
-	$(CARGO) clippy --release --locked -p krabka-format-cli --target wasm32-wasip1 -- -D warnings
+	$(CARGO) clippy --locked -p krabka-format-cli --target wasm32-wasip1 -- -D warnings
 	scripts/rust-target wasm32-wasip2
-	$(CARGO) clippy --release --locked -p krabka-format-cli --target wasm32-wasip2 -- -D warnings
+	$(CARGO) clippy --locked -p krabka-format-cli --target wasm32-wasip2 -- -D warnings
 	scripts/no-std-check
 
 lint-docs:
@@ -248,7 +263,7 @@ advisories:
 
 check-compatible: check-consumers check-semver
 
-check-consumers: build
+check-consumers: wasm-target
 	scripts/check-consumers
 
 check-semver:

@@ -13,7 +13,7 @@ use crate::forms::binary;
 /// Returns the path of the program, which lies beside `krabka-format`.
 pub fn program() -> PathBuf {
     let program = binary().with_file_name("kafka-storage");
-    assert!(program.exists(), "run make build");
+    assert!(program.exists(), "run make test-programs");
     program
 }
 

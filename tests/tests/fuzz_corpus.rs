@@ -70,7 +70,7 @@ fn replays_the_corpus_of_every_target() {
 }
 
 #[test]
-fn replays_changed_copies_of_the_corpus() {
+fn slow_replays_changed_copies_of_the_corpus() {
     for target in TARGETS {
         for (path, bytes) in corpus(target) {
             for seed in 0..NEAR {

@@ -10,7 +10,6 @@ use crate::{Result, variable};
 const GUEST_PACKAGE: &str = "krabka-format-cli";
 const GUEST_PROGRAM: &str = "krabka-format-guest";
 const GUEST_TARGET: &str = "wasm32-wasip1";
-const GUEST_PROFILE: &str = "wasm";
 
 /// The files that determine the guest in addition to its sources. The paths are relative to the
 /// workspace.
@@ -34,13 +33,14 @@ pub(crate) fn build_guest(out: &Path) -> Result<PathBuf> {
     }
     require_target()?;
     let target = guest_target_directory(out)?;
+    let profile = guest_profile()?;
 
     let mut cargo = Command::new(variable("CARGO")?);
     cargo
         .current_dir(&workspace)
         .args(["build", "--locked", "--package", GUEST_PACKAGE])
         .args(["--bin", GUEST_PROGRAM, "--target", GUEST_TARGET])
-        .args(["--profile", GUEST_PROFILE]);
+        .args(["--profile", profile]);
     scrub_environment(&mut cargo);
     cargo.env("CARGO_ENCODED_RUSTFLAGS", flags(&workspace)?);
     cargo
@@ -50,12 +50,17 @@ pub(crate) fn build_guest(out: &Path) -> Result<PathBuf> {
         return Err("the guest failed to build: see cargo's messages above".into());
     }
 
-    let program = target
-        .join(GUEST_TARGET)
-        .join(GUEST_PROFILE)
-        .join(GUEST_PROGRAM);
+    let program = target.join(GUEST_TARGET).join(profile).join(GUEST_PROGRAM);
     rebuild_when_changed(&workspace, &program.with_extension("d"))?;
     Ok(program.with_extension("wasm"))
+}
+
+/// Returns the profile of the guest. A debug build gets a guest that is quicker to build.
+fn guest_profile() -> Result<&'static str> {
+    Ok(match variable("PROFILE")?.as_str() {
+        "debug" => "wasm-dev",
+        _ => "wasm",
+    })
 }
 
 /// Returns the compiler's flags. One flag selects the hash functions. The others replace the

@@ -17,19 +17,18 @@ pub const GUEST_VARIABLE: &str = "KRABKA_FORMAT_WASM";
 /// Returns the path of the native binary. [`BINARY_VARIABLE`] can set this path. The
 /// default is the binary that was built beside the test.
 pub fn binary() -> PathBuf {
-    given(BINARY_VARIABLE).unwrap_or_else(|| {
-        let test = env::current_exe().expect("a test has a path");
-        // target/<profile>/deps/<test>
-        let profile = test.ancestors().nth(2).expect("a test lies in target");
-        profile.join("krabka-format")
-    })
+    given(BINARY_VARIABLE).unwrap_or_else(|| profile_folder().join("krabka-format"))
 }
 
 /// Returns the path of the guest. [`GUEST_VARIABLE`] can set this path. The default is the guest
-/// that the build script of `krabka-format-sandbox` built.
+/// that the build script of `krabka-format-sandbox` built for the test's profile.
 pub fn guest() -> PathBuf {
-    given(GUEST_VARIABLE)
-        .unwrap_or_else(|| target().join("guest/wasm32-wasip1/wasm/krabka-format-guest.wasm"))
+    given(GUEST_VARIABLE).unwrap_or_else(|| {
+        let is_debug = profile_folder().ends_with("debug");
+        let profile = if is_debug { "wasm-dev" } else { "wasm" };
+        let guests = target().join("guest/wasm32-wasip1");
+        guests.join(profile).join("krabka-format-guest.wasm")
+    })
 }
 
 /// Returns whether the guest is a component of WASI 0.2, which only wasmtime runs.
@@ -145,6 +144,14 @@ fn runners() -> PathBuf {
 fn repository() -> PathBuf {
     let tests = Path::new(env!("CARGO_MANIFEST_DIR"));
     tests.parent().expect("a folder above `tests`").to_owned()
+}
+
+/// Returns the folder of the profile that the test was built with.
+fn profile_folder() -> PathBuf {
+    let test = env::current_exe().expect("a test has a path");
+    // target/<profile>/deps/<test>
+    let profile = test.ancestors().nth(2).expect("a test lies in target");
+    profile.to_owned()
 }
 
 /// Returns Cargo's target folder, which has a tag for backup programs.

@@ -11,7 +11,7 @@ use krabka_format_tests::schema::assert_valid;
 use krabka_format_tests::suite::{Context, Suite};
 use serde_json::Value;
 
-use crate::{CLUSTER, typed};
+use crate::{CLUSTER, name_of_table, typed};
 
 pub(crate) const OURS: [Form; 2] = [Form::Native, Form::Sandboxed];
 pub(crate) const ASIDE: &str = "__cluster_metadata-0.aside-stray";
@@ -49,7 +49,7 @@ pub(crate) fn cases(mut suite: Suite) -> Suite {
         "replicated",
         "random",
     ] {
-        let name = format!("doctor_says_what_the_node_did_in_{table}");
+        let name = name_of_table("doctor_says_what_the_node_did_in", table);
         let case = move |context: &Context| recorded(context, table);
         suite = match table {
             "states" => suite.case(&name, case),

@@ -32,6 +32,19 @@ use krabka_format_tests::suite::{Context, Suite};
 /// The cluster id that the cases share.
 const CLUSTER: &str = "AQIDBAUGBwgJCgsMDQ4PEA";
 
+/// The tables with hundreds of states, or with large disks.
+const SLOW_TABLES: [&str; 4] = ["more", "random", "used-states", "used-more"];
+
+/// Returns the name of a case that goes through a table of recorded states. `make test-slow` runs
+/// the cases whose names begin with `slow_`.
+fn name_of_table(case: &str, table: &str) -> String {
+    let name = format!("{case}_{}", table.replace('-', "_"));
+    if SLOW_TABLES.contains(&table) {
+        return format!("slow_{name}");
+    }
+    name
+}
+
 /// Runs a command line, in which `@/` stands for the directory of the case.
 fn typed(context: &Context, line: &str) -> Run {
     let words = line.split_whitespace().chain(["--codes"]);

@@ -18,6 +18,7 @@ use krabka_format_tests::used_disks::UsedState;
 use serde_json::Value;
 
 use crate::doctor::{ASIDE, findings, json};
+use crate::name_of_table;
 use crate::pasted::paste;
 
 pub(crate) fn cases(suite: Suite) -> Suite {
@@ -33,7 +34,7 @@ pub(crate) fn cases(suite: Suite) -> Suite {
     ];
     tables.into_iter().fold(suite, |suite, table| {
         let reason = "the rules are the same code in every form";
-        let name = format!("one_answer_on_all_of_{}", table.replace('-', "_"));
+        let name = name_of_table("one_answer_on_all_of", table);
         suite.case_in(&[Form::Native], reason, &name, move |context| {
             net(context, table);
         })

@@ -9,12 +9,17 @@ use crate::doctor::{OURS, findings, json};
 pub(crate) fn cases(suite: Suite) -> Suite {
     const SLOW: &str = "the same guest takes long to start elsewhere";
     suite
-        .case_in(&OURS, SLOW, "doctor_agrees_on_used_disks", |context| {
+        .case_in(&OURS, SLOW, "slow_doctor_agrees_on_used_disks", |context| {
             agrees(context, "states");
         })
-        .case_in(&OURS, SLOW, "doctor_agrees_on_large_segments", |context| {
-            agrees(context, "more");
-        })
+        .case_in(
+            &OURS,
+            SLOW,
+            "slow_doctor_agrees_on_large_segments",
+            |context| {
+                agrees(context, "more");
+            },
+        )
         .case_in(
             &OURS,
             SLOW,

@@ -23,7 +23,7 @@ pub(crate) fn cases(suite: Suite) -> Suite {
         .case_in(
             &[Form::Native, Form::Sandboxed],
             "a foreign runtime takes minutes to list so many entries",
-            "refuses_a_directory_with_more_than_100000_entries",
+            "slow_refuses_a_directory_with_more_than_100000_entries",
             many,
         )
 }

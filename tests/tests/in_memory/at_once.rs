@@ -297,7 +297,7 @@ fn leaves_one_set_after_two_runs_at_once_in_every_order() {
 /// the change that follows it are one step. In a real runtime, another run may
 /// act between the check and the change.
 #[test]
-fn leaves_one_set_without_locks_except_for_listed_pairs() {
+fn slow_leaves_one_set_without_locks_except_for_listed_pairs() {
     let mut wrong = Vec::new();
     for pair in pairs() {
         let explored = explore(&pair, false);

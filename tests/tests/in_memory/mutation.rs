@@ -126,7 +126,7 @@ const EQUIVALENT: [(&str, &[&str]); 5] = [
 ];
 
 #[test]
-fn notices_every_missing_sync() {
+fn slow_notices_every_missing_sync() {
     let mut missed = 0;
     let mut not_missed = BTreeSet::new();
     for run in runs::all() {

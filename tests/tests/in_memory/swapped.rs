@@ -139,7 +139,7 @@ fn role(expected: &Expected, plan: &Plan, step: &Step) -> &'static str {
 }
 
 #[test]
-fn notices_every_swap_of_two_dependent_steps() {
+fn slow_notices_every_swap_of_two_dependent_steps() {
     let mut noticed: BTreeMap<String, usize> = BTreeMap::new();
     let mut unnoticed: BTreeMap<String, BTreeSet<&str>> = BTreeMap::new();
     for run in runs::all() {

@@ -25,7 +25,7 @@ const CRASHED_TWICE: [&str; 3] = [
 ];
 
 #[test]
-fn finishes_the_job_after_a_crash_of_the_rerun() {
+fn slow_finishes_the_job_after_a_crash_of_the_rerun() {
     let mut visited = 0;
     let mut runs = runs::all();
     runs.retain(|run| CRASHED_TWICE.contains(&run.name));

@@ -18,7 +18,7 @@ fn is_waived(case: &str, version: &str) -> bool {
 }
 
 #[test]
-fn formats_and_restarts_as_each_release_did() {
+fn slow_formats_and_restarts_as_each_release_did() {
     let (mut count, mut differences) = (0, Vec::new());
     for row in recorded() {
         let (case, kafkas) = (&row.case, &row.answer);
