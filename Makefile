@@ -63,15 +63,16 @@ help:
 	@echo "make check-compatible     check that programs for earlier releases still work"
 
 # The build is a separate step, which shows its progress. Then only the program prints.
-# Most of the time of `make build` goes into the sandbox, and into optimising.
+# Most of the time of a build goes into the sandbox, so it is left out unless ARGS needs it. The two
+# excluded packages would bring it in. The others stay, so `make test` reuses the libraries.
 ifeq ($(filter --sandbox%,$(ARGS)),)
-run:
-	@$(CARGO) build --profile first --locked -p krabka-format --no-default-features --bin krabka-format
-	@$(TARGET)/first/krabka-format $(ARGS)
+RUN_FEATURES := --no-default-features --exclude krabka-format-consumer --exclude krabka-format-kafka-tests
 else
-run: build
-	@$(TARGET)/release/krabka-format $(ARGS)
+run: wasm-target
 endif
+run:
+	@$(CARGO) build $(SHARED) $(RUN_FEATURES) --bin krabka-format
+	@$(TARGET)/debug/krabka-format $(ARGS)
 
 build: wasm-target
 	@$(CARGO) build $(OPTIMISED) $(PROGRAMS)
