@@ -207,7 +207,7 @@ pub(crate) fn check_each(expected: &Expected) -> usize {
 }
 
 #[test]
-fn finishes_the_job_after_a_fault_at_any_step() {
+fn slow_finishes_the_job_after_a_fault_at_any_step() {
     let runs = runs::of_both_programs().into_iter();
     let checked: usize = runs.map(|run| check_each(&Expected::of(run))).sum();
     println!("{checked} faults");

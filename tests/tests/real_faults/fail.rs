@@ -106,7 +106,7 @@ pub(crate) fn last_lines(run: &Run) -> (&str, &str) {
 pub(crate) fn add(suite: Suite, traced: &Result<(), Unavailable>) -> Suite {
     let reason = "a foreign runtime makes other calls too";
     let forms = [Form::Native, Form::Sandboxed];
-    let name = "finishes_the_job_after_a_fault_at_any_call";
+    let name = "slow_finishes_the_job_after_a_fault_at_any_call";
     let interrupted = "advises_a_retry_after_an_interrupted_open";
     suite
         .case_where(traced, &forms, reason, name, each_call_may_fail)

@@ -35,7 +35,7 @@ fn finishes_the_restore_after_a_crash_at_any_step() {
 }
 
 #[test]
-fn finishes_the_restore_after_a_fault_at_any_step() {
+fn slow_finishes_the_restore_after_a_fault_at_any_step() {
     for expected in runs::ALL.map(Expected::of) {
         let checked = check_each(&expected);
         println!("{checked:6} faults: {}", expected.run.name);
@@ -45,7 +45,7 @@ fn finishes_the_restore_after_a_fault_at_any_step() {
 
 /// With two states for a step, the first crash loses all that was not synced, or none of it.
 #[test]
-fn finishes_the_restore_after_a_crash_of_the_rerun() {
+fn slow_finishes_the_restore_after_a_crash_of_the_rerun() {
     for run in [runs::ONE_DIRECTORY, runs::OVER_A_FORMAT] {
         let expected = Expected::of(run);
         let first = different_states(&expected, 2);
@@ -57,7 +57,7 @@ fn finishes_the_restore_after_a_crash_of_the_rerun() {
 
 /// A failed run leaves changes that are not synced, which a later crash may undo.
 #[test]
-fn finishes_the_restore_after_a_kill_and_then_a_power_cut() {
+fn slow_finishes_the_restore_after_a_kill_and_then_a_power_cut() {
     let expected = Expected::of(runs::BESIDE_FORMATTED);
     let mut met = BTreeSet::new();
     for killed in 0..expected.steps.len() {

@@ -55,7 +55,7 @@ struct Counts {
 }
 
 #[test]
-fn random_calls_stay_within_the_grant() {
+fn slow_random_calls_stay_within_the_grant() {
     let seed = given(SEED_VARIABLE, 1);
     let sequences = given(SEQUENCES_VARIABLE, SEQUENCES);
     let guest = guest::load_hostile("puppet").expect("it was compiled");
