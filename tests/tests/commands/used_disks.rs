@@ -7,14 +7,19 @@ use krabka_format_tests::used_disks::UsedState;
 use crate::doctor::{OURS, findings, json};
 
 pub(crate) fn cases(suite: Suite) -> Suite {
-    const SLOW: &str = "the same guest takes long to start elsewhere";
+    const REASON: &str = "the same guest takes long to start elsewhere";
     suite
-        .case_in(&OURS, SLOW, "slow_doctor_agrees_on_used_disks", |context| {
-            agrees(context, "states");
-        })
         .case_in(
             &OURS,
-            SLOW,
+            REASON,
+            "slow_doctor_agrees_on_used_disks",
+            |context| {
+                agrees(context, "states");
+            },
+        )
+        .case_in(
+            &OURS,
+            REASON,
             "slow_doctor_agrees_on_large_segments",
             |context| {
                 agrees(context, "more");
@@ -22,7 +27,7 @@ pub(crate) fn cases(suite: Suite) -> Suite {
         )
         .case_in(
             &OURS,
-            SLOW,
+            REASON,
             "doctor_gives_no_alarm_on_any_replica",
             replicas,
         )
