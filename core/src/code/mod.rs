@@ -385,6 +385,14 @@ codes! {
     VotersNotConfigured "voters-not-configured" Finding;
     VoterAddressesChanged "voter-addresses-changed" Finding;
     ReportUnusable "report-unusable" Finding;
+    // A restore with the survivors' answers
+    VotersBehind "voters-behind" Finding;
+    RestoresDiffer "restores-differ" Finding;
+    OtherPlan "other-plan" Directory;
+    FormattedNotRestored "formatted-not-restored" Directory;
+    ReplicasNotCompared "replicas-not-compared" Note;
+    TopicKept "topic-kept" Note;
+    TopicNotKept "topic-not-kept" Note;
 }
 
 impl Code {

@@ -30,6 +30,33 @@ pub(super) const A_RESTORE: Section = Section {
             help: "Ask `quorum` how to start them.",
         },
         Row {
+            codes: &[Code::VotersBehind],
+            meaning: "A majority of the voters lacks records that another node has, as backups or \
+                      old disks do. They would elect a leader without those records.",
+            help: "Start no node. Follow the steps of `quorum`, which restore from the latest log.",
+        },
+        Row {
+            codes: &[Code::OtherPlan],
+            meaning: "The source, the answers in `--reports`, the flags or the version of the \
+                      program are not those of the plan. The run would write another log than \
+                      the other nodes get.",
+            help: "Copy the source and all answers again. If you plan anew, begin again on every \
+                   node, with empty directories.",
+        },
+        Row {
+            codes: &[Code::RestoresDiffer],
+            meaning: "Two nodes have different restored logs. One would erase what the cluster \
+                      has acknowledged with the other.",
+            help: "If no node has started, restore all of them again, by one plan and with one \
+                   version. Otherwise, give `quorum` only the disks of the cluster that has run.",
+        },
+        Row {
+            codes: &[Code::FormattedNotRestored],
+            meaning: "The metadata log directory is formatted, but not by this restore. An init \
+                      container or an earlier restore may have done that.",
+            help: "Keep the node and its init container stopped, and give it a new, empty directory.",
+        },
+        Row {
             codes: &[Code::RestoreUnsound],
             meaning: "The written log does not pass the rules of `doctor`. No directory was \
                       published.",
@@ -48,8 +75,20 @@ pub(super) const A_RESTORE: Section = Section {
         },
         Row {
             codes: &[Code::ReplicasLost],
-            meaning: "A note: these partitions have lost every replica that was in sync.",
+            meaning: "A note: these partitions have lost every sound replica that was in sync.",
             help: "See [what is lost](RESTORE.md#what-is-lost).",
+        },
+        Row {
+            codes: &[Code::ReplicasNotCompared],
+            meaning: "A note: the restore has not seen all partitions of these brokers. One that has \
+                      lost records may lead, and the others then drop theirs.",
+            help: "Ask each broker with `quorum --json --log-dir` and all its log directories, and \
+                   plan again.",
+        },
+        Row {
+            codes: &[Code::TopicKept, Code::TopicNotKept],
+            meaning: "A note: a survivor has partitions that the source does not know.",
+            help: "See [topics that the source lacks](RESTORE.md#topics-that-the-source-lacks).",
         },
         Row {
             codes: &[Code::UncleanElectionOff],
@@ -59,10 +98,9 @@ pub(super) const A_RESTORE: Section = Section {
         },
         Row {
             codes: &[Code::NotRestored],
-            meaning: "A note: with `--ignore-formatted`, a formatted metadata log directory stays \
-                      as it is.",
-            help: "The `meta.properties` of a restored directory begins with `#restored`. If this \
-                   one does not, give the node an empty directory.",
+            meaning: "A note: with `--ignore-formatted`, a metadata log directory that is restored \
+                      already stays as it is.",
+            help: "Nothing, if this is the same restore again.",
         },
     ],
 };
