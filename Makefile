@@ -11,7 +11,7 @@
 
 CARGO ?= cargo
 # The latest release.
-RELEASED := 838b5b4f
+RELEASED := e6c78285
 TARGET := $(or $(CARGO_TARGET_DIR),target)
 WASM := $(TARGET)/krabka-format.wasm
 GUEST := $(TARGET)/guest/wasm32-wasip1/wasm/krabka-format-guest.wasm

@@ -15,6 +15,9 @@ pub(crate) fn cases(suite: Suite) -> Suite {
         .case("released_directories_of_838b5b4f_open_whole", |context| {
             all_open_whole(context, "released/838b5b4f.tar.gz", 8);
         })
+        .case("released_directories_of_e6c78285_open_whole", |context| {
+            all_open_whole(context, "released/e6c78285.tar.gz", 8);
+        })
 }
 
 fn all_open_whole(context: &Context, archive: &str, run_count: usize) {
