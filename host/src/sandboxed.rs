@@ -62,7 +62,7 @@ mod with_guest {
                 let options = &prepared.options;
                 let job = match &invocation.restore {
                     None => Job::Task(Task::Format(&prepared)),
-                    Some(restore) => Job::Restore(&prepared, &restore.source),
+                    Some(restore) => Job::RestoreWith(&prepared, restore),
                 };
                 // The guest does not know the notes of this process: its JSON lacks them.
                 let lacks_notes = invocation.json && !options.notes.is_empty();

@@ -5,7 +5,7 @@ mod answer;
 mod assume;
 mod collect;
 mod configuration;
-mod walk;
+pub(crate) mod walk;
 
 use alloc::string::String;
 use alloc::vec::Vec;

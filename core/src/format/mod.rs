@@ -43,6 +43,8 @@ pub use report::{
 };
 pub use request::{Quorum, QuorumSettings, Request, Seed, Settings};
 pub(crate) use restoration::Restoration;
-pub use restore_report::{PartitionLoss, RestoreError, Restored, UncleanElection};
+pub use restore_report::{
+    KeptTopic, LossCause, PartitionLoss, RestoreError, Restored, StrayTopic, UncleanElection,
+};
 pub use run::{Event, Platform, RunOptions, check_outside, run};
 pub(crate) use run::{check_outside_restoring, run_restoring};

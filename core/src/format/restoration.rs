@@ -14,6 +14,9 @@ pub(crate) trait Restoration {
     /// Prepares the survey, before its directories are locked.
     fn enter(&mut self, survey: &mut Survey);
 
+    /// Refuses a metadata log directory that is formatted, but not by this restore.
+    fn refuse_other_format(&self, survey: &Survey) -> Result<(), FormatError>;
+
     /// Adds the steps that stage the metadata log directory with this `meta.properties`, and returns
     /// its files.
     fn stage(

@@ -6,6 +6,7 @@ use alloc::vec::Vec;
 use serde::{Deserialize, Serialize};
 
 use crate::Code;
+use crate::ids::Uuid;
 
 /// The reason why a restore is refused, or has failed.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -29,12 +30,46 @@ pub struct Restored {
     pub offset: i64,
     /// The epoch of the new segment.
     pub epoch: i32,
-    /// The number of partitions whose lists had a lost broker.
+    /// The leader epoch of all partitions. A report of version 0.2.0 lacks it.
+    pub leader_epoch: Option<i32>,
+    /// The first producer id that the cluster gives out. A report of version 0.2.0 lacks it.
+    pub next_producer_id: Option<i64>,
+    /// The number of partitions that have got another leader, or other replicas in sync.
     pub changed_partitions: usize,
     /// The settings in which `unclean.leader.election.enable` is turned off.
     pub unclean_elections: Vec<UncleanElection>,
-    /// The partitions that have lost every replica in sync.
+    /// The partitions that have lost every whole replica in sync.
     pub losses: Vec<PartitionLoss>,
+    /// The partitions that only the disks had, and that the metadata now has.
+    #[serde(default)]
+    pub kept_topics: Vec<KeptTopic>,
+    /// The topics that only the disks have, and that Kafka sets aside or removes.
+    #[serde(default)]
+    pub stray_topics: Vec<StrayTopic>,
+    /// The surviving brokers whose partitions were not all read.
+    #[serde(default)]
+    pub unseen_brokers: Vec<i32>,
+}
+
+/// Partitions that the source lacks, and that a restore adds.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct KeptTopic {
+    /// The topic.
+    pub topic: String,
+    /// The partitions. If they begin with 0, the source lacks the whole topic.
+    pub partitions: Vec<i32>,
+}
+
+/// A topic with partitions that the source lacks, and that a restore does not add.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct StrayTopic {
+    /// The name in the names of the directories.
+    pub topic: String,
+    /// The id in their `partition.metadata`.
+    pub topic_id: Uuid,
 }
 
 /// A setting `unclean.leader.election.enable` that a restore has set to false.
@@ -58,7 +93,24 @@ pub struct PartitionLoss {
     pub topic: String,
     /// The partitions.
     pub partitions: Vec<i32>,
-    /// The replicas that are left, all out of sync. If there is exactly one, it leads. Otherwise, the
-    /// partitions have no leader.
+    /// The replicas with records that may lead. If there is exactly one, it leads. If there are
+    /// several, the partitions have no leader.
     pub replicas: Vec<i32>,
+    /// What is lost. A report of version 0.2.0 lacks it.
+    pub cause: Option<LossCause>,
+}
+
+/// What a partition has lost.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub enum LossCause {
+    /// Every replica is lost, and the partition begins again.
+    NoReplica,
+    /// No whole replica is left that was in sync.
+    OutOfSync,
+    /// The latest replica is damaged, or has lost records.
+    Damaged,
+    /// Several replicas are left, none was in sync, and not all were read.
+    Undecided,
 }

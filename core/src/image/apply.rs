@@ -233,6 +233,9 @@ impl Metadata {
                 };
                 self.tokens.insert(fields.take("tokenId")?, token);
             }
+            key::PRODUCER_IDS => {
+                self.next_producer_id = self.next_producer_id.max(fields.int("nextProducerId")?);
+            }
             key::REMOVE_DELEGATION_TOKEN => {
                 self.tokens.remove(&fields.take::<String>("tokenId")?);
             }

@@ -48,6 +48,8 @@ pub(crate) struct Metadata {
     pub(crate) configurations: Grouped<(Configured, String), String>,
     pub(crate) controllers: BTreeMap<i32, Vec<VoterEndpoint>>,
     pub(crate) features: BTreeMap<String, i16>,
+    /// The first producer id that no broker has been given.
+    pub(crate) next_producer_id: i64,
     /// The quotas of each entity, such as `user=alice,client-id=x`.
     pub(crate) quotas: Grouped<String, f64>,
     pub(crate) tokens: BTreeMap<String, Token>,

@@ -45,11 +45,6 @@ impl Topics {
         self.by_name.values().filter_map(|id| self.by_id.get(id))
     }
 
-    /// Returns the number of partitions.
-    pub(crate) const fn partitions(&self) -> usize {
-        self.count
-    }
-
     pub(crate) fn named(&self, name: &str) -> Option<&Topic> {
         self.by_id.get(self.by_name.get(name)?)
     }
@@ -70,6 +65,14 @@ impl Topics {
         let id = |number: &i32| Some(&**self.packer.ids.get(usize::try_from(*number).ok()?)?);
         let ids = numbers.iter().filter_map(id);
         ids.chain(iter::repeat_n("AAAAAAAAAAAAAAAAAAAAAA", unnamed.len()))
+    }
+
+    /// Returns the ids of the directories, in the order of the numbers in [`List::Directories`].
+    pub(crate) fn directory_ids(&self) -> Vec<Uuid> {
+        let texts = self.packer.ids.iter();
+        texts
+            .map(|text| Uuid::parse(text).unwrap_or(Uuid::ZERO))
+            .collect()
     }
 
     /// Returns the most bytes that the topics may soon allocate in one piece.

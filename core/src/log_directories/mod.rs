@@ -31,4 +31,4 @@ pub use survey::{
     MisplacedLog, State, Survey, SurveyError, SurveyedDirectory, Unreadable, observe,
     observe_unmarked,
 };
-pub(crate) use survey::{Source, restoring};
+pub(crate) use survey::{MadeFile, Source, restoring};

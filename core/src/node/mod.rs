@@ -1,10 +1,12 @@
 //! What is on the disks of a node. This module only reads, and judges nothing: `rules` does.
 
+mod assignments;
 mod bootstrap;
 mod demands;
 mod disk;
 mod folder;
 mod history;
+mod holdings;
 mod indexes;
 mod listing;
 mod loaded_log;
@@ -30,17 +32,19 @@ use crate::layout::{
 use crate::log_directories::{BrokerData, MOST_ENTRIES, State, Survey, state_of};
 use crate::meta_properties::{FILE_NAME, MetaProperties};
 
+pub(crate) use assignments::{Assignments, Lists};
 pub(crate) use bootstrap::{Bootstrap, Depth, MetadataLog, Unread};
 pub(crate) use demands::Level;
 pub(crate) use disk::{Checkpointed, Disk, RefusedFile, ShutdownMark};
 pub use folder::OpenLinked;
 pub(crate) use folder::{Files, Obstacles};
-pub(crate) use history::{History, LogEnd};
+pub(crate) use history::LogEnd;
+pub(crate) use holdings::{HeldReplica, HeldTopic, Holdings, NO_EPOCH};
 pub(crate) use loaded_log::LoadedLog;
 pub(crate) use on_disk::{NodeOnDisk, OpenNode, PartitionFacts};
 pub(crate) use partition::{NEW_EPOCHS, PartitionFiles, segment_file};
 pub(crate) use records::{Beginning, Cut, Misfit, Replayed, Scope};
-pub(crate) use replicas::{Replica, Replicas};
+pub(crate) use replicas::{Replica, Replicas, directory};
 pub(crate) use segment::{Segment, SegmentReader};
 pub(crate) use small_files::{QuorumState, partition_key};
 pub(crate) use summary::{Coverage, MOST_VOTERS, QuorumChange, RecordedVoter, ReplicaKey, Summary};

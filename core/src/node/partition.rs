@@ -37,6 +37,8 @@ pub(crate) struct PartitionFiles {
     pub(crate) has_id_entry: bool,
     /// The offset at which the first leader epoch begins.
     pub(crate) first_epoch: Option<Result<Option<i64>, Refusal>>,
+    /// The highest leader epoch in that checkpoint. A leader notes its epoch before it has a record.
+    pub(crate) highest_epoch: Option<i32>,
     /// The files whose names should begin with an offset, but do not.
     pub(crate) unparsed: Vec<String>,
     /// The directories that have the name of a file of a segment, with its offset and suffix.
@@ -121,7 +123,9 @@ impl PartitionFiles {
             .retain(|base| !files.segments.contains_key(base));
         files.has_id_entry = folder.has(PARTITION_METADATA);
         files.topic_id = folder.parse(PARTITION_METADATA, small_files::topic_id);
-        files.first_epoch = folder.checkpoint(LEADER_EPOCHS, small_files::first_epoch);
+        let epochs = folder.checkpoint(LEADER_EPOCHS, small_files::epochs);
+        files.first_epoch = epochs.map(|read| read.map(|epochs| epochs.first_offset));
+        files.highest_epoch = epochs.and_then(|read| read.ok()?.highest);
         files
     }
 

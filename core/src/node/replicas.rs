@@ -7,8 +7,8 @@ use alloc::vec::Vec;
 
 use super::folder::Folder;
 use super::{
-    Coverage, Depth, DirectoryFacts, Files, History, LoadedLog, LogEnd, NodeFacts, NodeOnDisk,
-    OpenNode, ReplicaKey, Scope, Summary, Survivor,
+    Coverage, Depth, DirectoryFacts, Files, LoadedLog, LogEnd, NodeFacts, NodeOnDisk, OpenNode,
+    ReplicaKey, Scope, Summary, Survivor,
 };
 use crate::ids::Uuid;
 use crate::layout::Layout;
@@ -27,8 +27,6 @@ pub(crate) struct Replica {
     /// True if the path is that of a report from another machine. The node then has no directory.
     pub(crate) is_reported: bool,
     pub(crate) node: NodeOnDisk,
-    /// What stands in for the history of a node without a log.
-    no_history: History,
 }
 
 /// How two logs differ where both have records.
@@ -99,11 +97,14 @@ impl Replicas {
         }
     }
 
-    /// Reads the log of a node again, and replays all its records.
+    /// Reads the log of a node again, and replays all its records, unless that is done.
     pub(crate) fn replay(&mut self, number: usize, files: Files<'_>, output: &mut dyn Output) {
-        if let Some(replica) = self.all.get_mut(number).filter(|found| !found.is_reported) {
-            replica.node.log = NodeOnDisk::of_log_alone(files, &replica.path, None, output).log;
-            replica.summary = Summary::of(&replica.node);
+        let Some(replica) = self.all.get_mut(number) else {
+            return;
+        };
+        let log = replica.node.log.as_ref();
+        if log.is_some_and(|log| log.records.scope != Scope::All) {
+            replica.take_log(NodeOnDisk::of_log_alone(files, &replica.path, None, output).log);
         }
     }
 
@@ -168,10 +169,11 @@ fn pair(number: usize, other: usize) -> [usize; 2] {
     [number.min(other), number.max(other)]
 }
 
-fn directory(files: Files<'_>, path: &str) -> DirectoryFacts {
+/// Looks into one log directory.
+pub(crate) fn directory(files: Files<'_>, path: &str, depth: Depth) -> DirectoryFacts {
     match files.filesystem.open(path) {
         Ok(opened) if opened.missing.is_empty() => {
-            DirectoryFacts::observe(path, opened.directory.as_ref(), Depth::Seed)
+            DirectoryFacts::observe(path, opened.directory.as_ref(), depth)
         }
         Ok(_) => DirectoryFacts::absent(path),
         Err(fault) => {
@@ -189,7 +191,7 @@ impl Replica {
         scope: Scope,
         output: &mut dyn Output,
     ) -> (Self, OpenNode<'a>) {
-        let mut directories = Vec::from([directory(files, path)]);
+        let mut directories = Vec::from([directory(files, path, Depth::Seed)]);
         let open = OpenNode::open(files, &mut directories);
         let node = open.read(NodeFacts::of(directories), scope, output);
         let replica = Self {
@@ -198,7 +200,6 @@ impl Replica {
             summary: Summary::of(&node),
             is_reported: false,
             node,
-            no_history: History::default(),
         };
         (replica, open)
     }
@@ -210,8 +211,13 @@ impl Replica {
             summary,
             is_reported: true,
             node: NodeOnDisk::default(),
-            no_history: History::default(),
         }
+    }
+
+    /// Replaces the log by one that was read again.
+    pub(crate) fn take_log(&mut self, log: Option<LoadedLog>) {
+        self.node.log = log;
+        self.summary = Summary::of(&self.node);
     }
 
     pub(crate) fn key(&self) -> ReplicaKey {
@@ -249,14 +255,6 @@ impl Replica {
     pub(crate) fn directory_id(&self) -> Uuid {
         let owner = self.summary.owner.as_ref();
         owner.map_or(Uuid::ZERO, |owner| owner.directory_id)
-    }
-
-    /// Returns the history of a log that is at hand. Rules about several nodes ask the summary.
-    pub(crate) fn history(&self) -> &History {
-        self.node
-            .log
-            .as_ref()
-            .map_or(&self.no_history, LoadedLog::history)
     }
 
     pub(crate) const fn end(&self) -> LogEnd {

@@ -70,6 +70,11 @@ impl Segment {
 pub(crate) struct SegmentReader<'a> {
     /// True if every batch and index is read, and not only the tails.
     is_deep: bool,
+    /// The offset from which on every batch is read, as Kafka does after a kill. A power cut can leave
+    /// a hole before a sound tail.
+    pub(crate) recovery_point: Option<i64>,
+    /// True if the present segment lies after that offset.
+    is_recovered: bool,
     pub(crate) output: &'a mut dyn Output,
     buffer: Vec<u8>,
     /// The transaction index of the present segment.
@@ -94,6 +99,8 @@ impl<'a> SegmentReader<'a> {
     pub(crate) fn new(is_deep: bool, output: &'a mut dyn Output) -> Self {
         Self {
             is_deep,
+            recovery_point: None,
+            is_recovered: false,
             output,
             buffer: Vec::new(),
             aborted: TransactionIndex::default(),
@@ -106,7 +113,11 @@ impl<'a> SegmentReader<'a> {
     pub(crate) fn read(&mut self, folder: &Folder<'_>, files: &PartitionFiles) -> Vec<Segment> {
         let mut segments: Vec<Segment> = Vec::new();
         self.open.clear();
+        let mut next_bases = files.segments.keys().skip(1);
         for (base, name) in &files.segments {
+            let next = next_bases.next();
+            self.is_recovered =
+                (self.recovery_point).is_some_and(|from| next.is_none_or(|next| *next > from));
             if let Some(last) = segments.last_mut() {
                 if last.name.ends_with("swap") && *base < last.end() {
                     continue;
@@ -210,7 +221,8 @@ impl<'a> SegmentReader<'a> {
             .as_ref()
             .is_some_and(|tail| tail.end.is_some() && tail.damage.is_none());
         let is_doubted = !fits || segment.has_torn_aborts || segment.aborts == Check::Recovers;
-        batches.take_if(|_| self.is_deep || is_doubted && from != Some(0));
+        let needs_all = is_doubted || self.is_recovered && segment.size > SHORT_BYTES;
+        batches.take_if(|_| self.is_deep || needs_all && from != Some(0));
         segment.batches = batches.unwrap_or_else(|| {
             let batches = self.whole(folder, &mut segment, [&index, &index_file("timeindex")]);
             audit = core::mem::take(&mut self.audit);

@@ -71,8 +71,16 @@ pub(super) fn offsets(bytes: &[u8]) -> Result<Vec<(&str, i32, i64)>, Refusal> {
     })
 }
 
-/// Reads `leader-epoch-checkpoint`, and returns the offset at which its first epoch begins.
-pub(super) fn first_epoch(bytes: &[u8]) -> Result<Option<i64>, Refusal> {
+/// What `leader-epoch-checkpoint` says, if it has an entry.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct Epochs {
+    /// The offset at which the first epoch begins.
+    pub(super) first_offset: Option<i64>,
+    pub(super) highest: Option<i32>,
+}
+
+/// Reads `leader-epoch-checkpoint`.
+pub(super) fn epochs(bytes: &[u8]) -> Result<Epochs, Refusal> {
     let entries = checkpoint(bytes, |line| {
         let [epoch, offset] = fields(line)?;
         let entry = parse_i32(epoch).zip(offset.parse::<i64>().ok());
@@ -81,7 +89,10 @@ pub(super) fn first_epoch(bytes: &[u8]) -> Result<Option<i64>, Refusal> {
     if entries.iter().any(|(epoch, at)| *epoch < 0 || *at < 0) {
         return Err(Refusal::NEGATIVE_EPOCH);
     }
-    Ok(entries.first().map(|(_, offset)| *offset))
+    Ok(Epochs {
+        first_offset: entries.first().map(|(_, offset)| *offset),
+        highest: entries.iter().map(|(epoch, _)| *epoch).max(),
+    })
 }
 
 /// Reads `partition.metadata` (`PartitionMetadataReadBuffer`).

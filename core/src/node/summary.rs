@@ -83,6 +83,7 @@ pub(crate) enum Coverage {
 /// One metadata log directory.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
+#[expect(clippy::struct_excessive_bools, reason = "independent facts")]
 pub(crate) struct Summary {
     /// `None` if the directory is not formatted.
     pub(crate) owner: Option<Owner>,
@@ -116,6 +117,10 @@ pub(crate) struct Summary {
     pub(crate) brokers: Option<BTreeSet<i32>>,
     /// The registered controllers.
     pub(crate) controllers: BTreeSet<i32>,
+    /// True if a restore has formatted the directory. The checksum of a report of version 1 does not
+    /// cover this member.
+    #[serde(default, skip_serializing_if = "core::ops::Not::not")]
+    pub(crate) is_restored: bool,
 }
 
 impl Summary {
@@ -157,7 +162,13 @@ impl Summary {
             changes: changes(history),
             brokers: metadata.map(|all| all.brokers.keys().copied().collect()),
             controllers: controllers.copied().collect(),
+            is_restored: node.disks.iter().flatten().any(|disk| disk.is_restored),
         }
+    }
+
+    /// Returns whether the node has a restored log, and has not started on it.
+    pub(crate) const fn is_freshly_restored(&self) -> bool {
+        self.is_restored && self.election.is_none()
     }
 
     /// Returns the voters of the last election in the log.

@@ -46,6 +46,20 @@ problems! {
          has its records from offset {offset} on. The disks do not show whether all of them were \
          committed";
 
+    // Voters that are out of date
+    behind_commits(voters: &str, witness: Detail<'_>, offset: i64) => VotersBehind,
+        "voters {voters} are a majority, and lack committed records that {witness} has before offset \
+         {offset}. They are backups, or old disks. Their leader would cut the logs of the other nodes";
+    behind_own_records(voters: &str, witness: Detail<'_>) => VotersBehind,
+        "voters {voters} are a majority, and lack records that {witness} has from one of them. They \
+         may be backups, or old disks. Their leader would cut the logs of the other nodes";
+    behind_a_restore(voters: &str, witness: Detail<'_>) => VotersBehind,
+        "voters {voters} are a majority, and lack the restored log of {witness}. That log would erase \
+         what they commit";
+    restores_differ(first: Detail<'_>, second: Detail<'_>) => RestoresDiffer,
+        "{first} and {second} have different restored logs, by two plans or two versions of this \
+         program. One would erase what the cluster acknowledges with the other";
+
     // Nodes without records
     empty_majority(voters: &str, best: Detail<'_>) => EmptyMajority,
         "voters {voters} have no records, and are a majority. They can elect one of themselves, which \

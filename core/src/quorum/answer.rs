@@ -5,12 +5,13 @@ use alloc::vec::Vec;
 
 use serde::Serialize;
 
-use super::report_file::Sealed;
 use crate::ExitCode;
 use crate::doctor::Entry;
+use crate::format::{KeptTopic, PartitionLoss, Remark, StrayTopic};
 use crate::ids::Uuid;
 use crate::json::encoded;
 use crate::node::ReplicaKey;
+use crate::restore::report_file::Sealed;
 
 /// A quorum, as far as the given disks show it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
@@ -37,6 +38,8 @@ pub struct Description {
     pub can_elect: Option<bool>,
     /// The findings, the worst first.
     pub findings: Vec<Entry>,
+    /// The stopped brokers whose partitions were read.
+    pub brokers: Vec<Broker>,
     /// How to restore the quorum, if they cannot, or if the circumstances ask for it.
     pub recovery: Option<Recovery>,
     /// The directories with a long log, of which only the batches and the records about nodes were
@@ -45,7 +48,7 @@ pub struct Description {
     /// The reports among several nodes. Their logs were compared by their epochs, and not batch by
     /// batch.
     pub not_compared: Vec<String>,
-    /// What another run needs in place of the directory, if exactly one was given.
+    /// What another run needs in place of the directories, if those of exactly one node were given.
     pub(super) report: Option<Sealed>,
 }
 
@@ -78,6 +81,23 @@ pub struct Row {
     pub path: Option<String>,
 }
 
+/// The log directories of a broker.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct Broker {
+    /// The node id.
+    pub node_id: i32,
+    /// The number of directories that were read.
+    pub directories: usize,
+    /// The number of replicas in them.
+    pub replicas: usize,
+    /// True if the broker is known to have no other replica.
+    pub complete: bool,
+    /// The findings of `doctor` with which the node starts. They do not count for the exit code.
+    pub findings: Vec<Entry>,
+}
+
 /// A voter.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "camelCase")]
@@ -108,7 +128,7 @@ pub struct Changed {
 }
 
 /// The plan of a restore.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "camelCase")]
 #[non_exhaustive]
 pub struct Recovery {
@@ -116,8 +136,23 @@ pub struct Recovery {
     pub survivor: Option<i32>,
     /// The end of its log. If the lost voters had later records, those are lost.
     pub at_risk_from: Option<i64>,
-    /// The reason why no restore is safe.
+    /// The time of its last record, in the format of RFC 3339.
+    pub source_ends_at: Option<String>,
+    /// The reason why there are no steps.
     pub refused: Option<String>,
+    /// True if that reason is no fault of the disks: a flag or a node is missing or wrong, or a node
+    /// runs.
+    pub ask_again: bool,
+    /// The partitions that are known to have lost every whole replica in sync.
+    pub losses: Vec<PartitionLoss>,
+    /// The partitions that only the disks have, and that the restore keeps.
+    pub kept_topics: Vec<KeptTopic>,
+    /// The topics that only the disks have, and that it does not keep.
+    pub stray_topics: Vec<StrayTopic>,
+    /// The surviving brokers whose partitions were not all read.
+    pub unseen_brokers: Vec<i32>,
+    /// The same in words, and what else the plan cannot know.
+    pub notes: Vec<Remark>,
     /// The steps, in their order.
     pub steps: Vec<Step>,
 }

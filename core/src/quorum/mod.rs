@@ -2,7 +2,8 @@
 //! changes nothing, and locks nothing.
 
 mod answer;
-mod report_file;
+mod nodes;
+mod partitions;
 
 use alloc::collections::BTreeMap;
 use alloc::format;
@@ -17,18 +18,20 @@ use crate::ids::Uuid;
 use crate::log::verdict::Verdict;
 use crate::log::{Diagnosis, Output};
 use crate::node::{Coverage, Files, QuorumChange, Replica, ReplicaKey, Replicas, Summary};
-use crate::rules::quorum::report::{Judgement, Report};
+use crate::restore::notes;
+use crate::restore::report_file::{self, Sealed};
+use crate::rules::quorum::report::{Judgement, Report, Told, assignments_in_log};
 use crate::rules::quorum::{Quorum, recovery};
 use crate::rules::{Consequence, Finding};
 use crate::shown::Shown;
 use crate::{Code, ExitCode};
-use report_file::Sealed;
+use partitions::Others;
 
 pub use crate::rules::quorum::recovery::Circumstances;
-pub use answer::{Changed, Description, Recovery, Row, Step, Voter};
+pub use answer::{Broker, Changed, Description, Recovery, Row, Step, Voter};
 
-/// Reads the metadata log directories of some nodes, and compares them. A file with the JSON of the
-/// answer for one directory can stand in for that directory.
+/// Reads the log directories of some nodes, and compares them. A file with the JSON of the answer for
+/// one node can stand in for its directories.
 pub fn describe(
     paths: &[String],
     filesystem: &dyn Filesystem,
@@ -50,42 +53,50 @@ pub fn describe_in(
         checks_access: false,
     };
     let output = &mut Silent::default();
-    let Reports {
-        summaries,
-        judgements,
-    } = Reports::among(paths, files);
-    let mut replicas = Replicas::observe(files, paths, summaries, output);
-    for number in Quorum::with_reports(&replicas, &judgements).needs_replay(circumstances) {
+    let nodes = nodes::group(paths, circumstances.is_one_node, files);
+    let paths: Vec<String> = nodes.iter().map(|node| node.first.clone()).collect();
+    let mut told = Told::default();
+    let summaries = read_reports(&paths, files, &mut told);
+    let mut replicas = Replicas::observe(files, &paths, summaries, output);
+    for (replica, node) in replicas.all.iter_mut().zip(&nodes) {
+        let others = Others {
+            paths: &node.others,
+            are_all: circumstances.is_one_node,
+        };
+        if let Some(partitions) = partitions::examine(replica, others, files, output) {
+            told.partitions.insert(replica.number, partitions);
+        }
+    }
+    for number in Quorum::with(&replicas, &told).needs_replay(circumstances) {
         replicas.replay(number, files, output);
     }
-    let quorum = Quorum::with_reports(&replicas, &judgements);
-    answer(&quorum, &replicas, circumstances)
+    answer(&Quorum::with(&replicas, &told), &replicas, circumstances)
 }
 
-/// The given paths that are files, by their numbers.
-#[derive(Default)]
-struct Reports {
-    summaries: BTreeMap<usize, Summary>,
-    judgements: BTreeMap<usize, Judgement>,
-}
-
-impl Reports {
-    fn among(paths: &[String], files: Files<'_>) -> Self {
-        let mut reports = Self::default();
-        for (number, path) in paths.iter().enumerate() {
-            let is_directory = files.filesystem.open(path).is_ok();
-            let Some(Ok(mut file)) = (!is_directory).then(|| (files.open_linked)(path)) else {
-                continue;
-            };
-            let (judgement, summary) = match report_file::read(file.as_mut(), path) {
-                Ok(report) => (report.judgement(path), report.summary),
-                Err(why) => (Judgement::of_unusable(path, &why), Summary::default()),
-            };
-            reports.judgements.insert(number, judgement);
-            reports.summaries.insert(number, summary);
-        }
-        reports
+/// Reads the given paths that are files, and returns their summaries by their numbers.
+fn read_reports(paths: &[String], files: Files<'_>, told: &mut Told) -> BTreeMap<usize, Summary> {
+    let mut summaries = BTreeMap::new();
+    for (number, path) in paths.iter().enumerate() {
+        let is_directory = files.filesystem.open(path).is_ok();
+        let Some(Ok(mut file)) = (!is_directory).then(|| (files.open_linked)(path)) else {
+            continue;
+        };
+        let (judgement, summary) = match report_file::read(file.as_mut(), path) {
+            Ok(contents) => {
+                let (report, assignments) = (contents.report, contents.assignments);
+                let judgement = report.judgement(path);
+                told.partitions
+                    .extend(report.partitions.map(|all| (number, all)));
+                told.assignments
+                    .extend(assignments.map(|all| (number, all)));
+                (judgement, report.summary)
+            }
+            Err(why) => (Judgement::of_unusable(path, &why), Summary::default()),
+        };
+        told.judgements.insert(number, judgement);
+        summaries.insert(number, summary);
     }
+    summaries
 }
 
 fn answer(quorum: &Quorum<'_>, replicas: &Replicas, circumstances: &Circumstances) -> Description {
@@ -127,6 +138,9 @@ fn answer(quorum: &Quorum<'_>, replicas: &Replicas, circumstances: &Circumstance
             .collect(),
         can_elect,
         findings: entries,
+        brokers: (replicas.all.iter())
+            .filter_map(|replica| broker(quorum, replica))
+            .collect(),
         recovery: recovery::is_wanted(quorum, circumstances)
             .then(|| recovery(quorum, &findings, circumstances)),
         not_replayed: paths(&|replica| replica.summary.coverage == Coverage::Skimmed),
@@ -134,10 +148,39 @@ fn answer(quorum: &Quorum<'_>, replicas: &Replicas, circumstances: &Circumstance
             replica.is_reported && quorum.has_member(replica) && quorum.members.len() > 1
         }),
         report: match &*replicas.all {
-            [only] if !only.is_reported => Some(Sealed::new(Report::of(quorum, only))),
+            [only] if !only.is_reported => Some(Sealed::new(
+                Report::of(quorum, only),
+                assignments_in_log(only),
+            )),
             _ => None,
         },
     }
+}
+
+fn broker(quorum: &Quorum<'_>, replica: &Replica) -> Option<Broker> {
+    let partitions = quorum.partitions_of(replica)?;
+    let holdings = &partitions.holdings;
+    let known = quorum.findings_on(replica);
+    let mut findings = Vec::new();
+    for counted in &partitions.findings {
+        let mut entry = Entry::of(&counted.finding(&replica.path), None);
+        entry.count = counted.count;
+        if known.iter().all(|finding| finding.code() != entry.code) {
+            findings.push(entry);
+        }
+    }
+    findings.sort_by_key(|entry| entry.consequence);
+    Some(Broker {
+        node_id: replica.node_id(),
+        directories: holdings.directories.len(),
+        replicas: holdings
+            .topics
+            .iter()
+            .map(|topic| topic.replicas.len())
+            .sum(),
+        complete: holdings.is_complete,
+        findings,
+    })
 }
 
 fn exit_code(findings: &[Finding]) -> ExitCode {
@@ -235,12 +278,36 @@ fn recovery(quorum: &Quorum<'_>, findings: &[Finding], circumstances: &Circumsta
         nodes: step.nodes,
         command: step.command,
     };
-    Recovery {
+    let mut recovery = Recovery {
         survivor: survivor.map(Replica::node_id),
         at_risk_from: survivor.map(|survivor| survivor.end().offset),
-        refused: planned.as_ref().err().map(ToString::to_string),
-        steps: planned.into_iter().flatten().map(step).collect(),
+        source_ends_at: (survivor.and_then(|survivor| survivor.summary.last_time_ms))
+            .map(|ms| IsoTime(ms).to_string()),
+        ..Recovery::default()
+    };
+    let planned = match planned {
+        Ok(planned) => planned,
+        Err(refusal) => {
+            recovery.refused = Some(refusal.to_string());
+            recovery.ask_again = refusal.is_about_the_question();
+            return recovery;
+        }
+    };
+    recovery.steps = planned.steps.into_iter().map(step).collect();
+    if let Some(forecast) = planned.forecast {
+        let outlook = forecast.outlook;
+        if !forecast.knows_partitions {
+            recovery
+                .notes
+                .extend(recovery.survivor.map(notes::without_partitions));
+        }
+        recovery.notes.extend(notes::of_outlook(&outlook));
+        recovery.losses = outlook.losses.iter().map(Into::into).collect();
+        recovery.kept_topics = outlook.kept.iter().map(Into::into).collect();
+        recovery.stray_topics = outlook.strays.iter().map(Into::into).collect();
+        recovery.unseen_brokers = outlook.unseen.into_iter().collect();
     }
+    recovery
 }
 
 /// An output for a replay whose findings the rules report.

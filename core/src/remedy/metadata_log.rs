@@ -26,8 +26,8 @@ pub(crate) fn ask_doctor() -> Remedy {
 
 pub(crate) fn report_again() -> Remedy {
     Remedy::say(
-        "On that node, run this release's krabka-format quorum --json with its metadata log \
-         directory alone, and keep standard output.",
+        "On that node, run this release's krabka-format quorum --json --log-dir with all its \
+         log directories, and keep standard output.",
     )
 }
 

@@ -79,6 +79,8 @@ pub(crate) enum Action {
         node_id: i32,
         /// True if the node keeps the log directories at `$KEPT`.
         keeps_partitions: bool,
+        /// True if the run reads the answers at `$REPORTS`.
+        needs_answers: bool,
         flags: Vec<String>,
     },
     /// Makes a user the owner of a directory and all in it.

@@ -21,7 +21,8 @@ pub(crate) enum Disks {
 pub(crate) fn stop_all() -> Remedy {
     Remedy::say(
         "Stop all nodes, brokers too, and keep them from restarting. If one has run since its disk \
-         was read, ask again. quorum reads no partitions, so ask doctor about each broker.",
+         was read, ask again. If the cluster has run on an earlier restore of which these disks \
+         have no trace, as after going back to a backup, ask again with --earlier-restores.",
     )
 }
 
@@ -52,6 +53,14 @@ pub(crate) fn copy_the_source(source: i32, nodes: &str) -> Remedy {
     ))
 }
 
+pub(crate) fn copy_the_answers(brokers: &str) -> Remedy {
+    Remedy::say(format!(
+        "Beside it, put the answers of these brokers into a directory, as files whose names end with \
+         .json, and set REPORTS to that directory: {brokers}. An answer is the output of \
+         krabka-format quorum --json for the directories of one node, the same as in this plan."
+    ))
+}
+
 pub(crate) fn set_log_aside(node_id: i32, log: Target) -> Remedy {
     Remedy::say(format!(
         "On node {node_id}, as the user that runs Kafka, set KEPT to all its present log \
@@ -61,7 +70,7 @@ pub(crate) fn set_log_aside(node_id: i32, log: Target) -> Remedy {
     .by_moving(log)
 }
 
-pub(crate) fn restore(node_id: i32, disks: Disks, flags: &[String]) -> Remedy {
+pub(crate) fn restore(node_id: i32, disks: Disks, needs_answers: bool, flags: &[String]) -> Remedy {
     let what = match disks {
         Disks::Lost => {
             "set DIR to its new, empty log directories, separated by commas, the metadata log \
@@ -82,8 +91,36 @@ pub(crate) fn restore(node_id: i32, disks: Disks, flags: &[String]) -> Remedy {
     .by([Action::Restore {
         node_id,
         keeps_partitions: disks == Disks::WithPartitions,
+        needs_answers,
         flags: Vec::from(flags),
     }])
+}
+
+pub(crate) fn compare_the_logs(nodes: &str) -> Remedy {
+    Remedy::say(format!(
+        "Ask these nodes about their new directories, and give quorum their answers together with \
+         those of the other nodes: {nodes}. Go on only if it exits with 0, and says that they can \
+         elect a leader. That shows that all have the same restored log."
+    ))
+}
+
+pub(crate) fn restart_clients() -> Remedy {
+    Remedy::say(
+        "Running clients go on by themselves. Restart a client only if it stops with an error, as a \
+         transactional producer does whose id the restored cluster has lost, or if none of its \
+         bootstrap.servers is left.",
+    )
+}
+
+pub(crate) fn start_no_node() -> Remedy {
+    Remedy::say("Start no node, and keep all directories. Restore the quorum from the latest log.")
+}
+
+pub(crate) fn begin_again() -> Remedy {
+    Remedy::say(
+        "Start no node. Plan again from the survivors alone, and run each command of that plan on new, \
+         empty directories.",
+    )
 }
 
 pub(crate) fn set_static_voters(voters: &str) -> Remedy {
@@ -110,8 +147,8 @@ pub(crate) fn start(nodes: &str) -> Remedy {
 
 pub(crate) fn allow_unclean_elections_again() -> Remedy {
     Remedy::say(
-        "The restore sets unclean.leader.election.enable to false, so that no empty replica is \
-         elected; its notes say where. If you had it enabled, wait until kafka-topics --describe \
+        "The restore sets unclean.leader.election.enable to false, so that no replica is \
+         elected that lacks records; its notes say where. If you had it enabled, wait until kafka-topics --describe \
          --under-replicated-partitions lists nothing. Then undo that with kafka-configs.",
     )
 }

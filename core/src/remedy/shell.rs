@@ -34,11 +34,12 @@ pub(crate) fn command(actions: &[Action], premise: Option<&Premise>) -> Option<S
         Action::Restore {
             node_id,
             keeps_partitions,
+            needs_answers,
             flags,
         },
     ] = actions
     {
-        return quoting::finished(restore(*node_id, *keeps_partitions, flags));
+        return quoting::finished(restore(*node_id, *keeps_partitions, *needs_answers, flags));
     }
     let shell = Shell {
         actions,
@@ -51,16 +52,21 @@ pub(crate) fn command(actions: &[Action], premise: Option<&Premise>) -> Option<S
 }
 
 /// Returns a command without a premise: the formatter checks the source and the directories itself.
-fn restore(node_id: i32, keeps_partitions: bool, flags: &[String]) -> String {
+fn restore(node_id: i32, keeps_partitions: bool, needs_answers: bool, flags: &[String]) -> String {
     let directories = if keeps_partitions {
         "--ignore-formatted --metadata-log-dir \"${DIR:?}\" --log-dir \"${KEPT:?}\""
     } else {
         "--log-dir \"${DIR:?}\""
     };
+    let answers = if needs_answers {
+        " --reports \"${REPORTS:?}\""
+    } else {
+        ""
+    };
     let flags: Vec<String> = flags.iter().map(|flag| word(flag)).collect();
     format!(
         "krabka-format --kafka-layout --restore-from \"${{FROM:?}}\" --node-id {node_id} \
-         {directories} {}",
+         {directories}{answers} {}",
         flags.join(" ")
     )
 }

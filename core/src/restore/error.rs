@@ -43,12 +43,37 @@ pub(super) enum Refusal {
     Version,
     #[error("The source has more than {MOST_FILES} segments after its snapshot.")]
     TooManyFiles,
-    #[error("The epochs of the source leave no room for a higher one.")]
+    #[error("The epochs or the producer ids of the cluster leave no room for a jump.")]
     NoEpoch,
     #[error("The new segment would have more than 2 GiB, which Kafka cannot read.")]
     SegmentTooLarge,
-    #[error("There is not enough memory for the new segment. Run the command with more.")]
-    NoMemory,
+    #[error("--reports: {0}")]
+    ReportsUnread(FsError),
+    #[error(
+        "{} cannot be used as the answer of a node: {why}. Copy it again, or move it away.",
+        Shown(path)
+    )]
+    AnswerUnusable { path: String, why: String },
+    #[error(
+        "{} differs from another answer of node {node_id} in that directory. Keep only the one that \
+         the plan was made from.",
+        Shown(path)
+    )]
+    AnswersDiffer { node_id: i32, path: String },
+    #[error(
+        "This run would write another log than that of its plan. The source is that of node {node_id}, \
+         and the run has the answers of these brokers: {answered}. Give it the source that the plan \
+         names, and in --reports the answers of all surviving brokers for the directories that the \
+         plan was made from. Use the printed flags, and the version that printed them."
+    )]
+    OtherPlan { node_id: i32, answered: String },
+    #[error(
+        "{} is formatted, but not by this restore, so it would get no log. An init container may have \
+         formatted it. Keep that and the node stopped, and give the node new, empty log directories, \
+         or move all entries out of these.",
+        Shown(.0)
+    )]
+    FormattedOtherwise(String),
     #[error("The quorum of the source is dynamic. Give its new voters with --initial-controllers.")]
     VotersMissing,
     #[error(
@@ -95,13 +120,16 @@ impl Refusal {
             Self::Unsafe(cause) => cause.code(),
             Self::Request => Code::Usage,
             Self::InsideSource(_) => Code::NestedLogDirectories,
-            Self::Unread(error) => error.fault.code(),
+            Self::Unread(error) | Self::ReportsUnread(error) => error.fault.code(),
             Self::NoSource(_)
             | Self::Version
             | Self::TooManyFiles
             | Self::NoEpoch
             | Self::SegmentTooLarge => Code::SourceUnfit,
-            Self::NoMemory => Code::StateTooLarge,
+            Self::AnswerUnusable { .. } | Self::AnswersDiffer { .. } | Self::OtherPlan { .. } => {
+                Code::OtherPlan
+            }
+            Self::FormattedOtherwise(_) => Code::FormattedNotRestored,
             Self::OtherCluster { .. } => Code::ClusterIdMismatch,
             Self::VotersMissing | Self::VotersOfStatic => Code::QuorumModesMixed,
             Self::SurvivorRenamed { .. } => Code::VoterDirectoryIdMismatch,

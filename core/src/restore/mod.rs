@@ -9,18 +9,24 @@
 //! | file | job |
 //! |---|---|
 //! | `source` | reads the source, applies the rules, and chooses its files |
+//! | `answers`, `report_file` | read the answers of the survivors |
+//! | `counters` | the epochs and ids with which the cluster goes on |
 //! | `segment` | the records of the new segment |
+//! | `writer`, `packed` | its batches, and its bytes |
 //! | `staging` | the steps, and the check of their result |
-//! | `losses` | the partitions that have lost data |
-//! | `notes` | what the run says about losses |
+//! | `notes` | what a plan and a run say about losses |
 //! | `error` | the refusals beside those of `rules::quorum::restore` |
 
+mod answers;
+mod counters;
 mod error;
-mod losses;
-mod notes;
+pub(crate) mod notes;
+mod packed;
+pub(crate) mod report_file;
 mod segment;
 mod source;
 mod staging;
+mod writer;
 
 use alloc::boxed::Box;
 use alloc::collections::BTreeSet;
@@ -37,9 +43,11 @@ use staging::Staging;
 #[doc(hidden)]
 pub use crate::log_directories::restoring::{Unfinished, files_to_replace};
 pub use crate::node::{InvalidSurvivor, Survivor};
+#[doc(hidden)]
+pub use answers::is_answer;
 
-/// The source of a restore, and what has become of the other nodes. Runs with equal sources and
-/// fates, and with the same voters, write the same log.
+/// The source of a restore, and what has become of the other nodes. Runs with equal sources,
+/// answers and fates, and with the same voters, write the same log.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Restore {
@@ -51,6 +59,12 @@ pub struct Restore {
     pub lost: BTreeSet<i32>,
     /// The survivors that keep their partitions, but get a restored metadata log.
     pub replaced: BTreeSet<i32>,
+    /// A directory with the answers of `quorum --json` for the surviving brokers.
+    pub reports: Option<String>,
+    /// The id of the plan. The run refuses if it would write another log than the plan's.
+    pub plan: Option<String>,
+    /// The number of earlier restores of which no survivor has a trace.
+    pub earlier_restores: u8,
 }
 
 /// How far a restore has come with a file.

@@ -1,37 +1,50 @@
-//! What a restore says about the data that it cannot bring back, and about changed settings.
+//! What a plan and a run say about the data that a restore cannot bring back, and about changed
+//! settings.
 
+use alloc::collections::BTreeSet;
 use alloc::format;
 use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 
-use super::segment::Segment;
 use crate::Code;
-use crate::format::{PartitionLoss, Remark, UncleanElection};
+use crate::format::{KeptTopic, LossCause, PartitionLoss, Remark, StrayTopic, UncleanElection};
+use crate::rules::quorum::leaders::Loss;
+use crate::rules::quorum::listed;
+use crate::rules::quorum::losses::Group;
+use crate::rules::quorum::outlook::{Kept, Outlook, Stray, StrayCause};
 use crate::shown::{Shown, noun};
 
 /// The maximum number of notes of one kind. The JSON has all.
 const MOST_NOTES: usize = 200;
 
-fn note(code: Code, message: String) -> Remark {
-    Remark { code, message }
-}
-
 pub(super) fn not_restored(path: &str) -> Remark {
     let path = Shown(path);
-    let text = format!(
-        "{path} is formatted already, so it gets no log. If it was not restored before, do not \
-         start its node."
-    );
-    note(Code::NotRestored, text)
+    let text = format!("{path} was restored before, so it stays as it is.");
+    Remark::new(Code::NotRestored, text)
 }
 
-pub(super) fn of(segment: &Segment) -> Vec<Remark> {
-    let (losses, settings) = (&segment.losses, &segment.restored.unclean_elections);
-    let texts = losses.iter().map(|group| loss(&group));
-    let mut notes = capped(Code::ReplicasLost, texts, losses.count());
-    let texts = settings.iter().map(unclean_election);
-    notes.extend(capped(Code::UncleanElectionOff, texts, settings.len()));
+pub(crate) fn of_outlook(outlook: &Outlook) -> Vec<Remark> {
+    let mut notes: Vec<Remark> = unseen(&outlook.unseen).into_iter().collect();
+    let losses = outlook.losses.iter().map(|group| loss(&group));
+    notes.extend(capped(Code::ReplicasLost, losses, outlook.losses.count()));
+    let kept = outlook.kept.iter().map(kept);
+    notes.extend(capped(Code::TopicKept, kept, outlook.kept.len()));
+    let strays = outlook.strays.iter().map(stray);
+    notes.extend(capped(Code::TopicNotKept, strays, outlook.strays.len()));
     notes
+}
+
+pub(super) fn of_settings(settings: &[UncleanElection]) -> Vec<Remark> {
+    let texts = settings.iter().map(unclean_election);
+    capped(Code::UncleanElectionOff, texts, settings.len())
+}
+
+pub(crate) fn without_partitions(source: i32) -> Remark {
+    let text = format!(
+        "the answer of node {source} does not list the partitions of its log, so this plan names no \
+         losses. Add --dry-run to a command to see them."
+    );
+    Remark::new(Code::ReplicasNotCompared, text)
 }
 
 fn capped(code: Code, texts: impl Iterator<Item = String>, count: usize) -> Vec<Remark> {
@@ -39,39 +52,84 @@ fn capped(code: Code, texts: impl Iterator<Item = String>, count: usize) -> Vec<
     let last =
         (more > 0).then(|| format!("there are {more} more such notes. --json has them all."));
     let texts = texts.take(MOST_NOTES).chain(last);
-    texts.map(|text| note(code, text)).collect()
+    texts.map(|text| Remark::new(code, text)).collect()
 }
 
-/// Writes rising numbers as `0 to 5, 7`.
-fn ranges(numbers: &[i32]) -> String {
+/// Writes rising numbers as `partitions 0 to 5, 7`.
+fn partitions(numbers: &[i32]) -> String {
     let runs = numbers.chunk_by(|left, right| left.checked_add(1) == Some(*right));
     let texts = runs.flat_map(|run| match run {
         [first, _, .., last] => Vec::from([format!("{first} to {last}")]),
         _ => run.iter().map(i32::to_string).collect(),
     });
-    texts.collect::<Vec<_>>().join(", ")
+    let noun = noun(numbers.len(), "partition", "partitions");
+    format!("{noun} {}", texts.collect::<Vec<_>>().join(", "))
 }
 
-fn loss(loss: &PartitionLoss) -> String {
-    let outcome = match &*loss.replicas {
-        [] => "no replica is left, so there is no data and no leader.".into(),
-        [only] => format!(
-            "only the replica on node {only} is left, which was out of sync. It leads, and may lack \
-             the latest records."
+fn unseen(brokers: &BTreeSet<i32>) -> Option<Remark> {
+    if brokers.is_empty() {
+        return None;
+    }
+    let text = format!(
+        "not all partitions of these brokers were read: {}. If one has lost records, it may lead, and \
+         the other replicas then drop theirs. Topics that only they have become -stray. Ask each with \
+         this release's krabka-format quorum --json --log-dir and all its log directories, and plan \
+         again.",
+        listed(brokers.iter().copied())
+    );
+    Some(Remark::new(Code::ReplicasNotCompared, text))
+}
+
+fn loss(group: &Group<'_>) -> String {
+    let outcome = match group.loss {
+        Loss::NoData => {
+            "no replica is left. The records are lost, and new ones begin at offset 0.".into()
+        }
+        Loss::OutOfSync(id) => format!(
+            "no whole replica is left that was in sync. That on node {id} leads, and may lack the \
+             latest records."
         ),
-        several => format!(
-            "the replicas on nodes {} are left, and none was in sync. There is no leader, since the \
-             wrong one would cut the others.",
-            several
-                .iter()
-                .map(i32::to_string)
-                .collect::<Vec<_>>()
-                .join(", ")
+        Loss::Damaged(id) => format!(
+            "the latest replica is on node {id}, and is damaged or has lost records. It leads, since \
+             another would cut it."
+        ),
+        Loss::Undecided(ids) => format!(
+            "the replicas on nodes {} are left, and none was in sync. There is no leader, since not \
+             all were read, and the wrong one would cut the others. Plan again with their answers.",
+            listed(ids.iter().copied())
         ),
     };
-    let partitions = noun(loss.partitions.len(), "partition", "partitions");
-    let (topic, numbers) = (Shown(&loss.topic), ranges(&loss.partitions));
-    format!("topic {topic}, {partitions} {numbers}: {outcome}")
+    let (topic, partitions) = (Shown(group.topic), partitions(&group.partitions));
+    format!("topic {topic}, {partitions}: {outcome}")
+}
+
+fn kept(kept: &Kept) -> String {
+    let (topic, partitions) = (Shown(&kept.topic), partitions(&kept.partitions));
+    let settings = if kept.is_new {
+        " Its settings and ACLs are lost, and so is any higher partition. Retention is turned off \
+         until you set it again."
+    } else {
+        ""
+    };
+    format!(
+        "topic {topic}, {partitions}: only the disks have this, and the restore keeps it. The brokers \
+         that have a partition become its replicas.{settings}"
+    )
+}
+
+fn stray(stray: &Stray) -> String {
+    let cause = match stray.cause {
+        StrayCause::Deleted => "the source has deleted it",
+        StrayCause::Taken => "another topic has its name or its id",
+        StrayCause::Implausible => "Kafka creates no such name, id or number of a partition",
+    };
+    format!(
+        "topic {} with the id {}: a disk has partitions that the restore does not keep, since \
+         {cause}. Kafka renames their directories to -stray, or removes them. Copy those that you \
+         need.",
+        Shown(&stray.topic),
+        stray.id
+    )
 }
 
 fn unclean_election(setting: &UncleanElection) -> String {
@@ -86,15 +144,78 @@ fn unclean_election(setting: &UncleanElection) -> String {
         "If server.properties enables it, delete this setting"
     };
     format!(
-        "unclean.leader.election.enable is set to false for {owner}, so that no empty replica is \
-         elected. {then} once all replicas are in sync."
+        "unclean.leader.election.enable is set to false for {owner}, so that no replica is elected \
+         that lacks records. {then} once all replicas are in sync."
     )
+}
+
+impl From<Group<'_>> for PartitionLoss {
+    fn from(group: Group<'_>) -> Self {
+        let (cause, replicas) = match group.loss {
+            Loss::NoData => (LossCause::NoReplica, Vec::new()),
+            Loss::OutOfSync(id) => (LossCause::OutOfSync, [*id].into()),
+            Loss::Damaged(id) => (LossCause::Damaged, [*id].into()),
+            Loss::Undecided(ids) => (LossCause::Undecided, ids.clone()),
+        };
+        Self {
+            topic: group.topic.into(),
+            partitions: group.partitions,
+            replicas,
+            cause: Some(cause),
+        }
+    }
+}
+
+impl From<&Kept> for KeptTopic {
+    fn from(kept: &Kept) -> Self {
+        Self {
+            topic: kept.topic.clone(),
+            partitions: kept.partitions.clone(),
+        }
+    }
+}
+
+impl From<&Stray> for StrayTopic {
+    fn from(stray: &Stray) -> Self {
+        Self {
+            topic: stray.topic.clone(),
+            topic_id: stray.id,
+        }
+    }
 }
 
 #[cfg(test)]
 mod tests {
+    use super::*;
+
     #[test]
     fn shortens_runs_of_partitions() {
-        assert_eq!(super::ranges(&[0, 1, 2, 3, 5, 7, 8]), "0 to 3, 5, 7, 8");
+        let text = partitions(&[0, 1, 2, 3, 5, 7, 8]);
+        assert_eq!(text, "partitions 0 to 3, 5, 7, 8");
+    }
+
+    #[test]
+    fn says_how_to_put_back_a_stored_setting() {
+        for (entity_type, entity_name, owner) in [
+            ("topics", "orders", "the topic orders"),
+            ("brokers", "4", "node 4"),
+            ("brokers", "", "the default of all brokers"),
+        ] {
+            let text = unclean_election(&UncleanElection {
+                entity_type: entity_type.into(),
+                entity_name: entity_name.into(),
+                was_stored: true,
+            });
+            assert!(text.contains(&format!("to false for {owner},")), "{text}");
+            assert!(text.contains("Set it to true again once"), "{text}");
+        }
+    }
+
+    #[test]
+    fn counts_the_notes_beyond_the_limit() {
+        let notes = capped(Code::TopicKept, (0..203).map(|n| n.to_string()), 203);
+        assert_eq!(notes.len(), 201);
+        let last = "there are 3 more such notes. --json has them all.";
+        assert_eq!(notes[200].message, last);
     }
 }

@@ -1,227 +1,230 @@
-//! The segment that a restore adds. Its bytes depend only on the source and the flags, so that runs on
-//! different machines write the same log.
+//! The segment that a restore adds. Its bytes depend only on the [`Inputs`], so that runs on different
+//! machines write the same log.
 
-use alloc::collections::BTreeSet;
-use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
-use core::mem;
 
-use super::Restore;
+use super::counters::Counters;
 use super::error::Refusal;
-use super::losses::{Losses, Lost};
+use super::writer::{Writer, Written};
 use crate::features::MetadataVersion;
 use crate::format::{Restored, UncleanElection, voter_record};
-use crate::image::{ClusterImage, Configured, List, Metadata, Topic};
-use crate::node::{LogEnd, Replica, segment_file};
+use crate::ids::Uuid;
+use crate::image::{ClusterImage, Configured, List, Metadata};
+use crate::node::{Lists, segment_file};
+use crate::records::ControlRecord;
 use crate::records::kafka::EncodeError;
-use crate::records::kafka::batch::{Attributes, Record};
-use crate::records::kafka::metadata::changes::{self, PartitionChange, Resource};
-use crate::records::kafka::snapshot::{FileWriter, control_record};
-use crate::records::{ControlRecord, crc32c};
-use crate::rules::quorum::leaders::succession;
-use crate::voters::VoterSet;
-
-/// The least distance to every epoch that a survivor knows. A survivor that was started meanwhile
-/// has gone through epochs of its own.
-const EPOCH_MARGIN: i32 = 1000;
-
-/// The number of epochs among which the flags choose. Raft takes records with the same offset and
-/// epoch for equal, so runs with different flags must not share an epoch. With different epochs, one
-/// log replaces the other.
-const EPOCH_CHOICES: u32 = 10_000;
-
-/// With this many records, a batch stays far below the size that a follower fetches.
-const BATCH_RECORDS: usize = 2000;
-
-/// The size of the record of a partition with three replicas, rounded up.
-const USUAL_CHANGE_BYTES: usize = 64;
+use crate::records::kafka::metadata::changes::{self, PartitionState, Resource};
+use crate::rules::quorum::inputs::{Fingerprint, Inputs};
+use crate::rules::quorum::leaders::{Loss, Nodes, Succession};
+use crate::rules::quorum::outlook::{self, Change, Logged, LoggedTopic, Outlook};
+use crate::rules::quorum::remains::{Held, Remains};
 
 const UNCLEAN: &str = "unclean.leader.election.enable";
+
+/// Kafka's `DirectoryId.UNASSIGNED`: the broker chooses a log directory.
+const UNASSIGNED: Uuid = Uuid::from_bytes(1_u128.to_be_bytes());
+
+/// The topics that Kafka creates with compaction, and without retention.
+const COMPACTED: [&str; 2] = ["__consumer_offsets", "__transaction_state"];
 
 /// The new segment, and what it does.
 #[derive(Debug)]
 pub(super) struct Segment {
     pub(super) name: String,
-    pub(super) bytes: Vec<u8>,
-    /// The end of the restored log.
-    pub(super) end: LogEnd,
-    /// Its list of losses is empty until the run ends.
+    pub(super) written: Written,
+    /// It gets the lists of the outlook when the run ends.
     pub(super) restored: Restored,
-    pub(super) losses: Losses,
+    pub(super) outlook: Outlook,
 }
 
-/// Collects records into batches.
-struct Writer {
-    file: FileWriter,
-    /// A node dies on a batch whose records have different times. The clock of this machine would
-    /// make the logs differ.
-    time_ms: i64,
-    open: Vec<Record>,
-    /// The records of the last batch, whose memory the next ones take.
-    written: Vec<Record>,
-}
-
-impl Writer {
-    fn add(&mut self, value: Result<Vec<u8>, EncodeError>) -> Result<(), EncodeError> {
-        self.open.push(Record {
-            value: Some(value?),
-            ..Record::default()
-        });
-        if self.open.len() < BATCH_RECORDS {
-            return Ok(());
-        }
-        self.end_batch(Attributes::DATA)
-    }
-
-    fn end_batch(&mut self, kind: Attributes) -> Result<(), EncodeError> {
-        let records = mem::take(&mut self.open);
-        self.written = self.file.batch(kind, self.time_ms, records)?;
-        Ok(())
-    }
-
-    fn buffer(&mut self) -> Vec<u8> {
-        let used = self.written.pop().and_then(|record| record.value);
-        used.unwrap_or_default()
-    }
-
-    /// The voters come last, so that a node that knows them has the whole segment.
-    fn add_voters(&mut self, voters: &VoterSet, image: &ClusterImage) -> Result<(), EncodeError> {
-        if image.kraft_version.unwrap_or(0) == 0 {
-            let version = ControlRecord::KRaftVersion { level: 1 };
-            self.open.push(control_record(&version)?);
-        }
-        let voters = voters.iter().map(voter_record).collect();
-        let record = ControlRecord::KRaftVoters { voters };
-        self.open.push(control_record(&record)?);
-        self.end_batch(Attributes::CONTROL)
-    }
+/// Turns the changes of the topics into records.
+struct Topics<'a> {
+    writer: &'a mut Writer,
+    counters: Counters,
+    version: MetadataVersion,
+    /// The ids of the directories in the source, by their numbers.
+    logged_directories: Vec<Uuid>,
+    /// Those of the present partition.
+    directories: Vec<Uuid>,
+    changed_partitions: usize,
 }
 
 pub(super) fn write(
-    source: &Replica,
+    inputs: &Inputs<'_>,
+    fingerprint: &Fingerprint,
     image: &ClusterImage,
-    restore: &Restore,
-    voters: Option<&VoterSet>,
     version: MetadataVersion,
 ) -> Result<Segment, Refusal> {
-    let (offset, metadata) = (source.end().offset, &image.metadata);
-    let is_lost = |id: &i32| restore.lost.contains(id);
-    let lost: BTreeSet<i32> = metadata.brokers.keys().copied().filter(is_lost).collect();
-    let mut restored = Restored {
-        source_node_id: source.node_id(),
-        offset,
-        epoch: epoch(source, restore, voters).ok_or(Refusal::NoEpoch)?,
+    let (source, metadata) = (inputs.source, &image.metadata);
+    let control = control_records(inputs, image);
+    let fingerprint = fingerprint.with_control_records(control.len());
+    let counters = Counters::after(metadata, inputs, &fingerprint).ok_or(Refusal::NoEpoch)?;
+    let (offset, time_ms) = (source.end().offset, source.summary.last_time_ms);
+    let mut writer = Writer::new(offset, counters.quorum_epoch, time_ms.unwrap_or(0));
+    // The record names the broker that got the last block. A replay does not look at it.
+    let first = metadata.brokers.first_key_value();
+    let (id, epoch) = first.map_or((-1, -1), |(id, broker)| (*id, broker.epoch));
+    writer.add(changes::producer_ids(id, epoch, counters.next_producer_id))?;
+    let mut has_lost_broker = false;
+    for (id, broker) in &metadata.brokers {
+        has_lost_broker |= inputs.lost.contains(id);
+        if inputs.lost.contains(id) && !broker.is_fenced {
+            writer.add(changes::fence_broker(*id, broker.epoch))?;
+        }
+    }
+    let mut topics = Topics {
+        writer: &mut writer,
+        counters,
+        version,
+        logged_directories: metadata.topics.directory_ids(),
+        directories: Vec::new(),
         changed_partitions: 0,
-        unclean_elections: Vec::new(),
-        losses: Vec::new(),
     };
-    let mut losses = Losses::default();
-    let mut writer = Writer {
-        file: FileWriter::at(offset, restored.epoch),
-        time_ms: source.history().last_time_ms.unwrap_or(0),
-        open: Vec::new(),
-        written: Vec::new(),
-    };
-    if !restore.lost.is_empty() {
-        // Growing in steps would leave copies in memory. Room that is not used costs nothing.
-        let room = metadata
-            .topics
-            .partitions()
-            .saturating_mul(USUAL_CHANGE_BYTES);
-        let reserved = writer.file.out.try_reserve_exact(room);
-        reserved.or(Err(Refusal::NoMemory))?;
+    let outlook = topics.write_all(inputs, metadata)?;
+    let changed_partitions = topics.changed_partitions;
+    let mut unclean_elections = Vec::new();
+    if has_lost_broker || outlook.has_laggards {
+        unclean_elections = forbid_unclean_elections(metadata, &outlook, &mut writer)?;
     }
-    // Without a record, the log would not have the epoch.
-    writer.add(changes::no_op())?;
-    if !restore.lost.is_empty() {
-        for (id, broker) in &metadata.brokers {
-            if lost.contains(id) && !broker.is_fenced {
-                writer.add(changes::fence_broker(*id, broker.epoch))?;
-            }
-        }
-        for topic in metadata.topics.iter() {
-            let hit = change_leaders(topic, &restore.lost, version, &mut writer, &mut restored)?;
-            losses.add(&topic.name, hit);
-        }
-    }
-    if !lost.is_empty() {
-        restored.unclean_elections = forbid_unclean_elections(metadata, &mut writer)?;
-    }
-    writer.end_batch(Attributes::DATA)?;
-    if let Some(voters) = voters {
-        writer.add_voters(voters, image)?;
-    }
-    i32::try_from(writer.file.out.len()).or(Err(Refusal::SegmentTooLarge))?;
+    let written = writer.finish(&control)?;
+    i32::try_from(written.bytes.size).or(Err(Refusal::SegmentTooLarge))?;
     Ok(Segment {
         name: segment_file(offset, "log"),
-        end: LogEnd {
-            epoch: restored.epoch,
-            offset: writer.file.next_offset,
+        written,
+        restored: Restored {
+            source_node_id: source.node_id(),
+            offset,
+            epoch: counters.quorum_epoch,
+            leader_epoch: Some(counters.leader_epoch),
+            next_producer_id: Some(counters.next_producer_id),
+            changed_partitions,
+            unclean_elections,
+            losses: Vec::new(),
+            kept_topics: Vec::new(),
+            stray_topics: Vec::new(),
+            unseen_brokers: Vec::new(),
         },
-        bytes: writer.file.out,
-        restored,
-        losses,
+        outlook,
     })
 }
 
-fn epoch(source: &Replica, restore: &Restore, voters: Option<&VoterSet>) -> Option<i32> {
-    let known = restore
-        .survivors
-        .iter()
-        .map(|survivor| survivor.known_epoch);
-    let known = known.fold(source.known_epoch(), i32::max);
-    let lost = restore.lost.iter().map(|id| format!("{id},"));
-    let voters = voters.into_iter().flatten().map(|voter| {
-        let (endpoint, id) = (&voter.endpoint, voter.directory_id);
-        format!("{}@{}://{endpoint}:{id},", voter.node_id, endpoint.listener)
-    });
-    let end = format!("{}", source.end().offset);
-    let flags: String = lost.chain(voters).chain([end]).collect();
-    let choice = i32::try_from(crc32c(flags.as_bytes()) % EPOCH_CHOICES).ok()?;
-    let epoch = known.checked_add(EPOCH_MARGIN)?.checked_add(choice)?;
-    // The quorum needs epochs for its elections too.
-    (epoch < i32::MAX / 2).then_some(epoch)
-}
-
-/// Returns the partitions that have lost data.
-fn change_leaders(
-    topic: &Topic,
-    lost: &BTreeSet<i32>,
-    version: MetadataVersion,
-    writer: &mut Writer,
-    restored: &mut Restored,
-) -> Result<Vec<Lost>, EncodeError> {
-    let mut losses = Vec::new();
-    for (index, partition) in topic.partitions.iter() {
-        let next = succession(partition, lost);
-        losses.extend(next.loss.map(|loss| Lost { index, loss }));
-        let Some(new) = next.change else {
-            continue;
-        };
-        // `!=` calls `memcmp`, which some processors take long for if a list is empty.
-        let changed = |list, new| Some(new).filter(|new| partition.list(list).iter().ne(*new));
-        let change = PartitionChange {
-            topic_id: topic.id,
-            index,
-            leader: new.leader,
-            isr: &new.isr,
-            eligible: changed(List::Eligible, &*new.eligible),
-            last_known: changed(List::LastKnownEligible, &[]),
-        };
-        let buffer = writer.buffer();
-        writer.add(change.encode(version.feature_level(), buffer))?;
-        restored.changed_partitions = restored.changed_partitions.saturating_add(1);
+fn control_records(inputs: &Inputs<'_>, image: &ClusterImage) -> Vec<ControlRecord> {
+    let mut records = Vec::new();
+    if let Some(voters) = inputs.voters {
+        // The snapshot of a broker can lack this record.
+        if image.kraft_version.unwrap_or(0) == 0 {
+            records.push(ControlRecord::KRaftVersion { level: 1 });
+        }
+        let voters = voters.iter().map(voter_record).collect();
+        records.push(ControlRecord::KRaftVoters { voters });
     }
-    Ok(losses)
+    records
 }
 
-/// An unclean election takes any live replica, so an empty one if it starts before the survivor. The
+impl Topics<'_> {
+    fn write_all(
+        &mut self,
+        inputs: &Inputs<'_>,
+        metadata: &Metadata,
+    ) -> Result<Outlook, EncodeError> {
+        let remains = Remains::new(inputs.survivors, inputs.lost, inputs.answers);
+        let remains = remains.registered_as(&metadata.brokers);
+        let topics = metadata.topics.iter().map(|topic| LoggedTopic {
+            name: &topic.name,
+            id: topic.id,
+            partitions: topic.partitions.iter().map(|(index, partition)| Logged {
+                index,
+                lists: Lists::of(partition),
+                partition: Some(partition),
+            }),
+        });
+        outlook::walk(&remains, topics, &mut |change| match change {
+            Change::RemoveTopic(id) => self.writer.add(changes::remove_topic(id)),
+            Change::CreateTopic { name, id } => self.create(name, id),
+            Change::Partition {
+                topic_id,
+                logged,
+                next,
+                held,
+            } => self.partition(topic_id, logged, next, held),
+        })
+    }
+
+    /// The settings of the topic are lost, and the defaults of the brokers could delete its records.
+    fn create(&mut self, name: &str, id: Uuid) -> Result<(), EncodeError> {
+        self.writer.add(changes::topic(name, id))?;
+        let settings: &[[&str; 2]] = if COMPACTED.contains(&name) {
+            &[["cleanup.policy", "compact"]]
+        } else {
+            &[
+                ["cleanup.policy", "delete"],
+                ["retention.bytes", "-1"],
+                ["retention.ms", "-1"],
+            ]
+        };
+        for [key, value] in settings {
+            let record = changes::setting(Resource::Topic, name, key, value);
+            self.writer.add(record)?;
+        }
+        Ok(())
+    }
+
+    /// Writes the whole partition: the record of a change raises the epochs only by one.
+    fn partition(
+        &mut self,
+        topic_id: Uuid,
+        logged: Logged<'_>,
+        next: &Succession,
+        held: &[Held],
+    ) -> Result<(), EncodeError> {
+        let list = |list| logged.partition.map_or(&[][..], |old| old.list(list));
+        let mut replicas = Nodes::from_slice(logged.lists.replicas);
+        replicas.extend_from_slice(&next.added);
+        self.directories.clear();
+        for (place, id) in replicas.iter().enumerate() {
+            let on_disk = held.iter().find(|held| held.node_id == *id);
+            let number = list(List::Directories).get(place);
+            let number = number.and_then(|number| usize::try_from(*number).ok());
+            let logged = number.and_then(|number| self.logged_directories.get(number));
+            // The controller elects no replica in a directory that its broker has not registered.
+            let directory = if next.loss == Some(Loss::NoData) && *id == next.leader {
+                Some(UNASSIGNED)
+            } else {
+                on_disk.and_then(|held| held.directory).or(logged.copied())
+            };
+            self.directories.push(directory.unwrap_or(Uuid::ZERO));
+        }
+        let state = PartitionState {
+            topic_id,
+            index: logged.index,
+            replicas: &replicas,
+            isr: &next.isr,
+            removing: list(List::Removing),
+            adding: list(List::Adding),
+            leader: next.leader,
+            leader_epoch: self.counters.leader_epoch,
+            partition_epoch: self.counters.partition_epoch,
+            directories: &self.directories,
+            eligible: &next.eligible,
+            last_known: &next.last_known,
+        };
+        let buffer = self.writer.buffer();
+        let record = state.encode(self.version.feature_level(), buffer);
+        if next.differs_from(logged.lists) {
+            self.changed_partitions = self.changed_partitions.saturating_add(1);
+        }
+        self.writer.add(record)
+    }
+}
+
+/// An unclean election takes any live replica, so one that lacks records if it starts before the survivor. The
 /// controller reads the setting from the topic, from its own node, from the default of all brokers,
 /// and last from its file (`ConfigurationControlManager.getTopicConfig`). No disk shows that file, so
 /// the default is set in any case.
 fn forbid_unclean_elections(
     metadata: &Metadata,
+    outlook: &Outlook,
     writer: &mut Writer,
 ) -> Result<Vec<UncleanElection>, EncodeError> {
     let mut turned_off = Vec::new();
@@ -246,6 +249,8 @@ fn forbid_unclean_elections(
         let is_on = |value: &String| value.trim().eq_ignore_ascii_case("true");
         match kind {
             _ if !settings.get(UNCLEAN).is_some_and(is_on) => {}
+            // The settings of a topic that was replaced are gone.
+            Configured::Topic if outlook.has_created(owner) => {}
             Configured::Topic => turn_off(Resource::Topic, owner, true)?,
             Configured::Broker => turn_off(Resource::Broker, owner, true)?,
             _ => {}

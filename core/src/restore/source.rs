@@ -9,7 +9,7 @@ use sha2::{Digest as _, Sha256};
 
 use super::error::Refusal;
 use super::segment::{self, Segment};
-use super::{Reading, Restore};
+use super::{Reading, Restore, answers};
 use crate::features::{Feature, MetadataVersion};
 use crate::filesystem::{
     Directory, ErrorKind, Fault, Filesystem, Opened, Operation, ReadFile, in_blocks, join,
@@ -22,8 +22,9 @@ use crate::log::verdict::Verdict;
 use crate::log::{Diagnosis, Output};
 use crate::log_directories::restoring::MOST_FILES;
 use crate::node::{Beginning, Files, LoadedLog, Replica, Replicas};
-use crate::rules::quorum::Quorum;
+use crate::rules::quorum::inputs::Inputs;
 use crate::rules::quorum::restore::{Fates, Members, judge_fates, judge_source};
+use crate::rules::quorum::{Quorum, listed};
 use crate::voters::VoterSet;
 
 /// A log that is ready to be staged.
@@ -36,7 +37,8 @@ pub(super) struct RestoredLog {
     pub(super) beginning: Option<Beginning>,
     pub(super) segment: Segment,
     pub(super) features: BTreeMap<String, i16>,
-    /// The log directories with which the node of this run has registered, if it is a broker.
+    /// The log directories that the node of this run has, by its answer or else by its registration,
+    /// if it is a broker.
     pub(super) own_directories: Option<Vec<Uuid>>,
 }
 
@@ -112,7 +114,30 @@ pub(super) fn read(
     let version = metadata_version(image)?;
     let voters = new_voters(request, source)?;
     check_nodes(request, restore, &quorum, source, image)?;
-    let segment = segment::write(source, image, restore, voters, version)?;
+    let holdings = answers::read(restore, source, filesystem)?;
+    let known_epochs = restore.survivors.iter().map(|node| node.known_epoch);
+    let inputs = Inputs {
+        source,
+        known_epoch: known_epochs.fold(source.known_epoch(), i32::max),
+        survivors: &survivor_ids(restore, source),
+        lost: &restore.lost,
+        voters,
+        earlier_restores: restore.earlier_restores,
+        answers: &holdings.iter().map(|(id, all)| (*id, all)).collect(),
+    };
+    let fingerprint = inputs.fingerprint();
+    if (restore.plan.as_ref()).is_some_and(|plan| *plan != fingerprint.plan_id(source)) {
+        let answered = listed(holdings.keys().copied());
+        return Err(Refusal::OtherPlan {
+            node_id: source.node_id(),
+            answered: if answered.is_empty() {
+                "none".into()
+            } else {
+                answered
+            },
+        });
+    }
+    let segment = segment::write(&inputs, &fingerprint, image, version)?;
     let directory = open_log(filesystem, path)?;
     let copy = |(name, most)| copied(directory.as_ref(), &log.path, name, most, output);
     let copies = chosen_files(log)?.into_iter().map(copy);
@@ -120,8 +145,11 @@ pub(super) fn read(
     request
         .take_from_source(cluster_id, version)
         .or(Err(Refusal::Version))?;
-    let own = image.metadata.brokers.get(&request.node_id().get());
-    let own_directories = own.map(|broker| broker.directories.clone());
+    let own_id = &request.node_id().get();
+    let own_directories = match holdings.get(own_id).filter(|all| all.is_complete) {
+        Some(answered) => Some(answered.directories.clone()),
+        None => (image.metadata.brokers.get(own_id)).map(|broker| broker.directories.clone()),
+    };
     let features = image.metadata.features.clone();
     let log = replicas.all.into_iter().find_map(|source| source.node.log);
     Ok(RestoredLog {
@@ -207,9 +235,8 @@ fn check_nodes(
         replaced,
     };
     judge_fates(source.survivor(), members, fates)?;
-    let survivors = restore.survivors.iter().map(|survivor| survivor.node_id);
-    let mut untouched: BTreeSet<i32> = survivors.chain([source.node_id()]).collect();
-    untouched.retain(|id| !lost.contains(id) && !replaced.contains(id));
+    let mut untouched = survivor_ids(restore, source);
+    untouched.retain(|id| !replaced.contains(id));
     let own = request.node_id().get();
     if untouched.contains(&own) {
         return Err(Refusal::OwnFate(own));
@@ -225,6 +252,13 @@ fn check_nodes(
         }
     }
     Ok(())
+}
+
+/// The source counts as a survivor, unless it is declared lost.
+fn survivor_ids(restore: &Restore, source: &Replica) -> BTreeSet<i32> {
+    let named = restore.survivors.iter().map(|survivor| survivor.node_id);
+    let all = named.chain([source.node_id()]);
+    all.filter(|id| !restore.lost.contains(id)).collect()
 }
 
 fn open_log(filesystem: &dyn Filesystem, path: &str) -> Result<Box<dyn Directory>, Refusal> {

@@ -1,27 +1,31 @@
 //! The steps that write a restored log, and the check of what they have written.
 
+use alloc::boxed::Box;
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
-use core::mem;
 
 use sha2::{Digest as _, Sha256};
 
 use super::error::Refusal;
-use super::source::{RestoredLog, Watched, files};
+use super::source::{Copied, RestoredLog, Watched, files};
 use super::{Reading, Restore, notes};
-use crate::filesystem::{Filesystem, Readers, join};
+use crate::filesystem::{Filesystem, Readers, fill, join};
 use crate::format::{FormatError, PlannedFile, Remark, Report, Request, Restoration};
 use crate::ids::Uuid;
 use crate::layout::METADATA_PARTITION;
 use crate::log_directories::restoring::COMMENT;
 use crate::log_directories::{BrokerData, Leftovers, Place, Source, State, Steps, Survey};
 use crate::meta_properties::{FILE_NAME, TEMPORARY_FILE_NAME};
-use crate::node::{Depth, NodeFacts, NodeOnDisk, Scope};
+use crate::node::{Depth, DirectoryFacts, NodeFacts, NodeOnDisk, Scope};
 use crate::rules::start::judge_staged_log;
+use crate::shown::Shown;
 
 /// A log may have credentials and stored passwords.
 const READERS: Readers = Readers::Owner;
+
+/// The beginning of the second line of a restored `meta.properties`, if the run had a plan.
+const PLAN_COMMENT: &str = "#plan ";
 
 /// The part of a run that restores.
 pub(super) struct Staging<'a> {
@@ -54,13 +58,26 @@ impl<'a> Staging<'a> {
         paths.first().map_or("", String::as_str)
     }
 
+    /// Returns the lines with which the `meta.properties` of this restore begins.
+    fn comment(&self) -> Vec<u8> {
+        let mut comment = Vec::from(COMMENT);
+        if let Some(id) = &self.restore.plan {
+            comment.extend(format!("{PLAN_COMMENT}{}\n", Shown(id)).bytes());
+        }
+        comment
+    }
+
     /// Adds the restore to the report of the run.
     pub(super) fn complete(self, report: &mut Report) {
         if let (Ok(log), true) = (self.log, self.is_staged) {
             // The list of losses takes the place of the image in memory.
             drop(log.beginning);
             let mut restored = log.segment.restored;
-            restored.losses = log.segment.losses.iter().collect();
+            let outlook = log.segment.outlook;
+            restored.losses = outlook.losses.iter().map(Into::into).collect();
+            restored.kept_topics = outlook.kept.iter().map(Into::into).collect();
+            restored.stray_topics = outlook.strays.iter().map(Into::into).collect();
+            restored.unseen_brokers = outlook.unseen.into_iter().collect();
             report.features = log.features;
             report.restored = Some(restored.into());
         }
@@ -80,9 +97,8 @@ impl<'a> Staging<'a> {
             return Ok(());
         };
         let is_given = |id: &Uuid| {
-            directories
-                .iter()
-                .any(|facts| facts.directory_id() == Some(*id))
+            let mut ids = directories.iter().map(DirectoryFacts::directory_id);
+            ids.any(|given| given.unwrap_or(Uuid::ZERO) == *id)
         };
         // Before metadata.version 3.7, a broker registers no directories.
         let has_run = directories.iter().any(|facts| facts.broker_data.is_some());
@@ -119,11 +135,33 @@ fn clear(steps: &mut Steps, place: Place, leftovers: &Leftovers) -> Place {
 impl Restoration for Staging<'_> {
     fn enter(&mut self, survey: &mut Survey) {
         survey.recognise_with(Survey::recognise_restore);
-        let directory = self.log.as_mut().ok().and_then(|log| log.directory.take());
-        survey.source = directory.map(|directory| Source {
+        let Ok(log) = &mut self.log else {
+            return;
+        };
+        survey.source = log.directory.take().map(|directory| Source {
             path: join(&self.restore.source, METADATA_PARTITION),
             directory,
+            new_name: log.segment.name.clone(),
+            new_file: Box::new(log.segment.written.bytes.clone()),
         });
+    }
+
+    fn refuse_other_format(&self, survey: &Survey) -> Result<(), FormatError> {
+        let opened = survey
+            .directories
+            .first()
+            .and_then(|first| first.opened.as_ref());
+        let comment = self.comment();
+        let mut beginning = alloc::vec![0; comment.len().saturating_add(PLAN_COMMENT.len())];
+        if let Some((_, opened)) = opened
+            && let Ok(mut marker) = opened.directory.open_file(FILE_NAME)
+            && fill(marker.as_mut(), &mut beginning).is_ok()
+            && let Some(rest) = beginning.strip_prefix(comment.as_slice())
+            && rest != PLAN_COMMENT.as_bytes()
+        {
+            return Ok(());
+        }
+        Err(Refusal::FormattedOtherwise(self.path().into()).into())
     }
 
     fn stage(
@@ -133,19 +171,28 @@ impl Restoration for Staging<'_> {
         place: Place,
         marker: &[u8],
     ) -> Result<Vec<PlannedFile>, FormatError> {
-        self.check_own_disks(survey, self.log.as_ref().map_err(Clone::clone)?)?;
-        let restored = self.log.as_mut().map_err(|refusal| refusal.clone())?;
+        let restored = self.log.as_ref().map_err(Clone::clone)?;
+        self.check_own_disks(survey, restored)?;
         let log = match survey.directories.first().map(|metadata| &metadata.state) {
             Some(State::Interrupted(leftovers)) => clear(steps, place, leftovers),
             _ => clear(steps, place, &Leftovers::default()),
         };
         // The comment takes the place of Java's empty one.
-        let marker = [COMMENT, marker.strip_prefix(b"#\n").unwrap_or(marker)].concat();
+        let marker = [
+            &self.comment(),
+            marker.strip_prefix(b"#\n").unwrap_or(marker),
+        ]
+        .concat();
         steps.write_file(place, TEMPORARY_FILE_NAME, marker.clone());
         steps.sync(place);
         let in_log = |name: &str| format!("{METADATA_PARTITION}/{name}");
         let mut files = Vec::new();
-        for copy in &restored.copies {
+        let segment = Copied {
+            name: restored.segment.name.clone(),
+            size: restored.segment.written.bytes.size,
+            sha256: restored.segment.written.bytes.sha256,
+        };
+        for copy in restored.copies.iter().chain([&segment]) {
             let size = usize::try_from(copy.size).unwrap_or(usize::MAX);
             files.push(PlannedFile::new(
                 in_log(&copy.name),
@@ -155,17 +202,6 @@ impl Restoration for Staging<'_> {
             ));
             steps.copy_file(READERS, log, &copy.name, copy.size);
         }
-        let (name, bytes) = (
-            &restored.segment.name,
-            mem::take(&mut restored.segment.bytes),
-        );
-        files.push(PlannedFile::new(
-            in_log(name),
-            bytes.len(),
-            READERS,
-            &Sha256::digest(&bytes),
-        ));
-        steps.write_file_for(READERS, log, name, bytes);
         let digest = Sha256::digest(&marker);
         files.push(PlannedFile::new(
             FILE_NAME.into(),
@@ -179,7 +215,11 @@ impl Restoration for Staging<'_> {
 
     fn notes(&self) -> Vec<Remark> {
         match &self.log {
-            Ok(log) if self.is_staged => notes::of(&log.segment),
+            Ok(log) if self.is_staged => [
+                notes::of_outlook(&log.segment.outlook),
+                notes::of_settings(&log.segment.restored.unclean_elections),
+            ]
+            .concat(),
             _ => [notes::not_restored(self.path())].into(),
         }
     }
@@ -188,7 +228,7 @@ impl Restoration for Staging<'_> {
         let (Ok(restored), true) = (&mut self.log, self.is_staged) else {
             return Ok(());
         };
-        let (planned, beginning) = (restored.segment.end, restored.beginning.take());
+        let (planned, beginning) = (restored.segment.written.end, restored.beginning.take());
         let output = &mut Watched::new(self.progress);
         let node = NodeOnDisk::of_log_alone(files(filesystem), self.path(), beginning, output);
         let findings = judge_staged_log(&node, self.request.node_id().get());

@@ -27,6 +27,7 @@ use std::panic::{self, AssertUnwindSafe};
 use std::sync::Arc;
 
 use krabka_format_cli::{DumpInvocation, Inputs, Prepared};
+use krabka_format_core::restore::Restore;
 use krabka_format_core::shown::Shown;
 use krabka_format_core::{Code, ExitCode};
 use rustix::io::Errno;
@@ -135,6 +136,8 @@ pub enum Job<'a> {
     Compare(&'a [String]),
     /// To format the log directories of a request with the metadata log of this source.
     Restore(&'a Prepared, &'a str),
+    /// To do the same, and to read the answers of the survivors.
+    RestoreWith(&'a Prepared, &'a Restore),
 }
 
 /// The captured output of the guest.
@@ -220,12 +223,16 @@ impl Given {
             Job::Task(task) => Self::to_do(task),
             Job::Examine(paths) => Self::of(handles::open_to_examine(paths)),
             Job::Compare(paths) => Self::of(handles::open_to_compare(paths)),
-            Job::Restore(prepared, source) => {
-                let (paths, dry_run) =
-                    (prepared.request.log_directories(), prepared.options.dry_run);
-                Self::of(handles::restore::open(paths, source, dry_run))
+            Job::Restore(prepared, source) => Self::to_restore(prepared, source, None),
+            Job::RestoreWith(prepared, restore) => {
+                Self::to_restore(prepared, &restore.source, restore.reports.as_deref())
             }
         }
+    }
+
+    fn to_restore(prepared: &Prepared, source: &str, reports: Option<&str>) -> Self {
+        let (paths, dry_run) = (prepared.request.log_directories(), prepared.options.dry_run);
+        Self::of(handles::restore::open(paths, source, reports, dry_run))
     }
 
     fn to_do(task: Task<'_>) -> Self {

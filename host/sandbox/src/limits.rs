@@ -38,7 +38,7 @@ pub(crate) const WRITE_LIMIT: u64 = 256 << 20;
 const MEMORY_PER_RESTORED_BYTE: u64 = 8;
 
 /// The additional bytes that the guest may write for each byte of a log that is restored: the copy,
-/// and the new segment, whose records are shorter than those of the partitions.
+/// and the new segment, which has the record of each partition again.
 const WRITTEN_PER_RESTORED_BYTE: u64 = 2;
 
 /// The number of additional bytes that the guest may print for each byte that it has to

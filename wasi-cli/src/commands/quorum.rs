@@ -6,6 +6,7 @@ use krabka_format_core::ExitCode;
 use krabka_format_core::quorum::{Circumstances, describe_in};
 use krabka_format_core::voters::{Addresses, ListenerName};
 
+use super::directories::log_directories;
 use crate::console::Console;
 use crate::ending::close;
 use crate::form::Form;
@@ -24,10 +25,15 @@ use crate::usage::Usage;
 )]
 #[non_exhaustive]
 pub struct QuorumInvocation {
-    /// The metadata log directory of a node, a copy of it, or a file with the output of --json for
-    /// that directory alone; at most 100
-    #[arg(value_name = "DIR", required = true, value_parser = NonEmptyStringValueParser::new())]
+    /// A log directory of a node, a copy of it, or a file with the output of --json for one node; at
+    /// most 100
+    #[arg(value_name = "DIR", required_unless_present = "log_dir", value_parser = NonEmptyStringValueParser::new())]
     pub directories: Vec<String>,
+
+    /// Answer for one node, and take these for all log directories that it has left, metadata.log.dir
+    /// too; repeatable, or several separated by commas
+    #[arg(long, value_name = "DIR", conflicts_with = "directories")]
+    log_dir: Vec<String>,
 
     /// For a restore: the brokers that have lost all their disks, separated by commas. A voter
     /// whose directory is not given counts as lost anyway
@@ -44,6 +50,11 @@ pub struct QuorumInvocation {
     #[arg(long, value_name = "NAME", value_parser = ListenerName::parse)]
     pub controller_listener_name: Option<ListenerName>,
 
+    /// For a restore: the number of earlier restores that the cluster has run on, and of which no
+    /// given disk has a trace [default: 0]
+    #[arg(long, value_name = "N")]
+    earlier_restores: Option<u8>,
+
     /// Print one JSON object
     #[arg(long)]
     pub json: bool,
@@ -52,26 +63,29 @@ pub struct QuorumInvocation {
 const LONG_END: &str = "\
 This command changes nothing, and opens no connection. Give it the directories
 of all controllers that still have one, and those of brokers. If they cannot
-elect a leader, it prints the steps that restore the quorum.
+elect a leader, it prints what is lost, and the steps that restore the quorum.
 
 Examples:
   krabka-format quorum controller-1 controller-2 broker-4
 
-  ssh node-1 krabka-format quorum --json /var/lib/kafka > 1.json
-  ssh node-4 krabka-format quorum --json /var/lib/kafka > 4.json
+  ssh node-1 krabka-format quorum --json --log-dir /var/lib/kafka > 1.json
+  ssh node-4 krabka-format quorum --json --log-dir /disk1,/disk2 > 4.json
   krabka-format quorum 1.json 4.json
 
 Exit codes:
   0  the disks agree, whether or not they are a majority
   2  the command line does not parse
-  3  the disks are not of one quorum, or one is damaged
+  3  the disks are not of one quorum, one is damaged, or the voters are behind
   4  something could not be read";
 
 /// The maximum number of directories. Each has a buffer and two open handles.
 const MOST_DIRECTORIES: usize = 100;
 
 impl QuorumInvocation {
-    pub(crate) fn checked(self) -> Result<Self, Usage> {
+    pub(crate) fn checked(mut self) -> Result<Self, Usage> {
+        if !self.log_dir.is_empty() {
+            self.directories = log_directories(&self.log_dir)?;
+        }
         let why = "there are more than 100 directories. Leave out some brokers";
         match self.directories.get(MOST_DIRECTORIES) {
             Some(extra) => Err(Usage::value(extra, "<DIR>", why)),
@@ -95,6 +109,8 @@ pub(crate) fn run(
     circumstances
         .listener_name
         .clone_from(&invocation.controller_listener_name);
+    circumstances.earlier_restores = invocation.earlier_restores.unwrap_or(0);
+    circumstances.is_one_node = !invocation.log_dir.is_empty();
     let paths = &invocation.directories;
     let answer = describe_in(&circumstances, paths, form.filesystem(), &open);
     if invocation.json {

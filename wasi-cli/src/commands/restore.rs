@@ -53,6 +53,26 @@ struct RestoreArguments {
     /// The survivors that keep their partitions but get a restored log, separated by commas
     #[arg(long, value_name = "IDS", value_delimiter = ',', value_parser = value_parser!(i32).range(0..), requires = "restore_from")]
     replaced_logs: Vec<i32>,
+
+    /// A directory with the answers of the surviving brokers, from `quorum --json`, as `*.json`
+    #[arg(long, value_name = "DIR", value_parser = NonEmptyStringValueParser::new(), requires = "plan")]
+    reports: Option<String>,
+
+    /// The id of the plan. The run refuses to write another log than that plan's
+    #[arg(long, value_name = "ID", value_parser = plan_id, requires = "restore_from")]
+    plan: Option<String>,
+
+    /// The number of earlier restores of which no survivor has a trace
+    #[arg(long, value_name = "N", requires = "restore_from")]
+    earlier_restores: Option<u8>,
+}
+
+fn plan_id(text: &str) -> Result<String, &'static str> {
+    if text.len() == 16 && text.bytes().all(|byte| byte.is_ascii_hexdigit()) {
+        Ok(text.to_ascii_lowercase())
+    } else {
+        Err("it must be 16 hexadecimal digits. krabka-format quorum prints the whole command")
+    }
 }
 
 /// Adds the flags of a restore to those of a format.
@@ -82,6 +102,9 @@ pub(crate) fn read(
     restore.survivors = arguments.survivor;
     restore.lost = arguments.lost_nodes.into_iter().collect();
     restore.replaced = arguments.replaced_logs.into_iter().collect();
+    restore.reports = arguments.reports;
+    restore.plan = arguments.plan;
+    restore.earlier_restores = arguments.earlier_restores.unwrap_or(0);
     invocation.restore = Some(restore);
     invocation.settings.restores = true;
     // Kafka's layout needs a release. The run replaces it by that of the source.

@@ -45,10 +45,11 @@ fn details(entry: &Entry) -> Vec<String> {
         let mut others: Vec<String> = others.map(|path| Shown(path).to_string()).collect();
         others.extend((entry.paths.len() > MOST_PATHS + 1).then(|| "…".into()));
         let more = entry.count - 1;
-        lines.push(format!(
-            "  And {more} more of this kind: {}",
-            others.join(", ")
-        ));
+        lines.push(if others.is_empty() {
+            format!("  And {more} more of this kind.")
+        } else {
+            format!("  And {more} more of this kind: {}", others.join(", "))
+        });
     }
     lines.extend(
         entry

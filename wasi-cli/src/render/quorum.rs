@@ -1,8 +1,8 @@
 //! The lines of `quorum`.
 
 use krabka_format_core::Code;
-use krabka_format_core::quorum::{Description, Recovery, Row};
-use krabka_format_core::shown::Shown;
+use krabka_format_core::quorum::{Broker, Description, Recovery, Row};
+use krabka_format_core::shown::{Shown, counted};
 
 use super::Line;
 use super::doctor::entry;
@@ -58,6 +58,7 @@ pub(crate) fn description(answer: &Description) -> Vec<Line> {
     texts.push(String::new());
     let mut lines: Vec<Line> = texts.into_iter().map(Line::stdout).collect();
     lines.extend(answer.findings.iter().flat_map(entry));
+    lines.extend(answer.brokers.iter().flat_map(broker));
     lines.extend(answer.not_replayed.iter().map(|path| {
         let path = Shown(path);
         Line::stdout(format!(
@@ -75,10 +76,12 @@ pub(crate) fn description(answer: &Description) -> Vec<Line> {
         "They are those of {} of {all} voters.",
         all.saturating_sub(missing)
     );
-    let mut codes = answer.findings.iter().map(|finding| finding.code);
-    let lacks_brokers = codes.any(|code| code == Code::BrokerWithoutDisk);
+    let has = |code| answer.findings.iter().any(|finding| finding.code == code);
     lines.push(Line::stdout(match answer.can_elect {
-        Some(true) if lacks_brokers => {
+        _ if has(Code::VotersBehind) => {
+            format!("The given disks cannot elect a leader that has all records. {count}")
+        }
+        Some(true) if has(Code::BrokerWithoutDisk) => {
             format!("The given disks can elect a leader. {count} Mind the brokers without a disk.")
         }
         Some(true) => format!("The given disks can elect a leader. {count}"),
@@ -86,7 +89,7 @@ pub(crate) fn description(answer: &Description) -> Vec<Line> {
         None if all == 0 => "No given disk has the voters.".into(),
         None => "It is not known whether the given disks can elect a leader.".into(),
     }));
-    lines.extend(answer.recovery.iter().flat_map(recovery).map(Line::stdout));
+    lines.extend(answer.recovery.iter().flat_map(recovery));
     lines
 }
 
@@ -123,34 +126,68 @@ fn table(rows: &[Row]) -> Vec<String> {
     rows.iter().map(line).collect()
 }
 
-fn recovery(recovery: &Recovery) -> Vec<String> {
+fn broker(broker: &Broker) -> Vec<Line> {
+    let replicas = counted(broker.replicas, "replica", "replicas");
+    let directories = counted(broker.directories, "log directory", "log directories");
+    let more = if broker.complete {
+        ""
+    } else {
+        " It may have more."
+    };
+    let mut lines = vec![Line::stdout(format!(
+        "Broker {} has {replicas} in {directories}.{more}",
+        broker.node_id
+    ))];
+    lines.extend(broker.findings.iter().flat_map(entry));
+    lines
+}
+
+fn recovery(recovery: &Recovery) -> Vec<Line> {
     let mut lines = Vec::new();
     if let Some((id, offset)) = recovery.survivor.zip(recovery.at_risk_from) {
-        lines.push(format!(
-            "The best survivor is node {id}. Its log ends before offset {offset}."
-        ));
+        let time = recovery.source_ends_at.as_ref();
+        let time = time.map_or_else(String::new, |time| format!(", at {time}"));
+        lines.push(Line::stdout(format!(
+            "The best survivor is node {id}. Its log ends before offset {offset}{time}."
+        )));
     }
     if let Some(why) = &recovery.refused {
-        lines.push(format!("There is no safe recovery from these disks. {why}"));
+        lines.push(Line::stdout(if recovery.ask_again {
+            format!("There is no plan yet. {why}")
+        } else {
+            format!("There is no safe recovery from these disks. {why}")
+        }));
         return lines;
     }
-    lines.push(String::new());
+    lines.push(Line::stdout(""));
     if recovery.steps.iter().any(|step| step.command.is_some()) {
-        lines.extend(
-            [
-                "These steps restore the quorum. Go on only if every disk that is left was given.",
-                "What only the lost disks had is gone.",
-            ]
-            .map(String::from),
-        );
+        lines.extend(losses(recovery));
+        lines.push(Line::stdout(
+            "These steps restore the quorum. Go on only if every disk that is left was given.",
+        ));
     }
     for (step, number) in recovery.steps.iter().zip(1..) {
-        lines.push(format!("{number:3}. {}", step.text));
-        lines.extend(
-            step.command
-                .iter()
-                .map(|command| format!("       {command}")),
-        );
+        lines.push(Line::stdout(format!("{number:3}. {}", step.text)));
+        let commands = step.command.iter();
+        lines.extend(commands.map(|command| Line::stdout(format!("       {command}"))));
     }
+    lines
+}
+
+fn losses(recovery: &Recovery) -> Vec<Line> {
+    let mut lines = vec![
+        Line::stdout(
+            "What only the lost disks had is gone. If the cluster ran on after that time,",
+        ),
+        Line::stdout(
+            "that includes later topics, settings and records, which no survivor can name.",
+        ),
+    ];
+    for note in &recovery.notes {
+        let mut line = Line::stdout(format!("note: {}", note.message));
+        line.code = Some(note.code);
+        lines.push(line);
+    }
+    lines.push(Line::stdout(""));
     lines
 }

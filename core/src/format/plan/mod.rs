@@ -74,6 +74,11 @@ pub(super) fn plan_with(
             message: "This function cannot restore.".into(),
         }));
     }
+    if let Some(restoration) = &restoration
+        && survey.directories.first().is_some_and(is_marked)
+    {
+        restoration.refuse_other_format(survey)?;
+    }
     refuse_later_release(request, survey)?;
     refuse_foreign(request, survey)?;
     if let Some((path, _)) = survey.unreadable_metadata() {

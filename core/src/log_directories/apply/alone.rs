@@ -31,6 +31,7 @@ impl Run<'_> {
     /// a data directory.
     fn refuse_another_metadata_log(&mut self, place: Place) -> Result<(), StepError> {
         let written = self.written.iter().map(|(written, ..)| *written);
+        let written = written.chain(self.copied.iter().copied());
         let mut below = written.filter(|written| *written != place);
         if self.keeps_metadata_log(place)
             || below.any(|written| self.log_directory(written) == Some(place))
@@ -99,7 +100,7 @@ impl Run<'_> {
     }
 }
 
-/// Compares a file with its bytes. The segment of a restore is too large to be held twice.
+/// Compares a file with its bytes. One with many seeded records is too large to be held twice.
 fn has_bytes(directory: &dyn Directory, name: &str, bytes: &[u8]) -> Result<bool, Fault> {
     if bytes.len() <= MOST_BYTES_AT_ONCE {
         return Ok(directory.read(name, bytes.len())? == bytes);

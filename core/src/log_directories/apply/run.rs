@@ -26,6 +26,8 @@ pub(crate) struct Run<'a> {
     lost: Vec<(Place, StepError)>,
     /// The files that were written, by directory and name.
     pub(super) written: Vec<(Place, &'a str, &'a [u8])>,
+    /// The directories into which it has copied a file.
+    pub(super) copied: Vec<Place>,
     durability: Durability,
     /// True if any step so far has changed anything on disk.
     pub(super) has_changed: bool,
@@ -40,6 +42,7 @@ impl<'a> Run<'a> {
             opened: places.iter().map(|_| None).collect(),
             lost: Vec::new(),
             written: Vec::new(),
+            copied: Vec::new(),
             durability: Durability::Durable,
             has_changed: false,
         }
@@ -119,6 +122,7 @@ impl<'a> Run<'a> {
                 readers,
             } => {
                 self.copy(*directory, name, *size, *readers)?;
+                self.copied.push(*directory);
                 self.seam(*directory, name, journal)
             }
             Step::Rename {
@@ -208,7 +212,11 @@ impl<'a> Run<'a> {
         let source = self.survey.source.as_ref();
         let source = source.ok_or_else(|| closed(self.path(to)))?;
         let unread = |fault| file(fault, join(&source.path, name));
-        let mut from = source.directory.open_file(name).map_err(unread)?;
+        let mut from = if name == source.new_name {
+            source.new_file.open()
+        } else {
+            source.directory.open_file(name).map_err(unread)?
+        };
         let copy = |handle: &dyn Directory| handle.copy_file(name, from.as_mut(), size, readers);
         match self.on(to, name, copy) {
             Err(StepError::File(error)) if error.fault.operation == Operation::Read => {

@@ -11,7 +11,7 @@ use alloc::vec::Vec;
 use super::unfinished;
 use crate::filesystem::{
     self, Directory, Entry, EntryKind, ErrorKind, Fault, Filesystem, FsError, Holder, Identity,
-    Lock, Opened,
+    Lock, Opened, ReadFile,
 };
 use crate::layout::{
     BOOTSTRAP_CHECKPOINT, BROKER_LOCK, Layout, METADATA_PARTITION, OLD_MARKER, ZERO_CHECKPOINT,
@@ -65,6 +65,14 @@ pub struct Survey {
 pub(crate) struct Source {
     pub(crate) path: String,
     pub(crate) directory: Box<dyn Directory>,
+    /// The name of the segment that the restore adds, which is copied like the others.
+    pub(crate) new_name: String,
+    pub(crate) new_file: Box<dyn MadeFile>,
+}
+
+/// A file that exists only in memory.
+pub(crate) trait MadeFile: core::fmt::Debug {
+    fn open(&self) -> Box<dyn ReadFile>;
 }
 
 /// A log directory and its state.

@@ -3,7 +3,7 @@
 use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
 
-use super::{Named, Quorum, is_same_cluster, listed, recorded_voters};
+use super::{Named, Quorum, is_same_cluster, listed, outdated, recorded_voters};
 use crate::Code;
 use crate::filesystem::join;
 use crate::ids::Uuid;
@@ -12,6 +12,7 @@ use crate::node::{Replica, ReplicaKey};
 use crate::problems::{Problem, quorum as problem};
 use crate::remedy::metadata_log::look_at_the_records;
 use crate::remedy::peers;
+use crate::remedy::restore::begin_again;
 use crate::rules::Consequence::{Degraded, Fails, Note};
 use crate::rules::Finding;
 use crate::shown::Shown;
@@ -28,6 +29,8 @@ pub(super) fn judge(quorum: &Quorum<'_>) -> Vec<Finding> {
         let mut better = quorum.members.iter().take(place);
         if let Some(problem) = better.find_map(|other| incompatible(quorum, other, member)) {
             findings.push(Fails.about(&member.path, problem).with(peers::keep_both()));
+        } else if let Some(finding) = other_restore(quorum, member) {
+            findings.push(finding);
         } else {
             findings.extend(other_directory(quorum, member));
             findings.extend(
@@ -38,7 +41,7 @@ pub(super) fn judge(quorum: &Quorum<'_>) -> Vec<Finding> {
         }
     }
     findings.extend(empty_majority(quorum, best));
-    findings.extend(observer_ahead(quorum, best));
+    findings.extend(outdated::judge(quorum).or_else(|| observer_ahead(quorum, best)));
     findings
 }
 
@@ -92,6 +95,21 @@ fn incompatible(quorum: &Quorum<'_>, first: &Replica, second: &Replica) -> Optio
     is_repeated.then(|| problem::same_node_id(first_name, second_name))
 }
 
+/// Looks for a later restored log that replaces this one. Until a node has started, nothing shows
+/// which of them will lead first.
+fn other_restore(quorum: &Quorum<'_>, replica: &Replica) -> Option<Finding> {
+    if !replica.summary.is_freshly_restored() {
+        return None;
+    }
+    let other = quorum.members.iter().find(|other| {
+        other.summary.is_freshly_restored()
+            && other.end() > replica.end()
+            && quorum.beyond(replica, other).is_some()
+    })?;
+    let problem = problem::restores_differ(&Named(other), &Named(replica));
+    Some(Fails.about(&replica.path, problem).with(begin_again()))
+}
+
 /// A voter of a dynamic quorum is a node id with a directory id (`VoterSet.isVoter`).
 fn other_directory(quorum: &Quorum<'_>, replica: &Replica) -> Option<Finding> {
     let is_told = quorum
@@ -117,7 +135,7 @@ fn other_directory(quorum: &Quorum<'_>, replica: &Replica) -> Option<Finding> {
 ///
 /// A snapshot has only committed records. And a controller of Kafka writes nothing before the first
 /// record of its epoch is committed (`KafkaRaftClient.maybeFireLeaderChange`).
-fn committed_to(replica: &Replica) -> i64 {
+pub(super) fn committed_to(replica: &Replica) -> i64 {
     let summary = &replica.summary;
     if replica.is_krabka() {
         summary.snapshot

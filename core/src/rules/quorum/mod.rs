@@ -5,21 +5,30 @@
 //! | this one | who the members and the voters are, and who can be elected |
 //! | `nodes` | each node by itself, by the rules of a start |
 //! | `logs` | the nodes against each other |
+//! | `outdated` | a majority of voters that has gone back in time |
 //! | `brokers` | the registered brokers against the given disks |
 //! | `report` | what stands in for a directory on another machine |
 //! | `restore` | whether a log may be the source of a restore |
-//! | `leaders` | who may lead a partition after a restore |
+//! | `inputs` | what the bytes of a restored log depend on |
+//! | `remains` | the replicas that are left |
+//! | `leaders` | who leads one partition after a restore |
+//! | `outlook`, `losses` | the same for all topics, and what is lost |
 //! | `recovery` | the plan of a restore |
 
 mod brokers;
+pub(crate) mod inputs;
 pub(crate) mod leaders;
 mod logs;
+pub(crate) mod losses;
 mod nodes;
+mod outdated;
+pub(crate) mod outlook;
 pub(crate) mod recovery;
+pub(crate) mod remains;
 pub(crate) mod report;
 pub(crate) mod restore;
 
-use alloc::collections::{BTreeMap, BTreeSet};
+use alloc::collections::BTreeSet;
 use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 use core::cmp::Reverse;
@@ -30,7 +39,7 @@ use super::{Finding, identity};
 use crate::ids::Uuid;
 use crate::node::{RecordedVoter, Replica, ReplicaKey, Replicas};
 use crate::shown::Shown;
-use report::Judgement;
+use report::{Judgement, Partitions, Told};
 
 /// The size up to which a log with its snapshot is replayed whole in any case, since that is quick.
 const SHORT_LOG_BYTES: u64 = 16 << 20;
@@ -48,6 +57,7 @@ pub(crate) struct Quorum<'a> {
     replicas: &'a Replicas,
     /// The findings on each given directory by itself.
     own: Vec<Judgement>,
+    told: &'a Told,
     /// The formatted directories of the cluster that most of them name, the most up to date first.
     pub(crate) members: Vec<&'a Replica>,
     pub(crate) voters: BTreeSet<ReplicaKey>,
@@ -113,23 +123,20 @@ fn is_same_cluster(replica: &Replica, other: &Replica) -> bool {
     ids.is_some_and(|(id, other)| identity::is_same_cluster(replica.summary.layout, id, other))
 }
 
-fn listed(ids: impl Iterator<Item = i32>) -> String {
+pub(crate) fn listed(ids: impl Iterator<Item = i32>) -> String {
     ids.map(|id| id.to_string()).collect::<Vec<_>>().join(", ")
 }
 
 impl<'a> Quorum<'a> {
     pub(crate) fn of(replicas: &'a Replicas) -> Self {
-        Self::with_reports(replicas, &BTreeMap::new())
+        static NOTHING: Told = Told::new();
+        Self::with(replicas, &NOTHING)
     }
 
-    /// `reported` has the judgements of those nodes that are reports, by their numbers.
-    pub(crate) fn with_reports(
-        replicas: &'a Replicas,
-        reported: &BTreeMap<usize, Judgement>,
-    ) -> Self {
-        let own = |replica: &Replica| {
-            let told = reported.get(&replica.number).cloned();
-            told.unwrap_or_else(|| nodes::judgement(replica))
+    pub(crate) fn with(replicas: &'a Replicas, told: &'a Told) -> Self {
+        let own = |replica: &Replica| match told.judgements.get(&replica.number) {
+            Some(reported) => reported.clone(),
+            None => nodes::judgement(replica, told.partitions.get(&replica.number)),
         };
         let like = |replica: &'a Replica| {
             replicas
@@ -153,6 +160,7 @@ impl<'a> Quorum<'a> {
         Self {
             replicas,
             own: replicas.all.iter().map(own).collect(),
+            told,
             members,
             voters: voters.unwrap_or_default(),
             source,
@@ -196,10 +204,15 @@ impl<'a> Quorum<'a> {
             .map_or(&[], |source| &source.replica.summary.voters)
     }
 
-    fn findings_on(&self, replica: &Replica) -> &[Finding] {
+    pub(crate) fn findings_on(&self, replica: &Replica) -> &[Finding] {
         self.own
             .get(replica.number)
             .map_or(&[], |own| &own.findings)
+    }
+
+    /// Returns what the log directories of a broker hold, if they were read.
+    pub(crate) fn partitions_of(&self, replica: &Replica) -> Option<&'a Partitions> {
+        self.told.partitions.get(&replica.number)
     }
 
     fn is_flawed(&self, replica: &Replica) -> bool {
@@ -248,7 +261,8 @@ impl<'a> Quorum<'a> {
 
     /// Returns whether the given voters can elect one of themselves, unless something hides it
     /// (`KafkaRaftClient.handleVoteRequest`). A node that does not start does not vote. One that does
-    /// not know itself as a voter can vote, but is no candidate.
+    /// not know itself as a voter can vote, but is no candidate. A leader that may lack committed
+    /// records counts as none.
     pub(crate) fn can_elect(&self) -> Option<bool> {
         let has = |replica: &Replica, consequence| {
             let mut findings = self.findings_on(replica).iter();
@@ -266,7 +280,7 @@ impl<'a> Quorum<'a> {
             has(replica, Unknown) || has(replica, MayNotStart) || self.is_flawed(replica)
         };
         let is_known = !self.voters.is_empty() && !self.replicas.all.iter().any(is_hidden);
-        is_known.then(|| voting.iter().any(has_votes))
+        is_known.then(|| voting.iter().any(has_votes) && outdated::find(self).is_none())
     }
 
     /// Returns the first offset of a log that another log is seen not to have.

@@ -4,7 +4,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::Named;
-use super::report::Judgement;
+use super::report::{Judgement, Partitions};
 use crate::Code;
 use crate::filesystem::join;
 use crate::layout::QUORUM_STATE;
@@ -27,9 +27,16 @@ fn start(replica: &Replica) -> Start<'_> {
     Start::assume(&replica.node, given)
 }
 
-pub(super) fn judgement(replica: &Replica) -> Judgement {
+pub(super) fn judgement(replica: &Replica, partitions: Option<&Partitions>) -> Judgement {
+    let mut findings = judge(replica);
+    // A node that stops on one of its log directories neither votes nor leads.
+    for fatal in partitions.iter().flat_map(|all| &all.fatal) {
+        if findings.iter().all(|known| known.code() != fatal.code()) {
+            findings.push(fatal.clone().with(ask_doctor()));
+        }
+    }
     Judgement {
-        findings: judge(replica),
+        findings,
         is_flawed: flawed_file(replica).is_some(),
         peers: None,
     }

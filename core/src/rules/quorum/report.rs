@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 
 use super::{Quorum, brokers};
 use crate::Code;
-use crate::node::{Replica, Summary};
+use crate::node::{Assignments, Coverage, Holdings, LoadedLog, Replica, Summary};
 use crate::problems::{Detail, Problem, quorum as problem};
 use crate::remedy::metadata_log::{ask_doctor, report_again};
 use crate::remedy::peers::Peers;
@@ -26,6 +26,37 @@ pub(crate) struct Report {
     /// For each broker with partitions, the worst state of their other replicas.
     peers: BTreeMap<i32, Peers>,
     findings: Vec<Reported>,
+    /// Only a broker has these, and no report of version 1.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) partitions: Option<Partitions>,
+}
+
+/// What all log directories of a broker show.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct Partitions {
+    pub(crate) holdings: Holdings,
+    /// The findings of `doctor` with which the node starts. A restore takes account of them.
+    pub(crate) findings: Vec<Counted>,
+    /// The first finding of each kind with which it does not. A report has them among the node's own.
+    #[serde(skip)]
+    pub(super) fatal: Vec<Finding>,
+}
+
+/// The findings of one kind. The message is that of the first.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct Counted {
+    first: Reported,
+    pub(crate) count: u64,
+}
+
+/// What is known about the nodes beside their metadata log directories, by their numbers.
+#[derive(Debug, Default)]
+pub(crate) struct Told {
+    /// Those of the nodes that are reports.
+    pub(crate) judgements: BTreeMap<usize, Judgement>,
+    pub(crate) partitions: BTreeMap<usize, Partitions>,
+    /// Those of the nodes that are reports.
+    pub(crate) assignments: BTreeMap<usize, Assignments>,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -44,27 +75,86 @@ pub(crate) struct Judgement {
     pub(super) peers: Option<BTreeMap<i32, Peers>>,
 }
 
-impl Report {
-    pub(crate) fn of(quorum: &Quorum<'_>, replica: &Replica) -> Self {
-        let reported = |finding: &Finding| Reported {
+impl Told {
+    pub(super) const fn new() -> Self {
+        Self {
+            judgements: BTreeMap::new(),
+            partitions: BTreeMap::new(),
+            assignments: BTreeMap::new(),
+        }
+    }
+}
+
+impl Reported {
+    fn of(finding: &Finding) -> Self {
+        Self {
             code: finding.code(),
             consequence: finding.consequence(),
             message: finding.message(),
-        };
+        }
+    }
+
+    /// The message names the files on the node's machine, so it begins with the given path.
+    fn finding(&self, path: &str) -> Finding {
+        let problem = Problem::of_error(self.code, &Shown(&self.message));
+        self.consequence.within(path, problem)
+    }
+}
+
+impl Counted {
+    pub(crate) fn finding(&self, path: &str) -> Finding {
+        self.first.finding(path)
+    }
+}
+
+impl Partitions {
+    pub(crate) fn add(&mut self, finding: Finding) {
+        let (code, consequence) = (finding.code(), finding.consequence());
+        if matches!(consequence, Consequence::Fails | Consequence::NeedsFormat) {
+            if self.fatal.iter().all(|known| known.code() != code) {
+                self.fatal.push(finding);
+            }
+            return;
+        }
+        let mut kinds = self.findings.iter_mut();
+        match kinds.find(|kind| kind.first.code == code && kind.first.consequence == consequence) {
+            Some(kind) => kind.count = kind.count.saturating_add(1),
+            None => self.findings.push(Counted {
+                first: Reported::of(&finding),
+                count: 1,
+            }),
+        }
+    }
+}
+
+/// Returns the partitions of a log that is at hand, and was replayed.
+pub(crate) fn assignments_in_log(replica: &Replica) -> Option<Assignments> {
+    if replica.summary.coverage != Coverage::Whole {
+        return None;
+    }
+    let image = replica.node.log.as_ref().and_then(LoadedLog::image)?;
+    Assignments::of(&image.metadata.topics)
+}
+
+impl Report {
+    pub(crate) fn of(quorum: &Quorum<'_>, replica: &Replica) -> Self {
         Self {
             summary: replica.summary.clone(),
             is_flawed: quorum.is_flawed(replica),
             peers: brokers::peers_in_log(replica),
-            findings: quorum.findings_on(replica).iter().map(reported).collect(),
+            findings: quorum
+                .findings_on(replica)
+                .iter()
+                .map(Reported::of)
+                .collect(),
+            partitions: quorum.partitions_of(replica).cloned(),
         }
     }
 
-    /// The messages name the files on the node's machine, so each begins with the report's path.
     pub(crate) fn judgement(&self, path: &str) -> Judgement {
         let finding = |reported: &Reported| {
-            let problem = Problem::of_error(reported.code, &Shown(&reported.message));
             let remedy = (reported.code != Code::NodeRunning).then(ask_doctor);
-            reported.consequence.within(path, problem).with(remedy)
+            reported.finding(path).with(remedy)
         };
         Judgement {
             findings: self.findings.iter().map(finding).collect(),

@@ -7,8 +7,8 @@ use super::census::{self, Census};
 use super::files::{self, Place};
 use super::segments::PartitionLog;
 use super::{
-    Listed, PartitionDirectory, Start, Tell, cleaner, controller, directories, gaps, markers,
-    release, settings, strays,
+    Listed, PartitionDirectory, Reach, Start, Tell, cleaner, controller, directories, gaps,
+    markers, release, settings, strays,
 };
 use crate::Code;
 use crate::log_directories::State;
@@ -95,13 +95,21 @@ impl<'a> Judge<'a> {
         })
     }
 
+    /// Returns the offset from which on Kafka checks a log after a kill, or a lower one.
+    pub(crate) fn recovery_point(&self, directory: PartitionDirectory<'a>) -> i64 {
+        let checkpointed = self.census.checkpointed(self.start, directory);
+        checkpointed.and_then(|all| all.recovery_point).unwrap_or(0)
+    }
+
+    /// Judges a partition. Returns how far its log goes, unless some of it is hidden.
     pub(crate) fn partition(
         &mut self,
         directory: PartitionDirectory<'a>,
         facts: &PartitionFacts,
         tell: Tell<'_>,
-    ) {
-        let findings = self.judge_partition(directory, facts);
+    ) -> Option<Reach> {
+        let mut findings = Vec::new();
+        let reach = self.judge_partition(directory, facts, &mut findings);
         let has_it = |other: &Listed<'_>| other.disk.listing.has(directory.name);
         let is_copied = self.start.listed().filter(has_it).count() > 1;
         for finding in findings {
@@ -112,16 +120,18 @@ impl<'a> Judge<'a> {
                 tell(finding);
             }
         }
+        reach
     }
 
     fn judge_partition(
         &mut self,
         directory: PartitionDirectory<'a>,
         facts: &PartitionFacts,
-    ) -> Vec<Finding> {
+        findings: &mut Vec<Finding>,
+    ) -> Option<Reach> {
         let (start, state) = (self.start, directory.parsed.state);
         let place = Place::of(start, directory, &facts.files);
-        let mut findings = files::judge(start, &place);
+        findings.extend(files::judge(start, &place));
         let obstacles = &facts.obstacles;
         findings.extend(directories::obstacles(
             start,
@@ -131,7 +141,7 @@ impl<'a> Judge<'a> {
         ));
         if obstacles.hide_something() {
             self.census.add_unread(directory);
-            return findings;
+            return None;
         }
         if state == PartitionState::Stray {
             findings.push(strays::renamed(
@@ -160,9 +170,11 @@ impl<'a> Judge<'a> {
         };
         // A broker loads the logs that it does not serve too, so they can stop it.
         let mut of_log = log.judge();
+        let is_whole = of_log.iter().all(|finding| finding.consequence() == Note);
         of_log.retain(|finding| is_live || finding.consequence() == Fails);
         findings.extend(worst(of_log, self.accepted));
-        findings
+        let end = log.end();
+        Some(Reach { end, is_whole })
     }
 
     /// Judges what needs all partitions.

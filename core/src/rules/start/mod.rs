@@ -14,6 +14,7 @@ pub(crate) mod kafka;
 pub(crate) mod krabka;
 mod markers;
 mod raft;
+mod reach;
 mod release;
 mod restored;
 mod segments;
@@ -43,6 +44,7 @@ use crate::remedy::peers::{self, Peers};
 use crate::remedy::{LastSegment, Premise, Remedy, Root, Target, metadata_log};
 
 pub(crate) use assume::{Given, Roles};
+pub(crate) use reach::Reach;
 pub(crate) use stored_quorum::ConfiguredQuorum;
 
 /// A node that is to start: its facts, and what is assumed about it.

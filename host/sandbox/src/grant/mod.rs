@@ -9,7 +9,7 @@ use std::sync::Arc;
 use krabka_format_core::layout::{SEEDED_FILES, is_snapshot_or_segment};
 
 pub(crate) use tables::{
-    ToDump, formatted_log_directory, log_directory, source, to_compare, to_restore,
+    ToDump, answers, formatted_log_directory, log_directory, source, to_compare, to_restore,
 };
 
 /// The name that a grant uses for the directory itself. Entering and inspecting the directory

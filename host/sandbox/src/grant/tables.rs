@@ -146,6 +146,12 @@ pub(crate) fn source() -> Grant {
     grant
 }
 
+/// Returns the grant for the directory that has these answers of survivors.
+pub(crate) fn answers(names: &[String]) -> Grant {
+    let files = names.iter().map(|name| (name.as_str(), &FILE_TO_READ[..]));
+    Grant::of(files.chain([(ITSELF, &[List][..])]))
+}
+
 /// A directory whose entries a dump reads. A rule selects the entries by name, because a node
 /// may add segments and partitions during the dump.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -25,7 +25,7 @@ fn bytes_of_files(directory: &Dir) -> u64 {
         .fold(0, |bytes, file| bytes.saturating_add(file.len()))
 }
 
-fn names(directory: &Dir) -> impl Iterator<Item = String> {
+pub(super) fn names(directory: &Dir) -> impl Iterator<Item = String> {
     let entries = directory.entries().into_iter().flatten().flatten();
     entries.filter_map(|entry| entry.file_name().into_string().ok())
 }

@@ -19,7 +19,7 @@ const SOURCE: u64 = 4;
 
 fn open(scene: &Scene, directories: &[&str], is_dry: bool) -> handles::Opened {
     let paths: Vec<String> = directories.iter().map(|name| scene.path(name)).collect();
-    handles::restore::open(&paths, &scene.path("node"), is_dry)
+    handles::restore::open(&paths, &scene.path("node"), None, is_dry)
 }
 
 fn restorer(scene: &Scene, directories: &[&str], is_dry: bool) -> Puppet {

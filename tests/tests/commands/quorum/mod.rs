@@ -1,6 +1,10 @@
 //! `quorum` on the disks of real quorums. In each archive of `tests/data/quorums`, `live` has the last
 //! answer of `kafka-metadata-quorum`. `tests/kafka/tests/quorum/dead` records them.
 
+mod disasters;
+mod one_plan;
+mod operator;
+mod outlook;
 mod plans;
 mod reports;
 
@@ -16,7 +20,14 @@ const ALL: [&str; 4] = ["n1", "n2", "n3", "n4"];
 const SEGMENT: &str = "__cluster_metadata-0/00000000000000000000.log";
 
 pub(crate) fn cases(suite: Suite) -> Suite {
-    reports::cases(plans::cases(suite))
+    let parts = [
+        disasters::cases,
+        one_plan::cases,
+        outlook::cases,
+        plans::cases,
+        reports::cases,
+    ];
+    (parts.into_iter().fold(suite, |suite, cases| cases(suite)))
         .case("quorum_prints_the_rows_of_the_live_tool", live)
         .case("quorum_finds_disks_that_are_not_of_one_quorum", findings)
         .case("quorum_tells_a_tail_from_a_conflict", records)

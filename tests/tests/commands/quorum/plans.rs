@@ -8,8 +8,8 @@ use krabka_format_tests::golden::{shell, unpack};
 use krabka_format_tests::suite::{Context, Suite};
 use serde_json::{Value, json};
 
+use super::operator::follow;
 use super::{ALL, ask, combined, disks, quorum, roles};
-use crate::pasted::paste;
 
 const MOVED: &str = "--new-addresses=1@a:9093,2@b:9093,3@[::1]:9093";
 
@@ -21,53 +21,6 @@ pub(super) fn cases(suite: Suite) -> Suite {
         .case("quorum_plans_for_new_addresses", new_addresses)
         .case("quorum_plans_nothing_that_is_unsafe", refusals)
         .case("quorum_prints_no_steps_for_a_log_that_does_not_load", unfit)
-}
-
-/// The commands of a plan, which have all succeeded.
-struct Followed {
-    source: i64,
-    /// The nodes that got a restored log, in the directories `new1` and so on.
-    restored: Vec<i64>,
-    commands: String,
-    texts: String,
-}
-
-fn follow(context: &Context, arguments: &[&str]) -> Followed {
-    let (answer, _) = ask(context, arguments, 0);
-    let recovery = &answer["recovery"];
-    assert_eq!(recovery["refused"], Value::Null, "{arguments:?}");
-    let mut rows = answer["nodes"].as_array().unwrap().iter();
-    let source = rows.find(|row| row["nodeId"] == recovery["survivor"]);
-    let path = source.unwrap()["path"].as_str().unwrap();
-    let copy = format!("cp -r {path}/meta.properties {path}/__cluster_metadata-0 from");
-    shell(
-        &format!("rm -rf from new*; mkdir from; {copy}"),
-        context.dir(),
-    );
-    let mut followed = Followed {
-        source: recovery["survivor"].as_i64().unwrap(),
-        restored: Vec::new(),
-        commands: String::new(),
-        texts: String::new(),
-    };
-    for step in recovery["steps"].as_array().unwrap() {
-        followed.texts += step["text"].as_str().unwrap();
-        let Some(command) = step["command"].as_str() else {
-            continue;
-        };
-        let id = step["nodes"][0].as_i64().unwrap();
-        let variables = format!("FROM=from DIR=new{id} KEPT=n{id}/d1,n{id}/d2");
-        assert!(
-            paste(context, &format!("{variables}; {command}")),
-            "{command}"
-        );
-        followed.commands += command;
-        followed
-            .restored
-            .extend(command.contains("--restore-from").then_some(id));
-    }
-    followed.restored.dedup();
-    followed
 }
 
 fn directory_id(context: &Context, directory: &str) -> String {
@@ -89,6 +42,11 @@ fn assert_quorum(context: &Context, directories: &[&str]) -> Value {
 fn assert_refused(context: &Context, arguments: &[&str], exit: u8, why: &str) {
     let (answer, _) = ask(context, arguments, exit);
     assert_eq!(answer["recovery"]["steps"], json!([]), "{answer:#}");
+    let is_about_flags = exit == 0 && !why.contains("can still elect");
+    assert_eq!(answer["recovery"]["askAgain"], is_about_flags, "{why}");
+    let text = quorum(context, arguments).stdout;
+    assert_eq!(text.contains("There is no plan yet."), is_about_flags);
+    assert_ne!(text.contains("There is no safe recovery"), is_about_flags);
     let refused = answer["recovery"]["refused"].as_str().unwrap();
     assert!(refused.contains(why), "{refused}");
 }

@@ -94,7 +94,7 @@ fn saved_anew(context: &Context) {
     let answer: Value = serde_json::from_str(&text).unwrap();
     // The quorum has the user `first`, and a topic of that name.
     let facts = answer["report"].to_string();
-    let facts = facts.replace("\"firstTransaction\":", "");
+    let facts = facts.replace("\"name\":\"first\"", "");
     assert!(!facts.contains("first"), "{text}");
     let expected = ask(context, &["n1", file], 0).0;
     let indented = format!("{answer:#}");
@@ -124,18 +124,21 @@ fn unusable(context: &Context) {
         (earlier.to_string(), "An earlier release"),
         (
             quorum(context, &["--json", "n1", "n2"]).stdout,
-            "exactly one directory",
+            "exactly one node",
         ),
         (
-            text.replace("\"version\":1", "\"version\":2"),
-            "has version 2",
+            text.replace("\"version\":2", "\"version\":3"),
+            "has version 3",
         ),
         (
             text.replace("\"offset\":26", "\"offset\":25"),
             "it was changed",
         ),
         (text.replace("\"isCut\"", "\"x\""), "missing field `isCut`"),
-        (text.clone() + &" ".repeat(1 << 20), "at most 1 MiB"),
+        (
+            text.replace("\"leader\":4", "\"leader\":5"),
+            "it was changed",
+        ),
     ] {
         fs::write(context.path(file), contents).unwrap();
         let (answer, codes) = ask(context, &["n1", file, "--lost-brokers=4"], 4);
@@ -147,4 +150,8 @@ fn unusable(context: &Context) {
         );
         assert_eq!(answer["recovery"]["steps"], json!([]));
     }
+    shell(&format!("truncate -s 65M {file}"), context.dir());
+    let large = context.invocation(&["quorum", "n1", file]);
+    let run = large.preopened(context.dir(), ".").run();
+    assert!(run.assert_code(4).stdout.contains("at most 64 MiB"));
 }

@@ -89,7 +89,8 @@ fn reports(context: &Context) {
     assert_eq!([&restored["sourceNodeId"], &restored["offset"]], [1, 383]);
     assert!(restored["epoch"].as_i64().unwrap() > 2);
     // Node 2 had the only replica of this topic.
-    let lost = json!([{"topic": "dirmove", "partitions": [0], "replicas": []}]);
+    let lost =
+        json!([{"topic": "dirmove", "partitions": [0], "replicas": [], "cause": "noReplica"}]);
     assert_eq!(restored["losses"], lost);
     let repeated = ask("--json -g");
     assert_eq!(repeated["result"], "unchanged");

@@ -78,11 +78,11 @@ fn refuses_other_records_with_right_checksums() {
 #[test]
 fn replays_the_new_segment_on_the_topics_of_the_source() {
     let text = refusal(NEW, |bytes| {
-        // The frame of a `PartitionChangeRecord`, and the upper bytes of its partition.
-        let is_change = |part: &[u8]| matches!(part, [1, 5, 0..=2, 0, 0, 0]);
-        let change = bytes.windows(6).position(is_change).unwrap();
-        bytes[change + 3..change + 7].copy_from_slice(&77_777_i32.to_be_bytes());
+        // The frame of a `PartitionRecord`, and the upper bytes of its partition.
+        let is_partition = |part: &[u8]| matches!(part, [1, 3, 0..=2, 0, 0, 0]);
+        let record = bytes.windows(6).position(is_partition).unwrap();
+        bytes[record + 7..record + 23].fill(0x77);
         mend(bytes);
     });
-    assert!(text.contains("77777"), "{text}");
+    assert!(text.contains("d3d3d3d3d3d3d3d3d3d3dw"), "{text}");
 }

@@ -25,6 +25,10 @@ const OLD_UNCHECKED_LENGTH: usize = 16;
 pub(crate) struct Walk {
     /// The offset after the last whole batch.
     pub(crate) end: Option<i64>,
+    /// The leader epoch of the last sound batch.
+    pub(crate) epoch: Option<i32>,
+    /// That of the last batch before the first damaged one.
+    pub(crate) epoch_before_damage: Option<i32>,
     /// The reason why bytes are left after the last whole batch.
     pub(crate) rest: Option<LogDamage>,
     /// The first whole batch that is damaged: the offset that was due there, and the fault.
@@ -46,6 +50,16 @@ pub(crate) struct Visited<'a> {
 }
 
 impl Walk {
+    /// Notes the epoch of a batch, if that is sound.
+    fn note_epoch(&mut self, sound: Option<&BatchHeader>) {
+        if let Some(header) = sound {
+            self.epoch = Some(header.partition_leader_epoch);
+        }
+        if self.damage.is_none() {
+            self.epoch_before_damage = self.epoch;
+        }
+    }
+
     /// Returns whether a node throws an exception at the end. A torn batch merely ends the file.
     pub(crate) const fn throws(&self) -> bool {
         matches!(self.rest, Some(LogDamage::Length(_)))
@@ -107,6 +121,7 @@ pub(crate) fn walk(
             })
         };
         let is_sound = damage.is_none();
+        walk.note_epoch(header.as_ref().filter(|_| is_sound));
         if walk.damage.is_none() {
             walk.damage = damage.map(|damage| (due, damage));
             // The offset that is due in the middle of a file is not known.

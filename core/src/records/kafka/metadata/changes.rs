@@ -7,25 +7,30 @@ use crate::ids::Uuid;
 use crate::records::kafka::batch::int;
 use crate::records::kafka::error::EncodeError;
 use crate::records::kafka::schema::metadata_records::{
-    BROKER_REGISTRATION_CHANGE, CONFIG, NO_OP, PARTITION_CHANGE,
+    BROKER_REGISTRATION_CHANGE, CONFIG, PARTITION, PRODUCER_IDS, REMOVE_TOPIC, TOPIC,
 };
 use crate::records::kafka::schema::{Frame, Message};
 use crate::records::kafka::varint::write_unsigned;
 
-/// The tags of `PartitionChangeRecord`.
-const ISR_TAG: u8 = 0;
-const LEADER_TAG: u8 = 1;
-const ELIGIBLE_TAG: u8 = 6;
-const LAST_KNOWN_TAG: u8 = 7;
+/// The tags of `PartitionRecord`.
+const ELIGIBLE_TAG: u8 = 1;
+const LAST_KNOWN_TAG: u8 = 2;
 
-/// The new leader and lists of a partition. `None` keeps a list.
-pub(crate) struct PartitionChange<'a> {
+/// The fields of a `PartitionRecord`. Its leader is not recovering.
+pub(crate) struct PartitionState<'a> {
     pub(crate) topic_id: Uuid,
     pub(crate) index: i32,
-    pub(crate) leader: i32,
+    pub(crate) replicas: &'a [i32],
     pub(crate) isr: &'a [i32],
-    pub(crate) eligible: Option<&'a [i32]>,
-    pub(crate) last_known: Option<&'a [i32]>,
+    pub(crate) removing: &'a [i32],
+    pub(crate) adding: &'a [i32],
+    pub(crate) leader: i32,
+    pub(crate) leader_epoch: i32,
+    pub(crate) partition_epoch: i32,
+    /// A `metadata.version` without directories leaves them out.
+    pub(crate) directories: &'a [Uuid],
+    pub(crate) eligible: &'a [i32],
+    pub(crate) last_known: &'a [i32],
 }
 
 /// The kind of thing that a setting belongs to (`ConfigResource.Type`).
@@ -35,8 +40,26 @@ pub(crate) enum Resource {
     Broker,
 }
 
-pub(crate) fn no_op() -> Result<Vec<u8>, EncodeError> {
-    Message::new(&NO_OP, 0)?.encode()
+pub(crate) fn producer_ids(broker: i32, epoch: i64, next: i64) -> Result<Vec<u8>, EncodeError> {
+    let mut message = Message::new(&PRODUCER_IDS, 0)?;
+    let fields = message.body_mut();
+    fields.set("brokerId", broker);
+    fields.set("brokerEpoch", epoch);
+    fields.set("nextProducerId", next);
+    message.encode()
+}
+
+pub(crate) fn topic(name: &str, id: Uuid) -> Result<Vec<u8>, EncodeError> {
+    let mut message = Message::new(&TOPIC, 0)?;
+    message.body_mut().set("name", name);
+    message.body_mut().set("topicId", id);
+    message.encode()
+}
+
+pub(crate) fn remove_topic(id: Uuid) -> Result<Vec<u8>, EncodeError> {
+    let mut message = Message::new(&REMOVE_TOPIC, 0)?;
+    message.body_mut().set("topicId", id);
+    message.encode()
 }
 
 pub(crate) fn fence_broker(id: i32, epoch: i64) -> Result<Vec<u8>, EncodeError> {
@@ -67,7 +90,7 @@ pub(crate) fn setting(
     message.encode()
 }
 
-impl PartitionChange<'_> {
+impl PartitionState<'_> {
     /// Encodes the record without a [`Message`], which is too slow for a million of them. The record
     /// replaces the bytes of `out`.
     pub(crate) fn encode(
@@ -75,29 +98,40 @@ impl PartitionChange<'_> {
         metadata_version: i16,
         mut out: Vec<u8>,
     ) -> Result<Vec<u8>, EncodeError> {
-        let (api_key, version) = (
-            PARTITION_CHANGE.api_key,
-            partition_version(metadata_version),
-        );
+        let (api_key, version) = (PARTITION.api_key, partition_version(metadata_version));
         out.clear();
         Frame { api_key, version }.write(&mut out);
         out.extend(self.index.to_be_bytes());
         out.extend(self.topic_id.as_bytes());
-        let lists = [
+        for list in [self.replicas, self.isr, self.removing, self.adding] {
+            write_list(&mut out, list)?;
+        }
+        for number in [self.leader, self.leader_epoch, self.partition_epoch] {
+            out.extend(number.to_be_bytes());
+        }
+        if version >= 1 {
+            write_unsigned(&mut out, length(self.directories.len().saturating_add(1))?);
+            for id in self.directories {
+                out.extend(id.as_bytes());
+            }
+        }
+        let tagged = [
             (ELIGIBLE_TAG, self.eligible),
             (LAST_KNOWN_TAG, self.last_known),
         ];
-        let later = lists.iter().filter(|(_, list)| list.is_some()).count();
-        if later > 0 && version < 2 {
+        let tagged = tagged.iter().filter(|(_, list)| !list.is_empty());
+        let count = tagged.clone().count();
+        if count > 0 && version < 2 {
             let field = "eligibleLeaderReplicas";
             return Err(EncodeError::FieldNotInVersion { field, version });
         }
-        write_unsigned(&mut out, length(later.saturating_add(2))?);
-        write_list(&mut out, ISR_TAG, self.isr)?;
-        out.extend([LEADER_TAG, 4]);
-        out.extend(self.leader.to_be_bytes());
-        for (tag, list) in lists {
-            list.map_or(Ok(()), |list| write_list(&mut out, tag, list))?;
+        write_unsigned(&mut out, length(count)?);
+        for (tag, list) in tagged {
+            let mut field = Vec::new();
+            write_list(&mut field, list)?;
+            out.push(*tag);
+            write_unsigned(&mut out, length(field.len())?);
+            out.extend(field);
         }
         Ok(out)
     }
@@ -107,60 +141,74 @@ fn length(length: usize) -> Result<u32, EncodeError> {
     Ok(int("replicas", length)?.cast_unsigned())
 }
 
-/// Writes a tagged field with a compact array.
-fn write_list(out: &mut Vec<u8>, tag: u8, ids: &[i32]) -> Result<(), EncodeError> {
-    let count = length(ids.len().saturating_add(1))?;
-    let count_bytes = (count.ilog2() / 7).saturating_add(1);
-    let id_bytes = length(size_of_val(ids))?;
-    out.push(tag);
-    write_unsigned(out, id_bytes.saturating_add(count_bytes));
-    write_unsigned(out, count);
-    out.extend(ids.iter().flat_map(|id| id.to_be_bytes()));
+/// Writes a compact array.
+fn write_list(out: &mut Vec<u8>, ids: &[i32]) -> Result<(), EncodeError> {
+    write_unsigned(out, length(ids.len().saturating_add(1))?);
+    for id in ids {
+        out.extend(id.to_be_bytes());
+    }
     Ok(())
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::records::kafka::schema::node_ids;
+    use crate::records::kafka::metadata::encode;
+    use crate::records::{LeaderRecoveryState, MetadataRecord, Partition};
 
     /// The encoder of the schemas is compared with Kafka's.
     #[test]
-    fn encodes_a_partition_change_as_its_schema_does() {
-        for count in [0, 1, 3, 31, 32, 126, 127, 200] {
-            let ids: Vec<i32> = (0..count).collect();
+    fn encodes_a_partition_as_its_schema_does() {
+        for count in [0_u8, 1, 3, 31, 32, 126, 127, 200] {
+            let ids: Vec<i32> = (0..count.into()).collect();
+            let (half, none) = (&ids[..ids.len() / 2], &[][..]);
+            let directories: Vec<Uuid> = (0..count).map(|n| Uuid::from_bytes([n; 16])).collect();
             for (level, eligible, last_known) in [
-                (7, None, None),
-                (21, None, None),
-                (30, Some(&ids[..]), None),
-                (30, Some(&[][..]), Some(&ids[..])),
+                (7, none, none),
+                (21, none, none),
+                (30, &ids[..], none),
+                (30, half, &ids[..]),
             ] {
-                let change = PartitionChange {
+                let state = PartitionState {
                     topic_id: Uuid::from_bytes([7; 16]),
                     index: 5,
-                    leader: count - 1,
-                    isr: &ids,
+                    replicas: &ids,
+                    isr: half,
+                    removing: &ids[half.len()..],
+                    adding: none,
+                    leader: count.into(),
+                    leader_epoch: 1_000_002,
+                    partition_epoch: 1_000_009,
+                    directories: &directories,
                     eligible,
                     last_known,
                 };
                 let version = partition_version(level);
-                let mut message = Message::new(&PARTITION_CHANGE, version).unwrap();
-                let fields = message.body_mut();
-                fields.set("partitionId", 5);
-                fields.set("topicId", change.topic_id);
-                fields.set("leader", change.leader);
-                for (name, list) in [
-                    ("isr", Some(change.isr)),
-                    ("eligibleLeaderReplicas", eligible),
-                    ("lastKnownElr", last_known),
-                ] {
-                    if let Some(list) = list {
-                        fields.set(name, node_ids(name, list).unwrap());
-                    }
-                }
+                let unless_empty = |list: &[i32]| (!list.is_empty()).then(|| list.into());
+                let record = MetadataRecord::Partition(Partition {
+                    topic: alloc::string::String::new(),
+                    topic_id: state.topic_id,
+                    partition: 5,
+                    leader: Some(state.leader),
+                    leader_recovery_state: LeaderRecoveryState::Recovered,
+                    leader_epoch: 1_000_002,
+                    partition_epoch: 1_000_009,
+                    replicas: ids.clone(),
+                    isr: half.into(),
+                    adding_replicas: Vec::new(),
+                    removing_replicas: state.removing.into(),
+                    directories: if version == 0 {
+                        Vec::new()
+                    } else {
+                        directories.clone()
+                    },
+                    eligible_leader_replicas: unless_empty(eligible),
+                    last_known_elr: unless_empty(last_known),
+                });
+                let expected = encode(&record, version).unwrap();
                 assert_eq!(
-                    change.encode(level, [9].into()),
-                    message.encode(),
+                    state.encode(level, [9].into()),
+                    Ok(expected),
                     "{count} {level}"
                 );
             }

@@ -103,7 +103,7 @@ static UNFENCE_BROKER: Schema = record(8, "UNFENCE_BROKER_RECORD", 0, &[
     field("epoch", Int64),
 ]);
 
-static REMOVE_TOPIC: Schema = record(9, "REMOVE_TOPIC_RECORD", 0, &[
+pub(crate) static REMOVE_TOPIC: Schema = record(9, "REMOVE_TOPIC_RECORD", 0, &[
     field("topicId", Uuid),
 ]);
 
@@ -143,7 +143,7 @@ pub(crate) static CLIENT_QUOTA: Schema = record(14, "CLIENT_QUOTA_RECORD", 0, &[
     field("remove", Bool),
 ]);
 
-static PRODUCER_IDS: Schema = record(15, "PRODUCER_IDS_RECORD", 0, &[
+pub(crate) static PRODUCER_IDS: Schema = record(15, "PRODUCER_IDS_RECORD", 0, &[
     field("brokerId", Int32),
     field("brokerEpoch", Int64).default(Int(-1)),
     field("nextProducerId", Int64),

@@ -4,9 +4,11 @@
 //! |---|---|
 //! | this one | the source and the fates, by the rules of the run |
 //! | `voters` | the voters after the restore |
+//! | `forecast` | what the restore will lose |
 //! | `steps` | the plan as steps for an operator |
 //! | `refusal` | the reasons why there is no plan |
 
+mod forecast;
 mod refusal;
 mod steps;
 mod voters;
@@ -16,14 +18,17 @@ use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 use core::cmp::Reverse;
 
+use super::inputs::Inputs;
+use super::remains::Answers;
 use super::restore::{Fates, Members, Unsafe, judge_fates, judge_source};
-use super::{Named, Quorum, listed, voter_ids_of};
+use super::{Named, Quorum, listed, outdated, voter_ids_of};
 use crate::Code;
 use crate::node::{Replica, Survivor};
 use crate::rules::Consequence::Note;
 use crate::rules::Finding;
 use crate::voters::{Addresses, ListenerName, VoterSet};
 
+pub(crate) use forecast::Forecast;
 pub(crate) use refusal::Refusal;
 pub(crate) use steps::Step;
 
@@ -37,6 +42,18 @@ pub struct Circumstances {
     pub new_addresses: Option<Addresses>,
     /// The listener that the voters use among themselves, if the log has several.
     pub listener_name: Option<ListenerName>,
+    /// The number of earlier restores of which no given disk has a trace.
+    pub earlier_restores: u8,
+    /// True if the paths are all log directories that one node has left, the metadata log directory
+    /// first unless another has the log.
+    pub is_one_node: bool,
+}
+
+/// The steps of a recovery, and what it loses.
+pub(crate) struct Planned {
+    pub(crate) steps: Vec<Step>,
+    /// `None` if no log is restored.
+    pub(crate) forecast: Option<Forecast>,
 }
 
 /// A restore that the rules allow.
@@ -53,6 +70,9 @@ struct Plan<'a> {
     voter_ids: BTreeSet<i32>,
     /// These voters, if the quorum is dynamic.
     voters: Option<VoterSet>,
+    /// What the surviving brokers hold.
+    answers: Answers<'a>,
+    earlier_restores: u8,
 }
 
 fn has_records(replica: &Replica) -> bool {
@@ -63,7 +83,10 @@ fn has_records(replica: &Replica) -> bool {
 pub(crate) fn is_wanted(quorum: &Quorum<'_>, circumstances: &Circumstances) -> bool {
     // The snapshot of a broker can lack the voters.
     let lacks_voters = quorum.voters.is_empty() && quorum.best().is_some_and(has_records);
-    quorum.can_elect() == Some(false) || lacks_voters || *circumstances != Circumstances::default()
+    let is_asked_for = !circumstances.lost_brokers.is_empty()
+        || circumstances.new_addresses.is_some()
+        || circumstances.listener_name.is_some();
+    quorum.can_elect() == Some(false) || lacks_voters || is_asked_for
 }
 
 /// Returns the node with the most up-to-date log, if it has records. Among equals, it is a sound
@@ -87,7 +110,7 @@ pub(crate) fn plan(
     quorum: &Quorum<'_>,
     findings: &[Finding],
     circumstances: &Circumstances,
-) -> Result<Vec<Step>, Refusal> {
+) -> Result<Planned, Refusal> {
     let source = source(quorum).ok_or(Refusal::NoSurvivor)?;
     judge_source(quorum, source)?;
     let survivors = survivors(quorum, findings)?;
@@ -95,15 +118,24 @@ pub(crate) fn plan(
     let brokers = source.summary.brokers.clone();
     let brokers = brokers.ok_or_else(|| Refusal::NotReplayed(Named(source).to_string()))?;
     let old_voters = voter_ids_of(source);
+    // A majority with an old log could elect a leader before the restored nodes start.
+    let outdated = outdated::find(quorum)
+        .into_iter()
+        .flat_map(|all| all.voters);
+    let holdings = |node: &&Replica| Some((node.node_id(), &quorum.partitions_of(node)?.holdings));
     let mut plan = Plan {
         source,
+        answers: survivors.iter().filter_map(holdings).collect(),
+        earlier_restores: circumstances.earlier_restores,
         survivors,
         lost: (old_voters
             .difference(&kept)
             .chain(&circumstances.lost_brokers))
         .copied()
         .collect(),
-        replaced: BTreeSet::new(),
+        replaced: (outdated.filter(|voter| has_records(voter)))
+            .map(Replica::node_id)
+            .collect(),
         brokers,
         voter_ids: voters::ids(quorum, &old_voters, &kept, circumstances)?,
         voters: None,
@@ -120,14 +152,23 @@ pub(crate) fn plan(
     match (plan.judge(&old_voters), new_addresses) {
         // Only the configuration has the addresses of a static quorum.
         (Err(Unsafe::CanElect(_)), Some(addresses)) if !is_dynamic && plan.lost.is_empty() => {
-            Ok(steps::of_new_addresses(&plan, addresses))
+            Ok(Planned {
+                steps: steps::of_new_addresses(&plan, addresses),
+                forecast: None,
+            })
         }
         (Err(Unsafe::CanElect(voters)), Some(_)) if !is_dynamic => {
             Err(Refusal::StaticCanElect(voters))
         }
         (Err(Unsafe::Unaccounted(brokers)), _) => Err(Refusal::UnseenBrokers(brokers)),
         (Err(cause), _) => Err(cause.into()),
-        (Ok(()), _) => steps::of_restore(&plan, new_addresses),
+        (Ok(()), _) => {
+            let forecast = Forecast::of(&plan, quorum);
+            Ok(Planned {
+                steps: steps::of_restore(&plan, &forecast, new_addresses)?,
+                forecast: Some(forecast),
+            })
+        }
     }
 }
 
@@ -137,11 +178,21 @@ fn survivors<'a>(quorum: &Quorum<'a>, findings: &[Finding]) -> Result<Vec<&'a Re
     if let Some(running) = survivors.iter().find(|node| node.summary.is_running) {
         return Err(Unsafe::Running(Named(running).to_string()).into());
     }
-    // A voter that was formatted anew is lost, whatever its directory id is.
-    let is_grave =
-        |finding: &Finding| finding.consequence() != Note && finding.code() != Code::NotAVoter;
+    // A voter that was formatted anew is lost, whatever its directory id is. One that is behind gets
+    // the restored log.
+    let is_grave = |finding: &Finding| {
+        finding.consequence() != Note
+            && ![Code::NotAVoter, Code::VotersBehind].contains(&finding.code())
+    };
     if findings.iter().any(is_grave) {
         return Err(Refusal::Findings);
+    }
+    let has_only_partitions = |node: &&&Replica| {
+        let partitions = quorum.partitions_of(node);
+        !has_records(node) && partitions.is_some_and(|all| !all.holdings.topics.is_empty())
+    };
+    if let Some(node) = survivors.iter().find(has_only_partitions) {
+        return Err(Refusal::OnlyPartitions(Named(node).to_string()));
     }
     survivors.retain(|node| has_records(node));
     survivors.sort_by_key(|node| node.node_id());
@@ -158,6 +209,24 @@ fn survivors<'a>(quorum: &Quorum<'a>, findings: &[Finding]) -> Result<Vec<&'a Re
 impl Plan<'_> {
     fn states(&self) -> Vec<Survivor> {
         self.survivors.iter().map(|node| node.survivor()).collect()
+    }
+
+    fn survivor_ids(&self) -> BTreeSet<i32> {
+        self.survivors.iter().map(|node| node.node_id()).collect()
+    }
+
+    fn id(&self) -> String {
+        let known_epochs = self.survivors.iter().map(|node| node.known_epoch());
+        let inputs = Inputs {
+            source: self.source,
+            known_epoch: known_epochs.fold(0, i32::max),
+            survivors: &self.survivor_ids(),
+            lost: &self.lost,
+            voters: self.voters.as_ref(),
+            earlier_restores: self.earlier_restores,
+            answers: &self.answers,
+        };
+        inputs.fingerprint().plan_id(self.source)
     }
 
     fn survivor(&self, node_id: i32) -> Option<&Replica> {

@@ -15,10 +15,15 @@ pub(crate) enum Refusal {
     Findings,
     #[error("{0} has records and a voter's node id, but another directory id. Settle that first.")]
     PerhapsAVoter(String),
+    #[error(
+        "{0} has partitions, but no metadata records. If it counted as lost, it would drop them. Give \
+         it a copy of another node's __cluster_metadata-0, without quorum-state, and ask it again."
+    )]
+    OnlyPartitions(String),
     #[error("The log of {0} cannot be replayed.")]
     NotReplayed(String),
     #[error(
-        "These brokers may have records that no survivor has: {0}. Give their metadata log \
+        "These brokers may have records that no survivor has: {0}. Give their answers or their log \
          directories too. Name a broker in --lost-brokers only if all its disks are lost."
     )]
     UnseenBrokers(String),
@@ -58,4 +63,31 @@ pub(crate) enum Refusal {
     Voters(#[from] VoterSetError),
     #[error("The cluster id or an address is not UTF-8, so no command can have it.")]
     Unwritable,
+}
+
+impl Refusal {
+    /// Returns whether the disks may allow a restore, once the question is complete or corrected.
+    pub(crate) const fn is_about_the_question(&self) -> bool {
+        match self {
+            Self::Unsafe(cause) => matches!(
+                cause,
+                Unsafe::Running(_) | Unsafe::BothFates(_) | Unsafe::UnknownLost(_)
+            ),
+            Self::UnseenBrokers(_)
+            | Self::AddressesNotKnown
+            | Self::VotersLeftOut(_)
+            | Self::NewVoters(_)
+            | Self::BrokerAsVoter(_)
+            | Self::ListenerNotKnown
+            | Self::NoAddress(_)
+            | Self::StaticCanElect(_)
+            | Self::Voters(_) => true,
+            Self::NoSurvivor
+            | Self::Findings
+            | Self::PerhapsAVoter(_)
+            | Self::OnlyPartitions(_)
+            | Self::NotReplayed(_)
+            | Self::Unwritable => false,
+        }
+    }
 }

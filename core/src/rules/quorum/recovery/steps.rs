@@ -5,7 +5,7 @@ use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
-use super::{Plan, Refusal, listed_set};
+use super::{Forecast, Plan, Refusal, listed_set};
 use crate::ids::GivenClusterId;
 use crate::layout::METADATA_PARTITION;
 use crate::node::Replica;
@@ -63,6 +63,7 @@ pub(super) fn of_new_addresses(plan: &Plan<'_>, addresses: &Addresses) -> Vec<St
 
 pub(super) fn of_restore(
     plan: &Plan<'_>,
+    forecast: &Forecast,
     addresses: Option<&Addresses>,
 ) -> Result<Vec<Step>, Refusal> {
     let survivors = listed(plan.survivors.iter().map(|node| node.node_id()));
@@ -77,20 +78,33 @@ pub(super) fn of_restore(
         &listed_set(&restored),
     ));
     let mut steps: Vec<Step> = before.iter().map(Step::saying).collect();
+    let needs_answers = !plan.answers.is_empty();
+    if needs_answers {
+        let brokers = listed(plan.answers.keys().copied());
+        steps.push(Step {
+            nodes: plan.answers.keys().copied().collect(),
+            ..Step::saying(&advice::copy_the_answers(&brokers))
+        });
+    }
     let flags = flags(plan);
     for node_id in restored {
         let survivor = plan.survivor(node_id);
         let disks = match survivor {
-            Some(node) if plan.brokers.contains(&node_id) => {
+            Some(node)
+                if plan.brokers.contains(&node_id) || plan.answers.contains_key(&node_id) =>
+            {
                 steps.push(set_log_aside(node)?);
                 Disks::WithPartitions
             }
             Some(_) => Disks::Replaced,
             None => Disks::Lost,
         };
-        let remedy = advice::restore(node_id, disks, &flags);
+        let remedy = advice::restore(node_id, disks, needs_answers, &flags);
         steps.push(Step::on(node_id, &remedy, None)?);
     }
+    steps.push(Step::saying(&advice::compare_the_logs(&listed_set(
+        &plan.restored(),
+    ))));
     if let Some(addresses) = addresses {
         steps.push(Step::saying(&match plan.voters {
             Some(_) => advice::set_bootstrap_servers(&addresses.to_string()),
@@ -98,7 +112,8 @@ pub(super) fn of_restore(
         }));
     }
     steps.push(Step::starting(plan));
-    if !plan.lost.is_disjoint(&plan.brokers) {
+    steps.push(Step::saying(&advice::restart_clients()));
+    if !plan.lost.is_disjoint(&plan.brokers) || forecast.outlook.has_laggards {
         steps.push(Step::saying(&advice::allow_unclean_elections_again()));
     }
     steps.push(Step::saying(&advice::remove_the_copies()));
@@ -144,5 +159,9 @@ fn flags(plan: &Plan<'_>) -> Vec<String> {
     // With the source among them, the run refuses a copy that is out of date.
     let states = plan.states().into_iter();
     flags.extend(states.map(|state| format!("--survivor={state}")));
+    if plan.earlier_restores > 0 {
+        flags.push(format!("--earlier-restores={}", plan.earlier_restores));
+    }
+    flags.push(format!("--plan={}", plan.id()));
     flags
 }

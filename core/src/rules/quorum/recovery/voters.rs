@@ -76,7 +76,8 @@ pub(super) fn choose(
     // A majority that finds each other tells the others their addresses (`UpdateRaftVoter`), and a
     // sole voter needs no address. Otherwise, no voter may go on with the old addresses.
     if staying < all && staying < quorum.majority() && records.len() != 1 {
-        plan.replaced = surviving.map(|voter| voter.node_id).collect();
+        let moved: Vec<i32> = surviving.map(|voter| voter.node_id).collect();
+        plan.replaced.extend(moved);
     }
     let facts = digest(plan, &voters);
     for voter in &mut voters {
@@ -128,6 +129,9 @@ fn digest(plan: &Plan<'_>, voters: &[Voter]) -> Sha256 {
     let mut digest = Sha256::new();
     digest.update(plan.source.cluster_id().unwrap_or_default());
     digest.update(format!("\n{}\n", listed_set(&plan.lost)));
+    if plan.earlier_restores > 0 {
+        digest.update([plan.earlier_restores]);
+    }
     for survivor in &plan.survivors {
         let (state, id) = (survivor.survivor(), survivor.directory_id());
         digest.update(format!("{state} {id}\n"));

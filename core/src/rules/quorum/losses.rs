@@ -1,18 +1,17 @@
-//! The partitions that have lost every replica in sync. They are held beside the image and the new
-//! segment, so they take 8 bytes each, until the report needs them.
+//! The partitions that have lost records. They are held beside the image of the source, so they take
+//! 8 bytes each, until a report needs them.
 
 use alloc::boxed::Box;
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
-use crate::format::PartitionLoss;
-use crate::rules::quorum::leaders::Loss;
+use super::leaders::Loss;
 
 #[derive(Debug, Default)]
-pub(super) struct Losses {
+pub(crate) struct Losses {
     topics: Vec<OfTopic>,
-    /// The replicas that are left, by the number of the loss. A cluster has few different ones.
-    replicas: Vec<Vec<i32>>,
+    /// The losses by their numbers. A cluster has few different ones.
+    kinds: Vec<Loss>,
     numbers: BTreeMap<Loss, u32>,
 }
 
@@ -33,6 +32,14 @@ struct Numbered {
 pub(super) struct Lost {
     pub(super) index: i32,
     pub(super) loss: Loss,
+}
+
+/// Partitions of one topic that have lost the same.
+#[derive(Debug, PartialEq, Eq)]
+pub(crate) struct Group<'a> {
+    pub(crate) topic: &'a str,
+    pub(crate) partitions: Vec<i32>,
+    pub(crate) loss: &'a Loss,
 }
 
 impl OfTopic {
@@ -62,29 +69,25 @@ impl Losses {
 
     fn number(&mut self, loss: Loss) -> u32 {
         *self.numbers.entry(loss).or_insert_with_key(|loss| {
-            let number = u32::try_from(self.replicas.len()).unwrap_or(u32::MAX);
-            self.replicas.push(match loss {
-                Loss::NoData => Vec::new(),
-                Loss::OutOfSync(id) => [*id].into(),
-                Loss::Undecided(ids) => ids.clone(),
-            });
+            let number = u32::try_from(self.kinds.len()).unwrap_or(u32::MAX);
+            self.kinds.push(loss.clone());
             number
         })
     }
 
     /// Returns the number of items of [`iter`](Self::iter).
-    pub(super) fn count(&self) -> usize {
+    pub(crate) fn count(&self) -> usize {
         self.topics.iter().flat_map(OfTopic::groups).count()
     }
 
-    pub(super) fn iter(&self) -> impl Iterator<Item = PartitionLoss> {
+    pub(crate) fn iter(&self) -> impl Iterator<Item = Group<'_>> {
         self.topics.iter().flat_map(move |topic| {
             topic.groups().filter_map(move |group| {
                 let number = usize::try_from(group.first()?.loss).ok()?;
-                Some(PartitionLoss {
-                    topic: (*topic.name).into(),
+                Some(Group {
+                    topic: &topic.name,
                     partitions: group.iter().map(|partition| partition.index).collect(),
-                    replicas: self.replicas.get(number)?.clone(),
+                    loss: self.kinds.get(number)?,
                 })
             })
         })
@@ -98,29 +101,24 @@ mod tests {
     #[test]
     fn groups_the_partitions_of_each_topic_by_their_loss() {
         let mut losses = Losses::default();
-        let lost = |all: &[(i32, Loss)]| {
-            let all = all.iter().cloned();
+        let lost = |all: &[(i32, &Loss)]| {
+            let all = all.iter().map(|(index, loss)| (*index, (*loss).clone()));
             all.map(|(index, loss)| Lost { index, loss }).collect()
         };
-        let (stale, rivals) = (Loss::OutOfSync(7), Loss::Undecided([4, 2].into()));
-        let mixed = [
-            (0, rivals.clone()),
-            (1, stale.clone()),
-            (2, Loss::NoData),
-            (5, stale),
-        ];
+        let (stale, rivals) = (&Loss::OutOfSync(7), &Loss::Undecided([4, 2].into()));
+        let mixed = [(0, rivals), (1, stale), (2, &Loss::NoData), (5, stale)];
         losses.add("a", lost(&mixed));
         losses.add("sound", Vec::new());
         losses.add("b", lost(&[(3, rivals)]));
-        let expected: [(&str, &[i32], &[i32]); 4] = [
-            ("a", &[2], &[]),
-            ("a", &[1, 5], &[7]),
-            ("a", &[0], &[4, 2]),
-            ("b", &[3], &[4, 2]),
+        let expected: [(&str, &[i32], &Loss); 4] = [
+            ("a", &[2], &Loss::NoData),
+            ("a", &[1, 5], stale),
+            ("a", &[0], rivals),
+            ("b", &[3], rivals),
         ];
         let listed: Vec<_> = losses.iter().collect();
         let listed = listed.iter();
-        let listed = listed.map(|loss| (&*loss.topic, &*loss.partitions, &*loss.replicas));
+        let listed = listed.map(|group| (group.topic, &*group.partitions, group.loss));
         assert_eq!(listed.collect::<Vec<_>>(), expected);
         assert_eq!(losses.count(), 4);
     }

@@ -1,0 +1,96 @@
+//! The replicas that the log directories of one broker hold, and where each ends. Like a summary,
+//! this has no record, and goes to other machines as JSON.
+
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use serde::{Deserialize, Serialize};
+
+use super::LogEnd;
+use crate::ids::Uuid;
+
+/// The epoch of a log without any batch (`RecordBatch.NO_PARTITION_LEADER_EPOCH`).
+pub(crate) const NO_EPOCH: i32 = -1;
+
+/// The replicas of one broker.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub(crate) struct Holdings {
+    /// The ids of the log directories that were read, in rising order. A directory without one has
+    /// the zero id.
+    pub(crate) directories: Vec<Uuid>,
+    /// True if these are all log directories, so that the broker has no other replica.
+    pub(crate) is_complete: bool,
+    /// The highest leader epoch in any batch or checkpoint that was read.
+    pub(crate) leader_epoch: i32,
+    pub(crate) topics: Vec<HeldTopic>,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub(crate) struct HeldTopic {
+    pub(crate) name: String,
+    pub(crate) id: Uuid,
+    /// True if the broker's own metadata log has the topic, or deletes it.
+    pub(crate) is_in_own_log: bool,
+    pub(crate) replicas: Vec<HeldReplica>,
+}
+
+/// The log of one partition, as Kafka will have it after its start.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(from = "Row", into = "Row")]
+pub(crate) struct HeldReplica {
+    pub(crate) partition: i32,
+    /// The leader epoch of the last batch.
+    pub(crate) epoch: i32,
+    /// The offset after that batch.
+    pub(crate) offset: i64,
+    /// The place of its log directory in [`Holdings::directories`].
+    pub(crate) directory: u16,
+    /// False if the log is damaged, or lacks records that it once had.
+    pub(crate) is_whole: bool,
+}
+
+/// A replica in JSON. The names of its members would take most of a large answer.
+type Row = (i32, i32, i64, u16, bool);
+
+impl From<Row> for HeldReplica {
+    fn from((partition, epoch, offset, directory, is_whole): Row) -> Self {
+        Self {
+            partition,
+            epoch,
+            offset,
+            directory,
+            is_whole,
+        }
+    }
+}
+
+impl From<HeldReplica> for Row {
+    fn from(replica: HeldReplica) -> Self {
+        (
+            replica.partition,
+            replica.epoch,
+            replica.offset,
+            replica.directory,
+            replica.is_whole,
+        )
+    }
+}
+
+impl HeldReplica {
+    pub(crate) const fn end(&self) -> LogEnd {
+        LogEnd {
+            epoch: self.epoch,
+            offset: self.offset,
+        }
+    }
+}
+
+impl Holdings {
+    /// Returns the id of a replica's log directory, if that has one.
+    pub(crate) fn directory_of(&self, replica: &HeldReplica) -> Option<Uuid> {
+        let id = self.directories.get(usize::from(replica.directory));
+        id.copied().filter(|id| *id != Uuid::ZERO)
+    }
+}

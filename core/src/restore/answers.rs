@@ -1,0 +1,77 @@
+//! The answers of the survivors, from the directory of `--reports`.
+
+use alloc::collections::BTreeMap;
+use alloc::collections::btree_map::Entry;
+use alloc::string::ToString as _;
+
+use super::Restore;
+use super::error::Refusal;
+use super::report_file::{self, Unusable};
+use crate::filesystem::{EntryKind, ErrorKind, Fault, Filesystem, Operation, join};
+use crate::log::order::list_at_most;
+use crate::node::{Holdings, Replica};
+use crate::rules::quorum::report::Report;
+
+/// The maximum number of entries in the directory.
+const MOST_ENTRIES: usize = 1000;
+
+/// Returns whether a restore reads a file with this name, in the directory of the answers.
+#[doc(hidden)]
+pub fn is_answer(name: &str) -> bool {
+    name.strip_suffix(".json").is_some()
+}
+
+/// Returns the holdings of the surviving brokers. The directory may have other answers too, such as
+/// the plan, or those of restored nodes. The id of the plan shows whether all are there.
+pub(super) fn read(
+    restore: &Restore,
+    source: &Replica,
+    filesystem: &dyn Filesystem,
+) -> Result<BTreeMap<i32, Holdings>, Refusal> {
+    let mut answers = BTreeMap::new();
+    let Some(path) = &restore.reports else {
+        return Ok(answers);
+    };
+    let unread = |fault: Fault| Refusal::ReportsUnread(fault.at(path));
+    let opened = filesystem.open(path).map_err(unread)?;
+    if !opened.missing.is_empty() {
+        return Err(unread(Fault::new(Operation::Open, ErrorKind::NotFound)));
+    }
+    let directory = opened.directory.as_ref();
+    for entry in list_at_most(directory, MOST_ENTRIES).map_err(unread)? {
+        if !is_answer(&entry.name) || entry.kind == EntryKind::Directory {
+            continue;
+        }
+        let path = join(path, &entry.name);
+        let file = directory.open_file(&entry.name);
+        let mut file = file.map_err(|fault| Refusal::ReportsUnread(fault.at(&path)))?;
+        let report = match report_file::read_for_a_run(file.as_mut(), &path) {
+            Ok(report) => report,
+            Err(Unusable::NoFacts | Unusable::OtherAnswer) => continue,
+            Err(why) => {
+                let why = why.to_string();
+                return Err(Refusal::AnswerUnusable { path, why });
+            }
+        };
+        let Some(node_id) = survivor_of(&report, restore, source) else {
+            continue;
+        };
+        let Some(partitions) = report.partitions else {
+            continue;
+        };
+        match answers.entry(node_id) {
+            Entry::Vacant(place) => _ = place.insert(partitions.holdings),
+            Entry::Occupied(other) if *other.get() == partitions.holdings => {}
+            Entry::Occupied(_) => return Err(Refusal::AnswersDiffer { node_id, path }),
+        }
+    }
+    Ok(answers)
+}
+
+/// Returns the id of the node that has answered, if the command has it as a survivor in that state.
+fn survivor_of(report: &Report, restore: &Restore, source: &Replica) -> Option<i32> {
+    let (owner, end) = (report.summary.owner.as_ref()?, report.summary.end);
+    let mut survivors = restore.survivors.iter();
+    let is_named = survivors.any(|node| node.node_id == owner.node_id && node.end == end);
+    (is_named && source.cluster_id() == Some(&owner.cluster_id)).then_some(owner.node_id)
+}

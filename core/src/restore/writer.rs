@@ -1,0 +1,87 @@
+//! Collects the records of the new segment into batches.
+
+use alloc::vec::Vec;
+use core::mem;
+
+use super::packed::{Packed, Packer};
+use crate::node::LogEnd;
+use crate::records::ControlRecord;
+use crate::records::kafka::EncodeError;
+use crate::records::kafka::batch::{Attributes, Record};
+use crate::records::kafka::snapshot::{FileWriter, control_record};
+
+/// With this many records, a batch stays far below the size that a follower fetches.
+const BATCH_RECORDS: usize = 2000;
+
+pub(super) struct Writer {
+    file: FileWriter,
+    epoch: i32,
+    packer: Packer,
+    /// A node dies on a batch whose records have different times. The clock of this machine would
+    /// make the logs differ.
+    time_ms: i64,
+    open: Vec<Record>,
+    /// The records of the last batch, whose memory the next ones take.
+    written: Vec<Record>,
+}
+
+/// A whole segment.
+#[derive(Debug)]
+pub(super) struct Written {
+    pub(super) bytes: Packed,
+    pub(super) end: LogEnd,
+}
+
+impl Writer {
+    pub(super) fn new(offset: i64, epoch: i32, time_ms: i64) -> Self {
+        Self {
+            file: FileWriter::at(offset, epoch),
+            epoch,
+            packer: Packer::default(),
+            time_ms,
+            open: Vec::new(),
+            written: Vec::new(),
+        }
+    }
+
+    pub(super) fn add(&mut self, value: Result<Vec<u8>, EncodeError>) -> Result<(), EncodeError> {
+        self.open.push(Record {
+            value: Some(value?),
+            ..Record::default()
+        });
+        if self.open.len() < BATCH_RECORDS {
+            return Ok(());
+        }
+        self.end_batch(Attributes::DATA)
+    }
+
+    /// Returns the memory of a record that is written.
+    pub(super) fn buffer(&mut self) -> Vec<u8> {
+        let used = self.written.pop().and_then(|record| record.value);
+        used.unwrap_or_default()
+    }
+
+    /// The voters come last, so that a node that knows them has the whole segment.
+    pub(super) fn finish(mut self, control: &[ControlRecord]) -> Result<Written, EncodeError> {
+        self.end_batch(Attributes::DATA)?;
+        for record in control {
+            self.open.push(control_record(record)?);
+        }
+        self.end_batch(Attributes::CONTROL)?;
+        Ok(Written {
+            bytes: self.packer.finish(),
+            end: LogEnd {
+                epoch: self.epoch,
+                offset: self.file.next_offset,
+            },
+        })
+    }
+
+    fn end_batch(&mut self, kind: Attributes) -> Result<(), EncodeError> {
+        let records = mem::take(&mut self.open);
+        self.written = self.file.batch(kind, self.time_ms, records)?;
+        self.packer.add(&self.file.out);
+        self.file.out.clear();
+        Ok(())
+    }
+}

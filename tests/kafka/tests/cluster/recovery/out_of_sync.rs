@@ -1,0 +1,46 @@
+//! Partitions that have lost every replica in sync. No election by hand follows the restore.
+
+use krabka_format_kafka_tests::release::Release;
+use serde_json::json;
+
+use super::{Disaster, Order, steps};
+use crate::base::Base;
+use crate::cluster::{Quorum, Roles};
+use crate::ledger::History;
+
+impl Base {
+    /// Broker 6 has died after broker 5, and so has more of the topic `split`.
+    fn out_of_sync(&mut self) -> String {
+        let question = steps::lose(&self.cluster, Disaster::MajorityAndBrokerLost);
+        let restored = steps::ask_and_follow(&mut self.cluster, &question);
+        let losses = restored.report["losses"].as_array().unwrap();
+        for loss in [
+            json!({"topic": "solo4", "partitions": [0], "replicas": [], "cause": "noReplica"}),
+            json!({"topic": "split", "partitions": [0], "replicas": [6], "cause": "outOfSync"}),
+        ] {
+            assert!(losses.contains(&loss), "{loss} is not in {losses:?}");
+        }
+        let starts = self.start_in(Order::RestoredFirst, &restored.nodes);
+        let kept = self.assert_recovered(Some("solo4-0"));
+        self.ledger.write(&self.cluster, "solo4", 1);
+        format!("{kept}, started {starts}")
+    }
+}
+
+fn run(release: Release, quorum: Quorum) {
+    let mut base = Base::new(release, Roles::Dedicated, quorum, History::Scattered);
+    base.trial("OutOfSync", Base::out_of_sync);
+    base.assert_passed();
+}
+
+#[test]
+#[ignore = "make test-recovery"]
+fn on_3_9_1() {
+    run(Release::V3_9_1, Quorum::Dynamic);
+}
+
+#[test]
+#[ignore = "make test-recovery"]
+fn on_4_4_0() {
+    run(Release::V4_4_0, Quorum::Static);
+}

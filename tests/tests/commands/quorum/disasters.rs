@@ -1,0 +1,246 @@
+//! The disks on which a restore of commit e6c78285, or its advice, lost records.
+
+use std::fs;
+
+use krabka_format_tests::golden::shell;
+use krabka_format_tests::suite::{Context, Suite};
+use serde_json::{Value, json};
+
+use super::operator::{Followed, disaster, follow, follow_after, partitions, state};
+use super::{ask, quorum, reports};
+
+pub(super) const TORN: &str = "power-torn4-4.3.1";
+pub(super) const BACKUP: &str = "backup-4.4.0";
+pub(super) const WITH_BROKERS: [&str; 4] = ["n1", "n4", "n5", "n6"];
+
+/// The jumps with which real clusters have kept all records.
+const LEAST_EPOCH_JUMP: i64 = 10_000;
+const LEAST_PRODUCER_ID_JUMP: i64 = 1_000_000_000;
+
+pub(super) fn cases(suite: Suite) -> Suite {
+    suite
+        .case("restore_lets_no_torn_replica_lead", torn)
+        .case("restore_sees_a_hole_before_a_sound_tail", hole)
+        .case("restore_lets_no_counter_go_back", counters)
+        .case("restore_jumps_past_an_earlier_restore", second_restore)
+        .case("restore_jumps_past_the_epochs_on_the_disks", old_source)
+        .case("quorum_finds_voters_that_are_backups", backups)
+        .case("quorum_finds_old_disks_after_a_restore", old_disks)
+}
+
+/// Broker 4 has 10 of the 20 records of each partition.
+fn torn(context: &Context) {
+    disaster(context, TORN);
+    reports::assert_same(context, &WITH_BROKERS, &[], 0);
+    let followed = follow(context, &WITH_BROKERS);
+    assert_eq!(followed.plan["losses"], json!([]));
+    let state = state(context, "new2");
+    assert_eq!(partitions(&state, "t").len(), 4);
+    for partition in partitions(&state, "t") {
+        assert_eq!(partition["isr"], json!([5, 6]));
+        assert!([5, 6].contains(&partition["leader"].as_i64().unwrap()));
+    }
+    assert!(followed.texts.contains("unclean.leader.election.enable"));
+    let [note] = followed.notes("unclean-election-off")[..] else {
+        panic!("{:#}", followed.report);
+    };
+    assert!(note.contains("for the default of all brokers"), "{note}");
+    assert!(note.contains("delete this setting"), "{note}");
+    let (answer, _) = ask(context, &["--log-dir", "n4"], 0);
+    assert_eq!(answer["brokers"][0]["findings"][0]["code"], "cut-at-start");
+}
+
+/// Repeats the last batch of `t-0` at further offsets, which no checksum covers, and lets the index
+/// name the last copy.
+fn lengthen(context: &Context, node: &str, batches: u32) {
+    let file = |suffix| context.path(&format!("{node}/t-0/00000000000000000000.{suffix}"));
+    let mut log = fs::read(file("log")).unwrap();
+    let number = |log: &[u8], at: usize| u32::from_be_bytes(log[at..][..4].try_into().unwrap());
+    let mut at = 0;
+    while at + 12 + (number(&log, at + 8) as usize) < log.len() {
+        at += 12 + number(&log, at + 8) as usize;
+    }
+    let (mut batch, records) = (log[at..].to_vec(), number(&log, at + 23) + 1);
+    for _ in 0..batches {
+        let base = number(&batch, 4) + records;
+        batch[4..8].copy_from_slice(&base.to_be_bytes());
+        at = log.len();
+        log.extend(&batch);
+    }
+    let entry = [number(&batch, 4) + records - 1, at.try_into().unwrap()];
+    fs::write(file("index"), entry.map(u32::to_be_bytes).concat()).unwrap();
+    fs::write(file("log"), log).unwrap();
+}
+
+/// After a power cut, Kafka checks all that was not synced, and cuts the log at the first damage.
+fn hole(context: &Context) {
+    disaster(context, TORN);
+    lengthen(context, "n5", 1000);
+    lengthen(context, "n6", 900);
+    let isr = |context| {
+        follow(context, &WITH_BROKERS);
+        partitions(&state(context, "new2"), "t")[0]["isr"].clone()
+    };
+    assert_eq!(isr(context), json!([5]));
+    let zeros = "dd if=/dev/zero of=n5/t-0/00000000000000000000.log bs=4096 seek=2 count=1";
+    shell(&format!("{zeros} conv=notrunc status=none"), context.dir());
+    assert_eq!(isr(context), json!([6]));
+}
+
+/// The counters in a metadata log.
+#[derive(Debug, Clone, Copy)]
+struct Counters {
+    lowest_epochs: [i64; 2],
+    highest_epochs: [i64; 2],
+    next_producer_id: i64,
+    quorum_epoch: i64,
+}
+
+impl Counters {
+    fn of(context: &Context, directory: &str) -> Self {
+        let state = state(context, directory);
+        let all = |name: &str| -> Vec<i64> {
+            let partitions = partitions(&state, "t").into_iter();
+            partitions.map(|row| row[name].as_i64().unwrap()).collect()
+        };
+        let epochs = ["leaderEpoch", "partitionEpoch"].map(all);
+        let log = format!("{directory}/__cluster_metadata-0");
+        let dump = context.invocation(&["dump", &log]);
+        let dump = dump.preopened(context.dir(), ".").run().stdout;
+        let (_, last) = dump.rsplit_once("\"nextProducerId\":").unwrap();
+        Self {
+            lowest_epochs: epochs.each_ref().map(|all| *all.iter().min().unwrap()),
+            highest_epochs: epochs.each_ref().map(|all| *all.iter().max().unwrap()),
+            next_producer_id: last.split('}').next().unwrap().parse().unwrap(),
+            quorum_epoch: state["log"]["epoch"].as_i64().unwrap(),
+        }
+    }
+
+    #[track_caller]
+    fn assert_past(self, earlier: Self) {
+        let both = format!("{self:?} after {earlier:?}");
+        for (new, old) in self.lowest_epochs.into_iter().zip(earlier.highest_epochs) {
+            assert!(new >= old + LEAST_EPOCH_JUMP, "{both}");
+        }
+        let skipped = self.next_producer_id - earlier.next_producer_id;
+        assert!(skipped >= LEAST_PRODUCER_ID_JUMP, "{both}");
+        assert!(self.quorum_epoch >= earlier.quorum_epoch + 1000, "{both}");
+    }
+}
+
+fn counters(context: &Context) {
+    disaster(context, "stale-restart-4.1.1");
+    let followed = follow(context, &["n3"]);
+    let restored = Counters::of(context, "new1");
+    restored.assert_past(Counters::of(context, "n3"));
+    let reported = &followed.report["restored"];
+    assert_eq!(reported["nextProducerId"], restored.next_producer_id);
+    assert_eq!(reported["leaderEpoch"], restored.lowest_epochs[0]);
+    assert_eq!(followed.plan["sourceEndsAt"], "2026-12-26T21:56:58.740Z");
+    assert!(followed.texts.contains("Restart a client only if"));
+    let text = quorum(context, &["n3"]).stdout;
+    assert!(text.contains("offset 38, at 2026-12-26T21:56:58"), "{text}");
+    assert!(text.contains("which no survivor can name"), "{text}");
+}
+
+fn second_restore(context: &Context) {
+    disaster(context, "stale-restart-4.1.1");
+    follow(context, &["n3"]);
+    let first = Counters::of(context, "new1");
+    shell("mv new1 first", context.dir());
+
+    // No disk has a trace of the first restore.
+    follow(context, &["n3", "--earlier-restores=1"]);
+    Counters::of(context, "new1").assert_past(first);
+
+    // The survivor has the restored log.
+    follow(context, &["first"]);
+    Counters::of(context, "new2").assert_past(first);
+
+    // Its log is from a backup, but one partition has had a leader since.
+    let epochs = format!("0\n2\n0 0\n{} 2\n", first.highest_epochs[0]);
+    context.write("n3/t-1/leader-epoch-checkpoint", epochs);
+    follow(context, &["n3"]);
+    Counters::of(context, "new1").assert_past(first);
+}
+
+/// Gives the brokers the log of the backup `b1`, and restores from it.
+pub(super) fn from_the_backup(context: &Context, change: &str) -> Followed {
+    disaster(context, BACKUP);
+    let script = "for node in n1 n4 n5 n6; do
+        rm -r $node/__cluster_metadata-0; cp -r b1/__cluster_metadata-0 $node
+    done; rm n[456]/*/quorum-state";
+    shell(&format!("{script}; {change}"), context.dir());
+    follow(context, &WITH_BROKERS)
+}
+
+/// The backup has leader epoch 2, and the partitions have 10.
+fn old_source(context: &Context) {
+    from_the_backup(context, ":");
+    Counters::of(context, "new2").assert_past(Counters::of(context, "n2"));
+    for partition in partitions(&state(context, "new2"), "t") {
+        assert_eq!(partition["isr"], json!([4, 5, 6]));
+    }
+}
+
+fn assert_behind(context: &Context, directories: &[&str], proof: &str) -> Value {
+    let (answer, codes) = ask(context, directories, 3);
+    assert_eq!(codes, "voters-behind");
+    assert_eq!(answer["canElect"], false);
+    let message = answer["findings"][0]["message"].as_str().unwrap();
+    assert!(message.contains(proof), "{message}");
+    let text = quorum(context, directories).stdout;
+    assert!(!text.contains("disks can elect"), "{text}");
+    answer
+}
+
+fn backups(context: &Context) {
+    disaster(context, BACKUP);
+    let all = ["b1", "b2", "b3", "n4", "n5", "n6"];
+    assert_behind(
+        context,
+        &all,
+        "voters 1, 2, 3 are a majority, and lack committed",
+    );
+    reports::assert_same(context, &all, &[], 3);
+    let followed = follow_after(context, &all, 3);
+    assert_eq!((followed.source, &*followed.restored), (4, &[1, 2, 3][..]));
+    assert_eq!(
+        state(context, "new1")["topics"]["late"]["id"],
+        state(context, "n1")["topics"]["late"]["id"]
+    );
+    ask(context, &["new1", "new2", "new3", "n4", "n5", "n6"], 0);
+
+    // One backup among current voters merely catches up.
+    ask(context, &["b1", "n2", "n3", "n4", "n5", "n6"], 0);
+    let followed = follow_after(context, &["b1", "b2", "n3", "n4", "n5", "n6"], 3);
+    assert_eq!((followed.source, &*followed.restored), (3, &[1, 2][..]));
+
+    // Without a snapshot, nothing shows a commit. Node 2 was the leader.
+    shell("rm n[456]/*/*.checkpoint", context.dir());
+    assert_behind(context, &all, "has from one of them");
+    assert_behind(context, &all[1..], "has from one of them");
+}
+
+fn old_disks(context: &Context) {
+    disaster(context, "olddisk-back-static-3.9.1");
+    ask(context, &["n1", "n2", "n3"], 0);
+    shell("mv n2 restored2; mv lost2 n2", context.dir());
+    let all = ["n1", "n2", "n3"];
+    assert_behind(
+        context,
+        &all,
+        "voters 1, 2 are a majority, and lack committed",
+    );
+    let followed = follow_after(context, &all, 3);
+    assert_eq!((followed.source, &*followed.restored), (3, &[1, 2][..]));
+    let state = state(context, "new1");
+    for partition in [partitions(&state, "t"), partitions(&state, "late")].concat() {
+        assert_eq!(partition["isr"], json!([3]));
+    }
+
+    // The restored nodes have not started yet.
+    disaster(context, "olddisk-back-static-3.9.1");
+    follow(context, &["n1"]);
+    assert_behind(context, &["n1", "lost2", "new3"], "lack the restored log");
+}

@@ -1,0 +1,179 @@
+//! Follows the steps of a plan, without starting a node.
+
+use krabka_format_tests::forms::{Form, Run};
+use krabka_format_tests::golden::{shell, unpack};
+use krabka_format_tests::schema::assert_valid;
+use krabka_format_tests::suite::Context;
+use serde_json::Value;
+
+use super::{ask, quorum};
+use crate::pasted::paste;
+
+/// The commands of a plan, which have all succeeded.
+pub(super) struct Followed {
+    /// The member `recovery` of the answer.
+    pub(super) plan: Value,
+    pub(super) source: i64,
+    /// The nodes that got a restored log, in the directories `new1` and so on.
+    pub(super) restored: Vec<i64>,
+    /// The report of the last run.
+    pub(super) report: Value,
+    pub(super) commands: String,
+    pub(super) texts: String,
+}
+
+/// Unpacks the disks of a disaster. `tests/data/restores/README.md` describes them.
+pub(super) fn disaster(context: &Context, name: &str) {
+    shell("rm -rf ./*", context.dir());
+    unpack(&format!("restores/{name}.tar.gz"), context.dir());
+    empty_the_preallocated(context);
+}
+
+/// A kill leaves indexes of 10 MiB, which are too large for a tree.
+pub(super) fn empty_the_preallocated(context: &Context) {
+    let script = "find . -name '*index' -size +1M -exec truncate -s 0 {} +";
+    shell(script, context.dir());
+}
+
+/// Plans, copies the source to `from` and the answers to `reports`, and returns the plan. The answer
+/// for the directory `D` is named `D.json`.
+pub(super) fn prepare(context: &Context, arguments: &[&str], exit: u8) -> Value {
+    let (mut answer, _) = ask(context, arguments, exit);
+    assert_eq!(answer["recovery"]["refused"], Value::Null, "{arguments:?}");
+    shell(
+        "rm -rf from reports new*; mkdir from reports",
+        context.dir(),
+    );
+    for row in answer["nodes"].as_array().unwrap() {
+        let Some(path) = row["path"].as_str() else {
+            continue;
+        };
+        let (directory, id) = (path.trim_end_matches(".json"), &row["nodeId"]);
+        if directory == path {
+            let own = quorum(context, &["--json", path]).stdout;
+            context.write(&format!("reports/{id}.json"), own);
+        } else {
+            shell(&format!("cp {path} reports/{id}.json"), context.dir());
+        }
+        if *id == answer["recovery"]["survivor"] {
+            let files = format!("{directory}/meta.properties {directory}/__cluster_metadata-0");
+            shell(&format!("cp -r {files} from"), context.dir());
+        }
+    }
+    answer["recovery"].take()
+}
+
+/// Returns the command that restores a node.
+pub(super) fn command_of(plan: &Value, node: i64) -> &str {
+    let steps = plan["steps"].as_array().unwrap().iter();
+    let own = steps.filter(|step| step["nodes"][0] == node);
+    let mut commands = own.filter_map(|step| step["command"].as_str());
+    commands.next_back().unwrap()
+}
+
+/// Runs the command of a restore in the form of the case, into this directory.
+pub(super) fn run(context: &Context, command: &str, directory: &str, kept: &str) -> Run {
+    let variables = [
+        ("FROM", "from"),
+        ("REPORTS", "reports"),
+        ("DIR", directory),
+        ("KEPT", kept),
+    ];
+    let mut line = command.replace('\'', "") + " --codes";
+    for (name, value) in variables {
+        line = line.replace(&format!("\"${{{name}:?}}\""), value);
+    }
+    let words: Vec<&str> = line.split_whitespace().skip(1).collect();
+    let invocation = context.invocation(&words);
+    invocation.preopened(context.dir(), ".").run()
+}
+
+pub(super) fn follow(context: &Context, arguments: &[&str]) -> Followed {
+    follow_after(context, arguments, 0)
+}
+
+/// Follows the plan of an answer with this exit code.
+pub(super) fn follow_after(context: &Context, arguments: &[&str], exit: u8) -> Followed {
+    let plan = prepare(context, arguments, exit);
+    let mut followed = Followed {
+        plan: plan.clone(),
+        source: plan["survivor"].as_i64().unwrap(),
+        restored: Vec::new(),
+        report: Value::Null,
+        commands: String::new(),
+        texts: String::new(),
+    };
+    for step in plan["steps"].as_array().unwrap() {
+        followed.texts += step["text"].as_str().unwrap();
+        let Some(command) = step["command"].as_str() else {
+            continue;
+        };
+        let id = step["nodes"][0].as_i64().unwrap();
+        let kept = if std::fs::exists(context.path(&format!("n{id}/d1"))).unwrap() {
+            format!("n{id}/d1,n{id}/d2")
+        } else {
+            format!("n{id}")
+        };
+        let restores = command.contains("--restore-from");
+        followed.commands += command;
+        if restores {
+            followed.restored.push(id);
+            followed.note_run(context, command, id, &kept);
+        }
+        if !restores || context.form() == Form::Native {
+            let variables = format!("FROM=from REPORTS=reports DIR=new{id} KEPT={kept}");
+            let script = format!("{variables}; {command}");
+            assert!(paste(context, &script), "{script}");
+        }
+    }
+    followed
+}
+
+impl Followed {
+    /// Asserts that the run says what the plan has said. The native form runs in `sh` afterwards.
+    fn note_run(&mut self, context: &Context, command: &str, id: i64, kept: &str) {
+        let flags = match context.form() {
+            Form::Native => "--json --dry-run",
+            _ => "--json",
+        };
+        let run = run(
+            context,
+            &format!("{command} {flags}"),
+            &format!("new{id}"),
+            kept,
+        );
+        self.report = serde_json::from_str(&run.assert_code(0).stdout).unwrap();
+        assert_valid("report", &self.report);
+        if self.plan["notes"].to_string().contains("names no losses") {
+            return;
+        }
+        for member in ["losses", "keptTopics", "strayTopics", "unseenBrokers"] {
+            assert_eq!(self.plan[member], self.report["restored"][member]);
+        }
+        for note in self.plan["notes"].as_array().unwrap() {
+            run.assert_stderr_contains(note["message"].as_str().unwrap());
+        }
+    }
+
+    /// Returns the texts of the last run's notes with this code.
+    pub(super) fn notes(&self, code: &str) -> Vec<&str> {
+        let notes = self.report["notes"].as_array().unwrap().iter();
+        let notes = notes.filter(|note| note["code"] == code);
+        notes
+            .map(|note| note["message"].as_str().unwrap())
+            .collect()
+    }
+}
+
+/// Returns the metadata that a directory has.
+pub(super) fn state(context: &Context, directory: &str) -> Value {
+    let invocation = context.invocation(&["dump", "--state", "--json", directory]);
+    let run = invocation.preopened(context.dir(), ".").run();
+    serde_json::from_str(&run.assert_code(0).stdout).unwrap()
+}
+
+/// Lists the partitions of a topic in such metadata.
+pub(super) fn partitions<'a>(state: &'a Value, topic: &str) -> Vec<&'a Value> {
+    let partitions = state["topics"][topic]["partitions"].as_object();
+    partitions.unwrap().values().collect()
+}
