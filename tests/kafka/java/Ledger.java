@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
@@ -20,6 +21,8 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
+import org.apache.kafka.clients.admin.NewPartitionReassignment;
+import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.QuorumInfo;
 import org.apache.kafka.clients.admin.ScramCredentialInfo;
@@ -100,6 +103,13 @@ public final class Ledger {
     private Object administer(Admin admin, JsonNode call) throws Exception {
         switch (text(call, "call")) {
             case "createTopic": return createTopic(admin, call);
+            case "deleteTopic": return admin.deleteTopics(List.of(text(call, "topic"))).all().get();
+            case "addPartition":
+                NewPartitions more = NewPartitions.increaseTo(call.get("count").intValue(), List.of(replicas(call)));
+                return admin.createPartitions(Map.of(text(call, "topic"), more)).all().get();
+            case "reassign":
+                Optional<NewPartitionReassignment> target = Optional.of(new NewPartitionReassignment(replicas(call)));
+                return admin.alterPartitionReassignments(Map.of(partition(text(call, "partition")), target)).all().get();
             case "commit": return commit(admin, call);
             case "addUser": return addUser(admin, text(call, "user"));
             case "addAcl": return addAcl(admin, text(call, "user"));
@@ -112,6 +122,10 @@ public final class Ledger {
             case "read": return read(admin, call);
             default: throw new IllegalArgumentException("no such call: " + call.get("call"));
         }
+    }
+
+    private static List<Integer> replicas(JsonNode call) throws Exception {
+        return List.of(JSON.treeToValue(call.get("replicas"), Integer[].class));
     }
 
     private static Object createTopic(Admin admin, JsonNode call) throws Exception {

@@ -65,6 +65,7 @@ impl Base {
         }
         let (begun, name) = (Instant::now(), format!("{}: {what}", self.name()));
         self.cluster.rewind();
+        let contents = self.ledger.contents();
         let result = catch_unwind(AssertUnwindSafe(|| act(self))).unwrap_or_else(|_| {
             self.cluster.print_troubles();
             if let Ok(folder) = env::var("FAILED_DISKS") {
@@ -75,6 +76,7 @@ impl Base {
             "FAILED".into()
         });
         self.cluster.stop(&self.cluster.nodes());
+        self.ledger.go_back_to(contents);
         println!("{name}: {result} ({} s)", begun.elapsed().as_secs());
     }
 

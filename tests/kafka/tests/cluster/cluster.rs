@@ -28,13 +28,14 @@ pub(crate) enum Quorum {
 }
 
 /// Settings that make a node small, and a cold start short.
-const SMALL: [(&str, &str); 15] = [
+const SMALL: [(&str, &str); 17] = [
     ("auto.create.topics.enable", "false"),
     ("background.threads", "2"),
     // A heartbeat must be answered before the next is due, also on a busy machine.
     ("broker.heartbeat.interval.ms", "1500"),
     ("broker.session.timeout.ms", "6000"),
     ("controller.quorum.fetch.timeout.ms", "4000"),
+    ("group.initial.rebalance.delay.ms", "0"),
     ("initial.broker.registration.timeout.ms", "300000"),
     ("log.cleaner.dedupe.buffer.size", "2097152"),
     ("log.index.size.max.bytes", "65536"),
@@ -46,6 +47,7 @@ const SMALL: [(&str, &str); 15] = [
     ("offsets.topic.replication.factor", "3"),
     ("replica.fetch.backoff.ms", "200"),
     ("replica.high.watermark.checkpoint.interval.ms", "500"),
+    ("transaction.state.log.num.partitions", "1"),
 ];
 
 /// Settings with which the cluster stores ACLs, and still serves every client.
@@ -182,6 +184,16 @@ impl Cluster {
         format!("{}/n{id}", self.home.path().display())
     }
 
+    /// Returns the log directories in the settings of a node, the metadata log directory first.
+    pub(crate) fn log_directories(&self, id: u32) -> Vec<String> {
+        let properties = self.members[&id].settings.properties();
+        let metadata = properties.get("metadata.log.dir").map(String::as_str);
+        let all = metadata
+            .into_iter()
+            .chain(properties["log.dirs"].split(','));
+        all.map(Into::into).collect()
+    }
+
     pub(crate) fn nodes(&self) -> Vec<u32> {
         self.members.keys().copied().collect()
     }
@@ -257,9 +269,13 @@ impl Cluster {
 
     /// Returns the configuration of a client of the running brokers.
     pub(crate) fn client(&self) -> Value {
-        let brokers = self.brokers().into_iter();
-        let running = brokers.filter(|id| self.running.contains(id));
-        let servers = running.map(|id| self.members[&id].settings.client_address());
+        let mut running = self.brokers().to_vec();
+        running.retain(|id| self.running.contains(id));
+        self.client_of(&running)
+    }
+
+    pub(crate) fn client_of(&self, brokers: &[u32]) -> Value {
+        let servers = (brokers.iter()).map(|id| self.members[id].settings.client_address());
         json!({"bootstrap.servers": servers.collect::<Vec<_>>().join(",")})
     }
 

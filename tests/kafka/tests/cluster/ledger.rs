@@ -47,6 +47,12 @@ pub(crate) struct Ledger {
     pub(crate) partitions: BTreeSet<String>,
 }
 
+/// What the ledger holds at one time.
+pub(crate) struct Contents {
+    entries: BTreeSet<String>,
+    partitions: BTreeSet<String>,
+}
+
 const GROUPS: [&str; 2] = ["early", "late"];
 
 impl Ledger {
@@ -150,9 +156,34 @@ impl Ledger {
         }
     }
 
-    fn write(&mut self, cluster: &Cluster, topic: &str, count: u32) {
+    pub(crate) fn write(&mut self, cluster: &Cluster, topic: &str, count: u32) {
         let written = self.call(cluster, "write", &json!({"topic": topic, "count": count}));
         assert_eq!(written, count, "{topic} takes no records");
+    }
+
+    pub(crate) fn contents(&self) -> Contents {
+        Contents {
+            entries: self.entries.clone(),
+            partitions: self.partitions.clone(),
+        }
+    }
+
+    pub(crate) fn go_back_to(&mut self, contents: Contents) {
+        (self.entries, self.partitions) = (contents.entries, contents.partitions);
+        self.acknowledged();
+    }
+
+    /// Adds what the cluster has acknowledged since it was filled, to this client and to others.
+    pub(crate) fn add(&mut self, cluster: &Cluster, of_others: BTreeSet<String>) {
+        let own = self.acknowledged();
+        self.entries.extend(own.into_iter().chain(of_others));
+        self.partitions = self.describe(cluster).into_keys().collect();
+    }
+
+    /// Leaves out the records of a partition that is deleted on purpose.
+    pub(crate) fn forget(&mut self, partition: &str) {
+        self.entries
+            .retain(|entry| entry.split(' ').all(|word| word != partition));
     }
 
     /// Stores a setting of the topic `ledger`.
@@ -211,6 +242,20 @@ impl Ledger {
             };
             let mut all = self.describe(cluster).into_iter();
             all.all(is_in_sync).then_some(())
+        });
+    }
+
+    /// Waits until exactly these brokers are in every ISR.
+    pub(crate) fn wait_for_isr(&mut self, cluster: &Cluster, brokers: &[u32]) {
+        until("the ISR to have the running brokers", || {
+            let has_them = |mut row: Partition| {
+                row.isr.sort_unstable();
+                row.leader().is_some() && row.isr == brokers
+            };
+            self.describe(cluster)
+                .into_values()
+                .all(has_them)
+                .then_some(())
         });
     }
 

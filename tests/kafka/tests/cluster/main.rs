@@ -19,6 +19,7 @@ mod base;
 mod cluster;
 mod damage;
 mod ledger;
+mod living;
 mod recovery;
 mod segments;
 mod table;

@@ -87,6 +87,7 @@ fn neither_a_restore_nor_a_node_without_its_partitions_erases_anything() {
     )
     .open_transaction()
     .recovery(Disaster::OnlySurvivor(1), Order::RestoredFirst)
+    .with_living_clients()
     .advice(&[Damage::PartitionsRemoved], &[2])
     .assert_passed();
 }

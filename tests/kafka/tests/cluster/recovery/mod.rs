@@ -3,11 +3,14 @@
 //! No entry is excused: the ledger has only what was acknowledged while a surviving replica was in
 //! sync. `KRABKA_FORMAT_SEED=7` draws other orders of starts.
 
-mod leaderless;
+mod backups;
+mod out_of_sync;
 mod special;
+mod stale;
 mod starts;
 mod steps;
 mod table;
+mod torn;
 
 use krabka_format_kafka_tests::cluster::until;
 use serde_json::{Value, json};
@@ -16,6 +19,7 @@ pub(crate) use starts::Order;
 
 use crate::base::Base;
 use crate::cluster::VOTERS;
+use crate::living::Living;
 use steps::{Evidence, Restored};
 
 /// What happens to the cluster.
@@ -55,6 +59,26 @@ impl Base {
     fn start_and_judge(&mut self, restored: &Restored, order: Order) -> String {
         let starts = self.start_in(order, &restored.nodes);
         format!("{}, started {starts}", self.assert_recovered(None))
+    }
+
+    /// Starts the cluster on its undamaged disks.
+    fn start_as_it_was(&mut self) {
+        self.cluster.start(&self.cluster.nodes());
+        self.ledger.wait_until_in_sync(&self.cluster, &|_| true);
+    }
+
+    /// Writes with the clients from before the restore and with new ones, and reads all back.
+    fn assert_clients_go_on(&mut self, living: &mut Living) -> String {
+        self.ledger.wait_until_in_sync(&self.cluster, &|_| true);
+        let (written, needs_restart) = living.go_on();
+        self.ledger.add(&self.cluster, written.clone());
+        let kept = self.assert_recovered(None);
+        living.wait_until_consumed(&written);
+        let restarted = if needs_restart { "one" } else { "no" };
+        format!(
+            "{kept}, {} of them new, {restarted} client restarted",
+            written.len()
+        )
     }
 
     fn assert_recovered(&mut self, gone: Option<&str>) -> String {

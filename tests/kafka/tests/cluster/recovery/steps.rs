@@ -18,22 +18,50 @@ pub(super) enum Evidence {
 }
 
 impl Evidence {
-    /// Returns the argument of `quorum` for a node.
+    /// Returns the arguments of `quorum` for a node.
     pub(super) fn of(self, cluster: &Cluster, id: u32) -> String {
-        let directory = format!("n{id}/d1");
+        let directories = cluster.log_directories(id);
         if self == Self::Directories {
-            return directory;
+            return directories.join(" ");
         }
         let report = format!("aside/node-{id}.json");
-        let answer = ask_quorum(cluster, &directory);
+        let answer = ask_quorum(cluster, &format!("--log-dir {}", directories.join(",")));
         cluster.home.write(&report, answer.to_string());
         report
+    }
+}
+
+/// What the operator asks `quorum`.
+pub(super) struct Question {
+    survivors: Vec<u32>,
+    evidence: Evidence,
+    flags: Vec<String>,
+}
+
+impl Question {
+    pub(super) const fn about(survivors: Vec<u32>) -> Self {
+        Self {
+            survivors,
+            evidence: Evidence::Directories,
+            flags: Vec::new(),
+        }
+    }
+
+    pub(super) fn by(self, evidence: Evidence) -> Self {
+        Self { evidence, ..self }
+    }
+
+    pub(super) fn with(mut self, flag: &str) -> Self {
+        self.flags.push(flag.into());
+        self
     }
 }
 
 /// The result of the commands.
 #[derive(Debug, Default)]
 pub(super) struct Restored {
+    /// The answer that had the steps.
+    pub(super) plan: Value,
     /// The nodes that got a restored log.
     pub(super) nodes: Vec<u32>,
     /// The member `restored` of each run's report.
@@ -53,17 +81,19 @@ enum Act {
     Nothing,
     BackUp,
     CopySource,
+    CopyAnswers,
     MoveLogAside,
     FormatLostNode,
     FormatController,
     FormatBesidePartitions,
+    Compare,
     /// The settings have these addresses already.
     CheckAddresses,
     Start,
 }
 
 /// A part of the text of every step.
-const TEXTS: [(&str, Act); 13] = [
+const TEXTS: [(&str, Act); 16] = [
     ("Stop all nodes", Act::Nothing),
     ("These nodes count as lost", Act::Nothing),
     ("back up all log directories", Act::BackUp),
@@ -71,6 +101,9 @@ const TEXTS: [(&str, Act); 13] = [
         "Copy meta.properties and __cluster_metadata-0",
         Act::CopySource,
     ),
+    ("set REPORTS to that directory", Act::CopyAnswers),
+    ("all have the same restored log", Act::Compare),
+    ("Running clients go on", Act::Nothing),
     ("Move its old metadata log aside", Act::MoveLogAside),
     ("its new, empty log directories", Act::FormatLostNode),
     ("Make it the only log directory", Act::FormatController),
@@ -88,7 +121,7 @@ const TEXTS: [(&str, Act); 13] = [
 struct Operator<'a> {
     cluster: &'a mut Cluster,
     survivors: Vec<u32>,
-    source: u64,
+    source: u32,
     /// The survivors' files, as they have to stay.
     untouched: String,
     /// The files of each restored log.
@@ -96,25 +129,43 @@ struct Operator<'a> {
     restored: Restored,
 }
 
-/// Moves the lost disks to `aside/lost`, and restores. The backups are then in `aside/kept`.
-pub(super) fn follow(cluster: &mut Cluster, disaster: Disaster, evidence: Evidence) -> Restored {
+/// Moves the lost disks to `aside/lost`.
+pub(super) fn lose(cluster: &Cluster, disaster: Disaster) -> Question {
     let lost = disaster.lost_nodes();
     let mut survivors = cluster.nodes();
     survivors.retain(|id| !lost.contains(id));
-    cluster.run("mkdir aside/lost aside/kept");
+    let mut question = Question::about(survivors);
+    cluster.run("rm -rf aside/lost; mkdir aside/lost");
     for id in &lost {
         cluster.run(&format!("mv n{id} aside/lost"));
+        if !VOTERS.contains(id) {
+            question = question.with(&format!("--lost-brokers {id}"));
+        }
     }
-    let untouched = files_of(cluster, &survivors);
-    let mut arguments = Vec::new();
-    for id in lost.iter().filter(|id| !VOTERS.contains(id)) {
-        arguments.push(format!("--lost-brokers {id}"));
-    }
+    question
+}
+
+/// Lets the disaster happen, and restores.
+pub(super) fn follow(cluster: &mut Cluster, disaster: Disaster, evidence: Evidence) -> Restored {
+    let mut question = lose(cluster, disaster).by(evidence);
     if disaster == Disaster::AddressesChanged {
         cluster.change_addresses();
-        arguments.push(format!("--new-addresses {}", cluster.voters()));
+        question = question.with(&format!("--new-addresses {}", cluster.voters()));
     }
-    arguments.extend(survivors.iter().map(|id| evidence.of(cluster, *id)));
+    ask_and_follow(cluster, &question)
+}
+
+/// Restores by the printed steps. The backups are then in `aside/kept`.
+pub(super) fn ask_and_follow(cluster: &mut Cluster, question: &Question) -> Restored {
+    cluster.run("cd aside; rm -rf kept from reports; mkdir kept");
+    let survivors = question.survivors.clone();
+    let untouched = files_of(cluster, &survivors);
+    let mut arguments = question.flags.clone();
+    arguments.extend(
+        survivors
+            .iter()
+            .map(|id| question.evidence.of(cluster, *id)),
+    );
     let answer = ask_quorum(cluster, &arguments.join(" "));
     let steps = Vec::<Step>::deserialize(&answer["recovery"]["steps"]).unwrap_or_default();
     let starts = |step: &Step| act_of(step) == Act::Start;
@@ -122,7 +173,7 @@ pub(super) fn follow(cluster: &mut Cluster, disaster: Disaster, evidence: Eviden
     let mut operator = Operator {
         cluster,
         survivors,
-        source: answer["recovery"]["survivor"].as_u64().unwrap(),
+        source: u32::deserialize(&answer["recovery"]["survivor"]).unwrap(),
         untouched,
         logs: BTreeSet::new(),
         restored: Restored::default(),
@@ -131,6 +182,16 @@ pub(super) fn follow(cluster: &mut Cluster, disaster: Disaster, evidence: Eviden
         operator.take(step);
     }
     assert!(operator.logs.len() <= 1, "{:#?}", operator.logs);
+    if !operator.restored.nodes.is_empty() {
+        for member in ["losses", "keptTopics", "strayTopics", "unseenBrokers"] {
+            let (planned, done) = (&answer["recovery"], &operator.restored.report);
+            assert_eq!(
+                planned[member], done[member],
+                "the plan names other {member}"
+            );
+        }
+    }
+    operator.restored.plan = answer;
     operator.restored
 }
 
@@ -163,11 +224,27 @@ impl Operator<'_> {
                 }
             }
             Act::CopySource => {
-                let source = self.source;
+                let source = &self.cluster.log_directories(self.source)[0];
                 self.cluster.run(&format!(
                     "mkdir -m 700 aside/from
-                     cp -r n{source}/d1/{{meta.properties,__cluster_metadata-0}} aside/from"
+                     cp -r {source}/{{meta.properties,__cluster_metadata-0}} aside/from"
                 ));
+            }
+            Act::CopyAnswers => {
+                self.cluster.run("mkdir aside/reports");
+                for id in &step.nodes {
+                    let answer = Evidence::Reports.of(self.cluster, *id);
+                    self.cluster.run(&format!("cp {answer} aside/reports"));
+                }
+            }
+            Act::Compare => {
+                let all = self.cluster.nodes().into_iter();
+                let all: Vec<_> = all
+                    .map(|id| Evidence::Reports.of(self.cluster, id))
+                    .collect();
+                let answer = ask_quorum(self.cluster, &all.join(" "));
+                assert_eq!(answer["exitCode"], 0, "{answer:#}");
+                assert_eq!(answer["canElect"], true, "{answer:#}");
             }
             Act::MoveLogAside => {
                 self.run(step, "", "");
@@ -194,7 +271,7 @@ impl Operator<'_> {
         let folder = self.cluster.directory(step.nodes[0]);
         let command = step.command.as_ref().unwrap();
         self.cluster.run(&format!(
-            "FROM=$PWD/aside/from DIR={directories} KEPT={folder}/d1,{folder}/d2
+            "FROM=$PWD/aside/from REPORTS=$PWD/aside/reports DIR={directories} KEPT={folder}/d1,{folder}/d2
              {command} {flags}"
         ))
     }

@@ -1,0 +1,93 @@
+//! Survivors that died long before the others, with clients that run through the restore. What the
+//! cluster took without the survivor is lost. What it acknowledges afterwards is not.
+
+use krabka_format_kafka_tests::release::Release;
+
+use super::steps::{self, Evidence, Question};
+use super::{Disaster, Order};
+use crate::base::Base;
+use crate::cluster::{Quorum, Roles, VOTERS};
+use crate::ledger::History;
+use crate::living::Living;
+
+impl Base {
+    /// Lets the other nodes give out leader epochs and producer ids that the survivor never sees.
+    fn outlive(&mut self, survivor: u32) -> Living {
+        self.start_as_it_was();
+        Living::prepare(&self.cluster);
+        self.ledger.wait_until_in_sync(&self.cluster, &|_| true);
+        self.cluster.kill(&[survivor]);
+        let others = Disaster::OnlySurvivor(survivor).lost_nodes();
+        self.ledger.wait_for_isr(&self.cluster, &others);
+        self.cluster.stop(&others);
+        self.cluster.start(&others);
+        self.ledger.wait_for_isr(&self.cluster, &others);
+        let (living, _doomed) = Living::start(&self.cluster);
+        self.cluster.kill(&VOTERS);
+        living
+    }
+
+    fn restore_with(&mut self, living: &mut Living, question: &Question, order: Order) -> String {
+        let restored = steps::ask_and_follow(&mut self.cluster, question);
+        let starts = self.start_in(order, &restored.nodes);
+        format!("{}, started {starts}", self.assert_clients_go_on(living))
+    }
+
+    fn stale(&mut self, survivor: u32, order: Order) -> String {
+        let mut living = self.outlive(survivor);
+        let question = steps::lose(&self.cluster, Disaster::OnlySurvivor(survivor));
+        self.restore_with(&mut living, &question.by(Evidence::Reports), order)
+    }
+
+    /// The second restore is from a restored node. The third is from the backup before the first, so
+    /// no disk shows what the clients have seen.
+    fn three_restores(&mut self) -> String {
+        let mut living = self.outlive(3);
+        let before = self.ledger.contents();
+        let question = steps::lose(&self.cluster, Disaster::OnlySurvivor(3));
+        self.restore_with(&mut living, &question, Order::Mixed);
+        self.cluster.kill(&VOTERS);
+        self.cluster.run("mv aside/kept/n3 aside/first");
+
+        let question = steps::lose(&self.cluster, Disaster::OnlySurvivor(1));
+        let second = self.restore_with(&mut living, &question, Order::Mixed);
+        self.cluster.kill(&VOTERS);
+
+        self.cluster.run("rm -r n3; mv aside/first n3");
+        self.ledger.go_back_to(before);
+        let question = steps::lose(&self.cluster, Disaster::OnlySurvivor(3));
+        let question = question.with("--earlier-restores 2");
+        let third = self.restore_with(&mut living, &question, Order::Mixed);
+        format!("second: {second}; third: {third}")
+    }
+}
+
+fn each_survivor(release: Release, quorum: Quorum) {
+    let mut base = Base::new(release, Roles::Combined, quorum, History::Killed);
+    for (survivor, order) in [(1, Order::RestoredFirst), (2, Order::SurvivorsFirst)] {
+        let name = format!("Stale({survivor}), {order:?}");
+        base.trial(&name, |base| base.stale(survivor, order));
+    }
+    base.trial("Stale(3), ThreeRestores", Base::three_restores);
+    base.assert_passed();
+}
+
+#[test]
+#[ignore = "make test-recovery"]
+fn on_3_9_1() {
+    each_survivor(Release::V3_9_1, Quorum::Dynamic);
+}
+
+#[test]
+#[ignore = "make test-recovery"]
+fn on_4_4_0() {
+    each_survivor(Release::V4_4_0, Quorum::Static);
+}
+
+impl Base {
+    /// Adds the trial that CI runs.
+    pub(crate) fn with_living_clients(mut self) -> Self {
+        self.trial("Stale(2), Mixed", |base| base.stale(2, Order::Mixed));
+        self
+    }
+}
