@@ -3,6 +3,7 @@
 use alloc::string::String;
 use core::str::FromStr;
 
+use super::dialect::Dialect;
 use crate::voters::reach::Destination;
 
 /// A host and a port. Kafka parses the port of a listener as an `int`, and checks its range later.
@@ -25,10 +26,8 @@ impl<Port: FromStr> Address<Port> {
         let (host, port) = text.rsplit_once(':')?;
         let host = host.strip_prefix('[').unwrap_or(host);
         let host = host.strip_suffix(']').unwrap_or(host);
-        let is_allowed =
-            |character: char| character.is_ascii_alphanumeric() || "-%._:".contains(character);
         // Rust's numbers may begin with a plus sign, but Kafka's pattern has none.
-        if !host.chars().all(is_allowed) || port.starts_with('+') {
+        if !host.chars().all(is_of_host) || port.starts_with('+') {
             return None;
         }
         Some(Self {
@@ -37,8 +36,91 @@ impl<Port: FromStr> Address<Port> {
         })
     }
 
-    /// Parses an address that may have a protocol before it.
-    pub(super) fn parse_after_protocol(text: &str) -> Option<Self> {
-        Self::parse(text.split_once("://").map_or(text, |(_, address)| address))
+    /// Parses the address of a controller, which may have something before its host.
+    pub(super) fn parse_of_controller(text: &str, dialect: Dialect) -> Option<Self> {
+        if dialect.skips_anything_before_a_host() {
+            Self::parse_at_end(text)
+        } else {
+            Self::parse_after_protocol(text)
+        }
+    }
+
+    fn parse_after_protocol(text: &str) -> Option<Self> {
+        let Some((protocol, address)) = text.split_once("://") else {
+            return Self::parse(text);
+        };
+        if !protocol.chars().all(is_of_protocol) {
+            return None;
+        }
+        Self::parse(address)
+    }
+
+    /// The host begins after the last character that no host has.
+    fn parse_at_end(text: &str) -> Option<Self> {
+        if text.contains(LINE_ENDS) {
+            return None;
+        }
+        let (front, _) = text.rsplit_once(':')?;
+        let front = front.strip_suffix(']').unwrap_or(front);
+        let skipped = front.trim_end_matches(is_of_host);
+        Self::parse(text.strip_prefix(skipped)?)
+    }
+}
+
+/// The characters that a dot in a Java pattern does not match.
+const LINE_ENDS: [char; 5] = ['\n', '\r', '\u{85}', '\u{2028}', '\u{2029}'];
+
+fn is_of_protocol(character: char) -> bool {
+    character.is_ascii_alphanumeric() || "-%._".contains(character)
+}
+
+fn is_of_host(character: char) -> bool {
+    is_of_protocol(character) || character == ':'
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::config::release::parse_version;
+
+    fn host(text: &str, version: &str) -> Option<String> {
+        let dialect = parse_version(version, "test").unwrap();
+        Address::<u16>::parse_of_controller(text, dialect).map(|address| address.host)
+    }
+
+    /// The hosts are those of `Utils.getHost` in the jars of the two versions.
+    #[test]
+    fn finds_the_host_that_kafka_finds() {
+        for (text, of_3_9_1, of_4_4_0) in [
+            ("h:1", Some("h"), Some("h")),
+            ("A_B://h:1", Some("h"), Some("h")),
+            ("A://[::1]:1", Some("::1"), Some("::1")),
+            ("://:1", Some(""), Some("")),
+            ("1@h:1", Some("h"), None),
+            ("1@A://h:1", Some("h"), None),
+            ("1@[::1]:1", Some("::1"), None),
+            ("A://B://h:1", Some("h"), None),
+            ("A:B://h:1", Some("h"), None),
+            ("a:1 b:2", Some("b"), None),
+            ("${HOST}:1", Some(""), None),
+            ("h]]:1", Some(""), None),
+            ("a\nh:1", None, None),
+            ("h:+1", None, None),
+            ("h:1/", None, None),
+            ("1@h", None, None),
+        ] {
+            assert_eq!(host(text, "3.9.1").as_deref(), of_3_9_1, "{text}");
+            assert_eq!(host(text, "4.4.0").as_deref(), of_4_4_0, "{text}");
+        }
+    }
+
+    #[test]
+    fn follows_the_pattern_in_the_jar_of_each_version() {
+        for version in ["3.6.2", "3.7.2", "3.9.1", "3.9.2"] {
+            assert!(host("1@h:1", version).is_some(), "{version}");
+        }
+        for version in ["3.8.0", "3.8.1", "3.9.0", "4.0.0", "4.3.1"] {
+            assert!(host("1@h:1", version).is_none(), "{version}");
+        }
     }
 }

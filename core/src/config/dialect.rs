@@ -76,6 +76,16 @@ impl Dialect {
         self.is_since("4.2")
     }
 
+    /// Returns whether any text may come before the host of a controller (`Utils.HOST_PORT_PATTERN`).
+    /// Otherwise, only a protocol may. A 3.9 without its third number gets the wider pattern, since a
+    /// wrong refusal stops a node.
+    pub(super) fn skips_anything_before_a_host(self) -> bool {
+        match self.release.name() {
+            "3.9" => self.patch != Some(0),
+            _ => !self.is_since("3.8"),
+        }
+    }
+
     /// Returns whether the cluster id is a text that is compared with the formatted directories.
     /// Earlier, it is a UUID, and `--ignore-formatted` does not read `meta.properties`.
     pub(super) fn compares_ids(self) -> bool {

@@ -107,7 +107,7 @@ fn voters(file: &ServerProperties<'_>) -> Result<BTreeMap<i32, Address>, Refused
         let id = id
             .parse()
             .map_err(|_| refuse(format!("Failed to parse voter ID as an integer from {id}")))?;
-        let address = Address::parse_after_protocol(address).ok_or_else(|| {
+        let address = Address::parse_of_controller(address, file.dialect).ok_or_else(|| {
             refuse(format!(
                 "Failed to parse host name from entry {entry} for the configuration {VOTERS}. \
                  {VOTER_FORM}"
@@ -120,8 +120,12 @@ fn voters(file: &ServerProperties<'_>) -> Result<BTreeMap<i32, Address>, Refused
 
 /// Reads the entries `HOST:PORT` (`QuorumConfig.parseBootstrapServer`).
 fn bootstrap_servers(file: &ServerProperties<'_>) -> Result<Vec<Address>, RefusedLine> {
+    // Earlier releases ignore the key, as they do any that they do not know.
+    if !file.dialect.is_since("3.8") {
+        return Ok(Vec::new());
+    }
     let parse = |entry: &String| {
-        Address::parse_after_protocol(entry).ok_or_else(|| {
+        Address::parse_of_controller(entry, file.dialect).ok_or_else(|| {
             let text = format!(
                 "Failed to parse host name from {entry} for the configuration \
                  {BOOTSTRAP_SERVERS}. Each entry should be in the form \"{{host}}:{{port}}\""
