@@ -8,9 +8,11 @@ use super::address::Address;
 use super::cluster;
 use super::node::NodeConfig;
 use super::refusal::RefusedLine;
+use super::release::Kafka;
 use super::review::Review;
 use crate::doctor::{Configuration, Question};
 use crate::format::Remark;
+use crate::problems::release::not_known;
 use crate::rules::start::ConfiguredQuorum;
 use crate::shown::Shown;
 use crate::voters::reach::Destination;
@@ -39,10 +41,19 @@ impl NodeConfig {
                 .map(|what| format!("{}", Shown(what)))
                 .collect(),
             quorum: quorum(self),
+            unknown_release: None,
         };
         let mut question = self.question();
         question.configuration = Some(configuration);
         question
+    }
+
+    /// Adds the Kafka that is to start to the result of [`Self::question_after`].
+    pub fn name_kafka(&self, kafka: &Kafka, question: &mut Question) {
+        question.kafka = self.kafka_version(kafka.dialect);
+        if let Some(configuration) = &mut question.configuration {
+            configuration.unknown_release = kafka.unknown_version().map(not_known);
+        }
     }
 }
 

@@ -28,6 +28,17 @@ impl Kafka {
             why_not_known: found.err(),
         }
     }
+
+    /// Says which version is named and where, if that is no known release.
+    pub fn unknown_version(&self) -> Option<&str> {
+        let refusal = self.why_not_known.as_ref()?;
+        if refusal.code != Code::UnknownRelease {
+            return None;
+        }
+        // The advice is for a format.
+        let fact = refusal.text.strip_suffix(&for_later_kafka());
+        Some(fact.unwrap_or(&refusal.text).trim_end())
+    }
 }
 
 /// Returns the advice for a Kafka that is later than the known ones. Each Kafka accepts the levels

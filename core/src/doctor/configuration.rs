@@ -7,6 +7,7 @@ use super::answer::{Effect, Entry};
 use crate::Code;
 use crate::format::Remark;
 use crate::node::LoadedLog;
+use crate::problems::Problem;
 use crate::records::MetadataRecord;
 use crate::rules::start::{ConfiguredQuorum, Start};
 
@@ -17,6 +18,8 @@ pub(crate) struct Configuration {
     pub(crate) found: Vec<Remark>,
     pub(crate) not_checked: Vec<String>,
     pub(crate) quorum: ConfiguredQuorum,
+    /// The problem that the node's Kafka is named, but is none of the known releases.
+    pub(crate) unknown_release: Option<Problem>,
 }
 
 impl Configuration {
@@ -38,7 +41,12 @@ impl Configuration {
         let image = start.and_then(Start::image);
         let has_other_brokers = image.is_some_and(|image| image.metadata.brokers.len() > 1);
         let holds = |found: &&Remark| found.code != Code::TooFewBrokers || !has_other_brokers;
-        self.found.iter().filter(holds).map(entry).collect()
+        let mut entries: Vec<Entry> = self.found.iter().filter(holds).map(entry).collect();
+        if let Some(problem) = &self.unknown_release {
+            let (code, message) = (problem.code(), problem.text().into());
+            entries.push(Entry::of_configuration(code, Effect::Unknown, message));
+        }
+        entries
     }
 }
 

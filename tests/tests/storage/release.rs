@@ -91,6 +91,45 @@ fn names_the_release_that_works_for_a_later_kafka() {
     }
 }
 
+/// Kafka 4.4.0 stops on 4.5-IV0, unless its configuration allows unstable versions.
+#[test]
+fn doctor_does_not_vouch_for_a_release_that_it_does_not_know() {
+    let format = format!(
+        "krabka-format --kafka-layout --unstable-feature-versions-enable -r 4.5-IV0 --log-dir d1 \
+         --node-id 1 -t {ID}"
+    );
+    let doctor = "kafka-storage doctor -c server.properties --json";
+    for (before, flag, verdict, exit, code) in [
+        (
+            "",
+            "--kafka-version 4.4.0",
+            "fails",
+            3,
+            "level-not-supported",
+        ),
+        ("", "--kafka-version 4.5.0", "unknown", 4, "unknown-release"),
+        ("", "--kafka-version 8.5.0", "unknown", 4, "unknown-release"),
+        ("jar libs 5.0.0;", "", "unknown", 4, "unknown-release"),
+        ("KAFKA_VERSION=latest", "", "unknown", 4, "unknown-release"),
+    ] {
+        let home = node(&[STATIC]);
+        home.bash(&format).says(0, "4.5-IV0");
+        let ran = home.bash(&format!("{JAR} {before} {doctor} {flag}"));
+        let answer = ran.says(exit, code).json();
+        assert_eq!(answer["verdict"], verdict, "{ran:#?}");
+        assert_eq!(answer["findings"][0]["code"], code, "{ran:#?}");
+    }
+}
+
+#[test]
+fn check_says_that_it_lacks_the_rules_of_a_later_release() {
+    let check = "kafka-storage check server.properties --kafka-version";
+    let home = node(&[STATIC]);
+    let words = "whose release this program does not know";
+    home.bash(&format!("{check} 4.5.0")).says(0, words);
+    assert!(!home.bash(&format!("{check} 4.4.0")).stdout.contains(words));
+}
+
 #[test]
 fn follows_the_third_number_of_a_version() {
     // The sources of `StorageTool` have this check from 3.9.2, 4.0.2 and 4.1.1 on.

@@ -24,8 +24,12 @@ pub(super) fn run(call: &mut Call<'_>) -> Result<ExitCode, Refusal> {
             "--github does not go with --json",
         ));
     }
-    let (dialect, ignored) = (release::find(call)?.dialect, call.ignored_codes()?);
-    let mut checked = check(call, dialect);
+    let (kafka, ignored) = (release::find(call)?, call.ignored_codes()?);
+    let mut checked = check(call, kafka.dialect);
+    if kafka.unknown_version().is_some() {
+        let what = "the rules of the named Kafka, whose release this program does not know";
+        checked.not_checked.push(what.into());
+    }
     checked.ignore(&ignored);
     if annotates {
         call.console.print_all(&render::annotations(&checked));

@@ -14,11 +14,12 @@ use crate::ending::close;
 use crate::render;
 
 pub(super) fn doctor(call: &mut Call<'_>) -> Result<ExitCode, Refusal> {
-    let dialect = release::find(call)?.dialect;
+    let kafka = release::find(call)?;
+    let dialect = kafka.dialect;
     let (config, review) = files::reviewed(call, dialect)?;
     let source = call.arguments.get(Flag::Config).unwrap_or("environment");
     let mut question = config.question_after(review, source, &|line| files::place(call, line));
-    question.kafka = config.kafka_version(dialect);
+    config.name_kafka(&kafka, &mut question);
     let cluster_id = environment::cluster_id(call, dialect)?.filter(|id| !id.is_default);
     question.cluster_id = cluster_id.map(|id| id.text);
     question.is_deep = call.arguments.has(Flag::Deep);
