@@ -149,6 +149,11 @@ impl LoadedLog {
         self.records.end > 0 || self.start() > 0
     }
 
+    /// Returns whether the log has had a metadata record. An election alone writes none.
+    pub(crate) fn has_begun(&self) -> bool {
+        self.history().active_from > 0 || self.snapshot_end() > 0 || self.start() > 0
+    }
+
     pub(crate) fn lacks_beginning(&self) -> bool {
         lacks_beginning(self.start(), self.snapshot_end())
     }

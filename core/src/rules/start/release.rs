@@ -142,7 +142,7 @@ impl Upgrade<'_> {
         let mut refused = levels.filter(|level| self.support(level) != Support::Supported);
         let file = Target::new(start.path(0), BOOTSTRAP_CHECKPOINT);
         let path = &file.path();
-        let is_superseded = start.log.is_some_and(LoadedLog::has_had_records);
+        let is_superseded = start.log.is_some_and(LoadedLog::has_begun);
         if !is_superseded && !start.is_observer() {
             let level = refused.next()?;
             let problem = problem::bootstrap_level(&shown(level), &self.name);
