@@ -393,6 +393,13 @@ codes! {
     ReplicasNotCompared "replicas-not-compared" Note;
     TopicKept "topic-kept" Note;
     TopicNotKept "topic-not-kept" Note;
+    // The broker that a directory is for
+    SeedLost "seed-lost" Finding;
+    FormattedFor "formatted-for" Note;
+    StableInLaterKrabka "stable-in-later-krabka" Note;
+    // The passwords of an image
+    DefaultPassword "default-password" Note;
+    PasswordMissing "password-missing" Note;
 }
 
 impl Code {

@@ -241,6 +241,14 @@ pub(super) const WHAT_DOCTOR_FINDS: Section = Section {
             help: "",
         },
         Row {
+            codes: &[Code::SeedLost],
+            meaning: "Apache Kafka runs on a directory that was formatted without \
+                      `--kafka-layout`. The cluster [lacks the seeded \
+                      records](FORMAT.md#how-apache-kafka-starts-from-these-files).",
+            help: "Before the first start, format new directories with the flag. Later, add the \
+                   records with Kafka's tools.",
+        },
+        Row {
             codes: &[
                 Code::LevelNotSupported,
                 Code::RecordNotSupported,

@@ -166,6 +166,11 @@ pub(super) const NOTES: Section = Section {
                    again.",
         },
         Row {
+            codes: &[Code::FormattedFor],
+            meaning: "A first format on a terminal names the broker that it was for.",
+            help: "If the node runs the other broker, format new directories before it starts.",
+        },
+        Row {
             codes: &[Code::LayoutDiffers],
             meaning: "The directory was formatted for krabka, and the command has \
                       `--kafka-layout`, or the other way round.",
@@ -270,6 +275,13 @@ pub(super) const NOTES: Section = Section {
             codes: &[Code::RefusedUnstableValue],
             meaning: "The given release or feature level exists, but is not stable yet.",
             help: "Add `--unstable-feature-versions-enable` on a test cluster.",
+        },
+        Row {
+            codes: &[Code::StableInLaterKrabka],
+            meaning: "The refused release or feature level is stable in a [later \
+                      krabka](CLI.md#the-version-of-krabka).",
+            help: "If all nodes run such a krabka, name it with `--krabka-version` or \
+                   `KRABKA_VERSION`.",
         },
         Row {
             codes: &[Code::RefusedForTheRelease],

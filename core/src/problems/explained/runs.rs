@@ -39,7 +39,8 @@ pub(super) const THE_COMMAND_LINE: Section = Section {
         },
         Row {
             codes: &[Code::UnknownRelease, Code::UnknownFeature],
-            meaning: "There is no such release or feature, or it is not stable yet.",
+            meaning: "There is no such release or feature, or it is not stable yet. For \
+                      `kafka-storage doctor`, the node's Kafka is none that this program knows.",
             help: "The message lists the choices.",
         },
         Row {
@@ -309,6 +310,12 @@ pub(super) const KAFKA_STORAGE: Section = Section {
             meaning: "Kafka ignores the key. It is misspelt, or belongs to topics or to another \
                       release.",
             help: "Correct the key, or remove it. If a plugin reads it, no action is needed.",
+        },
+        Row {
+            codes: &[Code::DefaultPassword, Code::PasswordMissing],
+            meaning: "A listener with SASL needs a password that no variable sets. Bitnami's image \
+                      has [a public default, or none](CONFIGURATION.md#bitnamis-passwords).",
+            help: "Set the variable that the note names.",
         },
         Row {
             codes: &[Code::ValueRefused],
