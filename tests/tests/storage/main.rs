@@ -13,6 +13,7 @@ mod environment;
 mod golden;
 mod habits;
 mod keys;
+mod passwords;
 mod release;
 mod releases;
 mod starts;

@@ -57,19 +57,18 @@ pub(super) struct Given<'a> {
 impl Given<'_> {
     /// Returns the lines of the notes on the variables, and on the values that have been read.
     pub(super) fn into_notes(self, call: &Call<'_>) -> Vec<Line> {
-        let on_variables = self
-            .notes
-            .into_iter()
-            .map(|note| (note.line, note.refusal.text));
-        let on_values = self
-            .file
-            .into_notes()
-            .into_iter()
-            .map(|note| (note.line, note.text));
-        let line = |(line, text): (usize, String)| {
-            render::placed(&place(call, line), ValueNote::CODE, &text)
-        };
-        on_variables.chain(on_values).map(line).collect()
+        let mut lines = Vec::new();
+        for RefusedLine { line, refusal, .. } in self.notes {
+            lines.push(render::placed(
+                &place(call, line),
+                refusal.code,
+                &refusal.text,
+            ));
+        }
+        for ValueNote { line, text, .. } in self.file.into_notes() {
+            lines.push(render::placed(&place(call, line), ValueNote::CODE, &text));
+        }
+        lines
     }
 }
 

@@ -116,7 +116,22 @@ impl<'a> Shell<'a> {
     pub(super) fn refuse(&mut self, name: &str, why: impl Display) {
         let text = format!("the image's start script ends: {why}");
         let refusal = Refusal::new(Code::StartScript, text).in_line(self.line(name));
-        self.result.refusals.push(refusal);
+        if !self.result.refusals.contains(&refusal) {
+            self.result.refusals.push(refusal);
+        }
+    }
+
+    /// Adds a note in the line of a variable, unless it is there already.
+    pub(super) fn note(&mut self, name: &str, code: Code, text: impl Display) {
+        let note = Refusal::new(code, text).in_line(self.line(name));
+        if !self.result.notes.contains(&note) {
+            self.result.notes.push(note);
+        }
+    }
+
+    /// Returns whether the image's own script is to run. Otherwise, this program takes its place.
+    pub(super) fn runs_itself(&self) -> bool {
+        self.container.files.is_none()
     }
 
     /// Records that the script ends, if a variable is unset or empty.

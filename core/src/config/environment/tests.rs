@@ -282,3 +282,35 @@ fn writes_bitnamis_login_entries_and_stores() {
         "/opt/bitnami/kafka/config/certs/kafka.keystore.jks"
     );
 }
+
+const SASL: [&str; 6] = [
+    "KAFKA_CFG_PROCESS_ROLES=broker",
+    "KAFKA_CFG_NODE_ID=1",
+    "KAFKA_CFG_LISTENERS=INTERNAL://:1,OUT://:2",
+    "KAFKA_CFG_LISTENER_SECURITY_PROTOCOL_MAP=INTERNAL:SASL_PLAINTEXT,OUT:SASL_PLAINTEXT,CONTROLLER:SASL_PLAINTEXT",
+    "KAFKA_CFG_SASL_MECHANISM_INTER_BROKER_PROTOCOL=PLAIN",
+    "KAFKA_CFG_SASL_MECHANISM_CONTROLLER_PROTOCOL=PLAIN",
+];
+
+const BITNAMIS_PASSWORDS: [&str; 3] = [
+    "KAFKA_INTER_BROKER_PASSWORD",
+    "KAFKA_CLIENT_PASSWORDS",
+    "KAFKA_CONTROLLER_PASSWORD",
+];
+
+#[test]
+fn knows_which_of_bitnamis_scripts_end_without_passwords() {
+    let with_defaults = run(Image::Bitnami, "4.1.1", &SASL);
+    assert_refused(&with_defaults, &[]);
+    assert_eq!(with_defaults.notes.len(), 3, "{:?}", with_defaults.notes);
+
+    let not_known = run(Image::Bitnami, "4.2.0", &SASL);
+    assert_refused(&not_known, &[]);
+    assert_eq!(not_known.notes, []);
+    for listener in ["internal", "out", "controller"] {
+        let key = alloc::format!("listener.name.{listener}.plain.sasl.jaas.config");
+        assert_eq!(value(&not_known, &key), "?");
+    }
+
+    assert_refused(&run(Image::Bitnami, "4.3.1", &SASL), &BITNAMIS_PASSWORDS);
+}

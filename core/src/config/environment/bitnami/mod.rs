@@ -1,6 +1,7 @@
 //! Bitnami's image (`libkafka.sh`).
 
 mod names;
+mod passwords;
 mod security;
 
 use alloc::format;

@@ -2,6 +2,7 @@
 
 use alloc::format;
 
+use super::passwords;
 use crate::config::environment::shell::Shell;
 use crate::config::refusal::RefusedLine;
 
@@ -14,6 +15,8 @@ pub(super) const CONTROLLER_NAMES: &str = "KAFKA_CFG_CONTROLLER_LISTENER_NAMES";
 pub(super) const MECHANISMS: &str = "KAFKA_CFG_SASL_ENABLED_MECHANISMS";
 pub(super) const USERS: &str = "KAFKA_CLIENT_USERS";
 pub(super) const PASSWORDS: &str = "KAFKA_CLIENT_PASSWORDS";
+pub(super) const BROKER_PASSWORD: &str = "KAFKA_INTER_BROKER_PASSWORD";
+pub(super) const CONTROLLER_PASSWORD: &str = "KAFKA_CONTROLLER_PASSWORD";
 pub(super) const TLS_TYPE: &str = "KAFKA_TLS_TYPE";
 pub(super) const CLIENT_AUTH: &str = "KAFKA_TLS_CLIENT_AUTH";
 pub(super) const STORE_PASSWORD: &str = "KAFKA_CERTIFICATE_PASSWORD";
@@ -26,17 +29,17 @@ pub(super) const CONFIG: &str = "/opt/bitnami/kafka/config";
 const VOTERS: &str = "KAFKA_CFG_CONTROLLER_QUORUM_VOTERS";
 const BOOTSTRAP_SERVERS: &str = "KAFKA_CFG_CONTROLLER_QUORUM_BOOTSTRAP_SERVERS";
 
-/// The variables that `NAME_FILE` can set, with their defaults.
+/// The variables that `NAME_FILE` can set, with their defaults. `passwords` has more defaults.
 const FROM_FILES: [(&str, &str); 13] = [
     ("KAFKA_CLUSTER_ID", ""),
     ("KAFKA_KRAFT_CLUSTER_ID", ""),
     (MECHANISMS, "PLAIN,SCRAM-SHA-256,SCRAM-SHA-512"),
     ("KAFKA_INTER_BROKER_USER", "user"),
-    ("KAFKA_INTER_BROKER_PASSWORD", "bitnami"),
+    (BROKER_PASSWORD, ""),
     ("KAFKA_CONTROLLER_USER", "controller_user"),
-    ("KAFKA_CONTROLLER_PASSWORD", "bitnami"),
-    (USERS, "user"),
-    (PASSWORDS, "bitnami"),
+    (CONTROLLER_PASSWORD, ""),
+    (USERS, ""),
+    (PASSWORDS, ""),
     (STORE_PASSWORD, ""),
     (TRUSTSTORE, ""),
     (TLS_TYPE, "JKS"),
@@ -112,6 +115,7 @@ pub(super) fn resolve(shell: &mut Shell<'_>) -> Result<(), RefusedLine> {
         }
         shell.default(name, default);
     }
+    passwords::apply_defaults(shell);
     if shell.is_given("KAFKA_OPTS_FILE") {
         shell.result.java_options = None;
     }

@@ -7,9 +7,11 @@ use alloc::vec::Vec;
 use zeroize::Zeroizing;
 
 use super::names::{
-    CLIENT_AUTH, CONFIG, CONTROLLER_NAMES, LISTENERS, MECHANISMS, MOUNTED_CONFIG, PASSWORDS,
-    PROTOCOL_MAP, STORE_PASSWORD, TLS_TYPE, TRUSTSTORE, USERS,
+    BROKER_PASSWORD, CLIENT_AUTH, CONFIG, CONTROLLER_NAMES, CONTROLLER_PASSWORD, LISTENERS,
+    MECHANISMS, MOUNTED_CONFIG, PASSWORDS, PREFIX, PROTOCOL_MAP, STORE_PASSWORD, TLS_TYPE,
+    TRUSTSTORE, USERS,
 };
+use super::passwords;
 use crate::config::environment::shell::{Shell, Value, known};
 use crate::config::refusal::RefusedLine;
 
@@ -31,6 +33,29 @@ enum Peer {
     Broker,
     Controller,
     Client,
+}
+
+/// The variables with which a node logs in to other nodes.
+#[derive(Clone, Copy)]
+struct OwnLogin {
+    user: &'static str,
+    password: &'static str,
+}
+
+impl Peer {
+    const fn own_login(self) -> Option<OwnLogin> {
+        match self {
+            Self::Broker => Some(OwnLogin {
+                user: "KAFKA_INTER_BROKER_USER",
+                password: BROKER_PASSWORD,
+            }),
+            Self::Controller => Some(OwnLogin {
+                user: "KAFKA_CONTROLLER_USER",
+                password: CONTROLLER_PASSWORD,
+            }),
+            Self::Client => None,
+        }
+    }
 }
 
 pub(super) fn configure(shell: &mut Shell<'_>) -> Result<(), RefusedLine> {
@@ -188,14 +213,48 @@ fn sasl(shell: &mut Shell<'_>, listener: &str, has_login_file: bool) {
             copy(shell, &key, mechanisms);
         }
     }
+    passwords::require(
+        shell,
+        peer.own_login().map_or(PASSWORDS, |own| own.password),
+    );
     let Some(names) = shell.text(mechanisms).map(String::from) else {
         shell.result.is_complete = false;
         return;
     };
     for mechanism in words(&names).filter(|_| !has_login_file) {
         let key = of_listener(listener, &format!("{mechanism}.sasl.jaas.config"));
-        shell.set(&key, login_entry(shell, peer, mechanism), PROTOCOL_MAP);
+        if !is_replaced(shell, &key) {
+            add_login_entry(shell, &key, peer, mechanism);
+        }
     }
+}
+
+/// Returns whether a variable sets this key later.
+fn is_replaced(shell: &Shell<'_>, key: &str) -> bool {
+    let variables = shell.with_prefix(PREFIX);
+    variables.iter().any(|one| super::key(&one.name) == key)
+}
+
+fn add_login_entry(shell: &mut Shell<'_>, key: &str, peer: Peer, mechanism: &str) {
+    let is_plain = mechanism == "PLAIN";
+    if !is_plain && !mechanism.contains("SCRAM") {
+        return shell.set(key, known(""), PROTOCOL_MAP);
+    }
+    // Between brokers, the logins of clients are accepted too, but none is needed.
+    if is_plain && (peer == Peer::Client || peer == Peer::Broker && shell.is_given(PASSWORDS)) {
+        passwords::note(shell, PASSWORDS);
+    }
+    if let Some(own) = peer.own_login() {
+        passwords::note(shell, own.password);
+        if shell.is_empty(own.password) {
+            // The image's script ends here. In its place, no login gets an empty password.
+            if shell.runs_itself() {
+                shell.set(key, None, PROTOCOL_MAP);
+            }
+            return;
+        }
+    }
+    shell.set(key, login_entry(shell, peer, is_plain), PROTOCOL_MAP);
 }
 
 fn peer(shell: &Shell<'_>, listener: &str) -> Option<Peer> {
@@ -214,24 +273,14 @@ fn peer(shell: &Shell<'_>, listener: &str) -> Option<Peer> {
     )
 }
 
-fn login_entry(shell: &Shell<'_>, peer: Peer, mechanism: &str) -> Value {
-    let is_plain = mechanism == "PLAIN";
-    if !is_plain && !mechanism.contains("SCRAM") {
-        return known("");
-    }
+fn login_entry(shell: &Shell<'_>, peer: Peer, is_plain: bool) -> Value {
     let mut entry = Zeroizing::new(String::from(if is_plain { PLAIN } else { SCRAM }));
-    let own = match peer {
-        Peer::Broker => Some("KAFKA_INTER_BROKER"),
-        Peer::Controller => Some("KAFKA_CONTROLLER"),
-        Peer::Client => None,
-    };
     let mut accepted = Vec::new();
     if is_plain && peer != Peer::Controller {
         accepted.extend(words(shell.text(USERS)?).zip(words(shell.text(PASSWORDS)?)));
     }
-    if let Some(own) = own {
-        let user = shell.text(&format!("{own}_USER"))?;
-        let password = shell.text(&format!("{own}_PASSWORD"))?;
+    if let Some(own) = peer.own_login() {
+        let (user, password) = (shell.text(own.user)?, shell.text(own.password)?);
         entry.extend([" username=\"", user, "\" password=\"", password, "\""]);
         accepted.extend(is_plain.then_some((user, password)));
     }

@@ -1,0 +1,66 @@
+//! The default passwords of Bitnami's image. `kafka-env.sh` of its 4.1 has them, and that of its 4.3
+//! does not.
+
+use krabka_format_tests::storage::{Home, Ran};
+
+const SASL: &str = "KAFKA_CFG_PROCESS_ROLES=broker,controller KAFKA_CFG_NODE_ID=1 \
+    KAFKA_CFG_CONTROLLER_LISTENER_NAMES=CONTROLLER \
+    KAFKA_CFG_LISTENERS=INTERNAL://:1,OUT://:2,CONTROLLER://:3 \
+    KAFKA_CFG_LISTENER_SECURITY_PROTOCOL_MAP=INTERNAL:SASL_PLAINTEXT,OUT:SASL_PLAINTEXT,CONTROLLER:SASL_PLAINTEXT \
+    KAFKA_CFG_SASL_MECHANISM_INTER_BROKER_PROTOCOL=PLAIN \
+    KAFKA_CFG_SASL_MECHANISM_CONTROLLER_PROTOCOL=PLAIN";
+
+const VARIABLES: [&str; 3] = [
+    "KAFKA_INTER_BROKER_PASSWORD",
+    "KAFKA_CONTROLLER_PASSWORD",
+    "KAFKA_CLIENT_PASSWORDS",
+];
+
+fn properties(home: &Home, variables: &str) -> Ran {
+    let command = "kafka-storage properties --from-environment --image bitnami";
+    home.bash(&format!("{SASL} {variables} {command}"))
+}
+
+#[test]
+fn notes_each_default_that_the_release_has() {
+    let ran = properties(&Home::of("4.1.1"), "");
+    ran.says(0, r#"user_user="bitnami""#);
+    for name in VARIABLES {
+        ran.says(0, &format!("{name} is not set, so a login has"));
+    }
+    assert_eq!(ran.stderr.lines().count(), VARIABLES.len(), "{ran:#?}");
+}
+
+#[test]
+fn writes_no_password_that_the_release_may_lack() {
+    for home in [Home::of("4.2.0"), Home::of("4.3.1"), Home::bare()] {
+        let ran = properties(&home, "");
+        for name in VARIABLES {
+            ran.says(0, &format!("{name} is not set, and only images up to"));
+        }
+        for login in ["password", "user_", "\"bitnami\""] {
+            assert!(!ran.stdout.contains(login), "{ran:#?}");
+        }
+    }
+}
+
+#[test]
+fn adds_no_client_to_the_logins_of_brokers() {
+    let ran = properties(&Home::of("4.3.1"), "KAFKA_INTER_BROKER_PASSWORD=b");
+    ran.says(0, r#"required username="user" password="b" user_user="b";"#);
+}
+
+#[test]
+fn has_no_note_if_variables_set_the_logins() {
+    let passwords = "KAFKA_INTER_BROKER_PASSWORD=b KAFKA_CLIENT_USERS=u KAFKA_CLIENT_PASSWORDS=p";
+    for version in ["4.1.1", "4.3.1"] {
+        for controllers in [
+            "KAFKA_CONTROLLER_PASSWORD=c",
+            "KAFKA_CFG_LISTENER_NAME_CONTROLLER_PLAIN_SASL_JAAS_CONFIG=own",
+        ] {
+            let ran = properties(&Home::of(version), &format!("{passwords} {controllers}"));
+            assert_eq!(ran.says(0, r#"user_u="p""#).stderr, "");
+            assert!(!ran.stdout.contains("\"bitnami\""), "{ran:#?}");
+        }
+    }
+}
