@@ -73,6 +73,9 @@ pub(crate) const PARTITION_METADATA: &str = "partition.metadata";
 /// The file with the leader that the node knows, and the node's vote. Only a metadata log has it.
 pub(crate) const QUORUM_STATE: &str = "quorum-state";
 
+/// The file that krabka's broker creates in a log directory at its first start.
+pub(crate) const INCARNATION_ID: &str = "incarnation_id";
+
 /// The files that an interrupted run in krabka's layout leaves in a log directory. The next
 /// run removes each by name, if its content begins as expected
 /// ([`can_be_left`](crate::log_directories::unfinished::can_be_left)). Nothing is ever

@@ -102,8 +102,9 @@ pub fn examine(
         checks_access: true,
     };
     let open = OpenNode::open(files, &mut directories);
+    let broker = question.broker.or_else(|| open.broker_despite_layout());
     let node = open.read(
-        NodeFacts::for_broker(directories, question.broker),
+        NodeFacts::for_broker(directories, broker),
         Scope::All,
         output,
     );

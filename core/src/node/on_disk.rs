@@ -8,7 +8,10 @@ use super::{
     Segment, SegmentReader,
 };
 use crate::filesystem::{EntryKind, join};
-use crate::layout::{BOOTSTRAP_CHECKPOINT, Layout, METADATA_PARTITION};
+use crate::layout::{
+    BOOTSTRAP_CHECKPOINT, BOOTSTRAP_RECORDS, INCARNATION_ID, Layout, METADATA_PARTITION,
+    PARTITION_METADATA,
+};
 use crate::log::Output;
 use crate::partition_name::{PartitionName, PartitionState};
 
@@ -104,6 +107,18 @@ impl<'a> OpenNode<'a> {
             log: self.log(scope, None, output),
             bootstrap_checkpoint,
         }
+    }
+
+    /// Returns Kafka if it has run on krabka's layout, and krabka has not. Kafka gives the metadata
+    /// log a topic id at its first start, and krabka never does.
+    pub(crate) fn broker_despite_layout(&self) -> Option<Layout> {
+        self.folder(0)?.kind(BOOTSTRAP_RECORDS)?;
+        let mut folders = self.folders.iter().flatten();
+        if folders.any(|folder| folder.kind(INCARNATION_ID).is_some()) {
+            return None;
+        }
+        self.enter_log()?.ok()?.kind(PARTITION_METADATA)?;
+        Some(Layout::Kafka)
     }
 
     /// Opens the directory of the metadata log, if there is one.

@@ -106,6 +106,22 @@ problems! {
     needs_later_kafka(release: &str, feature: Detail<'_>, level: i16) => NeedsLaterKafka,
         "a node of Kafka {release} does not start with {feature}={level}. All nodes need a later Kafka.";
 
+    // Apache Kafka on krabka's layout
+    seed_will_be_lost(lost: Detail<'_>) => SeedLost,
+        "is for krabka, since the format lacked --kafka-layout. If this node is Kafka's first leader, \
+         the cluster begins without {lost}";
+    seed_was_lost(lost: Detail<'_>) => SeedLost,
+        "is for krabka, since the format lacked --kafka-layout. The cluster has begun without {lost}";
+    seed_not_logged() => SeedLost,
+        "is for krabka, since the format lacked --kafka-layout. Kafka before 4.3 does not write the \
+         seeded features and users to the metadata log, so the nodes that join lack them";
+    seed_by_release(lost: Detail<'_>) => SeedLost,
+        "is for krabka, since the format lacked --kafka-layout. The release of Kafka decides whether \
+         the cluster begins without {lost}. --kafka-version names it";
+    seed_not_read() => SeedLost,
+        "is for krabka, since the format lacked --kafka-layout. It could not be read, so it is not \
+         known which of its records Kafka loses";
+
     // krabka's three copies of the first records
     not_compared() => NotCompared, "the bootstrap records are too long to be compared";
     manifest_of_other_cluster(stored: Shown<'_>, manifest: &str, named: Shown<'_>) => FilesDisagree,

@@ -120,6 +120,27 @@ pub(crate) fn replace_bootstrap_files() -> Remedy {
     )
 }
 
+pub(crate) fn format_for_kafka() -> Remedy {
+    Remedy::say(
+        "Before the cluster's first start, format new directories with --kafka-layout and \
+         --release-version, on every node.",
+    )
+}
+
+pub(crate) fn add_seed_by_hand() -> Remedy {
+    Remedy::say(
+        "Add what is missing with kafka-configs, kafka-acls and kafka-features. A new format would \
+         lose the cluster's data.",
+    )
+}
+
+pub(crate) fn keep_the_only_seed() -> Remedy {
+    Remedy::say(
+        "If the cluster has no data yet, format new directories with --kafka-layout. Otherwise, keep \
+         those of the first voters: only their zero checkpoints have these records.",
+    )
+}
+
 pub(crate) fn drop_bootstrap_file(file: Target) -> Remedy {
     Remedy::say("Move it away. Only the first leader of a new cluster needs its records.")
         .by_moving(file)

@@ -3,7 +3,7 @@
 
 use alloc::vec::Vec;
 
-use super::{Listed, Start, raft};
+use super::{Listed, Start, raft, seed};
 use crate::filesystem::{ErrorKind, join};
 use crate::layout::{BOOTSTRAP_CHECKPOINT, METADATA_PARTITION, ZERO_CHECKPOINT};
 use crate::log::verdict::State;
@@ -28,6 +28,7 @@ pub(super) fn judge(start: &Start<'_>) -> Vec<Finding> {
         findings.extend(placement::judge(start.node));
     }
     findings.extend(orphans(start, facts));
+    findings.extend(seed::judge(start, facts));
     findings
 }
 

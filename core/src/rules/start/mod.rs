@@ -17,6 +17,7 @@ mod raft;
 mod reach;
 mod release;
 mod restored;
+mod seed;
 mod segments;
 mod settings;
 mod stored_quorum;

@@ -1,13 +1,14 @@
 //! Checks two rows of the table in docs/FORMAT.md: how Kafka 4.3.1 and 4.4.0 start from the default
-//! layout. Each starts with `--initial-controllers`, and as a static quorum.
+//! layout. Each starts with `--initial-controllers`, and as a static quorum. `doctor` has to report
+//! what they lose, before and after the start.
 
 use std::path::Path;
 
-use krabka_format_kafka_tests::cluster::{Node, Settings, dump, tool};
+use krabka_format_kafka_tests::cluster::{Client, Node, Settings, dump, tool};
 use krabka_format_kafka_tests::release::Release;
 use krabka_format_tests::forms::Form;
 use krabka_format_tests::suite::Context;
-use serde_json::Value;
+use serde_json::{Value, json};
 
 const CLUSTER_ID: &str = "--cluster-id=5L6g3nShT-eMCtK--X86sw";
 const DIRECTORY_ID: &str = "Rida5LSZTc6cU44xMaLsmQ";
@@ -96,7 +97,99 @@ fn a_static_quorum_starts_from_the_defaults_of_kafka() {
         );
         let text = dump::text(release, case.context.dir(), &case.log());
         assert!(!text.contains("USER_SCRAM_CREDENTIAL_RECORD"), "{text}");
+        let loss = case.loss(false).expect("doctor reports it");
+        assert!(loss.contains("the user alice, group.version=1"), "{loss}");
     }
+}
+
+#[test]
+fn doctor_reports_what_4_3_1_loses_until_it_is_added() {
+    let case = Case::new(Release::V4_3_1);
+    case.format_standalone("3.9");
+    assert!(case.loss(true).is_some_and(|text| text.contains("alice")));
+    case.ask(|client, config| {
+        assert_eq!(
+            client.succeed(config, "describeScram", json!({})),
+            json!([])
+        );
+    });
+    assert!(
+        case.loss(false)
+            .is_some_and(|text| text.ends_with("has begun without the user alice"))
+    );
+    case.ask(|client, config| {
+        client.succeed(config, "upsertScram", alice());
+    });
+    assert_eq!(case.loss(false), None);
+}
+
+#[test]
+fn doctor_reports_no_user_that_4_4_0_took_and_somebody_removed() {
+    let case = Case::new(Release::V4_4_0);
+    case.format_standalone("4.1");
+    assert_eq!(case.loss(true), None);
+    case.ask(|client, config| {
+        assert_eq!(
+            client.succeed(config, "describeScram", json!({})),
+            json!(["alice"])
+        );
+        client.succeed(config, "deleteScram", alice());
+    });
+    assert_eq!(case.loss(false), None);
+}
+
+/// The node itself has the user, but the log has nothing for other nodes.
+#[test]
+fn doctor_reports_that_3_9_1_keeps_the_records_out_of_its_log() {
+    let case = Case::new(Release::V3_9_1);
+    case.format_standalone("3.9");
+    assert!(
+        case.loss(true)
+            .is_some_and(|text| text.contains("nodes that join"))
+    );
+    case.ask(|client, config| {
+        assert_eq!(
+            client.succeed(config, "describeScram", json!({})),
+            json!(["alice"])
+        );
+    });
+    let text = dump::text(Release::V4_3_1, case.context.dir(), &case.log());
+    assert!(text.contains("REGISTER_BROKER_RECORD"), "{text}");
+    assert!(!text.contains("FEATURE_LEVEL_RECORD"), "{text}");
+    assert!(!text.contains("USER_SCRAM_CREDENTIAL_RECORD"), "{text}");
+    assert!(
+        case.loss(false)
+            .is_some_and(|text| text.contains("nodes that join"))
+    );
+}
+
+/// The failed start leaves an election in the log. The next start reads the file again.
+#[test]
+fn doctor_reports_a_refused_bootstrap_file_after_a_failed_start() {
+    let case = Case::new(Release::V4_4_0);
+    let (data, address) = (
+        case.context.path("data"),
+        case.settings.controller_address(),
+    );
+    let format = format!(
+        "{CLUSTER_ID} --node-id=1 --log-dir={data} --kafka-layout -r 4.5-IV0 \
+         --unstable-feature-versions-enable --standalone --controller-listener={address}"
+    );
+    let words: Vec<&str> = format.split(' ').collect();
+    case.context.run(&words).assert_code(0);
+    for _ in 0..2 {
+        let log = Node::start(case.release, &case.settings).failed();
+        assert!(log.contains("only supports versions 7-33"), "{log}");
+        // Without the configuration, it is not known whether the node allows unstable versions.
+        case.context
+            .run(&["doctor", "--kafka-version=4.4.0", &data])
+            .assert_code(4)
+            .assert_stdout_contains("bootstrap.checkpoint has metadata.version=34");
+    }
+}
+
+fn alice() -> Value {
+    json!({"user": "alice", "mechanism": "SCRAM-SHA-256", "password": "secret", "iterations": 4096})
 }
 
 /// One node that is both broker and controller, formatted with release 4.1. So
@@ -125,6 +218,45 @@ impl Case {
         self.context
             .run(&[&common, arguments].concat())
             .assert_code(0);
+    }
+
+    fn format_standalone(&self, release_version: &str) {
+        let line = format!(
+            "{CLUSTER_ID} --node-id=1 -r {release_version} {SCRAM} --log-dir={} --standalone \
+             --controller-listener={}",
+            self.context.path("data"),
+            self.settings.controller_address()
+        );
+        let words: Vec<&str> = line.split(' ').collect();
+        self.context.run(&words).assert_code(0);
+    }
+
+    /// Starts the node, lets a client talk to it, and stops it.
+    fn ask(&self, talk: impl FnOnce(&mut Client, &Value)) {
+        let node = Node::start(self.release, &self.settings).served();
+        let config = json!({"bootstrap.servers": self.settings.client_address()});
+        talk(
+            &mut Client::start(Release::V4_4_0, self.context.dir()),
+            &config,
+        );
+        node.stop();
+    }
+
+    /// Returns what `doctor` says is lost, or `None` if its verdict is `starts`.
+    fn loss(&self, names_release: bool) -> Option<String> {
+        let mut words = vec!["doctor".into(), "--json".into(), self.context.path("data")];
+        if names_release {
+            words.push(format!("--kafka-version={}", self.release));
+        }
+        let answer: Value = serde_json::from_str(&self.context.run(&words).stdout).unwrap();
+        assert_eq!(answer["assumed"]["broker"], "kafka", "{answer:#}");
+        if answer["verdict"] == "starts" {
+            return None;
+        }
+        assert_eq!(answer["verdict"], "degraded", "{answer:#}");
+        let finding = &answer["findings"][0];
+        assert_eq!(finding["code"], "seed-lost", "{answer:#}");
+        finding["message"].as_str().map(Into::into)
     }
 
     /// Starts the node, and stops it once it is ready. Returns the metadata

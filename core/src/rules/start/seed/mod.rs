@@ -1,0 +1,138 @@
+//! What Apache Kafka makes of the records that were seeded for krabka. No release reads
+//! `bootstrap.records.bin`. The zero checkpoint of a dynamic quorum has a copy:
+//!
+//! | release | what happens to the copy |
+//! |---|---|
+//! | from 4.4 | the first leader writes it to the log (KIP-1170) |
+//! | 4.3 | nothing: the cluster begins with the release's `metadata.version` alone |
+//! | before 4.3 | the node loads it like any snapshot, so it never reaches the log |
+
+mod lost;
+
+use super::Start;
+use crate::features::{Feature, KafkaVersion};
+use crate::filesystem::join;
+use crate::image::{ClusterImage, key};
+use crate::layout::{BOOTSTRAP_RECORDS, Layout};
+use crate::node::{DirectoryFacts, LoadedLog, Unread};
+use crate::problems::directories as problem;
+use crate::records::{FeatureLevel, MetadataRecord};
+use crate::remedy::directories::{add_seed_by_hand, format_for_kafka, keep_the_only_seed};
+use crate::rules::Consequence::{Degraded, Unknown};
+use crate::rules::Finding;
+use lost::Lost;
+
+/// The records that take away something that a format can seed.
+const REMOVALS: [i16; 3] = [
+    key::REMOVE_USER_SCRAM_CREDENTIAL,
+    key::REMOVE_ACCESS_CONTROL_ENTRY,
+    key::REMOVE_TOPIC,
+];
+
+/// The first records of a metadata log directory in krabka's layout.
+struct Seed<'a> {
+    path: &'a str,
+    records: &'a [MetadataRecord],
+    /// True if the zero checkpoint has a copy, or may have had one.
+    is_dynamic: bool,
+}
+
+pub(super) fn judge(start: &Start<'_>, facts: &DirectoryFacts) -> Option<Finding> {
+    let files = &facts.bootstrap;
+    let has_kafkas_file = !matches!(files.kafkas, Err(Unread::Missing));
+    if facts.layout != Some(Layout::Krabka) || has_kafkas_file || !may_found(start, facts) {
+        return None;
+    }
+    let path = &join(&facts.path, BOOTSTRAP_RECORDS);
+    let Ok(records) = files.records() else {
+        return Some(Unknown.at(path, problem::seed_not_read()));
+    };
+    let seed = Seed {
+        path,
+        records,
+        // Kafka deletes an old zero checkpoint, like any other snapshot.
+        is_dynamic: files.zero_checkpoint.is_ok()
+            || start.image().is_some_and(|image| !image.voters.is_empty()),
+    };
+    match start.log.filter(|log| log.has_begun()) {
+        Some(log) => seed.after_first_start(log, log.image()?),
+        None => seed.before_first_start(start.kafka),
+    }
+}
+
+/// Only the first leader's records count, in either layout. A broker or a joiner never is that.
+fn may_found(start: &Start<'_>, facts: &DirectoryFacts) -> bool {
+    let Ok(checkpoint) = &facts.bootstrap.zero_checkpoint else {
+        return !start.is_observer();
+    };
+    let mut founders = checkpoint.voters.iter().flatten();
+    founders.any(|voter| Some(voter.node_id) == start.node_id)
+}
+
+impl Seed<'_> {
+    fn before_first_start(&self, kafka: Option<KafkaVersion>) -> Option<Finding> {
+        let default = kafka.map(|kafka| kafka.release.latest(false));
+        let lost = Lost::with_defaults(self.records, default);
+        let finding = match kafka {
+            Some(kafka) if self.is_dynamic && kafka.release.is_since("4.4") => return None,
+            Some(kafka) if self.is_dynamic && !kafka.release.is_since("4.3") => {
+                Degraded.at(self.path, problem::seed_not_logged())
+            }
+            Some(_) if lost.is_empty() => return None,
+            None if self.is_dynamic || lost.is_only_the_version() => {
+                Unknown.at(self.path, problem::seed_by_release(&lost))
+            }
+            _ => Degraded.at(self.path, problem::seed_will_be_lost(&lost)),
+        };
+        Some(finding.with(format_for_kafka()))
+    }
+
+    fn after_first_start(&self, log: &LoadedLog, image: &ClusterImage) -> Option<Finding> {
+        // Other rules report a log that is not whole.
+        if log.lacks_beginning() || log.obstacles.hide_something() {
+            return None;
+        }
+        if self.is_dynamic && !log.records.has_metadata_version() {
+            let finding = Degraded.at(self.path, problem::seed_not_logged());
+            return Some(finding.with(keep_the_only_seed()));
+        }
+        let lost = Lost::compared_with(self.records, &image.metadata);
+        if lost.is_empty() || self.may_have_been_removed(log, image) {
+            return None;
+        }
+        let finding = Degraded.at(self.path, problem::seed_was_lost(&lost));
+        Some(finding.with(add_seed_by_hand()))
+    }
+
+    /// Returns whether Kafka 4.4 may have taken the records, and a user has removed some since.
+    fn may_have_been_removed(&self, log: &LoadedLog, image: &ClusterImage) -> bool {
+        if !self.is_dynamic {
+            return false;
+        }
+        if log.snapshot_end() > 0 {
+            // The snapshot hides what happened. But nobody turns off every feature.
+            let is_on = |seeded: &FeatureLevel| image.metadata.features.contains_key(&seeded.name);
+            return self.features().next().is_none() || self.features().any(is_on);
+        }
+        let demands = &log.records.demands;
+        let was_lowered = |seeded: &FeatureLevel| {
+            let mut levels = demands.levels.keys();
+            levels.any(|other| other.feature == seeded.name && other.level < seeded.level)
+        };
+        let mut types = demands.records().map(|record| record.api_key);
+        types.any(|api_key| REMOVALS.contains(&api_key)) || self.levels().any(was_lowered)
+    }
+
+    fn levels(&self) -> impl Iterator<Item = &FeatureLevel> {
+        self.records.iter().filter_map(|record| match record {
+            MetadataRecord::FeatureLevel(level) => Some(level),
+            _ => None,
+        })
+    }
+
+    /// Lists the levels that a cluster with defaults lacks.
+    fn features(&self) -> impl Iterator<Item = &FeatureLevel> {
+        self.levels()
+            .filter(|level| level.name != Feature::MetadataVersion.name())
+    }
+}
