@@ -9,6 +9,7 @@ mod kafka_layout;
 mod layouts;
 mod login;
 mod manifests;
+mod readme;
 mod restore;
 mod seeds;
 mod standalone;
