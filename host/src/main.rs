@@ -5,7 +5,7 @@ use krabka_format::process;
 use krabka_format_cli::{Inputs, ProcessStreams};
 
 fn main() -> std::process::ExitCode {
-    let inputs = Inputs::of_this_process();
+    let inputs = Inputs::of_this_process().with_krabka_version();
     process::prepare();
     let run = || {
         let mut console = ProcessStreams::default();

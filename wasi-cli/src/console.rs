@@ -25,6 +25,11 @@ pub trait Console {
         false
     }
 
+    /// Returns whether a terminal shows standard error.
+    fn is_terminal(&self) -> bool {
+        false
+    }
+
     /// Returns the state of standard output.
     fn stdout(&self) -> Stdout;
 
@@ -77,6 +82,10 @@ impl Console for ProcessStreams {
 
     fn takes_parts(&self) -> bool {
         true
+    }
+
+    fn is_terminal(&self) -> bool {
+        io::stderr().is_terminal()
     }
 
     /// Writes the text at the beginning of the current line, and clears the rest of the line. Does
@@ -198,6 +207,10 @@ impl Console for Styled<'_> {
 
     fn takes_parts(&self) -> bool {
         self.console.takes_parts()
+    }
+
+    fn is_terminal(&self) -> bool {
+        self.console.is_terminal()
     }
 
     fn show_progress(&mut self, text: &str) -> bool {

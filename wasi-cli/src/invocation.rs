@@ -140,8 +140,10 @@ fn invocation(matches: &ArgMatches, inputs: &Inputs) -> Result<Invocation, Usage
 fn misplaced_flag(matches: &ArgMatches, name: &str) -> Option<String> {
     let is_typed = |id: &str| matches.value_source(id) == Some(ValueSource::CommandLine);
     let command = command();
-    let mut flags = command.get_arguments();
-    let flag = flags.find(|flag| !flag.is_global_set() && is_typed(flag.get_id().as_str()))?;
+    let flags = command.get_arguments().filter(|flag| !flag.is_global_set());
+    let typed = flags.filter(|flag| is_typed(flag.get_id().as_str()));
+    // That flag may come from the environment.
+    let flag = typed.min_by_key(|flag| flag.get_id() == "krabka_version")?;
     let flag = flag.get_long()?;
     let mut others = command.find_subcommand(name)?.get_arguments();
     Some(if others.any(|other| other.get_long() == Some(flag)) {

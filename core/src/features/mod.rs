@@ -7,6 +7,7 @@ mod feature;
 mod finalized;
 mod kafka_release;
 mod kafka_version;
+mod krabka_release;
 mod metadata_version;
 mod queries;
 mod resolve;
@@ -20,6 +21,7 @@ pub use kafka_release::KafkaRelease;
 #[doc(hidden)]
 pub use kafka_version::KafkaVersion;
 pub(crate) use kafka_version::Support;
+pub use krabka_release::{InvalidKrabkaRelease, KrabkaRelease};
 pub use metadata_version::{MetadataVersion, UnknownRelease};
 pub use queries::{Dependency, DependencyError, feature_dependency, version_mapping};
 pub(crate) use resolve::resolve_for_kafka;

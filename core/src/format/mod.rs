@@ -34,6 +34,8 @@ pub use notes::{
     ClusterIdNote, Difference, ListNote, Note, RefusedValue, SeedNote, VoterNote, note_on_refusal,
     notes_on_plan, notes_on_request,
 };
+#[doc(hidden)]
+pub use notes::{note_after_refusal, note_on_broker};
 pub(crate) use plan::voter_record;
 pub use plan::{IdSource, Plan, PlannedDirectory, PlannedFile, plan};
 pub use remark::Remark;

@@ -81,7 +81,7 @@ pub enum QuorumSettings {
 }
 
 impl QuorumSettings {
-    const fn kind(&self) -> QuorumKind {
+    pub(super) const fn kind(&self) -> QuorumKind {
         match self {
             Self::Static => QuorumKind::Static,
             Self::Standalone(_) | Self::InitialControllers(_) | Self::NoInitialControllers => {

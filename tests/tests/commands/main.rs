@@ -5,6 +5,7 @@
 )]
 
 mod advice;
+mod broker;
 mod check;
 mod doctor;
 mod doctor_findings;
@@ -15,6 +16,7 @@ mod info;
 mod joiners;
 mod kafka_disks;
 mod kafka_layout;
+mod krabka_version;
 mod net;
 mod one_answer;
 mod pasted;
@@ -66,6 +68,7 @@ fn codes(run: &Run) -> Vec<&str> {
 fn main() -> ExitCode {
     [
         advice::cases,
+        broker::cases,
         check::cases,
         doctor::cases,
         doctor_findings::cases,
@@ -77,6 +80,7 @@ fn main() -> ExitCode {
         joiners::cases,
         kafka_disks::cases,
         kafka_layout::cases,
+        krabka_version::cases,
         net::cases,
         one_answer::cases,
         pasted::cases,

@@ -22,7 +22,7 @@ type Run = fn(&Inputs, &mut dyn Form, &mut dyn Console) -> krabka_format_core::E
 
 #[cfg(target_os = "wasi")]
 pub(crate) fn main(run: Run) -> ExitCode {
-    let inputs = Inputs::of_this_process();
+    let inputs = Inputs::of_this_process().with_krabka_version();
     let filesystem = filesystem::PreopenedFilesystem::new();
     let mut form = krabka_format_cli::ThisProcess::new(filesystem);
     let mut console = krabka_format_cli::ProcessStreams::default();

@@ -13,6 +13,7 @@ use alloc::vec::Vec;
 use super::error::FeatureError;
 use super::feature::Feature;
 use super::finalized::FinalizedFeatures;
+use super::krabka_release::KrabkaRelease;
 use super::metadata_version::MetadataVersion;
 
 use crate::ordered;
@@ -31,9 +32,16 @@ pub struct FeatureSettings {
     /// The Kafka whose levels count, in Kafka's layout. By default, those of 4.3 and 4.4 count.
     #[doc(hidden)]
     pub kafka: Option<super::KafkaRelease>,
+    /// The lowest krabka that the nodes run, in krabka's layout. From 1.1.6 on, release 4.4 is
+    /// stable, and the default.
+    pub krabka: Option<KrabkaRelease>,
 }
 
 impl FeatureSettings {
+    fn names_krabka_with_4_4(&self) -> bool {
+        self.krabka >= Some(KrabkaRelease::FIRST_WITH_4_4)
+    }
+
     /// Lists the features whose level was requested, by name or by release. The
     /// others get their default levels, except kraft.version, which follows the quorum mode.
     pub(crate) fn asked(&self) -> BTreeSet<Feature> {
@@ -76,7 +84,11 @@ pub fn resolve(
     settings: &FeatureSettings,
     quorum: QuorumKind,
 ) -> Result<FinalizedFeatures, FeatureError> {
-    resolve_up_to(MetadataVersion::latest(settings.unstable), settings, quorum)
+    let mut latest = MetadataVersion::latest(settings.unstable);
+    if settings.names_krabka_with_4_4() {
+        latest = latest.max(MetadataVersion::STABLE_IN_KAFKA_4_4);
+    }
+    resolve_up_to(latest, settings, quorum)
 }
 
 /// Resolves the settings for nodes of Apache Kafka, for which release 4.4 is stable too.
@@ -101,7 +113,8 @@ fn resolve_up_to(
     let given = by_name(&settings.features)?;
     // The levels that came with 4.4 need that release: a node of 4.3 does not start with them.
     let is_of_4_4 = metadata_version > MetadataVersion::LATEST_PRODUCTION;
-    let unstable = settings.unstable || is_of_4_4 || settings.kafka.is_some();
+    let names_broker = settings.kafka.is_some() || settings.names_krabka_with_4_4();
+    let unstable = settings.unstable || is_of_4_4 || names_broker;
     // As in Kafka, the level of kraft.version is checked after the quorum mode. So a static quorum
     // refuses an unknown level with the same error as level 1.
     for (feature, level) in given.iter().filter(|one| one.0 != Feature::KRaftVersion) {

@@ -7,7 +7,7 @@
 //! | `on_request` | the notes that need only the request |
 //! | `on_plan` | the notes that also need the survey and the plan |
 //! | `on_refusal` | the facts that Kafka's refusals leave out |
-//! | `cluster_id`, `voters`, `seed`, `lists`, `differences` | the notes about these subjects, and their texts |
+//! | `broker`, `cluster_id`, `voters`, `seed`, `lists`, `differences` | the notes about these subjects, and their texts |
 //! | `listed` | names in a sentence |
 
 use alloc::format;
@@ -16,11 +16,14 @@ use alloc::vec::Vec;
 
 use derive_more::Display;
 
+use crate::features::KrabkaRelease;
+use crate::layout::Layout;
 use crate::log_directories::{EnclosingLogDirectory, MisplacedLog};
 use crate::shown::{Shown, noun};
 use crate::voters::{Endpoint, ListenerName};
 use crate::{Code, Finding};
 
+mod broker;
 mod cluster_id;
 mod differences;
 mod listed;
@@ -31,6 +34,8 @@ mod on_request;
 mod seed;
 mod voters;
 
+#[doc(hidden)]
+pub use broker::note_on_broker;
 pub use cluster_id::ClusterIdNote;
 pub(crate) use cluster_id::note_on_sample_id;
 pub use differences::Difference;
@@ -38,6 +43,8 @@ use listed::Listed;
 pub use lists::ListNote;
 pub(super) use on_plan::note_on_modes;
 pub use on_plan::notes_on_plan;
+#[doc(hidden)]
+pub use on_refusal::note_after_refusal;
 pub use on_refusal::{RefusedValue, note_on_refusal};
 pub use on_request::notes_on_request;
 pub use seed::SeedNote;
@@ -183,6 +190,16 @@ pub enum Note {
     /// About a restore.
     #[display("{}", _0.message)]
     Restore(super::remark::Remark),
+    /// The broker that a first format was for.
+    #[display("{}", broker::text(*_0))]
+    FormattedFor(Layout),
+    /// A later krabka accepts the refused release or feature level.
+    #[display(
+        "krabka {} and later have release 4.4 as stable. If all nodes run such a krabka, name it \
+         with --krabka-version or KRABKA_VERSION.",
+        KrabkaRelease::FIRST_WITH_4_4
+    )]
+    StableInLaterKrabka,
 }
 
 impl Note {
@@ -207,6 +224,8 @@ impl Note {
             Self::InsideLogDirectory { .. } => Code::InsideLogDirectory,
             Self::DirectoriesNotSynced => Code::DirectoriesNotSynced,
             Self::Restore(remark) => remark.code,
+            Self::FormattedFor(_) => Code::FormattedFor,
+            Self::StableInLaterKrabka => Code::StableInLaterKrabka,
             Self::ModesNotSet => Code::ModesNotSet,
             Self::ScramFileExposed { .. } => Code::ScramFileExposed,
             Self::Refused(value) => value.code(),

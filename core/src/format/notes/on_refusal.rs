@@ -9,9 +9,10 @@ use derive_more::Display;
 
 use super::Note;
 use crate::Code;
-use crate::features::{Feature, FeatureError, MetadataVersion};
+use crate::features::{self, Feature, FeatureError, KrabkaRelease, MetadataVersion};
 use crate::format::error::FormatError;
 use crate::format::request::{QuorumSettings, Settings};
+use crate::layout::Layout;
 use crate::shown::{Refused, Shown, looks_like_a_credential};
 use crate::voters::refused_voter;
 
@@ -89,6 +90,18 @@ pub fn note_on_refusal(settings: &Settings, error: &FormatError) -> Option<Note>
         _ => return None,
     };
     Some(Note::Refused(refused))
+}
+
+/// Returns the note on refused features that a later krabka would accept.
+#[doc(hidden)]
+pub fn note_after_refusal(settings: &Settings, error: &FormatError) -> Option<Note> {
+    if settings.layout != Layout::Krabka || !matches!(error, FormatError::Feature(_)) {
+        return None;
+    }
+    let mut later = settings.features.clone();
+    later.krabka = Some(KrabkaRelease::FIRST_WITH_4_4);
+    let resolved = features::resolve(&later, settings.quorum.kind());
+    resolved.is_ok().then_some(Note::StableInLaterKrabka)
 }
 
 fn on_feature(settings: &Settings, error: &FeatureError) -> Option<RefusedValue> {

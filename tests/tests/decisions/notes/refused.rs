@@ -127,9 +127,20 @@ fn named(context: &Context) {
             panic!("there is not exactly one cause\n{run}")
         };
         assert!(found.starts_with(cause), "{cause}\n{run}");
-        assert_notes(&run, &[parts]);
+        let mut notes = vec![parts];
+        if STABLE_IN_LATER_KRABKA.contains(&flags) {
+            notes.push(&["--krabka-version"]);
+        }
+        assert_notes(&run, &notes);
     }
 }
+
+const STABLE_IN_LATER_KRABKA: [&[&str]; 4] = [
+    &["-r4.4"],
+    &["-fmetadata.version=31"],
+    &["-fmetadata.version=33"],
+    &["-fshare.version=2"],
+];
 
 fn usage(context: &Context) {
     for (flags, parts) in [

@@ -4,7 +4,7 @@ use std::ffi::OsString;
 use std::io::IsTerminal as _;
 
 use clap::{Arg, ArgAction, ArgGroup, ArgMatches, Command, CommandFactory as _, Parser};
-use krabka_format_core::features::parse_feature_argument;
+use krabka_format_core::features::{KrabkaRelease, parse_feature_argument};
 use krabka_format_core::ids::{DirectoryId, GivenClusterId, NodeId};
 use krabka_format_core::voters::{ControllerListener, ListenerName};
 
@@ -75,6 +75,11 @@ pub(crate) struct Arguments {
     /// to the newest
     #[arg(long, help_heading = "Features")]
     pub(crate) unstable_feature_versions_enable: bool,
+
+    /// The lowest version of krabka that the nodes run; from 1.1.6 on, release 4.4 is stable and the
+    /// default [default: the variable `KRABKA_VERSION`]
+    #[arg(long, value_name = "VERSION", value_parser = str::parse::<KrabkaRelease>, conflicts_with = "kafka_layout", help_heading = "Features")]
+    pub(crate) krabka_version: Option<KrabkaRelease>,
 
     /// Dynamic quorum: this node is the only voter
     #[arg(

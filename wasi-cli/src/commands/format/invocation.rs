@@ -118,6 +118,7 @@ fn settings(arguments: Arguments) -> Result<Settings, Usage> {
     settings.features.release = arguments.release_version;
     settings.features.features = arguments.feature;
     settings.features.unstable = arguments.unstable_feature_versions_enable;
+    settings.features.krabka = arguments.krabka_version;
     settings.controller_listener_name = arguments.controller_listener_name;
     settings.ignore_formatted = arguments.ignore_formatted;
     if arguments.kafka_layout {

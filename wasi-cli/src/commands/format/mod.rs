@@ -4,6 +4,7 @@ mod arguments;
 pub(crate) mod found_until;
 mod help;
 mod invocation;
+mod krabka_version;
 mod prepare;
 mod secret;
 
@@ -75,8 +76,23 @@ fn run_prepared(
         console.show_progress("");
     }
     match run {
-        Ok(report) => succeed(report, is_json, console),
+        Ok(report) => {
+            let ended = succeed(report, is_json, console);
+            tell_broker(invocation, &ended, console);
+            ended
+        }
         Err(failed) => fail(*failed, is_json, console),
+    }
+}
+
+/// Says on a terminal which broker a first format was for.
+fn tell_broker(invocation: &FormatInvocation, ended: &Ended, console: &mut dyn Console) {
+    if let Some(report) = &ended.report
+        && ended.exit_code == ExitCode::Success
+        && console.is_terminal()
+        && let Some(note) = format::note_on_broker(invocation.settings.layout, report)
+    {
+        console.print(&render::note(&note));
     }
 }
 
@@ -150,7 +166,7 @@ pub fn prepare_for_sandbox(
 }
 
 /// Refuses an invocation. If the error does not name the wrong flag, a note before the error
-/// names the flag. The error comes last, because it is the reason for the end of the run.
+/// names the flag. Only the advice to name a later krabka follows the error.
 pub(super) fn refuse_invocation(
     invocation: &FormatInvocation,
     error: &FormatError,
@@ -162,5 +178,9 @@ pub(super) fn refuse_invocation(
     if let Some(note) = note_on_refusal(&invocation.settings, error) {
         console.print(&render::note(&note));
     }
-    refuse(error, console)
+    let exit_code = refuse(error, console);
+    if let Some(note) = format::note_after_refusal(&invocation.settings, error) {
+        console.print(&render::note(&note));
+    }
+    exit_code
 }

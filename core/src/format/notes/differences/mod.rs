@@ -30,10 +30,11 @@ pub(super) use compare::on_differences;
 pub enum Difference {
     /// The layout differs.
     #[display(
-        "for {}, but this run is for {}: {} --kafka-layout as in the first run.",
+        "for {}, but this run is for {}: {} --kafka-layout as in the first run.{}",
         found.owner(),
         asked.owner(),
-        if *found == Layout::Kafka { "add" } else { "leave out" }
+        if *found == Layout::Kafka { "add" } else { "leave out" },
+        if *found == Layout::Kafka { "" } else { MAY_LOSE }
     )]
     Layout {
         /// The layout that the directory has.
@@ -177,3 +178,6 @@ impl Difference {
 }
 
 const KEEPS: &str = "The directory is not changed.";
+
+const MAY_LOSE: &str = " But if the node runs Apache Kafka, the cluster may lack its users and \
+                        features: ask krabka-format doctor --broker kafka.";

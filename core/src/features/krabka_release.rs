@@ -1,0 +1,75 @@
+//! The version of krabka that a node runs, as far as it decides which levels are stable.
+
+use core::str::FromStr;
+
+use derive_more::Display;
+
+/// A version of krabka's broker, such as `1.1.6` or `v1.2`.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Display)]
+#[display("{major}.{minor}.{patch}")]
+#[non_exhaustive]
+pub struct KrabkaRelease {
+    major: u16,
+    minor: u16,
+    patch: u16,
+}
+
+/// A text that is no version of krabka.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
+#[error("it must be a version of krabka, such as 1.1.6")]
+#[non_exhaustive]
+pub struct InvalidKrabkaRelease;
+
+impl KrabkaRelease {
+    /// The first version in which the levels of Kafka 4.4 are stable, and the default.
+    pub(crate) const FIRST_WITH_4_4: Self = Self {
+        major: 1,
+        minor: 1,
+        patch: 6,
+    };
+}
+
+impl FromStr for KrabkaRelease {
+    type Err = InvalidKrabkaRelease;
+
+    /// Parses a version, or the tag of an image. A missing number is 0, since a level that is too new
+    /// stops the node. A suffix after `-` or `+` is ignored.
+    fn from_str(text: &str) -> Result<Self, InvalidKrabkaRelease> {
+        let text = text.strip_prefix('v').unwrap_or(text);
+        let numbers = text.split(['-', '+']).next().unwrap_or_default();
+        let mut numbers = numbers.splitn(3, '.');
+        let mut next = || {
+            let number = numbers.next().unwrap_or("0");
+            number.parse().or(Err(InvalidKrabkaRelease))
+        };
+        Ok(Self {
+            major: next()?,
+            minor: next()?,
+            patch: next()?,
+        })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn compares_versions_by_their_numbers() {
+        let has_4_4 =
+            |text: &str| text.parse::<KrabkaRelease>().unwrap() >= KrabkaRelease::FIRST_WITH_4_4;
+        for text in ["1.1.6", "v1.1.6", "1.1.10", "1.2", "2", "1.2.0-arm64"] {
+            assert!(has_4_4(text), "{text}");
+        }
+        for text in ["0.8.0", "1", "1.0.9", "1.1", "1.1.5+build.7"] {
+            assert!(!has_4_4(text), "{text}");
+        }
+    }
+
+    #[test]
+    fn refuses_what_is_no_version() {
+        for text in ["", "v", "latest", "1.", "1.x", "1.1.6.1", "-1", " 1.1.6"] {
+            assert!(text.parse::<KrabkaRelease>().is_err(), "{text}");
+        }
+    }
+}

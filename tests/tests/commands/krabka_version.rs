@@ -1,0 +1,120 @@
+//! `--krabka-version` and `KRABKA_VERSION`. The levels and messages are those of the scenarios in
+//! krabka's own formatter, before and after release 4.4 became stable there.
+
+use krabka_format_tests::forms::Run;
+use krabka_format_tests::suite::{Context, Suite};
+use serde_json::{Value, json};
+
+use crate::{CLUSTER, codes, typed};
+
+pub(crate) fn cases(suite: Suite) -> Suite {
+    suite
+        .case("krabka_version_sets_the_default_release", default_release)
+        .case("krabka_version_has_the_levels_of_that_krabka", levels)
+        .case("krabka_version_is_named_after_a_refusal", note)
+        .case("krabka_version_comes_from_the_environment", variable)
+}
+
+fn format(context: &Context, name: &str, flags: &str) -> Run {
+    typed(
+        context,
+        &format!("--log-dir @/{name} --node-id 1 -t {CLUSTER} {flags}"),
+    )
+}
+
+/// Returns `metadata.version` and `share.version`.
+fn written(context: &Context, name: &str) -> Value {
+    let run = typed(context, &format!("info --json @/{name}"));
+    let info: Value = serde_json::from_str(&run.assert_code(0).stdout).expect("JSON");
+    let features = &info["metadata"]["features"];
+    json!([features["metadata.version"], features["share.version"]])
+}
+
+fn default_release(context: &Context) {
+    for (name, flags, levels) in [
+        ("a", "", [30, 1]),
+        ("b", "--krabka-version 1.1.5", [30, 1]),
+        ("c", "--krabka-version 1.1.6", [33, 2]),
+        ("d", "--krabka-version v1.2 -r 4.4", [33, 2]),
+        ("e", "--krabka-version 1.1.6 -r 4.3", [30, 1]),
+        (
+            "f",
+            "--krabka-version 1.1.6 --unstable-feature-versions-enable",
+            [34, 2],
+        ),
+    ] {
+        format(context, name, flags).assert_code(0);
+        assert_eq!(written(context, name), json!(levels), "{flags}");
+    }
+}
+
+fn levels(context: &Context) {
+    for (flags, exit, text) in [
+        (
+            "1.1.6 -f metadata.version=34",
+            5,
+            "metadata.version 4.5-IV0 is not yet stable.",
+        ),
+        (
+            "1.1.6 -f metadata.version=99",
+            5,
+            "Valid feature levels are from 7 to 34.",
+        ),
+        (
+            "1.1.5 -f metadata.version=99",
+            5,
+            "Valid feature levels are from 7 to 31.",
+        ),
+        ("latest", 2, "such as 1.1.6"),
+        ("1.1.6 --kafka-layout -r 4.4", 2, "--kafka-layout"),
+    ] {
+        format(context, "d", &format!("--krabka-version {flags}"))
+            .assert_code(exit)
+            .assert_stderr_contains(text);
+    }
+}
+
+fn note(context: &Context) {
+    for (flags, helps) in [
+        ("-r 4.4", true),
+        ("-r 4.4-IV2 --krabka-version 1.0.5", true),
+        ("-f metadata.version=33", true),
+        ("-f share.version=2", true),
+        ("-r 4.5", false),
+        ("-r 4.5 --krabka-version 1.1.6", false),
+        ("-r 4.4 -f group.version=5", false),
+    ] {
+        let run = format(context, "d", flags);
+        let is_noted = codes(run.assert_code(5)).last() == Some(&"stable-in-later-krabka");
+        assert_eq!(is_noted, helps, "{flags}: {}", run.stderr);
+    }
+}
+
+fn variable(context: &Context) {
+    let with = |value: &str, line: &str| {
+        let words = line
+            .split(' ')
+            .map(|word| word.replace("@/", &context.path("")));
+        let invocation = context.invocation(&words.collect::<Vec<_>>());
+        invocation
+            .variable("KRABKA_VERSION", value)
+            .run()
+            .assert_code(0);
+    };
+    for (name, value, front, levels) in [
+        ("a", "1.1.6", "--quiet", [33, 2]),
+        ("b", "v1.1.6", "--codes format", [33, 2]),
+        ("c", "1.1.6", "--krabka-version=1.0.5", [30, 1]),
+        ("d", "latest", "--quiet", [30, 1]),
+        ("e", "1.1.6", "--kafka-layout -r 4.3", [30, 1]),
+    ] {
+        with(value, &format!("{front} --log-dir @/{name} --node-id 1"));
+        assert_eq!(written(context, name), json!(levels), "{value} {front}");
+    }
+    with("1.1.6", "--codes info @/a");
+    with("1.1.6", "--version");
+    let misplaced = context.invocation(&["--json", "info", "d"]);
+    let run = misplaced.variable("KRABKA_VERSION", "1.1.6").run();
+    run.assert_code(2)
+        .assert_stderr_contains("'--json' after 'info'");
+}

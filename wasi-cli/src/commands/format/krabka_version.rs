@@ -1,0 +1,44 @@
+//! `KRABKA_VERSION`, the default of `--krabka-version`. The variable becomes an argument before the
+//! command line is parsed. So the sandbox's guest gets it too, and the library never reads it.
+
+use std::ffi::OsString;
+
+use krabka_format_core::features::KrabkaRelease;
+
+use crate::form::Inputs;
+use crate::habits::FORMAT;
+
+const FLAG: &str = "--krabka-version";
+
+impl Inputs {
+    /// Adds `--krabka-version` to a format for krabka, if this process has a version in
+    /// `KRABKA_VERSION`. Images also have values such as `latest` there, which name no version.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_krabka_version(mut self) -> Self {
+        let variable = std::env::var("KRABKA_VERSION").unwrap_or_default();
+        if let Ok(version) = variable.parse::<KrabkaRelease>()
+            && !self.names_broker()
+            && let Some(at) = self.place_of_format_flags()
+        {
+            let flag = format!("{FLAG}={version}");
+            self.arguments.insert(at, flag.into());
+        }
+        self
+    }
+
+    fn names_broker(&self) -> bool {
+        let is_flag = |word: &OsString| word.as_encoded_bytes().starts_with(FLAG.as_bytes());
+        self.has("--kafka-layout") || self.arguments.iter().any(is_flag)
+    }
+
+    /// Returns the place of the first flag of a format, unless the arguments name another command.
+    fn place_of_format_flags(&self) -> Option<usize> {
+        let mut words = self.arguments.iter().enumerate().skip(1);
+        let (at, word) = words.find(|(_, word)| *word != "--sandbox" && *word != "--codes")?;
+        if word == FORMAT {
+            return Some(at + 1);
+        }
+        word.as_encoded_bytes().starts_with(b"-").then_some(at)
+    }
+}
