@@ -12,9 +12,10 @@ use crate::ids::Uuid;
 use crate::image::Partition;
 use crate::node::{HeldTopic, Lists};
 
-/// The maximum number of empty partitions that are created between those of one kept topic. A
-/// directory with a huge number in its name would otherwise ask for billions.
-const MOST_GAPS: usize = 10_000;
+/// The maximum number of empty partitions that are created between the kept ones, in one topic and in
+/// all. A directory with a huge number in its name would otherwise ask for billions.
+const MOST_GAPS_OF_A_TOPIC: usize = 10_000;
+const MOST_GAPS: usize = 1_000_000;
 
 /// The maximum length of a topic's name (`Topic.validate`).
 const LONGEST_NAME: usize = 249;
@@ -115,6 +116,7 @@ struct Walk<'a, E> {
     on_disks: BTreeMap<Key<'a>, Vec<Share<'a>>>,
     names: BTreeSet<&'a str>,
     ids: BTreeSet<Uuid>,
+    gaps_left: usize,
     take: &'a mut dyn FnMut(Change<'_>) -> Result<(), E>,
     outlook: Outlook,
 }
@@ -130,6 +132,7 @@ pub(crate) fn walk<'a, P: Iterator<Item = Logged<'a>>, E>(
         on_disks: BTreeMap::new(),
         names: BTreeSet::new(),
         ids: BTreeSet::new(),
+        gaps_left: MOST_GAPS,
         take,
         outlook: Outlook::default(),
     };
@@ -205,7 +208,7 @@ impl<'a, E> Walk<'a, E> {
             lost.extend(self.partition(id, logged, held)?);
             next_index = logged.index.saturating_add(1);
         }
-        if is_plausible(next_index, rest) {
+        if self.is_plausible(next_index, rest) {
             lost.extend(self.later_partitions(Key { name, id }, next_index, rest)?);
         } else {
             self.stray(Key { name, id }, StrayCause::Implausible);
@@ -223,7 +226,10 @@ impl<'a, E> Walk<'a, E> {
             self.stray(key, StrayCause::Deleted);
         } else if !self.names.insert(name) || !self.ids.insert(id) || has_rival {
             self.stray(key, StrayCause::Taken);
-        } else if held.is_empty() || id.is_reserved() || !is_legal(name) || !is_plausible(0, &held)
+        } else if held.is_empty()
+            || id.is_reserved()
+            || !is_legal(name)
+            || !self.is_plausible(0, &held)
         {
             self.stray(key, StrayCause::Implausible);
         } else {
@@ -256,6 +262,7 @@ impl<'a, E> Walk<'a, E> {
             } else {
                 &holders
             };
+            self.gaps_left = self.gaps_left.saturating_sub(held.is_empty().into());
             let lists = Lists {
                 leader: -1,
                 replicas,
@@ -295,6 +302,15 @@ impl<'a, E> Walk<'a, E> {
         Ok(next.loss.map(|loss| Lost { index, loss }))
     }
 
+    /// Returns whether these replicas go on from the partition `first` with few gaps.
+    fn is_plausible(&self, first: i32, held: &[Held]) -> bool {
+        let gaps = self.gaps_left.min(MOST_GAPS_OF_A_TOPIC);
+        held.last().is_none_or(|last| {
+            let span = usize::try_from(last.partition.saturating_sub(first));
+            span.is_ok_and(|span| span <= held.len().saturating_add(gaps))
+        })
+    }
+
     fn stray(&mut self, Key { name, id }: Key<'_>, cause: StrayCause) {
         let topic = name.into();
         self.outlook.strays.push(Stray { topic, id, cause });
@@ -308,14 +324,6 @@ fn is_logged(shares: &[Share<'_>]) -> bool {
 fn is_legal(name: &str) -> bool {
     let is_allowed = |byte: u8| byte.is_ascii_alphanumeric() || b"._-".contains(&byte);
     name.len() <= LONGEST_NAME && !["", ".", ".."].contains(&name) && name.bytes().all(is_allowed)
-}
-
-/// Returns whether these replicas go on from the partition `first` with few gaps.
-fn is_plausible(first: i32, held: &[Held]) -> bool {
-    held.last().is_none_or(|last| {
-        let span = usize::try_from(last.partition.saturating_sub(first));
-        span.is_ok_and(|span| span <= held.len().saturating_add(MOST_GAPS))
-    })
 }
 
 /// Takes the replicas up to this partition off the front, and returns those of the partition.

@@ -125,21 +125,25 @@ impl Partition<'_> {
         let is_whole = latest.iter().all(|held| held.is_whole);
         let unassigned = latest.iter().filter(|held| !is_assigned(held));
         let added = unassigned.map(|held| held.node_id).collect();
-        let can_take_over = |held: &Held| self.remains.can_take_over(held);
-        if !prefer(&mut latest, can_take_over) {
-            latest.truncate(1);
-        }
-        let isr: Nodes = latest.iter().map(|held| held.node_id).collect();
-        let leader = self.leader_among(&isr);
+        let ids = |all: &[&Held]| -> Nodes { all.iter().map(|held| held.node_id).collect() };
+        let best = self.leader_among(&ids(&latest));
         // The log shows nothing about a partition that it lacks, or that has moved since.
         let is_unknown_to_the_log = !latest.iter().any(|held| is_assigned(held));
         let loss = if !is_whole {
-            Some(Loss::Damaged(leader))
+            Some(Loss::Damaged(best))
         } else if is_unknown_to_the_log || self.has_whole_in_sync() {
             None
         } else {
-            Some(Loss::OutOfSync(leader))
+            Some(Loss::OutOfSync(best))
         };
+        // The plan names the leader of a partition with a loss, and does not know who is fenced.
+        let can_take_over = |held: &Held| self.remains.can_take_over(held);
+        let isr = if loss.is_none() && prefer(&mut latest, can_take_over) {
+            ids(&latest)
+        } else {
+            Nodes::from_slice(&[best])
+        };
+        let leader = self.leader_among(&isr);
         Succession {
             leader,
             isr,

@@ -156,7 +156,7 @@ fn a_fenced_broker_is_in_the_isr_only_as_its_sole_member() {
     let held = [whole(1, 3, 20), whole(2, 3, 20), whole(3, 3, 20)];
     let decide = |fenced| Cluster { fenced, ..SEEN }.decide(ALL, &held);
     assert_led(&decide(&[2]), 1, &[1, 3], None);
-    assert_led(&decide(&[1, 2, 3]), 1, &[1], None);
+    assert_led(&decide(&[1, 2, 3]), 2, &[2], None);
 }
 
 #[test]
