@@ -10,7 +10,7 @@ use crate::base::Base;
 use crate::cluster::{Cluster, Quorum, Roles, VOTERS};
 use crate::ledger::History;
 use crate::living::Living;
-use crate::segments::LOG;
+use crate::segments::{self, LOG};
 
 impl Base {
     /// The disks in `base` are last night's backups. Since then, topics were created, created again,
@@ -65,6 +65,7 @@ impl Base {
     fn every_log_from_a_backup(&mut self) -> String {
         let mut living = self.a_day_later();
         self.cluster.run("rm -r n1; cp -a base/n1 .");
+        self.forget_broker_6();
         for id in self.cluster.brokers() {
             self.cluster.run(&format!(
                 "rm -r n{id}/{LOG}; cp -a base/n1/{LOG} n{id}/d1; rm n{id}/{LOG}/quorum-state"
@@ -84,6 +85,17 @@ impl Base {
         let retention = json!({"topic": "late", "key": "retention.ms"});
         assert_eq!(self.ledger.call(&self.cluster, "setting", &retention), "-1");
         result
+    }
+
+    /// Makes the backup one from before broker 6 has joined, with an `UnregisterBrokerRecord`.
+    fn forget_broker_6(&self) {
+        let state = self
+            .cluster
+            .home
+            .bash("krabka-format dump --state --json n1/d1");
+        let epoch = state.json()["brokers"]["6"]["epoch"].as_i64().unwrap();
+        let record = [&[1, 1, 0, 0, 0, 0, 6][..], &epoch.to_be_bytes(), &[0]].concat();
+        segments::append(&format!("{}/{LOG}", self.cluster.directory(1)), &[&record]);
     }
 
     /// After a restore, two nodes come back with the disks that they had before it.
