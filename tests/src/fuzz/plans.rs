@@ -17,7 +17,10 @@ pub(super) fn check(bytes: &[u8]) {
     let mut lines = bytes.split(|byte| *byte == b'\n');
     let circumstances = read_words(&String::from_utf8_lossy(lines.next().unwrap_or_default()));
     let lines = lines.filter(|line| !line.is_empty()).take(PATHS.len());
-    let reports: Vec<Vec<u8>> = lines.map(with_right_checksum).collect();
+    let reports: Vec<Vec<u8>> = (lines.map(with_right_checksum))
+        // The assignments have a checksum of their own.
+        .map(|report| with_right_checksum(&report))
+        .collect();
     let answer = describe(&circumstances, &reports);
     assert_shown(&answer.to_json());
     for finding in &answer.findings {
@@ -29,7 +32,8 @@ pub(super) fn check(bytes: &[u8]) {
     assert_ne!(recovery.refused.is_some(), !recovery.steps.is_empty());
     let steps = recovery.steps.iter();
     let texts = steps.flat_map(|step| step.command.iter().chain([&step.text]));
-    for text in texts.chain(&recovery.refused) {
+    let notes = recovery.notes.iter().map(|note| &note.message);
+    for text in texts.chain(&recovery.refused).chain(notes) {
         assert_shown(text);
     }
 }
