@@ -129,7 +129,7 @@ impl Topics<'_> {
         metadata: &Metadata,
     ) -> Result<Outlook, EncodeError> {
         let remains = Remains::new(inputs.survivors, inputs.lost, inputs.answers);
-        let remains = remains.registered_as(&metadata.brokers);
+        let remains = remains.with(metadata);
         let topics = metadata.topics.iter().map(|topic| LoggedTopic {
             name: &topic.name,
             id: topic.id,

@@ -4,7 +4,7 @@ use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec::Vec;
 
 use crate::ids::Uuid;
-use crate::image::Registration;
+use crate::image::{Metadata, Registration};
 use crate::node::{Holdings, LogEnd};
 
 /// The holdings of the survivors that have answered, by their node ids.
@@ -28,6 +28,8 @@ pub(crate) struct Remains<'a> {
     partly_unseen: Vec<i32>,
     /// The brokers in the source. A plan does not have them, and no loss depends on them.
     brokers: Option<&'a BTreeMap<i32, Registration>>,
+    /// True if the cluster keeps eligible leaders (KIP-966).
+    pub(super) has_eligible_leaders: bool,
 }
 
 impl<'a> Remains<'a> {
@@ -44,12 +46,30 @@ impl<'a> Remains<'a> {
             answers,
             partly_unseen: unseen.copied().collect(),
             brokers: None,
+            has_eligible_leaders: false,
         }
     }
 
-    pub(crate) const fn registered_as(mut self, brokers: &'a BTreeMap<i32, Registration>) -> Self {
-        self.brokers = Some(brokers);
+    /// Adds what only the log of the source shows.
+    pub(crate) fn with(mut self, metadata: &'a Metadata) -> Self {
+        let level = metadata.features.get("eligible.leader.replicas.version");
+        self.has_eligible_leaders = level.is_some_and(|level| *level > 0);
+        self.brokers = Some(&metadata.brokers);
         self
+    }
+
+    /// Returns whether this broker would stay the leader of a partition through its next registration.
+    /// A follower learns the leader's address only at an election
+    /// (`ReplicaManager.applyLocalFollowersDelta`), so it might never fetch. With eligible leaders, the
+    /// controller holds an election for each broker that registers again.
+    pub(super) fn needs_an_election(&self, id: i32) -> bool {
+        let Some(brokers) = self.brokers else {
+            return false;
+        };
+        brokers.get(&id).is_none_or(|broker| {
+            let is_fenced = broker.is_fenced || self.is_lost(id);
+            is_fenced && !self.has_eligible_leaders
+        })
     }
 
     pub(super) fn has_survived(&self, id: i32) -> bool {

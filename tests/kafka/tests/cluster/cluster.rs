@@ -234,10 +234,13 @@ impl Cluster {
                 thread::sleep(Duration::from_millis(200));
             }
             let serves = host.phase() == Phase::Ready;
+            let log = host.log();
+            let last: Vec<&str> = log.lines().rev().take(20).collect();
             assert!(
                 serves,
-                "node {id} does not serve:\n{}",
-                troubles(&host.log())
+                "node {id} does not serve:\n{}\nIts last lines, the latest first:\n{}",
+                troubles(&log),
+                last.join("\n")
             );
         }
     }

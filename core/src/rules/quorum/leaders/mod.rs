@@ -5,6 +5,7 @@
 //! other replicas truncate to the leader. So these lists keep only the latest replicas.
 
 use alloc::vec::Vec;
+use core::mem;
 
 use smallvec::SmallVec;
 
@@ -45,6 +46,16 @@ pub(crate) enum Loss {
 }
 
 impl Succession {
+    /// Makes the partition one whose last replica Kafka has fenced. The controller elects that replica
+    /// when it is back.
+    fn leave_the_election_to_kafka(&mut self, has_eligible_leaders: bool) {
+        let leader = mem::replace(&mut self.leader, NO_LEADER);
+        if has_eligible_leaders {
+            self.eligible = mem::take(&mut self.isr);
+            self.last_known = Nodes::from_slice(&[leader]);
+        }
+    }
+
     /// Returns whether the partition gets another leader, or other candidates.
     pub(crate) fn differs_from(&self, old: Lists<'_>) -> bool {
         let is_same = |new: &[i32], old: &[i32]| {
@@ -79,6 +90,9 @@ pub(super) fn succession(lists: Lists<'_>, held: &[Held], remains: &Remains<'_>)
         is_seen && *id != next.leader && !is_as_late
     };
     next.has_laggard = lists.replicas.iter().any(lags);
+    if next.leader != NO_LEADER && remains.needs_an_election(next.leader) {
+        next.leave_the_election_to_kafka(remains.has_eligible_leaders);
+    }
     next
 }
 

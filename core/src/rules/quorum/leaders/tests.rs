@@ -1,7 +1,7 @@
-use alloc::collections::{BTreeMap, BTreeSet};
+use alloc::collections::BTreeSet;
 
 use super::*;
-use crate::image::Registration;
+use crate::image::{Metadata, Registration};
 use crate::node::Holdings;
 
 const ALL: Lists<'_> = Lists {
@@ -13,19 +13,20 @@ const ALL: Lists<'_> = Lists {
 };
 const ALONE: Lists<'_> = Lists { isr: &[2], ..ALL };
 
-/// Nodes 1 to 4, of which those survive that are not lost.
-#[derive(Default)]
+/// Nodes 1 to 5, of which those survive that are not lost. The source does not know node 5.
 struct Cluster {
     lost: &'static [i32],
     /// The survivors that have answered for all their directories.
     seen: &'static [i32],
     fenced: &'static [i32],
+    elr_version: i16,
 }
 
 const SEEN: Cluster = Cluster {
     lost: &[],
-    seen: &[1, 2, 3, 4],
+    seen: &[1, 2, 3, 4, 5],
     fenced: &[],
+    elr_version: 1,
 };
 
 const fn whole(node_id: i32, epoch: i32, offset: i64) -> Held {
@@ -49,7 +50,8 @@ impl Cluster {
     fn losing(lost: &'static [i32]) -> Self {
         Self {
             lost,
-            ..Self::default()
+            seen: &[],
+            ..SEEN
         }
     }
 
@@ -66,11 +68,16 @@ impl Cluster {
             is_shutting_down: false,
             directories: Vec::new(),
         };
-        let brokers: BTreeMap<_, _> = (1..=4).map(|id| (id, registered(id))).collect();
+        let level = ("eligible.leader.replicas.version".into(), self.elr_version);
+        let metadata = Metadata {
+            brokers: (1..=4).map(|id| (id, registered(id))).collect(),
+            features: [level].into(),
+            ..Metadata::default()
+        };
         let lost: BTreeSet<i32> = self.lost.iter().copied().collect();
-        let survivors = (1..=4).filter(|id| !lost.contains(id)).collect();
+        let survivors = (1..=5).filter(|id| !lost.contains(id)).collect();
         let holdings = self.seen.iter().map(|id| (*id, &complete)).collect();
-        let remains = Remains::new(&survivors, &lost, &holdings).registered_as(&brokers);
+        let remains = Remains::new(&survivors, &lost, &holdings).with(&metadata);
         succession(lists, held, &remains)
     }
 }
@@ -109,7 +116,7 @@ fn a_partition_without_records_begins_again() {
     let absent = Cluster {
         lost: &[1, 2],
         seen: &[3],
-        fenced: &[],
+        ..SEEN
     };
     assert_led(&absent.decide(ALL, &[]), 3, &[3], Some(Loss::NoData));
 }
@@ -152,11 +159,32 @@ fn a_broker_becomes_a_replica_only_if_it_is_ahead_of_all() {
 }
 
 #[test]
+fn kafka_elects_a_broker_that_the_source_does_not_know() {
+    let decide = |elr_version| {
+        Cluster {
+            elr_version,
+            ..SEEN
+        }
+        .decide(ALL, &[whole(5, 3, 20)])
+    };
+    assert_led(&decide(0), -1, &[5], None);
+    let eligible = decide(1);
+    assert_led(&eligible, -1, &[], None);
+    assert_eq!([&*eligible.eligible, &*eligible.last_known], [[5], [5]]);
+}
+
+#[test]
 fn a_fenced_broker_is_in_the_isr_only_as_its_sole_member() {
     let held = [whole(1, 3, 20), whole(2, 3, 20), whole(3, 3, 20)];
     let decide = |fenced| Cluster { fenced, ..SEEN }.decide(ALL, &held);
     assert_led(&decide(&[2]), 1, &[1, 3], None);
     assert_led(&decide(&[1, 2, 3]), 2, &[2], None);
+    let without_eligible_leaders = Cluster {
+        fenced: &[1, 2, 3],
+        elr_version: 0,
+        ..SEEN
+    };
+    assert_led(&without_eligible_leaders.decide(ALL, &held), -1, &[2], None);
 }
 
 #[test]
@@ -164,7 +192,7 @@ fn no_doubtful_replica_cuts_an_unseen_one() {
     let cluster = Cluster {
         lost: &[2],
         seen: &[1],
-        fenced: &[],
+        ..SEEN
     };
     assert_led(&cluster.decide(ALL, &[whole(1, 3, 20)]), 1, &[1], None);
     assert_led(&cluster.decide(ALL, &[damaged(1, 3, 20)]), 3, &[3], None);
