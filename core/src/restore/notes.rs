@@ -17,6 +17,8 @@ use crate::shown::{Shown, noun};
 /// The maximum number of notes of one kind. The JSON has all.
 const MOST_NOTES: usize = 200;
 
+const TRANSACTIONS: &str = "__transaction_state";
+
 pub(super) fn not_restored(path: &str) -> Remark {
     let path = Shown(path);
     let text = format!("{path} was restored before, so it stays as it is.");
@@ -100,7 +102,14 @@ fn loss(group: &Group<'_>) -> String {
         ),
     };
     let (topic, partitions) = (Shown(group.topic), partitions(&group.partitions));
-    format!("topic {topic}, {partitions}: {outcome}")
+    // A coordinator would give out the epochs of a producer id again, which other partitions have seen.
+    // A new transactional.id gets a new producer id.
+    let then = if group.topic == TRANSACTIONS && *group.loss != Loss::NoData {
+        " Give each transactional producer a new transactional.id before the cluster starts."
+    } else {
+        ""
+    };
+    format!("topic {topic}, {partitions}: {outcome}{then}")
 }
 
 fn kept(kept: &Kept) -> String {
@@ -209,6 +218,21 @@ mod tests {
             assert!(text.contains(&format!("to false for {owner},")), "{text}");
             assert!(text.contains("Set it to true again once"), "{text}");
         }
+    }
+
+    #[test]
+    fn asks_for_new_transactional_ids_if_their_epochs_may_go_back() {
+        let asks = |topic, kind| {
+            let text = loss(&Group {
+                topic,
+                partitions: [0].into(),
+                loss: kind,
+            });
+            text.contains("a new transactional.id")
+        };
+        assert!(asks(TRANSACTIONS, &Loss::OutOfSync(4)));
+        assert!(!asks(TRANSACTIONS, &Loss::NoData));
+        assert!(!asks("orders", &Loss::OutOfSync(4)));
     }
 
     #[test]
