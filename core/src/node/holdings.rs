@@ -88,6 +88,14 @@ impl HeldReplica {
 }
 
 impl Holdings {
+    /// A parser leaves room in each list, which a run would hold beside the image.
+    pub(crate) fn shrink_to_fit(&mut self) {
+        self.topics.shrink_to_fit();
+        for topic in &mut self.topics {
+            topic.replicas.shrink_to_fit();
+        }
+    }
+
     /// Returns the id of a replica's log directory, if that has one.
     pub(crate) fn directory_of(&self, replica: &HeldReplica) -> Option<Uuid> {
         let id = self.directories.get(usize::from(replica.directory));

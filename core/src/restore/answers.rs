@@ -60,7 +60,7 @@ pub(super) fn read(
             continue;
         };
         match answers.entry(node_id) {
-            Entry::Vacant(place) => _ = place.insert(partitions.holdings),
+            Entry::Vacant(place) => place.insert(partitions.holdings).shrink_to_fit(),
             Entry::Occupied(other) if *other.get() == partitions.holdings => {}
             Entry::Occupied(_) => return Err(Refusal::AnswersDiffer { node_id, path }),
         }

@@ -1,5 +1,6 @@
 //! A report as a file: the answer of `quorum --json` for one node, whose member `report` has it.
 
+use alloc::format;
 use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 
@@ -136,7 +137,24 @@ pub(crate) fn read(file: &mut dyn ReadFile, path: &str) -> Result<Contents, Unus
 
 /// Leaves out the assignments, since a run has the log itself.
 pub(super) fn read_for_a_run(file: &mut dyn ReadFile, path: &str) -> Result<Report, Unusable> {
-    Ok(parse::<IgnoredAny>(&one_line(file, path)?)?.facts)
+    let json = one_line(file, path)?;
+    match facts_as_printed(&json) {
+        Some(facts) => Ok(facts),
+        None => Ok(parse::<IgnoredAny>(&json)?.facts),
+    }
+}
+
+/// Finds the facts in an answer that is laid out as this release prints it. Parsing the rest, and
+/// encoding the facts again for their checksum, would take a third of a large restore's time.
+fn facts_as_printed(json: &[u8]) -> Option<Report> {
+    let beginning = format!(",\"report\":{{\"version\":{VERSION},\"checksum\":");
+    let (_, sealed) = str::from_utf8(json).ok()?.split_once(&beginning)?;
+    let (stated, rest) = sealed.split_once(",\"facts\":")?;
+    let (facts, _) = rest.split_once(",\"assignments\":")?;
+    if stated.parse() != Ok(crc32c(facts.as_bytes())) {
+        return None;
+    }
+    serde_json::from_str(facts).ok()
 }
 
 /// A terminal or a mail may have wrapped the line anywhere, and a shell may have saved it as UTF-16.

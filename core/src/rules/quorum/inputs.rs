@@ -4,6 +4,7 @@
 use alloc::collections::BTreeSet;
 use alloc::format;
 use alloc::string::String;
+use alloc::vec::Vec;
 
 use sha2::{Digest as _, Sha256};
 
@@ -65,6 +66,7 @@ fn add_holdings(digest: &mut Sha256, holdings: &Holdings) {
     for id in &holdings.directories {
         digest.update(id.as_bytes());
     }
+    let mut replicas = Vec::new();
     for topic in &holdings.topics {
         for length in [topic.name.len(), topic.replicas.len()] {
             digest.update(u32::try_from(length).unwrap_or(u32::MAX).to_be_bytes());
@@ -72,13 +74,15 @@ fn add_holdings(digest: &mut Sha256, holdings: &Holdings) {
         digest.update(&topic.name);
         digest.update(topic.id.as_bytes());
         digest.update([u8::from(topic.is_in_own_log)]);
+        replicas.clear();
         for replica in &topic.replicas {
-            digest.update(replica.partition.to_be_bytes());
-            digest.update(replica.epoch.to_be_bytes());
-            digest.update(replica.offset.to_be_bytes());
-            digest.update(replica.directory.to_be_bytes());
-            digest.update([u8::from(replica.is_whole)]);
+            replicas.extend(replica.partition.to_be_bytes());
+            replicas.extend(replica.epoch.to_be_bytes());
+            replicas.extend(replica.offset.to_be_bytes());
+            replicas.extend(replica.directory.to_be_bytes());
+            replicas.push(u8::from(replica.is_whole));
         }
+        digest.update(&replicas);
     }
 }
 

@@ -78,7 +78,9 @@ fn other_inputs(context: &Context) {
     // The plan itself, and a second copy of an answer, do no harm.
     let whole = quorum(context, &[&["--json"], &WITH_BROKERS[..]].concat());
     context.write("reports/plan.json", whole.stdout);
-    shell("cp reports/5.json reports/copy.json", context.dir());
+    let answer: Value =
+        serde_json::from_slice(&fs::read(context.path("reports/5.json")).unwrap()).unwrap();
+    context.write("reports/indented.json", format!("{answer:#}"));
     run(context, command, "new", "").assert_code(0);
 }
 
