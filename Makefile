@@ -247,7 +247,7 @@ lint-docs:
 	KRABKA_FORMAT_SKIP_GUEST=1 RUSTDOCFLAGS="-D warnings" $(CARGO) doc $(SHARED) --no-deps --keep-going
 
 # The Python scripts that commit 7f3c32c had have no type annotations. All later ones are checked.
-TYPED_PYTHON = $$(git diff --name-only --diff-filter=A 7f3c32c -- scripts | xargs grep -l '^.!/.*python')
+TYPED_PYTHON = scripts/big_broker.py $$(git diff --name-only --diff-filter=A 7f3c32c -- scripts | xargs grep -l '^.!/.*python')
 lint-scripts:
 	shellcheck .ci/run $$(grep -rl '^.!/.*bash' scripts)
 	"$$(scripts/tool ruff)" check --no-cache --extend-select B,I,UP $(TYPED_PYTHON)

@@ -15,8 +15,9 @@ def uuid(high: int, low: int) -> str:
     return text.decode().rstrip("=")
 
 
-def write_broker(folder: Path, node: int, partitions: int) -> None:
-    """Writes all but the metadata log. The broker has a tenth of the cluster's partitions."""
+def write_broker(folder: Path, node: int, partitions: int, has_records: bool) -> None:
+    """Writes all but the metadata log. The broker has a tenth of the cluster's partitions. Without
+    records, a partition has one file in place of four."""
     ids = f"node.id={node}\ndirectory.id={uuid(7, 1000 + node)}"
     marker = f"version=1\ncluster.id=gTBb85_WRXu6oQgq-brTQw\n{ids}\n"
     (folder / "meta.properties").write_text(marker)
@@ -27,6 +28,8 @@ def write_broker(folder: Path, node: int, partitions: int) -> None:
             file = archive.extractfile(f"d2/users-0/{name}")
             assert file
             sample[name] = file.read()
+    files = list(sample.items()) if has_records else []
+    end = 30 if has_records else 0
     offsets = []
     for number in range(partitions):
         topic, index = divmod(number, 50)
@@ -36,9 +39,9 @@ def write_broker(folder: Path, node: int, partitions: int) -> None:
         partition.mkdir()
         topic_id = uuid((topic + 1) * 0x9E3779B97F4A7C15, topic + 1000)
         text = f"version: 0\ntopic_id: {topic_id}"
-        for name, data in [*sample.items(), ("partition.metadata", text.encode())]:
+        for name, data in [*files, ("partition.metadata", text.encode())]:
             (partition / name).write_bytes(data)
-        offsets.append(f"orders-{topic} {index} 30\n")
+        offsets.append(f"orders-{topic} {index} {end}\n")
     for name in ["recovery-point", "replication"]:
         text = f"0\n{len(offsets)}\n{''.join(offsets)}"
         (folder / f"{name}-offset-checkpoint").write_text(text)
