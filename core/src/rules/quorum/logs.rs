@@ -64,6 +64,10 @@ fn incompatible(quorum: &Quorum<'_>, first: &Replica, second: &Replica) -> Optio
     if id == second.directory_id() && id != Uuid::ZERO {
         return Some(problem::same_directory_id(first_name, second_name, id));
     }
+    // A restore can replace all voters, and the brokers learn the new ones when they start. An old
+    // voter is still a danger: it can elect a leader with the other old ones.
+    let follows_restore =
+        first.summary.is_restored && !recorded_voters(second).contains(&second.key());
     match (
         of_both(|node| node.summary.founders.clone()),
         of_both(recorded_voters),
@@ -71,7 +75,7 @@ fn incompatible(quorum: &Quorum<'_>, first: &Replica, second: &Replica) -> Optio
         (Some([voters, others]), _) if voters != others => {
             return Some(problem::other_founders(first_name, second_name));
         }
-        (None, Some([voters, others])) if voters.is_disjoint(&others) => {
+        (None, Some([voters, others])) if voters.is_disjoint(&others) && !follows_restore => {
             return Some(problem::no_common_voter(first_name, second_name));
         }
         _ => {}

@@ -6,7 +6,7 @@ use krabka_format_tests::golden::{shell, unpack};
 use krabka_format_tests::suite::{Context, Suite};
 use serde_json::{Value, json};
 
-use super::disasters::{TORN, WITH_BROKERS};
+use super::disasters::{BACKUP, TORN, WITH_BROKERS};
 use super::operator::{
     command_of, disaster, empty_the_preallocated, follow, partitions, prepare, run, state,
 };
@@ -19,6 +19,7 @@ pub(super) fn cases(suite: Suite) -> Suite {
         .case("restore_refuses_a_disk_that_was_formatted", formatted)
         .case("restore_writes_the_bytes_of_its_version", bytes)
         .case("quorum_finds_the_logs_of_two_plans", two_plans)
+        .case("quorum_takes_brokers_beside_all_new_voters", new_voters)
         .case("released_restore_of_e6c78285_goes_on", released)
 }
 
@@ -150,6 +151,18 @@ fn two_plans(context: &Context) {
     fs::write(path("new3"), own).unwrap();
     assert!(ask(context, &all, 3).1.starts_with("logs-conflict"));
     super::reports::assert_same(context, &all, &[], 3);
+}
+
+/// Kafka has deleted the beginning of the brokers' logs, so no disk shows the first voters.
+fn new_voters(context: &Context) {
+    disaster(context, BACKUP);
+    let script = "rm n?/__cluster_metadata-0/00000000000000000000[.-]*";
+    shell(script, context.dir());
+    follow(context, &["n4", "n5", "n6"]);
+    let (answer, _) = ask(context, &["new1", "new2", "new3", "n4", "n5", "n6"], 0);
+    assert_eq!(answer["canElect"], true);
+    let (_, codes) = ask(context, &["n1", "new2", "new3", "n4", "n5", "n6"], 3);
+    assert!(codes.contains("founded-separately"), "{codes}");
 }
 
 /// Node 3 of three combined nodes has survived. Node 1 is restored, and the run of node 2 was
