@@ -154,7 +154,8 @@ fn facts_as_printed(json: &[u8]) -> Option<Report> {
     if stated.parse() != Ok(crc32c(facts.as_bytes())) {
         return None;
     }
-    serde_json::from_str(facts).ok()
+    let facts: Report = serde_json::from_str(facts).ok()?;
+    facts.summary.is_within_limits().then_some(facts)
 }
 
 /// A terminal or a mail may have wrapped the line anywhere, and a shell may have saved it as UTF-16.
