@@ -111,7 +111,7 @@ fn variable(context: &Context) {
         with(value, &format!("{front} --log-dir @/{name} --node-id 1"));
         assert_eq!(written(context, name), json!(levels), "{value} {front}");
     }
-    with("1.1.6", "--codes info @/a");
+    with("1.1.6", "info --codes @/a");
     with("1.1.6", "--version");
     let misplaced = context.invocation(&["--json", "info", "d"]);
     let run = misplaced.variable("KRABKA_VERSION", "1.1.6").run();

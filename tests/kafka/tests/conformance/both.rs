@@ -156,18 +156,23 @@ impl Both {
     }
 
     /// Returns the line of standard error that says why the product refused the node. Listed: a
-    /// note before this line names the flag whose value was refused. A line after it says whether a
-    /// retry can help.
+    /// note before this line names the flag whose value was refused. Lines after it say whether a
+    /// later krabka takes the value, and whether a retry can help.
     pub(crate) fn our_message(&self) -> &str {
         let said = self.ours.stderr.trim_end_matches('\n');
         let said = match said.split_once('\n') {
             Some((note, said)) if note.starts_with("Note: ") => said,
             _ => said,
         };
-        match said.rsplit_once('\n') {
-            Some((message, last)) if last.starts_with("A retry ") => message,
-            _ => said,
+        let mut message = said;
+        for addition in ["A retry ", "Note: krabka 1.1.6 and later "] {
+            if let Some((before, last)) = message.rsplit_once('\n')
+                && last.starts_with(addition)
+            {
+                message = before;
+            }
         }
+        message
     }
 }
 
