@@ -1,8 +1,8 @@
 //! The nodes of a cluster, each in a JVM that is used again after a stop.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::thread;
 use std::time::{Duration, Instant};
+use std::{env, thread};
 
 use krabka_format_kafka_tests::cluster::{Host, Phase, Settings, tool};
 use krabka_format_kafka_tests::release::Release;
@@ -235,13 +235,10 @@ impl Cluster {
             }
             let serves = host.phase() == Phase::Ready;
             let log = host.log();
-            let last: Vec<&str> = log.lines().rev().take(20).collect();
-            assert!(
-                serves,
-                "node {id} does not serve:\n{}\nIts last lines, the latest first:\n{}",
-                troubles(&log),
-                last.join("\n")
-            );
+            if !serves && let Ok(folder) = env::var("FAILED_DISKS") {
+                self.home.bash(&format!("cp -a . $(mktemp -dp {folder})"));
+            }
+            assert!(serves, "node {id} does not serve:\n{}", troubles(&log));
         }
     }
 
