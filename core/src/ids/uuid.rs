@@ -122,6 +122,11 @@ impl Uuid {
     ///
     /// [`UuidError`], with Kafka's text.
     pub fn parse(text: &str) -> Result<Self, UuidError> {
+        // The usual spelling needs no allocation. Java also takes others, and has its own errors.
+        let mut bytes = [0; 16];
+        if URL_SAFE_NO_PAD.decode_slice(text, &mut bytes) == Ok(bytes.len()) {
+            return Ok(Self(bytes));
+        }
         if text.encode_utf16().nth(MOST_UNITS).is_some() {
             let prefix = prefix_of_units(text, MOST_UNITS);
             return Err(UuidError::TooLong { prefix });

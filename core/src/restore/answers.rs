@@ -43,9 +43,15 @@ pub(super) fn read(
             continue;
         }
         let path = join(path, &entry.name);
-        let file = directory.open_file(&entry.name);
-        let mut file = file.map_err(|fault| Refusal::ReportsUnread(fault.at(&path)))?;
-        let report = match report_file::read_for_a_run(file.as_mut(), &path) {
+        let open = || {
+            let file = directory.open_file(&entry.name);
+            file.map_err(|fault| Refusal::ReportsUnread(fault.at(&path)))
+        };
+        let read = match report_file::facts_as_printed(open()?.as_mut()) {
+            Some(report) => Ok(report),
+            None => report_file::read_for_a_run(open()?.as_mut(), &path),
+        };
+        let report = match read {
             Ok(report) => report,
             Err(Unusable::NoFacts | Unusable::OtherAnswer) => continue,
             Err(why) => {

@@ -4,6 +4,7 @@ use alloc::format;
 use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 
+use memchr::memmem;
 use serde::de::{DeserializeOwned, IgnoredAny};
 use serde::{Deserialize, Serialize};
 use serde_json::error::Category;
@@ -24,6 +25,8 @@ const OLDEST_VERSION: u32 = 1;
 
 /// A replica takes some 30 bytes, and a partition of the log some 5.
 const MOST_MIB: u64 = 64;
+
+const BLOCK_BYTES: usize = 64 << 10;
 
 /// The maximum number of replicas of one partition.
 const MOST_REPLICAS: usize = 1000;
@@ -137,25 +140,51 @@ pub(crate) fn read(file: &mut dyn ReadFile, path: &str) -> Result<Contents, Unus
 
 /// Leaves out the assignments, since a run has the log itself.
 pub(super) fn read_for_a_run(file: &mut dyn ReadFile, path: &str) -> Result<Report, Unusable> {
-    let json = one_line(file, path)?;
-    match facts_as_printed(&json) {
-        Some(facts) => Ok(facts),
-        None => Ok(parse::<IgnoredAny>(&json)?.facts),
-    }
+    Ok(parse::<IgnoredAny>(&one_line(file, path)?)?.facts)
 }
 
-/// Finds the facts in an answer that is laid out as this release prints it. Parsing the rest, and
-/// encoding the facts again for their checksum, would take a third of a large restore's time.
-fn facts_as_printed(json: &[u8]) -> Option<Report> {
+/// Finds the facts in an answer that is laid out as this release prints it. They are a quarter of a
+/// large answer. Returns `None` for any other file, which [`read_for_a_run`] then has to judge.
+pub(super) fn facts_as_printed(file: &mut dyn ReadFile) -> Option<Report> {
+    if file.size() > MOST_MIB << 20 {
+        return None;
+    }
     let beginning = format!(",\"report\":{{\"version\":{VERSION},\"checksum\":");
-    let (_, sealed) = str::from_utf8(json).ok()?.split_once(&beginning)?;
-    let (stated, rest) = sealed.split_once(",\"facts\":")?;
-    let (facts, _) = rest.split_once(",\"assignments\":")?;
+    let sealed = between(file, beginning.as_bytes(), b",\"assignments\":")?;
+    let (stated, facts) = str::from_utf8(&sealed).ok()?.split_once(",\"facts\":")?;
     if stated.parse() != Ok(crc32c(facts.as_bytes())) {
         return None;
     }
     let facts: Report = serde_json::from_str(facts).ok()?;
     facts.summary.is_within_limits().then_some(facts)
+}
+
+/// Returns the bytes of a file between two marks, and does not hold the others.
+fn between(file: &mut dyn ReadFile, first: &[u8], second: &[u8]) -> Option<Vec<u8>> {
+    let (mut held, mut block) = (Vec::new(), alloc::vec![0; BLOCK_BYTES]);
+    let mut read_on = |held: &mut Vec<u8>| {
+        let length = fill(file, &mut block).ok().filter(|length| *length > 0)?;
+        held.extend_from_slice(block.get(..length)?);
+        Some(())
+    };
+    // A mark may lie in two blocks.
+    loop {
+        if let Some(place) = memmem::find(&held, first) {
+            held.drain(..place.saturating_add(first.len()));
+            break;
+        }
+        held.drain(..held.len().saturating_sub(first.len()));
+        read_on(&mut held)?;
+    }
+    let mut searched = 0;
+    loop {
+        if let Some(place) = memmem::find(held.get(searched..)?, second) {
+            held.truncate(searched.saturating_add(place));
+            return Some(held);
+        }
+        searched = held.len().saturating_sub(second.len());
+        read_on(&mut held)?;
+    }
 }
 
 /// A terminal or a mail may have wrapped the line anywhere, and a shell may have saved it as UTF-16.
@@ -225,5 +254,23 @@ fn member<T: DeserializeOwned>(json: &[u8]) -> Result<T, Unusable> {
         Some(report) => Ok(report),
         None if answer.nodes.is_some() && answer.voters.is_some() => Err(Unusable::NoFacts),
         None => Err(Unusable::OtherAnswer),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn finds_marks_that_lie_in_two_blocks() {
+        for before in BLOCK_BYTES - 4..=BLOCK_BYTES {
+            for inside in [0, BLOCK_BYTES - 5, BLOCK_BYTES - 4, BLOCK_BYTES] {
+                let (outside, inside) = ("-".repeat(before), "x".repeat(inside));
+                let text = format!("{outside}<<<{inside}>>>-");
+                let found = between(&mut text.as_bytes(), b"<<<", b">>>");
+                assert_eq!(found, Some(inside.into_bytes()));
+                assert_eq!(between(&mut text.as_bytes(), b">>>", b"<<<"), None);
+            }
+        }
     }
 }
