@@ -1,5 +1,6 @@
 //! The values in a `server.properties`, as Kafka's `ConfigDef` and `ConfigTransformer` make them.
 
+use alloc::borrow::Cow;
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::format;
 use alloc::string::String;
@@ -10,6 +11,7 @@ use core::fmt::Display;
 use zeroize::Zeroizing;
 
 use super::dialect::Dialect;
+use super::mask::{Secret, has_secret, masked};
 use super::providers::{Provider, Sources};
 use super::refusal::{Refusal, RefusedLine};
 use crate::Code;
@@ -73,8 +75,7 @@ impl Lines {
 /// fetched.
 #[derive(derive_more::Debug)]
 pub struct ServerProperties<'a> {
-    #[debug(skip)]
-    values: BTreeMap<String, Option<Zeroizing<String>>>,
+    values: BTreeMap<String, Option<Secret>>,
     #[debug(skip)]
     bytes: Zeroizing<Vec<u8>>,
     #[debug(skip)]
@@ -138,7 +139,7 @@ impl<'a> ServerProperties<'a> {
         let (mut values, mut lines) = (BTreeMap::new(), Lines::default());
         for Entry { line, key, value } in entries {
             lines.0.insert(key.clone(), line);
-            values.insert(key, value);
+            values.insert(key, value.map(Secret::new));
         }
         Self {
             values,
@@ -153,7 +154,7 @@ impl<'a> ServerProperties<'a> {
     /// Sets a key, whatever value it has.
     pub fn set(&mut self, Entry { line, key, value }: Entry) {
         self.lines.0.insert(key.clone(), line);
-        self.values.insert(key, value);
+        self.values.insert(key, value.map(Secret::new));
     }
 
     /// Returns the first key whose value is not known.
@@ -165,7 +166,7 @@ impl<'a> ServerProperties<'a> {
     /// Returns a file from which Java loads the known values. Providers are left to the node.
     pub fn store(&self) -> Zeroizing<String> {
         let values = self.values.iter();
-        let pairs = values.filter_map(|(key, value)| Some((&**key, value.as_deref()?.as_str())));
+        let pairs = values.filter_map(|(key, value)| Some((&**key, value.as_ref()?.reveal())));
         Zeroizing::new(store_ascii(pairs))
     }
 
@@ -207,8 +208,18 @@ impl<'a> ServerProperties<'a> {
         Err(self.refuse(key, &format!("requirement failed: {text}")))
     }
 
-    /// Returns a value without blanks around it, and with its variables replaced.
+    /// Returns a value without blanks around it, with its variables replaced, and without secrets.
     pub(super) fn text(&self, key: &str) -> Result<Option<String>, RefusedLine> {
+        let value = self.resolved(key)?;
+        Ok(value.map(|value| trim(&value.masked(key)).into()))
+    }
+
+    /// Returns whether [`Self::text`] lacks a part of the value.
+    pub(super) fn has_secret_in(&self, key: &str) -> bool {
+        matches!(self.resolved(key), Ok(Some(value)) if has_secret(value.reveal()))
+    }
+
+    fn resolved(&self, key: &str) -> Result<Option<Secret>, RefusedLine> {
         let Some(value) = self.values.get(key) else {
             return Ok(None);
         };
@@ -217,8 +228,8 @@ impl<'a> ServerProperties<'a> {
             let text = format!("the value of {key_shown} is not known before the node runs.");
             return Err(Refusal::new(Code::NotChecked, text).in_line(self.lines.of(key)));
         };
-        self.note_surprises(key, value);
-        Ok(Some(trim(&self.resolve(key, value)?).into()))
+        self.note_surprises(key, value.reveal());
+        self.resolve(key, value.reveal()).map(Some)
     }
 
     /// Returns the items of a list. From Kafka 4.2 on, repeated ones are dropped.
@@ -307,8 +318,8 @@ impl<'a> ServerProperties<'a> {
     }
 
     /// Replaces each `${PROVIDER:[PATH:]NAME}` that has a value (`ConfigTransformer`).
-    fn resolve(&self, key: &str, value: &str) -> Result<String, RefusedLine> {
-        let (mut resolved, mut rest) = (String::new(), value);
+    fn resolve(&self, key: &str, value: &str) -> Result<Secret, RefusedLine> {
+        let (mut resolved, mut rest) = (Zeroizing::new(String::new()), value);
         while let Some((before, after)) = rest.split_once("${")
             && let Some((variable, after)) = after.split_once('}')
         {
@@ -322,12 +333,20 @@ impl<'a> ServerProperties<'a> {
             rest = after;
         }
         resolved.push_str(rest);
-        Ok(resolved)
+        Ok(Secret::new(resolved))
     }
 
     /// Returns a value whose variables are not replaced, as in the keys of the providers themselves.
-    pub(super) fn literal(&self, key: &str) -> Option<&str> {
-        self.values.get(key)?.as_ref().map(|value| trim(value))
+    pub(super) fn literal(&self, key: &str) -> Option<Cow<'_, str>> {
+        Some(match self.secret(key)?.masked(key) {
+            Cow::Borrowed(whole) => trim(whole).into(),
+            Cow::Owned(part) => String::from(trim(&part)).into(),
+        })
+    }
+
+    /// Returns a value as it is written.
+    pub(super) fn secret(&self, key: &str) -> Option<&Secret> {
+        self.values.get(key)?.as_ref()
     }
 
     /// Returns the value of a variable. Only a provider that is in `config.providers` and has a
@@ -349,7 +368,7 @@ impl<'a> ServerProperties<'a> {
                 "is resolved without the allow list of its provider, which the broker applies.";
             self.note(key, text);
         }
-        let Some(provider) = Provider::of_class(class) else {
+        let Some(provider) = Provider::of_class(&class) else {
             let text = format!(
                 "{key} needs the config provider {class}, but only Kafka's providers for the \
                  environment, files and directories work without a JVM."
@@ -357,7 +376,7 @@ impl<'a> ServerProperties<'a> {
             return Err(self.refuse(key, &text).only_ours());
         };
         let value = provider.get(reference, self.sources);
-        value.map_err(|text| self.refuse(key, &text))
+        value.map_err(|text| self.refuse(key, &masked(&text)))
     }
 }
 
@@ -402,11 +421,11 @@ mod tests {
                  FileConfigProvider",
                 line,
             ];
-            file("4.3.1", &changes).text("key").unwrap().unwrap()
+            file("4.3.1", &changes).text("path").unwrap().unwrap()
         };
-        assert_eq!(value("key=${e:DATA}/1"), "/from/variable/1");
-        assert_eq!(value("key=${f:etc/paths:data}"), "/from/filé");
-        assert_eq!(value("key=${e:UNSET}"), "${e:UNSET}");
-        assert_eq!(value("key=${unlisted:DATA}"), "${unlisted:DATA}");
+        assert_eq!(value("path=${e:DATA}/1"), "/from/variable/1");
+        assert_eq!(value("path=${f:etc/paths:data}"), "/from/filé");
+        assert_eq!(value("path=${e:UNSET}"), "${e:UNSET}");
+        assert_eq!(value("path=${unlisted:DATA}"), "${unlisted:DATA}");
     }
 }

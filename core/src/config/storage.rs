@@ -50,7 +50,7 @@ impl Storage {
         let mut log_dirs = log_dirs.unwrap_or_else(default_log_dirs);
         log_dirs.retain(|path| !path.is_empty());
         let metadata_log_dir = metadata_log_dir(file, &log_dirs).ok()?;
-        if metadata_log_dir.is_empty() {
+        if metadata_log_dir.is_empty() || key_with_secret(file).is_some() {
             return None;
         }
         let id_in = |key| {
@@ -132,6 +132,13 @@ impl Storage {
                         Give it a path, or remove the line.";
             return Err(file.refuse(METADATA_LOG_DIR, text).only_ours());
         }
+        if let Some(key) = key_with_secret(file) {
+            let text = format!(
+                "{key} has a password or a key in its path, so it has probably taken in the next \
+                 line. Remove the \\ at its end, or begin the next item with a dash."
+            );
+            return Err(file.refuse(key, &text).only_ours());
+        }
         let unresolved = self.named_paths().find(|named| is_unresolved(named.path));
         let Some(NamedPath { key, path }) = unresolved else {
             return Ok(());
@@ -142,6 +149,12 @@ impl Storage {
         );
         Err(file.refuse(key, &text).only_ours())
     }
+}
+
+/// Returns the key of a path that is masked. No directory may get that name, or the whole one.
+fn key_with_secret(file: &ServerProperties<'_>) -> Option<&'static str> {
+    let mut keys = [log_dirs_key(file), METADATA_LOG_DIR].into_iter();
+    keys.find(|key| file.has_secret_in(key))
 }
 
 /// Returns whether a path still has a `${…}`.

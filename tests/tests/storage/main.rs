@@ -16,6 +16,7 @@ mod keys;
 mod passwords;
 mod release;
 mod releases;
+mod secrets;
 mod starts;
 mod voters;
 

@@ -2,6 +2,7 @@
 
 use clap::Parser;
 use krabka_format_core::check::{Checked, CheckedNode, Finding};
+use krabka_format_core::config::{masked_arguments, masked_lines};
 use krabka_format_core::filesystem::{ErrorKind, FsError};
 use krabka_format_core::format::{Failure, Refusal};
 use krabka_format_core::shown::Shown;
@@ -119,6 +120,7 @@ fn checked(bytes: &[u8], files: &dyn InputFiles) -> Checked {
     };
     let mut nodes = Vec::new();
     let mut refused = Vec::new();
+    let masked = masked_lines(bytes);
     for (line, text) in lines(&file) {
         let Some(words) = shlex::bytes::split(&text) else {
             let why = "a quotation mark is not closed";
@@ -137,6 +139,7 @@ fn checked(bytes: &[u8], files: &dyn InputFiles) -> Checked {
         if words.is_empty() {
             continue;
         }
+        let words = masked_arguments(words, masked.get(line - 1).map_or("", String::as_str));
         match node(&words, line, files) {
             Ok(node) => nodes.push(node),
             Err(finding) => refused.push(finding),

@@ -2,8 +2,8 @@
 
 use krabka_format_core::Code;
 use krabka_format_core::config::{
-    Dialect, Entry, NodeConfig, Reading, Refusal, RefusedLine, Review, ServerProperties, Sources,
-    ValueNote,
+    Dialect, Entry, Masked, NodeConfig, Reading, Refusal, RefusedLine, Review, ServerProperties,
+    Sources, ValueNote,
 };
 use krabka_format_core::filesystem::{ErrorKind, Fault};
 use krabka_format_core::shown::Shown;
@@ -102,7 +102,7 @@ pub(super) fn given<'a>(call: &'a Call<'_>, dialect: Dialect) -> Result<Given<'a
     if let Some(key) = file.unresolved() {
         return Err(usage(format!(
             "the variable for {} is not UTF-8, or names a command. Give the value with --override.",
-            Shown(key)
+            Masked(key)
         )));
     }
     Ok(Given { file, notes })

@@ -11,11 +11,11 @@ use zeroize::Zeroizing;
 
 use super::limits::{Expansion, MOST_FILES, not_checked, refused};
 use super::yaml::{self, Yaml};
+use crate::config::mask::Masked;
 use crate::config::origin::Sheets;
 use crate::config::providers::Sources;
 use crate::config::refusal::RefusedLine;
 use crate::filesystem::{clean, join};
-use crate::shown::Shown;
 use crate::text_file::TextFile;
 
 /// The text of a file, whose lines end with LF.
@@ -85,7 +85,7 @@ impl<'a> Files<'a> {
             return Err(refused(line, text));
         }
         let bytes = self.sources.file(path).map_err(|fault| {
-            let (path, why) = (Shown(path), fault.kind);
+            let (path, why) = (Masked(path), fault.kind);
             not_checked(line, format!("{path} cannot be read: {why}."))
         })?;
         self.add(path, &Zeroizing::new(bytes))

@@ -1,10 +1,12 @@
 //! `$NAME`, `${NAME}`, `${NAME:-default}` and their relatives, as the Compose Specification has them.
 
-use alloc::string::String;
+use alloc::format;
+use alloc::string::{String, ToString as _};
 
 use zeroize::Zeroizing;
 
 use super::limits::{Expansion, check_depth, refused};
+use crate::config::mask::{Masked, Secret, has_secret, is_name_of_secret};
 use crate::config::refusal::RefusedLine;
 
 /// The character that stands in a text for a part that is not known. No variable can hold it.
@@ -16,7 +18,15 @@ pub(super) struct Text {
     pub(super) text: Zeroizing<String>,
     /// The first variable without a value. Compose would put in nothing, but the variable is
     /// probably set where the file is used.
-    pub(super) unset: Option<String>,
+    pub(super) unset: Option<Unset>,
+}
+
+/// A variable without a value.
+#[derive(Clone)]
+pub(super) struct Unset {
+    name: Secret,
+    /// True for `$NAME` without braces, which may be the end of a password with a `$` in it.
+    is_bare: bool,
 }
 
 impl Text {
@@ -29,10 +39,25 @@ impl Text {
 
     /// Creates the value of a variable that is not set.
     pub(super) fn unset(name: &str) -> Self {
+        Self::lacking(name, false)
+    }
+
+    fn lacking(name: &str, is_bare: bool) -> Self {
+        let name = Secret::new(Zeroizing::new(name.into()));
         Self {
-            unset: Some(name.into()),
+            unset: Some(Unset { name, is_bare }),
             ..Self::of(UNKNOWN)
         }
+    }
+
+    /// Returns the name of the first variable without a value, as a message may have it. The text is
+    /// the value of `key`.
+    pub(super) fn needed_variable(&self, key: &str) -> Option<String> {
+        let unset = self.unset.as_ref()?;
+        if unset.is_bare && (is_name_of_secret(key) || has_secret(&self.text)) {
+            return Some(format!("a variable in {}", Masked(key)));
+        }
+        Some(Masked(unset.name.reveal()).to_string())
     }
 
     /// Returns the text if all of it is known.
@@ -84,7 +109,10 @@ impl Interpolation<'_> {
                 result.text.push('$');
                 rest = after.strip_prefix('$').unwrap_or(after);
             } else {
-                result.append(self.value(name)?.unwrap_or_else(|| Text::unset(name)));
+                result.append(
+                    self.value(name)?
+                        .unwrap_or_else(|| Text::lacking(name, true)),
+                );
                 rest = after_name;
             }
         }

@@ -87,7 +87,7 @@ impl Node {
         review.found.extend(found.into_iter().flatten());
         let variables = self.environment.variables.iter();
         let of_kafka = variables.filter(|(name, _)| name.starts_with("KAFKA_"));
-        let unset = of_kafka.filter_map(|(_, assigned)| assigned.value.unset.as_ref());
+        let unset = of_kafka.filter_map(|(name, assigned)| assigned.value.needed_variable(name));
         review
             .not_checked
             .extend(unset.map(|name| format!("values that need {name}")));

@@ -13,8 +13,8 @@ use super::limits::{VALUE_BYTES, check_depth, not_checked};
 use super::service::{Scope, Service, Written};
 use super::yaml::Yaml;
 use crate::Code;
+use crate::config::mask::Masked;
 use crate::config::refusal::RefusedLine;
-use crate::shown::Shown;
 
 /// The beginnings of the names that Compose looks for if no file is named.
 const DEFAULT_NAMES: [&str; 2] = ["compose", "docker-compose"];
@@ -189,7 +189,7 @@ fn base_of(
         Some((scope.with(base), document.clone()))
     });
     found.ok_or_else(|| {
-        let why = format!("it extends {}, which was not found.", Shown(&name.text));
+        let why = format!("it extends {}, which was not found.", Masked(&name.text));
         not_checked(extends.yaml.line, why)
     })
 }

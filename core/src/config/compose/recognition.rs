@@ -100,7 +100,7 @@ fn of_other_image(service: &Service, files: &mut Files<'_>) -> Option<RefusedLin
         return service.unread_base.clone();
     }
     let image = service.last("image").map(|image| image.text(files));
-    let why = match image.and_then(|image| image.ok()?.unset) {
+    let why = match image.and_then(|image| image.ok()?.needed_variable("image")) {
         Some(name) => format!("its image needs the variable {name}."),
         None if has_image => "the start script of its image is not known.".into(),
         None => "it has no image. Check what `docker compose config` makes of all files.".into(),

@@ -18,11 +18,11 @@ use crate::Code;
 use crate::check::Checked;
 use crate::config::cluster::Cluster;
 use crate::config::dialect::Dialect;
+use crate::config::mask::{Masked, masked};
 use crate::config::origin::{Origin, Sheets};
 use crate::config::properties::FIRST_LINE;
 use crate::config::providers::Sources;
 use crate::config::refusal::{Refusal, RefusedLine};
-use crate::shown::Shown;
 
 /// The length of a service's name in a finding, since each finding repeats it.
 const MOST_NAME_CHARACTERS: usize = 128;
@@ -104,7 +104,10 @@ fn read(
             && placement.replicas != Some(0)
         {
             candidates.push(Candidate {
-                name: service.name.chars().take(MOST_NAME_CHARACTERS).collect(),
+                name: masked(&service.name)
+                    .chars()
+                    .take(MOST_NAME_CHARACTERS)
+                    .collect(),
                 line: service.line,
                 placement,
                 reviewed,
@@ -180,7 +183,7 @@ fn compare_cluster_ids(members: &[Member], cluster: &mut Cluster) {
         return;
     };
     for (origin, line, id) in known.filter(|(.., id)| *id != expected) {
-        let (id, other, expected) = (Shown(id), first.place(first_line), Shown(expected));
+        let (id, other, expected) = (Masked(id), first.place(first_line), Masked(expected));
         let text = format!(
             "the cluster id is {id}, but {other} has {expected}. Give all nodes of a quorum the \
              same id."

@@ -87,7 +87,7 @@ impl Written {
 
     pub(super) fn path(&self, files: &Files<'_>) -> Result<String, RefusedLine> {
         let path = self.text(files)?;
-        match &path.unset {
+        match path.needed_variable("its path") {
             None => Ok(self.scope.resolve(&path.text)),
             Some(name) => {
                 let why = format!("a file whose path needs the variable {name}.");

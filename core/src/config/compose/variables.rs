@@ -10,8 +10,8 @@ use super::interpolation::Text;
 use super::limits::refused;
 use super::service::{Service, Written};
 use crate::Code;
+use crate::config::mask::Masked;
 use crate::config::refusal::RefusedLine;
-use crate::shown::Refused;
 
 /// The variables of a container.
 pub(super) struct Environment {
@@ -84,7 +84,7 @@ fn add_map(map: &Written, files: &Files<'_>, into: &mut Variables) -> Result<(),
             }
             None if yaml.is_null() => passed_on(name, &written, files)?,
             None => {
-                let name = Refused(name);
+                let name = Masked(name);
                 let text = format!("Compose refuses a list or map for {name}. Quote the value.");
                 return Err(refused(line, text));
             }

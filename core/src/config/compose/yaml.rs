@@ -11,8 +11,8 @@ use zeroize::Zeroizing;
 
 use super::limits::{Expansion, VALUE_BYTES, check_depth, not_checked, refused, too_deep};
 use super::scalar;
+use crate::config::mask::Masked;
 use crate::config::refusal::RefusedLine;
-use crate::shown::Refused;
 
 const MERGE_KEY: &str = "<<";
 
@@ -226,7 +226,7 @@ impl<'a> Reader<'a> {
             let mut value = self.value(event, depth)?;
             value.line = line;
             if map.insert(key.into(), value).is_some() {
-                let key = Refused(key);
+                let key = Masked(key);
                 let text = format!("Compose refuses the repeated key {key}. Keep only one.");
                 return Err(refused(line, text));
             }

@@ -5,6 +5,7 @@ use alloc::string::String;
 
 use super::shell::{Shell, known};
 use crate::config::keys;
+use crate::config::mask::masked;
 use crate::config::refusal::RefusedLine;
 
 pub(super) const CLUSTER_ID: &str = "CLUSTER_ID";
@@ -42,7 +43,9 @@ pub(super) fn listeners(shell: &mut Shell<'_>) {
             shell.unset(ADVERTISED);
         }
     } else if shell.is_empty(LISTENERS) && shell.is_given(ADVERTISED) {
-        let derived = shell.text(ADVERTISED).map(on_all_interfaces);
+        // With the host, the name of a secret that has strayed into the value would be cut out.
+        let advertised = shell.text(ADVERTISED).map(masked);
+        let derived = advertised.as_deref().map(on_all_interfaces);
         shell.export(LISTENERS, derived.and_then(known), ADVERTISED);
     }
 }

@@ -12,12 +12,12 @@ use super::container::{Container, Variable};
 use super::translation::Translation;
 use crate::Code;
 use crate::config::dialect::Dialect;
+use crate::config::mask::{Masked, masked};
 use crate::config::properties::{Entry, ValueNote};
 use crate::config::refusal::{Refusal, RefusedLine};
 use crate::config::surroundings::JAVA_OPTIONS;
 use crate::filesystem::ErrorKind;
 use crate::java::properties::load_with_lines;
-use crate::shown::Shown;
 
 /// A value, or `None` if it is not known before the node runs.
 pub(super) type Value = Option<Zeroizing<String>>;
@@ -151,7 +151,7 @@ impl<'a> Shell<'a> {
                     Ok(None)
                 }
                 _ => {
-                    let refusal = Refusal::new(fault.code(), fault.at(path).to_string());
+                    let refusal = Refusal::new(fault.code(), fault.at(masked(path)).to_string());
                     Err(refusal.in_line(self.container.line))
                 }
             },
@@ -164,7 +164,7 @@ impl<'a> Shell<'a> {
             return Ok(None);
         }
         let Some(bytes) = self.file(path)? else {
-            let text = format!("{source} needs the file {}, which is missing", Shown(path));
+            let text = format!("{source} needs the file {}, which is missing", Masked(path));
             return Err(Refusal::new(Code::NotFound, text).in_line(self.line(source)));
         };
         Ok(known(
@@ -203,7 +203,7 @@ impl<'a> Shell<'a> {
         } else {
             return Ok(());
         };
-        let text = format!("{} {surprise}", Shown(&variable.name));
+        let text = format!("{} {surprise}", Masked(&variable.name));
         let note = Refusal::new(ValueNote::CODE, text).in_line(variable.line);
         self.result.notes.push(note);
         Ok(())
@@ -212,7 +212,7 @@ impl<'a> Shell<'a> {
     /// Adds the entries that Java loads from the bytes of `source`, and returns their number.
     fn load(&mut self, line: usize, source: &str, bytes: &[u8]) -> Result<usize, RefusedLine> {
         let pairs = load_with_lines(bytes).map_err(|(_, error)| {
-            let text = format!("{error} In {}, write each \\ as \\\\.", Shown(source));
+            let text = format!("{error} In {}, write each \\ as \\\\.", Masked(source));
             Refusal::new(Code::ServerProperties, text).in_line(line)
         })?;
         let count = pairs.len();

@@ -15,17 +15,18 @@ pub(super) const MOST_BYTES: usize = 256 << 10;
 
 const FLAGS: [&str; 4] = ["REQUIRED", "REQUISITE", "SUFFICIENT", "OPTIONAL"];
 
-type Secret = Zeroizing<String>;
+/// A part of a login entry.
+type Part = Zeroizing<String>;
 
 /// `MODULE FLAG [NAME=VALUE]... ;`
 pub(super) struct LoginEntry {
-    pub(super) module: Secret,
+    pub(super) module: Part,
     options: Vec<LoginOption>,
 }
 
 struct LoginOption {
-    name: Secret,
-    value: Secret,
+    name: Part,
+    value: Part,
 }
 
 /// The reason why Kafka refuses a line.
@@ -57,7 +58,7 @@ impl LoginEntry {
         let mut tokens = Tokens(line.chars().peekable());
         let module = tokens.text().filter(|module| !module.is_empty());
         let module = module.ok_or(Malformed::NoModule)?;
-        let is_flag = |flag: &Secret| FLAGS.contains(&Zeroizing::new(flag.to_uppercase()).as_str());
+        let is_flag = |flag: &Part| FLAGS.contains(&Zeroizing::new(flag.to_uppercase()).as_str());
         tokens.text().filter(is_flag).ok_or(Malformed::NoFlag)?;
         let mut options = Vec::new();
         loop {
@@ -65,7 +66,7 @@ impl LoginEntry {
                 Token::Sign(';') => break,
                 Token::Text(name) => name,
                 // Kafka takes any other token for an option without a name.
-                Token::Sign(_) | Token::Number => Secret::default(),
+                Token::Sign(_) | Token::Number => Part::default(),
             };
             let has_equals_sign = matches!(tokens.next(), Some(Token::Sign('=')));
             let number = options.len().saturating_add(1);
@@ -88,7 +89,7 @@ impl LoginEntry {
 
 /// Returns the names before the opening braces of a JAAS file. Java's `ConfigFile` has the same
 /// comments and quotation marks.
-pub(super) fn section_names(file: &str) -> Vec<Secret> {
+pub(super) fn section_names(file: &str) -> Vec<Part> {
     let (mut names, mut last_text) = (Vec::new(), None);
     for token in Tokens(file.chars().peekable()) {
         match token {
@@ -102,7 +103,7 @@ pub(super) fn section_names(file: &str) -> Vec<Secret> {
 
 enum Token {
     /// A word, or what is between quotation marks.
-    Text(Secret),
+    Text(Part),
     Number,
     Sign(char),
 }
@@ -128,7 +129,7 @@ impl Iterator for Tokens<'_> {
 
 impl Tokens<'_> {
     /// Takes the next token, and returns its text if it has one.
-    fn text(&mut self) -> Option<Secret> {
+    fn text(&mut self) -> Option<Part> {
         match self.next()? {
             Token::Text(text) => Some(text),
             Token::Number | Token::Sign(_) => None,
@@ -159,7 +160,7 @@ impl Tokens<'_> {
         Token::Number
     }
 
-    fn word(&mut self, first: char) -> Secret {
+    fn word(&mut self, first: char) -> Part {
         let mut word = Zeroizing::new(String::from(first));
         let goes_on = |next: &char| is_letter(*next) || matches!(next, '0'..='9' | '.' | '-');
         while let Some(character) = self.0.next_if(goes_on) {
@@ -169,8 +170,8 @@ impl Tokens<'_> {
     }
 
     /// The end of the line stands for a missing quotation mark.
-    fn quoted(&mut self, quote: char) -> Secret {
-        let mut text = Secret::default();
+    fn quoted(&mut self, quote: char) -> Part {
+        let mut text = Part::default();
         let goes_on = |character: &char| *character != quote && !is_line_end(*character);
         while let Some(character) = self.0.next().filter(goes_on) {
             match character {

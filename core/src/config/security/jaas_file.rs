@@ -7,6 +7,7 @@ use zeroize::Zeroizing;
 
 use super::jaas::section_names;
 use super::settings::read;
+use crate::config::mask::masked;
 use crate::config::properties::ServerProperties;
 use crate::config::surroundings::Surroundings;
 use crate::filesystem::ErrorKind;
@@ -73,7 +74,7 @@ impl JaasFile {
             Ok(bytes) => {
                 let text = Zeroizing::new(String::from_utf8_lossy(&bytes).into_owned());
                 Self::Read {
-                    path: path.into(),
+                    path: masked(path).into(),
                     sections: section_names(&text)
                         .iter()
                         .map(|name| String::clone(name))
@@ -82,7 +83,7 @@ impl JaasFile {
                 }
             }
             Err(fault) if fault.kind == ErrorKind::FileTooLarge => Self::NotRead,
-            Err(fault) => Self::Unreadable(fault.at(path).to_string()),
+            Err(fault) => Self::Unreadable(fault.at(masked(path)).to_string()),
         }
     }
 }

@@ -13,6 +13,7 @@ use super::jaas_file::{JaasFile, OPTION, SERVICE_NAME};
 use super::settings::{ListenerSettings, Unknown, secret, text};
 use crate::Code;
 use crate::config::findings::Findings;
+use crate::config::mask::Secret;
 use crate::config::refusal::RefusedLine;
 use crate::java::text::trim;
 use crate::shown::Shown;
@@ -117,15 +118,15 @@ fn login_key(listener: &ListenerSettings<'_>, mechanism: &str) -> String {
     format!("{}{mechanism}.sasl.jaas.config", listener.prefix)
 }
 
-fn line<'a>(listener: &ListenerSettings<'a>, key: &str) -> Result<Option<&'a str>, Unknown> {
+fn line<'a>(listener: &ListenerSettings<'a>, key: &str) -> Result<Option<&'a Secret>, Unknown> {
     match secret(listener.file, key)? {
-        Some(line) if line.len() > jaas::MOST_BYTES => Err(Unknown(key.into())),
+        Some(line) if line.reveal().len() > jaas::MOST_BYTES => Err(Unknown(key.into())),
         line => Ok(line),
     }
 }
 
-fn review_line(listener: &ListenerSettings<'_>, key: &str, line: &str, into: &mut Findings) {
-    match LoginEntry::parse(line) {
+fn review_line(listener: &ListenerSettings<'_>, key: &str, line: &Secret, into: &mut Findings) {
+    match LoginEntry::parse(trim(line.reveal())) {
         Ok(entry) => classes::review_login_module(listener.file, key, &entry.module, into),
         Err(why) => {
             let text = format!("{}: {why}", Shown(key));
@@ -140,7 +141,7 @@ fn own_entry(listener: &ListenerSettings<'_>) -> Result<Option<LoginEntry>, Unkn
         return Ok(None);
     };
     let line = line(listener, &login_key(listener, &mechanism))?;
-    Ok(line.and_then(|line| LoginEntry::parse(line).ok()))
+    Ok(line.and_then(|line| LoginEntry::parse(trim(line.reveal())).ok()))
 }
 
 /// Returns the name with which the node logs in, if a key shows it.
@@ -223,7 +224,7 @@ fn kerberos_without_service(
     }
     let line = line(listener, &login_key(listener, KERBEROS))?;
     let code = match (line, jaas_file) {
-        (Some(line), _) if !line.contains(SERVICE_NAME) => Code::LoginMissing,
+        (Some(line), _) if !line.reveal().contains(SERVICE_NAME) => Code::LoginMissing,
         (
             None,
             JaasFile::Read {

@@ -11,6 +11,7 @@ use crate::config::findings::Findings;
 use crate::config::identity::Roles;
 use crate::config::keys::{LISTENERS, PROTOCOL_MAP};
 use crate::config::listeners::Protocol;
+use crate::config::mask::Secret;
 use crate::config::node::NodeConfig;
 use crate::config::properties::ServerProperties;
 use crate::config::refusal::RefusedLine;
@@ -42,9 +43,9 @@ pub(super) fn text(file: &ServerProperties<'_>, key: &str) -> Result<Option<Stri
 pub(super) fn secret<'a>(
     file: &'a ServerProperties<'_>,
     key: &str,
-) -> Result<Option<&'a str>, Unknown> {
-    match file.literal(key) {
-        Some(text) if !needs_provider(file, text) => Ok(Some(text)),
+) -> Result<Option<&'a Secret>, Unknown> {
+    match file.secret(key) {
+        Some(text) if !needs_provider(file, text.reveal()) => Ok(Some(text)),
         None if !file.has(key) => Ok(None),
         _ => Err(Unknown(key.into())),
     }
