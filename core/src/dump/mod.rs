@@ -7,6 +7,7 @@
 //!
 //! The memory of a dump is bounded, except that [`Form::State`] holds the state that it prints.
 
+mod data_disks;
 mod filter;
 mod judge;
 mod options;
@@ -46,6 +47,7 @@ pub struct Dump<'a> {
     totals: Totals,
     /// The log directories that were verified.
     directories: Vec<DirectoryFacts>,
+    given: data_disks::Given,
     wait: Option<Wait<'a>>,
 }
 
@@ -59,6 +61,7 @@ impl<'a> Dump<'a> {
             sink,
             totals: Totals::default(),
             directories: Vec::new(),
+            given: data_disks::Given::default(),
             wait: None,
         }
     }
@@ -92,6 +95,7 @@ impl<'a> Dump<'a> {
     /// Reads the file at `path`. If the file system fails midway, the error is reported, and
     /// the rest of the file is left out.
     pub fn file(&mut self, path: &str, file: &mut dyn ReadFile, output: &mut dyn Output) {
+        self.given.add_file();
         self.scan(output).file(None, path, file);
     }
 
@@ -121,7 +125,11 @@ impl<'a> Dump<'a> {
                 let facts = self.scan(output).verify(path, directory);
                 self.directories.extend(facts);
             }
-            Purpose::Print | Purpose::Replay => self.scan(output).directory(path, directory),
+            Purpose::Print => self.scan(output).directory(path, directory),
+            Purpose::Replay => {
+                self.given.add_directory(path, directory);
+                self.scan(output).directory(path, directory);
+            }
         }
     }
 
@@ -142,7 +150,12 @@ impl<'a> Dump<'a> {
     /// not verify everything that it should.
     pub fn finish(mut self, output: &mut dyn Output) -> ExitCode {
         self.totals.found_damage |= judge::together(self.directories, output);
-        self.sink.finish(&mut self.totals, output);
+        if let Some(refusal) = self.given.refusal() {
+            self.totals.found_damage = true;
+            output.diagnosis(&refusal);
+        } else {
+            self.sink.finish(&mut self.totals, output);
+        }
         if self.totals.found_unreadable {
             ExitCode::Write
         } else if self.totals.found_damage {

@@ -28,6 +28,8 @@ pub struct Options {
     pub redact: bool,
     /// True if [`Form::State`] prints one JSON object.
     pub state_as_json: bool,
+    /// True if [`Form::State`] prints only the names of the topics, one in each line.
+    pub topic_names: bool,
 }
 
 /// The form of a dump's output.

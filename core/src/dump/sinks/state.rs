@@ -118,6 +118,12 @@ impl Sink for StateSink {
             totals.found_damage = true;
             output.diagnosis(&Diagnosis::new(Code::FilesDisagree, missing.to_string()));
         }
+        if self.options.topic_names {
+            for topic in image.metadata.topics.iter() {
+                output.line(&Shown(&topic.name).to_string());
+            }
+            return;
+        }
         let topic = self.options.filter.topic.as_deref();
         if let Some(name) = topic.filter(|name| image.metadata.topics.named(name).is_none()) {
             let text = format!(

@@ -43,6 +43,10 @@ pub(crate) struct DumpArguments {
     #[arg(long, conflicts_with_all = ["verify", "summary", "skip_record_metadata", "deep_iteration", "types", "from", "since", "until"])]
     pub(crate) state: bool,
 
+    /// Print the names of the topics as of the last record, or as of the offset in --to
+    #[arg(long, conflicts_with_all = ["state", "json", "topic", "follow", "verify", "summary", "skip_record_metadata", "deep_iteration", "types", "from", "since", "until"])]
+    pub(crate) topics: bool,
+
     /// At the end, print the number of records of each type, and the offsets, leader epochs,
     /// leaders, brokers and topics
     #[arg(long)]

@@ -14,8 +14,8 @@ Examples:
     krabka-format dump /data/__cluster_metadata-0/00000000000000000000.log
   All logs and snapshots of a log directory:
     krabka-format dump /data
-  The names of created topics, with jq:
-    krabka-format dump --json --type TOPIC_RECORD /data | jq -r .data.name
+  The names of the topics:
+    krabka-format dump --topics /data
   The history of a topic:
     krabka-format dump --topic orders /data
   The topics, nodes and configurations that the cluster has now:

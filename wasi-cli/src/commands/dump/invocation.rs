@@ -38,7 +38,7 @@ impl DumpInvocation {
         let mut options = Options::default();
         options.form = if arguments.verify {
             Form::Verdict
-        } else if arguments.state {
+        } else if arguments.state || arguments.topics {
             Form::State
         } else if arguments.json {
             Form::Json
@@ -55,8 +55,9 @@ impl DumpInvocation {
         options.iso_time = arguments.iso_time;
         options.redact = arguments.redact;
         options.state_as_json = arguments.json;
+        options.topic_names = arguments.topics;
         let mut paths = arguments.paths;
-        if arguments.state || arguments.summary {
+        if options.form == Form::State || arguments.summary {
             sort_paths(&mut paths);
         }
         Self {

@@ -1,0 +1,65 @@
+//! Log directories without metadata. Their state would look like that of an empty cluster.
+
+use alloc::format;
+use alloc::string::String;
+
+use crate::Code;
+use crate::filesystem::Directory;
+use crate::layout::{BROKER_FILES, METADATA_PARTITION, OBSERVER, SEEDED_FILES};
+use crate::log::Diagnosis;
+use crate::log::file_name::FileKind;
+use crate::log::order::list;
+use crate::meta_properties::FILE_NAME;
+use crate::shown::Shown;
+
+/// What a replay was given.
+#[derive(Debug, Default)]
+pub(super) struct Given {
+    first_data_disk: Option<String>,
+    has_other: bool,
+}
+
+impl Given {
+    pub(super) const fn add_file(&mut self) {
+        self.has_other = true;
+    }
+
+    pub(super) fn add_directory(&mut self, path: &str, directory: &dyn Directory) {
+        if is_data_disk(directory) {
+            self.first_data_disk.get_or_insert_with(|| path.into());
+        } else {
+            self.has_other = true;
+        }
+    }
+
+    /// Returns the reason why there is no state, if only data disks were given.
+    pub(super) fn refusal(&self) -> Option<Diagnosis> {
+        if self.has_other {
+            return None;
+        }
+        let text = format!(
+            "{} has no metadata log, so it does not show the cluster. Give the log directory that \
+             has {METADATA_PARTITION}: that of metadata.log.dir, or the first of log.dirs.",
+            Shown(self.first_data_disk.as_ref()?)
+        );
+        Some(Diagnosis::new(Code::NothingInIt, text))
+    }
+}
+
+/// Kafka's tool may write the bootstrap records into every log directory. They are the state only
+/// until the first start.
+fn is_data_disk(directory: &dyn Directory) -> bool {
+    let entries = list(directory).unwrap_or_default();
+    let has_any = |names: &[&str]| entries.iter().any(|entry| names.contains(&&*entry.name));
+    let shows_the_seed = has_any(&SEEDED_FILES) && !has_any(&BROKER_FILES);
+    let has_log = entries.iter().any(|entry| {
+        matches!(
+            FileKind::of(&entry.name),
+            FileKind::Segment(_) | FileKind::Checkpoint(_)
+        )
+    });
+    has_any(&[FILE_NAME])
+        && !has_any(&[METADATA_PARTITION, OBSERVER])
+        && !shows_the_seed
+        && !has_log
+}
