@@ -7,6 +7,7 @@
 
 mod dependencies;
 mod documents;
+mod layers;
 mod packages;
 mod tree;
 
@@ -24,6 +25,7 @@ fn main() -> ExitCode {
             dependencies::shipped,
         )
         .plain("the_workspace_is_layered", dependencies::layers)
+        .plain("the_core_has_the_layers_of_its_document", layers::hold)
         .plain(
             "the_guest_depends_on_no_host_package",
             dependencies::guest_layers,
