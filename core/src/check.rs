@@ -50,6 +50,14 @@ impl CheckedNode {
         Finding::new(self.line, code, message)
     }
 
+    fn release(&self) -> String {
+        let version = self.request.features().metadata_version().name();
+        format!(
+            "{} with metadata.version {version}",
+            self.request.layout().owner()
+        )
+    }
+
     fn has_credentials(&self) -> bool {
         self.has_scram_file || !self.request.seed().credentials.is_empty()
     }
@@ -75,9 +83,13 @@ pub struct Checked {
     pub unread_files: usize,
     /// The faults and the notes, in the order of their lines.
     pub findings: Vec<Finding>,
-    /// What may still stop a node, but was not looked at. Only `kafka-storage check` has this.
+    /// What may still stop a node, but was not looked at. Only configurations have this.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub not_checked: Vec<String>,
+    /// The releases whose rules were applied, in words.
+    #[doc(hidden)]
+    #[serde(skip)]
+    pub releases: BTreeSet<String>,
 }
 
 /// A fault or a note about one line, or about lines that contradict each other.
@@ -161,6 +173,7 @@ impl Checked {
         findings.sort_by_key(|finding| finding.line);
         Self {
             unread_files: nodes.iter().filter(|node| node.has_scram_file).count(),
+            releases: nodes.iter().map(CheckedNode::release).collect(),
             ..Self::with(nodes.len(), findings)
         }
     }
@@ -175,6 +188,7 @@ impl Checked {
             unread_files: 0,
             findings,
             not_checked: Vec::new(),
+            releases: BTreeSet::new(),
         }
     }
 
@@ -182,12 +196,17 @@ impl Checked {
     #[doc(hidden)]
     pub fn joined(parts: Vec<Self>) -> Self {
         let (mut nodes, mut findings, mut not_checked) = (0_usize, Vec::new(), BTreeSet::new());
+        let (mut unread_files, mut releases) = (0_usize, BTreeSet::new());
         for part in parts {
+            unread_files = unread_files.saturating_add(part.unread_files);
             nodes = nodes.saturating_add(part.nodes);
+            releases.extend(part.releases);
             findings.extend(part.findings);
             not_checked.extend(part.not_checked);
         }
         Self {
+            unread_files,
+            releases,
             not_checked: not_checked.into_iter().collect(),
             ..Self::with(nodes, findings)
         }

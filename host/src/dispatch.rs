@@ -2,7 +2,7 @@
 
 use krabka_format_cli::{
     Console, Ended, Form, Inputs, Invocation, Styled, ThisProcess, Typed, Usage, execute,
-    print_usage,
+    print_usage, understood,
 };
 use krabka_format_core::records::MetadataRecord;
 use krabka_format_native::NativeFilesystem;
@@ -20,6 +20,10 @@ pub fn run(
 ) -> Ended {
     let form: &mut dyn Form = &mut ThisProcess::new(NativeFilesystem);
     let console = &mut Styled::new(console, inputs.has("--codes"));
+    let inputs = &match understood(inputs, form) {
+        Ok(inputs) => inputs,
+        Err(usage) => return print_usage(&usage, console).into(),
+    };
     match Typed::parse(inputs) {
         Err(usage) => print_usage(&version::with_details(usage, inputs), console).into(),
         Ok(typed) if caller == Caller::Library && is_endless(&typed.invocation) => {

@@ -76,9 +76,13 @@ mod with_guest {
             Invocation::Info(info) => ask(Job::Task(Task::Look(&info.paths)), console),
             Invocation::Doctor(doctor) => ask(Job::Examine(&doctor.question.paths), console),
             Invocation::Quorum(quorum) => ask(Job::Compare(&quorum.directories), console),
-            Invocation::Check(invocation) => match read_nodes(invocation, form, console) {
+            Invocation::Delegated(_) => Ok(refuse_configuration(invocation, console)),
+            Invocation::Check(check) => match read_nodes(check, form, console) {
+                Ok(bytes) if !check.needs_only(&bytes) => {
+                    Ok(refuse_configuration(invocation, console))
+                }
                 Ok(bytes) => {
-                    let inputs = reading_stdin(inputs, &invocation.file);
+                    let inputs = reading_stdin(inputs, &check.file);
                     answer(&inputs, Job::Task(Task::Answer(bytes)), caller, console)
                 }
                 Err(code) => Ok(code.into()),
@@ -92,6 +96,17 @@ mod with_guest {
             }
             stopped(error.code(), &text, console)
         })
+    }
+
+    /// A configuration names further files and variables, so the host cannot know what to grant.
+    fn refuse_configuration(invocation: &Invocation, console: &mut dyn Console) -> Ended {
+        let text = "the sandbox reads no configuration: leave out --sandbox. With it, doctor and \
+                    info take log directories, and check takes one file of flags, without --github";
+        let usage = Usage {
+            json: invocation.refuses_in_json(),
+            ..Usage::new(text)
+        };
+        print_usage(&usage, console).into()
     }
 
     /// Returns the inputs of `check` with standard input in place of this file. The file may be a

@@ -30,12 +30,27 @@ pub trait Console {
         false
     }
 
+    /// Describes the terminal, if one shows both streams. Findings are then laid out for it.
+    fn screen(&self) -> Option<Screen> {
+        None
+    }
+
     /// Returns the state of standard output.
     fn stdout(&self) -> Stdout;
 
     /// Shows the progress of a long run in place of the previous text. An empty text
     /// removes the previous text. Returns whether a terminal shows the progress.
     fn show_progress(&mut self, text: &str) -> bool;
+}
+
+/// A terminal that a person reads.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Screen {
+    /// The number of columns that a line may fill.
+    pub width: usize,
+    /// True if the text may have colours.
+    pub has_colours: bool,
 }
 
 /// The state of standard output.
@@ -88,6 +103,18 @@ impl Console for ProcessStreams {
         io::stderr().is_terminal()
     }
 
+    fn screen(&self) -> Option<Screen> {
+        if !io::stdout().is_terminal() || !io::stderr().is_terminal() {
+            return None;
+        }
+        let columns = terminal_size::terminal_size().map_or(80, |(width, _)| width.0);
+        Some(Screen {
+            // Longer lines of prose are hard to read.
+            width: columns.clamp(60, 100).into(),
+            has_colours: are_colours_wanted(),
+        })
+    }
+
     /// Writes the text at the beginning of the current line, and clears the rest of the line. Does
     /// nothing if standard error is not a terminal, or in the sandbox, where a guest may
     /// not control a terminal.
@@ -120,30 +147,22 @@ fn write(mut stream: impl Write, line: &Line) -> io::Result<()> {
     stream.flush()
 }
 
-/// Writes a line to standard error. On a terminal, the native binary colours the label at the
-/// beginning of the line, unless `NO_COLOR` has a value.
-fn write_error(line: &Line) -> io::Result<()> {
-    let mut stderr = io::stderr().lock();
-    let text = line.with_end();
-    let label = LABELS.iter().find_map(|(label, colour)| {
-        let rest = text.strip_prefix(label)?;
-        Some((label, colour, rest))
-    });
-    let is_coloured = || {
-        let is_wanted = std::env::var_os("NO_COLOR").is_none_or(|value| value.is_empty());
-        !cfg!(target_os = "wasi") && is_wanted && stderr.is_terminal()
-    };
-    match label {
-        Some((label, colour, rest)) if is_coloured() => {
-            stderr.write_all(format!("\x1b[{colour}m{label}\x1b[0m{rest}").as_bytes())?;
-            stderr.flush()
-        }
-        _ => write(stderr, line),
-    }
+/// A guest may not control a terminal.
+fn are_colours_wanted() -> bool {
+    let is_refused = std::env::var_os("NO_COLOR").is_some_and(|value| !value.is_empty());
+    !cfg!(target_os = "wasi") && !is_refused
 }
 
-/// The labels that are coloured: red and yellow, both bold.
-const LABELS: [(&str, &str); 2] = [("error:", "1;31"), ("Note:", "1;33")];
+/// Writes a line to standard error, with colours on a terminal.
+fn write_error(line: &Line) -> io::Result<()> {
+    let mut stderr = io::stderr().lock();
+    if stderr.is_terminal() && are_colours_wanted() {
+        stderr.write_all(line.coloured().as_bytes())?;
+        stderr.flush()
+    } else {
+        write(stderr, line)
+    }
+}
 
 /// Keeps the lines, for a caller that prints them itself.
 impl Console for Vec<Line> {
@@ -211,6 +230,10 @@ impl Console for Styled<'_> {
 
     fn is_terminal(&self) -> bool {
         self.console.is_terminal()
+    }
+
+    fn screen(&self) -> Option<Screen> {
+        self.console.screen()
     }
 
     fn show_progress(&mut self, text: &str) -> bool {

@@ -46,12 +46,40 @@ pub trait InputFiles {
     /// [`ErrorKind::NotARegularFile`](krabka_format_core::filesystem::ErrorKind::NotARegularFile),
     /// and the errors of the platform.
     fn open_input_file(&self, path: &str) -> Result<Box<dyn ReadFile>, Fault>;
+
+    /// Lists the environment variables, for the commands that read a configuration. By default,
+    /// there are none.
+    fn variables(&self) -> Vec<(OsString, OsString)> {
+        Vec::new()
+    }
 }
 
 impl Inputs {
     /// Returns whether this word is among the arguments.
     pub fn has(&self, word: &str) -> bool {
         self.arguments.iter().any(|argument| argument == word)
+    }
+
+    /// Returns the place of the word that may name a command: only the flags that all commands have
+    /// come before it.
+    pub(crate) fn place_of_command(&self) -> Option<usize> {
+        let mut words = self.arguments.iter().enumerate().skip(1);
+        let (at, _) = words.find(|(_, word)| *word != "--sandbox" && *word != "--codes")?;
+        Some(at)
+    }
+
+    /// Returns that word.
+    pub(crate) fn command(&self) -> Option<&str> {
+        self.arguments.get(self.place_of_command()?)?.to_str()
+    }
+
+    /// Returns these inputs with no argument but the name of the program.
+    pub(crate) fn without_arguments(&self) -> Self {
+        Self {
+            arguments: self.arguments.iter().take(1).cloned().collect(),
+            source_date_epoch: self.source_date_epoch.clone(),
+            fail_after: self.fail_after.clone(),
+        }
     }
 
     /// Overwrites the arguments.

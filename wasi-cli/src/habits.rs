@@ -4,6 +4,9 @@
 use std::ffi::OsString;
 
 use clap::error::{ContextKind, ContextValue, ErrorKind};
+use krabka_format_core::shown::Shown;
+
+use crate::form::Inputs;
 
 /// The verb of `kafka-storage format`. Here it may be left out.
 pub(crate) const FORMAT: &str = "format";
@@ -36,6 +39,42 @@ const HABITS: [(&str, &str); 17] = [
     ("--controller-quorum-voters", VOTERS),
 ];
 
+/// Commands that krabka-format does not have, and what to type instead.
+const COMMANDS: [(&str, &str); 9] = [
+    ("topics", TOPICS),
+    ("list", TOPICS),
+    (
+        "describe",
+        "krabka-format dump --state DIR prints the metadata of a stopped node",
+    ),
+    ("properties", "run krabka-format kafka-storage properties"),
+    ("restore", RESTORE),
+    ("recover", RESTORE),
+    ("validate", CHECK),
+    ("lint", CHECK),
+    ("verify", "krabka-format dump --verify DIR checks the logs"),
+];
+
+const TOPICS: &str = "krabka-format dump --topics DIR lists the topics of a stopped node";
+
+const RESTORE: &str = "krabka-format quorum DIR... prints the steps of a restore";
+
+const CHECK: &str = "krabka-format check FILE... checks configurations";
+
+/// The flags of a format that Kafka's tool lacks, since it has keys for them.
+const INSTEAD_OF_KEYS: [&str; 10] = [
+    "--log-dir",
+    "--metadata-log-dir",
+    "--node-id",
+    "--directory-id",
+    "--controller-listener",
+    "--kafka-layout",
+    "--add-acl",
+    "--unstable-feature",
+    "--quiet",
+    "--sandbox",
+];
+
 const CONFIG: &str = "there is no --config: give --log-dir for log.dirs, --metadata-log-dir for \
     metadata.log.dir, --node-id for node.id (only when formatting), and see --help for the rest";
 
@@ -55,9 +94,50 @@ const VERB_FIRST: &str = "write 'format' before the flags, or leave it out";
 
 const AFTER_DOUBLE_DASH: &str = "leave out '--': no flag is read after it";
 
-/// Finds the advice on a refused argument. The advice is a fixed text, so it repeats no secret that
-/// was typed.
-pub(crate) fn advice(error: &clap::Error, arguments: &[OsString]) -> Option<&'static str> {
+/// Finds the advice on a refused argument.
+pub(crate) fn advice(error: &clap::Error, inputs: &Inputs) -> Vec<String> {
+    let Some(fixed) = fixed_advice(error, &inputs.arguments) else {
+        return Vec::new();
+    };
+    let formats = (inputs.command()).is_some_and(|word| word == FORMAT || word.starts_with('-'));
+    if fixed == CONFIG && formats {
+        vec![
+            fixed.into(),
+            format!("to format from that file, run {}", drop_in(inputs)),
+        ]
+    } else {
+        vec![fixed.into()]
+    }
+}
+
+/// Returns the command line that formats with a configuration. It repeats no secret.
+fn drop_in(inputs: &Inputs) -> String {
+    let begins = |word: &OsString, text: &str| word.as_encoded_bytes().starts_with(text.as_bytes());
+    let words = inputs.arguments.iter().skip(1);
+    let flags = words.filter(|word| *word != FORMAT && !begins(word, "--krabka-version"));
+    let has = |flag: &str| flags.clone().any(|word| begins(word, flag));
+    let typed = if inputs.show_secrets() || INSTEAD_OF_KEYS.into_iter().any(has) {
+        "-c FILE -t CLUSTER_ID".into()
+    } else if has("-t") || has("--cluster-id") {
+        command_line(flags)
+    } else {
+        command_line(flags) + " -t CLUSTER_ID"
+    };
+    format!("krabka-format kafka-storage format {typed}")
+}
+
+/// Quotes words for a shell. A character that could harm a terminal is escaped.
+pub(crate) fn command_line<'a>(words: impl Iterator<Item = &'a OsString>) -> String {
+    let quoted = words.map(|word| {
+        let word = Shown(&word.to_string_lossy()).to_string();
+        shlex::try_quote(&word)
+            .map(String::from)
+            .unwrap_or_default()
+    });
+    quoted.collect::<Vec<String>>().join(" ")
+}
+
+fn fixed_advice(error: &clap::Error, arguments: &[OsString]) -> Option<&'static str> {
     match error.kind() {
         ErrorKind::UnknownArgument => on_unknown(typed(error, ContextKind::InvalidArg)?, arguments),
         ErrorKind::InvalidSubcommand => match typed(error, ContextKind::InvalidSubcommand)? {
@@ -84,7 +164,7 @@ fn on_unknown(unknown: &str, arguments: &[OsString]) -> Option<&'static str> {
     if unknown.starts_with('-') && after.any(|argument| argument == unknown) {
         return Some(AFTER_DOUBLE_DASH);
     }
-    let mut habits = HABITS.iter();
+    let mut habits = HABITS.iter().chain(&COMMANDS);
     habits
         .find(|(habit, _)| *habit == unknown)
         .map(|(_, advice)| *advice)

@@ -16,6 +16,8 @@ use crate::commands::quorum::QuorumInvocation;
 use crate::commands::random_uuid::RandomUuidArguments;
 use crate::commands::restore;
 use crate::form::Inputs;
+use crate::kafka_storage::{self, Delegated};
+use crate::overview;
 use crate::usage::Usage;
 
 // The commands other than `format`, in the order of the help. clap would print a doc comment.
@@ -31,10 +33,20 @@ enum Other {
     FeatureDependencies(FeatureDependenciesArguments),
 }
 
+/// The commands that are recognised before clap gets the words. They are only here for the help.
+fn listed_commands() -> [Command; 2] {
+    [
+        Command::new(kafka_storage::NAME)
+            .about("Stands in for Apache Kafka's tool, with its flags and server.properties"),
+        Command::new(overview::HELP).about("Prints the tasks, or the help of a command"),
+    ]
+}
+
 /// Builds the whole command line: the flags of `format` at the top level, and the
 /// subcommands. With a subcommand, no flag of `format` is required.
 pub fn command() -> Command {
     Other::augment_subcommands(restore::with_flags(format::command()))
+        .subcommands(listed_commands())
 }
 
 /// One invocation of the program.
@@ -57,6 +69,9 @@ pub enum Invocation {
     Doctor(DoctorInvocation),
     /// Describe a quorum from its disks.
     Quorum(QuorumInvocation),
+    /// Do what `kafka-storage` does, or answer about the node of a configuration.
+    #[doc(hidden)]
+    Delegated(Delegated),
 }
 
 /// The parsed command line: the command, and whether the sandbox executes it.
@@ -86,6 +101,7 @@ impl Invocation {
             Self::Doctor(invocation) => invocation.json,
             Self::Quorum(invocation) => invocation.json,
             Self::Check(invocation) => invocation.json,
+            Self::Delegated(invocation) => invocation.is_json(),
             Self::Dump(_) | Self::RandomUuid(_) | Self::Features(_) => false,
         }
     }
@@ -98,6 +114,18 @@ impl Typed {
     /// [`Usage`].
     pub fn parse(inputs: &Inputs) -> Result<Self, Usage> {
         let styled = |usage: Usage| usage.styled(inputs);
+        if let Some(usage) = overview::answer(inputs) {
+            return Err(styled(usage));
+        }
+        if let Some(inputs) = overview::with_help_as_flag(inputs) {
+            return Self::parse(&inputs);
+        }
+        if let Some(delegated) = Delegated::of_drop_in(inputs) {
+            return Ok(Self {
+                invocation: Invocation::Delegated(delegated),
+                sandbox: inputs.has("--sandbox"),
+            });
+        }
         let matches = format::matches(command(), restore::with_flags, inputs).map_err(styled)?;
         Ok(Self {
             invocation: invocation(&matches, inputs).map_err(styled)?,
@@ -116,15 +144,25 @@ fn invocation(matches: &ArgMatches, inputs: &Inputs) -> Result<Invocation, Usage
     if let Some(text) = misplaced_flag(matches, name) {
         return Err(usage(command().error(ErrorKind::ArgumentConflict, text)));
     }
+    if listed_commands().iter().any(|all| all.get_name() == name) {
+        let text = format!("write '{name}' first");
+        return Err(usage(command().error(ErrorKind::ArgumentConflict, text)));
+    }
     Ok(match Other::from_arg_matches(matches).map_err(usage)? {
         Other::Dump(arguments) => match arguments.contradiction() {
             Some(text) => return Err(usage(command().error(ErrorKind::ValueValidation, text))),
             None => Invocation::Dump(DumpInvocation::new(arguments)),
         },
-        Other::Info(arguments) => Invocation::Info(InfoInvocation::new(&arguments)?),
-        Other::Doctor(arguments) => Invocation::Doctor(DoctorInvocation::new(arguments)?),
+        Other::Info(arguments) => match arguments.configured(inputs) {
+            Some(delegated) => Invocation::Delegated(delegated),
+            None => Invocation::Info(InfoInvocation::new(&arguments)?),
+        },
+        Other::Doctor(arguments) => match arguments.configured(inputs) {
+            Some(delegated) => Invocation::Delegated(delegated),
+            None => Invocation::Doctor(DoctorInvocation::new(arguments)?),
+        },
         Other::Quorum(quorum) => Invocation::Quorum(quorum.checked()?),
-        Other::Check(check) => Invocation::Check(check),
+        Other::Check(check) => Invocation::Check(check.typed_to(inputs)),
         Other::RandomUuid(arguments) => Invocation::RandomUuid(arguments.count),
         Other::VersionMapping(arguments) => {
             Invocation::Features(FeatureQuestion::Levels(arguments.release_version))

@@ -13,10 +13,12 @@ mod console;
 mod ending;
 mod errno;
 mod form;
+mod guesses;
 mod habits;
 mod invocation;
 #[doc(hidden)]
 pub mod kafka_storage;
+mod overview;
 mod process;
 mod read_file;
 pub mod render;
@@ -30,10 +32,12 @@ pub use commands::features::FeatureQuestion;
 pub use commands::format::{FormatInvocation, Prepared, prepare, prepare_for_sandbox, succeed};
 pub use commands::info::InfoInvocation;
 pub use commands::quorum::QuorumInvocation;
-pub use console::{Console, ProcessStreams, Stdout, Styled};
+pub use console::{Console, ProcessStreams, Screen, Stdout, Styled};
 pub use ending::{Ended, print_usage};
 pub use errno::fault;
 pub use form::{Form, InputFiles, Inputs};
+#[doc(hidden)]
+pub use guesses::understood;
 pub use invocation::{Invocation, Typed, command};
 pub use process::{SystemEntropy, ThisProcess, read_bounded};
 pub use read_file::OpenFile;

@@ -1,6 +1,7 @@
 //! The process of the native binary or the guest: arguments, environment variables, the
 //! clock, entropy and standard input.
 
+use std::ffi::OsString;
 use std::io::{self, Read};
 use std::time::SystemTime;
 
@@ -84,6 +85,10 @@ impl<F: InputFiles> InputFiles for ThisProcess<F> {
 
     fn open_input_file(&self, path: &str) -> Result<Box<dyn ReadFile>, Fault> {
         self.filesystem.open_input_file(path)
+    }
+
+    fn variables(&self) -> Vec<(OsString, OsString)> {
+        std::env::vars_os().collect()
     }
 }
 

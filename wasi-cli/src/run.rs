@@ -9,13 +9,14 @@ use crate::commands::{check, doctor, dump, features, format, info, quorum, rando
 use crate::console::{Console, Styled};
 use crate::ending::{Ended, print_usage};
 use crate::form::{Form, Inputs};
+use crate::guesses::understood;
 use crate::invocation::Invocation;
 use crate::usage::Usage;
 
 /// Runs the program, and returns its exit code.
 pub fn run(inputs: &Inputs, form: &mut dyn Form, console: &mut dyn Console) -> ExitCode {
     let console = &mut Styled::new(console, inputs.has("--codes"));
-    match Invocation::parse(inputs) {
+    match understood(inputs, form).and_then(|inputs| Invocation::parse(&inputs)) {
         Ok(invocation) => execute(&invocation, Vec::new(), form, console).exit_code,
         Err(usage) => print_usage(&usage, console),
     }
@@ -57,6 +58,13 @@ pub fn execute(
                 print_usage(&usage, console).into()
             }
         },
+        Invocation::Delegated(invocation) if records.is_empty() => {
+            invocation.run(form, console).into()
+        }
+        Invocation::Delegated(_) => {
+            let usage = Usage::new("this command takes no records from the caller");
+            print_usage(&usage, console).into()
+        }
         Invocation::Dump(invocation) => dump::run(invocation, form, console).into(),
         Invocation::Info(invocation) => info::run(invocation, form, console).into(),
         Invocation::Doctor(invocation) => doctor::run(invocation, form, console).into(),

@@ -41,7 +41,7 @@ impl Inputs {
 
     /// Returns whether the arguments contain a text that is or may be a credential. The path
     /// of a file with credentials does not count.
-    fn show_secrets(&self) -> bool {
+    pub(crate) fn show_secrets(&self) -> bool {
         let mut arguments = self.arguments.iter().map(|one| one.to_string_lossy());
         while let Some(argument) = arguments.next() {
             let path = if argument == SCRAM_FILE {
@@ -77,12 +77,12 @@ impl Usage {
             ErrorKind::DisplayHelp | ErrorKind::DisplayVersion => ExitCode::Success,
             _ => ExitCode::Usage,
         };
-        let advice = habits::advice(&error, &inputs.arguments);
+        let advice = habits::advice(&error, inputs);
         if inputs.show_secrets() && exit_code == ExitCode::Usage {
             error = without_what_was_typed(&error);
         }
         show_what_was_typed(&mut error);
-        if let Some(advice) = advice {
+        if !advice.is_empty() {
             error = with_advice(&error, advice);
         }
         let text = error.to_string();
@@ -141,9 +141,9 @@ fn without_what_was_typed(error: &clap::Error) -> clap::Error {
 }
 
 /// Replaces clap's advice, which only compares the spelling, with our own.
-fn with_advice(error: &clap::Error, advice: &str) -> clap::Error {
+fn with_advice(error: &clap::Error, advice: Vec<String>) -> clap::Error {
     let mut advised = without_suggestions(error, |_, value| value.clone());
-    let advice = ContextValue::StyledStrs(vec![advice.to_owned().into()]);
+    let advice = ContextValue::StyledStrs(advice.into_iter().map(Into::into).collect());
     advised.insert(ContextKind::Suggested, advice);
     advised
 }

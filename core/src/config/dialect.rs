@@ -1,6 +1,7 @@
 //! The points in which the tools of Kafka's releases differ (`StorageTool`, `KafkaConfig`).
 
 use alloc::format;
+use alloc::string::String;
 
 use crate::features::{KafkaRelease, KafkaVersion, MetadataVersion};
 
@@ -44,6 +45,14 @@ impl Dialect {
     /// Returns the version, unless another release only stands in for it.
     pub fn version(self) -> Option<KafkaVersion> {
         (self.is_known).then_some(KafkaVersion::new(self.release, self.patch))
+    }
+
+    /// Names the release for the summary of a check.
+    pub(super) fn in_words(self) -> String {
+        match self.version() {
+            Some(version) => format!("Apache Kafka {}", version.name()),
+            None => "Apache Kafka, of no named release".into(),
+        }
     }
 
     /// Returns whether the release is `first`, or a later one.

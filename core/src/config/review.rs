@@ -5,6 +5,7 @@ use alloc::collections::BTreeSet;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use super::dialect::Dialect;
 use super::findings::Findings;
 use super::node::NodeConfig;
 use super::properties::{ServerProperties, ValueNote};
@@ -22,12 +23,13 @@ pub struct Review {
     pub found: Vec<RefusedLine>,
     /// What may still stop the node, but was not looked at.
     pub not_checked: BTreeSet<String>,
+    pub(super) dialect: Dialect,
 }
 
 impl Review {
     /// Applies every rule.
     pub fn of(file: ServerProperties<'_>, surroundings: &Surroundings) -> Self {
-        let mut findings = Findings::default();
+        let (mut findings, dialect) = (Findings::default(), file.dialect);
         findings.leave_out("the network");
         let config = if surroundings.is_complete {
             findings.keep(NodeConfig::read(&file))
@@ -52,6 +54,7 @@ impl Review {
             config,
             found: findings.found,
             not_checked: findings.not_checked,
+            dialect,
         }
     }
 }

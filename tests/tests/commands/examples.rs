@@ -77,6 +77,12 @@ fn documents(context: &Context) {
             if READERS.contains(&document.as_str()) {
                 use_for_a_while(context, &format!("{folder}/data"));
             }
+            if document == "docs/CONFIGURATION.md" {
+                for name in ["compose.yaml", "kafka.env"] {
+                    let bytes = golden::bytes(&format!("compose/{name}"));
+                    context.write(&format!("{folder}/{name}"), bytes);
+                }
+            }
             // All examples run as one script, because an example may use the
             // variables of an earlier example.
             run(context, &folder, &document, &(layout + &examples.concat()));

@@ -12,6 +12,7 @@ mod doctor_findings;
 mod examples;
 mod features;
 mod founding;
+mod front_door;
 mod info;
 mod joiners;
 mod kafka_disks;
@@ -24,6 +25,7 @@ mod quorum;
 mod released;
 mod restoring;
 mod scripts;
+mod terminal;
 mod used_disks;
 
 use std::process::ExitCode;
@@ -76,6 +78,7 @@ fn main() -> ExitCode {
         examples::cases,
         features::cases,
         founding::cases,
+        front_door::cases,
         info::cases,
         joiners::cases,
         kafka_disks::cases,
@@ -87,6 +90,7 @@ fn main() -> ExitCode {
         released::cases,
         restoring::cases,
         scripts::cases,
+        terminal::cases,
         used_disks::cases,
     ]
     .into_iter()

@@ -1,18 +1,21 @@
-//! `krabka-format check`: checks whether the command lines in a file form one cluster.
+//! `krabka-format check`: its flags, and the check of a file of command lines. The command itself is
+//! that of `kafka-storage`, which takes every kind of file.
 
 use clap::Parser;
 use krabka_format_core::check::{Checked, CheckedNode, Finding};
 use krabka_format_core::config::{masked_arguments, masked_lines};
-use krabka_format_core::filesystem::{ErrorKind, FsError};
+use krabka_format_core::filesystem::{ErrorKind, Fault, FsError};
 use krabka_format_core::format::{Failure, Refusal};
 use krabka_format_core::shown::Shown;
 use krabka_format_core::text_file::{EncodingFault, TextFile};
 use krabka_format_core::{Code, ExitCode};
 
+use super::doctor::ignored_code;
 use super::format::{FormatInvocation, prepare};
 use crate::console::Console;
-use crate::ending::{close, end_with, print_usage};
+use crate::ending::{end_with, print_usage};
 use crate::form::{Form, InputFiles, Inputs};
+use crate::kafka_storage::{Arguments, Command, Delegated, FileKind, Flag};
 use crate::process::MOST_INPUT_BYTES;
 use crate::render;
 use crate::usage::Usage;
@@ -23,58 +26,105 @@ use crate::usage::Usage;
 #[command(
     name = "check",
     bin_name = "krabka-format check",
-    override_usage = "krabka-format check [--json] <FILE>",
-    about = "Checks the flags of all nodes of a cluster before any node is formatted",
+    override_usage = "krabka-format check [OPTIONS] <FILE>...",
+    about = "Checks the configurations or flags of a cluster's nodes before they start",
     after_long_help = LONG_END,
     disable_version_flag = true,
 )]
 pub struct CheckInvocation {
-    /// A file with the flags of one node per line, or - for standard input
+    /// A server.properties, a compose file, a file with the flags of one node per line, or - for
+    /// standard input
     #[arg(value_name = "FILE")]
     pub file: String,
+
+    #[arg(value_name = "FILE", hide = true)]
+    more_files: Vec<String>,
+
+    /// The version of Apache Kafka whose rules apply, unless an image names one [default: that of
+    /// `KAFKA_HOME` or `KAFKA_VERSION`, otherwise the latest]
+    #[arg(long, value_name = "VERSION")]
+    kafka_version: Option<String>,
+
+    /// Check each server.properties by itself, not as a node of one cluster
+    #[arg(long)]
+    each: bool,
+
+    /// Accept the findings with this code; repeatable, or separated by commas
+    #[arg(long, value_name = "CODE", value_delimiter = ',', value_parser = ignored_code)]
+    ignore: Vec<Code>,
+
+    /// Also print the findings as annotations of GitHub Actions
+    #[arg(long, conflicts_with = "json")]
+    github: bool,
 
     /// Print one JSON object
     #[arg(long)]
     pub json: bool,
+
+    /// The name of the program. Kafka's jars may lie beside it.
+    #[arg(skip)]
+    program: Inputs,
 }
 
 const LONG_END: &str = "\
-A line has the arguments of krabka-format for one node, quoted as for a shell.
-A comment begins with #. A line that ends with \\ continues on the next line.
-Neither log directories nor files of credentials are read.
+The content of a file shows its kind. All server.properties are checked as one
+cluster, and each other file by itself. No log directory is read.
 
-Example, for two nodes:
+In a file of flags, a line has the arguments of krabka-format for one node,
+quoted as for a shell. A comment begins with #. A line that ends with \\
+continues on the next line. Files of credentials are not read.
+
+Examples:
+  krabka-format check --kafka-version 4.3.1 node-*.properties
+  krabka-format check compose.yaml
+
+A file of flags, for two nodes:
   --node-id 1 --log-dir /data -t 5L6g3nShT-eMCtK--X86sw \\
     --standalone --controller-listener c1:9093
   --node-id 2 --log-dir /data -t 5L6g3nShT-eMCtK--X86sw --no-initial-controllers
 
 Exit codes, as for formatting:
-  0  every line is valid, and together they form one cluster
-  2  a line does not parse
-  3  the lines do not form one cluster, or a log directory lies inside another
-  4  the file cannot be read, or a voter set is invalid
+  0  no fault was found
+  2  a line does not parse, or Kafka refuses a value
+  3  the nodes do not form one cluster, or a log directory lies inside another
+  4  a file cannot be read, or a voter set is invalid
   5  a release, a feature level or the quorum mode is invalid";
 
-/// Prints the faults of the lines, and returns the exit code.
-pub(crate) fn run(
-    invocation: &CheckInvocation,
-    form: &dyn Form,
-    console: &mut dyn Console,
-) -> ExitCode {
-    let bytes = match read(invocation, form, console) {
-        Ok(bytes) => bytes,
-        Err(code) => return code,
-    };
-    let checked = checked(&bytes, form);
-    if invocation.json {
-        console.print(&render::answer(checked.to_json()));
-    } else {
-        console.print_all(&render::checked(&checked));
+impl CheckInvocation {
+    pub(crate) fn typed_to(self, inputs: &Inputs) -> Self {
+        let program = inputs.without_arguments();
+        Self { program, ..self }
     }
-    close(checked.exit_code, console)
+
+    /// Returns whether the check reads nothing but these bytes of its file, and does not name it.
+    #[doc(hidden)]
+    pub fn needs_only(&self, bytes: &[u8]) -> bool {
+        let kind = FileKind::of(&self.file, bytes).unwrap_or(FileKind::Flags);
+        kind == FileKind::Flags && self.more_files.is_empty() && !self.github
+    }
 }
 
-/// Reads the file, or prints why it cannot be read.
+/// Prints the findings, and returns the exit code.
+pub(crate) fn run(
+    invocation: &CheckInvocation,
+    form: &mut dyn Form,
+    console: &mut dyn Console,
+) -> ExitCode {
+    let mut arguments = Arguments::of(Command::Check);
+    arguments.files.push(invocation.file.clone());
+    arguments.files.extend_from_slice(&invocation.more_files);
+    arguments.add(Flag::KafkaVersion, &invocation.kafka_version);
+    arguments.set(Flag::Each, invocation.each);
+    arguments.add(
+        Flag::Ignore,
+        invocation.ignore.iter().map(|code| code.name()),
+    );
+    arguments.set(Flag::GitHub, invocation.github);
+    arguments.set(Flag::Json, invocation.json);
+    Delegated::new(&invocation.program, arguments).run(form, console)
+}
+
+/// Reads the first file, or prints why it cannot be read.
 ///
 /// # Errors
 /// The exit code of the run.
@@ -84,30 +134,41 @@ pub fn read(
     console: &mut dyn Console,
 ) -> Result<Vec<u8>, ExitCode> {
     let read = form.read_input_file(&invocation.file, MOST_INPUT_BYTES);
-    read.map_err(|fault| {
-        let path = match invocation.file.as_str() {
-            "-" => "standard input",
-            path => path,
-        };
-        if fault.kind == ErrorKind::FileTooLarge {
-            let most = MOST_INPUT_BYTES >> 20;
-            let usage = Usage {
-                json: invocation.json,
-                ..Usage::new(format!("{} is longer than {most} MiB", Shown(path)))
-            };
-            return print_usage(&usage, console);
-        }
-        let error: FsError = fault.at(path);
-        if invocation.json {
-            let path = (invocation.file != "-").then_some(invocation.file.as_str());
-            let failure = Failure::new(error.fault.code(), error.to_string(), path);
-            console.print(&render::answer(Refusal::new(failure).to_json()));
-        }
-        end_with(error.fault.code(), &error, console)
-    })
+    read.map_err(|fault| refuse_unread(&invocation.file, fault, invocation.json, console))
 }
 
-fn checked(bytes: &[u8], files: &dyn InputFiles) -> Checked {
+/// Prints why the only file of a check cannot be read.
+pub(crate) fn refuse_unread(
+    file: &str,
+    fault: Fault,
+    json: bool,
+    console: &mut dyn Console,
+) -> ExitCode {
+    let path = if file == "-" { "standard input" } else { file };
+    if fault.kind == ErrorKind::FileTooLarge {
+        let most = MOST_INPUT_BYTES >> 20;
+        let usage = Usage {
+            json,
+            ..Usage::new(format!("{} is longer than {most} MiB", Shown(path)))
+        };
+        return print_usage(&usage, console);
+    }
+    if fault.kind == ErrorKind::IsADirectory {
+        console.print(&render::tip(
+            "check takes files. For log directories, run krabka-format doctor DIR...",
+        ));
+    }
+    let error: FsError = fault.at(path);
+    if json {
+        let path = (file != "-").then_some(file);
+        let failure = Failure::new(error.fault.code(), error.to_string(), path);
+        console.print(&render::answer(Refusal::new(failure).to_json()));
+    }
+    end_with(error.fault.code(), &error, console)
+}
+
+/// Checks a file of command lines.
+pub(crate) fn checked(bytes: &[u8], files: &dyn InputFiles) -> Checked {
     let undecoded = |line, fault: EncodingFault| {
         Checked::of(
             &[],

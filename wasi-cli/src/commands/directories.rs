@@ -8,7 +8,7 @@ use crate::usage::Usage;
 #[derive(Debug, Clone, Args)]
 pub(crate) struct DirectoryArguments {
     /// A log directory; the first is the metadata log directory
-    #[arg(value_name = "DIR", required_unless_present = "log_dir")]
+    #[arg(value_name = "DIR", required_unless_present_any = ["log_dir", "config", "from_environment"])]
     directories: Vec<String>,
 
     /// A log directory, as when formatting; repeatable, or several separated by commas

@@ -8,12 +8,14 @@ use krabka_format_core::features::{KafkaRelease, KafkaVersion};
 use krabka_format_core::layout::Layout;
 use krabka_format_core::{Code, ExitCode};
 
+use super::configuration::ConfigurationArguments;
 use super::directories::DirectoryArguments;
 use super::dump::Printer;
 use crate::console::Console;
 use crate::ending::close;
-use crate::form::Form;
-use crate::render;
+use crate::form::{Form, Inputs};
+use crate::kafka_storage::{Command, Delegated, Flag};
+use crate::render::{self, SourceFiles};
 use crate::usage::Usage;
 
 /// The arguments of `doctor`.
@@ -21,7 +23,7 @@ use crate::usage::Usage;
 #[command(
     name = "doctor",
     bin_name = "krabka-format doctor",
-    override_usage = "krabka-format doctor [OPTIONS] <DIR>...",
+    override_usage = "krabka-format doctor [OPTIONS] <DIR>...\n       krabka-format doctor [OPTIONS] -c <FILE>",
     about = "Says whether a node will start, what it will lose, and which command helps",
     long_about = None,
     after_long_help = LONG_END,
@@ -31,25 +33,28 @@ pub(crate) struct DoctorArguments {
     #[command(flatten)]
     directories: DirectoryArguments,
 
+    #[command(flatten)]
+    configuration: ConfigurationArguments,
+
     /// Read every batch and index, not only the tails of the segments
     #[arg(long)]
     deep: bool,
 
     /// The program that runs on the directories [default: inferred]
-    #[arg(long, value_name = "NAME", value_parser = PossibleValuesParser::new(["kafka", "krabka"])
+    #[arg(long, value_name = "NAME", conflicts_with = "configuration", value_parser = PossibleValuesParser::new(["kafka", "krabka"])
         .map(|name| if name == "kafka" { Layout::Kafka } else { Layout::Krabka }))]
     broker: Option<Layout>,
 
     /// The version of Apache Kafka that is to start, such as 4.3.1: can I upgrade, or go back?
-    #[arg(long, value_name = "VERSION", value_parser = kafka_version)]
-    kafka_version: Option<KafkaVersion>,
+    #[arg(long, value_name = "VERSION")]
+    kafka_version: Option<String>,
 
     /// The roles of the node, as in process.roles [default: inferred]
-    #[arg(long, value_name = "ROLES", value_delimiter = ',', value_parser = ["broker", "controller"])]
+    #[arg(long, value_name = "ROLES", conflicts_with = "configuration", value_delimiter = ',', value_parser = ["broker", "controller"])]
     roles: Vec<String>,
 
     /// The node id in the node's configuration [default: inferred]
-    #[arg(long, value_name = "ID", value_parser = value_parser!(i32).range(0..))]
+    #[arg(long, value_name = "ID", conflicts_with = "configuration", value_parser = value_parser!(i32).range(0..))]
     node_id: Option<i32>,
 
     /// The id of the cluster, as meta.properties should spell it
@@ -66,23 +71,39 @@ pub(crate) struct DoctorArguments {
     json: bool,
 }
 
+impl DoctorArguments {
+    /// Returns the invocation, if a configuration describes the node.
+    pub(crate) fn configured(&self, inputs: &Inputs) -> Option<Delegated> {
+        let mut arguments = self.configuration.for_command(Command::Doctor)?;
+        arguments.set(Flag::Deep, self.deep);
+        arguments.add(Flag::KafkaVersion, &self.kafka_version);
+        arguments.add(Flag::ClusterId, &self.cluster_id);
+        arguments.add(Flag::Ignore, self.ignore.iter().map(|code| code.name()));
+        arguments.set(Flag::Json, self.json);
+        Some(Delegated::new(inputs, arguments))
+    }
+}
+
 /// Parses a value of `--ignore`.
 pub(crate) fn ignored_code(name: &str) -> Result<Code, &'static str> {
     Code::from_name(name).ok_or("there is no such code: --json shows the code of each finding")
 }
 
-fn kafka_version(text: &str) -> Result<KafkaVersion, String> {
+fn kafka_version(text: &str) -> Result<KafkaVersion, Usage> {
     let version = parse_version(text, "").ok().and_then(Dialect::version);
     let latest = KafkaRelease::LATEST.name();
-    version.ok_or_else(|| format!("this program knows Kafka 3.3 to {latest}"))
+    let why = format_args!("this program knows Kafka 3.3 to {latest}");
+    version.ok_or_else(|| Usage::value(text, "--kafka-version <VERSION>", why))
 }
 
 const LONG_END: &str = "\
-This command changes nothing. Give it all log directories of one node, and run
-it as the user of the node. The first line is the verdict.
+This command changes nothing. Give it all log directories of one node, or its
+configuration, and run it as the user of the node. The first line is the
+verdict.
 
-Example:
+Examples:
   krabka-format doctor /data/1 /data/2
+  krabka-format doctor -c server.properties
 
 Exit codes:
   0  starts, or --ignore accepts all findings
@@ -107,7 +128,7 @@ impl DoctorInvocation {
         let mut question = Question::default();
         (question.paths, question.metadata_holds_partitions) = arguments.directories.paths()?;
         question.roles = (!arguments.roles.is_empty()).then(|| (has("broker"), has("controller")));
-        question.kafka = arguments.kafka_version;
+        question.kafka = (arguments.kafka_version.as_deref().map(kafka_version)).transpose()?;
         question.broker = match (arguments.broker, question.kafka) {
             (Some(Layout::Krabka), Some(_)) => {
                 return Err(Usage::new(
@@ -132,9 +153,21 @@ pub(crate) fn run(
     form: &dyn Form,
     console: &mut dyn Console,
 ) -> ExitCode {
+    run_with(invocation, &SourceFiles::default(), form, console)
+}
+
+/// Does the same for a node whose findings may name lines of these files.
+pub(crate) fn run_with(
+    invocation: &DoctorInvocation,
+    files: &SourceFiles,
+    form: &dyn Form,
+    console: &mut dyn Console,
+) -> ExitCode {
     let answer = ask(&invocation.question, form, console);
     if invocation.json {
         console.print(&render::answer(answer.to_json()));
+    } else if let Some(screen) = console.screen() {
+        console.print_all(&render::examination_on_screen(&answer, files, screen));
     } else {
         console.print_all(&render::examination(&answer));
     }

@@ -4,10 +4,12 @@ use clap::Parser;
 use krabka_format_core::ExitCode;
 use krabka_format_core::info::Info;
 
+use super::configuration::ConfigurationArguments;
 use super::directories::DirectoryArguments;
 use crate::console::Console;
 use crate::ending::close;
-use crate::form::Form;
+use crate::form::{Form, Inputs};
+use crate::kafka_storage::{Command, Delegated, Flag};
 use crate::render;
 use crate::usage::Usage;
 
@@ -16,7 +18,7 @@ use crate::usage::Usage;
 #[command(
     name = "info",
     bin_name = "krabka-format info",
-    override_usage = "krabka-format info [OPTIONS] <DIR>...",
+    override_usage = "krabka-format info [OPTIONS] <DIR>...\n       krabka-format info [OPTIONS] -c <FILE>",
     about = "Shows the state of log directories, and the problems that keep a node from starting",
     long_about = None,
     after_long_help = LONG_END,
@@ -26,9 +28,21 @@ pub(crate) struct InfoArguments {
     #[command(flatten)]
     directories: DirectoryArguments,
 
+    #[command(flatten)]
+    configuration: ConfigurationArguments,
+
     /// Print one JSON object
     #[arg(long)]
     json: bool,
+}
+
+impl InfoArguments {
+    /// Returns the invocation, if a configuration names the log directories.
+    pub(crate) fn configured(&self, inputs: &Inputs) -> Option<Delegated> {
+        let mut arguments = self.configuration.for_command(Command::Info)?;
+        arguments.set(Flag::Json, self.json);
+        Some(Delegated::new(inputs, arguments))
+    }
 }
 
 const LONG_END: &str = "\
@@ -36,8 +50,9 @@ This command changes nothing. A node that has run since the formatting may have
 changed features, voters, users and access control entries: dump --state shows
 their current state, and doctor says whether the node will start.
 
-Example:
+Examples:
   krabka-format info /data/1 /data/2
+  krabka-format info -c server.properties
 
 Exit codes:
   0  all log directories are formatted, and agree with each other

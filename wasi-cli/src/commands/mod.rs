@@ -2,6 +2,7 @@
 //! and a function `run`. No command imports the modules that choose between the commands.
 
 pub(crate) mod check;
+mod configuration;
 mod directories;
 pub(crate) mod doctor;
 pub(crate) mod dump;

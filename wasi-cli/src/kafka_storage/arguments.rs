@@ -13,7 +13,7 @@ use crate::process::MOST_INPUT_BYTES;
 const MOST_FILES: usize = 16;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Command {
+pub(crate) enum Command {
     Info,
     Format,
     VersionMapping,
@@ -25,7 +25,7 @@ pub(super) enum Command {
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Flag {
+pub(crate) enum Flag {
     Help,
     Config,
     ClusterId,
@@ -50,6 +50,7 @@ pub(super) enum Flag {
     Each,
     GitHub,
     KafkaVersion,
+    Codes,
     Version,
 }
 
@@ -184,6 +185,7 @@ impl Flag {
             Self::GitHub => ("--github", "", ""),
             Self::Ignore => ("--ignore", "", "CODE"),
             Self::KafkaVersion => ("--kafka-version", "", "VERSION"),
+            Self::Codes => ("--codes", "", ""),
             Self::Version => ("--version", "", ""),
         }
     }
@@ -204,14 +206,37 @@ impl Flag {
 }
 
 /// A command with its flags, in their order.
-pub(super) struct Arguments {
+#[derive(Clone)]
+pub(crate) struct Arguments {
     pub(super) command: Command,
     given: Vec<(Flag, Zeroizing<String>)>,
     /// The files of `check`.
-    pub(super) files: Vec<String>,
+    pub(crate) files: Vec<String>,
 }
 
 impl Arguments {
+    /// Begins a command whose flags another parser has read.
+    pub(crate) const fn of(command: Command) -> Self {
+        Self {
+            command,
+            given: Vec::new(),
+            files: Vec::new(),
+        }
+    }
+
+    /// Adds a flag once for each value.
+    pub(crate) fn add(&mut self, flag: Flag, values: impl IntoIterator<Item: AsRef<str>>) {
+        for value in values {
+            self.given
+                .push((flag, Zeroizing::new(value.as_ref().into())));
+        }
+    }
+
+    /// Adds a flag without a value, if it is set.
+    pub(crate) fn set(&mut self, flag: Flag, is_set: bool) {
+        self.add(flag, is_set.then_some(""));
+    }
+
     pub(super) fn all(&self, flag: Flag) -> impl Iterator<Item = &str> {
         let given = self.given.iter().filter(move |(one, _)| *one == flag);
         given.map(|(_, value)| value.as_str())
@@ -273,6 +298,7 @@ impl Parser<'_> {
             match self.command {
                 _ if *word == "--" && !self.has_ended_flags => self.has_ended_flags = true,
                 _ if self.is_flag(&word) => self.flag(&word)?,
+                None if *word == "help" => return self.help(),
                 None => self.command = Some(command(&word)?),
                 Some(Command::Check) => self.named.push(word.to_string()),
                 Some(_) => return Err(unrecognized(&word)),
@@ -292,6 +318,12 @@ impl Parser<'_> {
             given: std::mem::take(&mut self.given),
             files: std::mem::take(&mut self.named),
         }))
+    }
+
+    /// Parses what follows the word `help`.
+    fn help(&mut self) -> Result<Parsed, String> {
+        let about = self.next()?.map(|word| command(&word));
+        Ok(Parsed::Help(about.transpose()?))
     }
 
     /// Checks that the flags that the command needs are there. The variables stand in for them.
@@ -351,7 +383,7 @@ impl Parser<'_> {
 
     fn flag(&mut self, word: &str) -> Result<(), String> {
         let (required, others) = Command::flags(self.command);
-        let flags = || required.iter().chain(others).copied();
+        let flags = || required.iter().chain(others).copied().chain([Flag::Codes]);
         let (name, value) = word
             .split_once('=')
             .map_or((word, None), |(a, b)| (a, Some(b)));

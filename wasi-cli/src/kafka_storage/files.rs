@@ -33,14 +33,18 @@ pub(super) fn properties<'a>(
     path: &str,
     dialect: Dialect,
 ) -> Result<ServerProperties<'a>, RefusedLine> {
-    let bytes = call.file(path).map_err(|fault| unreadable(path, fault))?;
+    let bytes = call
+        .file(path)
+        .map_err(|fault| unreadable(call, path, fault))?;
     ServerProperties::parse(path, bytes, dialect, call)
 }
 
-pub(super) fn unreadable(path: &str, fault: Fault) -> RefusedLine {
+pub(super) fn unreadable(call: &Call<'_>, path: &str, fault: Fault) -> RefusedLine {
     let (code, shown) = (fault.code(), Shown(path));
     let text = match fault.kind {
-        ErrorKind::NotFound => format!("java.nio.file.NoSuchFileException: {shown}"),
+        ErrorKind::NotFound if call.is_kafkas() => {
+            format!("java.nio.file.NoSuchFileException: {shown}")
+        }
         ErrorKind::FileTooLarge => format!("{shown} is longer than {} MiB", MOST_INPUT_BYTES >> 20),
         _ => fault.at(path).to_string(),
     };

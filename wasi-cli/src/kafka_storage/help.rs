@@ -17,11 +17,9 @@ const fn purpose(command: Command) -> &'static str {
         Command::VersionMapping => "Prints the feature levels of a release",
         Command::FeatureDependencies => "Prints what a feature level depends on",
         Command::RandomUuid => "Prints a new id",
-        Command::Doctor => "Says whether the node will start, and which command helps",
-        Command::Check => {
-            "Checks the server.properties of a cluster's nodes, or compose files, or compose files"
-        }
-        Command::Properties => "Writes the server.properties of variables and overrides",
+        Command::Doctor => "Says whether the node will start, and what helps",
+        Command::Check => "Checks server.properties, compose files, or flags",
+        Command::Properties => "Writes a server.properties from variables",
     }
 }
 
@@ -59,6 +57,7 @@ const fn effect(flag: Flag) -> &'static str {
         Flag::KafkaVersion => {
             "The Kafka to stand in for; by default that of the jars, or KAFKA_VERSION"
         }
+        Flag::Codes => "End each note and error with its code in brackets",
         Flag::Version => "Print the version",
     }
 }
@@ -97,7 +96,7 @@ pub(super) fn help(command: Option<Command>) -> String {
     }
     text.push_str("\noptions:");
     let (required, others) = Command::flags(command);
-    for flag in required.iter().chain(others) {
+    for flag in required.iter().chain(others).chain(&[Flag::Codes]) {
         let names = [flag.names().1, &spelled(*flag)].join(", ");
         write!(
             text,

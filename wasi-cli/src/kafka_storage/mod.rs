@@ -1,16 +1,22 @@
 //! The program `kafka-storage`. It maps Kafka's command line and a `server.properties` to the
 //! requests of `krabka-format`, and prints the answers in Kafka's words. It has no plan of its own.
+//!
+//! Every command that reads a configuration is here, whichever program it was typed to.
 
 mod arguments;
 mod check;
+mod delegated;
+mod doctor;
 mod environment;
+mod features;
+mod file_kind;
 mod files;
 mod format;
 mod help;
+mod info;
 mod java;
 mod marker;
 mod properties;
-mod questions;
 mod release;
 mod surroundings;
 
@@ -22,11 +28,18 @@ use krabka_format_core::{Code, ExitCode};
 
 use crate::commands::doctor::ignored_code;
 use crate::commands::random_uuid;
-use crate::console::Console;
+use crate::console::{Console, Styled};
 use crate::ending::close;
 use crate::form::{Form, Inputs};
 use crate::render;
-use arguments::{Arguments, Command, Flag, Parsed};
+use arguments::Parsed;
+
+pub(crate) use arguments::{Arguments, Command, Flag};
+pub use delegated::Delegated;
+pub(crate) use file_kind::FileKind;
+
+/// The name of the program, and of the command of `krabka-format` that does the same.
+pub(crate) const NAME: &str = "kafka-storage";
 
 /// A function that returns an environment variable.
 pub type Variables<'a> = &'a dyn Fn(&str) -> Option<String>;
@@ -35,6 +48,8 @@ pub type Variables<'a> = &'a dyn Fn(&str) -> Option<String>;
 struct Call<'a> {
     inputs: &'a Inputs,
     arguments: Arguments,
+    /// True for a command line of `kafka-storage`, and false for one of `krabka-format`.
+    is_drop_in: bool,
     variables: Variables<'a>,
     /// All variables, if the caller has listed them.
     environment: Option<&'a [(OsString, OsString)]>,
@@ -43,6 +58,39 @@ struct Call<'a> {
 }
 
 impl Call<'_> {
+    /// Returns whether the output and the exit code are those of Kafka's tool.
+    const fn is_kafkas(&self) -> bool {
+        self.is_drop_in && self.arguments.command.is_kafkas()
+    }
+
+    /// Runs the command, and returns its exit code.
+    fn run(mut self) -> ExitCode {
+        let call = &mut self;
+        let ended = match call.arguments.command {
+            Command::Format => format::run(call),
+            Command::Info => info::run(call),
+            Command::VersionMapping => features::version_mapping(call),
+            Command::FeatureDependencies => features::dependencies(call),
+            Command::RandomUuid => Ok(random_uuid::run(1, call.form, call.console)),
+            Command::Doctor => doctor::run(call),
+            Command::Properties => properties::run(call),
+            Command::Check => check::run(call),
+        };
+        let exit_code = ended.unwrap_or_else(|Refusal { code, text, .. }| {
+            if call.arguments.has(Flag::Json) {
+                let json = render::refused_json(code, text.clone());
+                call.console.print(&json);
+            }
+            call.console.print_all(&render::ending(code, &text));
+            code.exit_code()
+        });
+        if call.is_kafkas() && exit_code != ExitCode::Success {
+            ExitCode::NotFormatted
+        } else {
+            exit_code
+        }
+    }
+
     /// Returns the codes of `--ignore`.
     fn ignored_codes(&self) -> Result<Vec<Code>, Refusal> {
         let code = |name| {
@@ -83,11 +131,13 @@ pub fn run_in(
     form: &mut dyn Form,
     console: &mut dyn Console,
 ) -> u8 {
-    let variables = |wanted: &str| {
-        let (_, value) = environment.iter().find(|(name, _)| name == wanted)?;
-        value.to_str().map(String::from)
-    };
+    let variables = |name: &str| variable(environment, name);
     run_with(inputs, &variables, Some(environment), form, console)
+}
+
+fn variable(environment: &[(OsString, OsString)], wanted: &str) -> Option<String> {
+    let (_, value) = environment.iter().find(|(name, _)| name == wanted)?;
+    value.to_str().map(String::from)
 }
 
 fn run_with(
@@ -97,6 +147,7 @@ fn run_with(
     form: &mut dyn Form,
     console: &mut dyn Console,
 ) -> u8 {
+    let console = &mut Styled::new(console, inputs.has("--codes"));
     let arguments = match arguments::parse(&inputs.arguments, form) {
         Parsed::Command(arguments) => arguments,
         Parsed::Help(command) => return answer(help::help(command), console),
@@ -111,33 +162,14 @@ fn run_with(
             };
         }
     };
-    let command = arguments.command;
-    let mut call = Call {
+    let call = Call {
         inputs,
         arguments,
+        is_drop_in: true,
         variables,
         environment,
         form,
         console,
     };
-    let ended = match command {
-        Command::Format => format::run(&mut call),
-        Command::Info => questions::info(&mut call),
-        Command::VersionMapping => questions::version_mapping(&mut call),
-        Command::FeatureDependencies => questions::feature_dependencies(&mut call),
-        Command::RandomUuid => Ok(random_uuid::run(1, call.form, call.console)),
-        Command::Doctor => questions::doctor(&mut call),
-        Command::Properties => properties::run(&mut call),
-        Command::Check => check::run(&mut call),
-    };
-    let code = ended.unwrap_or_else(|Refusal { code, text, .. }| {
-        if call.arguments.has(Flag::Json) {
-            call.console
-                .print(&render::refused_json(code, text.clone()));
-        }
-        call.console.print_all(&render::ending(code, &text));
-        code.exit_code()
-    });
-    code.number()
-        .min(if command.is_kafkas() { 1 } else { u8::MAX })
+    call.run().number()
 }

@@ -5,6 +5,8 @@ use krabka_format_core::check::{Checked, Finding};
 use krabka_format_core::shown::{Shown, counted};
 
 use super::Line;
+use super::screen::{Diagnostic, SourceFiles, Spot, Weight, wrapped};
+use crate::console::Screen;
 
 /// Returns a line for each finding that the user does not accept. If none is a fault, the last line
 /// has the verdict.
@@ -15,6 +17,51 @@ pub(crate) fn checked(checked: &Checked) -> Vec<Line> {
         let ignored = checked.findings.len().saturating_sub(lines.len());
         lines.push(Line::stdout(verdict(checked, ignored)));
     }
+    lines
+}
+
+/// Returns the findings as a terminal shows them, and a summary. The faults come last, since the end
+/// of a long answer is what stays on the screen.
+pub(crate) fn checked_on_screen(
+    checked: &Checked,
+    files: &SourceFiles,
+    screen: Screen,
+) -> Vec<Line> {
+    let shown = checked.findings.iter().filter(|finding| !finding.ignored);
+    let (faults, notes): (Vec<&Finding>, Vec<&Finding>) = shown.partition(|found| found.counts());
+    let mut lines = Vec::new();
+    for finding in notes.iter().chain(&faults) {
+        let path = finding.file.as_deref().or(files.first_path());
+        let line = finding.line;
+        let mut diagnostic = Diagnostic {
+            weight: if finding.counts() {
+                Weight::Fault
+            } else {
+                Weight::Note
+            },
+            label: if finding.counts() { "error" } else { "note" },
+            code: finding.code,
+            title: &finding.message,
+            spot: path.map(|path| Spot { path, line }),
+            details: Vec::new(),
+        };
+        diagnostic.split_off_advice();
+        lines.push(Line::stderr(diagnostic.render(files, screen) + "\n"));
+    }
+    let releases: Vec<&str> = checked.releases.iter().map(String::as_str).collect();
+    let rules = match &*releases.join(" and ") {
+        "" => String::new(),
+        releases => format!(" Judged for {releases}."),
+    };
+    lines.push(Line::stdout(if faults.is_empty() {
+        let ignored = checked.findings.len().saturating_sub(notes.len());
+        wrapped(&(verdict(checked, ignored) + &rules), screen.width)
+    } else {
+        let faults = counted(faults.len(), "fault", "faults");
+        let notes = counted(notes.len(), "note", "notes");
+        let summary = wrapped(&format!("{faults} and {notes}.{rules}"), screen.width);
+        Weight::Fault.paint(&summary, screen)
+    }));
     lines
 }
 

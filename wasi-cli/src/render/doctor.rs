@@ -1,10 +1,12 @@
 //! The lines of `doctor`.
 
 use krabka_format_core::Code;
-use krabka_format_core::doctor::{Assumed, Entry, Examination};
-use krabka_format_core::shown::Shown;
+use krabka_format_core::doctor::{Assumed, Effect, Entry, Examination, Verdict};
+use krabka_format_core::shown::{Shown, counted};
 
 use super::Line;
+use super::screen::{Detail, Diagnostic, SourceFiles, Weight, wrapped};
+use crate::console::Screen;
 
 /// The maximum number of further paths, and of commands, that an entry prints.
 const MOST_PATHS: usize = 3;
@@ -13,15 +15,105 @@ const MOST_COMMANDS: usize = 20;
 /// Returns the verdict, the findings, and the limits of the verdict.
 pub(crate) fn examination(answer: &Examination) -> Vec<Line> {
     let mut lines = vec![Line::stdout(answer.verdict.name()), Line::stdout("")];
-    // No remedy may be read before the warning that the node runs.
-    let mut findings: Vec<&Entry> = answer.findings.iter().collect();
-    findings.sort_by_key(|finding| finding.code != Code::NodeRunning);
-    lines.extend(findings.into_iter().flat_map(entry));
+    lines.extend(in_order(answer).into_iter().flat_map(entry));
     lines.extend(answer.assumed.iter().map(assumed).map(Line::stdout));
     lines.push(Line::stdout("Not read:"));
     let not_read = answer.not_read.iter();
     lines.extend(not_read.map(|what| Line::stdout(format!("  {what}"))));
     lines
+}
+
+/// No remedy may be read before the warning that the node runs.
+fn in_order(answer: &Examination) -> Vec<&Entry> {
+    let mut findings: Vec<&Entry> = answer.findings.iter().collect();
+    findings.sort_by_key(|finding| finding.code != Code::NodeRunning);
+    findings
+}
+
+/// Returns the same as a terminal shows it. The last line repeats the verdict, since the first may
+/// have left the screen.
+pub(crate) fn examination_on_screen(
+    answer: &Examination,
+    files: &SourceFiles,
+    screen: Screen,
+) -> Vec<Line> {
+    let verdict = match answer.verdict {
+        Verdict::Starts => answer.verdict.name().into(),
+        Verdict::Unknown => Weight::Doubt.paint(answer.verdict.name(), screen),
+        _ => Weight::Fault.paint(answer.verdict.name(), screen),
+    };
+    let mut lines = vec![verdict.clone(), String::new()];
+    for entry in in_order(answer) {
+        lines.push(entry_on_screen(entry, files, screen));
+        // A command stays on one line, so that it can be copied.
+        lines.extend(commands(entry));
+        lines.push(String::new());
+    }
+    lines.extend(
+        answer
+            .assumed
+            .iter()
+            .map(|node| wrapped(&assumed(node), screen.width)),
+    );
+    let not_read = format!("Not read: {}.", answer.not_read.join("; "));
+    lines.extend([wrapped(&not_read, screen.width), String::new()]);
+    lines.push(format!("{verdict}: {}", summary(answer)));
+    lines.into_iter().map(Line::stdout).collect()
+}
+
+fn summary(answer: &Examination) -> String {
+    let all = answer.findings.iter();
+    let notes = all
+        .filter(|entry| entry.consequence == Effect::Note)
+        .count();
+    let faults = counted(answer.findings.len() - notes, "fault", "faults");
+    let counts = format!("{faults} and {}.", counted(notes, "note", "notes"));
+    let Some(node) = &answer.assumed else {
+        return counts;
+    };
+    let broker = node.broker.owner();
+    match &node.kafka_version {
+        Some(version) => format!("{counts} Judged for {broker} {version}."),
+        None => format!("{counts} Judged for {broker}, of no named release."),
+    }
+}
+
+fn entry_on_screen(entry: &Entry, files: &SourceFiles, screen: Screen) -> String {
+    let mut diagnostic = Diagnostic {
+        weight: match entry.consequence {
+            _ if entry.ignored => Weight::Note,
+            Effect::Note => Weight::Note,
+            Effect::Unknown => Weight::Doubt,
+            _ => Weight::Fault,
+        },
+        label: if entry.ignored {
+            "ignored"
+        } else {
+            entry.consequence.name()
+        },
+        code: entry.code,
+        title: &entry.message,
+        spot: None,
+        details: Vec::new(),
+    };
+    // A finding about the configuration begins with its place, and has its own advice.
+    if let Some((place, text)) = entry.message.split_once(": ")
+        && let Some(spot) = files.named(place)
+    {
+        (diagnostic.title, diagnostic.spot) = (text, Some(spot));
+        diagnostic.split_off_advice();
+    }
+    let logged = entry.kafka_logs.as_ref().map(|line| line.trim().into());
+    for (label, text) in [
+        ("note", others(entry)),
+        ("Kafka logs", logged),
+        ("remedy", entry.remedy.clone()),
+    ] {
+        diagnostic
+            .details
+            .extend(text.map(|text| Detail { label, text }));
+    }
+    diagnostic.render(files, screen)
 }
 
 /// Returns the lines of a finding, and an empty line.
@@ -40,36 +132,39 @@ pub(super) fn entry(entry: &Entry) -> Vec<Line> {
 
 fn details(entry: &Entry) -> Vec<String> {
     let mut lines = Vec::new();
-    if entry.count > 1 {
-        let others = entry.paths.iter().skip(1).take(MOST_PATHS);
-        let mut others: Vec<String> = others.map(|path| Shown(path).to_string()).collect();
-        others.extend((entry.paths.len() > MOST_PATHS + 1).then(|| "…".into()));
-        let more = entry.count - 1;
-        lines.push(if others.is_empty() {
-            format!("  And {more} more of this kind.")
-        } else {
-            format!("  And {more} more of this kind: {}", others.join(", "))
-        });
+    if let Some(others) = others(entry) {
+        lines.push(format!("  {others}"));
     }
-    lines.extend(
-        entry
-            .kafka_logs
-            .iter()
-            .map(|line| format!("  Kafka logs: {}", line.trim())),
-    );
-    lines.extend(
-        entry
-            .remedy
-            .iter()
-            .map(|remedy| format!("  Remedy: {remedy}")),
-    );
+    if let Some(line) = &entry.kafka_logs {
+        lines.push(format!("  Kafka logs: {}", line.trim()));
+    }
+    if let Some(remedy) = &entry.remedy {
+        lines.push(format!("  Remedy: {remedy}"));
+    }
+    lines.extend(commands(entry));
+    lines
+}
+
+/// Names the further findings of an entry.
+fn others(entry: &Entry) -> Option<String> {
+    if entry.count <= 1 {
+        return None;
+    }
+    let others = entry.paths.iter().skip(1).take(MOST_PATHS);
+    let mut others: Vec<String> = others.map(|path| Shown(path).to_string()).collect();
+    others.extend((entry.paths.len() > MOST_PATHS + 1).then(|| "…".into()));
+    let more = entry.count - 1;
+    Some(if others.is_empty() {
+        format!("And {more} more of this kind.")
+    } else {
+        format!("And {more} more of this kind: {}", others.join(", "))
+    })
+}
+
+fn commands(entry: &Entry) -> Vec<String> {
     let mut commands = entry.command.iter().flat_map(|all| all.lines());
-    lines.extend(
-        commands
-            .by_ref()
-            .take(MOST_COMMANDS)
-            .map(|command| format!("    {command}")),
-    );
+    let listed = commands.by_ref().take(MOST_COMMANDS);
+    let mut lines: Vec<String> = listed.map(|command| format!("    {command}")).collect();
     if commands.next().is_some() {
         lines.push("  --json has the commands for up to 1000 paths.".into());
     }

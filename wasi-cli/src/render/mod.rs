@@ -11,13 +11,15 @@ mod features;
 mod info;
 mod quorum;
 mod run;
+mod screen;
 
 pub(crate) use annotations::annotations;
-pub(crate) use checked::{checked, placed};
-pub(crate) use doctor::examination;
+pub(crate) use checked::{checked, checked_on_screen, placed};
+pub(crate) use doctor::{examination, examination_on_screen};
 pub(crate) use features::dependency;
 pub(crate) use info::{info, meta_properties};
 pub(crate) use quorum::description;
+pub(crate) use screen::SourceFiles;
 
 use std::borrow::Cow;
 use std::fmt::Display;
@@ -28,6 +30,7 @@ use krabka_format_core::format::{Event, Failure, Note, Refusal, Remark, Report};
 use krabka_format_core::shown::{Shown, noun};
 use krabka_format_core::{Code, ExitCode};
 
+use crate::overview::OVERVIEW;
 use crate::usage::Usage;
 
 /// A line that the program prints, or several lines of one stream.
@@ -42,6 +45,8 @@ pub struct Line {
     has_end: bool,
     /// The code of the cause, for a note or an error.
     code: Option<Code>,
+    /// True for an error.
+    is_fault: bool,
 }
 
 /// The two output streams of a program.
@@ -66,12 +71,14 @@ impl Line {
             text: text.into(),
             has_end: false,
             code: None,
+            is_fault: false,
         }
     }
 
     fn of(code: Code, text: impl Display) -> Self {
         Self {
             code: Some(code),
+            is_fault: !code.is_note(),
             ..Self::stderr(text)
         }
     }
@@ -113,10 +120,24 @@ impl Line {
         }
     }
 
+    /// Returns the text for a terminal, with its end. The first line of a fault is bold and red, and
+    /// of a note only the label has a colour.
+    pub(crate) fn coloured(&self) -> String {
+        let text = self.with_end();
+        if let Some(rest) = text.strip_prefix("Note:") {
+            return format!("\x1b[36mNote:\x1b[0m{rest}");
+        }
+        match text.split_once('\n') {
+            Some((first, rest)) if self.is_fault => format!("\x1b[1;31m{first}\x1b[0m\n{rest}"),
+            _ => text.into_owned(),
+        }
+    }
+
     /// Returns a copy for a caller of the library.
     pub(crate) fn kept(&self) -> Self {
         Self {
             code: self.code,
+            is_fault: self.is_fault,
             ..Self::on(self.stream, self.text())
         }
     }
@@ -133,6 +154,8 @@ impl Line {
 pub fn usage(usage: &Usage) -> Line {
     if usage.exit_code == ExitCode::Success {
         Line::stdout(&*usage.text)
+    } else if usage.text == OVERVIEW {
+        Line::stderr(OVERVIEW)
     } else {
         Line::of(Code::Usage, format_args!("error: {}", usage.text))
     }
@@ -141,6 +164,11 @@ pub fn usage(usage: &Usage) -> Line {
 /// Returns the line for a note.
 pub fn note(note: &Note) -> Line {
     Line::of(note.code(), format_args!("Note: {note}"))
+}
+
+/// Returns the line that names the command which the user may have meant.
+pub(crate) fn tip(text: &str) -> Line {
+    Line::stderr(format_args!("tip: {text}"))
 }
 
 /// Returns the line for a note that is plain text.
@@ -269,6 +297,7 @@ pub(crate) fn dumped(lines: String) -> Line {
         text: lines,
         has_end: true,
         code: None,
+        is_fault: false,
     }
 }
 

@@ -69,6 +69,7 @@ impl Cluster {
             self.add_found(&origin, found);
         }
         self.report.not_checked.extend(review.not_checked);
+        self.report.releases.insert(review.dialect.in_words());
         Some(Node {
             origin,
             config: review.config?,

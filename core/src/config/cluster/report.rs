@@ -18,6 +18,7 @@ pub(super) struct Report {
     /// The number of nodes that all rules were applied to.
     pub(super) nodes: usize,
     pub(super) not_checked: BTreeSet<String>,
+    pub(super) releases: BTreeSet<String>,
     /// The position of each file among the others.
     files: BTreeMap<String, usize>,
     rows: Vec<Row>,
@@ -71,6 +72,7 @@ impl Report {
         let findings = self.rows.into_iter().map(Row::finish);
         Checked {
             not_checked: self.not_checked.into_iter().collect(),
+            releases: self.releases,
             ..Checked::with(self.nodes, findings.collect())
         }
     }

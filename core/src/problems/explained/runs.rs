@@ -40,7 +40,7 @@ pub(super) const THE_COMMAND_LINE: Section = Section {
         Row {
             codes: &[Code::UnknownRelease, Code::UnknownFeature],
             meaning: "There is no such release or feature, or it is not stable yet. For \
-                      `kafka-storage doctor`, the node's Kafka is none that this program knows.",
+                      `doctor -c`, the node's Kafka is none that this program knows.",
             help: "The message lists the choices.",
         },
         Row {
@@ -297,7 +297,7 @@ pub(super) const KAFKA_STORAGE: Section = Section {
             codes: &[Code::NotChecked],
             meaning: "A value or a service cannot be resolved before the node runs, so the rules \
                       that need it were left out.",
-            help: "Set the variable that it names, or run `kafka-storage doctor` on the node.",
+            help: "Set the variable that it names, or run `doctor -c` on the node.",
         },
         Row {
             codes: &[Code::ValueAsTyped],
@@ -321,13 +321,13 @@ pub(super) const KAFKA_STORAGE: Section = Section {
             codes: &[Code::ValueRefused],
             meaning: "Kafka refuses a value that `format` does not need. Or some releases refuse \
                       it, and the node's Kafka is not known, or is a vendor's build.",
-            help: "Correct the value. `kafka-storage check --kafka-version` judges it for one \
+            help: "Correct the value. `check --kafka-version` judges it for one \
                    release.",
         },
         Row {
             codes: &[Code::ForeignKept],
             meaning: "The directory was formatted around other files.",
-            help: "Check the path. `kafka-storage doctor` says whether the node starts.",
+            help: "Check the path. `doctor -c` says whether the node starts.",
         },
         Row {
             codes: &[Code::TemporaryLogDirectory],

@@ -182,7 +182,7 @@ pub(crate) struct Arguments {
 pub(crate) struct NegativeNumber(pub(crate) i128);
 
 /// The names of the other commands.
-const OTHER_COMMANDS: [&str; 8] = [
+const OTHER_COMMANDS: [&str; 10] = [
     "info",
     "doctor",
     "quorum",
@@ -191,6 +191,8 @@ const OTHER_COMMANDS: [&str; 8] = [
     "random-uuid",
     "version-mapping",
     "feature-dependencies",
+    "kafka-storage",
+    "help",
 ];
 
 /// Builds the top level of the command line. With a subcommand, no flag of `format` is required.

@@ -52,4 +52,5 @@ Exit codes:
   5  a release, a feature level or the quorum mode is invalid
 
 There is no --config: flags replace the keys that kafka-storage reads from
-server.properties. If SOURCE_DATE_EPOCH is set, it is used as the time.";
+server.properties. To format from that file, run krabka-format kafka-storage
+format. If SOURCE_DATE_EPOCH is set, it is used as the time.";

@@ -34,11 +34,13 @@ impl Inputs {
 
     /// Returns the place of the first flag of a format, unless the arguments name another command.
     fn place_of_format_flags(&self) -> Option<usize> {
-        let mut words = self.arguments.iter().enumerate().skip(1);
-        let (at, word) = words.find(|(_, word)| *word != "--sandbox" && *word != "--codes")?;
+        let at = self.place_of_command()?;
+        let word = self.arguments.get(at)?;
         if word == FORMAT {
             return Some(at + 1);
         }
-        word.as_encoded_bytes().starts_with(b"-").then_some(at)
+        let is_alone = at + 1 == self.arguments.len();
+        let asks_for_help = is_alone && (word == "-h" || word == "--help");
+        (word.as_encoded_bytes().starts_with(b"-") && !asks_for_help).then_some(at)
     }
 }

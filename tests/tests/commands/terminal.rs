@@ -1,0 +1,124 @@
+//! The findings of `check` and `doctor` in a terminal of 80 by 24.
+
+use krabka_format_tests::forms::Form;
+use krabka_format_tests::suite::{Context, Suite};
+
+use crate::front_door::NODE;
+
+pub(crate) fn cases(suite: Suite) -> Suite {
+    let (native, why) = ([Form::Native], "only the native form knows its terminal");
+    suite
+        .case_in(&native, why, "terminal_shows_the_lines_of_a_fault", lines)
+        .case_in(
+            &native,
+            why,
+            "terminal_shows_no_secret_and_no_escape",
+            hostile,
+        )
+        .case_in(&native, why, "terminal_ends_with_the_release", summaries)
+        .case_in(&native, why, "terminal_lets_faults_stand_out", colours)
+}
+
+fn shown_with(context: &Context, no_color: &str, line: &str, exit: i32) -> String {
+    let script = r#"script -qec "stty cols 80 rows 24; $*" /dev/null"#;
+    let invocation = context.invocation(&line.split(' ').collect::<Vec<_>>());
+    let invocation = invocation.variable("NO_COLOR", no_color);
+    let run = invocation.under(["sh", "-c", script, "sh"]).run();
+    run.assert_code(exit).stdout.replace('\r', "")
+}
+
+fn shown(context: &Context, line: &str, exit: i32) -> String {
+    let text = shown_with(context, "1", line, exit);
+    assert!(!text.contains('\u{1b}'), "{text}");
+    assert!(
+        text.lines().all(|line| line.chars().count() <= 80),
+        "{text}"
+    );
+    text
+}
+
+/// Returns the part of a source line that the next line marks.
+fn marked<'a>(text: &'a str, source: &str, mark: char) -> &'a str {
+    let mut lines = text.lines().skip_while(|line| !line.ends_with(source));
+    let (Some(line), Some(marks)) = (lines.next(), lines.next()) else {
+        panic!("{source} is not in\n{text}");
+    };
+    &line[marks.find(mark).unwrap()..=marks.rfind(mark).unwrap()]
+}
+
+fn lines(context: &Context) {
+    context.write("a", NODE);
+    context.write("b", format!("# b\n{NODE}log.retention.hour=3\n"));
+    let text = shown(context, "check a b", 3);
+    assert!(text.contains("error[node-id-repeated]: "), "{text}");
+    assert_eq!(marked(&text, "3 | node.id=1", '^'), "1");
+    assert_eq!(marked(&text, "2 | node.id=1", '-'), "1");
+    assert!(
+        text.contains("help: Give each node a different id."),
+        "{text}"
+    );
+    assert_eq!(
+        marked(&text, "| log.retention.hour=3", '^'),
+        "log.retention.hour"
+    );
+    assert!(
+        text.contains("help: Did you mean log.retention.hours?"),
+        "{text}"
+    );
+
+    context.write("c", format!("{NODE}num.io.threads = x\n"));
+    let text = shown(context, "doctor -c c", 3);
+    assert_eq!(marked(&text, "| num.io.threads = x", '^'), "x");
+}
+
+fn hostile(context: &Context) {
+    let line = "listener.name.plaintext.plain.sasl.jaas.config=a required password=\"S3CRET\"";
+    let file =
+        format!("{NODE}{line}\nssl.keystore.pasword=S3CRET\nnum.io.threads=\u{1b}[2J\u{9b}\n");
+    context.write("a", file);
+    let text = shown(context, "check a", 2);
+    assert!(text.contains("| ssl.keystore.pasword="), "{text}");
+    assert!(
+        !text.contains("S3CRET") && !text.contains('\u{9b}'),
+        "{text}"
+    );
+}
+
+fn summaries(context: &Context) {
+    let last = |line: &str, exit| {
+        let text = shown(context, line, exit);
+        text.rsplit("\n\n").next().unwrap().replace('\n', " ")
+    };
+    context.write("a", NODE);
+    context.write("flags", "--log-dir d --node-id 1 -r 4.1");
+    let service = "{image: 'apache/kafka:4.1.1', environment: {KAFKA_NODE_ID: x}}";
+    context.write("compose", format!("services:\n  k: {service}\n"));
+    for (line, exit, release) in [
+        ("check a --kafka-version 3.9.1", 0, "Apache Kafka 3.9.1"),
+        ("check a", 0, "no named release"),
+        ("check flags", 0, "krabka with metadata.version 4.1-IV1"),
+        ("check compose", 2, "Apache Kafka 4.1.1"),
+        ("doctor -c a --kafka-version 4.3.1", 1, "Apache Kafka 4.3.1"),
+    ] {
+        let summary = last(line, exit);
+        assert!(summary.contains(release), "{line}: {summary}");
+    }
+    assert!(last("doctor -c a", 1).starts_with("fails: "));
+}
+
+fn colours(context: &Context) {
+    const BOLD: &str = "\u{1b}[1";
+    context.write(
+        "a",
+        format!("{NODE}log.retention.hour=3\nnum.io.threads=x\n"),
+    );
+    let text = shown_with(context, "", "check a", 2);
+    let line_of = |word: &str| text.lines().find(|line| line.contains(word)).unwrap();
+    assert!(line_of("server-properties").starts_with(BOLD), "{text:?}");
+    assert!(!line_of("unknown-key").contains(BOLD), "{text:?}");
+
+    let text = shown_with(context, "", "--log-dir d --node-id 1 -r 4.4", 5);
+    for line in text.lines() {
+        assert_eq!(line.starts_with(BOLD), !line.contains("Note:"), "{text:?}");
+    }
+}

@@ -1,0 +1,201 @@
+//! Paths that a user gives in place of log directories. A verdict on them would be alarming and
+//! useless, so the answer is the command that was meant.
+
+use std::borrow::Cow;
+use std::ffi::OsString;
+
+use krabka_format_core::filesystem::{Directory, EntryKind, join};
+use krabka_format_core::layout::METADATA_PARTITION;
+use krabka_format_core::meta_properties::{FILE_NAME, KafkaMetaProperties, MOST_BYTES};
+use krabka_format_core::partition_name::PartitionName;
+use krabka_format_core::shown::Shown;
+
+use crate::form::{Form, Inputs};
+use crate::habits::command_line;
+use crate::invocation::command;
+use crate::kafka_storage::FileKind;
+use crate::process::MOST_INPUT_BYTES;
+use crate::usage::Usage;
+
+/// The commands whose operands are log directories.
+const COMMANDS: [&str; 3] = ["doctor", "info", "quorum"];
+
+/// The number of entries among which log directories are looked for.
+const MOST_ENTRIES: usize = 100;
+
+/// What a path is, and the words that belong in its place.
+struct Guess {
+    what: &'static str,
+    meant: Vec<String>,
+}
+
+/// Returns the command line with each list of log directories split at its commas.
+///
+/// # Errors
+/// [`Usage`] with the right command, if a path is plainly something else than a log directory.
+pub fn understood<'a>(inputs: &'a Inputs, form: &dyn Form) -> Result<Cow<'a, Inputs>, Usage> {
+    let mut inputs = Cow::Borrowed(inputs);
+    let Some(name) = COMMANDS
+        .into_iter()
+        .find(|name| inputs.command() == Some(name))
+    else {
+        return Ok(inputs);
+    };
+    let mut paths = Vec::new();
+    for operand in operands(&inputs) {
+        let listed = list_in(&operand, form);
+        if listed != [&*operand] {
+            replace(&mut inputs.to_mut().arguments, &operand, &listed);
+        }
+        paths.extend(listed);
+    }
+    let (mut meant, mut first_fault) = (inputs.arguments.clone(), None);
+    for path in &paths {
+        if let Some(guess) = guess(name, path, form) {
+            replace(&mut meant, path, &guess.meant);
+            first_fault.get_or_insert(format!("{} is {}", Shown(path), guess.what));
+        }
+    }
+    let Some(fault) = first_fault else {
+        return Ok(inputs);
+    };
+    meant.dedup();
+    let right = command_line(meant.iter().skip(1));
+    Err(Usage::new(format!("{fault}\n\n  tip: krabka-format {right}")).styled(&inputs))
+}
+
+/// Returns the paths that no flag names. A script that says `--log-dir` gets a verdict on that path.
+fn operands(inputs: &Inputs) -> Vec<String> {
+    let Ok(matches) = command().try_get_matches_from(&inputs.arguments) else {
+        return Vec::new();
+    };
+    let operands = (matches.subcommand())
+        .and_then(|(_, matches)| matches.try_get_many::<String>("directories").ok()?);
+    operands.into_iter().flatten().cloned().collect()
+}
+
+/// Splits a value that is spelled as `log.dirs` is, unless something has that name.
+fn list_in(operand: &str, form: &dyn Form) -> Vec<String> {
+    let entries = operand.split(',').map(str::trim_ascii);
+    let entries: Vec<String> = entries
+        .filter(|entry| !entry.is_empty())
+        .map(as_operand)
+        .collect();
+    let exists = || open(operand, form).is_some() || form.open_input_file(operand).is_ok();
+    if operand.contains(',') && !entries.is_empty() && !exists() {
+        entries
+    } else {
+        vec![operand.into()]
+    }
+}
+
+fn as_operand(path: &str) -> String {
+    if path.starts_with('-') {
+        format!("./{path}")
+    } else {
+        path.into()
+    }
+}
+
+/// Replaces the last such word: the command or the value of a flag may be equal to it.
+fn replace(words: &mut Vec<OsString>, old: &str, new: &[String]) {
+    if let Some(at) = words.iter().rposition(|word| word == old) {
+        words.splice(at..=at, new.iter().map(Into::into));
+    }
+}
+
+fn open(path: &str, form: &dyn Form) -> Option<Box<dyn Directory>> {
+    let opened = form.filesystem().open(path).ok()?;
+    opened.missing.is_empty().then_some(opened.directory)
+}
+
+fn has(directory: &dyn Directory, name: &str) -> bool {
+    matches!(directory.lookup(name), Ok(Some(_)))
+}
+
+fn guess(command: &str, path: &str, form: &dyn Form) -> Option<Guess> {
+    let (parent, name) = match path.trim_end_matches('/').rsplit_once('/') {
+        Some(("", name)) => ("/", name),
+        Some((parent, name)) => (parent, name),
+        None => (".", path.trim_end_matches('/')),
+    };
+    let in_parent = |what| {
+        let meant = vec![parent.into()];
+        Some(Guess { what, meant })
+    };
+    let Some(directory) = open(path, form) else {
+        // This opens no pipe.
+        form.open_input_file(path).ok()?;
+        if name == FILE_NAME {
+            return in_parent("a file of a log directory");
+        }
+        return configuration(command, path, form);
+    };
+    let directory = directory.as_ref();
+    if has(directory, FILE_NAME) || has(directory, METADATA_PARTITION) || has(directory, ".lock") {
+        return None;
+    }
+    let is_partition = PartitionName::parse(name).is_some()
+        && (has(directory, "partition.metadata") || has(directory, "leader-epoch-checkpoint"));
+    if name == METADATA_PARTITION {
+        in_parent("the metadata log, which lies in a log directory")
+    } else if is_partition {
+        in_parent("a partition, which lies in a log directory")
+    } else if command == "info" {
+        // A script asks `info` whether it may format a directory.
+        None
+    } else {
+        log_directories_in(path, directory, command == "doctor", form)
+    }
+}
+
+fn configuration(command: &str, path: &str, form: &dyn Form) -> Option<Guess> {
+    // The files of `quorum` are its own answers.
+    if command == "quorum" {
+        return None;
+    }
+    let bytes = zeroize::Zeroizing::new(form.read_input_file(path, MOST_INPUT_BYTES).ok()?);
+    (FileKind::of(path, &bytes) == Some(FileKind::Properties)).then(|| Guess {
+        what: "a configuration, not a log directory",
+        meant: vec!["-c".into(), path.into()],
+    })
+}
+
+/// A log directory below the given path.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct Inner {
+    node_id: Option<i32>,
+    /// The metadata log directory of a node has to come first.
+    lacks_log: bool,
+    path: String,
+}
+
+fn log_directories_in(
+    path: &str,
+    directory: &dyn Directory,
+    is_for_one_node: bool,
+    form: &dyn Form,
+) -> Option<Guess> {
+    let entries = directory.list(MOST_ENTRIES).ok()?.into_iter();
+    let folders = entries.filter(|entry| entry.kind == EntryKind::Directory);
+    let inner = folders.filter_map(|entry| {
+        let inner = directory.open_directory(&entry.name).ok()?;
+        let marker = KafkaMetaProperties::parse(&inner.read(FILE_NAME, MOST_BYTES).ok()?).ok()?;
+        let path = join(path, &entry.name);
+        Some(Inner {
+            node_id: marker.node_id(),
+            lacks_log: open(&join(&path, METADATA_PARTITION), form).is_none(),
+            path,
+        })
+    });
+    let mut inner: Vec<Inner> = inner.collect();
+    inner.sort();
+    let first_node = inner.first()?.node_id;
+    let mut what = "no log directory, but has some in it";
+    if is_for_one_node && inner.iter().any(|inner| inner.node_id != first_node) {
+        inner.retain(|inner| inner.node_id == first_node);
+        what = "no log directory, but has those of several nodes in it. Ask about each node";
+    }
+    let meant = inner.into_iter().map(|inner| inner.path).collect();
+    Some(Guess { what, meant })
+}

@@ -1,0 +1,73 @@
+//! The commands of `krabka-format` that this module carries out.
+
+use krabka_format_core::ExitCode;
+
+use super::arguments::{Arguments, Flag};
+use super::{Call, NAME, run_in, variable};
+use crate::console::Console;
+use crate::form::{Form, Inputs};
+
+/// `krabka-format kafka-storage …`, or a command that reads a configuration.
+#[derive(Clone, derive_more::Debug)]
+#[debug("Delegated {{ .. }}")]
+pub struct Delegated {
+    /// The name of the program, and the words after `kafka-storage`.
+    inputs: Inputs,
+    /// `None` for the drop-in, which parses its words as Kafka's tool does.
+    arguments: Option<Arguments>,
+}
+
+impl Delegated {
+    pub(crate) fn new(inputs: &Inputs, arguments: Arguments) -> Self {
+        Self {
+            inputs: inputs.without_arguments(),
+            arguments: Some(arguments),
+        }
+    }
+
+    /// Returns the invocation, if the command is `kafka-storage`.
+    pub(crate) fn of_drop_in(typed: &Inputs) -> Option<Self> {
+        if typed.command() != Some(NAME) {
+            return None;
+        }
+        let mut inputs = typed.without_arguments();
+        let words = typed.arguments.iter().skip(typed.place_of_command()? + 1);
+        inputs.arguments.extend(words.cloned());
+        Some(Self {
+            inputs,
+            arguments: None,
+        })
+    }
+
+    pub(crate) fn is_json(&self) -> bool {
+        match &self.arguments {
+            Some(arguments) => arguments.has(Flag::Json),
+            None => self.inputs.has("--json"),
+        }
+    }
+
+    pub(crate) fn run(&self, form: &mut dyn Form, console: &mut dyn Console) -> ExitCode {
+        let environment = form.variables();
+        let Some(arguments) = self.arguments.clone() else {
+            let number = run_in(&self.inputs, &environment, form, console);
+            return ExitCode::from_number(number).unwrap_or(ExitCode::Write);
+        };
+        let call = Call {
+            inputs: &self.inputs,
+            arguments,
+            is_drop_in: false,
+            variables: &|name| variable(&environment, name),
+            environment: Some(&environment),
+            form,
+            console,
+        };
+        call.run()
+    }
+}
+
+impl Drop for Delegated {
+    /// The words may have credentials.
+    fn drop(&mut self) {
+        std::mem::take(&mut self.inputs).wipe();
+    }
+}

@@ -1,0 +1,57 @@
+//! `version-mapping` and `feature-dependencies`, which know only the levels of one Kafka.
+
+use krabka_format_core::config::Refusal;
+use krabka_format_core::features::{self, DependencyError, Feature, KafkaRelease};
+use krabka_format_core::shown::Shown;
+use krabka_format_core::{Code, ExitCode};
+
+use super::arguments::Flag;
+use super::{Call, release};
+use crate::ending::close;
+use crate::render;
+
+pub(super) fn version_mapping(call: &mut Call<'_>) -> Result<ExitCode, Refusal> {
+    let found = release::find(call)?;
+    let kafka = found.dialect.release;
+    let name = match (call.arguments.get(Flag::Release), found.why_not_known) {
+        (Some(given), _) => given.to_owned(),
+        (None, None) => kafka.latest(false).name().to_owned(),
+        (None, Some(refusal)) => return Err(refusal),
+    };
+    let version = kafka.version(&name, true);
+    let version = version.map_err(|error| Refusal::new(Code::UnknownRelease, error))?;
+    let level = version.feature_level();
+    call.say(format!("metadata.version={level} ({})", Shown(&name)));
+    for (feature, level) in features::version_mapping(version) {
+        if let Some(highest) = kafka.highest_level(feature) {
+            call.say(format!("{feature}={}", level.min(highest)));
+        }
+    }
+    Ok(close(ExitCode::Success, call.console))
+}
+
+pub(super) fn dependencies(call: &mut Call<'_>) -> Result<ExitCode, Refusal> {
+    let kafka = release::find(call)?.dialect.release;
+    let refused = |error: DependencyError| Refusal::new(error.code(), error);
+    for text in call.arguments.all(Flag::Feature) {
+        let dependency = features::feature_dependency(text).map_err(refused)?;
+        let (feature, level, _) = dependency;
+        check_level(kafka, feature, level).map_err(refused)?;
+        call.console.print_all(&render::dependency(dependency));
+    }
+    Ok(close(ExitCode::Success, call.console))
+}
+
+/// Refuses a feature or a level that only a later Kafka has.
+fn check_level(kafka: KafkaRelease, feature: Feature, level: i16) -> Result<(), DependencyError> {
+    let Some(highest) = kafka.highest_level(feature) else {
+        return Err(DependencyError::Feature(feature.name().into()));
+    };
+    if level <= highest {
+        Ok(())
+    } else if feature == Feature::MetadataVersion {
+        Err(DependencyError::MetadataVersion(level))
+    } else {
+        Err(DependencyError::Level { feature, level })
+    }
+}
