@@ -62,7 +62,7 @@ const RESTORE: &str = "krabka-format quorum DIR... prints the steps of a restore
 const CHECK: &str = "krabka-format check FILE... checks configurations";
 
 /// The flags of a format that Kafka's tool lacks, since it has keys for them.
-const INSTEAD_OF_KEYS: [&str; 10] = [
+const INSTEAD_OF_KEYS: [&str; 9] = [
     "--log-dir",
     "--metadata-log-dir",
     "--node-id",
@@ -72,7 +72,6 @@ const INSTEAD_OF_KEYS: [&str; 10] = [
     "--add-acl",
     "--unstable-feature",
     "--quiet",
-    "--sandbox",
 ];
 
 const CONFIG: &str = "there is no --config: give --log-dir for log.dirs, --metadata-log-dir for \
@@ -114,7 +113,9 @@ pub(crate) fn advice(error: &clap::Error, inputs: &Inputs) -> Vec<String> {
 fn drop_in(inputs: &Inputs) -> String {
     let begins = |word: &OsString, text: &str| word.as_encoded_bytes().starts_with(text.as_bytes());
     let words = inputs.arguments.iter().skip(1);
-    let flags = words.filter(|word| *word != FORMAT && !begins(word, "--krabka-version"));
+    let flags = words.filter(|word| {
+        *word != FORMAT && *word != "--sandbox" && !begins(word, "--krabka-version")
+    });
     let has = |flag: &str| flags.clone().any(|word| begins(word, flag));
     let typed = if inputs.show_secrets() || INSTEAD_OF_KEYS.into_iter().any(has) {
         "-c FILE -t CLUSTER_ID".into()

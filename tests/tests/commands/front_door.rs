@@ -53,7 +53,8 @@ fn format(context: &Context, node: u32, directories: &str) {
 fn advised(run: &Run) -> String {
     let mut tips = run.stderr.lines().filter(|line| line.contains("tip: "));
     let tip = tips.next_back().unwrap_or_else(|| panic!("{}", run.stderr));
-    tip.split_once("krabka-format ").unwrap().1.into()
+    let (_, words) = tip.split_once("krabka-format ").unwrap();
+    words.trim_start_matches("--sandbox ").into()
 }
 
 fn same(context: &Context) {
