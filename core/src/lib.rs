@@ -68,6 +68,8 @@ pub mod quorum;
 pub mod records;
 mod remedy;
 #[doc(hidden)]
+pub mod repair;
+#[doc(hidden)]
 pub mod restore;
 mod retry;
 mod rules;

@@ -400,6 +400,10 @@ codes! {
     // The passwords of an image
     DefaultPassword "default-password" Note;
     PasswordMissing "password-missing" Note;
+    // A repair
+    FindingGone "finding-gone" Directory;
+    MountNotConfirmed "mount-not-confirmed" USAGE;
+    RepairRecord "repair-record" Directory;
 }
 
 impl Code {

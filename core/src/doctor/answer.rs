@@ -10,7 +10,7 @@ use crate::exit_code::ExitCode;
 use crate::format::Remark;
 use crate::json::encoded;
 use crate::layout::Layout;
-use crate::remedy::{Premise, command};
+use crate::remedy::command;
 use crate::rules::{Consequence, Finding};
 
 /// The verdict on a node, and its reasons. As JSON, it is one object with the names of these fields
@@ -110,7 +110,7 @@ pub struct Entry {
     pub kafka_logs: Option<String>,
     /// What helps, and what it costs.
     pub remedy: Option<String>,
-    /// The remedy for `sh`, with one line for each path.
+    /// The remedy for `sh`: one call of `repair`, or one line for each path.
     pub command: Option<String>,
     /// True if the user accepts these findings, so that they do not count for the exit code.
     #[serde(skip_serializing_if = "core::ops::Not::not")]
@@ -152,8 +152,17 @@ impl Entry {
         }
     }
 
-    /// Without a premise, the entry has no command that changes a disk.
-    pub(crate) fn of(finding: &Finding, premise: Option<&Premise>) -> Self {
+    /// Adds a line to the command, unless it has that one.
+    pub(super) fn add_command(&mut self, line: String) {
+        match &mut self.command {
+            None => self.command = Some(line),
+            Some(all) if all.lines().any(|known| known == line) => {}
+            Some(all) => all.extend(["\n", &line]),
+        }
+    }
+
+    /// The entry has no command that changes a disk.
+    pub(crate) fn of(finding: &Finding) -> Self {
         let (path, remedy) = (finding.path().map(String::from), finding.remedy());
         Self {
             code: finding.code(),
@@ -169,7 +178,7 @@ impl Entry {
             message: finding.message(),
             kafka_logs: finding.problem().log_line().map(Into::into),
             remedy: remedy.map(|remedy| remedy.advice().into()),
-            command: remedy.and_then(|remedy| command(remedy.actions(), premise)),
+            command: remedy.and_then(|remedy| command(remedy.actions())),
             ignored: false,
             needs_only_a_format: finding.consequence() == Consequence::NeedsFormat,
         }

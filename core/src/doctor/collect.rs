@@ -4,28 +4,36 @@ use alloc::collections::BTreeSet;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use super::repairs::Patient;
 use super::{Assumed, Effect, Entry, Examination, Verdict};
 use crate::format::SCHEMA;
-use crate::remedy::Premise;
+use crate::remedy::{Action, Offer};
 use crate::rules::Finding;
 use crate::{Code, ExitCode};
 
-/// The maximum number of paths and commands in an entry. A second run has the next ones.
-const MOST_LISTED: usize = 1000;
+/// The maximum number of paths and lines in an entry. Its repair covers all paths.
+pub(super) const MOST_LISTED: usize = 1000;
 
 /// The entries so far, in the order in which a node meets their causes.
 #[derive(Default)]
 pub(super) struct Collector {
-    premise: Option<Premise>,
-    entries: Vec<Entry>,
+    groups: Vec<Group>,
+}
+
+/// An entry, and the actions of each of its findings.
+pub(super) struct Group {
+    pub(super) entry: Entry,
+    pub(super) remedies: Vec<Vec<Action>>,
+}
+
+impl Group {
+    const fn of(entry: Entry) -> Self {
+        let remedies = Vec::new();
+        Self { entry, remedies }
+    }
 }
 
 impl Collector {
-    pub(super) const fn new(premise: Option<Premise>) -> Self {
-        let entries = Vec::new();
-        Self { premise, entries }
-    }
-
     pub(super) fn add_all(&mut self, findings: &[Finding]) {
         for finding in findings {
             self.add(finding);
@@ -33,38 +41,47 @@ impl Collector {
     }
 
     pub(super) fn put_first(&mut self, findings: &[Finding]) {
-        let later = core::mem::take(&mut self.entries);
+        let later = core::mem::take(&mut self.groups);
         self.add_all(findings);
-        self.entries.extend(later);
+        self.groups.extend(later);
     }
 
     /// Adds what is wrong with the configuration, which a node reads before its disks.
     pub(super) fn put_entries_first(&mut self, entries: Vec<Entry>) {
-        self.entries.splice(..0, entries);
+        self.groups.splice(..0, entries.into_iter().map(Group::of));
     }
 
     pub(super) fn add(&mut self, finding: &Finding) {
-        let new = Entry::of(finding, self.premise.as_ref());
-        let is_same = |entry: &&mut Entry| {
+        let new = Entry::of(finding);
+        let actions = finding.remedy().map(|remedy| remedy.actions().to_vec());
+        let actions = actions.filter(|actions| !actions.is_empty());
+        let is_same = |Group { entry, .. }: &&mut Group| {
             entry.code == new.code
                 && entry.consequence == new.consequence
                 && entry.remedy == new.remedy
         };
-        let Some(entry) = self.entries.iter_mut().find(is_same) else {
-            return self.entries.push(new);
+        let Some(Group { entry, remedies }) = self.groups.iter_mut().find(is_same) else {
+            let remedies = actions.into_iter().collect();
+            return self.groups.push(Group {
+                entry: new,
+                remedies,
+            });
         };
+        remedies.extend(actions);
         entry.count = entry.count.saturating_add(1);
         if entry.paths.len() >= MOST_LISTED {
             return;
         }
         entry.paths.extend(new.paths);
-        match (&mut entry.command, new.command) {
-            (Some(all), Some(line)) if all.lines().next() != Some(&line) => {
-                all.extend(["\n", &line]);
-            }
-            (all @ None, line) => *all = line,
-            _ => {}
+        if let Some(line) = new.command {
+            entry.add_command(line);
         }
+    }
+
+    /// Adds the commands that change the node, in the order of the answer.
+    pub(super) fn prescribe(&mut self, patient: &Patient<'_>) -> Vec<Offer> {
+        self.groups.sort_by_key(|group| group.entry.consequence);
+        patient.prescribe(&mut self.groups)
     }
 
     /// `ignored` has the codes that the user accepts.
@@ -74,9 +91,9 @@ impl Collector {
         assumed: Option<Assumed>,
         not_read: Vec<String>,
     ) -> Examination {
-        let mut findings = self.entries;
+        let mut findings: Vec<Entry> = self.groups.into_iter().map(|group| group.entry).collect();
         findings.sort_by_key(|entry| entry.consequence);
-        // Two findings about one path may have the same command, which works only once.
+        // Two findings about one path may have the same command.
         let mut seen = BTreeSet::new();
         for entry in &mut findings {
             let lines = entry.command.iter().flat_map(|all| all.lines());

@@ -5,12 +5,16 @@ mod answer;
 mod assume;
 mod collect;
 mod configuration;
+mod flags;
+mod repairs;
 pub(crate) mod walk;
 
 use alloc::string::String;
 use alloc::vec::Vec;
 
 use self::collect::Collector;
+use self::flags::Needed;
+use self::repairs::Patient;
 use crate::Code;
 use crate::features::KafkaVersion;
 use crate::filesystem::Filesystem;
@@ -18,6 +22,7 @@ use crate::layout::{BROKER_FILES, CLEAN_SHUTDOWN, Layout, PARTITION_FILES, TEMPO
 use crate::log::{Output, order};
 use crate::log_directories::{Nesting, Outer, observe_nested};
 use crate::node::{Depth, Files, NodeFacts, OpenNode, Scope, SegmentReader};
+use crate::remedy::Offers;
 use crate::rules::start::Start;
 use crate::rules::{Finding, identity};
 
@@ -50,6 +55,8 @@ pub struct Question {
     pub ignored: Vec<Code>,
     /// The Apache Kafka that is to start on the directories.
     pub kafka: Option<KafkaVersion>,
+    /// The program that the commands of `repair` name. By default, it is `krabka-format`.
+    pub program: Option<String>,
     /// What the rules of `check` say, if the node's configuration was read.
     pub(crate) configuration: Option<Configuration>,
 }
@@ -82,6 +89,22 @@ pub fn examine(
     open_linked: OpenLinked<'_>,
     output: &mut dyn Output,
 ) -> Examination {
+    examine_for_repair(question, filesystem, open_linked, output).answer
+}
+
+/// An answer, and the repairs behind its commands.
+pub(crate) struct Examined {
+    answer: Examination,
+    pub(crate) offers: Offers,
+}
+
+/// Does what [`examine`] does, and keeps the repairs.
+pub(crate) fn examine_for_repair(
+    question: &Question,
+    filesystem: &dyn Filesystem,
+    open_linked: OpenLinked<'_>,
+    output: &mut dyn Output,
+) -> Examined {
     let survey = match observe_nested(
         filesystem,
         &question.paths,
@@ -102,14 +125,15 @@ pub fn examine(
         checks_access: true,
     };
     let open = OpenNode::open(files, &mut directories);
-    let broker = question.broker.or_else(|| open.broker_despite_layout());
+    let inferred = open.broker_despite_layout();
+    let inferred = inferred.unwrap_or_else(|| NodeFacts::broker_of(&directories));
     let node = open.read(
-        NodeFacts::for_broker(directories, broker),
+        NodeFacts::for_broker(directories, question.broker.or(Some(inferred))),
         Scope::All,
         output,
     );
     let start = &Start::assume(&node, assume::given(question));
-    let mut found = Collector::new(start.premise());
+    let mut found = Collector::default();
     let reader = &mut SegmentReader::new(question.is_deep, output);
     match node.facts.broker {
         Layout::Kafka => walk::kafka(start, &question.ignored, &open, reader, &mut found),
@@ -119,16 +143,18 @@ pub fn examine(
         found.add_all(configuration.quorum.judge(start).as_slice());
         found.put_entries_first(configuration.entries(Some(start)));
     }
+    let patient = Patient::of(question, start, Needed::of(question, &node, inferred));
+    let offered = patient.map(|patient| found.prescribe(&patient));
     let assumed = assume::told(question, start);
-    found.finish(
-        &question.ignored,
-        Some(assumed),
-        assume::not_read(question, start),
-    )
+    let not_read = assume::not_read(question, start);
+    Examined {
+        answer: found.finish(&question.ignored, Some(assumed), not_read),
+        offers: repairs::offers(start, offered.unwrap_or_default()),
+    }
 }
 
 /// Returns the answer if a finding ends the examination before the directories are read.
-fn ended(question: &Question, finding: &Finding) -> Examination {
+fn ended(question: &Question, finding: &Finding) -> Examined {
     let mut found = Collector::default();
     found.add(finding);
     let mut not_read = Vec::from(["the content of the log directories".into()]);
@@ -136,7 +162,10 @@ fn ended(question: &Question, finding: &Finding) -> Examination {
         found.put_entries_first(configuration.entries(None));
         not_read.extend_from_slice(&configuration.not_checked);
     }
-    found.finish(&question.ignored, None, not_read)
+    Examined {
+        answer: found.finish(&question.ignored, None, not_read),
+        offers: Offers::default(),
+    }
 }
 
 /// A broker stops on a log directory inside one that it loads, but on no other nested one.

@@ -15,6 +15,7 @@ mod holder;
 mod nearest;
 mod path;
 mod read_file;
+mod repairable;
 mod room;
 
 use alloc::boxed::Box;
@@ -32,6 +33,7 @@ pub use read_file::ReadFile;
 pub(crate) use read_file::fill;
 #[doc(hidden)]
 pub use read_file::in_blocks;
+pub use repairable::{Owner, Repairable};
 pub use room::Room;
 
 /// A file system that opens log directories by the path that the user gave.
@@ -102,7 +104,8 @@ pub struct Identity {
 /// A handle on one directory. Apart from [`open_parent`](Self::open_parent) and
 /// [`sync_parent`](Self::sync_parent), its methods reach nothing outside of the directory.
 ///
-/// Only [`access`](Self::access) and [`copy_file`](Self::copy_file) have defaults: every implementation has to state what its platform can do. If a
+/// Only [`access`](Self::access), [`copy_file`](Self::copy_file) and [`repairable`](Self::repairable)
+/// have defaults: every implementation has to state what its platform can do. If a
 /// platform may lack an operation, the method has a result that says so, such as
 /// [`Lock::Unsupported`] or [`Durability::BestEffort`].
 pub trait Directory: core::fmt::Debug {
@@ -313,6 +316,11 @@ pub trait Directory: core::fmt::Debug {
     /// This method follows a symbolic link. Returns `None` if the platform does not show it, or if
     /// there is no such entry.
     fn access(&self, _name: Option<&str>) -> Option<Access> {
+        None
+    }
+
+    /// Returns the operations that `repair` needs, or `None` if the platform cannot lock a node.
+    fn repairable(&self) -> Option<&dyn Repairable> {
         None
     }
 

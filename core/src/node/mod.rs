@@ -40,6 +40,7 @@ pub use folder::OpenLinked;
 pub(crate) use folder::{Files, Obstacles};
 pub(crate) use history::LogEnd;
 pub(crate) use holdings::{HeldReplica, HeldTopic, Holdings, NO_EPOCH};
+pub(crate) use listing::Listing;
 pub(crate) use loaded_log::LoadedLog;
 pub(crate) use on_disk::{NodeOnDisk, OpenNode, PartitionFacts};
 pub(crate) use partition::{NEW_EPOCHS, PartitionFiles, segment_file};
@@ -107,11 +108,16 @@ impl NodeFacts {
         Self::for_broker(directories, None)
     }
 
-    /// Does what [`of`](Self::of) does, unless the user has named the broker.
-    pub(crate) fn for_broker(mut directories: Vec<DirectoryFacts>, named: Option<Layout>) -> Self {
+    /// Returns the broker that [`of`](Self::of) takes directories for.
+    pub(crate) fn broker_of(directories: &[DirectoryFacts]) -> Layout {
         let mut layouts = directories.iter().filter_map(|directory| directory.layout);
         let found = layouts.find(|layout| *layout == Layout::Krabka);
-        let broker = named.or(found).unwrap_or(Layout::Kafka);
+        found.unwrap_or(Layout::Kafka)
+    }
+
+    /// Does what [`of`](Self::of) does, unless the user has named the broker.
+    pub(crate) fn for_broker(mut directories: Vec<DirectoryFacts>, named: Option<Layout>) -> Self {
+        let broker = named.unwrap_or_else(|| Self::broker_of(&directories));
         if broker == Layout::Krabka {
             for directory in &mut directories {
                 directory.state.hold_to_krabka(&directory.path);

@@ -111,10 +111,7 @@ fn answer(quorum: &Quorum<'_>, replicas: &Replicas, circumstances: &Circumstance
     nodes.extend(quorum.missing().map(|key| Row::new(key, true)));
     nodes.sort_by_key(|row| (row.status != "Leader", !row.voter, row.node_id));
     let can_elect = quorum.can_elect();
-    let mut entries: Vec<Entry> = findings
-        .iter()
-        .map(|finding| Entry::of(finding, None))
-        .collect();
+    let mut entries: Vec<Entry> = findings.iter().map(Entry::of).collect();
     entries.sort_by_key(|entry| entry.consequence);
     let paths = |is_listed: &dyn Fn(&Replica) -> bool| {
         let listed = replicas.all.iter().filter(|replica| is_listed(replica));
@@ -163,7 +160,7 @@ fn broker(quorum: &Quorum<'_>, replica: &Replica) -> Option<Broker> {
     let known = quorum.findings_on(replica);
     let mut findings = Vec::new();
     for counted in &partitions.findings {
-        let mut entry = Entry::of(&counted.finding(&replica.path), None);
+        let mut entry = Entry::of(&counted.finding(&replica.path));
         entry.count = counted.count;
         if known.iter().all(|finding| finding.code() != entry.code) {
             findings.push(entry);

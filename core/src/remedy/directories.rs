@@ -1,7 +1,6 @@
 //! Remedies for the identity of log directories, their bootstrap files, and their top level.
 
 use alloc::format;
-use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::{Action, Remedy, Target};
@@ -96,7 +95,7 @@ pub(crate) fn empty_it() -> Remedy {
     )
 }
 
-pub(crate) fn add_directory(directory: &str, all: Vec<String>, may_be_unmounted: bool) -> Remedy {
+pub(crate) fn add_directory(directory: &str, may_be_unmounted: bool) -> Remedy {
     let advice = if may_be_unmounted {
         "If its disk is merely not mounted, mount it. If the disk is lost, mount a new one, and set \
          MOUNTED=yes. Then add it to the node as an empty log directory, and run doctor again."
@@ -106,7 +105,6 @@ pub(crate) fn add_directory(directory: &str, all: Vec<String>, may_be_unmounted:
     };
     Remedy::say(advice).by([Action::AddDirectory {
         directory: directory.into(),
-        all,
         may_be_unmounted,
     }])
 }

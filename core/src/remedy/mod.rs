@@ -1,7 +1,7 @@
 //! Remedies as values: advice in words, and the actions that carry it out.
 //!
-//! No action deletes or replaces a file, so each can be undone by moving the files back. An action
-//! becomes a command only together with its [`Premise`], which the command checks first.
+//! No action deletes or replaces a file, so each can be undone by moving the files back. The
+//! actions on a node's files become [`Work`] for `repair`, which judges the node again first.
 //!
 //! | file | job |
 //! |---|---|
@@ -9,27 +9,32 @@
 //! | `peers` | all other advice that involves other nodes |
 //! | `restore` | the steps of a restore |
 //! | `release` | what to do before an upgrade, or before going back |
-//! | `premise` | what has to be true still when a command is pasted |
+//! | `work`, `offer`, `id` | what `repair` is to do, and how it knows a finding again |
 //! | `shell` | the one renderer, for `sh` |
 //! | `quoting` | names as words of `sh` |
 
 pub(crate) mod directories;
+mod id;
 pub(crate) mod metadata_log;
+mod offer;
 pub(crate) mod partitions;
 pub(crate) mod peers;
-mod premise;
 mod quoting;
 pub(crate) mod release;
 pub(crate) mod restore;
 mod shell;
+mod work;
 
 use alloc::string::String;
 use alloc::vec::Vec;
 
 use crate::filesystem::join;
 
-pub(crate) use premise::{LastSegment, Premise, Root};
-pub(crate) use shell::command;
+pub use id::{FindingId, InvalidFindingId};
+pub(crate) use id::{Identified, LastSegment};
+pub(crate) use offer::{Offer, Offers};
+pub(crate) use shell::{Flag, RepairLine, command, move_command, old_log_command, owner_command};
+pub(crate) use work::{Change, Edit, Spot, Work};
 
 /// What helps against a problem.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -53,7 +58,7 @@ pub(crate) struct Target {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) enum Action {
     MoveAside(Target),
-    /// The command of another finding may have moved it already.
+    /// The entry is at the top of its log directory, and may be missing.
     MoveAsideIfThere(Target),
     CopyAside(Target),
     /// Creates a file that does not exist.
@@ -66,10 +71,9 @@ pub(crate) enum Action {
         target: Target,
         name: &'static str,
     },
-    /// Formats the empty directories among those of a node.
+    /// Makes an empty or absent directory one of the node.
     AddDirectory {
         directory: String,
-        all: Vec<String>,
         /// True unless the metadata shows that the node lacks no disk. The directory may then be the
         /// mount point of one.
         may_be_unmounted: bool,

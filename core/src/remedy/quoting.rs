@@ -10,7 +10,7 @@ use crate::shown::is_harmful;
 const NEWLINE: &str = "\"$nl\"";
 const SET_NEWLINE: &str = "nl=$(printf '\\nx') && nl=${nl%x} && ";
 
-pub(super) fn is_plain(character: char) -> bool {
+fn is_plain(character: char) -> bool {
     character.is_ascii_alphanumeric() || "_-./,:=@+".contains(character)
 }
 

@@ -5,7 +5,7 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::{Action, Remedy, Target};
+use super::{Action, Remedy};
 
 /// What a node that gets a restored log still has.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -61,13 +61,12 @@ pub(crate) fn copy_the_answers(brokers: &str) -> Remedy {
     ))
 }
 
-pub(crate) fn set_log_aside(node_id: i32, log: Target) -> Remedy {
+pub(crate) fn set_log_aside(node_id: i32) -> Remedy {
     Remedy::say(format!(
         "On node {node_id}, as the user that runs Kafka, set KEPT to all its present log \
          directories, separated by commas, the metadata log directory first. Move its old metadata \
          log aside."
     ))
-    .by_moving(log)
 }
 
 pub(crate) fn restore(node_id: i32, disks: Disks, needs_answers: bool, flags: &[String]) -> Remedy {

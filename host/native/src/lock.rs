@@ -1,11 +1,12 @@
 //! The two kinds of lock. The formatter takes a `flock` on the log directory, and a broker takes a
-//! record lock on the file `.lock` in it.
+//! record lock on the file `.lock` in it. A repair takes both.
 
 use std::io;
+use std::sync::{Mutex, MutexGuard, PoisonError};
 
-use cap_std::fs::{Dir, File};
+use cap_std::fs::{Dir, File, Metadata, MetadataExt as _};
 use krabka_format_core::filesystem::{Holder, Identity};
-use rustix::fs::{FlockOperation, flock, makedev};
+use rustix::fs::{FlockOperation, fcntl_lock, flock, makedev};
 use rustix::io::{Errno, retry_on_intr};
 use rustix::process::{Flock, FlockType, fcntl_getlk};
 
@@ -44,6 +45,68 @@ impl DirectoryLock {
             Err(_) => Ok(None),
         }
     }
+}
+
+/// The files on which this process has a [`RecordLock`].
+static LOCKED_FILES: Mutex<Vec<Identity>> = Mutex::new(Vec::new());
+
+fn locked_files() -> MutexGuard<'static, Vec<Identity>> {
+    LOCKED_FILES.lock().unwrap_or_else(PoisonError::into_inner)
+}
+
+fn identity_of(metadata: &Metadata) -> Identity {
+    Identity {
+        device: metadata.dev(),
+        inode: metadata.ino(),
+    }
+}
+
+/// The lock that a node takes on its `.lock`. It belongs to the process, which loses it by closing
+/// any descriptor of the file. So nothing may open a file for which [`is_locked_here`] is true.
+#[derive(Debug)]
+pub(crate) struct RecordLock {
+    file: File,
+    identity: Identity,
+}
+
+impl Drop for RecordLock {
+    fn drop(&mut self) {
+        locked_files().retain(|locked| *locked != self.identity);
+    }
+}
+
+impl RecordLock {
+    /// Prepares the lock of a file that is open for writing.
+    pub(crate) fn on(file: File) -> io::Result<Self> {
+        let identity = identity_of(&file.metadata()?);
+        Ok(Self { file, identity })
+    }
+
+    /// Locks the file without waiting. Fails with EBUSY if another process has the lock, or if the
+    /// file no longer has its name: a node removes it when it stops, and the next creates a new one.
+    pub(crate) fn take(&self, directory: &Dir, name: &str) -> io::Result<()> {
+        match retry_on_intr(|| fcntl_lock(&self.file, FlockOperation::NonBlockingLockExclusive)) {
+            Err(Errno::AGAIN | Errno::ACCESS) => return Err(Errno::BUSY.into()),
+            locked => locked?,
+        }
+        match directory.symlink_metadata(name) {
+            Ok(named) if identity_of(&named) == self.identity => {}
+            Err(error) if error.kind() != io::ErrorKind::NotFound => return Err(error),
+            _ => return Err(Errno::BUSY.into()),
+        }
+        let mut locked = locked_files();
+        if !locked.contains(&self.identity) {
+            locked.push(self.identity);
+        }
+        Ok(())
+    }
+}
+
+/// Returns whether this process has a [`RecordLock`] on an entry.
+pub(crate) fn is_locked_here(directory: &Dir, name: &str) -> bool {
+    let locked = locked_files();
+    !locked.is_empty()
+        && (directory.symlink_metadata(name)).is_ok_and(|it| locked.contains(&identity_of(&it)))
 }
 
 /// Finds the process that holds the `flock` of a directory. Only Linux lists the holders of locks.

@@ -3,6 +3,7 @@
 mod disks;
 mod machine;
 mod notes;
+mod repair;
 mod restore;
 mod runs;
 mod security;
@@ -34,6 +35,7 @@ pub(super) const SECTIONS: &[Section] = &[
     machine::THE_SANDBOX,
     disks::FILES_THAT_DUMP_READS,
     disks::WHAT_DOCTOR_FINDS,
+    repair::A_REPAIR,
     disks::WHAT_QUORUM_FINDS,
     restore::A_RESTORE,
     runs::KAFKA_STORAGE,

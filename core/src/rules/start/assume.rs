@@ -56,6 +56,15 @@ impl<'a> Start<'a> {
         start
     }
 
+    /// Returns whether two views of one node agree on all that can be inferred.
+    pub(crate) fn assumes_the_same(&self, other: &Start<'_>) -> bool {
+        self.node_id == other.node_id
+            && self.is_broker == other.is_broker
+            && self.is_controller == other.is_controller
+            && self.voters == other.voters
+            && self.metadata_holds_partitions == other.metadata_holds_partitions
+    }
+
     /// Returns the voters of the log, or else the configured ones, or else those that other files
     /// still have. Kafka prefers the log too (`KRaftControlRecordStateMachine`).
     fn latest_voters(&self, configured: &[i32]) -> Vec<i32> {

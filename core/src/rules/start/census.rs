@@ -215,8 +215,10 @@ impl<'a> Census<'a> {
         directory_id: Option<Uuid>,
     ) -> Option<Finding> {
         let rank = |found: Found<'a>| {
-            let is_assigned = start.directory_id(found.disk) == directory_id;
-            (!found.is_misnamed, found.end, is_assigned)
+            let own_id = start.directory_id(found.disk);
+            // A disk whose id is lost may be the named one, and is once its remedy has been run.
+            let (is_assigned, may_be_assigned) = (own_id == directory_id, own_id.is_none());
+            (!found.is_misnamed, found.end, is_assigned, may_be_assigned)
         };
         let (kept, moved) = if rank(other) >= rank(this) {
             (other, this)

@@ -1,7 +1,6 @@
 //! `meta.properties` of each log directory (`KafkaRaftServer.initializeLogDirs`), and the ids that
 //! the metadata has for the directories.
 
-use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::census::Assigned;
@@ -203,17 +202,12 @@ impl Markers<'_> {
         if let Some(remedy) = self.lost_metadata_disk(disk) {
             return Fails.at(path, problem).with(remedy);
         }
-        let all: Vec<String> = (0..start.disks.len())
-            .map(|disk| start.path(disk).into())
-            .collect();
-        let can_be_listed = all
-            .iter()
-            .all(|path| !path.contains(',') && path.trim() == path);
         let metadata = start.node.directories.first();
-        let is_added = metadata.is_some_and(|first| first.properties().is_some()) && can_be_listed;
+        // The files of an interrupted run have to be removed, which no repair does.
+        let is_added = own.is_none() && metadata.is_some_and(|first| first.properties().is_some());
         let may_be_unmounted = self.registered().is_empty() || self.lost().next().is_some();
         NeedsFormat.at(path, problem).with(if is_added {
-            remedy::add_directory(path, all, may_be_unmounted)
+            remedy::add_directory(path, may_be_unmounted)
         } else {
             own.unwrap_or_else(remedy::format_it)
         })

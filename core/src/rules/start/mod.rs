@@ -42,7 +42,7 @@ use crate::partition_name::PartitionName;
 use crate::problems::Problem;
 use crate::problems::effects::Offline;
 use crate::remedy::peers::{self, Peers};
-use crate::remedy::{LastSegment, Premise, Remedy, Root, Target, metadata_log};
+use crate::remedy::{Remedy, Target, metadata_log};
 
 pub(crate) use assume::{Given, Roles};
 pub(crate) use reach::Reach;
@@ -219,27 +219,6 @@ impl<'a> Start<'a> {
             _ => (Degraded, Offline::OneOfSeveral),
         };
         consequence.at(path, cause.taking_offline(self.path(disk), offline))
-    }
-
-    /// Returns what a command has to check before it changes this node. A running node gets no
-    /// commands, and neither does one whose id is not known.
-    pub(crate) fn premise(&self) -> Option<Premise> {
-        let node_id = self.node_id.filter(|_| !self.is_running)?;
-        let cluster_id = self.cluster_id();
-        let witnesses = self.node.formatted().filter(|(_, stored)| {
-            stored.node_id() == node_id && Some(stored.cluster_id_text()) == cluster_id
-        });
-        let last = self.log.and_then(|log| log.last_segment.as_ref());
-        Some(Premise {
-            root: Root::AsGiven,
-            node_id,
-            cluster_id: cluster_id.map(Into::into),
-            witnesses: witnesses.map(|(path, _)| path.into()).collect(),
-            last_segment: last.map(|last| LastSegment {
-                segment: self.in_log(&last.name),
-                size: last.size,
-            }),
-        })
     }
 
     /// Judges the metadata log directory alone, on which a vote depends.

@@ -1,6 +1,9 @@
 //! Uses cap-std to implement the core's handle on a directory.
 
-use std::cell::OnceCell;
+mod repairable;
+
+use std::cell::{OnceCell, RefCell};
+use std::collections::BTreeMap;
 use std::io::{self, Write};
 
 use cap_fs_ext::{DirExt, FollowSymlinks, OpenOptionsFollowExt, OpenOptionsSyncExt};
@@ -10,12 +13,14 @@ use cap_std::fs::{
 use krabka_format_cli::{OpenFile, fault, read_bounded};
 use krabka_format_core::filesystem::{
     Access, Directory, Durability, Entry, EntryKind, ErrorKind, Fault, Holder, Identity, Lock,
-    Operation, ReadFile, Readers, Room, in_blocks,
+    Operation, ReadFile, Readers, Repairable, Room, in_blocks,
 };
 use rustix::io::Errno;
 
 use crate::ambient;
-use crate::lock::{DirectoryLock, directory_lock_holder, record_lock_holder};
+use crate::lock::{
+    DirectoryLock, RecordLock, directory_lock_holder, is_locked_here, record_lock_holder,
+};
 use crate::room::{access_to, room};
 
 /// The permissions of a new directory, less the umask.
@@ -35,6 +40,8 @@ pub struct NativeDirectory {
     directory: Dir,
     /// The lock of the directory, if this handle holds it.
     lock: OnceCell<DirectoryLock>,
+    /// The locks that this handle holds on files, by their names.
+    file_locks: RefCell<BTreeMap<String, RecordLock>>,
 }
 
 impl NativeDirectory {
@@ -43,6 +50,7 @@ impl NativeDirectory {
         Self {
             directory,
             lock: OnceCell::new(),
+            file_locks: RefCell::default(),
         }
     }
 }
@@ -180,6 +188,9 @@ impl Directory for NativeDirectory {
     }
 
     fn file_locked_by(&self, name: &str) -> Option<Holder> {
+        if is_locked_here(&self.directory, name) {
+            return None;
+        }
         let file = open_regular(&self.directory, name, Operation::Inspect);
         record_lock_holder(&file.ok()?)
     }
@@ -190,6 +201,10 @@ impl Directory for NativeDirectory {
 
     fn access(&self, name: Option<&str>) -> Option<Access> {
         access_to(&self.directory, name)
+    }
+
+    fn repairable(&self) -> Option<&dyn Repairable> {
+        Some(self)
     }
 }
 
@@ -225,22 +240,25 @@ pub fn create_file(directory: &Dir, name: &str, readers: Readers) -> io::Result<
 /// systems and file systems cannot do this in one step. There, this function looks
 /// for `to` before it renames.
 pub fn rename_exclusively(directory: &Dir, from: &str, to: &str) -> io::Result<()> {
+    move_exclusively(directory, from, directory, to)
+}
+
+/// Does what [`rename_exclusively`] does, from one directory into another.
+fn move_exclusively(directory: &Dir, from: &str, target: &Dir, to: &str) -> io::Result<()> {
     #[cfg(any(target_os = "linux", target_os = "android", target_vendor = "apple"))]
     match rustix::fs::renameat_with(
         directory,
         from,
-        directory,
+        target,
         to,
         rustix::fs::RenameFlags::NOREPLACE,
     ) {
         Err(Errno::INVAL | Errno::NOSYS | Errno::NOTSUP) => {}
         renamed => return renamed.map_err(io::Error::from),
     }
-    match directory.symlink_metadata(to) {
+    match target.symlink_metadata(to) {
         Ok(_) => Err(Errno::EXIST.into()),
-        Err(error) if error.kind() == io::ErrorKind::NotFound => {
-            directory.rename(from, directory, to)
-        }
+        Err(error) if error.kind() == io::ErrorKind::NotFound => directory.rename(from, target, to),
         Err(error) => Err(error),
     }
 }

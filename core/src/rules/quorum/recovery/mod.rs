@@ -28,6 +28,8 @@ use crate::rules::Consequence::Note;
 use crate::rules::Finding;
 use crate::voters::{Addresses, ListenerName, VoterSet};
 
+pub(crate) use steps::old_log;
+
 pub(crate) use forecast::Forecast;
 pub(crate) use refusal::Refusal;
 pub(crate) use steps::Step;

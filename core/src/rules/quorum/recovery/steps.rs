@@ -10,7 +10,9 @@ use crate::ids::GivenClusterId;
 use crate::layout::METADATA_PARTITION;
 use crate::node::Replica;
 use crate::remedy::restore::{self as advice, Disks};
-use crate::remedy::{LastSegment, Premise, Remedy, Root, Target, command};
+use crate::remedy::{
+    Change, Edit, Identified, LastSegment, Offer, Remedy, Spot, Work, command, old_log_command,
+};
 use crate::rules::quorum::listed;
 use crate::voters::Addresses;
 
@@ -31,10 +33,10 @@ impl Step {
         }
     }
 
-    fn on(node_id: i32, remedy: &Remedy, premise: Option<&Premise>) -> Result<Self, Refusal> {
+    fn on(node_id: i32, remedy: &Remedy) -> Result<Self, Refusal> {
         Ok(Self {
             nodes: [node_id].into(),
-            command: Some(command(remedy.actions(), premise).ok_or(Refusal::Unwritable)?),
+            command: Some(command(remedy.actions()).ok_or(Refusal::Unwritable)?),
             ..Self::saying(remedy)
         })
     }
@@ -93,14 +95,14 @@ pub(super) fn of_restore(
             Some(node)
                 if plan.brokers.contains(&node_id) || plan.answers.contains_key(&node_id) =>
             {
-                steps.push(set_log_aside(node)?);
+                steps.push(set_log_aside(node));
                 Disks::WithPartitions
             }
             Some(_) => Disks::Replaced,
             None => Disks::Lost,
         };
         let remedy = advice::restore(node_id, disks, needs_answers, &flags);
-        steps.push(Step::on(node_id, &remedy, None)?);
+        steps.push(Step::on(node_id, &remedy)?);
     }
     steps.push(Step::saying(&advice::compare_the_logs(&listed_set(
         &plan.restored(),
@@ -120,21 +122,44 @@ pub(super) fn of_restore(
     Ok(steps)
 }
 
-/// The command checks that `$KEPT` is this node's, and that the node has not run since.
-fn set_log_aside(node: &Replica) -> Result<Step, Refusal> {
-    let log = Target::new(&node.path, METADATA_PARTITION);
-    let premise = Premise {
-        root: Root::Kept,
-        node_id: node.node_id(),
-        cluster_id: node.cluster_id().map(Into::into),
-        witnesses: [node.path.clone()].into(),
-        last_segment: node.summary.last_segment.as_ref().map(|last| LastSegment {
-            segment: log.file(&last.name),
-            size: last.size,
-        }),
+fn set_log_aside(node: &Replica) -> Step {
+    Step {
+        nodes: [node.node_id()].into(),
+        command: Some(old_log_command(old_log(node).id)),
+        ..Step::saying(&advice::set_log_aside(node.node_id()))
+    }
+}
+
+/// Returns the repair that moves the metadata log of a survivor aside. `repair` comes to the same
+/// id only on the directory of this node, and only if the node has not run since.
+pub(crate) fn old_log(node: &Replica) -> Offer {
+    let change = Change {
+        spot: Spot {
+            disk: 0,
+            entry: METADATA_PARTITION.into(),
+        },
+        edit: Edit::MoveAside,
     };
-    let remedy = advice::set_log_aside(node.node_id(), log);
-    Step::on(node.node_id(), &remedy, Some(&premise))
+    let work = Work {
+        parts: [[change].into()].into(),
+        ..Work::default()
+    };
+    let last_segment = node.summary.last_segment.as_ref().map(|last| LastSegment {
+        name: last.name.clone(),
+        size: last.size,
+    });
+    let identified = Identified {
+        is_of_restore: true,
+        work: &work,
+        node_id: node.node_id(),
+        cluster_id: node.cluster_id(),
+        last_segment: last_segment.as_ref(),
+    };
+    Offer {
+        id: identified.id(),
+        earlier_id: None,
+        work,
+    }
 }
 
 /// Returns the flags that are the same on all nodes.

@@ -1,0 +1,32 @@
+//! The codes of `repair`.
+
+use super::{Row, Section};
+use crate::Code;
+
+pub(super) const A_REPAIR: Section = Section {
+    title: "A repair",
+    introduction: "A refused [repair](DOCTOR.md#remedies) moves nothing. A running node gives \
+                   `locked`.",
+    rows: &[
+        Row {
+            codes: &[Code::FindingGone],
+            meaning: "The disks do not have the finding that the command was printed for. They \
+                      are another node's, the node has run since, or something else has mended or \
+                      changed the fault.",
+            help: "Run `doctor` again, and use its command. For `--old-log`, check `KEPT`, or ask \
+                   `quorum` for a new plan.",
+        },
+        Row {
+            codes: &[Code::MountNotConfirmed],
+            meaning: "The node lacks a disk, and the empty directory may be its mount point.",
+            help: "Mount the old disk. If it is lost, mount a new one, and give `--mounted=yes`.",
+        },
+        Row {
+            codes: &[Code::RepairRecord],
+            meaning: "The record of an earlier run of this command is damaged, or names more log \
+                      directories than were given.",
+            help: "Give all log directories. Otherwise, move the folder of the record away, and \
+                   run `doctor` again.",
+        },
+    ],
+};

@@ -1,0 +1,183 @@
+//! What one run of `repair` does to the disks of a node. It names the log directories by their
+//! numbers, so it is the same wherever they are mounted.
+
+use alloc::collections::BTreeSet;
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use serde::{Deserialize, Serialize};
+
+use crate::filesystem::join;
+use crate::shown::Shown;
+
+/// An entry of a log directory, or of a directory in it.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub(crate) struct Spot {
+    /// The place of the log directory among the given ones.
+    pub(crate) disk: usize,
+    /// The path below it.
+    pub(crate) entry: String,
+}
+
+/// A change that the node will see. Each is one rename.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub(crate) struct Change {
+    pub(crate) spot: Spot,
+    pub(crate) edit: Edit,
+}
+
+/// What happens to an entry.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase", rename_all_fields = "camelCase")]
+pub(crate) enum Edit {
+    MoveAside,
+    /// It is created with this text.
+    Write(String),
+    /// It gets this name in the log directory.
+    Rename(String),
+    /// It is created as the `meta.properties` of a new log directory, with a new directory id.
+    AddDirectory {
+        node_id: i32,
+        cluster_id: String,
+    },
+}
+
+/// The remedies of the findings that share a command.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub(crate) struct Work {
+    /// What is copied aside, before any change.
+    pub(crate) copies: Vec<Spot>,
+    /// The changes of each finding, in their order.
+    pub(crate) parts: Vec<Vec<Change>>,
+    /// True if a new log directory may be the mount point of a missing disk.
+    pub(crate) needs_mount: bool,
+}
+
+impl Spot {
+    /// Returns the directory in the log directory that holds this entry, if there is one.
+    pub(crate) fn holder(&self) -> Option<Self> {
+        let (holder, _) = self.entry.split_once('/')?;
+        Some(Self {
+            disk: self.disk,
+            entry: holder.into(),
+        })
+    }
+
+    /// Returns the path, given those of the log directories.
+    pub(crate) fn path(&self, directories: &[String]) -> String {
+        let directory = directories.get(self.disk).map_or("", String::as_str);
+        join(directory, &self.entry)
+    }
+}
+
+impl Work {
+    pub(crate) fn changes(&self) -> impl Iterator<Item = &Change> {
+        self.parts.iter().flatten()
+    }
+
+    /// Lists the entries that it copies or changes.
+    pub(crate) fn spots(&self) -> impl Iterator<Item = &Spot> {
+        let changed = self.changes().map(|change| &change.spot);
+        self.copies.iter().chain(changed)
+    }
+
+    pub(crate) fn is_empty(&self) -> bool {
+        self.spots().next().is_none()
+    }
+
+    pub(crate) fn add(&mut self, other: Self) {
+        self.copies.extend(other.copies);
+        self.parts.extend(other.parts);
+        self.needs_mount |= other.needs_mount;
+    }
+
+    /// Leaves out what several findings ask for, and what is inside a directory that goes as a whole.
+    pub(crate) fn drop_repetitions(&mut self) {
+        let is_within = |spot: &Spot, directories: &BTreeSet<Spot>| {
+            spot.holder()
+                .is_some_and(|holder| directories.contains(&holder))
+        };
+        let copied: BTreeSet<Spot> = self.copies.iter().cloned().collect();
+        let mut seen = BTreeSet::new();
+        self.copies
+            .retain(|spot| !is_within(spot, &copied) && seen.insert(spot.clone()));
+
+        let leaving = self.changes().filter(|one| one.edit == Edit::MoveAside);
+        let moved: BTreeSet<Spot> = leaving.map(|change| change.spot.clone()).collect();
+        let (mut gone, mut made) = (BTreeSet::new(), BTreeSet::new());
+        for part in &mut self.parts {
+            part.retain(|Change { spot, edit }| {
+                let seen = match edit {
+                    Edit::MoveAside | Edit::Rename(_) => &mut gone,
+                    Edit::Write(_) | Edit::AddDirectory { .. } => &mut made,
+                };
+                !is_within(spot, &moved) && seen.insert(spot.clone())
+            });
+        }
+        self.parts.retain(|part| !part.is_empty());
+    }
+
+    /// Says what the command does, in one sentence.
+    pub(crate) fn sentence(&self, directories: &[String]) -> String {
+        let (mut moved, mut renamed, mut written) = (Vec::new(), Vec::new(), Vec::new());
+        for Change { spot, edit } in self.changes() {
+            match edit {
+                Edit::MoveAside => moved.push(spot),
+                Edit::Rename(_) => renamed.push(spot),
+                Edit::Write(_) | Edit::AddDirectory { .. } => written.push(spot),
+            }
+        }
+        let copied: Vec<&Spot> = self.copies.iter().collect();
+        let deeds = [
+            listed(&copied, directories).map(|what| format!("copies {what} aside")),
+            listed(&moved, directories).map(|what| format!("moves {what} aside")),
+            listed(&renamed, directories).map(|what| format!("renames {what}")),
+            listed(&written, directories).map(|what| format!("writes {what}")),
+        ];
+        let deeds: Vec<String> = deeds.into_iter().flatten().collect();
+        format!("The command {}.", deeds.join(", and "))
+    }
+}
+
+fn listed(spots: &[&Spot], directories: &[String]) -> Option<String> {
+    let shown = |spot: &Spot| format!("{}", Shown(&spot.path(directories)));
+    Some(match spots {
+        [] => return None,
+        [only] => shown(only),
+        [first, second] => format!("{} and {}", shown(first), shown(second)),
+        [first, others @ ..] => format!("{} and {} more", shown(first), others.len()),
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn moving(entries: &[&str]) -> Vec<Change> {
+        let change = |entry: &&str| Change {
+            spot: Spot {
+                disk: 0,
+                entry: (*entry).into(),
+            },
+            edit: Edit::MoveAside,
+        };
+        entries.iter().map(change).collect()
+    }
+
+    #[test]
+    fn moves_each_entry_once_and_a_directory_as_a_whole() {
+        let parts = [&["t-0/x"][..], &["t-0", "mark"], &["t-1", "mark"]];
+        let mut work = Work {
+            parts: parts.map(moving).into(),
+            ..Work::default()
+        };
+        work.drop_repetitions();
+        assert_eq!(work.parts, [moving(&["t-0", "mark"]), moving(&["t-1"])]);
+        assert_eq!(
+            work.sentence(&["d".into()]),
+            "The command moves d/t-0 and 2 more aside."
+        );
+    }
+}

@@ -1,0 +1,83 @@
+//! The reasons why a repair is refused, or stops.
+
+use alloc::string::String;
+
+use crate::Code;
+use crate::filesystem::{FsError, Holder};
+use crate::ids::EntropyError;
+use crate::remedy::FindingId;
+use crate::shown::Shown;
+
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+pub(super) enum RepairError {
+    #[error("this platform cannot lock a node, so it cannot repair one: use the native program")]
+    NoLocks,
+    #[error(
+        "the node is running: {} is locked by {holder}. Stop it, and run doctor again",
+        Shown(path)
+    )]
+    Running { path: String, holder: Holder },
+    #[error("{} is locked by {holder}", Shown(path))]
+    InUse { path: String, holder: Holder },
+    #[error(
+        "finding {0} is not on these disks: they are another node's, or it has run since, or the \
+         fault has changed. Nothing was repaired. Run doctor again, and use the command that it \
+         prints"
+    )]
+    NotFoundAgain(FindingId),
+    #[error(
+        "{} does not have the metadata log that the plan has seen: it is another node's, or the \
+         node has run since. Nothing was moved. Check KEPT, or ask quorum for a new plan",
+        Shown(.0)
+    )]
+    OtherLog(String),
+    #[error(
+        "repair {0} was interrupted, and the disks have changed since. It was not continued. Run \
+         doctor again, and use the command that it prints"
+    )]
+    ChangedSince(FindingId),
+    #[error(
+        "{} may be the mount point of a missing disk. Once the new disk is mounted, set \
+         MOUNTED=yes, or give --mounted=yes",
+        Shown(.0)
+    )]
+    NotMounted(String),
+    #[error(
+        "{} is no record of a repair of these log directories. Give them as doctor has printed \
+         them, or move the folder of this file away",
+        Shown(.0)
+    )]
+    Record(String),
+    #[error(transparent)]
+    File(#[from] FsError),
+    #[error(transparent)]
+    Entropy(#[from] EntropyError),
+}
+
+impl RepairError {
+    pub(super) const fn code(&self) -> Code {
+        match self {
+            Self::NoLocks => Code::Usage,
+            Self::Running { .. } | Self::InUse { .. } => Code::Locked,
+            Self::NotFoundAgain(_) | Self::OtherLog(_) | Self::ChangedSince(_) => Code::FindingGone,
+            Self::NotMounted(_) => Code::MountNotConfirmed,
+            Self::Record(_) => Code::RepairRecord,
+            Self::File(error) => error.fault.code(),
+            Self::Entropy(_) => Code::NoEntropy,
+        }
+    }
+
+    pub(super) fn path(&self) -> Option<&str> {
+        match self {
+            Self::Running { path, .. }
+            | Self::InUse { path, .. }
+            | Self::OtherLog(path)
+            | Self::NotMounted(path)
+            | Self::Record(path)
+            | Self::File(FsError { path, .. }) => Some(path),
+            Self::NoLocks | Self::NotFoundAgain(_) | Self::ChangedSince(_) | Self::Entropy(_) => {
+                None
+            }
+        }
+    }
+}

@@ -1,0 +1,87 @@
+//! An open directory, whose faults have its path.
+
+use alloc::boxed::Box;
+use alloc::string::String;
+
+use crate::filesystem::{
+    Directory, EntryKind, ErrorKind, Fault, FsError, Operation, Owner, Repairable, join,
+};
+
+pub(super) struct Folder {
+    pub(super) handle: Box<dyn Directory>,
+    pub(super) path: String,
+}
+
+impl Folder {
+    /// Returns the function that adds the path of an entry to a fault.
+    pub(super) fn at(&self, name: &str) -> impl FnOnce(Fault) -> FsError {
+        move |fault| fault.at(join(&self.path, name))
+    }
+
+    pub(super) fn kind(&self, name: &str) -> Result<Option<EntryKind>, FsError> {
+        self.handle.lookup(name).map_err(self.at(name))
+    }
+
+    pub(super) fn enter(&self, name: &str) -> Result<Self, FsError> {
+        Ok(Self {
+            handle: self.handle.open_directory(name).map_err(self.at(name))?,
+            path: join(&self.path, name),
+        })
+    }
+
+    /// Calls a function with the directory at a path below this one.
+    pub(super) fn within<T>(
+        &self,
+        names: &[&str],
+        call: impl FnOnce(&Self) -> Result<T, FsError>,
+    ) -> Result<T, FsError> {
+        match names.split_first() {
+            None => call(self),
+            Some((first, rest)) => self.enter(first)?.within(rest, call),
+        }
+    }
+
+    /// Returns the kind of the entry at a path below this directory.
+    pub(super) fn kind_below(&self, names: &[&str]) -> Result<Option<EntryKind>, FsError> {
+        let Some((name, parents)) = names.split_last() else {
+            return Ok(Some(EntryKind::Directory));
+        };
+        match self.within(parents, |parent| parent.kind(name)) {
+            Err(error) if error.fault.kind == ErrorKind::NotFound => Ok(None),
+            found => found,
+        }
+    }
+
+    pub(super) fn sync(&self) -> Result<(), FsError> {
+        let synced = self.handle.sync();
+        synced.map(drop).map_err(|fault| fault.at(&self.path))
+    }
+
+    /// Makes the entry of this directory durable, unless this user may not open the one above.
+    pub(super) fn sync_own_entry(&self) -> Result<(), FsError> {
+        match self.handle.sync_parent() {
+            Err(fault) if fault.kind != ErrorKind::PermissionDenied => Err(fault.at(&self.path)),
+            _ => Ok(()),
+        }
+    }
+
+    pub(super) fn repairable(&self) -> Result<&dyn Repairable, FsError> {
+        let unsupported = || Fault::new(Operation::Lock, ErrorKind::Unsupported).at(&self.path);
+        self.handle.repairable().ok_or_else(unsupported)
+    }
+
+    /// Gives an entry, or this directory, to the node's user.
+    pub(super) fn give(&self, name: Option<&str>, owner: Option<Owner>) -> Result<(), FsError> {
+        let Some(owner) = owner else {
+            return Ok(());
+        };
+        let path = || name.map_or_else(|| self.path.clone(), |name| join(&self.path, name));
+        let given = self.repairable()?.set_owner(name, owner);
+        given.map_err(|fault| fault.at(path()))
+    }
+
+    pub(super) fn owner(&self, name: Option<&str>) -> Result<Option<Owner>, FsError> {
+        let owner = self.repairable()?.owner(name);
+        owner.map_err(|fault| fault.at(&self.path))
+    }
+}

@@ -1,0 +1,29 @@
+//! Judges a node again, with the code that has printed the command.
+
+use super::{Machine, Request};
+use crate::doctor::examine_for_repair;
+use crate::node::{Files, Replicas};
+use crate::remedy::Offers;
+use crate::rules::quorum::recovery::old_log;
+
+/// Returns the repairs that would be printed now.
+pub(super) fn offers(request: &Request, machine: &mut Machine<'_>) -> Offers {
+    let (question, filesystem) = (&request.question, machine.filesystem);
+    if !request.is_of_old_log {
+        let examined =
+            examine_for_repair(question, filesystem, machine.open_linked, machine.output);
+        return examined.offers;
+    }
+    let files = Files {
+        filesystem,
+        open_linked: machine.open_linked,
+        checks_access: false,
+    };
+    let mut offers = Offers::default();
+    if let Some(path) = question.paths.first() {
+        let replicas = Replicas::of_one(files, path, machine.output);
+        let with_log = replicas.all.iter().filter(|one| one.node.log.is_some());
+        offers.all.extend(with_log.map(old_log));
+    }
+    offers
+}

@@ -1,0 +1,137 @@
+//! Carries out the remedy of one finding: `krabka-format repair` (INV-10).
+//!
+//! ```text
+//! Request --lock--> Disks --doctor--> Offers --decide--> Plan --apply--> Report
+//! ```
+//!
+//! | file | job |
+//! |---|---|
+//! | `disks`, `folder` | the open log directories, and their locks |
+//! | `judge` | what `doctor`, or the plan of a restore, offers now |
+//! | `record` | the folder of a repair, and the file by which a second run finishes it |
+//! | `progress` | which changes of a record are done |
+//! | `plan` | whether to begin, to go on, or to refuse |
+//! | `apply` | the renames, in an order that survives a crash |
+//! | `create` | new files and folders, which appear whole and with the node's owner |
+//! | `report`, `error` | the result as a value |
+
+mod apply;
+mod create;
+mod disks;
+mod error;
+mod folder;
+mod judge;
+mod plan;
+mod progress;
+mod record;
+mod report;
+
+use self::disks::Disks;
+use self::error::RepairError;
+use self::plan::Decision;
+use crate::doctor::{OpenLinked, Question};
+use crate::filesystem::Filesystem;
+use crate::ids::Entropy;
+use crate::log::Output;
+
+pub use crate::remedy::{FindingId, InvalidFindingId};
+pub use report::{Deed, DeedKind, Outcome, Report};
+
+/// One call of `repair`.
+#[derive(Debug, Clone, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Request {
+    /// The node, as it was described to `doctor`.
+    pub question: Question,
+    /// The id in the printed command.
+    pub id: FindingId,
+    /// True if the id is that of a step in the plan of a restore, which moves the metadata log aside.
+    pub is_of_old_log: bool,
+    /// True if the user says that the disk of a new log directory is mounted.
+    pub is_mounted: bool,
+    /// True if the run only reports what it would do. It then takes no lock.
+    pub dry_run: bool,
+}
+
+impl Request {
+    /// Creates the request for a finding of `doctor`.
+    pub const fn new(question: Question, id: FindingId) -> Self {
+        Self {
+            question,
+            id,
+            is_of_old_log: false,
+            is_mounted: false,
+            dry_run: false,
+        }
+    }
+}
+
+/// The system that a repair uses.
+#[expect(missing_debug_implementations, reason = "its parts have none")]
+pub struct Machine<'a> {
+    /// The file system of the log directories.
+    pub filesystem: &'a dyn Filesystem,
+    /// As for [`examine`](crate::doctor::examine).
+    pub open_linked: OpenLinked<'a>,
+    /// The source of the id of a new log directory.
+    pub entropy: &'a mut dyn Entropy,
+    /// The time, in milliseconds since the epoch.
+    pub now_ms: i64,
+    /// It only gets the progress.
+    pub output: &'a mut dyn Output,
+}
+
+/// Locks the node, judges it again, and carries out the remedy if it finds the finding.
+pub fn run(request: &Request, machine: &mut Machine<'_>) -> Report {
+    let mut report = Report::new(request);
+    if let Err(error) = repair(request, machine, &mut report) {
+        report.fail(&error);
+    }
+    report
+}
+
+fn repair(
+    request: &Request,
+    machine: &mut Machine<'_>,
+    report: &mut Report,
+) -> Result<(), RepairError> {
+    let mut disks = Disks::open(machine.filesystem, &request.question.paths)?;
+    if !request.dry_run {
+        disks.lock()?;
+    }
+    let mut decision = decide(request, &disks, machine)?;
+    // A node removes its `.lock` when it stops. A refusal must change nothing (INV-4), so the file
+    // is created only now. Until then the node could run, so the first judgement does not count.
+    if let Decision::Do(plan) = &decision
+        && !request.dry_run
+        && disks.lock_the_rest(&plan.record.work, &mut report.changed)?
+    {
+        decision = decide(request, &disks, machine)?;
+    }
+    match decision {
+        Decision::DoneBefore(plan) => report.describe(Outcome::DoneBefore, &plan, request),
+        Decision::Do(plan) if request.dry_run => report.describe(Outcome::Planned, &plan, request),
+        Decision::Do(plan) => {
+            disks.confirm_locks()?;
+            report.changed = true;
+            report.describe(Outcome::Repaired, &plan, request);
+            apply::apply(&plan, &mut disks, machine)?;
+        }
+    }
+    Ok(())
+}
+
+fn decide(
+    request: &Request,
+    disks: &Disks,
+    machine: &mut Machine<'_>,
+) -> Result<Decision, RepairError> {
+    let offers = judge::offers(request, machine);
+    disks.require_stopped()?;
+    let earlier = record::latest(disks, request.id)?;
+    let decision = plan::decide(request, &offers, earlier)?;
+    if let Decision::Do(plan) = &decision {
+        disks.require_changeable(&plan.record.work)?;
+    }
+    Ok(decision)
+}

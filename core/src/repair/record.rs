@@ -1,0 +1,188 @@
+//! The folder of a repair, and its record. Half a repair may hide its finding, so the record is
+//! written before the first change, and a second run finishes the job by it.
+//!
+//! ```text
+//! __cluster_metadata-0.aside-stray/99a00af3/
+//!     begun.json, then done.json    the record, in one of the log directories
+//!     moved/…, copied/…             the entries, under their former paths
+//!     partial-1                     what an interrupted run was writing
+//! ```
+
+use alloc::format;
+use alloc::string::{String, ToString as _};
+use alloc::vec::Vec;
+
+use serde::{Deserialize, Serialize};
+
+use super::RepairError;
+use super::disks::Disks;
+use super::folder::Folder;
+use super::progress::Progress;
+use crate::filesystem::{FsError, join_all};
+use crate::layout::ASIDE;
+use crate::remedy::{Edit, FindingId, LastSegment, Spot, Work};
+
+pub(super) const BEGUN: &str = "begun.json";
+pub(super) const DONE: &str = "done.json";
+const MOVED: &str = "moved";
+const COPIED: &str = "copied";
+
+/// Enough for a change of each entry that `doctor` lists in a directory.
+const MOST_BYTES: usize = 512 << 20;
+const MOST_FOLDERS: usize = 1_000_000;
+
+/// What a repair does, and the state of the node when it began.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub(super) struct Record {
+    pub(super) last_segment: Option<LastSegment>,
+    pub(super) work: Work,
+}
+
+/// The folder of a repair in each log directory that it changes. A fault may come back, so one
+/// finding can have several.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(super) struct Attempt {
+    id: FindingId,
+    number: u32,
+    name: String,
+}
+
+/// What earlier runs of the same command have left.
+pub(super) enum Earlier {
+    /// No record. The attempt is free.
+    Nothing(Attempt),
+    Unfinished(Recorded),
+    Finished(Recorded),
+}
+
+pub(super) struct Recorded {
+    pub(super) attempt: Attempt,
+    pub(super) record: Record,
+    pub(super) progress: Progress,
+}
+
+impl Attempt {
+    fn new(id: FindingId, number: u32) -> Self {
+        let name = match number {
+            1 => id.to_string(),
+            _ => format!("{id}.{number}"),
+        };
+        Self { id, number, name }
+    }
+
+    pub(super) fn next(&self) -> Self {
+        Self::new(self.id, self.number.saturating_add(1))
+    }
+
+    /// Returns its path below a log directory.
+    pub(super) fn folder(&self) -> [&str; 2] {
+        [ASIDE, &self.name]
+    }
+
+    pub(super) fn file<'a>(&'a self, name: &'a str) -> [&'a str; 3] {
+        [ASIDE, &self.name, name]
+    }
+
+    /// Returns the path to which an entry is moved.
+    pub(super) fn moved<'a>(&'a self, spot: &'a Spot) -> Vec<&'a str> {
+        [&self.file(MOVED)[..], &names(spot)].concat()
+    }
+
+    /// Returns the path of the copy of an entry.
+    pub(super) fn copied<'a>(&'a self, spot: &'a Spot) -> Vec<&'a str> {
+        [&self.file(COPIED)[..], &names(spot)].concat()
+    }
+}
+
+/// Returns the path of an entry below its log directory.
+pub(super) fn names(spot: &Spot) -> Vec<&str> {
+    spot.entry.split('/').collect()
+}
+
+impl Record {
+    /// Returns the log directory that gets the record. A new one would no longer look empty with it.
+    pub(super) fn home(&self) -> usize {
+        let mut changes = self.work.changes();
+        if changes.any(|change| matches!(change.edit, Edit::AddDirectory { .. })) {
+            return 0;
+        }
+        self.work.spots().next().map_or(0, |spot| spot.disk)
+    }
+
+    /// A record comes from a disk, so its names may be anything.
+    fn stays_within(&self, disks: &Disks) -> bool {
+        let is_name = |name: &str| !matches!(name, "" | "." | "..") && !name.contains('/');
+        let is_within = |spot: &Spot| {
+            let names = names(spot);
+            spot.disk < disks.count() && names.len() <= 2 && names.into_iter().all(is_name)
+        };
+        self.work.spots().all(is_within)
+            && self.work.changes().all(|change| match &change.edit {
+                Edit::Rename(name) => is_name(name),
+                _ => true,
+            })
+    }
+}
+
+/// Looks for the latest attempt at a repair.
+pub(super) fn latest(disks: &Disks, id: FindingId) -> Result<Earlier, RepairError> {
+    let mut number = 1;
+    for folder in disks.folders() {
+        number = number.max(highest_number(folder, id)?);
+    }
+    let attempt = Attempt::new(id, number);
+    let mut is_used = false;
+    for folder in disks.folders() {
+        let has = |name| Ok::<_, FsError>(folder.kind_below(&attempt.file(name))?.is_some());
+        if has(DONE)? {
+            return read(disks, folder, attempt, DONE).map(Earlier::Finished);
+        }
+        if has(BEGUN)? {
+            return read(disks, folder, attempt, BEGUN).map(Earlier::Unfinished);
+        }
+        is_used |= has(MOVED)? || has(COPIED)?;
+    }
+    // Somebody has removed the record, but not all that the repair had put aside.
+    Ok(Earlier::Nothing(if is_used {
+        attempt.next()
+    } else {
+        attempt
+    }))
+}
+
+fn highest_number(disk: &Folder, id: FindingId) -> Result<u32, FsError> {
+    if disk.kind(ASIDE)?.is_none() {
+        return Ok(1);
+    }
+    let entries = disk.enter(ASIDE)?.handle.list(MOST_FOLDERS);
+    let (entries, prefix) = (entries.map_err(disk.at(ASIDE))?, format!("{id}."));
+    let numbers = entries
+        .iter()
+        .filter_map(|entry| entry.name.strip_prefix(&prefix)?.parse().ok());
+    Ok(numbers.max().unwrap_or(1))
+}
+
+fn read(
+    disks: &Disks,
+    home: &Folder,
+    attempt: Attempt,
+    name: &str,
+) -> Result<Recorded, RepairError> {
+    let bytes = home.within(&attempt.folder(), |folder| {
+        (folder.handle.read(name, MOST_BYTES)).map_err(folder.at(name))
+    })?;
+    let record = match serde_json::from_slice::<Record>(&bytes) {
+        Ok(record) if record.stays_within(disks) => record,
+        _ => {
+            let path = join_all(&home.path, &attempt.file(name));
+            return Err(RepairError::Record(path));
+        }
+    };
+    let progress = Progress::observe(disks, &attempt, &record.work)?;
+    Ok(Recorded {
+        attempt,
+        record,
+        progress,
+    })
+}

@@ -1,0 +1,88 @@
+//! The operations that only `repair` uses.
+
+use std::collections::btree_map::Entry;
+use std::io;
+
+use cap_fs_ext::{DirExt as _, FollowSymlinks, OpenOptionsFollowExt as _, OpenOptionsSyncExt as _};
+use cap_std::fs::{Dir, File, MetadataExt as _, OpenOptions};
+use krabka_format_cli::fault;
+use krabka_format_core::filesystem::{ErrorKind, Fault, Operation, Owner, Readers, Repairable};
+use rustix::fs::{AtFlags, Gid, Mode, Uid, chownat, fchmod};
+use rustix::process::geteuid;
+
+use super::{NativeDirectory, failed, move_exclusively, open_regular};
+use crate::lock::RecordLock;
+
+impl Repairable for NativeDirectory {
+    fn lock_file(&self, name: &str) -> Result<(), Fault> {
+        let mut locks = self.file_locks.borrow_mut();
+        let lock = match locks.entry(name.to_owned()) {
+            Entry::Occupied(held) => held.into_mut(),
+            Entry::Vacant(free) => {
+                let lock = RecordLock::on(open_to_lock(&self.directory, name)?);
+                free.insert(lock.map_err(failed(Operation::Lock))?)
+            }
+        };
+        let taken = lock.take(&self.directory, name);
+        taken.map_err(failed(Operation::Lock))
+    }
+
+    fn move_exclusively(&self, from: &[&str], to: &[&str]) -> Result<(), Fault> {
+        let (Some((from, above_from)), Some((to, above_to))) = (from.split_last(), to.split_last())
+        else {
+            return Err(Fault::new(Operation::Rename, ErrorKind::InvalidName));
+        };
+        let source = descend(&self.directory, above_from).map_err(failed(Operation::Open))?;
+        let target = descend(&self.directory, above_to).map_err(failed(Operation::Open))?;
+        move_exclusively(&source, from, &target, to).map_err(failed(Operation::Rename))
+    }
+
+    fn owner(&self, name: Option<&str>) -> Result<Option<Owner>, Fault> {
+        if !geteuid().is_root() {
+            return Ok(None);
+        }
+        match self.directory.symlink_metadata(name.unwrap_or(".")) {
+            Ok(metadata) => Ok(Some(Owner::new(metadata.uid(), metadata.gid()))),
+            Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(None),
+            Err(error) => Err(fault(Operation::Inspect, &error)),
+        }
+    }
+
+    fn set_owner(&self, name: Option<&str>, owner: Owner) -> Result<(), Fault> {
+        let (user, group) = (Uid::from_raw(owner.user), Gid::from_raw(owner.group));
+        let (name, flags) = (name.unwrap_or("."), AtFlags::SYMLINK_NOFOLLOW);
+        chownat(&self.directory, name, Some(user), Some(group), flags)
+            .map_err(|errno| fault(Operation::Write, &errno.into()))
+    }
+
+    fn set_readers(&self, name: &str, readers: Readers) -> Result<(), Fault> {
+        let file = open_regular(&self.directory, name, Operation::Write)?;
+        let mode = match readers {
+            Readers::Everybody => Mode::RUSR | Mode::WUSR | Mode::RGRP | Mode::ROTH,
+            Readers::Owner => Mode::RUSR | Mode::WUSR,
+        };
+        fchmod(&file, mode).map_err(|errno| fault(Operation::Write, &errno.into()))
+    }
+}
+
+/// Opens a regular file for writing, which an exclusive record lock needs. Nothing is written.
+fn open_to_lock(directory: &Dir, name: &str) -> Result<File, Fault> {
+    let metadata = directory.symlink_metadata(name);
+    if !metadata.map_err(failed(Operation::Lock))?.is_file() {
+        return Err(Fault::new(Operation::Lock, ErrorKind::NotARegularFile));
+    }
+    let mut options = OpenOptions::new();
+    options.write(true).nonblock(true);
+    options.follow(FollowSymlinks::No);
+    let opened = directory.open_with(name, &options);
+    opened.map_err(failed(Operation::Lock))
+}
+
+/// Opens the directory at a path below another, without following a link.
+fn descend(directory: &Dir, names: &[&str]) -> io::Result<Dir> {
+    let mut reached = directory.try_clone()?;
+    for name in names {
+        reached = reached.open_dir_nofollow(name)?;
+    }
+    Ok(reached)
+}
