@@ -1,0 +1,208 @@
+//! `krabka-format repair`: carries out the remedy of one finding.
+
+use clap::builder::{PossibleValuesParser, TypedValueParser as _};
+use clap::{ArgGroup, CommandFactory as _, FromArgMatches as _, Parser, value_parser};
+use krabka_format_core::doctor::Question;
+use krabka_format_core::features::KafkaVersion;
+use krabka_format_core::layout::Layout;
+use krabka_format_core::repair::{self, FindingId, Machine, Request};
+use krabka_format_core::{Code, ExitCode};
+
+use super::directories::DirectoryArguments;
+use super::doctor::{ignored_code, kafka_version};
+use super::dump::Printer;
+use crate::console::Console;
+use crate::ending::{close, end_with, print_usage};
+use crate::form::{Form, Inputs};
+use crate::process::SystemEntropy;
+use crate::render;
+use crate::usage::Usage;
+
+const AS_DOCTOR: &str = "As given to doctor";
+
+/// The arguments of `repair`.
+#[derive(Debug, Clone, Parser)]
+#[command(
+    name = "repair",
+    bin_name = "krabka-format repair",
+    override_usage = "krabka-format repair --finding <ID> [OPTIONS] <DIR>...",
+    about = "Carries out a remedy of doctor, if the stopped node still has that finding",
+    long_about = None,
+    after_long_help = LONG_END,
+    disable_version_flag = true,
+    group = ArgGroup::new("id").required(true),
+    mut_arg("metadata_log_dir", |flag| flag.short('m')),
+)]
+pub(crate) struct RepairArguments {
+    /// The finding, as doctor has printed it
+    #[arg(short = 'f', long, value_name = "ID", group = "id")]
+    finding: Option<FindingId>,
+
+    /// Move the metadata log aside, as the plan of a restore has printed it
+    #[arg(long, value_name = "ID", group = "id")]
+    old_log: Option<FindingId>,
+
+    #[command(flatten)]
+    directories: DirectoryArguments,
+
+    /// With yes: the empty directory is on the new disk, which is mounted
+    #[arg(long, value_name = "yes")]
+    mounted: Option<String>,
+
+    /// Print what would be moved or written, and change nothing
+    #[arg(long)]
+    dry_run: bool,
+
+    /// Print one JSON object
+    #[arg(long)]
+    json: bool,
+
+    /// Read every batch and index
+    #[arg(short = 'd', long, help_heading = AS_DOCTOR)]
+    deep: bool,
+
+    /// The program that runs on the directories
+    #[arg(short = 'b', long, value_name = "NAME", help_heading = AS_DOCTOR,
+        value_parser = PossibleValuesParser::new(["kafka", "krabka"])
+        .map(|name| if name == "kafka" { Layout::Kafka } else { Layout::Krabka }))]
+    broker: Option<Layout>,
+
+    /// The version of Apache Kafka that is to start
+    #[arg(short = 'k', long, value_name = "VERSION", value_parser = kafka_version, help_heading = AS_DOCTOR)]
+    kafka_version: Option<KafkaVersion>,
+
+    /// The roles of the node
+    #[arg(short = 'r', long, value_name = "ROLES", value_delimiter = ',',
+        value_parser = ["broker", "controller"], help_heading = AS_DOCTOR)]
+    roles: Vec<String>,
+
+    /// The id of the node
+    #[arg(short = 'n', long, value_name = "ID", value_parser = value_parser!(i32).range(0..), help_heading = AS_DOCTOR)]
+    node_id: Option<i32>,
+
+    /// The id of the cluster
+    #[arg(short = 't', long, value_name = "ID", allow_hyphen_values = true, help_heading = AS_DOCTOR)]
+    cluster_id: Option<String>,
+
+    /// The ids in controller.quorum.voters
+    #[arg(short = 'v', long, value_name = "IDS", value_delimiter = ',', help_heading = AS_DOCTOR)]
+    voters: Vec<i32>,
+
+    /// The codes of the accepted findings
+    #[arg(short = 'i', long, value_name = "CODE", value_delimiter = ',', value_parser = ignored_code, help_heading = AS_DOCTOR)]
+    ignore: Vec<Code>,
+}
+
+const LONG_END: &str = "\
+doctor prints this command. It takes the node's lock, judges the disks again,
+and acts only if it finds the same finding. It renames or creates, and never
+deletes or overwrites. After a crash, the same command finishes the job.
+
+Example:
+  krabka-format repair --finding 99a00af3 /data/1 /data/2
+
+Exit codes:
+  0  repaired, now or by an earlier run
+  2  the command line does not parse, or lacks --mounted=yes
+  3  the finding is not there: run doctor again
+  4  the node runs, or reading or writing failed";
+
+const NATIVE_ONLY: &str = "repair works only in the native program, without --sandbox: WASI shows \
+                           no lock of a node, and the sandbox may not touch a broker's files";
+
+/// The request to `repair`, and the form of its answer.
+#[derive(Debug, Clone, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct RepairInvocation {
+    request: Request,
+    /// True if the answer is JSON.
+    pub json: bool,
+}
+
+impl RepairInvocation {
+    pub(crate) fn new(arguments: RepairArguments, is_sandboxed: bool) -> Result<Self, Usage> {
+        if is_sandboxed || cfg!(target_family = "wasm") {
+            return Err(Usage::new(NATIVE_ONLY));
+        }
+        let Some(id) = arguments.finding.or(arguments.old_log) else {
+            return Err(Usage::new(
+                "repair needs --finding: doctor prints the command",
+            ));
+        };
+        let has = |role: &str| arguments.roles.iter().any(|given| given == role);
+        let mut question = Question::default();
+        (question.paths, question.metadata_holds_partitions) = arguments.directories.paths()?;
+        if !arguments.roles.is_empty() {
+            question.roles = Some((has("broker"), has("controller")));
+        }
+        question.kafka = arguments.kafka_version;
+        question.broker = arguments.broker.or(question.kafka.map(|_| Layout::Kafka));
+        question.node_id = arguments.node_id;
+        question.cluster_id = arguments.cluster_id;
+        question.voters = arguments.voters;
+        question.is_deep = arguments.deep;
+        question.ignored = arguments.ignore;
+        let mut request = Request::new(question, id);
+        request.is_of_old_log = arguments.old_log.is_some();
+        request.is_mounted = arguments.mounted.as_deref() == Some("yes");
+        request.dry_run = arguments.dry_run;
+        let json = arguments.json;
+        Ok(Self { request, json })
+    }
+}
+
+/// Repairs the node, prints what was done and how to undo it, and returns the exit code.
+pub(crate) fn run(
+    invocation: &RepairInvocation,
+    form: &dyn Form,
+    console: &mut dyn Console,
+) -> ExitCode {
+    // This keeps the code of a repair out of every .wasm.
+    if cfg!(target_family = "wasm") {
+        return print_usage(&Usage::new(NATIVE_ONLY), console);
+    }
+    let report = repair::run(
+        &invocation.request,
+        &mut Machine {
+            filesystem: form.filesystem(),
+            open_linked: &|path| form.open_input_file(path),
+            entropy: &mut SystemEntropy,
+            now_ms: form.now_ms(),
+            output: &mut Printer::new(form, console),
+        },
+    );
+    if invocation.json {
+        console.print(&render::answer(report.to_json()));
+    } else {
+        console.print_all(&render::repaired(&report));
+    }
+    match &report.error {
+        Some(failure) => end_with(failure.code, &render::unrepaired(&report, failure), console),
+        None => close(report.exit_code, console),
+    }
+}
+
+/// Runs the command for `kafka-storage`, if that is its first argument. Kafka's tool has no such
+/// command, so the flags and the exit codes are those of `krabka-format`.
+pub(crate) fn run_for_kafka_storage(
+    inputs: &Inputs,
+    form: &dyn Form,
+    console: &mut dyn Console,
+) -> Option<ExitCode> {
+    let words = inputs.arguments.get(1..)?;
+    if words.first()? != "repair" {
+        return None;
+    }
+    let command = RepairArguments::command()
+        .bin_name("kafka-storage repair")
+        .override_usage("kafka-storage repair --finding <ID> [OPTIONS] <DIR>...");
+    let invocation = command
+        .try_get_matches_from(words)
+        .and_then(|matches| RepairArguments::from_arg_matches(&matches))
+        .map_err(|error| Usage::of_clap(error, inputs))
+        .and_then(|arguments| RepairInvocation::new(arguments, false));
+    Some(match invocation {
+        Ok(invocation) => run(&invocation, form, console),
+        Err(usage) => print_usage(&usage.styled(inputs), console),
+    })
+}
