@@ -14,6 +14,7 @@ use crate::commands::format::{self, FormatInvocation};
 use crate::commands::info::{InfoArguments, InfoInvocation};
 use crate::commands::quorum::QuorumInvocation;
 use crate::commands::random_uuid::RandomUuidArguments;
+use crate::commands::repair::{RepairArguments, RepairInvocation};
 use crate::commands::restore;
 use crate::form::Inputs;
 use crate::usage::Usage;
@@ -23,6 +24,7 @@ use crate::usage::Usage;
 enum Other {
     Info(InfoArguments),
     Doctor(DoctorArguments),
+    Repair(RepairArguments),
     Quorum(QuorumInvocation),
     Check(CheckInvocation),
     Dump(DumpArguments),
@@ -57,6 +59,8 @@ pub enum Invocation {
     Doctor(DoctorInvocation),
     /// Describe a quorum from its disks.
     Quorum(QuorumInvocation),
+    /// Carry out a remedy.
+    Repair(RepairInvocation),
 }
 
 /// The parsed command line: the command, and whether the sandbox executes it.
@@ -84,6 +88,7 @@ impl Invocation {
             Self::Format(invocation) => invocation.json,
             Self::Info(invocation) => invocation.json,
             Self::Doctor(invocation) => invocation.json,
+            Self::Repair(invocation) => invocation.json,
             Self::Quorum(invocation) => invocation.json,
             Self::Check(invocation) => invocation.json,
             Self::Dump(_) | Self::RandomUuid(_) | Self::Features(_) => false,
@@ -123,6 +128,10 @@ fn invocation(matches: &ArgMatches, inputs: &Inputs) -> Result<Invocation, Usage
         },
         Other::Info(arguments) => Invocation::Info(InfoInvocation::new(&arguments)?),
         Other::Doctor(arguments) => Invocation::Doctor(DoctorInvocation::new(arguments)?),
+        Other::Repair(arguments) => Invocation::Repair(RepairInvocation::new(
+            arguments,
+            matches.get_flag("sandbox"),
+        )?),
         Other::Quorum(quorum) => Invocation::Quorum(quorum.checked()?),
         Other::Check(check) => Invocation::Check(check),
         Other::RandomUuid(arguments) => Invocation::RandomUuid(arguments.count),

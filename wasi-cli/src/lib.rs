@@ -30,6 +30,7 @@ pub use commands::features::FeatureQuestion;
 pub use commands::format::{FormatInvocation, Prepared, prepare, prepare_for_sandbox, succeed};
 pub use commands::info::InfoInvocation;
 pub use commands::quorum::QuorumInvocation;
+pub use commands::repair::RepairInvocation;
 pub use console::{Console, ProcessStreams, Stdout, Styled};
 pub use ending::{Ended, print_usage};
 pub use errno::fault;

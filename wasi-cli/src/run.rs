@@ -5,7 +5,9 @@ use std::ffi::OsString;
 use krabka_format_core::ExitCode;
 use krabka_format_core::records::MetadataRecord;
 
-use crate::commands::{check, doctor, dump, features, format, info, quorum, random_uuid, restore};
+use crate::commands::{
+    check, doctor, dump, features, format, info, quorum, random_uuid, repair, restore,
+};
 use crate::console::{Console, Styled};
 use crate::ending::{Ended, print_usage};
 use crate::form::{Form, Inputs};
@@ -60,6 +62,7 @@ pub fn execute(
         Invocation::Dump(invocation) => dump::run(invocation, form, console).into(),
         Invocation::Info(invocation) => info::run(invocation, form, console).into(),
         Invocation::Doctor(invocation) => doctor::run(invocation, form, console).into(),
+        Invocation::Repair(invocation) => repair::run(invocation, form, console).into(),
         Invocation::Quorum(invocation) => quorum::run(invocation, form, console).into(),
         Invocation::Check(invocation) => check::run(invocation, form, console).into(),
         Invocation::RandomUuid(count) => random_uuid::run(*count, form, console).into(),

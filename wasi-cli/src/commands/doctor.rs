@@ -71,7 +71,7 @@ pub(crate) fn ignored_code(name: &str) -> Result<Code, &'static str> {
     Code::from_name(name).ok_or("there is no such code: --json shows the code of each finding")
 }
 
-fn kafka_version(text: &str) -> Result<KafkaVersion, String> {
+pub(super) fn kafka_version(text: &str) -> Result<KafkaVersion, String> {
     let version = parse_version(text, "").ok().and_then(Dialect::version);
     let latest = KafkaRelease::LATEST.name();
     version.ok_or_else(|| format!("this program knows Kafka 3.3 to {latest}"))

@@ -10,4 +10,5 @@ pub(crate) mod format;
 pub(crate) mod info;
 pub(crate) mod quorum;
 pub(crate) mod random_uuid;
+pub(crate) mod repair;
 pub(crate) mod restore;

@@ -94,6 +94,7 @@ pub(super) fn help(command: Option<Command>) -> String {
         for command in Command::ALL {
             writeln!(text, "  {:22}{}", command.name(), purpose(command)).ok();
         }
+        writeln!(text, "  {:22}Carries out a remedy of doctor", "repair").ok();
     }
     text.push_str("\noptions:");
     let (required, others) = Command::flags(command);

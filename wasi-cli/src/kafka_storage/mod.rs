@@ -21,7 +21,7 @@ use krabka_format_core::shown::Shown;
 use krabka_format_core::{Code, ExitCode};
 
 use crate::commands::doctor::ignored_code;
-use crate::commands::random_uuid;
+use crate::commands::{random_uuid, repair};
 use crate::console::Console;
 use crate::ending::close;
 use crate::form::{Form, Inputs};
@@ -97,6 +97,9 @@ fn run_with(
     form: &mut dyn Form,
     console: &mut dyn Console,
 ) -> u8 {
+    if let Some(code) = repair::run_for_kafka_storage(inputs, form, console) {
+        return code.number();
+    }
     let arguments = match arguments::parse(&inputs.arguments, form) {
         Parsed::Command(arguments) => arguments,
         Parsed::Help(command) => return answer(help::help(command), console),

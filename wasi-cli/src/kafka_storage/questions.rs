@@ -24,6 +24,7 @@ pub(super) fn doctor(call: &mut Call<'_>) -> Result<ExitCode, Refusal> {
     question.cluster_id = cluster_id.map(|id| id.text);
     question.is_deep = call.arguments.has(Flag::Deep);
     question.ignored = call.ignored_codes()?;
+    question.program = Some("kafka-storage".into());
     let json = call.arguments.has(Flag::Json);
     Ok(doctor::run(
         &DoctorInvocation { question, json },

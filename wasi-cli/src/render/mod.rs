@@ -10,6 +10,7 @@ mod dry_run;
 mod features;
 mod info;
 mod quorum;
+mod repair;
 mod run;
 
 pub(crate) use annotations::annotations;
@@ -18,6 +19,7 @@ pub(crate) use doctor::examination;
 pub(crate) use features::dependency;
 pub(crate) use info::{info, meta_properties};
 pub(crate) use quorum::description;
+pub(crate) use repair::{repaired, unrepaired};
 
 use std::borrow::Cow;
 use std::fmt::Display;

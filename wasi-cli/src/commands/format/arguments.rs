@@ -182,9 +182,10 @@ pub(crate) struct Arguments {
 pub(crate) struct NegativeNumber(pub(crate) i128);
 
 /// The names of the other commands.
-const OTHER_COMMANDS: [&str; 8] = [
+const OTHER_COMMANDS: [&str; 9] = [
     "info",
     "doctor",
+    "repair",
     "quorum",
     "check",
     "dump",
