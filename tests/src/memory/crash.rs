@@ -7,7 +7,8 @@
 //!   of a file also keeps its name and the names of the directories above it.
 //! - Each unsynced change of an entry is lost or kept, independently of other changes. There is one
 //!   exception: if a change is kept, all earlier changes of the same name in the same directory are
-//!   kept too. A rename is one change of two names.
+//!   kept too. A rename is one change of two names. One between two directories is durable once
+//!   both are synced.
 //! - An unsynced file is empty, cut in half, cut in half and filled up with zeros, all zeros, or
 //!   complete.
 
@@ -184,7 +185,7 @@ impl Fates {
         let mut image = state.durable.clone();
         for (change, kept) in state.pending.changes().iter().zip(&self.kept) {
             if *kept {
-                change.apply(image.entries_mut(change.directory));
+                change.apply(&mut image);
             }
         }
         for (inode, fate) in state.unsynced.iter().zip(&self.files) {

@@ -6,7 +6,7 @@ use std::rc::Rc;
 
 use krabka_format_core::filesystem::{
     Directory, Durability, Entry, EntryKind, ErrorKind, Fault, Holder, Identity, Lock, Opened,
-    Operation, ReadFile, Readers, Room, in_blocks,
+    Operation, Owner, ReadFile, Readers, Repairable, Room, in_blocks,
 };
 
 use super::image::{Body, Image, Inode, ROOT};
@@ -98,6 +98,21 @@ impl Handle {
                 process: Process::MAX,
             });
         }
+    }
+
+    /// Returns the directory that has the last name of a path below this one, and that name.
+    fn parent_of<'a>(&self, path: &[&'a str]) -> Result<(Inode, &'a str), Fault> {
+        let (name, above) = path.split_last().expect("a path has a name");
+        self.look(Operation::Open, |state| {
+            let mut directory = self.inode;
+            for name in above {
+                directory = state.entry(directory, name)?.ok_or(ErrorKind::NotFound)?;
+                if state.live.kind(directory) != EntryKind::Directory {
+                    return Err(ErrorKind::NotADirectory);
+                }
+            }
+            Ok((directory, *name))
+        })
     }
 
     /// Reads the state for `operation`.
@@ -287,6 +302,47 @@ impl Directory for Handle {
         self.look(Operation::Create, |state| {
             state.changeable(self.inode)?;
             Ok(Some(state.live.get(self.inode).room))
+        })
+    }
+
+    fn repairable(&self) -> Option<&dyn Repairable> {
+        Some(self)
+    }
+}
+
+/// The disk has neither owners nor modes, and only other processes have locks on files.
+impl Repairable for Handle {
+    fn lock_file(&self, name: &str) -> Result<(), Fault> {
+        self.look(Operation::Lock, |state| {
+            let inode = state.regular_file(self.inode, name)?;
+            if state.live.get(inode).is_locked {
+                return Err(ErrorKind::Busy);
+            }
+            Ok(())
+        })
+    }
+
+    fn move_exclusively(&self, from: &[&str], to: &[&str]) -> Result<(), Fault> {
+        let ((source, from), (target, to)) = (self.parent_of(from)?, self.parent_of(to)?);
+        let mut state = self.state.borrow_mut();
+        if source == target {
+            state.rename(source, from, to, Existing::Refused)
+        } else {
+            state.move_between(source, from, target, to)
+        }
+    }
+
+    fn owner(&self, _name: Option<&str>) -> Result<Option<Owner>, Fault> {
+        self.look(Operation::Inspect, |_| Ok(None))
+    }
+
+    fn set_owner(&self, _name: Option<&str>, _owner: Owner) -> Result<(), Fault> {
+        Err(Fault::new(Operation::Write, ErrorKind::PermissionDenied))
+    }
+
+    fn set_readers(&self, name: &str, _readers: Readers) -> Result<(), Fault> {
+        self.look(Operation::Write, |state| {
+            state.regular_file(self.inode, name).map(drop)
         })
     }
 }

@@ -1,8 +1,6 @@
 //! Changes of directory entries that are not on stable storage yet.
 
-use std::collections::BTreeMap;
-
-use super::image::{Image, Inode};
+use super::image::{Body, Image, Inode};
 
 /// One change of the entries of one directory, atomic by itself.
 #[derive(Debug, Clone)]
@@ -23,11 +21,21 @@ pub(super) enum Edit {
         to: String,
         inode: Inode,
     },
+    /// An entry was moved into the directory `target`. That is durable once both are synced.
+    Move {
+        from: String,
+        target: Inode,
+        to: String,
+        inode: Inode,
+        /// The one of the two that was synced since.
+        synced: Option<Inode>,
+    },
 }
 
 impl Change {
-    /// Applies the change to `entries`, the entries of its directory.
-    pub(super) fn apply(&self, entries: &mut BTreeMap<String, Inode>) {
+    /// Applies the change to an image.
+    pub(super) fn apply(&self, image: &mut Image) {
+        let entries = image.entries_mut(self.directory);
         match &self.edit {
             Edit::Add { name, inode } => {
                 entries.insert(name.clone(), *inode);
@@ -39,20 +47,36 @@ impl Change {
                 entries.remove(from);
                 entries.insert(to.clone(), *inode);
             }
+            Edit::Move {
+                from,
+                target,
+                to,
+                inode,
+                ..
+            } => {
+                entries.remove(from);
+                image.entries_mut(*target).insert(to.clone(), *inode);
+                if let Body::Directory { parent, .. } = &mut image.get_mut(*inode).body {
+                    *parent = *target;
+                }
+            }
         }
     }
 
     /// Returns whether both changes are about one name in one directory. If they are, the
     /// later change never survives a crash without the earlier change.
     pub(super) fn shares_name(&self, other: &Self) -> bool {
-        self.directory == other.directory
-            && self.names().iter().any(|name| other.names().contains(name))
+        self.names().iter().any(|name| other.names().contains(name))
     }
 
-    fn names(&self) -> Vec<&str> {
+    fn names(&self) -> Vec<(Inode, &str)> {
+        let own = self.directory;
         match &self.edit {
-            Edit::Add { name, .. } | Edit::Remove { name } => vec![name],
-            Edit::Rename { from, to, .. } => vec![from, to],
+            Edit::Add { name, .. } | Edit::Remove { name } => vec![(own, name)],
+            Edit::Rename { from, to, .. } => vec![(own, from), (own, to)],
+            Edit::Move {
+                from, target, to, ..
+            } => vec![(own, from), (*target, to)],
         }
     }
 
@@ -60,7 +84,7 @@ impl Change {
     fn inode(&self) -> Option<Inode> {
         match &self.edit {
             Edit::Add { inode, .. } | Edit::Rename { inode, .. } => Some(*inode),
-            Edit::Remove { .. } => None,
+            Edit::Remove { .. } | Edit::Move { .. } => None,
         }
     }
 }
@@ -82,37 +106,50 @@ impl Pending {
 
     /// Makes every change in `directory` durable.
     pub(super) fn settle_directory(&mut self, directory: Inode, durable: &mut Image) {
-        self.settle(durable, |change| change.directory == directory);
+        let mut kept = vec![false; self.changes.len()];
+        for (change, kept) in self.changes.iter_mut().zip(&mut kept) {
+            *kept = match &mut change.edit {
+                Edit::Move { target, synced, .. } => {
+                    [change.directory, *target].contains(&directory)
+                        && synced
+                            .replace(directory)
+                            .is_some_and(|one| one != directory)
+                }
+                _ => change.directory == directory,
+            };
+        }
+        self.settle_with_earlier(kept, durable);
     }
 
     /// Makes the name of `inode` in `directory` durable, and the names of the directories above.
     /// This is what ext4, xfs and btrfs do when a file is synced.
     pub(super) fn settle_names(&mut self, directory: Inode, inode: Inode, durable: &mut Image) {
-        let mut kept = vec![false; self.changes.len()];
-        for (index, change) in self.changes.iter().enumerate().rev() {
-            let needed = change.directory == directory && change.inode() == Some(inode);
-            let before_needed = self
-                .changes
-                .iter()
-                .zip(&kept)
-                .any(|(later, kept)| *kept && later.shares_name(change));
-            if needed || before_needed {
-                kept[index] = true;
-            }
-        }
-        let mut kept = kept.into_iter();
-        self.settle(durable, |_| kept.next() == Some(true));
+        let is_needed =
+            |change: &Change| change.directory == directory && change.inode() == Some(inode);
+        let kept = self.changes.iter().map(is_needed).collect();
+        self.settle_with_earlier(kept, durable);
         let above = durable.parent(directory);
         if above != directory {
             self.settle_names(above, directory, durable);
         }
     }
 
+    /// Makes the chosen changes durable, and the earlier ones of the same names.
+    fn settle_with_earlier(&mut self, mut kept: Vec<bool>, durable: &mut Image) {
+        for (index, change) in self.changes.iter().enumerate().rev() {
+            let mut later = self.changes.iter().zip(&kept).skip(index);
+            let is_needed = later.any(|(later, kept)| *kept && later.shares_name(change));
+            kept[index] |= is_needed;
+        }
+        let mut kept = kept.into_iter();
+        self.settle(durable, |_| kept.next() == Some(true));
+    }
+
     fn settle(&mut self, durable: &mut Image, mut chosen: impl FnMut(&Change) -> bool) {
         self.changes.retain(|change| {
             let settled = chosen(change);
             if settled {
-                change.apply(durable.entries_mut(change.directory));
+                change.apply(durable);
             }
             !settled
         });

@@ -169,6 +169,40 @@ impl State {
         Ok(())
     }
 
+    /// Moves an entry into another directory, unless that has the name `to`.
+    pub(super) fn move_between(
+        &mut self,
+        directory: Inode,
+        from: &str,
+        target: Inode,
+        to: &str,
+    ) -> Result<(), Fault> {
+        let operation = Operation::Rename;
+        let (old, new) = (self.path(directory, from), self.path(target, to));
+        self.begin_step(operation, format!("rename {old} {new}"))?;
+        if let Gate::Skip = self.gate(operation)? {
+            return Ok(());
+        }
+        let movable = || {
+            self.changeable(directory)?;
+            self.changeable(target)?;
+            if self.entry(target, to)?.is_some() {
+                return Err(ErrorKind::AlreadyExists);
+            }
+            self.entry(directory, from)?.ok_or(ErrorKind::NotFound)
+        };
+        let edit = Edit::Move {
+            inode: movable().map_err(|kind| Fault::new(operation, kind))?,
+            from: from.to_owned(),
+            target,
+            to: to.to_owned(),
+            synced: None,
+        };
+        self.edit(directory, edit);
+        self.touch(target);
+        Ok(())
+    }
+
     pub(super) fn remove_file(&mut self, directory: Inode, name: &str) -> Result<(), Fault> {
         self.remove("remove_file", directory, name, |live, inode| {
             match live.kind(inode) {
@@ -351,7 +385,7 @@ impl State {
 
     fn edit(&mut self, directory: Inode, edit: Edit) {
         let change = Change { directory, edit };
-        change.apply(self.live.entries_mut(directory));
+        change.apply(&mut self.live);
         self.pending.push(change);
         self.touch(directory);
     }

@@ -2,15 +2,15 @@
 
 use std::collections::BTreeSet;
 use std::fs;
-use std::os::unix::fs::symlink;
 use std::process::{Command, Stdio};
 
-use krabka_format_tests::forms::{Form, Run, binary};
+use krabka_format_tests::forms::{Form, Run};
 use krabka_format_tests::golden::{self, node_state, shell, unpack};
 use krabka_format_tests::schema::assert_valid;
 use krabka_format_tests::suite::{Context, Suite};
 use serde_json::Value;
 
+use crate::pasted::paste;
 use crate::{CLUSTER, name_of_table, typed};
 
 pub(crate) const OURS: [Form; 2] = [Form::Native, Form::Sandboxed];
@@ -125,8 +125,6 @@ pub(crate) fn remedy(context: &Context, answer: &Value) {
             .collect()
     };
     let before = contents();
-    context.create("bin");
-    symlink(binary(), context.path("bin/krabka-format")).ok();
     for finding in findings(answer)
         .iter()
         .filter(|one| one["consequence"] != "note")
@@ -134,7 +132,7 @@ pub(crate) fn remedy(context: &Context, answer: &Value) {
         let command = finding["command"]
             .as_str()
             .unwrap_or_else(|| panic!("{finding:#}"));
-        shell(&format!("PATH=$PWD/bin:$PATH\n{command}"), context.dir());
+        assert!(paste(context, command), "{command}");
     }
     assert!(contents().is_superset(&before), "{answer:#}");
 }
@@ -315,8 +313,9 @@ fn names(context: &Context) {
     remedy(context, &json(context, &arguments));
     doctor(context, &arguments).assert_code(0);
     assert!(!context.dir().join("owned").exists());
-    let moved = fs::read_dir(context.path(&format!("-d 'two'/{ASIDE}"))).expect("it is there");
-    assert_eq!(moved.count(), names.len());
+    let mut repairs = fs::read_dir(context.path(&format!("-d 'two'/{ASIDE}"))).unwrap();
+    let moved = fs::read_dir(repairs.next().unwrap().unwrap().path().join("moved"));
+    assert_eq!(moved.expect("it is there").count(), names.len());
 }
 
 fn others(context: &Context) {
@@ -347,15 +346,11 @@ fn thousand(context: &Context) {
         (&names["count"], &missing["consequence"]),
         (&1200.into(), &"degraded".into())
     );
-    assert_eq!(
-        names["command"]
-            .as_str()
-            .expect("a command")
-            .lines()
-            .count(),
-        1000
-    );
     assert!(doctor(context, &["d1", "d2"]).stdout.lines().count() < 50);
+    let command = names["command"].as_str().expect("a command");
+    assert_eq!(command.lines().count(), 1);
+    assert!(paste(context, command));
+    assert_eq!(findings(&json(context, &["d1", "d2"])).len(), 1);
 }
 
 fn depth(context: &Context) {
@@ -509,7 +504,10 @@ fn in_turn(context: &Context) {
         rm d2/recovery-point-offset-checkpoint; mkdir d2/recovery-point-offset-checkpoint";
     shell(change, context.dir());
     for finding in json(context, &["d1", "d2"])["findings"].as_array().unwrap() {
-        shell(finding["command"].as_str().unwrap_or("true"), context.dir());
+        assert!(paste(
+            context,
+            finding["command"].as_str().unwrap_or("true")
+        ));
     }
     assert_eq!(json(context, &["d1", "d2"])["verdict"], "starts");
 }

@@ -22,6 +22,7 @@ mod one_answer;
 mod pasted;
 mod quorum;
 mod released;
+mod repair;
 mod restoring;
 mod scripts;
 mod used_disks;
@@ -85,6 +86,7 @@ fn main() -> ExitCode {
         one_answer::cases,
         pasted::cases,
         released::cases,
+        repair::cases,
         restoring::cases,
         scripts::cases,
         used_disks::cases,

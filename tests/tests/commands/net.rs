@@ -312,7 +312,10 @@ impl Disk {
             .iter()
             .filter_map(|finding| finding["command"].as_str());
         let commands: Vec<&str> = commands.flat_map(str::lines).collect();
+        let paths = self.directories.join(" ");
         for command in &commands {
+            assert!(command.starts_with("krabka-format "), "{command}");
+            assert!(command.len() <= 100 + paths.len(), "{command}");
             assert!(
                 paste(&self.context, &format!("MOUNTED=yes; {command}")),
                 "{command}"
@@ -330,8 +333,11 @@ impl Disk {
             .filter(is_top)
             .map(|path| format!("-{path}"))
             .collect();
-        let is_written =
-            |path: &&&str| !path.contains(ASIDE) && after.get(**path) != before.get(**path);
+        // A repair leaves an empty `.lock` where the node has removed its own.
+        let is_lock = |path: &str| path.ends_with("/.lock") && !before.contains_key(path);
+        let is_written = |path: &&&str| {
+            !path.contains(ASIDE) && !is_lock(path) && after.get(**path) != before.get(**path)
+        };
         changes.extend(new.iter().filter(is_written).map(|path| format!("+{path}")));
         changes.extend(changes.is_empty().then(|| "copies".into()));
         (!commands.is_empty()).then(|| changes.join(" ").escape_debug().to_string())

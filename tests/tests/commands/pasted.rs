@@ -1,4 +1,5 @@
-//! A printed command is pasted later, elsewhere, or twice. It checks its premise, or changes nothing.
+//! A printed command is pasted later, elsewhere, or twice. `repair` finds its finding again, or
+//! changes nothing.
 
 use std::fs;
 use std::os::unix::fs::MetadataExt as _;
@@ -21,6 +22,7 @@ pub(crate) fn cases(suite: Suite) -> Suite {
     suite
         .case("pasted_on_another_node", on_another_node)
         .case("pasted_again", again)
+        .case("pasted_after_the_other_copy_has_gone", without_the_other)
         .case_in(
             &OURS,
             NO_PERMISSIONS,
@@ -58,8 +60,15 @@ fn assert_refused(context: &Context, script: &str) {
     context.assert_unchanged(&before);
 }
 
+/// A run may have been killed after its last step, so the same command succeeds (INV-10).
+fn assert_done_before(context: &Context, script: &str) {
+    let before = context.tree();
+    assert!(paste(context, script), "{script}");
+    context.assert_unchanged(&before);
+}
+
 /// Unpacks a state, and returns the command of its first finding.
-fn command_for(context: &Context, state: &str) -> String {
+pub(crate) fn command_for(context: &Context, state: &str) -> String {
     node_state(state, context.dir());
     let answer = json(context, &NODE);
     findings(&answer)[0]["command"]
@@ -98,19 +107,26 @@ fn again(context: &Context) {
         let context = &Context::new(context.form());
         let command = command_for(context, state);
         assert!(paste(context, &command), "{command}");
-        assert_refused(context, &command);
+        assert_done_before(context, &command);
         // The node has created anew what the command had moved away.
         shell(
             "mkdir -p d1/lost+found; echo {} > d1/__cluster_metadata-0/quorum-state",
             context.dir(),
         );
-        assert_refused(context, &command);
+        shell(HAS_RUN, context.dir());
+        assert_done_before(context, &command);
 
         let mended_otherwise = &Context::new(context.form());
         let command = command_for(mended_otherwise, state);
         shell(HAS_RUN, mended_otherwise.dir());
         assert_refused(mended_otherwise, &command);
     }
+}
+
+fn without_the_other(context: &Context) {
+    let command = command_for(context, "duplicate-partition");
+    shell("rm -r d1/orders-0", context.dir());
+    assert_refused(context, &command);
 }
 
 fn on_a_running_node(context: &Context) {
@@ -205,12 +221,10 @@ fn after_a_failed_copy(context: &Context) {
     assert!(!paste(context, &format!("ulimit -f 0; {command}")));
     assert!(paste(context, command), "{command}");
     shell(
-        &format!("diff -r d2/users-0 d2/{ASIDE}/*/users-0"),
+        &format!("diff -r d2/users-0 d2/{ASIDE}/*/copied/users-0"),
         context.dir(),
     );
-    let before = context.tree();
-    assert!(paste(context, command));
-    context.assert_unchanged(&before);
+    assert_done_before(context, command);
 }
 
 fn without_the_disk(context: &Context) {
@@ -238,7 +252,7 @@ fn beside_copies(context: &Context) {
     assert_refused(context, &format!("KEPT=later; {command}"));
     let on_the_node = &format!("KEPT=n1/d1,n1/d2; {command}");
     assert!(paste(context, on_the_node), "{command}");
-    assert_refused(context, on_the_node);
+    assert_done_before(context, on_the_node);
     let has_log = |node: &str| {
         context
             .dir()

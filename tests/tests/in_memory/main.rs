@@ -13,6 +13,7 @@ mod hostile;
 mod mutation;
 mod plans;
 mod refused;
+mod repair;
 mod restore;
 mod runs;
 mod swapped;

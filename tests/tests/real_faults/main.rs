@@ -13,6 +13,7 @@ mod end;
 mod fail;
 mod kill;
 mod read;
+mod repair;
 mod scene;
 mod strace;
 mod system;
@@ -26,6 +27,7 @@ fn main() -> ExitCode {
     let suite = kill::add(Suite::new(), &traced);
     let suite = fail::add(suite, &traced);
     let suite = read::add(suite, &traced);
+    let suite = repair::add(suite, &traced);
     let suite = system::add(suite, &traced);
     end::add(suite, &traced).run()
 }

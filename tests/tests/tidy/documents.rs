@@ -66,6 +66,7 @@ pub(crate) fn flags() {
         "dump",
         "info",
         "doctor",
+        "repair",
         "quorum",
         "check",
         "random-uuid",

@@ -1,0 +1,244 @@
+//! The flags and the answers of `repair`. `pasted.rs` has what it refuses.
+
+use std::fs;
+
+use krabka_format_tests::forms::{Form, Run};
+use krabka_format_tests::golden::{node_state, shell, unpack};
+use krabka_format_tests::memory::Contents;
+use krabka_format_tests::schema::assert_valid;
+use krabka_format_tests::suite::{Context, Suite};
+use serde_json::{Value, json};
+
+use crate::doctor::{ASIDE, doctor, findings, json, while_running};
+use crate::pasted::{command_for, paste};
+
+type Case = fn(&Context);
+
+pub(crate) fn cases(suite: Suite) -> Suite {
+    let native: [(&str, Case); 8] = [
+        ("repair_says_what_it_does", says),
+        ("repair_prints_how_to_undo_it", undoes),
+        ("repair_gets_what_doctor_was_given", flags),
+        ("repair_is_a_command_of_kafka_storage", kafka_storage),
+        ("repair_takes_findings_that_overlap_together", overlapping),
+        ("repair_follows_no_link", links),
+        ("repair_names_a_running_node_and_another_run", locked),
+        ("repair_is_refused_with_the_sandbox", sandbox),
+    ];
+    let suite = native.into_iter().fold(suite, |suite, (name, case)| {
+        suite.case_in(&[Form::Native], "only this form repairs", name, case)
+    });
+    suite.case("repair_works_only_in_the_native_form", forms)
+}
+
+/// Runs a printed command without a shell, with further flags.
+fn repair(context: &Context, command: &str, flags: &str) -> Run {
+    let words = command.split(' ').skip(1).chain(flags.split_whitespace());
+    let invocation = context.invocation(&words.collect::<Vec<_>>());
+    invocation.preopened(context.dir(), ".").run()
+}
+
+fn report(run: &Run, exit: i32) -> Value {
+    let report = serde_json::from_str(&run.assert_code(exit).stdout).unwrap();
+    assert_valid("repair", &report);
+    report
+}
+
+/// Returns what the node sees of its directories.
+fn seen(context: &Context) -> Contents {
+    let mut contents = context.tree().contents();
+    contents.retain(|path, _| !path.contains(ASIDE) && !path.ends_with("/.lock"));
+    contents
+}
+
+fn says(context: &Context) {
+    let command = &command_for(context, "duplicate-partition");
+    let id = command.split(' ').nth(3).unwrap();
+    assert_eq!(
+        *command,
+        format!("krabka-format repair --finding {id} d1 d2")
+    );
+    doctor(context, &["d1", "d2"]).assert_stdout_contains("The command moves d2/orders-0 aside.");
+    let to = format!("d2/{ASIDE}/{id}/moved/orders-0");
+    let steps = json!([{"action": "move", "path": "d2/orders-0", "to": to}]);
+    let expect = |flags: &str, result: &str, changed: bool| {
+        let report = report(&repair(context, command, flags), 0);
+        let found = [&report["result"], &report["changed"], &report["steps"]];
+        assert_eq!(found, [&result.into(), &changed.into(), &steps]);
+    };
+
+    let before = context.tree();
+    repair(context, command, "--dry-run")
+        .assert_code(0)
+        .assert_stdout_contains(&format!("Would move d2/orders-0 to {to}"));
+    expect("--dry-run --json", "planned", false);
+    let refused = report(&repair(context, "- repair -f 00000000 d1 d2", "--json"), 3);
+    assert_eq!(refused["error"]["code"], "finding-gone");
+    report(&repair(context, "- repair -f 0 d1 d2", "--json"), 2);
+    repair(context, "- repair d1 d2", "").assert_code(2);
+    context.assert_unchanged(&before);
+
+    expect("--json", "repaired", true);
+    shell(&format!("diff -r d1/orders-0 {to}"), context.dir());
+    expect("--json", "done-before", false);
+}
+
+fn undoes(context: &Context) {
+    for damage in [
+        "cp -a d1/orders-0 d2/",
+        ": > d2/meta.properties",
+        "rm d2/users-0/partition.metadata",
+        "truncate -s -10 d2/users-0/*.log",
+        "mv d1/__cluster_metadata-0 d1/__cluster_metadata-0.bak",
+        "mkdir \"d2/it's\" d2/-rf; : > 'd1/events-0/$(x) y.log'",
+    ] {
+        let context = &Context::new(context.form());
+        node_state("clean", context.dir());
+        shell(damage, context.dir());
+        let (before, answer) = (seen(context), json(context, &["d1", "d2"]));
+        let command = findings(&answer)[0]["command"].as_str().unwrap();
+        // The second round shows that an undone repair can be done again.
+        for _ in 0..2 {
+            let run = repair(context, command, "");
+            assert_ne!(seen(context), before, "{run}");
+            let lines = run.assert_code(0).stdout.lines();
+            for line in lines.filter(|line| line.starts_with("    ")) {
+                assert!(paste(context, line), "{line}");
+            }
+            assert_eq!(seen(context), before, "{run}");
+        }
+    }
+}
+
+fn flags(context: &Context) {
+    node_state("clean", context.dir());
+    let cluster = &context.meta_properties("d1")["cluster.id"];
+    let given = format!("--node-id=1 --cluster-id={cluster} --broker=kafka");
+    let given = format!("{given} --roles=broker,controller --kafka-version=4.3.1");
+    let lost = "rm d?/meta.properties";
+    for (damage, flags, needed) in [
+        ("mkdir d2/x", "--deep d1 d2", "--deep d1 d2".into()),
+        // The disks show all of this.
+        ("mkdir d2/x", &format!("{given} d1 d2"), "d1 d2".into()),
+        (
+            lost,
+            &format!("{given} d1 d2"),
+            format!("--cluster-id {cluster} d1 d2"),
+        ),
+        (
+            "mv d2 d1/d2; mkdir d1/d2/x; cd d1; rm -r *-checkpoint .kafka* [eo]*-0",
+            "--metadata-log-dir d1 d1/d2",
+            "--metadata-log-dir d1 d1/d2".into(),
+        ),
+        ("mkdir d2/x", "d1 d2 ./d2", "d1 d2 ./d2".into()),
+    ] {
+        let context = &Context::new(context.form());
+        node_state("clean", context.dir());
+        shell(damage, context.dir());
+        let flags: Vec<&str> = flags.split(' ').collect();
+        let answer = json(context, &flags);
+        let first = &findings(&answer)[0];
+        let command = first["command"].as_str().unwrap();
+        assert_eq!(command.splitn(5, ' ').last().unwrap(), needed);
+        assert!(paste(context, command), "{command}");
+        let later = json(context, &flags);
+        assert!(
+            findings(&later)
+                .iter()
+                .all(|it| it["code"] != first["code"])
+        );
+    }
+}
+
+fn kafka_storage(context: &Context) {
+    unpack("node-states/broker.tar.gz", context.dir());
+    let cluster = &context.meta_properties("d1")["cluster.id"];
+    shell("rm d?/meta.properties", context.dir());
+    let ask =
+        format!("kafka-storage doctor --kafka-version 4.3.1 -c server.properties -t {cluster}");
+    paste(context, &format!("{ask} --deep --json > answer"));
+    let answer = serde_json::from_slice(&fs::read(context.path("answer")).unwrap()).unwrap();
+    let command = findings(&answer)[0]["command"].as_str().unwrap();
+    assert!(command.starts_with("kafka-storage repair "), "{command}");
+    assert!(command.len() <= 100 + " d1 d2".len(), "{command}");
+    assert!(paste(context, &format!("{command} && {ask}")), "{command}");
+}
+
+/// Without the mark of the shutdown, the second torn segment would no longer be such a finding.
+fn overlapping(context: &Context) {
+    node_state("clean", context.dir());
+    let damage = "truncate -s -10 d2/users-0/*.log
+        for last in d2/orders-1/*.log; do :; done; head -c 64 /dev/zero >> $last";
+    shell(damage, context.dir());
+    let answer = json(context, &["d1", "d2"]);
+    let commands = findings(&answer).iter().map(|one| one["command"].as_str());
+    let [Some(command), None] = commands.collect::<Vec<_>>()[..] else {
+        panic!("{answer:#}");
+    };
+    assert!(paste(context, command));
+    for partition in ["users-0", "orders-1"] {
+        shell(
+            &format!("test -s d2/{ASIDE}/*/copied/{partition}/*.log"),
+            context.dir(),
+        );
+    }
+}
+
+fn links(context: &Context) {
+    let command = &command_for(context, "partition-metadata-missing");
+    shell(
+        &format!("mkdir out; ln -s ../out d2/{ASIDE}"),
+        context.dir(),
+    );
+    let before = context.tree();
+    repair(context, command, "").assert_code(4);
+    context.assert_unchanged(&before);
+
+    let linked = format!("rm d2/{ASIDE}; mv d2/users-0 out; ln -s ../out/users-0 d2");
+    shell(&linked, context.dir());
+    let before = context.tree();
+    repair(context, command, "").assert_code(3);
+    context.assert_unchanged(&before);
+    let answer = json(context, &["d1", "d2"]);
+    assert_eq!(findings(&answer)[0]["code"], "stray-partition");
+    assert_eq!(findings(&answer)[0]["command"], Value::Null);
+}
+
+fn locked(context: &Context) {
+    let command = &command_for(context, "lost-found");
+    while_running(context, || {
+        for flags in ["", "--dry-run"] {
+            repair(context, command, flags)
+                .assert_code(4)
+                .assert_stderr_contains("the node is running: d1/.lock is locked by process");
+        }
+    });
+    let other = fs::File::open(context.path("d2")).unwrap();
+    other.lock().unwrap();
+    let before = context.tree();
+    repair(context, command, "")
+        .assert_code(4)
+        .assert_stderr_contains("d2 is locked by");
+    context.assert_unchanged(&before);
+}
+
+fn assert_native_only(context: &Context, command: &str, flags: &str) {
+    let before = context.tree();
+    repair(context, command, flags)
+        .assert_code(2)
+        .assert_stderr_contains("repair works only in the native program");
+    context.assert_unchanged(&before);
+}
+
+fn sandbox(context: &Context) {
+    assert_native_only(context, &command_for(context, "lost-found"), "--sandbox");
+}
+
+fn forms(context: &Context) {
+    let command = &command_for(context, "lost-found");
+    if context.form() == Form::Native {
+        repair(context, command, "").assert_code(0);
+    } else {
+        assert_native_only(context, command, "");
+    }
+}

@@ -1,0 +1,292 @@
+//! The tables of crashes and faults, on repairs of recorded disks (INV-10).
+
+use std::collections::BTreeSet;
+
+use krabka_format_core::filesystem::{ErrorKind, Operation};
+use krabka_format_tests::golden::{node_state, shell};
+use krabka_format_tests::memory::{Content, Contents, MemoryFilesystem};
+use krabka_format_tests::platform::MemoryPlatform;
+use krabka_format_tests::tree::Tree;
+use serde_json::Value;
+
+const ASIDE: &str = "__cluster_metadata-0.aside-stray";
+
+/// A change of a clean node, and its log directories. Each kind of step has one.
+struct Damage {
+    script: &'static str,
+    directories: &'static str,
+}
+
+const fn damage(script: &'static str) -> Damage {
+    let directories = "d1 d2";
+    Damage {
+        script,
+        directories,
+    }
+}
+
+const TWO_DUPLICATES: Damage = damage("cp -a d1/orders-0 d2/; cp -a d2/users-0 d1/");
+const EMPTY_MARKER: Damage = damage(": > d2/meta.properties");
+
+const DAMAGES: [Damage; 8] = [
+    TWO_DUPLICATES,
+    EMPTY_MARKER,
+    damage("rm d2/users-0/partition.metadata; : > d1/.lock; : > d2/.lock"),
+    damage("mv d1/__cluster_metadata-0 d1/__cluster_metadata-0.bak"),
+    damage("truncate -s -10 d2/users-0/*.log"),
+    damage("truncate -s -10 d2/users-0/*.log; rm d2/.kafka_cleanshutdown"),
+    damage("rm -r d2; mkdir d2"),
+    Damage {
+        script: "true",
+        directories: "d1 d2 new/d3",
+    },
+];
+
+/// A damaged disk, the command that `doctor` prints for it, and the result of an undisturbed run.
+struct Case {
+    name: &'static str,
+    before: Contents,
+    command: Vec<String>,
+    after: Contents,
+    steps: Vec<String>,
+}
+
+fn disk_with(contents: &Contents) -> MemoryFilesystem {
+    let add = |disk: MemoryFilesystem, (path, content): (&String, &Content)| match content {
+        Content::File(bytes) => disk.file(path, bytes.clone()),
+        _ => disk.directory(path),
+    };
+    contents.iter().fold(MemoryFilesystem::new(), add)
+}
+
+impl Case {
+    fn of(damage: &Damage) -> Self {
+        let folder = tempfile::tempdir().unwrap();
+        node_state("clean", folder.path());
+        shell(damage.script, folder.path());
+        let disk = disk_with(&Tree::of(folder.path()).contents());
+        let mut doctor = MemoryPlatform::new(&disk);
+        let question = format!("doctor --json {}", damage.directories);
+        doctor.run(&question.split(' ').collect::<Vec<_>>());
+        let answer: Value = serde_json::from_str(&doctor.stdout[0]).unwrap();
+        let command = answer["findings"][0]["command"].as_str();
+        let command = command.unwrap_or_else(|| panic!("{answer:#}"));
+        let command = command.replace("\"$MOUNTED\"", "yes");
+        let mut case = Self {
+            name: damage.script,
+            before: disk.contents(),
+            command: command.split(' ').skip(1).map(Into::into).collect(),
+            after: Contents::new(),
+            steps: Vec::new(),
+        };
+        assert_eq!(case.run(&disk), 0, "{command}");
+        assert_eq!(disk.crash_states().len(), 1, "not durable: {command}");
+        (case.after, case.steps) = (disk.contents(), disk.steps());
+        assert_ne!(finished(&case.after), finished(&case.before));
+        case
+    }
+
+    fn disk(&self) -> MemoryFilesystem {
+        disk_with(&self.before)
+    }
+
+    fn run(&self, disk: &MemoryFilesystem) -> u8 {
+        let words: Vec<&str> = self.command.iter().map(String::as_str).collect();
+        let code = MemoryPlatform::new(disk).run(&words);
+        let removals = disk.operations().into_iter();
+        assert_eq!(removals.filter(|it| it.starts_with("remove")).count(), 0);
+        code
+    }
+
+    /// Returns the disk after a run that was killed at a step.
+    fn killed_at(&self, step: usize) -> MemoryFilesystem {
+        let disk = self.disk();
+        disk.crash_at(step);
+        assert_ne!(self.run(&disk), 0, "{}: {step}", self.name);
+        disk
+    }
+
+    /// Checks that no file is lost, and that the node sees none that is not whole.
+    fn check_left(&self, left: &Contents) -> Result<(), String> {
+        for (path, content) in &self.before {
+            // Only a directory ever gets another name.
+            let is_aside = |(other, same): (&String, &Content)| {
+                let is_named = other.rsplit('/').next() == path.rsplit('/').next();
+                let is_new = self.after.contains_key(other) && !self.before.contains_key(other);
+                same == content && is_new && (is_named || *content == Content::Directory)
+            };
+            if left.get(path) != Some(content) && !left.iter().any(is_aside) {
+                return Err(format!("{path} is lost"));
+            }
+        }
+        let [before, after] = [&self.before, &self.after].map(finished);
+        for (path, content) in finished(left) {
+            if ![&before, &after]
+                .iter()
+                .any(|all| all.get(&path) == Some(&content))
+            {
+                return Err(format!("{path} is not whole"));
+            }
+        }
+        Ok(())
+    }
+
+    /// Checks what an interrupted run has left, and that the same command finishes the job.
+    fn check(&self, disk: &MemoryFilesystem) -> Result<(), String> {
+        self.check_left(&disk.contents())?;
+        disk.revive();
+        match self.run(disk) {
+            0 if finished(&disk.contents()) == finished(&self.after) => Ok(()),
+            code => Err(format!("the second run ends with {code}, and unfinished")),
+        }
+    }
+}
+
+/// Leaves out what an interrupted run was writing, the files that are only locked, and the ids that a
+/// run draws.
+fn finished(contents: &Contents) -> Contents {
+    let passing = ["/partial-", "/begun.json", "/.lock"];
+    let whole = (contents.iter()).filter(|(path, _)| !passing.iter().any(|it| path.contains(it)));
+    let without_new_id = |(path, content): (&String, &Content)| match content {
+        Content::File(bytes) if path.ends_with("/meta.properties") && bytes.starts_with(b"#") => {
+            let lines = str::from_utf8(bytes).unwrap().lines();
+            let lines = lines.map(|line| match line.strip_prefix("directory.id=") {
+                Some(id) => id.len().to_string(),
+                None => line.into(),
+            });
+            (
+                path.clone(),
+                Content::File(lines.collect::<String>().into()),
+            )
+        }
+        _ => (path.clone(), content.clone()),
+    };
+    whole.map(without_new_id).collect()
+}
+
+#[test]
+fn finishes_the_repair_after_a_crash_at_any_step() {
+    for case in DAMAGES.iter().map(Case::of) {
+        let mut met = BTreeSet::new();
+        for step in 0..case.steps.len() {
+            for state in case.killed_at(step).crash_states_up_to(64) {
+                if met.insert(state.disk.contents()) {
+                    let checked = case.check(&state.disk);
+                    assert_eq!(checked, Ok(()), "{}: {}", case.name, state.id);
+                }
+            }
+        }
+        println!("{:6} crash states: {}", met.len(), case.name);
+        assert!(met.len() > 8);
+    }
+}
+
+/// A failed run leaves changes that are not synced. The second run has to make them durable too.
+#[test]
+fn finishes_the_repair_after_a_fault_at_any_step() {
+    for case in DAMAGES.iter().map(Case::of) {
+        for (step, what) in case.steps.iter().enumerate() {
+            let disk = case.disk();
+            disk.fail_halfway_at(step, ErrorKind::NoSpace);
+            assert_eq!(case.run(&disk), 4, "{}: {what}", case.name);
+            assert_eq!(case.check(&disk), Ok(()), "{}: {what}", case.name);
+            for state in disk.crash_states_up_to(4) {
+                let checked = case.check(&state.disk);
+                assert_eq!(checked, Ok(()), "{}: {what}, {}", case.name, state.id);
+            }
+        }
+    }
+}
+
+/// The table is worth something only if it notices a missing sync.
+#[test]
+fn notices_a_move_into_a_folder_that_was_not_synced() {
+    let case = Case::of(&EMPTY_MARKER);
+    let created = case.steps.iter().position(|step| step.ends_with("/moved"));
+    let sync = created.unwrap() + 1;
+    assert!(case.steps[sync].starts_with("sync "));
+    let is_lost = |crash| {
+        let disk = case.disk();
+        disk.skip_at(sync);
+        disk.crash_at(crash);
+        case.run(&disk);
+        let states = disk.crash_states();
+        (states.iter()).any(|state| case.check_left(&state.disk.contents()).is_err())
+    };
+    assert!((sync + 1..case.steps.len()).any(is_lost));
+}
+
+#[test]
+fn keeps_the_only_copy_if_the_other_goes_after_a_crash() {
+    let case = Case::of(&TWO_DUPLICATES);
+    let mut refused = 0;
+    for step in 0..case.steps.len() {
+        let left = case.killed_at(step).contents();
+        for (copy, other) in [
+            ("/d2/orders-0", "/d1/orders-0"),
+            ("/d1/users-0", "/d2/users-0"),
+        ] {
+            if !left.contains_key(copy) {
+                continue;
+            }
+            let mut rest = left.clone();
+            rest.retain(|path, _| !path.starts_with(other));
+            let disk = disk_with(&rest);
+            assert_eq!(case.run(&disk), 3, "{step}: {copy}");
+            assert_eq!(disk.contents(), rest, "{step}: {copy}");
+            refused += 1;
+        }
+    }
+    assert!(refused > case.steps.len());
+}
+
+#[test]
+fn does_not_go_on_after_the_node_has_run() {
+    let case = Case::of(&EMPTY_MARKER);
+    let moved = case
+        .steps
+        .iter()
+        .position(|step| step.starts_with("rename /d2/meta"));
+    let mut left = case.killed_at(moved.unwrap() + 1).contents();
+    let mut segments = left
+        .iter_mut()
+        .filter(|(path, _)| path.starts_with("/d1/__"));
+    let Some((_, Content::File(last))) = segments.rfind(|(path, _)| path.ends_with("0.log")) else {
+        panic!("the node has a metadata log");
+    };
+    last.push(0);
+    let disk = disk_with(&left);
+    assert_eq!(case.run(&disk), 3);
+    assert_eq!(disk.contents(), left);
+}
+
+/// A stopped node has no `.lock`, so it can start while the repair reads its disks.
+#[test]
+fn refuses_a_node_that_starts_meanwhile() {
+    let case = Case::of(&TWO_DUPLICATES);
+    let disk = case.disk();
+    disk.meanwhile(Operation::Read, |disk| {
+        drop(disk.clone().file("/d1/.lock", "").locked("/d1/.lock"));
+    });
+    assert_eq!(case.run(&disk), 4);
+    assert_eq!(disk.operations(), [""; 0]);
+}
+
+#[test]
+fn follows_no_record_out_of_the_log_directories() {
+    let case = Case::of(&EMPTY_MARKER);
+    let record = format!("/d2/{ASIDE}/{}/begun.json", case.command[2]);
+    let change = |spot: &str| {
+        let change = format!(r#"{{"spot":{spot},"edit":"moveAside"}}"#);
+        format!(r#"{{"work":{{"copies":[],"parts":[[{change}]],"needsMount":false}}}}"#)
+    };
+    for text in [
+        "{".to_owned(),
+        change(r#"{"disk":1,"entry":"../server.properties"}"#),
+        change(r#"{"disk":2,"entry":"x"}"#),
+    ] {
+        let disk = case.disk().file(&record, text);
+        assert_eq!(case.run(&disk), 3);
+        assert_eq!(disk.operations(), [""; 0]);
+    }
+}
