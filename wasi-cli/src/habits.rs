@@ -40,7 +40,7 @@ const HABITS: [(&str, &str); 17] = [
 ];
 
 /// Commands that krabka-format does not have, and what to type instead.
-const COMMANDS: [(&str, &str); 9] = [
+const COMMANDS: [(&str, &str); 10] = [
     ("topics", TOPICS),
     ("list", TOPICS),
     (
@@ -50,6 +50,7 @@ const COMMANDS: [(&str, &str); 9] = [
     ("properties", "run krabka-format kafka-storage properties"),
     ("restore", RESTORE),
     ("recover", RESTORE),
+    ("fix", "krabka-format doctor DIR... prints the command that repairs a node"),
     ("validate", CHECK),
     ("lint", CHECK),
     ("verify", "krabka-format dump --verify DIR checks the logs"),

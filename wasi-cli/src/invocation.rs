@@ -14,6 +14,7 @@ use crate::commands::format::{self, FormatInvocation};
 use crate::commands::info::{InfoArguments, InfoInvocation};
 use crate::commands::quorum::QuorumInvocation;
 use crate::commands::random_uuid::RandomUuidArguments;
+use crate::commands::repair::{RepairArguments, RepairInvocation};
 use crate::commands::restore;
 use crate::form::Inputs;
 use crate::kafka_storage::{self, Delegated};
@@ -25,6 +26,7 @@ use crate::usage::Usage;
 enum Other {
     Info(InfoArguments),
     Doctor(DoctorArguments),
+    Repair(RepairArguments),
     Quorum(QuorumInvocation),
     Check(CheckInvocation),
     Dump(DumpArguments),
@@ -69,6 +71,8 @@ pub enum Invocation {
     Doctor(DoctorInvocation),
     /// Describe a quorum from its disks.
     Quorum(QuorumInvocation),
+    /// Carry out a remedy.
+    Repair(RepairInvocation),
     /// Do what `kafka-storage` does, or answer about the node of a configuration.
     #[doc(hidden)]
     Delegated(Delegated),
@@ -99,6 +103,7 @@ impl Invocation {
             Self::Format(invocation) => invocation.json,
             Self::Info(invocation) => invocation.json,
             Self::Doctor(invocation) => invocation.json,
+            Self::Repair(invocation) => invocation.json,
             Self::Quorum(invocation) => invocation.json,
             Self::Check(invocation) => invocation.json,
             Self::Delegated(invocation) => invocation.is_json(),
@@ -161,6 +166,10 @@ fn invocation(matches: &ArgMatches, inputs: &Inputs) -> Result<Invocation, Usage
             Some(delegated) => Invocation::Delegated(delegated),
             None => Invocation::Doctor(DoctorInvocation::new(arguments)?),
         },
+        Other::Repair(arguments) => Invocation::Repair(RepairInvocation::new(
+            arguments,
+            matches.get_flag("sandbox"),
+        )?),
         Other::Quorum(quorum) => Invocation::Quorum(quorum.checked()?),
         Other::Check(check) => Invocation::Check(check.typed_to(inputs)),
         Other::RandomUuid(arguments) => Invocation::RandomUuid(arguments.count),

@@ -23,6 +23,7 @@ mod one_answer;
 mod pasted;
 mod quorum;
 mod released;
+mod repair;
 mod restoring;
 mod scripts;
 mod terminal;
@@ -88,6 +89,7 @@ fn main() -> ExitCode {
         one_answer::cases,
         pasted::cases,
         released::cases,
+        repair::cases,
         restoring::cases,
         scripts::cases,
         terminal::cases,

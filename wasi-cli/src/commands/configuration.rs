@@ -12,6 +12,7 @@ use crate::kafka_storage::{Arguments, Command, Flag};
         .args(["config", "from_environment"])
         .conflicts_with_all(["directories", "log_dir", "metadata_log_dir"])
 ))]
+#[command(mut_arg("directories", |operand| operand.required_unless_present("configuration")))]
 pub(crate) struct ConfigurationArguments {
     /// The node's server.properties, in place of its log directories
     #[arg(short = 'c', long, value_name = "FILE")]

@@ -89,11 +89,10 @@ pub(crate) fn ignored_code(name: &str) -> Result<Code, &'static str> {
     Code::from_name(name).ok_or("there is no such code: --json shows the code of each finding")
 }
 
-fn kafka_version(text: &str) -> Result<KafkaVersion, Usage> {
+pub(super) fn kafka_version(text: &str) -> Result<KafkaVersion, String> {
     let version = parse_version(text, "").ok().and_then(Dialect::version);
     let latest = KafkaRelease::LATEST.name();
-    let why = format_args!("this program knows Kafka 3.3 to {latest}");
-    version.ok_or_else(|| Usage::value(text, "--kafka-version <VERSION>", why))
+    version.ok_or_else(|| format!("this program knows Kafka 3.3 to {latest}"))
 }
 
 const LONG_END: &str = "\
@@ -128,7 +127,11 @@ impl DoctorInvocation {
         let mut question = Question::default();
         (question.paths, question.metadata_holds_partitions) = arguments.directories.paths()?;
         question.roles = (!arguments.roles.is_empty()).then(|| (has("broker"), has("controller")));
-        question.kafka = (arguments.kafka_version.as_deref().map(kafka_version)).transpose()?;
+        // With a configuration, a later release is no error: the verdict is `unknown`.
+        if let Some(text) = &arguments.kafka_version {
+            let refused = |why| Usage::value(text, "--kafka-version <VERSION>", why);
+            question.kafka = Some(kafka_version(text).map_err(refused)?);
+        }
         question.broker = match (arguments.broker, question.kafka) {
             (Some(Layout::Krabka), Some(_)) => {
                 return Err(Usage::new(

@@ -11,4 +11,5 @@ pub(crate) mod format;
 pub(crate) mod info;
 pub(crate) mod quorum;
 pub(crate) mod random_uuid;
+pub(crate) mod repair;
 pub(crate) mod restore;

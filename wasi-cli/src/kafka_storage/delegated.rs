@@ -3,7 +3,7 @@
 use krabka_format_core::ExitCode;
 
 use super::arguments::{Arguments, Flag};
-use super::{Call, NAME, run_in, variable};
+use super::{Call, NAME, run_with, variable};
 use crate::console::Console;
 use crate::form::{Form, Inputs};
 
@@ -48,15 +48,17 @@ impl Delegated {
 
     pub(crate) fn run(&self, form: &mut dyn Form, console: &mut dyn Console) -> ExitCode {
         let environment = form.variables();
+        let (variables, program) = (&|name: &str| variable(&environment, name), "krabka-format".into());
         let Some(arguments) = self.arguments.clone() else {
-            let number = run_in(&self.inputs, &environment, form, console);
+            let number = run_with(&self.inputs, program, variables, Some(&environment), form, console);
             return ExitCode::from_number(number).unwrap_or(ExitCode::Write);
         };
         let call = Call {
             inputs: &self.inputs,
             arguments,
             is_drop_in: false,
-            variables: &|name| variable(&environment, name),
+            program,
+            variables,
             environment: Some(&environment),
             form,
             console,

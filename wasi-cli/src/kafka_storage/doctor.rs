@@ -19,6 +19,7 @@ pub(super) fn run(call: &mut Call<'_>) -> Result<ExitCode, Refusal> {
     question.cluster_id = cluster_id.map(|id| id.text);
     question.is_deep = call.arguments.has(Flag::Deep);
     question.ignored = call.ignored_codes()?;
+    question.program = Some(call.program.clone());
     let json = call.arguments.has(Flag::Json);
     let (invocation, sources) = (DoctorInvocation { question, json }, sources(call));
     Ok(doctor::run_with(

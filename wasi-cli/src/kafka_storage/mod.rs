@@ -27,7 +27,7 @@ use krabka_format_core::shown::Shown;
 use krabka_format_core::{Code, ExitCode};
 
 use crate::commands::doctor::ignored_code;
-use crate::commands::random_uuid;
+use crate::commands::{random_uuid, repair};
 use crate::console::{Console, Styled};
 use crate::ending::close;
 use crate::form::{Form, Inputs};
@@ -50,6 +50,8 @@ struct Call<'a> {
     arguments: Arguments,
     /// True for a command line of `kafka-storage`, and false for one of `krabka-format`.
     is_drop_in: bool,
+    /// The name of the program in the commands that it prints.
+    program: String,
     variables: Variables<'a>,
     /// All variables, if the caller has listed them.
     environment: Option<&'a [(OsString, OsString)]>,
@@ -121,7 +123,7 @@ pub fn run(
     form: &mut dyn Form,
     console: &mut dyn Console,
 ) -> u8 {
-    run_with(inputs, variables, None, form, console)
+    run_with(inputs, own_name(inputs), variables, None, form, console)
 }
 
 /// Does what [`run`] does, with the names and values of all environment variables.
@@ -132,7 +134,16 @@ pub fn run_in(
     console: &mut dyn Console,
 ) -> u8 {
     let variables = |name: &str| variable(environment, name);
-    run_with(inputs, &variables, Some(environment), form, console)
+    run_with(inputs, own_name(inputs), &variables, Some(environment), form, console)
+}
+
+/// The program often lies outside `PATH`, or has the name of Kafka's script. A `.wasm` names the
+/// native program, since only that can repair.
+fn own_name(inputs: &Inputs) -> String {
+    match inputs.arguments.first().and_then(|name| name.to_str()) {
+        Some(name) if !cfg!(target_family = "wasm") => name.into(),
+        _ => NAME.into(),
+    }
 }
 
 fn variable(environment: &[(OsString, OsString)], wanted: &str) -> Option<String> {
@@ -142,12 +153,16 @@ fn variable(environment: &[(OsString, OsString)], wanted: &str) -> Option<String
 
 fn run_with(
     inputs: &Inputs,
+    program: String,
     variables: Variables<'_>,
     environment: Option<&[(OsString, OsString)]>,
     form: &mut dyn Form,
     console: &mut dyn Console,
 ) -> u8 {
     let console = &mut Styled::new(console, inputs.has("--codes"));
+    if let Some(code) = repair::run_for_kafka_storage(inputs, form, console) {
+        return code.number();
+    }
     let arguments = match arguments::parse(&inputs.arguments, form) {
         Parsed::Command(arguments) => arguments,
         Parsed::Help(command) => return answer(help::help(command), console),
@@ -166,6 +181,7 @@ fn run_with(
         inputs,
         arguments,
         is_drop_in: true,
+        program,
         variables,
         environment,
         form,

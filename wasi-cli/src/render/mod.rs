@@ -10,6 +10,7 @@ mod dry_run;
 mod features;
 mod info;
 mod quorum;
+mod repair;
 mod run;
 mod screen;
 
@@ -19,6 +20,7 @@ pub(crate) use doctor::{examination, examination_on_screen};
 pub(crate) use features::dependency;
 pub(crate) use info::{info, meta_properties};
 pub(crate) use quorum::description;
+pub(crate) use repair::{repaired, unrepaired};
 pub(crate) use screen::SourceFiles;
 
 use std::borrow::Cow;
