@@ -1,6 +1,7 @@
 //! The rules of `krabka-format check`: do the command lines of several nodes form one cluster? The
 //! check reads no log directory.
 
+use alloc::boxed::Box;
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::format;
 use alloc::string::{String, ToString};
@@ -18,6 +19,7 @@ use crate::format::{
 use crate::json::encoded;
 use crate::layout::Layout;
 use crate::log_directories::refuse_nested_paths;
+use crate::rules::configuration::{ConfigFinding, Place};
 use crate::shown::Shown;
 use crate::voters::VoterSet;
 
@@ -97,6 +99,27 @@ pub struct Finding {
     /// True if the user accepts the finding, so that it does not count for the exit code.
     #[serde(default, skip_serializing_if = "core::ops::Not::not")]
     pub ignored: bool,
+    /// The key or the variable whose value is meant. The line may lack it, if an image has a default.
+    #[doc(hidden)]
+    #[serde(skip)]
+    pub key: Option<String>,
+    /// The line of another node that contradicts this one.
+    #[doc(hidden)]
+    #[serde(skip)]
+    pub other: Option<Box<OtherLine>>,
+}
+
+/// The second line of a [`Finding`] about two nodes.
+#[doc(hidden)]
+#[derive(Debug, Clone, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct OtherLine {
+    /// The file, unless it is a file of flags, which has both lines.
+    pub file: Option<String>,
+    /// The number of the line, from 1.
+    pub line: usize,
+    /// The key or the variable whose value is meant.
+    pub key: Option<String>,
 }
 
 impl Finding {
@@ -109,7 +132,36 @@ impl Finding {
             message,
             file: None,
             ignored: false,
+            key: None,
+            other: None,
         }
+    }
+
+    /// Creates the finding as `check` shows it. A place that is no file stands for the file.
+    pub(crate) fn of_configuration(found: &ConfigFinding) -> Self {
+        let Some(line) = found.place().in_file() else {
+            return Self::new(1, found.code(), found.text()).in_file(&found.place().to_string());
+        };
+        let other = found
+            .other()
+            .and_then(Place::in_file)
+            .map(|other| OtherLine {
+                file: Some(other.path.as_ref().into()),
+                line: other.number,
+                key: other.key.as_deref().map(String::from),
+            });
+        Self {
+            key: line.key.as_deref().map(String::from),
+            other: other.map(Box::new),
+            ..Self::new(line.number, found.code(), found.text()).in_file(&line.path)
+        }
+    }
+
+    /// Names the line of the same file that contradicts this one.
+    fn against(mut self, line: usize) -> Self {
+        let (file, key) = (None, None);
+        self.other = Some(Box::new(OtherLine { file, line, key }));
+        self
     }
 
     /// Returns whether this is a fault that the user does not accept.
@@ -263,7 +315,7 @@ fn repeated<I: Ord + Copy + fmt::Display>(
         };
         if let Some(line) = lines.insert(id, node.line) {
             let text = format!("line {line} has {name} {id} too. Give each node a different id.");
-            findings.push(node.finding(code, text));
+            findings.push(node.finding(code, text).against(line));
         }
     }
     findings
@@ -296,6 +348,7 @@ fn cluster_ids(first: &CheckedNode, others: &[CheckedNode]) -> Vec<Finding> {
             };
             let text = format!("{found}, but line {} has {}.", first.line, Shown(&expected));
             node.finding(Code::ClusterIdMismatch, text)
+                .against(first.line)
         })
         .collect()
 }
@@ -335,7 +388,10 @@ fn quorum(first: &CheckedNode, others: &[CheckedNode]) -> Vec<Finding> {
                 founder.line,
                 of(founder)
             );
-            findings.push(node.finding(Code::QuorumModesMixed, text));
+            findings.push(
+                node.finding(Code::QuorumModesMixed, text)
+                    .against(founder.line),
+            );
         } else if matches!(node.request.quorum(), Quorum::Standalone(_)) {
             let text = format!(
                 "line {} has --standalone too, so each of these nodes would start its own \
@@ -343,7 +399,10 @@ fn quorum(first: &CheckedNode, others: &[CheckedNode]) -> Vec<Finding> {
                  the others.",
                 founder.line
             );
-            findings.push(node.finding(Code::SeveralStandalone, text));
+            findings.push(
+                node.finding(Code::SeveralStandalone, text)
+                    .against(founder.line),
+            );
         }
     }
     findings
@@ -386,7 +445,7 @@ fn voters(nodes: &[CheckedNode]) -> Vec<Finding> {
         };
         let (line, expected) = *first.get_or_insert((node.line, voters));
         if let Some(message) = other_voters(voters, line, expected) {
-            findings.push(node.finding(Code::VoterSetsDiffer, message));
+            findings.push(node.finding(Code::VoterSetsDiffer, message).against(line));
         }
     }
     let Some((line, voters)) = first else {
@@ -411,7 +470,7 @@ fn voters(nodes: &[CheckedNode]) -> Vec<Finding> {
                  the same list.",
                 voter.node_id
             );
-            findings.push(node.finding(Code::VoterSetsDiffer, text));
+            findings.push(node.finding(Code::VoterSetsDiffer, text).against(line));
         }
         if let Some(listener) = node.request.controller_listener()
             && listener.address() != voter.endpoint.address()
@@ -453,6 +512,7 @@ fn other_seeds(node: &CheckedNode, first: &CheckedNode) -> Option<Finding> {
                 first.line
             );
             node.finding(Code::SeedWithoutEffect, text)
+                .against(first.line)
         });
     }
     (lacks_some || !seeds_all_of(node, first)).then(|| {
@@ -462,7 +522,7 @@ fn other_seeds(node: &CheckedNode, first: &CheckedNode) -> Option<Finding> {
              credentials and entries.",
             first.line
         );
-        node.finding(Code::SeedsMismatch, text)
+        node.finding(Code::SeedsMismatch, text).against(first.line)
     })
 }
 
@@ -504,14 +564,17 @@ fn first_records(nodes: &[CheckedNode]) -> Vec<Finding> {
                  Apache Kafka, and to none if they run krabka.",
                 first.line
             );
-            findings.push(node.finding(Code::LayoutsMixed, text));
+            findings.push(node.finding(Code::LayoutsMixed, text).against(first.line));
         }
         if let Some((feature, found, expected)) = other_level(node, first) {
             let text = format!(
                 "{feature} is {found}, but line {} has {expected}.",
                 first.line
             );
-            findings.push(node.finding(Code::FeaturesMismatch, text));
+            findings.push(
+                node.finding(Code::FeaturesMismatch, text)
+                    .against(first.line),
+            );
         }
         findings.extend(other_seeds(node, first));
     }

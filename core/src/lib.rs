@@ -59,6 +59,7 @@ mod json;
 pub mod layout;
 mod log;
 pub mod log_directories;
+mod mask;
 pub mod meta_properties;
 mod node;
 mod ordered;

@@ -19,7 +19,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write as _;
 
 use krabka_format_core::config::{
-    Entry, Review, ServerProperties, Sources, Surroundings, parse_version,
+    Entry, Place, Review, ServerProperties, Sources, Surroundings, parse_version,
 };
 use krabka_format_core::filesystem::{ErrorKind, Fault, Operation};
 
@@ -280,10 +280,14 @@ pub fn review_login(version: &str, line: &str) -> Review {
         ("listener.name.c.plain.sasl.jaas.config", line),
     ];
     let entry = |(number, (key, value)): (usize, (&str, &str))| {
-        Entry::new(number, key.into(), Some(String::from(value).into()))
+        Entry::new(
+            Place::line("keys", number),
+            key.into(),
+            Some(String::from(value).into()),
+        )
     };
     let entries = (1..).zip(keys).map(entry).collect();
     let dialect = parse_version(version, "test").expect(version);
-    let file = ServerProperties::of_entries(entries, dialect, &Nowhere);
+    let file = ServerProperties::of_entries(Place::file("keys"), entries, dialect, &Nowhere);
     Review::of(file, &Surroundings::default())
 }

@@ -4,33 +4,37 @@ use alloc::collections::BTreeSet;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::refusal::RefusedLine;
+use crate::rules::configuration::{ConfigFinding, Place, Suspicion};
 
 /// The findings about one node.
 #[derive(Debug, Default)]
 pub(super) struct Findings {
-    pub(super) found: Vec<RefusedLine>,
+    pub(super) found: Vec<ConfigFinding>,
+    pub(super) suspicions: Vec<Suspicion>,
     pub(super) not_checked: BTreeSet<String>,
     /// Several rules may read one wrong value.
-    seen: BTreeSet<(usize, String)>,
+    seen: BTreeSet<(Place, String)>,
 }
 
 impl Findings {
     /// Adds a fault or a note, unless it is there already.
-    pub(super) fn add(&mut self, found: RefusedLine) {
-        if self.seen.insert((found.line, found.refusal.text.clone())) {
+    pub(super) fn add(&mut self, found: ConfigFinding) {
+        if self
+            .seen
+            .insert((found.place().without_key(), found.text().into()))
+        {
             self.found.push(found);
         }
     }
 
-    pub(super) fn extend(&mut self, found: Option<RefusedLine>) {
+    pub(super) fn extend(&mut self, found: Option<ConfigFinding>) {
         if let Some(found) = found {
             self.add(found);
         }
     }
 
     /// Returns the value, or else adds the reason why there is none.
-    pub(super) fn keep<T>(&mut self, result: Result<T, RefusedLine>) -> Option<T> {
+    pub(super) fn keep<T>(&mut self, result: Result<T, ConfigFinding>) -> Option<T> {
         result.map_err(|found| self.add(found)).ok()
     }
 

@@ -1,12 +1,10 @@
 //! The roles and the id of a node (`KRaftConfigs`, `KafkaConfig`).
 
-use alloc::format;
-use alloc::string::ToString as _;
-
 use super::keys::{BROKER_ID, NODE_ID, ROLES, ZOOKEEPER};
-use super::properties::{ServerProperties, missing};
-use super::refusal::RefusedLine;
+use super::properties::ServerProperties;
 use crate::ids::NodeId;
+use crate::problems::configuration::{Words, node as problem, reading};
+use crate::rules::configuration::ConfigFinding;
 
 pub(super) const BROKER: &str = "broker";
 const CONTROLLER: &str = "controller";
@@ -20,26 +18,22 @@ pub(super) struct Roles {
 
 impl Roles {
     /// Reads the roles (`KafkaConfig.parseProcessRoles`).
-    pub(super) fn read(file: &ServerProperties<'_>) -> Result<Self, RefusedLine> {
-        let roles = file.list(ROLES)?.ok_or_else(|| missing(ROLES))?;
-        if roles.is_empty() {
-            let text = format!(
-                "Configuration '{ROLES}' must not be empty. Valid values include: [broker, \
-                 controller]"
-            );
-            return Err(file.refuse(ROLES, &text));
-        }
+    pub(super) fn read(file: &ServerProperties<'_>) -> Result<Self, ConfigFinding> {
+        let roles = file.list(ROLES)?.ok_or_else(|| file.missing(ROLES))?;
+        let none = || reading::empty_list(ROLES, Words("[broker, controller]"));
+        file.require(ROLES, !roles.is_empty(), none)?;
         let mut names = roles.iter();
         if let Some(unknown) = names.find(|role| *role != BROKER && *role != CONTROLLER) {
-            if unknown.is_empty() {
-                let text = format!("Configuration '{ROLES}' values must not be empty.");
-                return Err(file.refuse(ROLES, &text));
-            }
-            return Err(file.invalid(ROLES, unknown, "String must be one of: broker, controller"));
+            let problem = if unknown.is_empty() {
+                reading::empty_item(ROLES)
+            } else {
+                reading::not_one_of(ROLES, unknown, Words("broker, controller"))
+            };
+            return Err(file.finding(ROLES, problem));
         }
         let count = |name: &str| roles.iter().filter(|role| *role == name).count();
         if count(BROKER) > 1 || count(CONTROLLER) > 1 {
-            return Err(file.refuse(ROLES, &format!("Duplicate role names found in `{ROLES}`")));
+            return Err(file.finding(ROLES, problem::role_repeated()));
         }
         Ok(Self {
             is_broker: count(BROKER) > 0,
@@ -57,30 +51,25 @@ pub(super) fn is_legacy(file: &ServerProperties<'_>) -> bool {
 
 /// Returns `broker.id`. Kafka copies a missing one from `node.id` (`KafkaConfig.populateSynonyms`),
 /// so its refusal of a wrong `node.id` names `broker.id`.
-pub(super) fn broker_id(file: &ServerProperties<'_>) -> Result<Option<i32>, RefusedLine> {
+pub(super) fn broker_id(file: &ServerProperties<'_>) -> Result<Option<i32>, ConfigFinding> {
     if file.has(BROKER_ID) {
         return file.number(BROKER_ID);
     }
     let Some(value) = file.text(NODE_ID)? else {
         return Ok(None);
     };
-    value.parse().map(Some).map_err(|_| {
-        let text = format!(
-            "Invalid value {value} for configuration {BROKER_ID}: Not a number of type INT. It is \
-             the value of {NODE_ID}."
-        );
-        file.refuse(NODE_ID, &text)
-    })
+    let refuse = |_| file.finding(NODE_ID, problem::id_not_a_number(&value));
+    value.parse().map(Some).map_err(refuse)
 }
 
 /// Returns `node.id`, for which `broker.id` may stand.
 pub(super) fn node_id(
     file: &ServerProperties<'_>,
     broker_id: Option<i32>,
-) -> Result<NodeId, RefusedLine> {
+) -> Result<NodeId, ConfigFinding> {
     let id = file.number(NODE_ID)?.or(broker_id);
-    let id = id.ok_or_else(|| missing(NODE_ID))?;
-    NodeId::new(id).map_err(|_| file.invalid(NODE_ID, &id.to_string(), "Value must be at least 0"))
+    let id = id.ok_or_else(|| file.missing(NODE_ID))?;
+    NodeId::new(id).map_err(|_| file.finding(NODE_ID, problem::id_negative(id)))
 }
 
 /// Checks that a node does not have two ids (`KafkaConfig.validateValues`).
@@ -88,21 +77,22 @@ pub(super) fn check_same_ids(
     file: &ServerProperties<'_>,
     node_id: NodeId,
     broker_id: Option<i32>,
-) -> Result<(), RefusedLine> {
+) -> Result<(), ConfigFinding> {
     if broker_id.is_none_or(|id| id == node_id.get()) {
         return Ok(());
     }
-    let text = if file.dialect.is_known && file.dialect.is_since("4.4") {
-        "`node.id` and `broker.id` must be set to the same value. `broker.id` is deprecated, \
-         please use `node.id` instead."
+    let problem = if file.dialect.is_known && file.dialect.is_since("4.4") {
+        problem::ids_differ_since_4_4()
     } else {
-        "You must set `node.id` to the same value as `broker.id`."
+        problem::ids_differ()
     };
-    Err(file.refuse(BROKER_ID, text))
+    Err(file.finding(BROKER_ID, problem))
 }
 
 #[cfg(test)]
 mod tests {
+    use alloc::string::ToString as _;
+
     use crate::config::testing::{accepted, assert_refused, read};
 
     #[test]
@@ -140,7 +130,7 @@ mod tests {
         let refused = read("4.3.1", &["node.id=1 # first node"]).unwrap_err();
         let of_kafka =
             "Invalid value 1 # first node for configuration broker.id: Not a number of type INT";
-        assert!(refused.refusal.text.starts_with(of_kafka), "{refused:?}");
-        assert_eq!(refused.line, 2);
+        assert!(refused.text().starts_with(of_kafka), "{refused:?}");
+        assert_eq!(refused.place().to_string(), "test:2");
     }
 }

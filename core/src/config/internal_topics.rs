@@ -38,8 +38,11 @@ impl Replication {
             "transactions",
         );
         // From 3.7 on, Kafka lowers a minimum to the number of replicas (`Partition.effectiveMinIsr`).
-        let in_sync = read("transaction.state.log.min.isr", 2, "transactions");
-        let in_sync = in_sync.filter(|_| !file.dialect.is_since("3.7"));
+        let in_sync = if file.dialect.is_since("3.7") {
+            None
+        } else {
+            read("transaction.state.log.min.isr", 2, "transactions")
+        };
         // Few clusters have share groups, so their default is no sign of a mistake.
         let shares = read(
             "share.coordinator.state.topic.replication.factor",

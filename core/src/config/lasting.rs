@@ -1,15 +1,13 @@
 //! Whether the log directories of a node outlast its machine's clean-up, or its container.
 
-use alloc::format;
 use alloc::string::String;
 
 use super::findings::Findings;
 use super::properties::ServerProperties;
 use super::storage::{NamedPath, Storage};
 use super::surroundings::Surroundings;
-use crate::Code;
 use crate::filesystem::components;
-use crate::shown::Shown;
+use crate::problems::configuration::node as problem;
 
 /// Notes the first directory that does not last. Nothing empties `/tmp` in a container.
 pub(super) fn review(
@@ -25,23 +23,10 @@ pub(super) fn review(
     let found = match &surroundings.volumes {
         Some(volumes) => paths
             .find(|named| !is_on_a_volume(named.path, volumes))
-            .map(|NamedPath { key, path }| {
-                let text = format!(
-                    "{} is on no volume, so its data goes with the container. Mount a volume \
-                     there, or set {key} to a path on one.",
-                    Shown(path)
-                );
-                file.finding(Code::NoVolume, key, text)
-            }),
+            .map(|NamedPath { key, path }| file.finding(key, problem::no_volume(key, path))),
         None => paths
             .find(|named| is_temporary(named.path))
-            .map(|NamedPath { key, path }| {
-                let text = format!(
-                    "{} is in a directory that the system empties. Set {key} to a path that lasts.",
-                    Shown(path)
-                );
-                file.finding(Code::TemporaryLogDirectory, key, text)
-            }),
+            .map(|NamedPath { key, path }| file.finding(key, problem::temporary(key, path))),
     };
     into.extend(found);
 }
@@ -61,6 +46,7 @@ mod tests {
     use alloc::vec::Vec;
 
     use super::*;
+    use crate::Code;
     use crate::config::testing::file;
 
     #[test]
@@ -78,7 +64,10 @@ mod tests {
             };
             let storage = Storage::read_leniently(&file).unwrap();
             review(&file, &storage, &surroundings, &mut findings);
-            let codes = findings.found.iter().map(|found| found.refusal.code);
+            let codes = findings
+                .found
+                .iter()
+                .map(crate::config::ConfigFinding::code);
             assert_eq!(codes.collect::<Vec<_>>(), expected, "{line}");
         }
     }

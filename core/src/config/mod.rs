@@ -7,6 +7,7 @@
 //! ```
 //!
 //! A format reads only the keys of storage, roles, listeners and the quorum. A [`Review`] reads all.
+//! A rule picks a row of `problems::configuration`, and makes a [`ConfigFinding`] in a [`Place`].
 //! The caller reads the files and the environment: see [`Sources`] and [`Disks`].
 
 mod address;
@@ -21,9 +22,7 @@ mod internal_topics;
 mod keys;
 mod lasting;
 mod listeners;
-mod mask;
 mod node;
-mod origin;
 mod properties;
 mod providers;
 mod question;
@@ -43,13 +42,15 @@ pub use cluster::Cluster;
 pub use compose::{check_compose_file, is_compose_file};
 pub use dialect::Dialect;
 pub use format::{Chosen, Disks, FormatCommand, FormatFlags, QuorumFlag, StoredIds};
-pub use mask::{Masked, masked_arguments, masked_lines};
 pub use node::NodeConfig;
-pub use properties::{Entry, ServerProperties, ValueNote};
+pub use properties::{Entry, ServerProperties};
 pub use providers::Sources;
 pub use reading::{Directories, Reading};
-pub use refusal::{Refusal, RefusedLine};
+pub use refusal::Refusal;
 pub use release::{Kafka, parse_version};
 pub use review::Review;
 pub use storage::Storage;
 pub use surroundings::{JAVA_OPTIONS, Surroundings};
+
+pub use crate::mask::{Masked, masked_arguments, masked_lines};
+pub use crate::rules::configuration::{ConfigFinding, FileLine, Place};

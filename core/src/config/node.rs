@@ -8,18 +8,16 @@ use super::identity::{self, Roles};
 use super::internal_topics::Replication;
 use super::keys::{ADVERTISED, LISTENERS, PROTOCOL_VERSION, ROLES, UNSTABLE_VERSIONS};
 use super::listeners::{self, Listeners};
-use super::properties::{Lines, ServerProperties};
+use super::properties::{Places, ServerProperties};
 use super::quorum::QuorumConfig;
-use super::refusal::RefusedLine;
 use super::storage::{self, Storage};
 use crate::doctor::Question;
 use crate::features::KafkaVersion;
 use crate::format::{QuorumSettings, Settings};
 use crate::ids::NodeId;
 use crate::layout::Layout;
-
-const LEGACY: &str = "The kafka configuration file appears to be for a legacy cluster. Formatting \
-                      is only supported for clusters in KRaft mode.";
+use crate::problems::configuration::node as problem;
+use crate::rules::configuration::ConfigFinding;
 
 /// The settings of a node whose file its release of Kafka accepts.
 #[derive(Debug, Clone)]
@@ -36,14 +34,14 @@ pub struct NodeConfig {
     pub(super) is_unstable: bool,
     /// The default of `--release-version`, which Kafka before 4.0 takes from the file.
     pub(super) protocol_version: Option<String>,
-    pub(super) lines: Lines,
+    pub(super) places: Places,
 }
 
 impl NodeConfig {
     /// Reads and checks the keys. Of several faults, the refusal names the one that Kafka names.
-    pub(super) fn read(file: &ServerProperties<'_>) -> Result<Self, RefusedLine> {
+    pub(super) fn read(file: &ServerProperties<'_>) -> Result<Self, ConfigFinding> {
         if identity::is_legacy(file) {
-            return Err(file.refuse(ROLES, LEGACY));
+            return Err(file.finding(ROLES, problem::legacy()));
         }
         // `ConfigDef.parse` checks each value by itself, in the order in which the keys are defined.
         let broker_id = identity::broker_id(file)?;
@@ -95,7 +93,7 @@ impl NodeConfig {
             internal_topics: Replication::read_all(file),
             is_unstable,
             protocol_version,
-            lines: file.lines.clone(),
+            places: file.places.clone(),
         })
     }
 

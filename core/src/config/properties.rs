@@ -4,49 +4,31 @@ use alloc::borrow::Cow;
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::format;
 use alloc::string::String;
+use alloc::sync::Arc;
 use alloc::vec::Vec;
 use core::cell::RefCell;
-use core::fmt::Display;
 
 use zeroize::Zeroizing;
 
 use super::dialect::Dialect;
-use super::mask::{Secret, has_secret, masked};
 use super::providers::{Provider, Sources};
-use super::refusal::{Refusal, RefusedLine};
-use crate::Code;
 use crate::java::properties::{load_with_lines, store_ascii};
 use crate::java::text::trim;
-use crate::shown::Shown;
-
-/// The line that stands for the whole file, and for a key that the file lacks.
-pub(super) const FIRST_LINE: usize = 1;
+use crate::mask::{Secret, has_secret};
+use crate::problems::Problem;
+use crate::problems::configuration::{Words, reading as problem};
+use crate::rules::configuration::{ConfigFinding, Place};
 
 /// The maximum length of a value whose variables are replaced.
 const MOST_VALUE_MIB: usize = 1;
 const MOST_VALUE_BYTES: usize = MOST_VALUE_MIB << 20;
 
-/// A note on a value that Kafka understands in another way than its author may have meant.
-#[derive(Debug, Clone, PartialEq, Eq)]
-#[non_exhaustive]
-pub struct ValueNote {
-    /// The number of the line, from 1.
-    pub line: usize,
-    /// The message.
-    pub text: String,
-}
-
-impl ValueNote {
-    /// The code of all these notes.
-    pub const CODE: Code = Code::ValueAsTyped;
-}
-
 /// A key and its value, from a file or from a variable.
 #[derive(derive_more::Debug, Clone)]
 #[non_exhaustive]
 pub struct Entry {
-    /// The number of the line that a finding about the key names.
-    pub line: usize,
+    /// The place that a finding about the key names.
+    pub place: Place,
     /// The key.
     pub key: String,
     /// The value, if it can be resolved before the node runs.
@@ -56,18 +38,25 @@ pub struct Entry {
 
 impl Entry {
     /// Creates an entry.
-    pub const fn new(line: usize, key: String, value: Option<Zeroizing<String>>) -> Self {
-        Self { line, key, value }
+    pub const fn new(place: Place, key: String, value: Option<Zeroizing<String>>) -> Self {
+        Self { place, key, value }
     }
 }
 
-/// The line of each key of a file.
-#[derive(Debug, Clone, Default)]
-pub(super) struct Lines(BTreeMap<String, usize>);
+/// The place of each key of a node.
+#[derive(Debug, Clone)]
+pub(super) struct Places {
+    /// The place of the keys as a whole, which also stands for a key that is missing.
+    pub(super) whole: Place,
+    of_keys: BTreeMap<String, Place>,
+}
 
-impl Lines {
-    pub(super) fn of(&self, key: &str) -> usize {
-        self.0.get(key).copied().unwrap_or(FIRST_LINE)
+impl Places {
+    pub(super) fn of(&self, key: &str) -> Place {
+        match self.of_keys.get(key) {
+            Some(place) => place.clone().of_key(key),
+            None => self.whole.clone(),
+        }
     }
 }
 
@@ -80,20 +69,10 @@ pub struct ServerProperties<'a> {
     bytes: Zeroizing<Vec<u8>>,
     #[debug(skip)]
     pub(super) sources: &'a dyn Sources,
-    notes: RefCell<Vec<ValueNote>>,
-    pub(super) lines: Lines,
+    notes: RefCell<Vec<ConfigFinding>>,
+    pub(super) places: Places,
     /// The Kafka that reads the file.
     pub(super) dialect: Dialect,
-}
-
-fn refused(line: usize, text: &str) -> RefusedLine {
-    Refusal::new(Code::ServerProperties, text).in_line(line)
-}
-
-/// Returns the refusal of a file that lacks a required key.
-pub(super) fn missing(key: &str) -> RefusedLine {
-    let text = format!("Missing required configuration \"{key}\" which has no default value.");
-    refused(FIRST_LINE, &text)
 }
 
 impl<'a> ServerProperties<'a> {
@@ -103,57 +82,58 @@ impl<'a> ServerProperties<'a> {
         bytes: Vec<u8>,
         dialect: Dialect,
         sources: &'a dyn Sources,
-    ) -> Result<Self, RefusedLine> {
-        let bytes = Zeroizing::new(bytes);
+    ) -> Result<Self, ConfigFinding> {
+        let (bytes, path) = (Zeroizing::new(bytes), Arc::<str>::from(path));
+        let in_line = |number| Place::line(Arc::clone(&path), number);
+        let whole = Place::file(Arc::clone(&path));
         if has_wide_characters(&bytes) {
-            let text = format!(
-                "{} is in UTF-16 or UTF-32, which Kafka cannot read: save it as ASCII",
-                Shown(path)
-            );
-            return Err(refused(FIRST_LINE, &text));
+            return Err(ConfigFinding::new(&whole, problem::wide_characters(&path)));
         }
         let pairs = load_with_lines(&bytes).map_err(|(line, error)| {
-            let text = format!("{error} In line {line}, write each \\ of a path as / or \\\\.");
-            refused(line, &text)
+            ConfigFinding::new(&in_line(line), problem::malformed_escape(&error, line))
         })?;
         let mut notes = Vec::new();
         if bytes.starts_with(b"\xef\xbb\xbf") {
-            let text = "the file begins with a byte order mark, so Kafka does not see a key in its \
-                        first line. Save it without the mark.";
-            notes.push(ValueNote {
-                line: FIRST_LINE,
-                text: text.into(),
-            });
+            notes.push(ConfigFinding::new(&whole, problem::byte_order_mark()));
         }
-        let entry = |(line, key, value)| Entry::new(line, key, Some(Zeroizing::new(value)));
+        let entry =
+            |(line, key, value)| Entry::new(in_line(line), key, Some(Zeroizing::new(value)));
         let entries = pairs.into_iter().map(entry).collect();
         Ok(Self {
             bytes,
             notes: notes.into(),
-            ..Self::of_entries(entries, dialect, sources)
+            ..Self::of_entries(whole, entries, dialect, sources)
         })
     }
 
     /// Creates the keys that a start script writes. Of two entries for a key, the later one counts.
-    pub fn of_entries(entries: Vec<Entry>, dialect: Dialect, sources: &'a dyn Sources) -> Self {
-        let (mut values, mut lines) = (BTreeMap::new(), Lines::default());
-        for Entry { line, key, value } in entries {
-            lines.0.insert(key.clone(), line);
-            values.insert(key, value.map(Secret::new));
-        }
-        Self {
-            values,
+    /// `whole` is the place of a key that is missing.
+    pub fn of_entries(
+        whole: Place,
+        entries: Vec<Entry>,
+        dialect: Dialect,
+        sources: &'a dyn Sources,
+    ) -> Self {
+        let mut file = Self {
+            values: BTreeMap::new(),
             bytes: Zeroizing::default(),
             sources,
             notes: RefCell::default(),
-            lines,
+            places: Places {
+                whole,
+                of_keys: BTreeMap::new(),
+            },
             dialect,
+        };
+        for entry in entries {
+            file.set(entry);
         }
+        file
     }
 
     /// Sets a key, whatever value it has.
-    pub fn set(&mut self, Entry { line, key, value }: Entry) {
-        self.lines.0.insert(key.clone(), line);
+    pub fn set(&mut self, Entry { place, key, value }: Entry) {
+        self.places.of_keys.insert(key.clone(), place);
         self.values.insert(key, value.map(Secret::new));
     }
 
@@ -176,7 +156,7 @@ impl<'a> ServerProperties<'a> {
     }
 
     /// Returns the notes on the values that have been read so far.
-    pub fn into_notes(self) -> Vec<ValueNote> {
+    pub fn into_notes(self) -> Vec<ConfigFinding> {
         self.notes.into_inner()
     }
 
@@ -184,32 +164,31 @@ impl<'a> ServerProperties<'a> {
         self.values.contains_key(key)
     }
 
-    /// Returns a refusal in the line of a key.
-    pub(super) fn refuse(&self, key: &str, text: &str) -> RefusedLine {
-        Refusal::new(Code::ServerProperties, Shown(text)).in_line(self.lines.of(key))
+    /// Returns a fault or a note in the place of a key.
+    pub(super) fn finding(&self, key: &str, problem: Problem) -> ConfigFinding {
+        ConfigFinding::new(&self.places.of(key), problem)
     }
 
-    /// Returns a fault or a note in the line of a key.
-    pub(super) fn finding(&self, code: Code, key: &str, text: impl Display) -> RefusedLine {
-        Refusal::new(code, text).in_line(self.lines.of(key))
+    /// Returns the refusal of a file that lacks a required key, or a value for it.
+    pub(super) fn missing(&self, key: &str) -> ConfigFinding {
+        ConfigFinding::new(&self.places.whole, problem::missing(key))
     }
 
-    /// Returns the refusal of a value, in the words of `ConfigException`.
-    pub(super) fn invalid(&self, key: &str, value: &str, why: &str) -> RefusedLine {
-        let text = format!("Invalid value {value} for configuration {key}: {why}");
-        self.refuse(key, &text)
-    }
-
-    /// Checks a condition, in the words of Scala's `require`.
-    pub(super) fn require(&self, key: &str, holds: bool, text: &str) -> Result<(), RefusedLine> {
+    /// Refuses a key unless a condition holds.
+    pub(super) fn require(
+        &self,
+        key: &str,
+        holds: bool,
+        problem: impl FnOnce() -> Problem,
+    ) -> Result<(), ConfigFinding> {
         if holds {
             return Ok(());
         }
-        Err(self.refuse(key, &format!("requirement failed: {text}")))
+        Err(self.finding(key, problem()))
     }
 
     /// Returns a value without blanks around it, with its variables replaced, and without secrets.
-    pub(super) fn text(&self, key: &str) -> Result<Option<String>, RefusedLine> {
+    pub(super) fn text(&self, key: &str) -> Result<Option<String>, ConfigFinding> {
         let value = self.resolved(key)?;
         Ok(value.map(|value| trim(&value.masked(key)).into()))
     }
@@ -219,21 +198,19 @@ impl<'a> ServerProperties<'a> {
         matches!(self.resolved(key), Ok(Some(value)) if has_secret(value.reveal()))
     }
 
-    fn resolved(&self, key: &str) -> Result<Option<Secret>, RefusedLine> {
+    fn resolved(&self, key: &str) -> Result<Option<Secret>, ConfigFinding> {
         let Some(value) = self.values.get(key) else {
             return Ok(None);
         };
         let Some(value) = value else {
-            let key_shown = Shown(key);
-            let text = format!("the value of {key_shown} is not known before the node runs.");
-            return Err(Refusal::new(Code::NotChecked, text).in_line(self.lines.of(key)));
+            return Err(self.finding(key, problem::not_known_yet(key)));
         };
         self.note_surprises(key, value.reveal());
         self.resolve(key, value.reveal()).map(Some)
     }
 
     /// Returns the items of a list. From Kafka 4.2 on, repeated ones are dropped.
-    pub(super) fn list(&self, key: &str) -> Result<Option<Vec<String>>, RefusedLine> {
+    pub(super) fn list(&self, key: &str) -> Result<Option<Vec<String>>, ConfigFinding> {
         let Some(text) = self.text(key)? else {
             return Ok(None);
         };
@@ -249,45 +226,42 @@ impl<'a> ServerProperties<'a> {
 
     /// Returns a list that may be missing, but that has no empty item, and is not empty. Before
     /// Kafka 4.2, empty items are dropped instead (`Csv.parseCsvList`).
-    pub(super) fn filled_list(&self, key: &str) -> Result<Option<Vec<String>>, RefusedLine> {
-        let why = match self.list(key)? {
+    pub(super) fn filled_list(&self, key: &str) -> Result<Option<Vec<String>>, ConfigFinding> {
+        let problem = match self.list(key)? {
             Some(mut items) if !self.dialect.has_typed_lists() => {
                 items.retain(|item| !item.is_empty());
                 return Ok(Some(items));
             }
             Some(items) if items.is_empty() => {
-                "must not be empty. Valid values include: any non-empty value"
+                problem::empty_list(key, Words("any non-empty value"))
             }
-            Some(items) if items.iter().any(String::is_empty) => "values must not be empty.",
+            Some(items) if items.iter().any(String::is_empty) => problem::empty_item(key),
             items => return Ok(items),
         };
-        Err(self.refuse(key, &format!("Configuration '{key}' {why}")))
+        Err(self.finding(key, problem))
     }
 
-    pub(super) fn number(&self, key: &str) -> Result<Option<i32>, RefusedLine> {
+    pub(super) fn number(&self, key: &str) -> Result<Option<i32>, ConfigFinding> {
         let parse = |text: String| {
             text.parse()
-                .map_err(|_| self.invalid(key, &text, "Not a number of type INT"))
+                .map_err(|_| self.finding(key, problem::not_a_number(key, &text)))
         };
         self.text(key)?.map(parse).transpose()
     }
 
     /// Returns a boolean whose default is false.
-    pub(super) fn flag(&self, key: &str) -> Result<bool, RefusedLine> {
+    pub(super) fn flag(&self, key: &str) -> Result<bool, ConfigFinding> {
         match self.text(key)? {
             Some(text) if text.eq_ignore_ascii_case("true") => Ok(true),
             Some(text) if !text.eq_ignore_ascii_case("false") => {
-                Err(self.invalid(key, &text, "Expected value to be either true or false"))
+                Err(self.finding(key, problem::not_a_boolean(key, &text)))
             }
             _ => Ok(false),
         }
     }
 
-    fn note(&self, key: &str, text: &str) {
-        let note = ValueNote {
-            line: self.lines.of(key),
-            text: format!("{key} {text}"),
-        };
+    fn note(&self, key: &str, problem: fn(&str) -> Problem) {
+        let note = self.finding(key, problem(key));
         let mut notes = self.notes.borrow_mut();
         if !notes.contains(&note) {
             notes.push(note);
@@ -297,28 +271,25 @@ impl<'a> ServerProperties<'a> {
     /// Notes the habits of other file formats, which `java.util.Properties` does not have.
     fn note_surprises(&self, key: &str, value: &str) {
         let mut lines = self.bytes.split(|byte| *byte == b'\n');
-        let line = lines.nth(self.lines.of(key).saturating_sub(1));
+        let number = self.places.of(key).in_file().map(|line| line.number);
+        let line = number.and_then(|number| lines.nth(number.saturating_sub(1)));
         let line = line.unwrap_or_default();
         if value.starts_with(['"', '\'']) {
-            let text = "has quotation marks, which Kafka takes for a part of the value.";
-            self.note(key, text);
+            self.note(key, problem::quotation_marks);
         }
         if value.contains(" #") || value.contains("\t#") {
-            let text = "has a comment behind its value, which Kafka takes for a part of the value.";
-            self.note(key, text);
+            self.note(key, problem::trailing_comment);
         }
         if line.windows(5).any(is_unescaped_drive) {
-            let text = "has a path of Windows, from which Kafka drops each \\. Write / or \\\\.";
-            self.note(key, text);
+            self.note(key, problem::windows_path);
         }
         if !line.is_ascii() {
-            let text = "has bytes beyond ASCII, which Kafka reads as ISO-8859-1. Write \\uXXXX.";
-            self.note(key, text);
+            self.note(key, problem::beyond_ascii);
         }
     }
 
     /// Replaces each `${PROVIDER:[PATH:]NAME}` that has a value (`ConfigTransformer`).
-    fn resolve(&self, key: &str, value: &str) -> Result<Secret, RefusedLine> {
+    fn resolve(&self, key: &str, value: &str) -> Result<Secret, ConfigFinding> {
         let (mut resolved, mut rest) = (Zeroizing::new(String::new()), value);
         while let Some((before, after)) = rest.split_once("${")
             && let Some((variable, after)) = after.split_once('}')
@@ -327,8 +298,7 @@ impl<'a> ServerProperties<'a> {
             resolved.push_str(before);
             resolved.push_str(&found.unwrap_or_else(|| format!("${{{variable}}}")));
             if resolved.len() > MOST_VALUE_BYTES {
-                let text = format!("{key} is longer than {MOST_VALUE_MIB} MiB");
-                return Err(self.refuse(key, &text));
+                return Err(self.finding(key, problem::too_long(key, MOST_VALUE_MIB)));
             }
             rest = after;
         }
@@ -351,32 +321,28 @@ impl<'a> ServerProperties<'a> {
 
     /// Returns the value of a variable. Only a provider that is in `config.providers` and has a
     /// class gives one (`AbstractConfig.instantiateConfigProviders`).
-    fn provide(&self, key: &str, variable: &str) -> Result<Option<String>, RefusedLine> {
+    fn provide(&self, key: &str, variable: &str) -> Result<Option<String>, ConfigFinding> {
         let Some((name, reference)) = variable.split_once(':') else {
             return Ok(None);
         };
         let providers = self.literal("config.providers").unwrap_or_default();
-        let is_listed = providers.split(',').any(|listed| trim(listed) == name);
-        let class = self.literal(&format!("config.providers.{name}.class"));
-        let Some(class) = class.filter(|_| is_listed) else {
+        if !providers.split(',').any(|listed| trim(listed) == name) {
+            return Ok(None);
+        }
+        let Some(class) = self.literal(&format!("config.providers.{name}.class")) else {
             return Ok(None);
         };
         let limits = ["allowlist.pattern", "allowed.paths"]
             .map(|limit| self.literal(&format!("config.providers.{name}.param.{limit}")));
         if limits.iter().flatten().any(|limit| *limit != ".*") {
-            let text =
-                "is resolved without the allow list of its provider, which the broker applies.";
-            self.note(key, text);
+            self.note(key, problem::allow_list_ignored);
         }
         let Some(provider) = Provider::of_class(&class) else {
-            let text = format!(
-                "{key} needs the config provider {class}, but only Kafka's providers for the \
-                 environment, files and directories work without a JVM."
-            );
-            return Err(self.refuse(key, &text).only_ours());
+            let problem = problem::provider_needs_java(key, &class);
+            return Err(self.finding(key, problem).only_ours());
         };
         let value = provider.get(reference, self.sources);
-        value.map_err(|text| self.refuse(key, &masked(&text)))
+        value.map_err(|problem| self.finding(key, problem))
     }
 }
 

@@ -1,13 +1,15 @@
 //! Kafka's config providers for the environment, files and directories (KIP-297, KIP-887).
 
-use alloc::format;
-use alloc::string::{String, ToString as _};
+use alloc::string::String;
 use alloc::vec::Vec;
 
 use zeroize::Zeroizing;
 
 use crate::filesystem::{ErrorKind, Fault, join};
 use crate::java::properties::load;
+use crate::mask::masked;
+use crate::problems::Problem;
+use crate::problems::configuration::reading as problem;
 
 const PACKAGE: &str = "org.apache.kafka.common.config.provider.";
 
@@ -38,18 +40,16 @@ impl Provider {
         }
     }
 
-    /// Returns the value of `[PATH:]NAME` if it has one, or the message of a refusal.
+    /// Returns the value of `[PATH:]NAME` if it has one, or the reason for a refusal.
     pub(super) fn get(
         self,
         reference: &str,
         sources: &dyn Sources,
-    ) -> Result<Option<String>, String> {
+    ) -> Result<Option<String>, Problem> {
         let (path, name) = reference.split_once(':').unwrap_or(("", reference));
         match self {
             Self::Environment if path.is_empty() => Ok(sources.variable(name)),
-            Self::Environment => Err(format!(
-                "Path is not supported for EnvVarConfigProvider, invalid value '{path}'"
-            )),
+            Self::Environment => Err(problem::provider_takes_no_path(path)),
             Self::File | Self::Directory if path.is_empty() => Ok(None),
             Self::File => from_file(path, name, sources),
             Self::Directory => from_directory(path, name, sources),
@@ -58,10 +58,10 @@ impl Provider {
 }
 
 /// Returns a key of another file of properties (`FileConfigProvider`).
-fn from_file(path: &str, key: &str, sources: &dyn Sources) -> Result<Option<String>, String> {
+fn from_file(path: &str, key: &str, sources: &dyn Sources) -> Result<Option<String>, Problem> {
     let bytes = sources.file(path).ok().map(Zeroizing::new);
     let pairs = bytes.and_then(|bytes| load(&bytes).ok());
-    let mut pairs = pairs.ok_or_else(|| format!("Could not read properties from file {path}"))?;
+    let mut pairs = pairs.ok_or_else(|| problem::provided_properties_unreadable(path))?;
     Ok(pairs.remove(key).map(as_utf8))
 }
 
@@ -74,14 +74,18 @@ fn as_utf8(value: String) -> String {
 }
 
 /// Returns the text of a regular file directly in a directory (`DirectoryConfigProvider`).
-fn from_directory(path: &str, name: &str, sources: &dyn Sources) -> Result<Option<String>, String> {
+fn from_directory(
+    path: &str,
+    name: &str,
+    sources: &dyn Sources,
+) -> Result<Option<String>, Problem> {
     let path = join(path, name);
     match sources.file(&path).map(Zeroizing::new) {
         Ok(_) if name.contains('/') => Ok(None),
         Ok(bytes) => Ok(Some(String::from_utf8_lossy(&bytes).into())),
         Err(fault) => match fault.kind {
             ErrorKind::NotFound | ErrorKind::NotADirectory | ErrorKind::IsADirectory => Ok(None),
-            _ => Err(fault.at(path).to_string()),
+            _ => Err(problem::provided_file_unreadable(&fault.at(masked(&path)))),
         },
     }
 }

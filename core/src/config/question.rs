@@ -1,40 +1,29 @@
 //! The question to `doctor` about a node whose configuration is known.
 
 use alloc::format;
-use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::address::Address;
-use super::cluster;
+use super::cluster::Node;
 use super::node::NodeConfig;
-use super::refusal::RefusedLine;
 use super::release::Kafka;
 use super::review::Review;
 use crate::doctor::{Configuration, Question};
-use crate::format::Remark;
 use crate::problems::release::not_known;
 use crate::rules::start::ConfiguredQuorum;
 use crate::shown::Shown;
 use crate::voters::reach::Destination;
 
 impl NodeConfig {
-    /// Returns the question with all that `check` would find. `source` names the keys as a whole, and
-    /// `place` one of their lines.
-    pub fn question_after(
-        &self,
-        review: Review,
-        source: &str,
-        place: &dyn Fn(usize) -> String,
-    ) -> Question {
-        let mut found = review.found;
-        found.extend(cluster::alone(source, self));
-        found.sort_by_key(|found| found.line);
-        let remark = |RefusedLine { line, refusal }| {
-            let message = format!("{}: {}", Shown(&place(line)), refusal.text);
-            Remark::new(refusal.code, message)
-        };
+    /// Returns the question with all that `check` would find.
+    pub fn question_after(&self, review: Review) -> Question {
+        let (mut found, mut suspicions) = (review.found, review.suspicions);
+        let node = Node::alone(self.clone());
+        found.extend(node.findings_alone());
+        suspicions.extend(node.suspicions_alone());
         let configuration = Configuration {
-            found: found.into_iter().map(remark).collect(),
+            found,
+            suspicions,
             not_checked: review
                 .not_checked
                 .iter()

@@ -1,18 +1,16 @@
 //! The keys with which a node finds the controllers (`QuorumConfig`).
 
 use alloc::collections::BTreeMap;
-use alloc::format;
 use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 
 use super::address::Address;
 use super::identity::Roles;
-use super::keys::{AUTO_JOIN, BOOTSTRAP_SERVERS, ROLES, VOTERS};
+use super::keys::{AUTO_JOIN, BOOTSTRAP_SERVERS, VOTERS};
 use super::properties::ServerProperties;
-use super::refusal::RefusedLine;
 use crate::ids::NodeId;
-
-const VOTER_FORM: &str = "Each entry should be in the form `{id}@{host}:{port}`.";
+use crate::problems::configuration::{Words, node as problem};
+use crate::rules::configuration::ConfigFinding;
 
 /// The controllers that a node's file names.
 #[derive(Debug, Clone)]
@@ -25,7 +23,7 @@ pub(super) struct QuorumConfig {
 }
 
 impl QuorumConfig {
-    pub(super) fn read(file: &ServerProperties<'_>) -> Result<Self, RefusedLine> {
+    pub(super) fn read(file: &ServerProperties<'_>) -> Result<Self, ConfigFinding> {
         Ok(Self {
             voters: voters(file)?,
             bootstrap_servers: bootstrap_servers(file)?,
@@ -44,20 +42,13 @@ impl QuorumConfig {
     }
 
     /// Checks that the node can find a controller. Bootstrap servers came with KIP-853, in 3.9.
-    pub(super) fn check_reachable(&self, file: &ServerProperties<'_>) -> Result<(), RefusedLine> {
-        let text = if self.is_static() {
+    pub(super) fn check_reachable(&self, file: &ServerProperties<'_>) -> Result<(), ConfigFinding> {
+        if self.is_static() {
             return Ok(());
-        } else if !file.dialect.is_since("3.9") {
-            format!("If using {ROLES}, {VOTERS} must contain a parseable set of voters.")
-        } else if self.bootstrap_servers.is_empty() {
-            format!(
-                "If using {ROLES}, either {BOOTSTRAP_SERVERS} must contain the set of bootstrap \
-                 controllers or {VOTERS} must contain a parseable set of controllers."
-            )
-        } else {
-            return Ok(());
-        };
-        Err(file.refuse(VOTERS, &text))
+        }
+        file.require(VOTERS, file.dialect.is_since("3.9"), problem::no_voters)?;
+        let has_servers = !self.bootstrap_servers.is_empty();
+        file.require(VOTERS, has_servers, problem::no_controllers)
     }
 
     /// Checks that the voters of a static quorum are exactly the controllers, as far as one file
@@ -67,71 +58,57 @@ impl QuorumConfig {
         file: &ServerProperties<'_>,
         roles: Roles,
         id: NodeId,
-    ) -> Result<(), RefusedLine> {
+    ) -> Result<(), ConfigFinding> {
         let is_voter = self.voters.contains_key(&id.get());
         let ids: Vec<String> = self.voters.keys().map(i32::to_string).collect();
         // Scala has a class of its own for each set of up to four elements.
-        let class = if ids.len() > 4 { "HashSet" } else { "Set" };
-        let be_a_voter = format!(
-            "be included in the set of voters {VOTERS}={class}({})",
-            ids.join(", ")
-        );
+        let class = Words(if ids.len() > 4 { "HashSet" } else { "Set" });
+        let (id, ids) = (id.get(), ids.join(", "));
         if roles.is_controller {
-            let text = format!(
-                "If {ROLES} contains the 'controller' role, the node id {id} must {be_a_voter}"
-            );
-            return file.require(VOTERS, is_voter || !self.is_static(), &text);
+            let no_voter = || problem::controller_no_voter(id, class, &ids);
+            return file.require(VOTERS, is_voter || !self.is_static(), no_voter);
         }
-        let text = format!(
-            "If {ROLES} contains just the 'broker' role, the node id {id} must not {be_a_voter}"
-        );
-        file.require(VOTERS, !is_voter, &text)?;
-        let text =
-            format!("{AUTO_JOIN} is only supported when {ROLES} contains the 'controller' role.");
-        file.require(AUTO_JOIN, !self.joins_by_itself, &text)
+        file.require(VOTERS, !is_voter, || {
+            problem::broker_is_voter(id, class, &ids)
+        })?;
+        file.require(AUTO_JOIN, !self.joins_by_itself, problem::broker_joins)
     }
 }
 
 /// Reads the entries `ID@HOST:PORT` (`QuorumConfig.parseVoterConnections`).
-fn voters(file: &ServerProperties<'_>) -> Result<BTreeMap<i32, Address>, RefusedLine> {
-    let refuse = |text: String| file.refuse(VOTERS, &text);
+fn voters(file: &ServerProperties<'_>) -> Result<BTreeMap<i32, Address>, ConfigFinding> {
+    let refuse = |problem| file.finding(VOTERS, problem);
     let mut voters = BTreeMap::new();
     for entry in file.list(VOTERS)?.unwrap_or_default() {
         // Java's `split` drops the empty parts at the end.
         let parts: Vec<&str> = entry.trim_end_matches('@').split('@').collect();
         let [id, address] = parts[..] else {
-            return Err(refuse(format!(
-                "Invalid configuration value for {VOTERS}. {VOTER_FORM}"
-            )));
+            return Err(refuse(problem::voter_malformed()));
         };
         let id = id
             .parse()
-            .map_err(|_| refuse(format!("Failed to parse voter ID as an integer from {id}")))?;
-        let address = Address::parse_of_controller(address, file.dialect).ok_or_else(|| {
-            refuse(format!(
-                "Failed to parse host name from entry {entry} for the configuration {VOTERS}. \
-                 {VOTER_FORM}"
-            ))
-        })?;
+            .map_err(|_| refuse(problem::voter_id_malformed(id)))?;
+        let address = Address::parse_of_controller(address, file.dialect)
+            .ok_or_else(|| refuse(problem::voter_address_malformed(&entry)))?;
         voters.insert(id, address);
     }
     Ok(voters)
 }
 
 /// Reads the entries `HOST:PORT` (`QuorumConfig.parseBootstrapServer`).
-fn bootstrap_servers(file: &ServerProperties<'_>) -> Result<Vec<Address>, RefusedLine> {
+fn bootstrap_servers(file: &ServerProperties<'_>) -> Result<Vec<Address>, ConfigFinding> {
     // Earlier releases ignore the key, as they do any that they do not know.
     if !file.dialect.is_since("3.8") {
         return Ok(Vec::new());
     }
     let parse = |entry: &String| {
-        Address::parse_of_controller(entry, file.dialect).ok_or_else(|| {
-            let text = format!(
-                "Failed to parse host name from {entry} for the configuration \
-                 {BOOTSTRAP_SERVERS}. Each entry should be in the form \"{{host}}:{{port}}\""
-            );
-            file.refuse(BOOTSTRAP_SERVERS, &text)
-        })
+        let refuse = || {
+            file.finding(
+                BOOTSTRAP_SERVERS,
+                problem::bootstrap_server_malformed(entry),
+            )
+        };
+        Address::parse_of_controller(entry, file.dialect).ok_or_else(refuse)
     };
     let entries = file.list(BOOTSTRAP_SERVERS)?.unwrap_or_default();
     entries.iter().map(parse).collect()

@@ -5,10 +5,11 @@ use alloc::vec::Vec;
 use super::dialect::Dialect;
 use super::node::NodeConfig;
 use super::properties::ServerProperties;
-use super::refusal::{Refusal, RefusedLine};
+use super::refusal::Refusal;
 use super::storage::Storage;
 use super::values;
 use crate::format::Remark;
+use crate::rules::configuration::ConfigFinding;
 
 /// The file of `--config`.
 #[derive(Debug)]
@@ -19,7 +20,7 @@ pub struct Reading {
     /// The directories, if any release may run with the file.
     pub storage: Option<Storage>,
     /// The notes on values that a format does not need, but that Kafka refuses.
-    pub refused_values: Vec<RefusedLine>,
+    pub refused_values: Vec<ConfigFinding>,
     dialect: Dialect,
 }
 

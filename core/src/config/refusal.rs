@@ -7,6 +7,8 @@ use core::fmt::Display;
 use super::dialect::Dialect;
 use crate::Code;
 use crate::format::Remark;
+use crate::problems::Problem;
+use crate::rules::configuration::ConfigFinding;
 
 /// The reason why a command of `kafka-storage` ends.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -37,14 +39,6 @@ impl Refusal {
         self
     }
 
-    /// Places the refusal in a line of a file.
-    pub fn in_line(self, line: usize) -> RefusedLine {
-        RefusedLine {
-            line,
-            refusal: self,
-        }
-    }
-
     /// Returns the note of a command that continues nevertheless.
     pub fn waived(&self, why: &str) -> Remark {
         let text = self.text.trim_end_matches('.');
@@ -65,24 +59,17 @@ impl Refusal {
     }
 }
 
-/// The refusal of a `server.properties`, and the line that it is about.
-#[derive(Debug, Clone, PartialEq, Eq)]
-#[non_exhaustive]
-pub struct RefusedLine {
-    /// The number of the line, from 1. The first line stands for the whole file.
-    pub line: usize,
-    /// The reason.
-    pub refusal: Refusal,
-}
-
-impl RefusedLine {
-    pub(super) fn only_ours(self) -> Self {
-        self.refusal.only_ours().in_line(self.line)
+impl From<Problem> for Refusal {
+    fn from(problem: Problem) -> Self {
+        Self::new(problem.code(), problem.text())
     }
 }
 
-impl From<RefusedLine> for Refusal {
-    fn from(refused: RefusedLine) -> Self {
-        refused.refusal
+impl From<ConfigFinding> for Refusal {
+    fn from(finding: ConfigFinding) -> Self {
+        Self {
+            is_kafkas: finding.is_kafkas(),
+            ..Self::new(finding.code(), finding.text())
+        }
     }
 }

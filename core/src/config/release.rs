@@ -8,7 +8,7 @@ use super::dialect::Dialect;
 use super::refusal::Refusal;
 use crate::Code;
 use crate::features::KafkaRelease;
-use crate::shown::Shown;
+use crate::problems::configuration::command as problem;
 
 /// The Kafka that the program stands in for.
 #[derive(Debug, Clone)]
@@ -54,13 +54,8 @@ pub(super) fn for_later_kafka() -> String {
 /// Parses `4.1`, `4.1.1` or `7.9.0-ccs`. `source` names the place of the version in a refusal.
 pub fn parse_version(version: &str, source: &str) -> Result<Dialect, Refusal> {
     dialect_of(version).ok_or_else(|| {
-        let (source, version) = (Shown(source), Shown(version));
-        let (latest, advice) = (KafkaRelease::LATEST.name(), for_later_kafka());
-        let text = format!(
-            "{source} has the version '{version}', but this program knows Kafka 3.3 to {latest}. \
-             {advice}"
-        );
-        Refusal::new(Code::UnknownRelease, text)
+        let latest = KafkaRelease::LATEST.name();
+        problem::version_unknown(source, version, latest, &for_later_kafka()).into()
     })
 }
 
@@ -70,7 +65,7 @@ fn dialect_of(version: &str) -> Option<Dialect> {
     // A vendor's build has more behind the third number.
     let patch = numbers.next().and_then(Result::ok);
     let has_more = numbers.next().is_some();
-    let patch = patch.filter(|_| !has_more);
+    let patch = if has_more { None } else { patch };
     let mut dialect = match major {
         // Confluent's 7.x is Kafka 3.x, and its 8.x is Kafka 4.x.
         7 => Dialect::new(KafkaRelease::new(3, minor)?, None),

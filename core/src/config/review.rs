@@ -7,10 +7,10 @@ use alloc::vec::Vec;
 
 use super::findings::Findings;
 use super::node::NodeConfig;
-use super::properties::{ServerProperties, ValueNote};
-use super::refusal::{Refusal, RefusedLine};
+use super::properties::ServerProperties;
 use super::surroundings::Surroundings;
 use super::{lasting, security, values};
+use crate::rules::configuration::{ConfigFinding, Suspicion};
 
 /// What the rules say about one node.
 #[derive(Debug)]
@@ -19,7 +19,9 @@ pub struct Review {
     /// The roles, listeners, directories and quorum, if they are known and Kafka accepts them.
     pub config: Option<NodeConfig>,
     /// The faults and the notes. The code tells them apart.
-    pub found: Vec<RefusedLine>,
+    pub found: Vec<ConfigFinding>,
+    /// What the disks of the node may decide otherwise than a first start.
+    pub(super) suspicions: Vec<Suspicion>,
     /// What may still stop the node, but was not looked at.
     pub not_checked: BTreeSet<String>,
 }
@@ -45,12 +47,13 @@ impl Review {
                 findings.leave_out("the voters with which a dynamic quorum is formatted");
             }
         }
-        for ValueNote { line, text } in file.into_notes() {
-            findings.add(Refusal::new(ValueNote::CODE, text).in_line(line));
+        for note in file.into_notes() {
+            findings.add(note);
         }
         Self {
             config,
             found: findings.found,
+            suspicions: findings.suspicions,
             not_checked: findings.not_checked,
         }
     }

@@ -1,6 +1,5 @@
 //! The keys that say where a node's directories are (`ServerLogConfigs`).
 
-use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
@@ -9,12 +8,13 @@ use super::keys::{
     BROKER_ID, CORDONED_LOG_DIRS, LOG_DIR, LOG_DIRS, METADATA_LOG_DIR, NODE_ID, ROLES,
 };
 use super::properties::ServerProperties;
-use super::refusal::RefusedLine;
 use crate::features::KafkaRelease;
 use crate::format::Settings;
 use crate::ids::NodeId;
 use crate::java::order::sorted;
 use crate::layout::Layout;
+use crate::problems::configuration::node as problem;
+use crate::rules::configuration::ConfigFinding;
 
 const DEFAULT_LOG_DIR: &str = "/tmp/kafka-logs";
 
@@ -105,49 +105,39 @@ impl Storage {
     }
 
     /// Checks that a broker cordons only its own log directories (KIP-1066, from 4.3 on).
-    pub(super) fn check_cordoned(&self, file: &ServerProperties<'_>) -> Result<(), RefusedLine> {
+    pub(super) fn check_cordoned(&self, file: &ServerProperties<'_>) -> Result<(), ConfigFinding> {
         if !file.dialect.is_since("4.3") {
             return Ok(());
         }
         let key = CORDONED_LOG_DIRS;
-        let Some(mut paths) = file.list(key)?.filter(|_| self.is_broker) else {
+        let mut paths = file.list(key)?.unwrap_or_default();
+        if !self.is_broker {
             return Ok(());
-        };
+        }
         if paths.iter().any(|path| path == "*") {
-            let text = format!("When {key} is set to *, it must not contain other values");
-            return file.require(key, paths.len() == 1, &text);
+            return file.require(key, paths.len() == 1, problem::cordoned_beside_all);
         }
         paths.retain(|path| !self.log_dirs.contains(path));
-        let text = format!(
-            "All entries in {key} must be present in log.dirs or log.dir. Missing entries : {}",
-            paths.join(", ")
-        );
-        file.require(key, paths.is_empty(), &text)
+        let not_own = || problem::cordoned_not_own(&paths.join(", "));
+        file.require(key, paths.is_empty(), not_own)
     }
 
     /// Refuses the paths that Kafka's tool would create although nobody can mean them.
-    pub(super) fn refuse_accidents(&self, file: &ServerProperties<'_>) -> Result<(), RefusedLine> {
+    pub(super) fn refuse_accidents(
+        &self,
+        file: &ServerProperties<'_>,
+    ) -> Result<(), ConfigFinding> {
+        let refuse = |key, problem| Err(file.finding(key, problem).only_ours());
         if self.metadata_log_dir.is_empty() {
-            let text = "metadata.log.dir is empty, so Kafka would write to the root directory. \
-                        Give it a path, or remove the line.";
-            return Err(file.refuse(METADATA_LOG_DIR, text).only_ours());
+            return refuse(METADATA_LOG_DIR, problem::metadata_directory_empty());
         }
         if let Some(key) = key_with_secret(file) {
-            let text = format!(
-                "{key} has a password or a key in its path, so it has probably taken in the next \
-                 line. Remove the \\ at its end, or begin the next item with a dash."
-            );
-            return Err(file.refuse(key, &text).only_ours());
+            return refuse(key, problem::path_with_secret(key));
         }
-        let unresolved = self.named_paths().find(|named| is_unresolved(named.path));
-        let Some(NamedPath { key, path }) = unresolved else {
-            return Ok(());
-        };
-        let text = format!(
-            "{key} has the path {path}, in which no provider has replaced the variable. Set the \
-             variable, and list its provider in config.providers."
-        );
-        Err(file.refuse(key, &text).only_ours())
+        match self.named_paths().find(|named| is_unresolved(named.path)) {
+            Some(NamedPath { key, path }) => refuse(key, problem::path_with_variable(key, path)),
+            None => Ok(()),
+        }
     }
 }
 
@@ -177,15 +167,14 @@ fn default_log_dirs() -> Vec<String> {
 }
 
 /// Returns the log directories as the release reads them.
-pub(super) fn log_dirs(file: &ServerProperties<'_>) -> Result<Vec<String>, RefusedLine> {
+pub(super) fn log_dirs(file: &ServerProperties<'_>) -> Result<Vec<String>, ConfigFinding> {
     let key = log_dirs_key(file);
     let paths = file.filled_list(key)?.unwrap_or_else(default_log_dirs);
     // `ConfigDef` validates a typed list even if another key wins over it.
     if file.dialect.has_typed_lists() {
         file.filled_list(LOG_DIR)?;
     }
-    let text = "At least one log directory must be defined via log.dirs or log.dir.";
-    file.require(key, !paths.is_empty(), text)?;
+    file.require(key, !paths.is_empty(), problem::no_log_directory)?;
     Ok(paths)
 }
 
@@ -193,7 +182,7 @@ pub(super) fn log_dirs(file: &ServerProperties<'_>) -> Result<Vec<String>, Refus
 pub(super) fn metadata_log_dir(
     file: &ServerProperties<'_>,
     log_dirs: &[String],
-) -> Result<String, RefusedLine> {
+) -> Result<String, ConfigFinding> {
     let path = file.text(METADATA_LOG_DIR)?;
     Ok(path
         .or_else(|| log_dirs.first().cloned())
@@ -202,6 +191,8 @@ pub(super) fn metadata_log_dir(
 
 #[cfg(test)]
 mod tests {
+    use alloc::string::ToString as _;
+
     use crate::config::testing::{accepted, read};
 
     /// The defaults are those of Kafka's documentation.
@@ -217,7 +208,8 @@ mod tests {
 
     #[test]
     fn refuses_an_accident_in_its_line() {
-        assert_eq!(read("4.3.1", &["log.dirs=${DATA}"]).unwrap_err().line, 9);
-        assert_eq!(read("4.3.1", &["metadata.log.dir="]).unwrap_err().line, 10);
+        let place = |line| read("4.3.1", &[line]).unwrap_err().place().to_string();
+        assert_eq!(place("log.dirs=${DATA}"), "test:9");
+        assert_eq!(place("metadata.log.dir="), "test:10");
     }
 }

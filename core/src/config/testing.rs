@@ -8,9 +8,9 @@ use alloc::vec::Vec;
 use super::node::NodeConfig;
 use super::properties::ServerProperties;
 use super::providers::Sources;
-use super::refusal::RefusedLine;
 use super::release::parse_version;
 use crate::filesystem::{ErrorKind, Fault, Operation};
+use crate::rules::configuration::ConfigFinding;
 
 const BASE: [&str; 9] = [
     "process.roles=broker,controller",
@@ -42,6 +42,10 @@ impl Sources for Machine {
 
 /// Returns the base with changes. `KEY=VALUE` replaces or adds a line, and `KEY` empties one.
 pub(super) fn file(version: &str, changes: &[&str]) -> ServerProperties<'static> {
+    file_named("test", version, changes)
+}
+
+pub(super) fn file_named(path: &str, version: &str, changes: &[&str]) -> ServerProperties<'static> {
     let mut lines = Vec::from(BASE);
     for change in changes {
         let start = format!("{}=", change.split('=').next().unwrap());
@@ -52,10 +56,10 @@ pub(super) fn file(version: &str, changes: &[&str]) -> ServerProperties<'static>
         }
     }
     let dialect = parse_version(version, "test").unwrap();
-    ServerProperties::parse("test", lines.join("\n").into(), dialect, &Machine).unwrap()
+    ServerProperties::parse(path, lines.join("\n").into(), dialect, &Machine).unwrap()
 }
 
-pub(super) fn read(version: &str, changes: &[&str]) -> Result<NodeConfig, RefusedLine> {
+pub(super) fn read(version: &str, changes: &[&str]) -> Result<NodeConfig, ConfigFinding> {
     NodeConfig::read(&file(version, changes))
 }
 
@@ -66,5 +70,5 @@ pub(super) fn accepted(changes: &[&str]) -> NodeConfig {
 
 #[track_caller]
 pub(super) fn assert_refused(changes: &[&str], message: &str) {
-    assert_eq!(read("4.3.1", changes).unwrap_err().refusal.text, message);
+    assert_eq!(read("4.3.1", changes).unwrap_err().text(), message);
 }

@@ -63,6 +63,17 @@ pub enum Effect {
     Note,
 }
 
+impl Effect {
+    pub(super) const fn of(consequence: Consequence) -> Self {
+        match consequence {
+            Consequence::Note => Self::Note,
+            Consequence::Degraded => Self::Degraded,
+            Consequence::Unknown | Consequence::MayNotStart => Self::Unknown,
+            Consequence::NeedsFormat | Consequence::Fails => Self::Fails,
+        }
+    }
+}
+
 /// The configuration that a verdict is for.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "camelCase")]
@@ -157,12 +168,7 @@ impl Entry {
         let (path, remedy) = (finding.path().map(String::from), finding.remedy());
         Self {
             code: finding.code(),
-            consequence: match finding.consequence() {
-                Consequence::Note => Effect::Note,
-                Consequence::Degraded => Effect::Degraded,
-                Consequence::Unknown | Consequence::MayNotStart => Effect::Unknown,
-                Consequence::NeedsFormat | Consequence::Fails => Effect::Fails,
-            },
+            consequence: Effect::of(finding.consequence()),
             paths: path.iter().cloned().collect(),
             path,
             count: 1,

@@ -8,6 +8,7 @@
 //! | `partitions` | partitions, their segments and their indexes |
 //! | `quorum` | several nodes side by side |
 //! | `release` | sound disks that a release of Kafka refuses |
+//! | `configuration` | configurations, in a table of their own |
 //! | `effects` | endings that several problems share |
 //! | `refusal` | the lines with which Kafka refuses a small file |
 //! | `explained` | the explanation of every code, of which `document` makes `docs/TROUBLESHOOTING.md` |
@@ -38,6 +39,7 @@ macro_rules! problems {
     };
 }
 
+pub(crate) mod configuration;
 pub(crate) mod directories;
 mod document;
 pub(crate) mod effects;

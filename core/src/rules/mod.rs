@@ -8,10 +8,12 @@
 //! |---|---|---|
 //! | `identity`, `placement`, `bootstrap`, `agreement`, `partitions` | names and first records | every command |
 //! | `start` | also the metadata log, the partitions, and the node's roles | `doctor` |
+//! | `configuration` | a node's configuration, and what its disks show of its cluster | `check`, `doctor` |
 //! | `quorum` | the metadata logs of several nodes | `quorum` |
 
 pub(crate) mod agreement;
 pub(crate) mod bootstrap;
+pub(crate) mod configuration;
 mod finding;
 pub(crate) mod identity;
 pub(crate) mod partitions;

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use krabka_format_core::config::environment::{Container, Image, Variable, translate};
-use krabka_format_core::config::{ServerProperties, Sources, parse_version};
+use krabka_format_core::config::{Place, ServerProperties, Sources, parse_version};
 use krabka_format_core::filesystem::{ErrorKind, Fault, Operation};
 use krabka_format_core::java::properties::load;
 
@@ -33,13 +33,15 @@ impl Sources for Files {
 pub(super) fn check(bytes: &[u8]) {
     let text = String::from_utf8_lossy(bytes);
     let variable = |(line, text): (usize, &str)| match text.split_once('=') {
-        Some((name, value)) => {
-            Variable::new(line, name.into(), Some(value.replace('^', "\n").into()))
-        }
-        None => Variable::new(line, text.into(), None),
+        Some((name, value)) => Variable::new(
+            Place::line("fuzzed", line),
+            name.into(),
+            Some(value.replace('^', "\n").into()),
+        ),
+        None => Variable::new(Place::line("fuzzed", line), text.into(), None),
     };
     let variables: Vec<Variable> = (2..).zip(text.split(['\n', '|'])).map(variable).collect();
-    let mut container = Container::new(1, &variables);
+    let mut container = Container::new(&Place::Defaults, &variables);
     for (version, files) in [("3.9.1", None), ("4.3.1", Some(&Files as &dyn Sources))] {
         container.files = files;
         for image in Image::ALL {
@@ -52,10 +54,10 @@ fn check_image(image: Image, version: &str, container: &Container<'_>) {
     let dialect = parse_version(version, "the fuzz target").expect("a known release");
     let translation = match translate(image, dialect, container) {
         Ok(translation) => translation,
-        Err(refused) => return assert_shown(&refused.refusal.text),
+        Err(refused) => return assert_shown(refused.text()),
     };
     for found in translation.refusals.iter().chain(&translation.notes) {
-        assert_shown(&found.refusal.text);
+        assert_shown(found.text());
     }
     let mut expected = BTreeMap::new();
     for entry in &translation.entries {
@@ -64,6 +66,7 @@ fn check_image(image: Image, version: &str, container: &Container<'_>) {
             None => expected.remove(&entry.key),
         };
     }
-    let file = ServerProperties::of_entries(translation.entries, dialect, &Files).store();
+    let file =
+        ServerProperties::of_entries(Place::Defaults, translation.entries, dialect, &Files).store();
     assert_eq!(load(file.as_bytes()), Ok(expected));
 }

@@ -11,7 +11,7 @@ pub(super) fn check(bytes: &[u8]) {
     let said = |line: &str| -> Vec<(Code, String)> {
         let found = review_login("4.4.0", line).found.into_iter();
         found
-            .map(|found| (found.refusal.code, found.refusal.text))
+            .map(|found| (found.code(), found.text().to_owned()))
             .collect()
     };
     // Near the limit of a line's length, the comment would make a difference.

@@ -6,15 +6,12 @@ use std::ffi::OsString;
 
 use krabka_format_core::Code;
 use krabka_format_core::config::environment::{Container, Image, Translation, Variable, translate};
-use krabka_format_core::config::{Dialect, Refusal};
+use krabka_format_core::config::{Dialect, Place, Refusal};
 use krabka_format_core::shown::Refused;
 use zeroize::Zeroizing;
 
 use super::Call;
 use super::arguments::Flag;
-
-/// The line of what no variable sets. The variables have the lines after it.
-const DEFAULTS: usize = 1;
 
 fn usage(text: impl std::fmt::Display) -> Refusal {
     Refusal::new(Code::Usage, text).only_ours()
@@ -32,27 +29,29 @@ fn image(call: &Call<'_>) -> Result<Image, Refusal> {
 }
 
 fn variables(environment: &[(OsString, OsString)]) -> Vec<Variable> {
-    let variable = |(line, (name, value)): (usize, &(OsString, OsString))| {
-        let value = value.to_str().map(|text| Zeroizing::new(text.into()));
-        Variable::new(line, name.to_string_lossy().into(), value)
+    let variable = |(position, (name, value)): (usize, &(OsString, OsString))| {
+        let (name, value) = (name.to_string_lossy(), value.to_str());
+        let place = Place::Variable {
+            position,
+            name: name.as_ref().into(),
+        };
+        Variable::new(
+            place,
+            name.into(),
+            value.map(|text| Zeroizing::new(text.into())),
+        )
     };
-    (DEFAULTS + 1..).zip(environment).map(variable).collect()
-}
-
-/// Returns the name of the variable that has this line.
-pub(super) fn name_in_line(call: &Call<'_>, line: usize) -> Option<String> {
-    let (name, _) = call.environment?.get(line.checked_sub(DEFAULTS + 1)?)?;
-    Some(name.to_string_lossy().into())
+    environment.iter().enumerate().map(variable).collect()
 }
 
 /// Does what the script of the chosen image does with the variables of this process.
 pub(super) fn translation(call: &Call<'_>, dialect: Dialect) -> Result<Translation, Refusal> {
     let unlisted = || usage("--from-environment: this program was given no list of variables");
     let variables = variables(call.environment.ok_or_else(unlisted)?);
-    let mut container = Container::new(DEFAULTS, &variables);
+    let mut container = Container::new(&Place::Defaults, &variables);
     container.files = Some(call);
     let translation = translate(image(call)?, dialect, &container)
-        .map_err(|refused| refused.refusal.only_ours())?;
+        .map_err(|refused| Refusal::from(refused).only_ours())?;
     if !translation.is_complete {
         return Err(usage(
             "--from-environment: what the image's script makes of these variables is not known. \
@@ -84,7 +83,7 @@ pub(super) fn cluster_id(call: &Call<'_>, dialect: Dialect) -> Result<Option<Clu
     let not_text = || usage(format!("{} is not UTF-8", variable.name));
     Ok(Some(ClusterId {
         text: variable.value.as_deref().ok_or_else(not_text)?.clone(),
-        is_default: variable.line == DEFAULTS,
+        is_default: variable.place == Place::Defaults,
     }))
 }
 

@@ -2,8 +2,8 @@
 
 use krabka_format_core::Code;
 use krabka_format_core::config::{
-    Dialect, Entry, Masked, NodeConfig, Reading, Refusal, RefusedLine, Review, ServerProperties,
-    Sources, ValueNote,
+    ConfigFinding, Dialect, Entry, Masked, NodeConfig, Place, Reading, Refusal, Review,
+    ServerProperties, Sources,
 };
 use krabka_format_core::filesystem::{ErrorKind, Fault};
 use krabka_format_core::shown::Shown;
@@ -13,9 +13,6 @@ use super::arguments::Flag;
 use super::{Call, environment, surroundings};
 use crate::process::MOST_INPUT_BYTES;
 use crate::render::{self, Line};
-
-/// The line of the keys of `--override`. No file and no environment has so many lines.
-const OVERRIDES: usize = usize::MAX;
 
 impl Sources for Call<'_> {
     fn variable(&self, name: &str) -> Option<String> {
@@ -32,53 +29,38 @@ pub(super) fn properties<'a>(
     call: &'a Call<'_>,
     path: &str,
     dialect: Dialect,
-) -> Result<ServerProperties<'a>, RefusedLine> {
+) -> Result<ServerProperties<'a>, ConfigFinding> {
     let bytes = call.file(path).map_err(|fault| unreadable(path, fault))?;
     ServerProperties::parse(path, bytes, dialect, call)
 }
 
-pub(super) fn unreadable(path: &str, fault: Fault) -> RefusedLine {
+pub(super) fn unreadable(path: &str, fault: Fault) -> ConfigFinding {
     let (code, shown) = (fault.code(), Shown(path));
     let text = match fault.kind {
         ErrorKind::NotFound => format!("java.nio.file.NoSuchFileException: {shown}"),
         ErrorKind::FileTooLarge => format!("{shown} is longer than {} MiB", MOST_INPUT_BYTES >> 20),
         _ => fault.at(path).to_string(),
     };
-    Refusal::new(code, text).in_line(1)
+    ConfigFinding::unreadable(path, code, &text)
 }
 
 /// The keys of the one node that a command is about.
 pub(super) struct Given<'a> {
     pub(super) file: ServerProperties<'a>,
     /// The notes on the variables.
-    notes: Vec<RefusedLine>,
+    notes: Vec<ConfigFinding>,
 }
 
 impl Given<'_> {
     /// Returns the lines of the notes on the variables, and on the values that have been read.
-    pub(super) fn into_notes(self, call: &Call<'_>) -> Vec<Line> {
-        let mut lines = Vec::new();
-        for RefusedLine { line, refusal, .. } in self.notes {
-            lines.push(render::placed(
-                &place(call, line),
-                refusal.code,
-                &refusal.text,
-            ));
-        }
-        for ValueNote { line, text, .. } in self.file.into_notes() {
-            lines.push(render::placed(&place(call, line), ValueNote::CODE, &text));
-        }
-        lines
+    pub(super) fn into_notes(self) -> Vec<Line> {
+        let notes = self.notes.into_iter().chain(self.file.into_notes());
+        notes.map(|note| line(&note)).collect()
     }
 }
 
-/// Names the source of a line of [`given`]: the file and its line, a variable, or `--override`.
-pub(super) fn place(call: &Call<'_>, line: usize) -> String {
-    match call.arguments.get(Flag::Config) {
-        _ if line == OVERRIDES => "--override".into(),
-        Some(path) => format!("{path}:{line}"),
-        None => environment::name_in_line(call, line).unwrap_or_else(|| "environment".into()),
-    }
+fn line(finding: &ConfigFinding) -> Line {
+    render::placed(&finding.place().to_string(), finding.code(), finding.text())
 }
 
 /// Reads the file of `--config` or the variables, and applies each `--override`.
@@ -87,7 +69,8 @@ pub(super) fn given<'a>(call: &'a Call<'_>, dialect: Dialect) -> Result<Given<'a
         (properties(call, path, dialect)?, Vec::new())
     } else {
         let translation = environment::translation(call, dialect)?;
-        let file = ServerProperties::of_entries(translation.entries, dialect, call);
+        let file =
+            ServerProperties::of_entries(Place::Defaults, translation.entries, dialect, call);
         (file, translation.notes)
     };
     let usage = |text: String| Refusal::new(Code::Usage, text).only_ours();
@@ -97,7 +80,7 @@ pub(super) fn given<'a>(call: &'a Call<'_>, dialect: Dialect) -> Result<Given<'a
         let (key, value) =
             parts.ok_or_else(|| usage("argument --override: expected KEY=VALUE".into()))?;
         let value = Some(Zeroizing::new(value.into()));
-        file.set(Entry::new(OVERRIDES, key.into(), value));
+        file.set(Entry::new(Place::Override, key.into(), value));
     }
     if let Some(key) = file.unresolved() {
         return Err(usage(format!(
@@ -112,7 +95,7 @@ pub(super) fn given<'a>(call: &'a Call<'_>, dialect: Dialect) -> Result<Given<'a
 pub(super) fn config(call: &mut Call<'_>, dialect: Dialect) -> Result<Reading, Refusal> {
     let given = given(call, dialect)?;
     let reading = Reading::of(&given.file);
-    let notes = given.into_notes(call);
+    let notes = given.into_notes();
     call.console.print_all(&notes);
     Ok(reading)
 }
@@ -131,7 +114,7 @@ pub(super) fn reviewed(
             Ok((config, review))
         }
         Err(refusal) => {
-            let notes = given.into_notes(call);
+            let notes = given.into_notes();
             call.console.print_all(&notes);
             Err(refusal)
         }
@@ -140,8 +123,7 @@ pub(super) fn reviewed(
 
 /// Prints a note for each value that Kafka refuses.
 pub(super) fn note_refused_values(call: &mut Call<'_>, reading: &Reading) {
-    for RefusedLine { line, refusal, .. } in &reading.refused_values {
-        let note = render::placed(&place(call, *line), refusal.code, &refusal.text);
-        call.console.print(&note);
+    for note in &reading.refused_values {
+        call.console.print(&line(note));
     }
 }

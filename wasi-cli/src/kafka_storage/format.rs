@@ -200,8 +200,10 @@ fn lines(request: &Request, report: &Report, dialect: Dialect) -> Vec<String> {
         lines.push(bootstrap_metadata(request));
     }
     for path in java::hashed(planned.keys().copied().collect()) {
-        let kind = planned.get(path).filter(|_| dialect.is_since("3.9"));
-        let kind = kind.map_or(String::new(), |kind| format!("{} ", kind.description()));
+        let kind = match planned.get(path) {
+            Some(kind) if dialect.is_since("3.9") => format!("{} ", kind.description()),
+            _ => String::new(),
+        };
         let version = report.metadata_version;
         lines.push(format!(
             "Formatting {kind}{} with metadata.version {version}.",

@@ -16,7 +16,7 @@ pub(super) fn run(call: &mut Call<'_>) -> Result<ExitCode, Refusal> {
     let dialect = release::find(call)?.dialect;
     let given = files::given(call, dialect)?;
     let text = given.file.store();
-    let notes = given.into_notes(call);
+    let notes = given.into_notes();
     call.console.print_all(&notes);
     match call.arguments.get(Flag::Output).map(String::from) {
         Some(path) if path != "-" => write(call, &path, text.as_bytes())?,

@@ -17,8 +17,7 @@ pub(super) fn doctor(call: &mut Call<'_>) -> Result<ExitCode, Refusal> {
     let kafka = release::find(call)?;
     let dialect = kafka.dialect;
     let (config, review) = files::reviewed(call, dialect)?;
-    let source = call.arguments.get(Flag::Config).unwrap_or("environment");
-    let mut question = config.question_after(review, source, &|line| files::place(call, line));
+    let mut question = config.question_after(review);
     config.name_kafka(&kafka, &mut question);
     let cluster_id = environment::cluster_id(call, dialect)?.filter(|id| !id.is_default);
     question.cluster_id = cluster_id.map(|id| id.text);

@@ -5,12 +5,13 @@ use alloc::vec::Vec;
 use core::ptr;
 
 use super::node::{Node, brokers};
-use super::problem::{Found, Problem};
 use crate::config::keys::{ADVERTISED, BOOTSTRAP_SERVERS, LISTENERS, VOTERS};
 use crate::config::listeners::Listener;
+use crate::problems::configuration::cluster as problem;
+use crate::rules::configuration::ConfigFinding;
 use crate::voters::reach::{Destination, is_own_machine};
 
-pub(super) fn compare(nodes: &[Node]) -> Vec<Found> {
+pub(super) fn compare(nodes: &[Node]) -> Vec<ConfigFinding> {
     let mut found = advertised_twice(nodes);
     found.extend(localhost_among_machines(nodes));
     found
@@ -62,7 +63,7 @@ fn destination(node: &Node, listener: &Listener) -> Option<Destination> {
 
 /// Only one node answers at an address, so nobody reaches the other one. The controller registers
 /// both nevertheless (`ClusterControlManager`).
-fn advertised_twice(nodes: &[Node]) -> Vec<Found> {
+fn advertised_twice(nodes: &[Node]) -> Vec<ConfigFinding> {
     let (mut first_at, mut found) = (BTreeMap::new(), Vec::new());
     for node in nodes {
         for listener in advertised(node) {
@@ -83,12 +84,13 @@ fn advertised_twice(nodes: &[Node]) -> Vec<Found> {
                     .contains(&listener.name);
             let is_one_machine = node.machine().is_some() && node.machine() == first.machine();
             let may_be_local = is_own_machine(&listener.host) && !is_one_machine;
+            let Listener { name, host, port } = &listener;
             let problem = if may_be_local && !is_between_nodes {
-                Problem::LocalAddressTwice { listener, other }
+                problem::local_address_twice(name, host, *port, &other)
             } else {
-                Problem::AddressTwice { listener, other }
+                problem::address_twice(name, host, *port, &other)
             };
-            found.push(node.found(advertising_key(node), problem));
+            found.push(node.finding(advertising_key(node), problem).against(other));
         }
     }
     found
@@ -130,7 +132,7 @@ fn hosts_between_nodes(node: &Node, has_other_brokers: bool) -> Vec<NamedHost<'_
 
 /// Each node resolves `localhost` to itself (`NetworkClient`). That is right only if all nodes share
 /// one machine. Where the machines are not known, another host in the files shows that they do not.
-fn localhost_among_machines(nodes: &[Node]) -> Vec<Found> {
+fn localhost_among_machines(nodes: &[Node]) -> Vec<ConfigFinding> {
     let machines: Option<BTreeSet<&str>> = nodes.iter().map(Node::machine).collect();
     if machines.as_ref().map_or(nodes.len(), BTreeSet::len) < 2 {
         return Vec::new();
@@ -143,19 +145,15 @@ fn localhost_among_machines(nodes: &[Node]) -> Vec<Found> {
     let (mut local, remote): (Vec<_>, Vec<_>) = hosts.partition(|named| is_own_machine(named.host));
     local.dedup_by(|a, b| ptr::eq(a.node, b.node) && a.key == b.key);
     let found = |named: &NamedHost<'_>| {
-        let (key, host) = (named.key, named.host.into());
-        let problem = if machines.is_some() {
-            is_misled(named).then_some(Problem::LocalhostInContainer { key, host })?
-        } else {
-            let remote = remote.first()?;
-            Problem::LocalhostAmongHosts {
-                key,
-                host,
-                other_host: remote.host.into(),
-                other: remote.node.place(remote.key),
-            }
-        };
-        Some(named.node.found(key, problem))
+        let NamedHost { node, key, host } = *named;
+        if machines.is_some() {
+            let problem = || problem::localhost_in_container(key, host);
+            return is_misled(named).then(|| node.finding(key, problem()));
+        }
+        let remote = remote.first()?;
+        let other = remote.node.place(remote.key);
+        let problem = problem::localhost_among_hosts(key, host, &other, remote.host);
+        Some(node.finding(key, problem).against(other))
     };
     local.iter().filter_map(found).collect()
 }

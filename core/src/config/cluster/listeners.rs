@@ -5,10 +5,11 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::node::{Node, brokers, controllers};
-use super::problem::{Found, Problem, Protocols};
 use crate::config::keys::{CONTROLLER_NAMES, INTER_BROKER, LISTENERS, PROTOCOL_MAP};
+use crate::problems::configuration::cluster as problem;
+use crate::rules::configuration::ConfigFinding;
 
-pub(super) fn compare(nodes: &[Node]) -> Vec<Found> {
+pub(super) fn compare(nodes: &[Node]) -> Vec<ConfigFinding> {
     let mut found = missing_controller_listeners(nodes);
     found.extend(missing_inter_broker_listeners(nodes));
     found.extend(protocols_of_controllers(nodes));
@@ -18,7 +19,7 @@ pub(super) fn compare(nodes: &[Node]) -> Vec<Found> {
 
 /// A node looks up the leader's endpoint by the name of its own first controller listener
 /// (`KafkaRaftClient`), and each controller may become the leader.
-fn missing_controller_listeners(nodes: &[Node]) -> Vec<Found> {
+fn missing_controller_listeners(nodes: &[Node]) -> Vec<ConfigFinding> {
     let controllers: Vec<&Node> = controllers(nodes).collect();
     let mut lacking = BTreeMap::new();
     let missing = |node: &Node| {
@@ -26,15 +27,15 @@ fn missing_controller_listeners(nodes: &[Node]) -> Vec<Found> {
         let lacks_it = |other: &&&Node| !other.config.listeners.controller_names.contains(&name);
         let search = || controllers.iter().find(lacks_it);
         let other = (*lacking.entry(name.clone()).or_insert_with(search))?.place(CONTROLLER_NAMES);
-        let problem = Problem::ControllerListenerMissing { name, other };
-        Some(node.found(CONTROLLER_NAMES, problem))
+        let problem = problem::controller_listener_missing(&name, &other);
+        Some(node.finding(CONTROLLER_NAMES, problem).against(other))
     };
     nodes.iter().filter_map(missing).collect()
 }
 
 /// A follower looks up the leader's endpoint by the name of its own listener between brokers
 /// (`ReplicaManager`), and each broker may lead a partition.
-fn missing_inter_broker_listeners(nodes: &[Node]) -> Vec<Found> {
+fn missing_inter_broker_listeners(nodes: &[Node]) -> Vec<ConfigFinding> {
     let brokers: Vec<&Node> = brokers(nodes).collect();
     let mut lacking = BTreeMap::new();
     let missing = |node: &&Node| {
@@ -45,62 +46,70 @@ fn missing_inter_broker_listeners(nodes: &[Node]) -> Vec<Found> {
         };
         let search = || brokers.iter().find(lacks_it);
         let other = (*lacking.entry(name.clone()).or_insert_with(search))?.place(LISTENERS);
-        let problem = Problem::InterBrokerListenerMissing { name, other };
-        Some(node.found(INTER_BROKER, problem))
+        let problem = problem::inter_broker_listener_missing(&name, &other);
+        Some(node.finding(INTER_BROKER, problem).against(other))
     };
     brokers.iter().filter_map(missing).collect()
 }
 
-/// Returns the protocols that two nodes have for a listener, if they differ.
-fn differing(name: &str, node: &Node, first: &Node) -> Option<Protocols> {
+/// The side that connects to a listener.
+#[derive(Clone, Copy)]
+enum Users {
+    Nodes,
+    Clients,
+}
+
+/// Returns a finding if a node has another protocol for a listener than the first node.
+fn differing(name: &str, users: Users, node: &Node, first: &Node) -> Option<ConfigFinding> {
     let [own, others] = [node, first].map(|node| node.config.listeners.protocol(name));
     let (own, others) = own.zip(others).filter(|(own, others)| own != others)?;
-    Some(Protocols {
-        name: name.into(),
-        own,
-        others,
-        other: first.place(PROTOCOL_MAP),
-    })
+    let other = first.place(PROTOCOL_MAP);
+    let problem = match users {
+        Users::Nodes => problem::protocols_of_nodes(name, own.name(), &other, others.name()),
+        Users::Clients => problem::protocols_for_clients(name, own.name(), &other, others.name()),
+    };
+    Some(node.finding(PROTOCOL_MAP, problem).against(other))
 }
 
 /// A node connects with the protocol of its own map, whatever the controller speaks
 /// (`KafkaRaftManager.buildNetworkClient`). Only the first controller listener of a node is used.
-fn protocols_of_controllers(nodes: &[Node]) -> Vec<Found> {
+fn protocols_of_controllers(nodes: &[Node]) -> Vec<ConfigFinding> {
     let of_quorum = |node: &Node| node.config.listeners.of_quorum();
     let used: BTreeSet<String> = nodes.iter().filter_map(of_quorum).collect();
     let (mut first_with, mut found) = (BTreeMap::new(), Vec::new());
     for node in controllers(nodes) {
         let names = node.config.listeners.controller_names.iter();
         for name in names.filter(|name| used.contains(*name)) {
-            let protocols = differing(name, node, first_with.entry(name).or_insert(node));
-            found.extend(protocols.map(|both| node.found(PROTOCOL_MAP, Problem::Protocols(both))));
+            let first = first_with.entry(name).or_insert(node);
+            found.extend(differing(name, Users::Nodes, node, first));
         }
     }
-    let of_broker = |node: &Node| {
-        let name = of_quorum(node).filter(|_| !node.config.roles.is_controller)?;
-        let protocols = differing(&name, node, first_with.get(&name)?)?;
-        Some(node.found(PROTOCOL_MAP, Problem::Protocols(protocols)))
-    };
-    found.extend(nodes.iter().filter_map(of_broker));
+    for node in nodes.iter().filter(|node| !node.config.roles.is_controller) {
+        if let Some(name) = of_quorum(node)
+            && let Some(first) = first_with.get(&name)
+        {
+            found.extend(differing(&name, Users::Nodes, node, first));
+        }
+    }
     found
 }
 
 /// A follower does the same towards a leader (`BrokerBlockingSender`), and a client has one protocol
 /// for all brokers.
-fn protocols_of_brokers(nodes: &[Node]) -> Vec<Found> {
+fn protocols_of_brokers(nodes: &[Node]) -> Vec<ConfigFinding> {
     let used = brokers(nodes).map(|node| &node.config.inter_broker_listener);
     let used: BTreeSet<&String> = used.collect();
     let (mut first_with, mut found) = (BTreeMap::new(), Vec::new());
     for node in brokers(nodes) {
         for listener in node.config.listeners.of_broker() {
             let name = &listener.name;
-            let problem = if used.contains(name) {
-                Problem::Protocols
+            let users = if used.contains(name) {
+                Users::Nodes
             } else {
-                Problem::ProtocolsForClients
+                Users::Clients
             };
-            let protocols = differing(name, node, first_with.entry(name).or_insert(node));
-            found.extend(protocols.map(|both| node.found(PROTOCOL_MAP, problem(both))));
+            let first = first_with.entry(name).or_insert(node);
+            found.extend(differing(name, users, node, first));
         }
     }
     found

@@ -4,24 +4,21 @@
 mod addresses;
 mod listeners;
 mod node;
-mod problem;
 mod replicas;
 mod report;
 mod rules;
 mod voters;
 
+use alloc::sync::Arc;
 use alloc::vec::Vec;
 use core::mem;
 
-use super::node::NodeConfig;
-use super::origin::Origin;
 use super::properties::ServerProperties;
-use super::refusal::{Refusal, RefusedLine};
 use super::review::Review;
 use super::surroundings::Surroundings;
 use crate::check::Checked;
+use crate::rules::configuration::{ConfigFinding, History};
 pub(super) use node::Node;
-use problem::{Found, Problem};
 use report::Report;
 
 /// The files of a cluster, or the services of a compose file.
@@ -36,17 +33,17 @@ pub struct Cluster {
 
 impl Cluster {
     /// Adds the file of a node, or the reason why it cannot be read.
-    pub fn add(&mut self, path: &str, file: Result<ServerProperties<'_>, RefusedLine>) {
+    pub fn add(&mut self, path: &str, file: Result<ServerProperties<'_>, ConfigFinding>) {
         self.files = self.files.saturating_add(1);
         self.report.name_file(path);
-        let (origin, surroundings) = (Origin::File(path.into()), Surroundings::default());
         match file {
             Ok(file) => {
+                let surroundings = Surroundings::default();
                 let review = Review::of(file, &surroundings);
-                let node = self.add_review(origin, review, surroundings);
+                let node = self.add_review(None, review, surroundings);
                 self.nodes.extend(node);
             }
-            Err(refused) => self.add_found(&origin, refused),
+            Err(refused) => self.report.add(&refused),
         }
     }
 
@@ -61,26 +58,25 @@ impl Cluster {
     /// Adds what the rules say about one node. Returns the node if it can be compared with others.
     pub(super) fn add_review(
         &mut self,
-        origin: Origin,
+        service: Option<Arc<str>>,
         review: Review,
         surroundings: Surroundings,
     ) -> Option<Node> {
-        for found in review.found {
-            self.add_found(&origin, found);
+        let suspicions = review.suspicions.into_iter();
+        let at_first_start = suspicions.filter_map(|one| one.judge(History::default()));
+        for found in review.found.into_iter().chain(at_first_start) {
+            self.report.add(&found.in_service(service.as_ref()));
         }
         self.report.not_checked.extend(review.not_checked);
         Some(Node {
-            origin,
+            service,
             config: review.config?,
             surroundings,
         })
     }
 
-    pub(super) fn add_found(&mut self, origin: &Origin, found: RefusedLine) {
-        self.report.add(Found {
-            place: origin.place(found.line),
-            problem: Problem::Refused(found.refusal),
-        });
+    pub(super) fn add_found(&mut self, found: &ConfigFinding) {
+        self.report.add(found);
     }
 
     /// Adds a phrase to the verdict's list of what was not checked.
@@ -92,21 +88,9 @@ impl Cluster {
     pub(super) fn compare(&mut self, nodes: &[Node], is_whole: bool) {
         self.report.nodes = self.report.nodes.saturating_add(nodes.len());
         for found in rules::all(nodes, is_whole) {
-            self.report.add(found);
+            self.report.add(&found);
         }
     }
-}
-
-/// Returns what these rules find in one node whose directories are read too. `source` names its keys.
-pub(super) fn alone(source: &str, config: &NodeConfig) -> Vec<RefusedLine> {
-    let node = Node {
-        origin: Origin::File(source.into()),
-        config: config.clone(),
-        surroundings: Surroundings::default(),
-    };
-    let line = |Found { place, problem }| Refusal::new(problem.code(), problem).in_line(place.line);
-    let found = rules::without_directories(&[node], false);
-    found.into_iter().map(line).collect()
 }
 
 #[cfg(test)]

@@ -1,26 +1,36 @@
 //! A node whose configuration Kafka accepts, as the rules between nodes see it.
 
-use super::problem::{Found, Place, Problem};
-use crate::config::node::NodeConfig;
-use crate::config::origin::Origin;
-use crate::config::surroundings::Surroundings;
+use alloc::sync::Arc;
 
-/// A node, and the place of its keys.
+use crate::config::node::NodeConfig;
+use crate::config::surroundings::Surroundings;
+use crate::problems::Problem;
+use crate::rules::configuration::{ConfigFinding, Place};
+
+/// A node, and where it runs.
 #[derive(Debug)]
 pub(in crate::config) struct Node {
-    pub(in crate::config) origin: Origin,
+    /// Its service, if it is one of a compose file.
+    pub(in crate::config) service: Option<Arc<str>>,
     pub(in crate::config) config: NodeConfig,
     pub(super) surroundings: Surroundings,
 }
 
 impl Node {
-    pub(super) fn place(&self, key: &str) -> Place {
-        self.origin.place(self.config.lines.of(key))
+    pub(in crate::config) fn alone(config: NodeConfig) -> Self {
+        Self {
+            service: None,
+            config,
+            surroundings: Surroundings::default(),
+        }
     }
 
-    pub(super) fn found(&self, key: &str, problem: Problem) -> Found {
-        let place = self.place(key);
-        Found { place, problem }
+    pub(super) fn place(&self, key: &str) -> Place {
+        self.config.places.of(key).in_service(self.service.as_ref())
+    }
+
+    pub(super) fn finding(&self, key: &str, problem: Problem) -> ConfigFinding {
+        ConfigFinding::new(&self.place(key), problem)
     }
 
     pub(super) fn machine(&self) -> Option<&str> {

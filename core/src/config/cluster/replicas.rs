@@ -4,11 +4,15 @@ use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
 
 use super::node::{Node, brokers};
-use super::problem::{Found, Problem};
+use crate::config::internal_topics::Replication;
+use crate::problems::Problem;
+use crate::problems::configuration::{Words, cluster as problem};
+use crate::rules::configuration::Suspicion;
+use crate::shown::counted;
 
 /// The controller creates no topic with more replicas than brokers (`StripedReplicaPlacer`). The nodes
 /// start nevertheless, and more brokers may come, so this is a note.
-pub(super) fn compare(nodes: &[Node], is_whole_cluster: bool) -> Vec<Found> {
+pub(super) fn compare(nodes: &[Node], is_whole_cluster: bool) -> Vec<Suspicion> {
     if !is_whole_cluster && !matches!(nodes, [node] if seems_alone(node)) {
         return Vec::new();
     }
@@ -17,12 +21,26 @@ pub(super) fn compare(nodes: &[Node], is_whole_cluster: bool) -> Vec<Found> {
     for node in brokers(nodes) {
         for replication in node.config.internal_topics.iter().copied() {
             if replication.replicas > count && seen.insert(replication) {
-                let problem = Problem::TooFewBrokers { replication, count };
-                found.push(node.found(replication.key, problem));
+                found.push(Suspicion::TooFewBrokers {
+                    place: node.place(replication.key),
+                    problem: too_few(replication, count),
+                });
             }
         }
     }
     found
+}
+
+fn too_few(replication: Replication, count: usize) -> Problem {
+    let Replication {
+        key,
+        replicas,
+        is_default,
+        users,
+    } = replication;
+    let source = Words(if is_default { " by default" } else { "" });
+    let brokers = counted(count, "broker", "brokers");
+    problem::too_few_brokers(key, replicas, source, Words(users), &brokers)
 }
 
 /// Returns whether a node is the only controller that it names.

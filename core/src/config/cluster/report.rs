@@ -2,11 +2,12 @@
 
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::format;
-use alloc::string::{String, ToString as _};
+use alloc::string::String;
+use alloc::sync::Arc;
 use alloc::vec::Vec;
 
-use super::problem::Found;
 use crate::check::{Checked, Finding};
+use crate::rules::configuration::ConfigFinding;
 use crate::shown::joined;
 
 /// The number of services that a finding names. It counts the others.
@@ -36,7 +37,7 @@ struct Wording {
 struct Row {
     file: usize,
     finding: Finding,
-    services: Vec<String>,
+    services: Vec<Arc<str>>,
 }
 
 impl Report {
@@ -46,23 +47,28 @@ impl Report {
         *self.files.entry(path.into()).or_insert(next)
     }
 
-    pub(super) fn add(&mut self, Found { place, problem }: Found) {
-        let (file, line, message) = (self.name_file(&place.path), place.line, problem.to_string());
-        if let Some(service) = &place.service {
+    pub(super) fn add(&mut self, found: &ConfigFinding) {
+        let finding = Finding::of_configuration(found);
+        let file = self.name_file(finding.file.as_deref().unwrap_or_default());
+        let service = found
+            .place()
+            .in_file()
+            .and_then(|line| line.service.clone());
+        if let Some(service) = &service {
             let wording = Wording {
                 file,
-                line,
-                message: message.clone(),
+                line: finding.line,
+                message: finding.message.clone(),
             };
             let row = *self.shared.entry(wording).or_insert(self.rows.len());
             if let Some(row) = self.rows.get_mut(row) {
-                return row.services.push(service.clone());
+                return row.services.push(Arc::clone(service));
             }
         }
         self.rows.push(Row {
             file,
-            finding: Finding::new(line, problem.code(), message).in_file(&place.path),
-            services: Vec::from_iter(place.service),
+            finding,
+            services: Vec::from_iter(service),
         });
     }
 

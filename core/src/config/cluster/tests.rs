@@ -7,9 +7,8 @@ use alloc::vec::Vec;
 use super::node::Node;
 use super::{Cluster, rules};
 use crate::check::Finding;
-use crate::config::origin::Origin;
 use crate::config::surroundings::Surroundings;
-use crate::config::testing::{accepted, file};
+use crate::config::testing::{accepted, file_named};
 
 const TWO_REPLICAS: [&str; 2] = [
     "offsets.topic.replication.factor=2",
@@ -30,7 +29,8 @@ fn check(changes: &[&str]) -> Vec<Finding> {
             .map(String::as_str)
             .chain(changes.iter().copied());
         let lines: Vec<&str> = lines.chain(TWO_REPLICAS).collect();
-        cluster.add(&format!("n{id}"), Ok(file("4.3.1", &lines)));
+        let path = format!("n{id}");
+        cluster.add(&path, Ok(file_named(&path, "4.3.1", &lines)));
     }
     cluster.check().findings
 }
@@ -57,6 +57,10 @@ fn names_the_other_file_of_a_repeated_id() {
         &["n1:3 voter-without-node", "n2:2 node-id-repeated"],
     );
     assert!(check(&changes)[1].message.starts_with("n1:2 has node id 1"));
+    let Finding { key, other, .. } = check(&changes).remove(1);
+    assert_eq!(key.as_deref(), Some("node.id"));
+    let other = other.unwrap();
+    assert_eq!((other.file.as_deref(), other.line), (Some("n1"), 2));
 }
 
 #[test]
@@ -156,7 +160,7 @@ fn codes_on_machines(brokers: &[[&str; 3]]) -> Vec<&'static str> {
             "advertised.listeners",
         ];
         Node {
-            origin: Origin::File(machine.into()),
+            service: None,
             config: accepted(&[&shared[..], lines].concat()),
             surroundings: Surroundings {
                 machine: Some(machine.into()),
@@ -176,10 +180,7 @@ fn codes_on_machines(brokers: &[[&str; 3]]) -> Vec<&'static str> {
         nodes.push(node(machine, &["process.roles=broker", &id, &listeners]));
     }
     let found = rules::all(&nodes, false);
-    found
-        .iter()
-        .map(|found| found.problem.code().name())
-        .collect()
+    found.iter().map(|found| found.code().name()).collect()
 }
 
 #[test]

@@ -4,34 +4,51 @@ use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec::Vec;
 
 use super::node::{Node, controllers};
-use super::problem::{Found, Problem};
 use crate::config::address::Address;
 use crate::config::keys::{BOOTSTRAP_SERVERS, LISTENERS, VOTERS};
 use crate::config::listeners::Listener;
+use crate::problems::configuration::cluster as problem;
+use crate::rules::configuration::{ConfigFinding, Suspicion};
 use crate::voters::reach::{Destination, is_own_machine};
 
-pub(super) fn compare(nodes: &[Node], is_whole_cluster: bool) -> Vec<Found> {
+pub(super) fn compare(nodes: &[Node], is_whole_cluster: bool) -> Vec<ConfigFinding> {
     let Some(reference) = with_static_voters(nodes) else {
         return Vec::new();
     };
     let other_quorum = |node| other_quorum(node, reference);
-    let mut found: Vec<Found> = nodes.iter().filter_map(other_quorum).collect();
-    let mut by_id = BTreeMap::new();
-    for node in controllers(nodes) {
-        by_id.entry(node.config.node_id.get()).or_insert(node);
-    }
-    let mut destinations = BTreeSet::new();
+    let mut found: Vec<ConfigFinding> = nodes.iter().filter_map(other_quorum).collect();
+    let (by_id, mut destinations) = (controllers_by_id(nodes), BTreeSet::new());
     for (id, address) in &reference.config.quorum.voters {
         if !destinations.insert(address.destination()) {
             found.push(repeated_address(reference, *id, address));
         }
-        match by_id.get(id) {
-            Some(voter) => found.extend(other_port(voter, address, reference)),
-            None if is_whole_cluster => found.push(voter_without_node(reference, *id)),
-            None => {}
+        if is_whole_cluster && !by_id.contains_key(id) {
+            found.push(voter_without_node(reference, *id));
         }
     }
     found
+}
+
+/// Compares the port of each voter with the one that the list of voters has for it.
+pub(super) fn compare_ports(nodes: &[Node]) -> Vec<Suspicion> {
+    let Some(reference) = with_static_voters(nodes) else {
+        return Vec::new();
+    };
+    let (by_id, listed) = (
+        controllers_by_id(nodes),
+        reference.config.quorum.voters.iter(),
+    );
+    listed
+        .filter_map(|(id, address)| other_port(by_id.get(id)?, address, reference))
+        .collect()
+}
+
+fn controllers_by_id(nodes: &[Node]) -> BTreeMap<i32, &Node> {
+    let mut by_id = BTreeMap::new();
+    for node in controllers(nodes) {
+        by_id.entry(node.config.node_id.get()).or_insert(node);
+    }
+    by_id
 }
 
 fn voters(node: &Node) -> impl Iterator<Item = (&i32, Destination)> {
@@ -49,31 +66,33 @@ fn with_static_voters(nodes: &[Node]) -> Option<&Node> {
 
 /// Each node of a static quorum counts a majority among its own voters (`QuorumState`). A broker may
 /// find a static quorum through bootstrap servers, but a controller would only observe it.
-fn other_quorum(node: &Node, reference: &Node) -> Option<Found> {
+fn other_quorum(node: &Node, reference: &Node) -> Option<ConfigFinding> {
     let (quorum, other) = (&node.config.quorum, reference.place(VOTERS));
-    if quorum.is_static() {
-        let differs = voters(node).ne(voters(reference));
-        return differs.then(|| node.found(VOTERS, Problem::VoterSetsDiffer { other }));
-    }
-    let is_controller = node.config.roles.is_controller;
-    is_controller.then(|| node.found(BOOTSTRAP_SERVERS, Problem::QuorumModesMixed { other }))
+    let finding = if quorum.is_static() && voters(node).ne(voters(reference)) {
+        node.finding(VOTERS, problem::voter_sets_differ(&other))
+    } else if !quorum.is_static() && node.config.roles.is_controller {
+        node.finding(BOOTSTRAP_SERVERS, problem::quorum_modes_mixed(&other))
+    } else {
+        return None;
+    };
+    Some(finding.against(other))
 }
 
 /// Only one node answers at an address, so the other voter is never reached
 /// (`KafkaNetworkChannel`). `QuorumConfig` does not check this.
-fn repeated_address(reference: &Node, id: i32, address: &Address) -> Found {
-    let address = address.clone();
-    reference.found(VOTERS, Problem::VoterAddressRepeated { id, address })
+fn repeated_address(reference: &Node, id: i32, address: &Address) -> ConfigFinding {
+    let problem = problem::voter_address_repeated(id, &address.host, address.port);
+    reference.finding(VOTERS, problem)
 }
 
 /// A voter that never runs still counts for the size of the majority (`VoterSet`).
-fn voter_without_node(reference: &Node, id: i32) -> Found {
-    reference.found(VOTERS, Problem::VoterWithoutNode { id })
+fn voter_without_node(reference: &Node, id: i32) -> ConfigFinding {
+    reference.finding(VOTERS, problem::voter_without_node(id))
 }
 
 /// The other nodes connect to the port in the voter set, with the first controller listener
 /// (`KafkaRaftManager`). The advertised port counts too, since a port may be forwarded.
-fn other_port(voter: &Node, listed: &Address, reference: &Node) -> Option<Found> {
+fn other_port(voter: &Node, listed: &Address, reference: &Node) -> Option<Suspicion> {
     // Such a host is no name of a container, so the port may be a published one.
     let is_outside = listed.host.contains(['.', ':']) && !is_own_machine(&listed.host);
     if voter.machine().is_some() && is_outside {
@@ -90,11 +109,11 @@ fn other_port(voter: &Node, listed: &Address, reference: &Node) -> Option<Found>
     {
         return None;
     }
-    let problem = Problem::VoterPortDiffers {
-        id: voter.config.node_id.get(),
-        listener: (*own.first()?).clone(),
-        listed_port: listed.port,
-        other: reference.place(VOTERS),
-    };
-    Some(voter.found(LISTENERS, problem))
+    let (id, port) = (voter.config.node_id.get(), own.first()?.port);
+    let other = reference.place(VOTERS);
+    Some(Suspicion::VoterPort {
+        place: voter.place(LISTENERS),
+        problem: problem::voter_port_differs(id, name, port, &other, listed.port),
+        other,
+    })
 }

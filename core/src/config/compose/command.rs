@@ -8,7 +8,7 @@ use zeroize::Zeroizing;
 
 use super::files::Files;
 use super::service::Service;
-use crate::config::refusal::RefusedLine;
+use crate::rules::configuration::{ConfigFinding, Place};
 
 /// The scripts that the images run by default.
 const START_SCRIPTS: [&str; 6] = [
@@ -57,23 +57,23 @@ pub(super) enum Runs {
 
 /// The entrypoint and the command of a service.
 pub(super) struct Command {
-    pub(super) line: usize,
+    pub(super) place: Place,
     pub(super) runs: Runs,
     text: Zeroizing<String>,
 }
 
 impl Command {
-    pub(super) fn of(service: &Service, files: &Files<'_>) -> Result<Self, RefusedLine> {
-        let (mut text, mut line) = (Zeroizing::new(String::new()), service.line);
+    pub(super) fn of(service: &Service, files: &Files<'_>) -> Result<Self, ConfigFinding> {
+        let (mut text, mut place) = (Zeroizing::new(String::new()), service.place.clone());
         for part in ["entrypoint", "command"].map(|key| service.last(key)) {
             let Some(part) = part else { continue };
-            line = part.yaml.line;
+            place = part.yaml.place.clone();
             for word in part.one_or_more() {
                 text.extend([word.text(files)?.text.as_str(), " "]);
             }
         }
         let runs = runs(&text);
-        Ok(Self { line, runs, text })
+        Ok(Self { place, runs, text })
     }
 
     /// Returns the words, so that a caller sees which variables the command may set. `$NAME` only

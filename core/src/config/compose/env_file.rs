@@ -7,13 +7,14 @@ use zeroize::Zeroizing;
 
 use super::files::File;
 use super::interpolation::{Interpolation, Lookup, Text};
-use super::limits::{Expansion, refused};
-use crate::config::refusal::RefusedLine;
+use super::limits::Expansion;
+use crate::problems::configuration::compose as problem;
+use crate::rules::configuration::{ConfigFinding, Place};
 
 /// The value of a variable, and the line that sets it.
 #[derive(Clone)]
 pub(super) struct Assigned {
-    pub(super) line: usize,
+    pub(super) place: Place,
     pub(super) value: Text,
 }
 
@@ -32,11 +33,11 @@ pub(super) struct EnvFile<'a> {
 
 impl EnvFile<'_> {
     /// Adds the variables of the file. A later line counts before an earlier one.
-    pub(super) fn read(&self, variables: &mut Variables) -> Result<(), RefusedLine> {
-        let (mut rest, mut line) = (self.file.text.as_str(), self.file.first_line());
-        self.expansion.add(rest.len(), line)?;
+    pub(super) fn read(&self, variables: &mut Variables) -> Result<(), ConfigFinding> {
+        let (mut rest, mut line) = (self.file.text.as_str(), 1_usize);
+        self.expansion.add(rest.len(), &self.file.line(line))?;
         while !rest.is_empty() {
-            let after = self.statement(rest, line, variables)?;
+            let after = self.statement(rest, &self.file.line(line), variables)?;
             let read = rest.get(..rest.len().saturating_sub(after.len()));
             line = line.saturating_add(read.unwrap_or_default().matches('\n').count());
             rest = after;
@@ -48,9 +49,9 @@ impl EnvFile<'_> {
     fn statement<'t>(
         &self,
         text: &'t str,
-        line: usize,
+        place: &Place,
         variables: &mut Variables,
-    ) -> Result<&'t str, RefusedLine> {
+    ) -> Result<&'t str, ConfigFinding> {
         let text = text.trim_start_matches(is_blank);
         if text.is_empty() || text.starts_with(['#', '\n']) {
             return Ok(split_line(text).1);
@@ -64,21 +65,19 @@ impl EnvFile<'_> {
         let name = name.trim();
         let is_of_name = |next: char| next.is_alphanumeric() || "_.-[]\t".contains(next);
         if !name.chars().all(is_of_name) {
-            return Err(refused(
-                line,
-                "Compose refuses this line. Write NAME=VALUE.",
-            ));
+            return Err(ConfigFinding::new(place, problem::line_malformed()));
         }
-        self.expansion.add(0, line)?;
+        self.expansion.add(0, place)?;
         let (value, rest) = match rest.strip_prefix(['=', ':']) {
-            Some(rest) => self.value(rest, line, variables)?,
+            Some(rest) => self.value(rest, place, variables)?,
             None => (
                 (self.outer)(name).unwrap_or_else(|| Text::unset(name)),
                 rest,
             ),
         };
-        self.expansion.add(value.text.len(), line)?;
-        variables.insert(name.into(), Assigned { line, value });
+        self.expansion.add(value.text.len(), place)?;
+        let place = place.clone();
+        variables.insert(name.into(), Assigned { place, value });
         Ok(rest)
     }
 
@@ -86,9 +85,9 @@ impl EnvFile<'_> {
     fn value<'t>(
         &self,
         text: &'t str,
-        line: usize,
+        place: &Place,
         earlier: &Variables,
-    ) -> Result<(Text, &'t str), RefusedLine> {
+    ) -> Result<(Text, &'t str), ConfigFinding> {
         if self.is_raw {
             let (value, rest) = split_line(text);
             return Ok((Text::of(value), rest));
@@ -98,9 +97,9 @@ impl EnvFile<'_> {
         let interpolation = Interpolation {
             lookup: &lookup,
             expansion: self.expansion,
-            line,
+            place,
         };
-        let unclosed = || refused(line, "the value has no closing quotation mark.");
+        let unclosed = || ConfigFinding::new(place, problem::quote_not_closed());
         let text = text.trim_start_matches(is_blank);
         if let Some(inside) = text.strip_prefix('\'') {
             let (value, rest) = quoted(inside, '\'').ok_or_else(unclosed)?;

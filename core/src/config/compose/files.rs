@@ -1,33 +1,36 @@
-//! The files that belong to a compose file. Their lines are numbered through, so that one number
-//! names a file and a line.
+//! The files that belong to a compose file.
 
 use alloc::collections::BTreeMap;
-use alloc::format;
 use alloc::rc::Rc;
 use alloc::string::String;
+use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use zeroize::Zeroizing;
 
-use super::limits::{Expansion, MOST_FILES, not_checked, refused};
+use super::limits::{Expansion, MOST_FILES};
 use super::yaml::{self, Yaml};
-use crate::config::mask::Masked;
-use crate::config::origin::Sheets;
 use crate::config::providers::Sources;
-use crate::config::refusal::RefusedLine;
-use crate::filesystem::{clean, join};
+use crate::filesystem::{Fault, clean, join};
+use crate::problems::configuration::compose as problem;
+use crate::rules::configuration::{ConfigFinding, Place};
 use crate::text_file::TextFile;
 
 /// The text of a file, whose lines end with LF.
 pub(super) struct File {
-    pub(super) path: String,
+    pub(super) path: Arc<str>,
     pub(super) text: Zeroizing<String>,
-    pub(super) lines_before: usize,
+    /// The number of files that were read before it.
+    position: usize,
 }
 
 impl File {
-    pub(super) const fn first_line(&self) -> usize {
-        self.lines_before.saturating_add(1)
+    pub(super) fn line(&self, number: usize) -> Place {
+        Place::line(Arc::clone(&self.path), number)
+    }
+
+    pub(super) fn whole(&self) -> Place {
+        Place::file(Arc::clone(&self.path))
     }
 }
 
@@ -35,9 +38,8 @@ impl File {
 pub(super) struct Files<'a> {
     pub(super) sources: &'a dyn Sources,
     pub(super) expansion: Expansion,
-    pub(super) sheets: Sheets,
     texts: BTreeMap<String, Rc<File>>,
-    parsed: BTreeMap<String, Rc<[Yaml]>>,
+    parsed: BTreeMap<Arc<str>, Rc<[Yaml]>>,
 }
 
 impl<'a> Files<'a> {
@@ -45,60 +47,66 @@ impl<'a> Files<'a> {
         Self {
             sources,
             expansion: Expansion::default(),
-            sheets: Sheets::default(),
             texts: BTreeMap::new(),
             parsed: BTreeMap::new(),
         }
     }
 
     /// Adds a file whose bytes the caller has.
-    pub(super) fn add(&mut self, path: &str, bytes: &[u8]) -> Result<Rc<File>, RefusedLine> {
+    pub(super) fn add(&mut self, path: &str, bytes: &[u8]) -> Result<Rc<File>, ConfigFinding> {
         let decoded = TextFile::decode(bytes).map_err(|error| {
-            let lines_before = self.sheets.add(path, error.line);
-            refused(lines_before.saturating_add(error.line), error.fault)
+            ConfigFinding::new(
+                &Place::line(path, error.line),
+                problem::undecodable(&error.fault),
+            )
         })?;
         let mut text = Zeroizing::new(String::with_capacity(bytes.len().saturating_add(1)));
         for (_, line) in decoded.lines() {
             text.push_str(&String::from_utf8_lossy(line));
             text.push('\n');
         }
-        let lines = decoded.lines().count();
         let file = Rc::new(File {
             path: path.into(),
             text,
-            // A parser may name the line behind the last.
-            lines_before: self.sheets.add(path, lines.saturating_add(1)),
+            position: self.texts.len(),
         });
-        self.expansion.add(bytes.len(), file.first_line())?;
+        self.expansion.add(bytes.len(), &file.whole())?;
         self.texts.insert(path.into(), Rc::clone(&file));
         Ok(file)
     }
 
-    /// Reads the file that `line` names. One that cannot be read gives a note: a file with secrets is
+    /// Reads the file that a line names. One that cannot be read gives a note: a file with secrets is
     /// often not in the repository.
-    pub(super) fn read(&mut self, path: &str, line: usize) -> Result<Rc<File>, RefusedLine> {
+    pub(super) fn read(&mut self, path: &str, named_in: &Place) -> Result<Rc<File>, ConfigFinding> {
         if let Some(file) = self.texts.get(path) {
             return Ok(Rc::clone(file));
         }
         if self.texts.len() >= MOST_FILES {
-            let text = format!("the compose file names more than {MOST_FILES} files. Split it.");
-            return Err(refused(line, text));
+            return Err(ConfigFinding::new(
+                named_in,
+                problem::too_many_files(MOST_FILES),
+            ));
         }
-        let bytes = self.sources.file(path).map_err(|fault| {
-            let (path, why) = (Masked(path), fault.kind);
-            not_checked(line, format!("{path} cannot be read: {why}."))
-        })?;
+        let unread =
+            |fault: Fault| ConfigFinding::new(named_in, problem::unreadable(path, &fault.kind));
+        let bytes = self.sources.file(path).map_err(unread)?;
         self.add(path, &Zeroizing::new(bytes))
     }
 
+    /// Returns the number of files that were read before the one with this place.
+    pub(super) fn position(&self, place: &Place) -> Option<usize> {
+        Some(self.texts.get(&*place.in_file()?.path)?.position)
+    }
+
     /// Returns the YAML documents of a file.
-    pub(super) fn documents(&mut self, file: &File) -> Result<Rc<[Yaml]>, RefusedLine> {
+    pub(super) fn documents(&mut self, file: &File) -> Result<Rc<[Yaml]>, ConfigFinding> {
         if let Some(documents) = self.parsed.get(&file.path) {
             return Ok(Rc::clone(documents));
         }
-        let documents: Vec<Yaml> = yaml::parse(&file.text, file.lines_before, &self.expansion)?;
+        let documents: Vec<Yaml> = yaml::parse(file, &self.expansion)?;
         let documents: Rc<[Yaml]> = documents.into();
-        self.parsed.insert(file.path.clone(), Rc::clone(&documents));
+        self.parsed
+            .insert(Arc::clone(&file.path), Rc::clone(&documents));
         Ok(documents)
     }
 }

@@ -5,9 +5,10 @@ use alloc::string::{String, ToString as _};
 
 use zeroize::Zeroizing;
 
-use super::limits::{Expansion, check_depth, refused};
-use crate::config::mask::{Masked, Secret, has_secret, is_name_of_secret};
-use crate::config::refusal::RefusedLine;
+use super::limits::{Expansion, check_depth};
+use crate::mask::{Masked, Secret, has_secret, is_name_of_secret};
+use crate::problems::configuration::{Words, compose as problem};
+use crate::rules::configuration::{ConfigFinding, Place};
 
 /// The character that stands in a text for a part that is not known. No variable can hold it.
 pub(super) const UNKNOWN: char = '\0';
@@ -67,10 +68,11 @@ impl Text {
 
     /// Returns a part of the text, which may be known although the whole is not.
     pub(super) fn part(&self, part: &str) -> Self {
-        Self {
-            unset: self.unset.clone().filter(|_| part.contains(UNKNOWN)),
-            ..Self::of(part)
+        let mut text = Self::of(part);
+        if part.contains(UNKNOWN) {
+            text.unset.clone_from(&self.unset);
         }
+        text
     }
 
     fn append(&mut self, other: Self) {
@@ -86,17 +88,17 @@ pub(super) type Lookup<'a> = &'a dyn Fn(&str) -> Option<Text>;
 pub(super) struct Interpolation<'a> {
     pub(super) lookup: Lookup<'a>,
     pub(super) expansion: &'a Expansion,
-    pub(super) line: usize,
+    pub(super) place: &'a Place,
 }
 
 impl Interpolation<'_> {
-    pub(super) fn apply(&self, template: &str) -> Result<Text, RefusedLine> {
+    pub(super) fn apply(&self, template: &str) -> Result<Text, ConfigFinding> {
         self.nested(template, 0)
     }
 
-    fn nested(&self, template: &str, depth: usize) -> Result<Text, RefusedLine> {
-        check_depth(depth, self.line, "a variable")?;
-        self.expansion.add(template.len(), self.line)?;
+    fn nested(&self, template: &str, depth: usize) -> Result<Text, ConfigFinding> {
+        check_depth(depth, self.place, Words("a variable"))?;
+        self.expansion.add(template.len(), self.place)?;
         let (mut result, mut rest) = (Text::default(), template);
         while let Some((before, after)) = rest.split_once('$') {
             result.text.push_str(before);
@@ -120,15 +122,15 @@ impl Interpolation<'_> {
         Ok(result)
     }
 
-    fn value(&self, name: &str) -> Result<Option<Text>, RefusedLine> {
+    fn value(&self, name: &str) -> Result<Option<Text>, ConfigFinding> {
         let value = (self.lookup)(name);
         let bytes = value.as_ref().map_or(0, |value| value.text.len());
-        self.expansion.add(bytes, self.line)?;
+        self.expansion.add(bytes, self.place)?;
         Ok(value)
     }
 
     /// Returns the value of what stands between `${` and `}`.
-    fn braced(&self, inside: &str, depth: usize) -> Result<Text, RefusedLine> {
+    fn braced(&self, inside: &str, depth: usize) -> Result<Text, ConfigFinding> {
         let (name, rest) = split_name(inside);
         if name.is_empty() {
             return Err(self.malformed());
@@ -155,10 +157,8 @@ impl Interpolation<'_> {
     }
 
     /// The message leaves out the value, which may be a secret.
-    fn malformed(&self) -> RefusedLine {
-        let text = "Compose refuses a ${…} of this value. Write ${NAME} or ${NAME:-default}, or $$ \
-                    for a $ that the container gets.";
-        refused(self.line, text)
+    fn malformed(&self) -> ConfigFinding {
+        ConfigFinding::new(self.place, problem::interpolation_malformed())
     }
 }
 

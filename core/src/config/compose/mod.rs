@@ -6,7 +6,7 @@
 //! ```
 //!
 //! A fault is something that Compose, the start script or Kafka refuses. What cannot be resolved is
-//! a note. Until the end, one number stands for a file and a line: see [`files`].
+//! a note.
 
 mod command;
 mod env_file;

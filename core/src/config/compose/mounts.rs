@@ -7,8 +7,8 @@ use alloc::vec::Vec;
 use super::files::{Files, resolve};
 use super::interpolation::Text;
 use super::service::{Service, Written};
-use crate::config::refusal::RefusedLine;
 use crate::filesystem::clean;
+use crate::rules::configuration::ConfigFinding;
 
 struct Mount {
     /// The path beside the compose file, if that is what is mounted.
@@ -26,7 +26,7 @@ pub(super) struct Mounts {
 }
 
 impl Mounts {
-    pub(super) fn of(service: &Service, files: &Files<'_>) -> Result<Self, RefusedLine> {
+    pub(super) fn of(service: &Service, files: &Files<'_>) -> Result<Self, ConfigFinding> {
         let mut mounts = Self {
             by_target: BTreeMap::new(),
             is_complete: service.last("volumes_from").is_none(),
@@ -84,7 +84,7 @@ impl Mounts {
 }
 
 /// Reads `[SOURCE:]TARGET[:MODE]`, or the long form.
-fn source_and_target(volume: &Written, files: &Files<'_>) -> Result<(Text, Text), RefusedLine> {
+fn source_and_target(volume: &Written, files: &Files<'_>) -> Result<(Text, Text), ConfigFinding> {
     if let Some(target) = volume.get("target") {
         let source = volume.get("source").map(|source| source.text(files));
         return Ok((source.transpose()?.unwrap_or_default(), target.text(files)?));

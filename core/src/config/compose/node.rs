@@ -10,20 +10,20 @@ use zeroize::Zeroizing;
 use super::command::{Command, Runs};
 use super::env_file::Assigned;
 use super::files::Files;
-use super::limits::not_checked;
 use super::mounts::Mounts;
 use super::variables::Environment;
 use crate::Code;
 use crate::config::dialect::Dialect;
 use crate::config::environment::{Container, Image, Translation, Variable, translate};
 use crate::config::identity::is_legacy;
-use crate::config::properties::{Entry, FIRST_LINE, ServerProperties};
+use crate::config::properties::{Entry, ServerProperties};
 use crate::config::providers::Sources;
-use crate::config::refusal::{Refusal, RefusedLine};
 use crate::config::review::Review;
 use crate::config::surroundings::Surroundings;
 use crate::filesystem::{ErrorKind, Fault, Operation};
 use crate::java::properties::load_with_lines;
+use crate::problems::configuration::compose as problem;
+use crate::rules::configuration::{ConfigFinding, Place};
 
 /// The file to which the image `apache/kafka` appends the variables.
 const APACHES_FILE: &str = "/mnt/shared/config/server.properties";
@@ -40,14 +40,14 @@ pub(super) struct Reviewed {
 
 /// A service with a known image.
 pub(super) struct Node {
-    pub(super) line: usize,
+    pub(super) place: Place,
     pub(super) image: Image,
     pub(super) dialect: Dialect,
     pub(super) command: Command,
     pub(super) environment: Environment,
     pub(super) mounts: Mounts,
     /// The notes on places that may set more variables.
-    pub(super) gaps: Vec<RefusedLine>,
+    pub(super) gaps: Vec<ConfigFinding>,
 }
 
 impl Node {
@@ -55,19 +55,23 @@ impl Node {
         mut self,
         machine: &str,
         files: &mut Files<'_>,
-    ) -> Result<Reviewed, RefusedLine> {
+    ) -> Result<Reviewed, ConfigFinding> {
         let mut keys = self.keys(files)?;
         hide_provided(&mut keys.entries);
-        let file = ServerProperties::of_entries(keys.entries, self.dialect, &NotRunning);
+        let file = ServerProperties::of_entries(
+            self.place.clone(),
+            keys.entries,
+            self.dialect,
+            &NotRunning,
+        );
         if is_legacy(&file) {
-            return Err(not_checked(
-                self.line,
-                "it needs ZooKeeper, which Kafka has only before 4.0.",
-            ));
+            return Err(ConfigFinding::new(&self.place, problem::needs_zookeeper()));
         }
         if !keys.is_complete && self.gaps.is_empty() {
-            let why = "a mounted file, or this build of the image, may set more keys.";
-            self.gaps.push(not_checked(self.line, why));
+            self.gaps.push(ConfigFinding::new(
+                &self.place,
+                problem::may_have_more_keys(),
+            ));
         }
         let surroundings = Surroundings {
             java_options: keys.java_options,
@@ -79,9 +83,10 @@ impl Node {
         let mut review = Review::of(file, &surroundings);
         if !keys.refusals.is_empty() {
             // Kafka's refusal of the same omission would say it twice.
+            let is_omission = |found: &ConfigFinding| *found.place() == self.place;
             review
                 .found
-                .retain(|found| found.refusal.code.is_note() || found.line != FIRST_LINE);
+                .retain(|found| found.code().is_note() || !is_omission(found));
         }
         let found = [keys.refusals, keys.notes, self.gaps];
         review.found.extend(found.into_iter().flatten());
@@ -102,13 +107,14 @@ impl Node {
         })
     }
 
-    fn keys(&mut self, files: &mut Files<'_>) -> Result<Translation, RefusedLine> {
-        let replaced = not_checked(self.command.line, "its command replaces the start script.");
+    fn keys(&mut self, files: &mut Files<'_>) -> Result<Translation, ConfigFinding> {
+        let replaced = ConfigFinding::new(&self.command.place, problem::command_replaces_script());
         match &self.command.runs {
             Runs::StartScript => self.translate(files),
             Runs::CommandsAndStartScript => {
-                let why = "its command may set more keys before the start script runs.";
-                self.gaps.push(not_checked(self.command.line, why));
+                let problem = problem::command_before_script();
+                self.gaps
+                    .push(ConfigFinding::new(&self.command.place, problem));
                 let mut keys = self.translate(files)?;
                 keys.refusals.clear();
                 Ok(keys)
@@ -116,7 +122,7 @@ impl Node {
             Runs::ServerWith(path) => {
                 let source = self.mounts.source_of(path).ok_or(replaced)?;
                 Ok(Translation {
-                    entries: entries_of(&source, self.command.line, files)?,
+                    entries: entries_of(&source, &self.command.place, files)?,
                     is_complete: true,
                     ..Translation::default()
                 })
@@ -130,17 +136,15 @@ impl Node {
         }
     }
 
-    fn translate(&self, files: &mut Files<'_>) -> Result<Translation, RefusedLine> {
+    fn translate(&self, files: &mut Files<'_>) -> Result<Translation, ConfigFinding> {
         let in_command: BTreeSet<&str> = self.command.names().collect();
-        let variable = |(name, Assigned { line, value }): (&String, &Assigned)| {
+        let variable = |(name, Assigned { place, value }): (&String, &Assigned)| {
             // Swarm fills in templates such as `{{.Task.Slot}}`.
-            let value = value.known().filter(|text| !text.contains("{{"));
-            let value = value.filter(|_| !in_command.contains(name.as_str()));
-            Variable::new(
-                *line,
-                name.clone(),
-                value.map(|text| Zeroizing::new(text.into())),
-            )
+            let is_known =
+                |text: &&str| !text.contains("{{") && !in_command.contains(name.as_str());
+            let value = value.known().filter(is_known);
+            let value = value.map(|text| Zeroizing::new(text.into()));
+            Variable::new(place.clone().of_key(name), name.clone(), value)
         };
         let variables: Vec<Variable> = self.environment.variables.iter().map(variable).collect();
         let source = match self.image {
@@ -148,8 +152,8 @@ impl Node {
             Image::Bitnami => self.mounts.source_of(BITNAMIS_FILE),
             _ => None,
         };
-        let mounted = match source.map(|path| entries_of(&path, self.line, files)) {
-            Some(Err(note)) if note.refusal.code == Code::NotChecked => None,
+        let mounted = match source.map(|path| entries_of(&path, &self.place, files)) {
+            Some(Err(note)) if note.code() == Code::NotChecked => None,
             other => other.transpose()?,
         };
         let mounts = self.mounts.targets();
@@ -157,7 +161,7 @@ impl Node {
             has_all_variables: self.gaps.is_empty(),
             mounts: &mounts,
             mounted_entries: mounted.as_deref(),
-            ..Container::new(self.line, &variables)
+            ..Container::new(&self.place, &variables)
         };
         translate(self.image, self.dialect, &container)
     }
@@ -166,18 +170,18 @@ impl Node {
 /// Reads a mounted `server.properties`, which the line `named_in` names.
 fn entries_of(
     path: &str,
-    named_in: usize,
+    named_in: &Place,
     files: &mut Files<'_>,
-) -> Result<Vec<Entry>, RefusedLine> {
+) -> Result<Vec<Entry>, ConfigFinding> {
     let file = files.read(path, named_in)?;
     files.expansion.add(file.text.len(), named_in)?;
     let pairs = load_with_lines(file.text.as_bytes()).map_err(|(line, error)| {
-        Refusal::new(Code::ServerProperties, error).in_line(file.lines_before.saturating_add(line))
+        ConfigFinding::new(&file.line(line), problem::mounted_file_malformed(&error))
     })?;
     let entry = |(line, key, value)| {
-        let line = file.lines_before.saturating_add(line);
-        files.expansion.add(0, line)?;
-        Ok(Entry::new(line, key, Some(Zeroizing::new(value))))
+        let place = file.line(line);
+        files.expansion.add(0, &place)?;
+        Ok(Entry::new(place, key, Some(Zeroizing::new(value))))
     };
     pairs.into_iter().map(entry).collect()
 }

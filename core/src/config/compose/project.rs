@@ -9,12 +9,12 @@ use alloc::vec::Vec;
 use super::env_file::{EnvFile, Variables};
 use super::files::{File, Files, resolve, split_path};
 use super::interpolation::Text;
-use super::limits::{VALUE_BYTES, check_depth, not_checked};
+use super::limits::{VALUE_BYTES, check_depth};
 use super::service::{Scope, Service, Written};
 use super::yaml::Yaml;
 use crate::Code;
-use crate::config::mask::Masked;
-use crate::config::refusal::RefusedLine;
+use crate::problems::configuration::{Words, compose as problem};
+use crate::rules::configuration::ConfigFinding;
 
 /// The beginnings of the names that Compose looks for if no file is named.
 const DEFAULT_NAMES: [&str; 2] = ["compose", "docker-compose"];
@@ -27,13 +27,13 @@ pub(super) struct Project {
     /// True if a network is shared with containers of other projects.
     pub(super) has_external_network: bool,
     /// The notes on included files that cannot be read.
-    pub(super) notes: Vec<RefusedLine>,
+    pub(super) notes: Vec<ConfigFinding>,
 }
 
 impl Project {
-    pub(super) fn load(file: &File, files: &mut Files<'_>) -> Result<Self, RefusedLine> {
+    pub(super) fn load(file: &File, files: &mut Files<'_>) -> Result<Self, ConfigFinding> {
         let (folder, name) = split_path(&file.path);
-        let dotenv = optional(files.read(&resolve(folder, ".env"), file.first_line()))?;
+        let dotenv = optional(files.read(&resolve(folder, ".env"), &file.whole()))?;
         let scope = scope_of(folder, dotenv.as_slice(), &Scope::default(), files)?;
         let mut project = Self::default();
         project.add(file, &scope, files, 0)?;
@@ -42,7 +42,7 @@ impl Project {
         {
             for ending in ["yml", "yaml"] {
                 let path = resolve(folder, &format!("{stem}.override.{ending}"));
-                if let Some(file) = optional(files.read(&path, file.first_line()))? {
+                if let Some(file) = optional(files.read(&path, &file.whole()))? {
                     project.add(&file, &scope, files, 0)?;
                     break;
                 }
@@ -58,13 +58,13 @@ impl Project {
         scope: &Scope,
         files: &mut Files<'_>,
         depth: usize,
-    ) -> Result<(), RefusedLine> {
+    ) -> Result<(), ConfigFinding> {
         for document in files.documents(file)?.iter() {
-            files.expansion.add(document.bytes(), document.line)?;
+            files.expansion.add(document.bytes(), &document.place)?;
             for include in document.get("include").map_or(&[][..], Yaml::items) {
-                check_depth(depth, include.line, "include")?;
+                check_depth(depth, &include.place, Words("include"))?;
                 match self.include(include, scope, files, depth.saturating_add(1)) {
-                    Err(note) if note.refusal.code == Code::NotChecked => self.notes.push(note),
+                    Err(note) if note.code() == Code::NotChecked => self.notes.push(note),
                     other => other?,
                 }
             }
@@ -74,9 +74,9 @@ impl Project {
             });
             for (name, yaml) in document.get("services").into_iter().flat_map(Yaml::pairs) {
                 let service = self.services.entry(name.into());
-                let service = service.or_insert_with(|| Service::new(name, yaml.line));
+                let service = service.or_insert_with(|| Service::new(name, yaml.place.clone()));
                 match extend(service, scope.with(yaml), document, files, 0) {
-                    Err(note) if note.refusal.code == Code::NotChecked => {
+                    Err(note) if note.code() == Code::NotChecked => {
                         service.unread_base = Some(note);
                     }
                     other => other?,
@@ -93,7 +93,7 @@ impl Project {
         outer: &Scope,
         files: &mut Files<'_>,
         depth: usize,
-    ) -> Result<(), RefusedLine> {
+    ) -> Result<(), ConfigFinding> {
         let read_all = |paths: &Yaml, files: &mut Files<'_>| {
             let paths = paths.one_or_more().iter();
             let read = paths.map(|path| outer.with(path).file(files));
@@ -108,7 +108,7 @@ impl Project {
         let dotenv = match include.get("env_file") {
             Some(paths) => read_all(paths, files)?,
             None => Vec::from_iter(optional(
-                files.read(&resolve(&folder, ".env"), include.line),
+                files.read(&resolve(&folder, ".env"), &include.place),
             )?),
         };
         let scope = scope_of(&folder, &dotenv, outer, files)?;
@@ -118,9 +118,9 @@ impl Project {
 }
 
 /// Returns `None` for a file that cannot be read.
-fn optional(read: Result<Rc<File>, RefusedLine>) -> Result<Option<Rc<File>>, RefusedLine> {
+fn optional(read: Result<Rc<File>, ConfigFinding>) -> Result<Option<Rc<File>>, ConfigFinding> {
     match read {
-        Err(note) if note.refusal.code == Code::NotChecked => Ok(None),
+        Err(note) if note.code() == Code::NotChecked => Ok(None),
         other => other.map(Some),
     }
 }
@@ -131,7 +131,7 @@ fn scope_of(
     dotenv: &[Rc<File>],
     outer: &Scope,
     files: &Files<'_>,
-) -> Result<Scope, RefusedLine> {
+) -> Result<Scope, ConfigFinding> {
     let lookup = |name: &str| -> Option<Text> { outer.variable(name, files) };
     let mut variables = Variables::new();
     for file in dotenv {
@@ -153,11 +153,11 @@ fn extend(
     document: &Yaml,
     files: &mut Files<'_>,
     depth: usize,
-) -> Result<(), RefusedLine> {
+) -> Result<(), ConfigFinding> {
     let Written { yaml, .. } = &definition;
-    files.expansion.add(yaml.bytes(), yaml.line)?;
+    files.expansion.add(yaml.bytes(), &yaml.place)?;
     let based = definition.get("extends").map_or(Ok(()), |extends| {
-        check_depth(depth, extends.yaml.line, "extends")?;
+        check_depth(depth, &extends.yaml.place, Words("extends"))?;
         let (base, document) = base_of(&extends, document, files)?;
         extend(service, base, &document, files, depth.saturating_add(1))
     });
@@ -170,7 +170,7 @@ fn base_of(
     extends: &Written,
     document: &Yaml,
     files: &mut Files<'_>,
-) -> Result<(Written, Yaml), RefusedLine> {
+) -> Result<(Written, Yaml), ConfigFinding> {
     let name = extends.get("service").unwrap_or_else(|| extends.clone());
     let name = name.text(files)?;
     let (scope, documents) = match extends.get("file") {
@@ -183,13 +183,11 @@ fn base_of(
     };
     // The search costs time for each document.
     let searched = documents.len().saturating_mul(VALUE_BYTES);
-    files.expansion.add(searched, extends.yaml.line)?;
+    files.expansion.add(searched, &extends.yaml.place)?;
     let found = documents.iter().find_map(|document| {
         let base = document.get("services")?.get(&name.text)?;
         Some((scope.with(base), document.clone()))
     });
-    found.ok_or_else(|| {
-        let why = format!("it extends {}, which was not found.", Masked(&name.text));
-        not_checked(extends.yaml.line, why)
-    })
+    found
+        .ok_or_else(|| ConfigFinding::new(&extends.yaml.place, problem::base_not_found(&name.text)))
 }

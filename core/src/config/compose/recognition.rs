@@ -1,17 +1,15 @@
 //! Which services run a node, and whether their keys can be known.
 
-use alloc::format;
-
 use super::command::{Command, Runs};
 use super::files::Files;
-use super::limits::not_checked;
 use super::mounts::Mounts;
 use super::node::{Node, Reviewed};
 use super::reference::{Reference, Release};
 use super::service::Service;
 use super::variables::Environment;
 use crate::config::dialect::Dialect;
-use crate::config::refusal::RefusedLine;
+use crate::problems::configuration::compose as problem;
+use crate::rules::configuration::ConfigFinding;
 
 /// The variables that only a node has, whatever its image is.
 const OF_A_NODE: [&str; 6] = [
@@ -38,14 +36,15 @@ pub(super) fn review(
     machine: &str,
     context: Context,
     files: &mut Files<'_>,
-) -> Result<Option<Reviewed>, RefusedLine> {
+) -> Result<Option<Reviewed>, ConfigFinding> {
     let image = service.last("image").map(|image| image.text(files));
     let reference = image
         .transpose()?
         .and_then(|image| Reference::parse(&image.text));
     // What `build` makes only has the name of the image.
-    let Some(reference) = reference.filter(|_| service.last("build").is_none()) else {
-        return of_other_image(service, files).map_or(Ok(None), Err);
+    let reference = match reference {
+        Some(reference) if service.last("build").is_none() => reference,
+        _ => return of_other_image(service, files).map_or(Ok(None), Err),
     };
     let (command, environment) = (
         Command::of(service, files)?,
@@ -59,18 +58,19 @@ pub(super) fn review(
         Release::Known(dialect) => dialect,
         Release::NotNamed => context.dialect,
         Release::Other => {
-            let why = "the release of its image is older or newer than the known ones.";
-            return Err(not_checked(service.line, why));
+            return Err(ConfigFinding::new(
+                &service.place,
+                problem::release_unknown(),
+            ));
         }
     };
     let mut gaps = environment.unread.clone();
     gaps.extend(service.unread_base.clone());
     if context.is_fragment || is_template(service, &environment) {
-        let why = "it seems to be a part, to which another file or service adds keys.";
-        gaps.push(not_checked(service.line, why));
+        gaps.push(ConfigFinding::new(&service.place, problem::only_a_part()));
     }
     let node = Node {
-        line: service.line,
+        place: service.place.clone(),
         image: reference.image,
         dialect,
         mounts: Mounts::of(service, files)?,
@@ -94,17 +94,17 @@ fn is_template(service: &Service, environment: &Environment) -> bool {
 }
 
 /// Returns the note on a service that may run a node, although its image is not known.
-fn of_other_image(service: &Service, files: &mut Files<'_>) -> Option<RefusedLine> {
+fn of_other_image(service: &Service, files: &mut Files<'_>) -> Option<ConfigFinding> {
     let has_image = service.last("image").or(service.last("build")).is_some();
     if !has_image && service.unread_base.is_some() {
         return service.unread_base.clone();
     }
     let image = service.last("image").map(|image| image.text(files));
     let why = match image.and_then(|image| image.ok()?.needed_variable("image")) {
-        Some(name) => format!("its image needs the variable {name}."),
-        None if has_image => "the start script of its image is not known.".into(),
-        None => "it has no image. Check what `docker compose config` makes of all files.".into(),
+        Some(name) => problem::image_needs(&name),
+        None if has_image => problem::image_unknown(),
+        None => problem::no_image(),
     };
     let is_node = Environment::of(service, files).is_ok_and(|found| is_of_node(&found));
-    is_node.then(|| not_checked(service.line, why))
+    is_node.then(|| ConfigFinding::new(&service.place, why))
 }

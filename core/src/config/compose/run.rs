@@ -1,14 +1,11 @@
 //! The check of one compose file, from its bytes to the findings.
 
-use alloc::format;
-use alloc::rc::Rc;
 use alloc::string::String;
+use alloc::sync::Arc;
 use alloc::vec::Vec;
-use core::mem;
 
 use super::files::{Files, split_path};
 use super::groups::{Group, Member, groups};
-use super::limits::not_checked;
 use super::node::Reviewed;
 use super::placement::Placement;
 use super::project::Project;
@@ -18,11 +15,11 @@ use crate::Code;
 use crate::check::Checked;
 use crate::config::cluster::Cluster;
 use crate::config::dialect::Dialect;
-use crate::config::mask::{Masked, masked};
-use crate::config::origin::{Origin, Sheets};
-use crate::config::properties::FIRST_LINE;
 use crate::config::providers::Sources;
-use crate::config::refusal::{Refusal, RefusedLine};
+use crate::mask::masked;
+use crate::problems::configuration::cluster::cluster_ids_differ;
+use crate::problems::configuration::compose as problem;
+use crate::rules::configuration::ConfigFinding;
 
 /// The length of a service's name in a finding, since each finding repeats it.
 const MOST_NAME_CHARACTERS: usize = 128;
@@ -43,13 +40,10 @@ pub fn check_compose_file(
     dialect: Dialect,
     sources: &dyn Sources,
 ) -> Checked {
-    let mut files = Files::new(sources);
-    let read = read(path, bytes, dialect, &mut files);
-    let sheets = Rc::new(mem::take(&mut files.sheets));
     let mut cluster = Cluster::default();
-    match read {
-        Ok(read) => judge(read, &sheets, &mut cluster),
-        Err(found) => add_to_file(found, &sheets, &mut cluster),
+    match read(path, bytes, dialect, &mut Files::new(sources)) {
+        Ok(read) => judge(read, &mut cluster),
+        Err(found) => cluster.add_found(&found),
     }
     let mut checked = cluster.check();
     let mut codes = checked.findings.iter().map(|finding| finding.code);
@@ -61,17 +55,16 @@ pub fn check_compose_file(
 
 /// A service that runs a node, or may do so.
 struct Candidate {
-    name: String,
-    line: usize,
+    name: Arc<str>,
     placement: Placement,
-    reviewed: Result<Reviewed, RefusedLine>,
+    reviewed: Result<Reviewed, ConfigFinding>,
 }
 
 /// What a compose file has.
 struct Read {
     candidates: Vec<Candidate>,
     /// The notes on the file as a whole.
-    notes: Vec<RefusedLine>,
+    notes: Vec<ConfigFinding>,
     has_external_network: bool,
 }
 
@@ -80,15 +73,14 @@ fn read(
     bytes: &[u8],
     dialect: Dialect,
     files: &mut Files<'_>,
-) -> Result<Read, RefusedLine> {
+) -> Result<Read, ConfigFinding> {
     let file = files.add(path, bytes)?;
     let project = Project::load(&file, files)?;
     if split_path(path).1.contains(".override.") {
-        let why = "an override file is only a part. Check the file that it changes.";
-        return Err(not_checked(FIRST_LINE, why));
+        return Err(ConfigFinding::new(&file.whole(), problem::override_file()));
     }
     let mut services: Vec<&Service> = project.services.values().collect();
-    services.sort_by_key(|service| service.line);
+    services.sort_by_key(|service| (files.position(&service.place), &service.place));
     let is_fragment = services.iter().any(|service| !service.can_run());
     let context = Context {
         dialect,
@@ -99,16 +91,14 @@ fn read(
         let placement = Placement::of(service, files);
         let reviewed = recognition::review(service, &placement.machine, context, files);
         // A limit holds for the whole file, whichever service reaches it.
-        files.expansion.add(0, service.line)?;
+        files.expansion.add(0, &service.place)?;
         if let Some(reviewed) = reviewed.transpose()
             && placement.replicas != Some(0)
         {
+            let name = masked(&service.name);
+            let name: String = name.chars().take(MOST_NAME_CHARACTERS).collect();
             candidates.push(Candidate {
-                name: masked(&service.name)
-                    .chars()
-                    .take(MOST_NAME_CHARACTERS)
-                    .collect(),
-                line: service.line,
+                name: name.into(),
                 placement,
                 reviewed,
             });
@@ -116,8 +106,7 @@ fn read(
     }
     let mut notes = project.notes;
     if candidates.is_empty() {
-        let why = "the file has no service that runs a node with a known image of Kafka.";
-        notes.push(not_checked(FIRST_LINE, why));
+        notes.push(ConfigFinding::new(&file.whole(), problem::no_node()));
     }
     Ok(Read {
         candidates,
@@ -126,21 +115,15 @@ fn read(
     })
 }
 
-/// Adds a finding that belongs to no service.
-fn add_to_file(found: RefusedLine, sheets: &Sheets, cluster: &mut Cluster) {
-    let place = sheets.place(found.line);
-    cluster.add_found(&Origin::File(place.path), found.refusal.in_line(place.line));
-}
-
-fn judge(read: Read, sheets: &Rc<Sheets>, cluster: &mut Cluster) {
+fn judge(read: Read, cluster: &mut Cluster) {
     // A service without a result may belong to each of the clusters.
     let mut has_all_nodes = read.notes.is_empty();
     for note in read.notes {
-        add_to_file(note, sheets, cluster);
+        cluster.add_found(&note);
     }
     let mut members = Vec::new();
     for candidate in read.candidates {
-        match member(candidate, sheets, cluster) {
+        match member(candidate, cluster) {
             Some(member) => members.push(member),
             None => has_all_nodes = false,
         }
@@ -156,18 +139,17 @@ fn judge(read: Read, sheets: &Rc<Sheets>, cluster: &mut Cluster) {
 }
 
 /// Adds the findings about one service, and returns it if it can be compared with others.
-fn member(candidate: Candidate, sheets: &Rc<Sheets>, cluster: &mut Cluster) -> Option<Member> {
-    let origin = Origin::Service {
-        name: candidate.name,
-        line: candidate.line,
-        sheets: Rc::clone(sheets),
+fn member(candidate: Candidate, cluster: &mut Cluster) -> Option<Member> {
+    let service = Some(candidate.name);
+    let reviewed = match candidate.reviewed {
+        Ok(reviewed) => reviewed,
+        Err(found) => {
+            cluster.add_found(&found.in_service(service.as_ref()));
+            return None;
+        }
     };
-    let reviewed = candidate.reviewed;
-    let reviewed = reviewed
-        .map_err(|found| cluster.add_found(&origin, found))
-        .ok()?;
     Some(Member {
-        node: cluster.add_review(origin, reviewed.review, reviewed.surroundings)?,
+        node: cluster.add_review(service, reviewed.review, reviewed.surroundings)?,
         placement: candidate.placement,
         cluster_id: reviewed.cluster_id,
     })
@@ -176,21 +158,17 @@ fn member(candidate: Candidate, sheets: &Rc<Sheets>, cluster: &mut Cluster) -> O
 /// A controller refuses the requests of a node with another cluster id (`KafkaRaftClient`).
 fn compare_cluster_ids(members: &[Member], cluster: &mut Cluster) {
     let mut known = members.iter().filter_map(|member| {
-        let line = member.cluster_id.as_ref()?.line;
-        Some((&member.node.origin, line, member.cluster_id()?))
+        let place = member.cluster_id.as_ref()?.place.clone();
+        Some((
+            place.in_service(member.node.service.as_ref()),
+            member.cluster_id()?,
+        ))
     });
-    let Some((first, first_line, expected)) = known.next() else {
+    let Some((first, expected)) = known.next() else {
         return;
     };
-    for (origin, line, id) in known.filter(|(.., id)| *id != expected) {
-        let (id, other, expected) = (Masked(id), first.place(first_line), Masked(expected));
-        let text = format!(
-            "the cluster id is {id}, but {other} has {expected}. Give all nodes of a quorum the \
-             same id."
-        );
-        cluster.add_found(
-            origin,
-            Refusal::new(Code::ClusterIdMismatch, text).in_line(line),
-        );
+    for (place, id) in known.filter(|(_, id)| *id != expected) {
+        let problem = cluster_ids_differ(id, &first, expected);
+        cluster.add_found(&ConfigFinding::new(&place, problem).against(first.clone()));
     }
 }

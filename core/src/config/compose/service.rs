@@ -1,7 +1,6 @@
 //! A service as its definitions have it. Only the values that are asked for are resolved, so that
 //! the services of other programs raise no alarm.
 
-use alloc::format;
 use alloc::rc::Rc;
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -9,9 +8,9 @@ use alloc::vec::Vec;
 use super::env_file::Variables;
 use super::files::{File, Files, resolve};
 use super::interpolation::{Interpolation, Text};
-use super::limits::not_checked;
 use super::yaml::Yaml;
-use crate::config::refusal::RefusedLine;
+use crate::problems::configuration::compose as problem;
+use crate::rules::configuration::{ConfigFinding, Place};
 
 /// What the paths and the variables in a part of a compose file refer to.
 #[derive(Clone, Default)]
@@ -76,48 +75,48 @@ impl Written {
     }
 
     /// Returns the text with its variables replaced. It is empty for a value that is no text.
-    pub(super) fn text(&self, files: &Files<'_>) -> Result<Text, RefusedLine> {
+    pub(super) fn text(&self, files: &Files<'_>) -> Result<Text, ConfigFinding> {
         let interpolation = Interpolation {
             lookup: &|name| self.scope.variable(name, files),
             expansion: &files.expansion,
-            line: self.yaml.line,
+            place: &self.yaml.place,
         };
         interpolation.apply(self.yaml.text().unwrap_or_default())
     }
 
-    pub(super) fn path(&self, files: &Files<'_>) -> Result<String, RefusedLine> {
+    pub(super) fn path(&self, files: &Files<'_>) -> Result<String, ConfigFinding> {
         let path = self.text(files)?;
         match path.needed_variable("its path") {
             None => Ok(self.scope.resolve(&path.text)),
-            Some(name) => {
-                let why = format!("a file whose path needs the variable {name}.");
-                Err(not_checked(self.yaml.line, why))
-            }
+            Some(name) => Err(ConfigFinding::new(
+                &self.yaml.place,
+                problem::path_needs(&name),
+            )),
         }
     }
 
     /// Reads the file that the value names.
-    pub(super) fn file(&self, files: &mut Files<'_>) -> Result<Rc<File>, RefusedLine> {
+    pub(super) fn file(&self, files: &mut Files<'_>) -> Result<Rc<File>, ConfigFinding> {
         let path = self.path(files)?;
-        files.read(&path, self.yaml.line)
+        files.read(&path, &self.yaml.place)
     }
 }
 
 /// A service of a compose file.
 pub(super) struct Service {
     pub(super) name: String,
-    pub(super) line: usize,
+    pub(super) place: Place,
     /// The definitions. A later one changes the earlier ones.
     pub(super) definitions: Vec<Written>,
     /// The note on a definition that it extends, if that cannot be read.
-    pub(super) unread_base: Option<RefusedLine>,
+    pub(super) unread_base: Option<ConfigFinding>,
 }
 
 impl Service {
-    pub(super) fn new(name: &str, line: usize) -> Self {
+    pub(super) fn new(name: &str, place: Place) -> Self {
         Self {
             name: name.into(),
-            line,
+            place,
             definitions: Vec::new(),
             unread_base: None,
         }

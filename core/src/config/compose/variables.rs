@@ -1,28 +1,26 @@
 //! The variables that the container of a service gets, from `env_file` and `environment`.
 
-use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::env_file::{Assigned, EnvFile, Variables};
 use super::files::Files;
 use super::interpolation::Text;
-use super::limits::refused;
 use super::service::{Service, Written};
 use crate::Code;
-use crate::config::mask::Masked;
-use crate::config::refusal::RefusedLine;
+use crate::problems::configuration::compose as problem;
+use crate::rules::configuration::ConfigFinding;
 
 /// The variables of a container.
 pub(super) struct Environment {
     pub(super) variables: Variables,
     /// The notes on the files of `env_file` that cannot be read.
-    pub(super) unread: Vec<RefusedLine>,
+    pub(super) unread: Vec<ConfigFinding>,
 }
 
 impl Environment {
     /// Reads the variables. Those of `environment` count before those of a file.
-    pub(super) fn of(service: &Service, files: &mut Files<'_>) -> Result<Self, RefusedLine> {
+    pub(super) fn of(service: &Service, files: &mut Files<'_>) -> Result<Self, ConfigFinding> {
         let mut own = Variables::new();
         for environment in service.merged("environment") {
             add_map(&environment, files, &mut own)?;
@@ -33,7 +31,7 @@ impl Environment {
             let path = item.get("path").unwrap_or_else(|| item.clone());
             let file = match path.file(files) {
                 Ok(file) => file,
-                Err(note) if note.refusal.code == Code::NotChecked => {
+                Err(note) if note.code() == Code::NotChecked => {
                     // The file may change each variable of the files before it.
                     variables.clear();
                     unread.push(note);
@@ -65,17 +63,17 @@ impl Environment {
 }
 
 /// Returns the value of a variable that is only named: Compose passes its own on.
-fn passed_on(name: &str, place: &Written, files: &Files<'_>) -> Result<Text, RefusedLine> {
-    let value = place.scope.variable(name, files);
+fn passed_on(name: &str, written: &Written, files: &Files<'_>) -> Result<Text, ConfigFinding> {
+    let value = written.scope.variable(name, files);
     let value = value.unwrap_or_else(|| Text::unset(name));
-    files.expansion.add(value.text.len(), place.yaml.line)?;
+    files.expansion.add(value.text.len(), &written.yaml.place)?;
     Ok(value)
 }
 
 /// Adds the form `NAME: VALUE`.
-fn add_map(map: &Written, files: &Files<'_>, into: &mut Variables) -> Result<(), RefusedLine> {
+fn add_map(map: &Written, files: &Files<'_>, into: &mut Variables) -> Result<(), ConfigFinding> {
     for (name, yaml) in map.yaml.pairs() {
-        let (line, written) = (yaml.line, map.scope.with(yaml));
+        let (place, written) = (yaml.place.clone(), map.scope.with(yaml));
         let value = match yaml.text() {
             Some(_) => written.text(files)?,
             None if yaml.replaces => {
@@ -83,24 +81,19 @@ fn add_map(map: &Written, files: &Files<'_>, into: &mut Variables) -> Result<(),
                 continue;
             }
             None if yaml.is_null() => passed_on(name, &written, files)?,
-            None => {
-                let name = Masked(name);
-                let text = format!("Compose refuses a list or map for {name}. Quote the value.");
-                return Err(refused(line, text));
-            }
+            None => return Err(ConfigFinding::new(&place, problem::value_not_text(name))),
         };
-        into.insert(name.into(), Assigned { line, value });
+        into.insert(name.into(), Assigned { place, value });
     }
     Ok(())
 }
 
 /// Adds the form `- NAME=VALUE`.
-fn add_list(list: &Written, files: &Files<'_>, into: &mut Variables) -> Result<(), RefusedLine> {
+fn add_list(list: &Written, files: &Files<'_>, into: &mut Variables) -> Result<(), ConfigFinding> {
     for yaml in list.yaml.items() {
-        let (line, written) = (yaml.line, list.scope.with(yaml));
+        let (place, written) = (yaml.place.clone(), list.scope.with(yaml));
         if yaml.is_map() {
-            let text = "Compose refuses this item. Write NAME=VALUE, and quote an item with `: `.";
-            return Err(refused(line, text));
+            return Err(ConfigFinding::new(&place, problem::item_is_map()));
         }
         let item = written.text(files)?;
         let (name, value): (String, _) = match item.text.split_once('=') {
@@ -111,9 +104,9 @@ fn add_list(list: &Written, files: &Files<'_>, into: &mut Variables) -> Result<(
             ),
         };
         if name.ends_with(char::is_whitespace) {
-            return Err(refused(line, "Compose refuses a blank before the =."));
+            return Err(ConfigFinding::new(&place, problem::blank_in_name()));
         }
-        into.insert(name, Assigned { line, value });
+        into.insert(name, Assigned { place, value });
     }
     Ok(())
 }

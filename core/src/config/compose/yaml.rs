@@ -1,7 +1,6 @@
 //! YAML as a tree with line numbers, in which aliases and merge keys are resolved.
 
 use alloc::collections::BTreeMap;
-use alloc::format;
 use alloc::rc::Rc;
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -9,18 +8,22 @@ use alloc::vec::Vec;
 use granit_parser::{ErrorKind, Event, Parser, ScalarStyle, ScanError, StrInput, Tag};
 use zeroize::Zeroizing;
 
-use super::limits::{Expansion, VALUE_BYTES, check_depth, not_checked, refused, too_deep};
+use super::files::File;
+use super::limits::{Expansion, MOST_DEPTH, VALUE_BYTES, check_depth};
 use super::scalar;
-use crate::config::mask::Masked;
-use crate::config::refusal::RefusedLine;
+use crate::problems::configuration::{Words, compose as problem};
+use crate::rules::configuration::{ConfigFinding, Place};
 
 const MERGE_KEY: &str = "<<";
+
+/// The subject of the message about a depth.
+const YAML: Words = Words("the YAML");
 
 /// A value. A copy shares the content.
 #[derive(Clone)]
 pub(super) struct Yaml {
     /// The line of the value's key, or else the line in which the value begins.
-    pub(super) line: usize,
+    pub(super) place: Place,
     /// True for `!reset` and `!override`, which discard what an earlier file has in this place.
     pub(super) replaces: bool,
     content: Rc<Content>,
@@ -38,9 +41,9 @@ enum Content {
 }
 
 impl Yaml {
-    fn new(line: usize, content: Content) -> Self {
+    fn new(place: Place, content: Content) -> Self {
         let mut value = Self {
-            line,
+            place,
             replaces: false,
             content: Rc::new(content),
             bytes: VALUE_BYTES,
@@ -110,17 +113,13 @@ impl Yaml {
     }
 }
 
-/// Parses all documents of a file. `lines_before` is added to each line.
-pub(super) fn parse(
-    text: &str,
-    lines_before: usize,
-    expansion: &Expansion,
-) -> Result<Vec<Yaml>, RefusedLine> {
+/// Parses all documents of a file.
+pub(super) fn parse(file: &File, expansion: &Expansion) -> Result<Vec<Yaml>, ConfigFinding> {
     let mut reader = Reader {
-        parser: Parser::new_from_str(text),
+        parser: Parser::new_from_str(&file.text),
         anchors: BTreeMap::new(),
-        line: lines_before.saturating_add(1),
-        lines_before,
+        place: file.whole(),
+        file,
         expansion,
     };
     let mut documents = Vec::new();
@@ -138,37 +137,35 @@ struct Reader<'a> {
     parser: Parser<'a, StrInput<'a>>,
     anchors: BTreeMap<usize, Yaml>,
     /// The line of the latest event.
-    line: usize,
-    lines_before: usize,
+    place: Place,
+    file: &'a File,
     expansion: &'a Expansion,
 }
 
 impl<'a> Reader<'a> {
-    fn event(&mut self) -> Result<Event<'a>, RefusedLine> {
+    fn event(&mut self) -> Result<Event<'a>, ConfigFinding> {
         let next = self.parser.next();
-        let next = next.ok_or_else(|| refused(self.line, "the YAML ends too early."))?;
+        let next = next.ok_or_else(|| ConfigFinding::new(&self.place, problem::yaml_cut()))?;
         let (event, span) = next.map_err(|error| self.malformed(&error))?;
-        self.line = self.lines_before.saturating_add(span.start.line());
+        self.place = self.file.line(span.start.line());
         Ok(event)
     }
 
-    fn malformed(&self, error: &ScanError) -> RefusedLine {
-        let line = self.lines_before.saturating_add(error.marker().line());
-        match error.kind() {
+    fn malformed(&self, error: &ScanError) -> ConfigFinding {
+        let problem = match error.kind() {
             // Compose is more lenient than YAML here.
-            ErrorKind::CommentNotSeparated => {
-                not_checked(line, "put a blank before the # of the comment.")
-            }
-            ErrorKind::RecursionLimitExceeded => too_deep(line, "the YAML"),
-            _ => refused(line, format!("this is not YAML: {}.", error.info())),
-        }
+            ErrorKind::CommentNotSeparated => problem::comment_not_separated(),
+            ErrorKind::RecursionLimitExceeded => problem::too_deep(YAML, MOST_DEPTH),
+            _ => problem::not_yaml(&error.info()),
+        };
+        ConfigFinding::new(&self.file.line(error.marker().line()), problem)
     }
 
     /// Reads the value that begins with `event`, inside `depth` collections.
-    fn value(&mut self, event: Event<'a>, depth: usize) -> Result<Yaml, RefusedLine> {
-        let line = self.line;
-        check_depth(depth, line, "the YAML")?;
-        self.expansion.add(0, line)?;
+    fn value(&mut self, event: Event<'a>, depth: usize) -> Result<Yaml, ConfigFinding> {
+        let place = self.place.clone();
+        check_depth(depth, &place, YAML)?;
+        self.expansion.add(0, &place)?;
         let inner = depth.saturating_add(1);
         let (content, anchor, tag) = match event {
             Event::Alias { anchor_id, .. } => return self.alias(anchor_id, depth),
@@ -181,11 +178,11 @@ impl<'a> Reader<'a> {
             } => (typed(&value, style, tag.as_deref()), anchor_id, tag),
             Event::SequenceStart { anchor_id, tag, .. } => (self.list(inner)?, anchor_id, tag),
             Event::MappingStart { anchor_id, tag, .. } => (self.map(inner)?, anchor_id, tag),
-            _ => return Err(refused(line, "this is not YAML: a value is missing.")),
+            _ => return Err(ConfigFinding::new(&place, problem::value_missing())),
         };
         let tag = tag.as_deref().map(Tag::suffix);
         let is_reset = tag == Some("reset");
-        let mut value = Yaml::new(line, if is_reset { Content::Null } else { content });
+        let mut value = Yaml::new(place, if is_reset { Content::Null } else { content });
         value.replaces = is_reset || tag == Some("override");
         if anchor != 0 {
             self.anchors.insert(anchor, value.clone());
@@ -193,15 +190,16 @@ impl<'a> Reader<'a> {
         Ok(value)
     }
 
-    fn alias(&self, anchor: usize, depth: usize) -> Result<Yaml, RefusedLine> {
+    fn alias(&self, anchor: usize, depth: usize) -> Result<Yaml, ConfigFinding> {
         let value = self.anchors.get(&anchor);
-        let value = value.ok_or_else(|| refused(self.line, "the alias is inside its anchor."))?;
-        check_depth(depth.saturating_add(value.depth), self.line, "the YAML")?;
-        self.expansion.add(value.bytes, self.line)?;
+        let value =
+            value.ok_or_else(|| ConfigFinding::new(&self.place, problem::alias_in_anchor()))?;
+        check_depth(depth.saturating_add(value.depth), &self.place, YAML)?;
+        self.expansion.add(value.bytes, &self.place)?;
         Ok(value.clone())
     }
 
-    fn list(&mut self, depth: usize) -> Result<Content, RefusedLine> {
+    fn list(&mut self, depth: usize) -> Result<Content, ConfigFinding> {
         let mut items = Vec::new();
         loop {
             match self.event()? {
@@ -211,24 +209,22 @@ impl<'a> Reader<'a> {
         }
     }
 
-    fn map(&mut self, depth: usize) -> Result<Content, RefusedLine> {
+    fn map(&mut self, depth: usize) -> Result<Content, ConfigFinding> {
         let mut map = BTreeMap::<Rc<str>, Yaml>::new();
         loop {
             let event = self.event()?;
             if matches!(event, Event::MappingEnd { .. }) {
                 break;
             }
-            let line = self.line;
+            let place = self.place.clone();
             let key = self.value(event, depth)?;
             let key = key.text();
-            let key = key.ok_or_else(|| refused(line, "Compose takes only text as a key."))?;
+            let key = key.ok_or_else(|| ConfigFinding::new(&place, problem::key_not_text()))?;
             let event = self.event()?;
             let mut value = self.value(event, depth)?;
-            value.line = line;
+            value.place = place.clone();
             if map.insert(key.into(), value).is_some() {
-                let key = Masked(key);
-                let text = format!("Compose refuses the repeated key {key}. Keep only one.");
-                return Err(refused(line, text));
+                return Err(ConfigFinding::new(&place, problem::key_repeated(key)));
             }
         }
         // The map's own keys count before merged ones, and an earlier map before a later one.

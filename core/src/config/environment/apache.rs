@@ -7,7 +7,7 @@ use super::shell::Shell;
 use super::shipped;
 use crate::config::dialect::Dialect;
 use crate::config::keys;
-use crate::config::refusal::RefusedLine;
+use crate::rules::configuration::ConfigFinding;
 
 const PREFIX: &str = "KAFKA_";
 const SCRIPTS: &str = "/etc/kafka/docker";
@@ -35,7 +35,7 @@ const DEFAULT_NODE: [(&str, &str); 10] = [
     ("log.segment.bytes", "1073741824"),
 ];
 
-pub(super) fn run(shell: &mut Shell<'_>) -> Result<(), RefusedLine> {
+pub(super) fn run(shell: &mut Shell<'_>) -> Result<(), ConfigFinding> {
     shell.default(CLUSTER_ID, DEFAULT_CLUSTER_ID);
     shell.result.cluster_id = shell.get(CLUSTER_ID).cloned();
     configure::listeners(shell);
@@ -57,7 +57,7 @@ pub(super) fn run(shell: &mut Shell<'_>) -> Result<(), RefusedLine> {
 
 /// Writes the file (`KafkaDockerWrapper.prepareServerConfigs`). One variable is enough to lose all
 /// defaults.
-fn write(shell: &mut Shell<'_>) -> Result<(), RefusedLine> {
+fn write(shell: &mut Shell<'_>) -> Result<(), ConfigFinding> {
     let has_file = if let Some(bytes) = shell.file(MOUNTED)? {
         shell.copy(MOUNTED, &bytes)?
     } else {

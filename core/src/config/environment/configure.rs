@@ -5,8 +5,9 @@ use alloc::string::String;
 
 use super::shell::{Shell, known};
 use crate::config::keys;
-use crate::config::mask::masked;
-use crate::config::refusal::RefusedLine;
+use crate::mask::masked;
+use crate::problems::configuration::images as problem;
+use crate::rules::configuration::ConfigFinding;
 
 pub(super) const CLUSTER_ID: &str = "CLUSTER_ID";
 pub(super) const ROLES: &str = "KAFKA_PROCESS_ROLES";
@@ -37,8 +38,7 @@ pub(super) fn is_only_controller(shell: &Shell<'_>) -> bool {
 pub(super) fn listeners(shell: &mut Shell<'_>) {
     if is_only_controller(shell) {
         if shell.is_filled(ADVERTISED) {
-            let why = format!("{ADVERTISED} is not supported on a KRaft controller. Remove it.");
-            shell.refuse(ADVERTISED, why);
+            shell.refuse(ADVERTISED, problem::controller_advertises());
         } else if shell.is_empty(ADVERTISED) {
             shell.unset(ADVERTISED);
         }
@@ -70,7 +70,7 @@ pub(super) fn advertises_tls(shell: &Shell<'_>) -> Option<bool> {
 }
 
 /// Turns the names of files in `/etc/kafka/secrets` into the locations and passwords of the stores.
-pub(super) fn tls(shell: &mut Shell<'_>, is_used: Option<bool>) -> Result<(), RefusedLine> {
+pub(super) fn tls(shell: &mut Shell<'_>, is_used: Option<bool>) -> Result<(), ConfigFinding> {
     let asks_clients = shell.text("KAFKA_SSL_CLIENT_AUTH");
     let asks_clients =
         asks_clients.map(|text| text.contains("required") || text.contains("requested"));
@@ -98,20 +98,25 @@ fn secret(
     subject: &str,
     secret: Secret,
     is_needed: Option<bool>,
-) -> Result<(), RefusedLine> {
+) -> Result<(), ConfigFinding> {
     let (given, derived) = match secret {
         Secret::Store => ("FILENAME", "LOCATION"),
         Secret::Password => ("CREDENTIALS", "PASSWORD"),
     };
     let given = format!("KAFKA_SSL_{subject}_{given}");
     if is_needed == Some(true) {
-        let reason = format!(" for a listener with TLS: the name of a file in {SECRETS}");
-        shell.ensure(&given, &reason);
+        let reason = " for a listener with TLS: the name of a file in /etc/kafka/secrets";
+        shell.ensure(&given, reason);
     }
     if is_needed == Some(false) || !shell.is_given(&given) {
         return Ok(());
     }
-    let name = shell.text(&given).filter(|_| is_needed.is_some());
+    // If it is not known whether the script reads the variable, its result is not known either.
+    let name = if is_needed.is_some() {
+        shell.text(&given)
+    } else {
+        None
+    };
     let value = match (name.map(|name| format!("{SECRETS}/{name}")), secret) {
         (None, _) => None,
         (Some(path), Secret::Store) => known(path),
@@ -148,8 +153,7 @@ pub(super) fn static_quorum(shell: &mut Shell<'_>) {
     if is_controller && is_dynamic && shell.result.is_complete {
         shell.refuse(
             "KAFKA_CONTROLLER_QUORUM_BOOTSTRAP_SERVERS",
-            "it cannot format a controller of a dynamic quorum. Set \
-             KAFKA_CONTROLLER_QUORUM_VOTERS, or replace the image's command.",
+            problem::dynamic_quorum(),
         );
     }
 }

@@ -1,14 +1,14 @@
 //! Confluent's images: `cp-kafka`, `cp-server` and `confluent-local`. Its 7.x is Kafka 3.x, and its
 //! 8.x is Kafka 4.x.
 
-use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::configure::{self, ADVERTISED, CLUSTER_ID, LISTENERS, NOT_KEYS, ROLES};
 use super::image::Image;
 use super::shell::{Shell, known};
-use crate::config::refusal::RefusedLine;
+use crate::problems::configuration::images as problem;
+use crate::rules::configuration::ConfigFinding;
 
 const SCRIPTS: &str = "/etc/confluent/docker";
 const ZOOKEEPER: &str = "KAFKA_ZOOKEEPER_CONNECT";
@@ -58,7 +58,7 @@ enum Utility {
     Ub,
 }
 
-pub(super) fn run(shell: &mut Shell<'_>, image: Image) -> Result<(), RefusedLine> {
+pub(super) fn run(shell: &mut Shell<'_>, image: Image) -> Result<(), ConfigFinding> {
     let utility = if image == Image::ConfluentLocal || shell.dialect.is_since("4.1") {
         Utility::Ub
     } else {
@@ -72,7 +72,7 @@ pub(super) fn run(shell: &mut Shell<'_>, image: Image) -> Result<(), RefusedLine
     check_mode(shell, utility);
     for name in DEPRECATED {
         if shell.is_filled(name) {
-            shell.refuse(name, format!("{name} is deprecated. Use {ADVERTISED}."));
+            shell.refuse(name, problem::deprecated(name));
         }
     }
     derive(shell, image)?;
@@ -96,7 +96,7 @@ fn check_mode(shell: &mut Shell<'_>, utility: Utility) {
     } else if !shell.dialect.is_since("3.4") {
         shell.ensure(ZOOKEEPER, " before 7.4");
     } else if shell.is_empty(ROLES) {
-        shell.ensure(ZOOKEEPER, &format!(" or {ROLES}"));
+        shell.ensure(ZOOKEEPER, " or KAFKA_PROCESS_ROLES");
     }
     // The image sets both variables to the empty text, which is enough for `ub`.
     if utility == Utility::Dub && shell.is_filled(ROLES) && shell.dialect.is_since("3.4") {
@@ -106,11 +106,12 @@ fn check_mode(shell: &mut Shell<'_>, utility: Utility) {
     if is_broker && (utility == Utility::Dub || shell.is_empty(LISTENERS)) {
         shell.ensure(ADVERTISED, "");
     }
-    let cluster_id = shell.get(CLUSTER_ID).filter(|_| shell.is_given(CLUSTER_ID));
-    shell.result.cluster_id = cluster_id.cloned();
+    if shell.is_given(CLUSTER_ID) {
+        shell.result.cluster_id = shell.get(CLUSTER_ID).cloned();
+    }
 }
 
-fn derive(shell: &mut Shell<'_>, image: Image) -> Result<(), RefusedLine> {
+fn derive(shell: &mut Shell<'_>, image: Image) -> Result<(), ConfigFinding> {
     configure::listeners(shell);
     // Since 8.0, `cp-kafka` writes the image's empty value also on a controller. Kafka refuses that
     // from 4.2 on.
@@ -133,7 +134,7 @@ fn derive(shell: &mut Shell<'_>, image: Image) -> Result<(), RefusedLine> {
 }
 
 /// Writes the file (`kafka.properties.template`, `kafka-propertiesSpec.json`).
-fn write(shell: &mut Shell<'_>, image: Image, utility: Utility) -> Result<(), RefusedLine> {
+fn write(shell: &mut Shell<'_>, image: Image, utility: Utility) -> Result<(), ConfigFinding> {
     for variable in shell.with_prefix("KAFKA_") {
         let name = variable.name.as_str();
         let is_of_proxy = image == Image::ConfluentLocal && name.starts_with("KAFKA_REST_");

@@ -6,13 +6,14 @@ use zeroize::Zeroizing;
 
 use crate::config::properties::Entry;
 use crate::config::providers::Sources;
+use crate::rules::configuration::Place;
 
 /// An environment variable.
 #[derive(derive_more::Debug, Clone)]
 #[non_exhaustive]
 pub struct Variable {
-    /// The number of the line that a finding about the variable names.
-    pub line: usize,
+    /// The place that a finding about the variable names.
+    pub place: Place,
     /// The name.
     pub name: String,
     /// The value, if it can be resolved before the node runs.
@@ -22,8 +23,8 @@ pub struct Variable {
 
 impl Variable {
     /// Creates a variable.
-    pub const fn new(line: usize, name: String, value: Option<Zeroizing<String>>) -> Self {
-        Self { line, name, value }
+    pub const fn new(place: Place, name: String, value: Option<Zeroizing<String>>) -> Self {
+        Self { place, name, value }
     }
 }
 
@@ -31,8 +32,8 @@ impl Variable {
 #[derive(derive_more::Debug, Clone, Copy)]
 #[non_exhaustive]
 pub struct Container<'a> {
-    /// The line of what no variable sets, such as a default of the image.
-    pub line: usize,
+    /// The place of what no variable sets, such as a default of the image.
+    pub place: &'a Place,
     /// The variables. Of two with one name, the later one counts.
     pub variables: &'a [Variable],
     /// False if more variables may come from a place that was not read.
@@ -51,9 +52,9 @@ pub struct Container<'a> {
 
 impl<'a> Container<'a> {
     /// Creates a container that has only these variables, and whose files cannot be read.
-    pub const fn new(line: usize, variables: &'a [Variable]) -> Self {
+    pub const fn new(place: &'a Place, variables: &'a [Variable]) -> Self {
         Self {
-            line,
+            place,
             variables,
             has_all_variables: true,
             mounts: &[],

@@ -21,7 +21,7 @@ pub use image::Image;
 pub use translation::Translation;
 
 use super::dialect::Dialect;
-use super::refusal::RefusedLine;
+use crate::rules::configuration::ConfigFinding;
 use shell::Shell;
 
 /// Does what the start script of an image does before it starts Kafka.
@@ -31,7 +31,7 @@ pub fn translate(
     image: Image,
     dialect: Dialect,
     container: &Container<'_>,
-) -> Result<Translation, RefusedLine> {
+) -> Result<Translation, ConfigFinding> {
     let mut shell = Shell::new(container, dialect);
     match image {
         Image::Apache => apache::run(&mut shell)?,

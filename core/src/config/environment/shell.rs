@@ -1,23 +1,22 @@
 //! The state of a start script: its variables, and the file that it writes.
 
 use alloc::collections::BTreeMap;
-use alloc::format;
-use alloc::string::{String, ToString as _};
+use alloc::string::String;
 use alloc::vec::Vec;
-use core::fmt::Display;
 
 use zeroize::Zeroizing;
 
 use super::container::{Container, Variable};
 use super::translation::Translation;
-use crate::Code;
 use crate::config::dialect::Dialect;
-use crate::config::mask::{Masked, masked};
-use crate::config::properties::{Entry, ValueNote};
-use crate::config::refusal::{Refusal, RefusedLine};
+use crate::config::properties::Entry;
 use crate::config::surroundings::JAVA_OPTIONS;
 use crate::filesystem::ErrorKind;
 use crate::java::properties::load_with_lines;
+use crate::mask::masked;
+use crate::problems::Problem;
+use crate::problems::configuration::{Words, images as problem};
+use crate::rules::configuration::{ConfigFinding, Place};
 
 /// A value, or `None` if it is not known before the node runs.
 pub(super) type Value = Option<Zeroizing<String>>;
@@ -89,21 +88,21 @@ impl<'a> Shell<'a> {
         self.get(name).is_some() && !self.is_empty(name)
     }
 
-    pub(super) fn line(&self, name: &str) -> usize {
+    pub(super) fn place(&self, name: &str) -> &Place {
         let variable = self.get(name);
-        variable.map_or(self.container.line, |variable| variable.line)
+        variable.map_or(self.container.place, |variable| &variable.place)
     }
 
-    /// Sets a variable. It gets the line of the variable `source`, from which its value comes.
+    /// Sets a variable. It gets the place of the variable `source`, from which its value comes.
     pub(super) fn export(&mut self, name: &str, value: Value, source: &str) {
-        let variable = Variable::new(self.line(source), name.into(), value);
+        let variable = Variable::new(self.place(source).clone(), name.into(), value);
         self.variables.insert(name.into(), variable);
     }
 
     /// Does what `NAME=${NAME:-default}` does.
     pub(super) fn default(&mut self, name: &str, default: &str) {
         if self.is_empty(name) {
-            let variable = Variable::new(self.container.line, name.into(), known(default));
+            let variable = Variable::new(self.container.place.clone(), name.into(), known(default));
             self.variables.insert(name.into(), variable);
         }
     }
@@ -112,18 +111,17 @@ impl<'a> Shell<'a> {
         self.variables.remove(name);
     }
 
-    /// Records that the script ends, in the line of a variable.
-    pub(super) fn refuse(&mut self, name: &str, why: impl Display) {
-        let text = format!("the image's start script ends: {why}");
-        let refusal = Refusal::new(Code::StartScript, text).in_line(self.line(name));
+    /// Records that the script ends, in the place of a variable.
+    pub(super) fn refuse(&mut self, name: &str, problem: Problem) {
+        let refusal = ConfigFinding::new(self.place(name), problem);
         if !self.result.refusals.contains(&refusal) {
             self.result.refusals.push(refusal);
         }
     }
 
-    /// Adds a note in the line of a variable, unless it is there already.
-    pub(super) fn note(&mut self, name: &str, code: Code, text: impl Display) {
-        let note = Refusal::new(code, text).in_line(self.line(name));
+    /// Adds a note in the place of a variable, unless it is there already.
+    pub(super) fn note(&mut self, name: &str, problem: Problem) {
+        let note = ConfigFinding::new(self.place(name), problem);
         if !self.result.notes.contains(&note) {
             self.result.notes.push(note);
         }
@@ -135,14 +133,14 @@ impl<'a> Shell<'a> {
     }
 
     /// Records that the script ends, if a variable is unset or empty.
-    pub(super) fn ensure(&mut self, name: &str, reason: &str) {
+    pub(super) fn ensure(&mut self, name: &str, reason: &'static str) {
         if self.is_empty(name) {
-            self.refuse(name, format_args!("it needs {name}{reason}."));
+            self.refuse(name, problem::needs(name, Words(reason)));
         }
     }
 
     /// Returns the bytes of a file, or `None` if it is not there or the files cannot be read.
-    pub(super) fn file(&self, path: &str) -> Result<Option<Zeroizing<Vec<u8>>>, RefusedLine> {
+    pub(super) fn file(&self, path: &str) -> Result<Option<Zeroizing<Vec<u8>>>, ConfigFinding> {
         match self.container.files.map(|files| files.file(path)) {
             None => Ok(None),
             Some(Ok(bytes)) => Ok(Some(Zeroizing::new(bytes))),
@@ -151,21 +149,23 @@ impl<'a> Shell<'a> {
                     Ok(None)
                 }
                 _ => {
-                    let refusal = Refusal::new(fault.code(), fault.at(masked(path)).to_string());
-                    Err(refusal.in_line(self.container.line))
+                    let problem = Problem::of_error(fault.code(), &fault.at(masked(path)));
+                    Err(ConfigFinding::new(self.container.place, problem))
                 }
             },
         }
     }
 
     /// Returns `$(cat PATH)`. The variable `source` names the file.
-    pub(super) fn content(&self, path: &str, source: &str) -> Result<Value, RefusedLine> {
+    pub(super) fn content(&self, path: &str, source: &str) -> Result<Value, ConfigFinding> {
         if self.container.files.is_none() {
             return Ok(None);
         }
         let Some(bytes) = self.file(path)? else {
-            let text = format!("{source} needs the file {}, which is missing", Masked(path));
-            return Err(Refusal::new(Code::NotFound, text).in_line(self.line(source)));
+            return Err(ConfigFinding::new(
+                self.place(source),
+                problem::file_missing(source, path),
+            ));
         };
         Ok(known(
             String::from_utf8_lossy(&bytes).trim_end_matches('\n'),
@@ -173,50 +173,48 @@ impl<'a> Shell<'a> {
     }
 
     /// Adds the entries of a file of properties. Returns whether it has more than blanks.
-    pub(super) fn copy(&mut self, path: &str, bytes: &[u8]) -> Result<bool, RefusedLine> {
-        self.load(self.container.line, path, bytes)?;
+    pub(super) fn copy(&mut self, path: &str, bytes: &[u8]) -> Result<bool, ConfigFinding> {
+        self.load(self.container.place, path, bytes)?;
         Ok(bytes.iter().any(|byte| *byte > b' '))
     }
 
     /// Adds an entry that Kafka reads as it is given.
     pub(super) fn set(&mut self, key: &str, value: Value, source: &str) {
-        let entry = Entry::new(self.line(source), key.into(), value);
+        let entry = Entry::new(self.place(source).clone(), key.into(), value);
         self.result.entries.push(entry);
     }
 
     /// Adds the line `key=value` as the scripts do: in UTF-8, and without escapes. Java reads it as
     /// ISO-8859-1, takes backslashes for escapes, and each further line for another key.
-    pub(super) fn write(&mut self, key: &str, variable: &Variable) -> Result<(), RefusedLine> {
+    pub(super) fn write(&mut self, key: &str, variable: &Variable) -> Result<(), ConfigFinding> {
         let Some(value) = &variable.value else {
             self.set(key, None, &variable.name);
             return Ok(());
         };
         let text = Zeroizing::new([key, "=", value.as_str(), "\n"].concat());
-        let keys = self.load(variable.line, &variable.name, text.as_bytes())?;
+        let keys = self.load(&variable.place, &variable.name, text.as_bytes())?;
         let backslashes = value.bytes().rev().take_while(|byte| *byte == b'\\');
         let surprise = if keys > 1 {
-            "has several lines, and Kafka takes each for a key. Join them, or end each with \\."
+            problem::several_lines(&variable.name)
         } else if backslashes.count() % 2 == 1 {
-            "ends with \\, so the image's script may join another variable to it. Write \\\\."
+            problem::trailing_backslash(&variable.name)
         } else if !value.is_ascii() {
-            "has characters beyond ASCII, which Kafka reads as ISO-8859-1. Write \\uXXXX."
+            problem::beyond_ascii(&variable.name)
         } else {
             return Ok(());
         };
-        let text = format!("{} {surprise}", Masked(&variable.name));
-        let note = Refusal::new(ValueNote::CODE, text).in_line(variable.line);
+        let note = ConfigFinding::new(&variable.place, surprise);
         self.result.notes.push(note);
         Ok(())
     }
 
     /// Adds the entries that Java loads from the bytes of `source`, and returns their number.
-    fn load(&mut self, line: usize, source: &str, bytes: &[u8]) -> Result<usize, RefusedLine> {
+    fn load(&mut self, place: &Place, source: &str, bytes: &[u8]) -> Result<usize, ConfigFinding> {
         let pairs = load_with_lines(bytes).map_err(|(_, error)| {
-            let text = format!("{error} In {}, write each \\ as \\\\.", Masked(source));
-            Refusal::new(Code::ServerProperties, text).in_line(line)
+            ConfigFinding::new(place, problem::malformed_escape(&error, source))
         })?;
         let count = pairs.len();
-        let entry = |(_, key, value)| Entry::new(line, key, Some(Zeroizing::new(value)));
+        let entry = |(_, key, value)| Entry::new(place.clone(), key, Some(Zeroizing::new(value)));
         self.result.entries.extend(pairs.into_iter().map(entry));
         Ok(count)
     }

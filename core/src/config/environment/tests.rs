@@ -9,6 +9,7 @@ use super::{Container, Image, Translation, Variable, translate};
 use crate::config::providers::Sources;
 use crate::config::release::parse_version;
 use crate::filesystem::{ErrorKind, Fault, Operation};
+use crate::rules::configuration::Place;
 
 /// The line of the service. The variables follow it.
 const SERVICE: usize = 10;
@@ -16,8 +17,8 @@ const SERVICE: usize = 10;
 /// `NAME=VALUE` is a variable, and `NAME` is one that cannot be resolved.
 fn variables(texts: &[&str]) -> Vec<Variable> {
     let variable = |(line, text): (usize, &&str)| match text.split_once('=') {
-        Some((name, value)) => Variable::new(line, name.into(), known(value)),
-        None => Variable::new(line, (*text).into(), None),
+        Some((name, value)) => Variable::new(Place::line("c", line), name.into(), known(value)),
+        None => Variable::new(Place::line("c", line), (*text).into(), None),
     };
     (SERVICE + 1..).zip(texts).map(variable).collect()
 }
@@ -27,7 +28,11 @@ fn run_in(image: Image, version: &str, container: &Container<'_>) -> Translation
 }
 
 fn run(image: Image, version: &str, texts: &[&str]) -> Translation {
-    run_in(image, version, &Container::new(SERVICE, &variables(texts)))
+    run_in(
+        image,
+        version,
+        &Container::new(&Place::Defaults, &variables(texts)),
+    )
 }
 
 /// Returns the value of a key, `?` if it is not resolved, or `-` if there is no such key.
@@ -43,7 +48,7 @@ fn assert_refused(translation: &Translation, words: &[&str]) {
     let refusals = &translation.refusals;
     assert_eq!(refusals.len(), words.len(), "{refusals:?}");
     for (refused, word) in refusals.iter().zip(words) {
-        assert!(refused.refusal.text.contains(word), "{refused:?}");
+        assert!(refused.text().contains(word), "{refused:?}");
     }
 }
 
@@ -94,7 +99,7 @@ fn derives_listeners_in_the_line_of_the_advertised_ones() {
         let broker = run(image, "3.9.1", &BROKER);
         assert_eq!(value(&broker, "listeners"), "A://0.0.0.0:1,B://0.0.0.0:2");
         let entry = broker.entries.iter().find(|entry| entry.key == "listeners");
-        assert_eq!(entry.unwrap().line, SERVICE + 3);
+        assert_eq!(entry.unwrap().place, Place::line("c", SERVICE + 3));
         assert_refused(&broker, &[]);
         let unresolved = run(image, "3.9.1", &[BROKER[0], "KAFKA_ADVERTISED_LISTENERS"]);
         assert_eq!(value(&unresolved, "listeners"), "?");
@@ -113,7 +118,7 @@ fn refuses_controllers_that_the_scripts_cannot_start() {
 #[test]
 fn reads_passwords_only_in_the_container() {
     let variables = variables(&TLS);
-    let mut container = Container::new(SERVICE, &variables);
+    let mut container = Container::new(&Place::Defaults, &variables);
     let outside = run_in(Image::Apache, "4.3.1", &container);
     let location = value(&outside, "ssl.keystore.location");
     assert_eq!(location, "/etc/kafka/secrets/k.jks");
@@ -127,7 +132,7 @@ fn reads_passwords_only_in_the_container() {
 #[test]
 fn appends_the_variables_to_apaches_mounted_file() {
     let variables = variables(&["KAFKA_NODE_ID=2"]);
-    let mut container = Container::new(SERVICE, &variables);
+    let mut container = Container::new(&Place::Defaults, &variables);
     container.files = Some(&Files);
     let node = run_in(Image::Apache, "4.3.1", &container);
     assert_eq!(value(&node, "node.id"), "2");
@@ -160,7 +165,7 @@ fn needs_the_variables_that_a_listeners_name_calls_for() {
 #[test]
 fn rests_nothing_on_a_variable_that_may_be_elsewhere() {
     let variables = variables(&[TLS[0], "KAFKA_CFG_PROCESS_ROLES=controller"]);
-    let mut container = Container::new(SERVICE, &variables);
+    let mut container = Container::new(&Place::Defaults, &variables);
     container.has_all_variables = false;
     for image in Image::ALL {
         let translation = run_in(image, "3.9.1", &container);
@@ -185,7 +190,7 @@ fn tells_a_mounted_configuration_from_a_volume() {
         (Image::Bitnami, "/bitnami/kafka", true),
     ] {
         let mounts = [mount.into()];
-        let mut container = Container::new(SERVICE, &[]);
+        let mut container = Container::new(&Place::Defaults, &[]);
         container.mounts = &mounts;
         let translation = run_in(image, "4.0.0", &container);
         assert_eq!(translation.is_complete, is_complete, "{mount}");

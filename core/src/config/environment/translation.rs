@@ -7,7 +7,7 @@ use zeroize::Zeroizing;
 
 use super::container::Variable;
 use crate::config::properties::Entry;
-use crate::config::refusal::RefusedLine;
+use crate::rules::configuration::ConfigFinding;
 
 /// What the start script of an image makes of the variables.
 #[derive(derive_more::Debug, Default)]
@@ -16,9 +16,9 @@ pub struct Translation {
     /// The entries of the `server.properties`. Of two for one key, the later one counts.
     pub entries: Vec<Entry>,
     /// The reasons why the script itself ends. They do not hold where another command replaces it.
-    pub refusals: Vec<RefusedLine>,
+    pub refusals: Vec<ConfigFinding>,
     /// The notes on values that the script changes by accident.
-    pub notes: Vec<RefusedLine>,
+    pub notes: Vec<ConfigFinding>,
     /// The variable or the default with which the script formats, if there is one.
     pub cluster_id: Option<Variable>,
     /// The options of the JVM, if they are known.

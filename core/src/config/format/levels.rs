@@ -12,6 +12,7 @@ use crate::config::node::NodeConfig;
 use crate::config::refusal::Refusal;
 use crate::features::{Feature, FeatureError, FinalizedFeatures};
 use crate::format::FormatError;
+use crate::problems::configuration::{Words, command as problem};
 use crate::shown::Refused;
 
 /// The first version with directory ids (KIP-858).
@@ -50,12 +51,7 @@ impl FormatCommand<'_> {
         let checks_directories = matches!(dialect.release.name(), "3.7" | "3.8");
         let has_several = config.roles.is_broker && config.storage.log_dirs.len() > 1;
         if checks_directories && has_several && version.find_release(DIRECTORY_IDS).is_none() {
-            let text = format!(
-                "Invalid configuration for metadata version: requirement failed: Multiple log \
-                 directories (aka JBOD) are not supported in the current MetadataVersion \
-                 {version}. Need {DIRECTORY_IDS} or higher"
-            );
-            return Err(Refusal::new(Code::Usage, text));
+            return Err(problem::several_directories(&version, Words(DIRECTORY_IDS)).into());
         }
         Ok(())
     }

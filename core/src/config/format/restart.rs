@@ -2,15 +2,13 @@
 //! start, so a refusal stops a node that would run. Only the directories and their ids count then,
 //! unless Kafka's own tool is known to refuse too.
 
-use alloc::format;
-
 use super::command::{FormatCommand, StoredIds};
 use crate::Code;
 use crate::config::refusal::Refusal;
 use crate::config::storage::{Storage, is_unresolved};
 use crate::format::Settings;
 use crate::ids::{GivenClusterId, NodeId};
-use crate::shown::Shown;
+use crate::problems::configuration::command as problem;
 
 /// The refusals of `--add-scram-file`. No script that was written for Kafka's tool has this flag.
 const OF_OUR_FLAGS: [Code; 3] = [
@@ -79,11 +77,7 @@ impl FormatCommand<'_> {
         if is_same_cluster && node_id == given.node_id.get() {
             return Ok(());
         }
-        let text = format!(
-            "{} has other ids than this command: it belongs to node {node_id} of cluster {}.",
-            Shown(&storage.metadata_log_dir),
-            Shown(&cluster_id)
-        );
-        Err(Refusal::new(Code::ClusterIdMismatch, text).only_ours())
+        let problem = problem::other_ids(&storage.metadata_log_dir, node_id, &cluster_id);
+        Err(Refusal::from(problem).only_ours())
     }
 }

@@ -7,13 +7,13 @@ use core::fmt::Display;
 
 use super::command::{FormatCommand, QuorumFlag};
 use crate::Code;
-use crate::config::keys::{BOOTSTRAP_SERVERS, PROTOCOL_VERSION, VOTERS};
 use crate::config::node::NodeConfig;
 use crate::config::refusal::Refusal;
 use crate::config::release::for_later_kafka;
 use crate::features::{Feature, KafkaRelease, MetadataVersion, parse_feature_argument};
 use crate::format::{QuorumSettings, Settings};
 use crate::ids::{GivenClusterId, Uuid};
+use crate::problems::configuration::{Words, command as problem};
 use crate::shown::Refused;
 use crate::voters::{ControllerListener, ListenerName};
 
@@ -44,7 +44,11 @@ impl FormatCommand<'_> {
         let has_levels = release.is_some() || !features.is_empty();
         let version = if features.contains_key(Feature::MetadataVersion.name()) {
             // Before 3.9, `--feature` counts more than the configuration. Later, they conflict.
-            release.filter(|_| self.kafka.dialect.is_since("3.9"))
+            if self.kafka.dialect.is_since("3.9") {
+                release
+            } else {
+                None
+            }
         } else {
             Some(release.map_or_else(|| self.default_version(config), Ok)?)
         };
@@ -61,14 +65,11 @@ impl FormatCommand<'_> {
     /// Refuses the flags that came after the release. Its nodes stop on what these flags write.
     fn refuse_later_flags(&self) -> Result<(), Refusal> {
         let (flags, dialect) = (&self.flags, self.kafka.dialect);
-        let refuse_before = |first: &str, flag: &str| {
+        let refuse_before = |first: &str, flag: &'static str| -> Result<(), Refusal> {
             if dialect.is_since(first) {
                 return Ok(());
             }
-            Err(usage(format_args!(
-                "unrecognized arguments: '{flag}'. Kafka {} does not have this flag.",
-                dialect.release.name()
-            )))
+            Err(problem::flag_too_new(Words(flag), dialect.release.name()).into())
         };
         if flags.adds_scram {
             refuse_before("3.5", "--add-scram")?;
@@ -83,10 +84,7 @@ impl FormatCommand<'_> {
             QuorumFlag::NoInitialControllers => refuse_before("3.9", "--no-initial-controllers")?,
         }
         if !dialect.is_since("3.9") && flags.release.is_some() && !flags.features.is_empty() {
-            return Err(usage(
-                "Both --release-version and --feature were set. Only one of the two flags can be \
-                 set.",
-            ));
+            return Err(problem::release_and_feature().into());
         }
         Ok(())
     }
@@ -99,10 +97,7 @@ impl FormatCommand<'_> {
         }
         match Uuid::parse(text) {
             Ok(id) => Ok(GivenClusterId::as_typed(&id.to_string())),
-            Err(cause) => Err(usage(format_args!(
-                "Cluster ID string {} does not appear to be a valid UUID: {cause}",
-                Refused(text)
-            ))),
+            Err(cause) => Err(problem::cluster_id_malformed(&Refused(text), &cause).into()),
         }
     }
 
@@ -114,14 +109,13 @@ impl FormatCommand<'_> {
         };
         let version = dialect.release.version(given, config.is_unstable);
         version.map(Some).map_err(|error| {
-            let advice = match flag {
-                None => format!(". It is the value of {PROTOCOL_VERSION}."),
+            Refusal::from(match flag {
+                None => problem::release_of_key_refused(&error),
                 Some(_) if !dialect.is_known && KafkaRelease::is_later(given) => {
-                    format!(". {}", for_later_kafka())
+                    problem::release_later(&error, &for_later_kafka())
                 }
-                Some(_) => String::new(),
-            };
-            Refusal::new(Code::UnknownRelease, format_args!("{error}{advice}"))
+                Some(_) => problem::release_refused(&error),
+            })
         })
     }
 
@@ -152,10 +146,7 @@ impl FormatCommand<'_> {
         match self.flags.quorum {
             // Without voters from a flag or the file, this controller would never be elected.
             QuorumFlag::Absent if config.roles.is_controller && !config.quorum.is_static() => {
-                return Err(usage(format_args!(
-                    "Because {VOTERS} is not set on this controller, you must specify one of the \
-                     following: --standalone, --initial-controllers, or --no-initial-controllers."
-                )));
+                return Err(problem::quorum_flag_missing().into());
             }
             QuorumFlag::Absent if is_by_flag => settings.quorum = QuorumSettings::Static,
             QuorumFlag::NoInitialControllers if is_by_flag => {
@@ -164,11 +155,7 @@ impl FormatCommand<'_> {
             QuorumFlag::Absent | QuorumFlag::NoInitialControllers => {}
             // Two voter sets would contradict each other.
             _ if config.quorum.is_static() && !is_by_flag => {
-                return Err(usage(format_args!(
-                    "You cannot specify {VOTERS} and format the node with --initial-controllers or \
-                     --standalone. If you want to use dynamic quorum, please remove {VOTERS} and \
-                     specify {BOOTSTRAP_SERVERS} instead."
-                )));
+                return Err(problem::two_voter_sets().into());
             }
             QuorumFlag::InitialControllers(voters) => {
                 settings.controller_listener_name = listener_name(config)?;
@@ -193,8 +180,10 @@ fn listener_name(config: &NodeConfig) -> Result<Option<ListenerName>, Refusal> {
 /// Returns the address of a standalone controller (`StorageTool.createStandaloneDynamicVoters`).
 fn own_listener(config: &NodeConfig) -> Result<ControllerListener, Refusal> {
     let own = config.listeners.of_controller().into_iter().next();
-    let own = own.filter(|_| config.roles.is_controller);
-    let own = own.ok_or_else(|| usage("You can only use --standalone on a controller."))?;
+    let own = match own {
+        Some(own) if config.roles.is_controller => own,
+        _ => return Err(problem::standalone_broker().into()),
+    };
     let address = match own.host.as_str() {
         "" => format!("localhost:{}", own.port),
         host if host.contains(':') => format!("[{host}]:{}", own.port),

@@ -2,7 +2,6 @@
 
 mod parse;
 
-use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
@@ -12,7 +11,8 @@ use super::keys::{
     PROTOCOL_MAP,
 };
 use super::properties::ServerProperties;
-use super::refusal::RefusedLine;
+use crate::problems::configuration::{Words, listeners as problem, reading};
+use crate::rules::configuration::ConfigFinding;
 use parse::{PLAINTEXT, PROTOCOLS, ProtocolMap};
 
 pub(super) use parse::{Listener, Protocol, controller_names};
@@ -35,7 +35,7 @@ impl Listeners {
     pub(super) fn read(
         file: &ServerProperties<'_>,
         controller_names: Vec<String>,
-    ) -> Result<Self, RefusedLine> {
+    ) -> Result<Self, ConfigFinding> {
         let bound = file.filled_list(LISTENERS)?;
         let bound = bound.unwrap_or_else(|| Vec::from([DEFAULT_LISTENER.into()]));
         let advertised = file.filled_list(ADVERTISED)?;
@@ -97,26 +97,21 @@ impl Listeners {
 
     /// Returns the name of the listener that brokers use among each other
     /// (`KafkaConfig.getInterBrokerListenerNameAndSecurityProtocol`).
-    pub(super) fn inter_broker(&self, file: &ServerProperties<'_>) -> Result<String, RefusedLine> {
+    pub(super) fn inter_broker(
+        &self,
+        file: &ServerProperties<'_>,
+    ) -> Result<String, ConfigFinding> {
         let name = file.text(INTER_BROKER)?.map(|name| name.to_uppercase());
         match (name, file.text(INTER_BROKER_PROTOCOL)?) {
-            (Some(_), Some(_)) => {
-                let text = format!(
-                    "Only one of {INTER_BROKER} and {INTER_BROKER_PROTOCOL} should be set."
-                );
-                Err(file.refuse(INTER_BROKER, &text))
-            }
+            (Some(_), Some(_)) => Err(file.finding(INTER_BROKER, problem::inter_broker_twice())),
             (Some(name), None) if self.protocols.contains_key(&name) => Ok(name),
             (Some(name), None) => {
-                let text = format!(
-                    "Listener with name {name} defined in {INTER_BROKER} not found in \
-                     {PROTOCOL_MAP}."
-                );
-                Err(file.refuse(INTER_BROKER, &text))
+                Err(file.finding(INTER_BROKER, problem::inter_broker_without_protocol(&name)))
             }
             (None, Some(protocol)) if !PROTOCOLS.contains(&protocol.as_str()) => {
-                let why = format!("String must be one of: {}", PROTOCOLS.join(", "));
-                Err(file.invalid(INTER_BROKER_PROTOCOL, &protocol, &why))
+                let allowed = Words("PLAINTEXT, SSL, SASL_PLAINTEXT, SASL_SSL");
+                let problem = reading::not_one_of(INTER_BROKER_PROTOCOL, &protocol, allowed);
+                Err(file.finding(INTER_BROKER_PROTOCOL, problem))
             }
             (None, protocol) => Ok(protocol.unwrap_or_else(|| PLAINTEXT.into())),
         }
@@ -126,17 +121,13 @@ impl Listeners {
     pub(super) fn check_only_controller(
         &self,
         file: &ServerProperties<'_>,
-    ) -> Result<(), RefusedLine> {
-        let text = "The listeners config must only contain KRaft controller listeners from \
-                    controller.listener.names when process.roles=controller";
+    ) -> Result<(), ConfigFinding> {
         let has_no_other = self.of_controller().len() == self.bound.len();
-        file.require(LISTENERS, has_no_other, text)?;
-        let text = "controller.listener.names must not contain an explicitly set \
-                    inter.broker.listener.name configuration value when process.roles=controller'";
+        file.require(LISTENERS, has_no_other, problem::controller_has_others)?;
         let is_apart = !file.dialect.is_since("4.0")
             || !file.has(INTER_BROKER)
             || !self.controller_names.contains(&self.inter_broker(file)?);
-        file.require(INTER_BROKER, is_apart, text)
+        file.require(INTER_BROKER, is_apart, problem::inter_broker_of_controller)
     }
 
     /// Checks that a controller listens on each controller listener. A broker only connects to
@@ -145,35 +136,23 @@ impl Listeners {
         &self,
         file: &ServerProperties<'_>,
         roles: Roles,
-    ) -> Result<(), RefusedLine> {
-        const APPEARING: &str = "appearing in the 'listeners' configuration when running";
+    ) -> Result<(), ConfigFinding> {
         let mut are_bound = self.controller_names.iter().map(|name| self.is_bound(name));
         if roles.is_controller {
-            let text = format!(
-                "{CONTROLLER_NAMES} must contain at least one value {APPEARING} the KRaft \
-                 controller role"
-            );
-            file.require(CONTROLLER_NAMES, !self.of_controller().is_empty(), &text)?;
-            let text = format!(
-                "{CONTROLLER_NAMES} must only contain values {APPEARING} the KRaft controller role"
-            );
-            return file.require(CONTROLLER_NAMES, are_bound.all(|is_bound| is_bound), &text);
+            let has_one = !self.of_controller().is_empty();
+            file.require(CONTROLLER_NAMES, has_one, problem::controller_has_none)?;
+            let has_all = are_bound.all(|is_bound| is_bound);
+            return file.require(CONTROLLER_NAMES, has_all, problem::controller_lacks_one);
         }
-        let text = format!(
-            "{CONTROLLER_NAMES} must not contain a value {APPEARING} KRaft with just the broker role"
-        );
-        file.require(LISTENERS, !are_bound.any(|is_bound| is_bound), &text)?;
+        let has_none = !are_bound.any(|is_bound| is_bound);
+        file.require(LISTENERS, has_none, problem::broker_has_controllers)?;
         let mut names = self.controller_names.iter().map(|name| name.to_uppercase());
-        let Some(name) = names.find(|name| !self.protocols.contains_key(name)) else {
-            return Ok(());
-        };
-        let text = format!(
-            "Controller listener with name {name} defined in {CONTROLLER_NAMES} not found in \
-             {PROTOCOL_MAP}  (an explicit security mapping for each controller listener is required \
-             if {PROTOCOL_MAP} is non-empty, or if there are security protocols other than \
-             PLAINTEXT in use)"
-        );
-        Err(file.refuse(PROTOCOL_MAP, &text))
+        match names.find(|name| !self.protocols.contains_key(name)) {
+            Some(name) => {
+                Err(file.finding(PROTOCOL_MAP, problem::controller_without_protocol(&name)))
+            }
+            None => Ok(()),
+        }
     }
 
     /// Checks that others can connect to what the node advertises.
@@ -181,38 +160,28 @@ impl Listeners {
         &self,
         file: &ServerProperties<'_>,
         roles: Roles,
-    ) -> Result<(), RefusedLine> {
+    ) -> Result<(), ConfigFinding> {
         if roles.is_broker {
             self.check_advertised_names(file)?;
         }
         let of_controller = self.of_controller();
         let mut advertised = self.of_broker().chain(&of_controller);
         let is_routable = advertised.all(|listener| listener.host != EVERY_INTERFACE);
-        let text = "advertised.listeners cannot use the nonroutable meta-address 0.0.0.0. Use a \
-                    routable IP address.";
-        file.require(ADVERTISED, is_routable, text)
+        file.require(ADVERTISED, is_routable, problem::not_routable)
     }
 
     /// Checks that a broker advertises the listener between brokers, and only listeners that it has.
-    fn check_advertised_names(&self, file: &ServerProperties<'_>) -> Result<(), RefusedLine> {
+    fn check_advertised_names(&self, file: &ServerProperties<'_>) -> Result<(), ConfigFinding> {
         let advertised = names(self.of_broker());
-        let text = "There must be at least one broker advertised listener. Perhaps all listeners \
-                    appear in controller.listener.names?";
-        file.require(ADVERTISED, !advertised.is_empty(), text)?;
+        file.require(ADVERTISED, !advertised.is_empty(), problem::none_advertised)?;
         let found = advertised.join(",");
-        let text = format!(
-            "{INTER_BROKER} must be a listener name defined in {ADVERTISED}. The valid options \
-             based on currently configured listeners are {found}"
-        );
         let is_advertised = advertised.contains(&self.inter_broker(file)?.as_str());
-        file.require(INTER_BROKER, is_advertised, &text)?;
-        let text = format!(
-            "{ADVERTISED} listener names must be equal to or a subset of the ones defined in \
-             listeners. Found {found}. The valid options based on the current configuration are {}",
-            names(self.bound.iter()).join(",")
-        );
+        let not_advertised = || problem::inter_broker_not_advertised(&found);
+        file.require(INTER_BROKER, is_advertised, not_advertised)?;
         let are_bound = advertised.iter().all(|name| self.is_bound(name));
-        file.require(ADVERTISED, are_bound, &text)
+        let not_bound =
+            || problem::advertised_not_bound(&found, &names(self.bound.iter()).join(","));
+        file.require(ADVERTISED, are_bound, not_bound)
     }
 
     /// Checks the ports, which `KafkaConfig` takes for any number. A node stops when it binds one that
@@ -221,30 +190,34 @@ impl Listeners {
         &self,
         file: &ServerProperties<'_>,
         roles: Roles,
-    ) -> Result<(), RefusedLine> {
-        let bound = self.bound.iter().map(|listener| (LISTENERS, listener));
-        let registered = self.of_broker().filter(|_| roles.is_broker);
-        let mut all = bound.chain(registered.map(|listener| (ADVERTISED, listener)));
-        match all.find(|(_, listener)| listener.port > i32::from(u16::MAX)) {
-            Some((key, Listener { name, port, .. })) => {
-                let text = format!("{key} has the port {port} for {name}, but ports end at 65535.");
-                Err(file.refuse(key, &text))
-            }
-            None => Ok(()),
+    ) -> Result<(), ConfigFinding> {
+        let check = |key, Listener { name, port, .. }: &Listener| {
+            let is_in_range = *port <= i32::from(u16::MAX);
+            file.require(key, is_in_range, || {
+                problem::port_too_large(key, name, *port)
+            })
+        };
+        for listener in &self.bound {
+            check(LISTENERS, listener)?;
         }
+        if roles.is_broker {
+            for listener in self.of_broker() {
+                check(ADVERTISED, listener)?;
+            }
+        }
+        Ok(())
     }
 
     /// Checks that the listeners that start early exist (`KafkaConfig.earlyStartListeners`).
-    pub(super) fn check_early_start(&self, file: &ServerProperties<'_>) -> Result<(), RefusedLine> {
+    pub(super) fn check_early_start(
+        &self,
+        file: &ServerProperties<'_>,
+    ) -> Result<(), ConfigFinding> {
         let mut names = file.list(EARLY_START)?.into_iter().flatten();
         let Some(name) = names.find(|name| !name.is_empty() && !self.is_bound(name)) else {
             return Ok(());
         };
-        let text = format!(
-            "{EARLY_START} contains listener {name}, but this is not contained in listeners or \
-             {CONTROLLER_NAMES}"
-        );
-        Err(file.refuse(EARLY_START, &text))
+        Err(file.finding(EARLY_START, problem::early_not_bound(&name)))
     }
 }
 

@@ -1,28 +1,33 @@
 //! The grammar of listeners and of their security protocols (`SocketServerConfigs`, `CoreUtils`).
 
 use alloc::collections::{BTreeMap, BTreeSet};
-use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 use core::net::IpAddr;
 
 use crate::config::address::Address;
 use crate::config::keys::{CONTROLLER_NAMES, LISTENERS, PROTOCOL_MAP};
-use crate::config::properties::{ServerProperties, missing};
-use crate::config::refusal::RefusedLine;
+use crate::config::properties::ServerProperties;
 use crate::java::text::{is_blank, trim};
+use crate::problems::Problem;
+use crate::problems::configuration::{Words, listeners as problem};
+use crate::rules::configuration::ConfigFinding;
 
 pub(super) const PLAINTEXT: &str = "PLAINTEXT";
 pub(super) const PROTOCOLS: [&str; 4] = [PLAINTEXT, "SSL", "SASL_PLAINTEXT", "SASL_SSL"];
 
 /// A security protocol: one of [`PROTOCOLS`].
-#[derive(Debug, Clone, Copy, PartialEq, Eq, derive_more::Display)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(in crate::config) struct Protocol(&'static str);
 
 impl Protocol {
     fn named(name: &str) -> Option<Self> {
         let name = name.to_uppercase();
         PROTOCOLS.into_iter().find(|known| *known == name).map(Self)
+    }
+
+    pub(in crate::config) const fn name(self) -> Words {
+        Words(self.0)
     }
 
     pub(in crate::config) fn has_sasl(self) -> bool {
@@ -59,7 +64,7 @@ impl Listener {
 /// Returns `controller.listener.names`. Before 4.1, Kafka only cuts the text at its commas.
 pub(in crate::config) fn controller_names(
     file: &ServerProperties<'_>,
-) -> Result<Vec<String>, RefusedLine> {
+) -> Result<Vec<String>, ConfigFinding> {
     let names = if file.dialect.is_since("4.1") {
         file.filled_list(CONTROLLER_NAMES)?.unwrap_or_default()
     } else {
@@ -68,7 +73,7 @@ pub(in crate::config) fn controller_names(
         names.map(Into::into).collect()
     };
     if names.is_empty() {
-        return Err(missing(CONTROLLER_NAMES));
+        return Err(file.missing(CONTROLLER_NAMES));
     }
     Ok(names)
 }
@@ -79,28 +84,27 @@ pub(super) fn protocol_map(
     file: &ServerProperties<'_>,
     controller_names: &[String],
     bound: &[String],
-) -> Result<ProtocolMap, RefusedLine> {
+) -> Result<ProtocolMap, ConfigFinding> {
     let Some(text) = file.text(PROTOCOL_MAP)? else {
         return Ok(mapped_by_default(controller_names, bound));
     };
     let pairs = text.trim_end_matches(|character| character == ',' || is_blank(character));
+    if text.is_empty() {
+        return Ok(ProtocolMap::new());
+    }
     let mut protocols = BTreeMap::new();
-    for pair in pairs.split(',').filter(|_| !text.is_empty()) {
-        let (name, protocol) = pair.rsplit_once(':').ok_or_else(|| {
-            let text = format!(
-                "Error parsing configuration property '{PROTOCOL_MAP}': '{pair}' is not \
-                 NAME:PROTOCOL"
-            );
-            file.refuse(PROTOCOL_MAP, &text)
-        })?;
+    let refuse = |problem| file.finding(PROTOCOL_MAP, problem);
+    for pair in pairs.split(',') {
+        let parts = pair.rsplit_once(':');
+        let (name, protocol) = parts.ok_or_else(|| refuse(problem::pair_malformed(pair)))?;
         protocols.insert(trim(name), trim(protocol));
     }
     let parse = |(name, protocol): (&str, &str)| {
-        let protocol = Protocol::named(protocol).ok_or_else(|| {
-            let text = format!("Invalid security protocol `{protocol}` defined in {PROTOCOL_MAP}");
-            file.refuse(PROTOCOL_MAP, &text)
-        })?;
-        Ok((name.to_uppercase(), protocol))
+        let unknown = || refuse(problem::protocol_unknown(protocol));
+        Ok((
+            name.to_uppercase(),
+            Protocol::named(protocol).ok_or_else(unknown)?,
+        ))
     };
     protocols.into_iter().map(parse).collect()
 }
@@ -125,29 +129,21 @@ pub(super) fn listeners(
     key: &str,
     entries: &[String],
     protocols: &ProtocolMap,
-) -> Result<Vec<Listener>, RefusedLine> {
-    let all = format!("[{}]", entries.join(", "));
-    let refuse = |why: String| {
-        let text = format!("Error creating broker listeners from '{all}': {why}");
-        file.refuse(key, &text)
-    };
+) -> Result<Vec<Listener>, ConfigFinding> {
+    let all = entries.join(", ");
+    let refuse = |problem| file.finding(key, problem);
     let mut listeners = Vec::new();
     for entry in entries {
-        let listener = Listener::parse(entry)
-            .ok_or_else(|| refuse(format!("Unable to parse {entry} to a broker endpoint")))?;
+        let listener =
+            Listener::parse(entry).ok_or_else(|| refuse(problem::malformed(&all, entry)))?;
         if !protocols.contains_key(&listener.name) {
-            return Err(refuse(format!(
-                "No security protocol defined for listener {}",
-                listener.name
-            )));
+            return Err(refuse(problem::without_protocol(&all, &listener.name)));
         }
         listeners.push(listener);
     }
     let names: BTreeSet<&String> = listeners.iter().map(|listener| &listener.name).collect();
     if names.len() < listeners.len() {
-        return Err(refuse(format!(
-            "Each listener must have a different name, listeners: {all}"
-        )));
+        return Err(refuse(problem::name_repeated(&all)));
     }
     // Advertised listeners may share a port, as behind a load balancer.
     if key == LISTENERS {
@@ -158,7 +154,7 @@ pub(super) fn listeners(
 
 /// Checks that listeners share a port only as one IPv4 and one IPv6 address (KIP-797). `all` is the
 /// list as Kafka prints it.
-fn check_ports(listeners: &[Listener], all: &str) -> Result<(), String> {
+fn check_ports(listeners: &[Listener], all: &str) -> Result<(), Problem> {
     let mut hosts_by_port: BTreeMap<i32, Vec<&str>> = BTreeMap::new();
     // For port 0, the system chooses a free one.
     for listener in listeners.iter().filter(|listener| listener.port != 0) {
@@ -169,23 +165,14 @@ fn check_ports(listeners: &[Listener], all: &str) -> Result<(), String> {
         let addresses: Vec<IpAddr> = hosts.iter().filter_map(|host| host.parse().ok()).collect();
         let host_names = hosts.len().saturating_sub(addresses.len());
         if host_names > 1 {
-            return Err(format!(
-                "Each listener must have a different port, listeners: {all}"
-            ));
+            return Err(problem::port_repeated(all));
         }
-        let why = match addresses[..] {
-            _ if hosts.len() == 1 => continue,
-            [first, second] if first.is_ipv4() != second.is_ipv4() && host_names == 0 => continue,
-            [_, _] => {
-                "If you have two listeners on the same port then one needs to be IPv4 and the \
-                 other IPv6"
-            }
-            _ => {
-                "Each listener must have a different port unless exactly one listener has an IPv4 \
-                 address and the other IPv6 address"
-            }
-        };
-        return Err(format!("{why}, listeners: {all}, port: {port}"));
+        match addresses[..] {
+            _ if hosts.len() == 1 => {}
+            [first, second] if first.is_ipv4() != second.is_ipv4() && host_names == 0 => {}
+            [_, _] => return Err(problem::port_of_two_addresses(all, port)),
+            _ => return Err(problem::port_of_more_hosts(all, port)),
+        }
     }
     Ok(())
 }

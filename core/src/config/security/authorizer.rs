@@ -1,6 +1,5 @@
 //! Whether Kafka's own authorizer lets the nodes talk to a controller (`StandardAuthorizer`).
 
-use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
@@ -8,11 +7,11 @@ use zeroize::Zeroizing;
 
 use super::sasl::own_user;
 use super::settings::{ListenerSettings, Unknown, text};
-use crate::Code;
 use crate::config::findings::Findings;
 use crate::config::node::NodeConfig;
 use crate::java::text::trim;
-use crate::shown::Shown;
+use crate::problems::configuration::{Words, security as problem};
+use crate::rules::configuration::Suspicion;
 
 const AUTHORIZER: &str = "authorizer.class.name";
 const STANDARD: &str = "org.apache.kafka.metadata.authorizer.StandardAuthorizer";
@@ -45,9 +44,7 @@ pub(super) fn review(
     let super_users = list.split(';').map(trim).filter(|user| !user.is_empty());
     let super_users: Vec<&str> = super_users.collect();
     if super_users.iter().any(|user| !user.contains(':')) {
-        let text = "super.users: expected a string in format principalType:principalName. Write \
-                    User:NAME for each, with semicolons between them.";
-        into.add(file.refuse(SUPER_USERS, text));
+        into.add(file.finding(SUPER_USERS, problem::super_user_malformed()));
         return Ok(());
     }
     // The controllers decide, and a broker does not have their keys.
@@ -72,19 +69,22 @@ pub(super) fn review(
     };
     let is_open = text(file, ALLOW_EVERYONE)?.is_some_and(|flag| flag.eq_ignore_ascii_case("true"));
     let hits_every_node = super_users.is_empty() || matches!(principal, Principal::Anonymous);
-    let effect = effect(config, is_open, hits_every_node).filter(|_| !is_super_user);
-    if let Some((code, effect)) = effect {
-        let text = format!(
-            "on the listener {} this node is {who}, which {SUPER_USERS} lacks. {effect}. Let the \
-             nodes log in there, and name them in {SUPER_USERS}, with semicolons between them.",
-            Shown(&listener.name)
-        );
-        let key = if file.has(SUPER_USERS) {
-            SUPER_USERS
-        } else {
-            AUTHORIZER
-        };
-        into.add(file.finding(code, key, text));
+    if is_super_user {
+        return Ok(());
+    }
+    let key = if file.has(SUPER_USERS) {
+        SUPER_USERS
+    } else {
+        AUTHORIZER
+    };
+    let lacking = |effect| problem::no_super_user(&listener.name, Words(who), effect);
+    match danger(config, is_open, hits_every_node) {
+        Danger::LockedOut(effect) => into.suspicions.push(Suspicion::LockedOut {
+            place: file.places.of(key),
+            problem: lacking(effect),
+        }),
+        Danger::DependsOnPeers(effect) => into.add(file.finding(key, lacking(effect))),
+        Danger::None => {}
     }
     Ok(())
 }
@@ -106,28 +106,27 @@ fn principal(listener: &ListenerSettings<'_>) -> Result<Principal, Unknown> {
     })
 }
 
-/// Returns what happens to a controller that is no super user.
-///
+/// What happens to a controller that is no super user, at the first start of its cluster.
+enum Danger {
+    LockedOut(Words),
+    /// Other nodes may have other principals.
+    DependsOnPeers(Words),
+    None,
+}
+
 /// Until the authorizer has loaded the log, it refuses all but the super users. It loads the log only
 /// after an election (`StandardAuthorizerData.authorize`).
-fn effect(
-    config: &NodeConfig,
-    is_open: bool,
-    hits_every_node: bool,
-) -> Option<(Code, &'static str)> {
-    let quorum = &config.quorum;
-    let no_election = "Voters that start together cannot elect a leader, whatever the access \
-                       control entries allow";
-    let no_broker = "Unless an access control entry allows it, a broker with this name cannot \
-                     register";
-    let has_peers = quorum.names_several();
-    if quorum.voters.len() > 1 && hits_every_node {
-        Some((Code::NodeLockedOut, no_election))
+fn danger(config: &NodeConfig, is_open: bool, hits_every_node: bool) -> Danger {
+    let has_peers = config.quorum.names_several();
+    if config.quorum.voters.len() > 1 && hits_every_node {
+        Danger::LockedOut(problem::NO_ELECTION)
     } else if !is_open && config.roles.is_broker && (hits_every_node || !has_peers) {
-        Some((Code::NodeLockedOut, no_broker))
+        Danger::LockedOut(problem::NO_BROKER)
     } else if has_peers {
-        Some((Code::SuperUserMissing, no_election))
+        Danger::DependsOnPeers(problem::NO_ELECTION)
+    } else if is_open {
+        Danger::None
     } else {
-        (!is_open).then_some((Code::SuperUserMissing, no_broker))
+        Danger::DependsOnPeers(problem::NO_BROKER)
     }
 }

@@ -4,12 +4,11 @@
 use alloc::format;
 
 use super::settings::{LISTENER_PREFIX, ListenerSettings, settle, text};
-use crate::Code;
 use crate::config::findings::Findings;
 use crate::config::keys::ZOOKEEPER;
 use crate::config::properties::ServerProperties;
 use crate::java::text::trim;
-use crate::shown::Shown;
+use crate::problems::configuration::{Words, security as problem};
 
 const TABLE: &str = include_str!("classes.tsv");
 
@@ -106,30 +105,23 @@ fn review_class(file: &ServerProperties<'_>, key: &str, name: &str, into: &mut F
     let may_be_gone = dialect.is_since(removed);
     // A vendor may have kept the class.
     let is_gone = is_long_gone || may_be_gone && dialect.is_known && !dialect.is_of_vendor;
-    let (code, why) = if is_gone {
-        (Code::ClassRemoved, format!("Kafka {removed} has removed"))
+    let (removed, successor) = (Words(removed), Words(class.successor));
+    let unusable = if is_gone {
+        problem::class_removed(key, name, removed, successor)
     } else if name == ZOOKEEPER_AUTHORIZER && !file.has(ZOOKEEPER) {
-        (Code::ClassRemoved, "needs ZooKeeper".into())
-    } else if !may_be_gone {
-        return;
+        problem::class_needs_zookeeper(key, name, successor)
+    } else if may_be_gone {
+        problem::class_may_be_removed(key, name, removed, successor)
     } else {
-        (
-            Code::ClassNotKnown,
-            format!("Apache Kafka lacks from {removed} on"),
-        )
+        return;
     };
     // A plugin's own key may name a class that nothing loads.
-    let code = if is_loaded(key) {
-        code
+    let problem = if is_loaded(key) {
+        unusable
     } else {
-        Code::ClassNotKnown
+        problem::class_may_not_be_loaded(&unusable)
     };
-    let text = format!(
-        "{} names {name}, which {why}. Use {}.",
-        Shown(key),
-        class.successor
-    );
-    into.add(file.finding(code, key, text));
+    into.add(file.finding(key, problem));
 }
 
 /// Returns whether Kafka itself loads the class of a key, at each start.
@@ -151,11 +143,6 @@ fn review_other(file: &ServerProperties<'_>, key: &str, name: &str, into: &mut F
     into.leave_out(format!("the class {name}"));
     let is_among_plugins = is_loaded(key) || key.ends_with("reporters");
     if is_in_kafkas_package(name) && is_among_plugins && file.dialect.is_since(FIRST_COMPARED) {
-        let text = format!(
-            "{} names {name}, which is none of the classes that Kafka has for such a key. Check its \
-             spelling, or that a plugin has it.",
-            Shown(key)
-        );
-        into.add(file.finding(Code::ClassNotKnown, key, text));
+        into.add(file.finding(key, problem::class_unknown(key, name)));
     }
 }

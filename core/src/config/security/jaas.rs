@@ -70,8 +70,10 @@ impl LoginEntry {
             };
             let has_equals_sign = matches!(tokens.next(), Some(Token::Sign('=')));
             let number = options.len().saturating_add(1);
-            let value = tokens.text().filter(|_| has_equals_sign);
-            let value = value.ok_or(Malformed::NoValue { number })?;
+            if !has_equals_sign {
+                return Err(Malformed::NoValue { number });
+            }
+            let value = tokens.text().ok_or(Malformed::NoValue { number })?;
             options.push(LoginOption { name, value });
         }
         match tokens.next() {

@@ -7,13 +7,13 @@ use zeroize::Zeroizing;
 
 use super::jaas::section_names;
 use super::settings::read;
-use crate::config::mask::masked;
 use crate::config::properties::ServerProperties;
 use crate::config::surroundings::Surroundings;
 use crate::filesystem::ErrorKind;
+use crate::mask::masked;
 
 pub(super) const SERVICE_NAME: &str = "serviceName";
-pub(super) const OPTION: &str = "-Djava.security.auth.login.config=";
+const OPTION: &str = "-Djava.security.auth.login.config=";
 
 /// The beginnings of options that bring more options, or another source of login entries.
 const INDIRECT: [&str; 6] = [

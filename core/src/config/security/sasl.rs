@@ -9,14 +9,14 @@ use zeroize::Zeroizing;
 
 use super::classes;
 use super::jaas::{self, LoginEntry};
-use super::jaas_file::{JaasFile, OPTION, SERVICE_NAME};
+use super::jaas_file::{JaasFile, SERVICE_NAME};
 use super::settings::{ListenerSettings, Unknown, secret, text};
-use crate::Code;
 use crate::config::findings::Findings;
-use crate::config::mask::Secret;
-use crate::config::refusal::RefusedLine;
 use crate::java::text::trim;
-use crate::shown::Shown;
+use crate::mask::Secret;
+use crate::problems::Problem;
+use crate::problems::configuration::security as problem;
+use crate::rules::configuration::ConfigFinding;
 
 const ENABLED: &str = "sasl.enabled.mechanisms";
 const TO_QUORUM: &str = "sasl.mechanism.controller.protocol";
@@ -47,13 +47,16 @@ pub(super) fn review(
         if let Some(own) = &own {
             into.extend(own_mechanism_not_enabled(listener, own, &enabled));
         } else if enabled.is_empty() {
-            let text = format!("has no mechanism, so nobody can log in. Name one in {ENABLED}.");
-            into.add(listener.finding(Code::ListenerUnusable, ENABLED, text));
+            into.add(listener.finding(ENABLED, problem::no_mechanism(&listener.name)));
         }
     }
-    let served = enabled.iter().filter(|_| listener.is_bound);
+    let served = if listener.is_bound {
+        enabled
+    } else {
+        Vec::new()
+    };
     let mut without_entry = None;
-    for mechanism in served.clone().chain(&own) {
+    for mechanism in served.iter().chain(&own) {
         let key = login_key(listener, mechanism);
         match line(listener, &key) {
             Ok(None) => without_entry = without_entry.or(Some(mechanism)),
@@ -65,7 +68,11 @@ pub(super) fn review(
         let found = entry_in_file(listener, mechanism, jaas_file, into);
         into.extend(found);
     }
-    if served.chain(&own).any(|mechanism| mechanism == KERBEROS) {
+    if served
+        .iter()
+        .chain(&own)
+        .any(|mechanism| mechanism == KERBEROS)
+    {
         into.extend(kerberos_without_service(listener, jaas_file)?);
     }
     if own.as_deref() == Some(PLAIN) {
@@ -87,11 +94,11 @@ pub(super) fn review_between_brokers(
     } else {
         listener.key(ENABLED)
     };
-    let text = format!(
-        "{TO_BROKERS} must be included in {ENABLED} when SASL is used for inter-broker \
-         communication. The default of both is {KERBEROS}."
-    );
-    into.keep(file.require(&key, is_enabled, &text));
+    into.keep(file.require(
+        &key,
+        is_enabled,
+        problem::inter_broker_mechanism_not_enabled,
+    ));
     Ok(())
 }
 
@@ -128,10 +135,11 @@ fn line<'a>(listener: &ListenerSettings<'a>, key: &str) -> Result<Option<&'a Sec
 fn review_line(listener: &ListenerSettings<'_>, key: &str, line: &Secret, into: &mut Findings) {
     match LoginEntry::parse(trim(line.reveal())) {
         Ok(entry) => classes::review_login_module(listener.file, key, &entry.module, into),
-        Err(why) => {
-            let text = format!("{}: {why}", Shown(key));
-            into.add(listener.file.finding(Code::LoginMalformed, key, text));
-        }
+        Err(why) => into.add(
+            listener
+                .file
+                .finding(key, problem::login_malformed(key, &why)),
+        ),
     }
 }
 
@@ -151,8 +159,10 @@ pub(super) fn own_user(listener: &ListenerSettings<'_>) -> Option<Zeroizing<Stri
     let entry = own_entry(listener).ok()??;
     // A delegation token stands for its owner.
     let is_sent = has_user && entry.option("tokenauth").is_none() && !has_own_classes(listener);
-    let user = entry.option("username").filter(|_| is_sent)?;
-    Some(Zeroizing::new(user.into()))
+    if !is_sent {
+        return None;
+    }
+    Some(Zeroizing::new(entry.option("username")?.into()))
 }
 
 /// Returns whether a class of the user's may find or check the credentials.
@@ -163,14 +173,14 @@ fn has_own_classes(listener: &ListenerSettings<'_>) -> bool {
     })
 }
 
-/// Returns the code of a login of the node that cannot succeed. A broker has to reach a controller,
-/// which may be its own. In other cases the node comes up, and its peers may have other keys.
-const fn code_of_own_refusal(listener: &ListenerSettings<'_>) -> Code {
+/// Returns the finding about a login of the node that cannot succeed. A broker has to reach a
+/// controller, which may be its own. In other cases the node comes up, and its peers may have other
+/// keys.
+fn own_login_fails(listener: &ListenerSettings<'_>, key: &str, refusal: Problem) -> ConfigFinding {
     if listener.leads_to_quorum && listener.roles.is_broker {
-        Code::LoginRefused
-    } else {
-        Code::ListenerUnusable
+        return listener.finding(key, problem::stops_the_broker(&refusal));
     }
+    listener.finding(key, refusal)
 }
 
 /// A controller refuses the handshake for a mechanism that it has not enabled.
@@ -178,39 +188,41 @@ fn own_mechanism_not_enabled(
     listener: &ListenerSettings<'_>,
     own: &str,
     enabled: &[String],
-) -> Option<RefusedLine> {
+) -> Option<ConfigFinding> {
     if enabled.iter().any(|mechanism| mechanism == own) {
         return None;
     }
-    let text = format!(
-        "lacks the mechanism {own}, with which this node logs in at the controllers. Set \
-         {TO_QUORUM} to one of {}.",
-        listener.key(ENABLED)
-    );
-    Some(listener.finding(code_of_own_refusal(listener), TO_QUORUM, text))
+    let refusal = problem::own_mechanism_not_enabled(&listener.name, own, &listener.key(ENABLED));
+    Some(own_login_fails(listener, TO_QUORUM, refusal))
 }
 
 /// The entry of PLAIN has both the node's own login, and the users that it accepts
 /// (`PlainServerCallbackHandler`).
 fn own_plain_login_refused(
     listener: &ListenerSettings<'_>,
-) -> Result<Option<RefusedLine>, Unknown> {
+) -> Result<Option<ConfigFinding>, Unknown> {
     let entry = own_entry(listener)?.filter(|entry| *entry.module == PLAIN_MODULE);
-    let Some(entry) = entry.filter(|_| !has_own_classes(listener)) else {
+    let Some(entry) = entry else {
         return Ok(None);
     };
-    let key = login_key(listener, PLAIN);
+    if has_own_classes(listener) {
+        return Ok(None);
+    }
+    let fails = |refusal| {
+        Ok(Some(own_login_fails(
+            listener,
+            &login_key(listener, PLAIN),
+            refusal,
+        )))
+    };
     let (Some(user), Some(password)) = (entry.option("username"), entry.option("password")) else {
-        let code = code_of_own_refusal(listener);
-        let text =
-            "is used between nodes, but its login entry lacks username or password. Add both.";
-        return Ok(Some(listener.finding(code, &key, text)));
+        return fails(problem::own_login_incomplete(&listener.name));
     };
     let accepted = entry.option(&Zeroizing::new(format!("user_{user}")));
-    let text = "refuses the login of this node itself. Add user_NAME=\"PASSWORD\" to the login \
-                entry, with the values of its username and password.";
-    let is_refused = listener.is_bound && accepted != Some(password);
-    Ok(is_refused.then(|| listener.finding(code_of_own_refusal(listener), &key, text)))
+    if listener.is_bound && accepted != Some(password) {
+        return fails(problem::own_login_not_accepted(&listener.name));
+    }
+    Ok(None)
 }
 
 /// A listener gets Kerberos if its mechanism is forgotten. An entry for another mechanism then lacks
@@ -218,13 +230,14 @@ fn own_plain_login_refused(
 fn kerberos_without_service(
     listener: &ListenerSettings<'_>,
     jaas_file: &JaasFile,
-) -> Result<Option<RefusedLine>, Unknown> {
+) -> Result<Option<ConfigFinding>, Unknown> {
     if listener.has(SERVICE) || has_own_classes(listener) {
         return Ok(None);
     }
     let line = line(listener, &login_key(listener, KERBEROS))?;
-    let code = match (line, jaas_file) {
-        (Some(line), _) if !line.reveal().contains(SERVICE_NAME) => Code::LoginMissing,
+    let missing = problem::no_service_name(&listener.name);
+    let problem = match (line, jaas_file) {
+        (Some(line), _) if !line.reveal().contains(SERVICE_NAME) => missing,
         (
             None,
             JaasFile::Read {
@@ -232,16 +245,11 @@ fn kerberos_without_service(
                 sections,
                 ..
             },
-        ) if has_section(listener, sections) => Code::LoginMissing,
-        (None, JaasFile::NotRead) => Code::LoginNotSeen,
+        ) if has_section(listener, sections) => missing,
+        (None, JaasFile::NotRead) => problem::unless_in_jaas_file(&missing),
         _ => return Ok(None),
     };
-    let text = format!(
-        "uses {KERBEROS}, for which the node needs {SERVICE} or a {SERVICE_NAME} in the login entry. \
-         If Kerberos is not meant, name the mechanisms: {KERBEROS} is the default of {ENABLED} and \
-         {TO_QUORUM}."
-    );
-    Ok(Some(listener.finding(code, ENABLED, text)))
+    Ok(Some(listener.finding(ENABLED, problem)))
 }
 
 fn own_section(listener: &ListenerSettings<'_>) -> String {
@@ -258,41 +266,28 @@ fn entry_in_file(
     mechanism: &str,
     jaas_file: &JaasFile,
     into: &mut Findings,
-) -> Option<RefusedLine> {
-    let (code, why) = match jaas_file {
+) -> Option<ConfigFinding> {
+    let (name, key) = (&listener.name, login_key(listener, mechanism));
+    let mechanism = match mechanism {
+        KERBEROS => "GSSAPI (Kafka's default mechanism)",
+        other => other,
+    };
+    let problem = match jaas_file {
         JaasFile::NotKnown => {
             into.leave_out("the JAAS file");
-            let why = "The node starts only if its Java options name a JAAS file with one";
-            (Code::LoginNotSeen, why.into())
+            problem::jaas_file_not_known(name, mechanism, &key)
         }
-        JaasFile::NotNamed => {
-            let why = format!("Neither KAFKA_OPTS nor other Java options here have {OPTION}FILE");
-            (Code::LoginMissing, why)
-        }
+        JaasFile::NotNamed => problem::jaas_file_not_named(name, mechanism, &key),
         JaasFile::Unreadable(why) => {
-            let why = format!("The JAAS file is unreadable: {}", why.trim_end_matches('.'));
-            (Code::NamedFileUnreadable, why)
+            problem::jaas_file_unreadable(name, mechanism, &key, &why.trim_end_matches('.'))
         }
         JaasFile::Read { path, sections, .. } if !has_section(listener, sections) => {
-            let why = format!(
-                "{path} has no section {SECTION} or {}",
-                own_section(listener)
-            );
-            (Code::LoginMissing, why)
+            problem::jaas_section_missing(name, mechanism, &key, path, &own_section(listener))
         }
         JaasFile::Read { .. } | JaasFile::NotRead => {
             into.leave_out("the entries of the JAAS file");
             return None;
         }
     };
-    let default = if mechanism == KERBEROS {
-        " (Kafka's default mechanism)"
-    } else {
-        ""
-    };
-    let text = format!(
-        "has no key with a login entry for {mechanism}{default}. {why}. The key would be {}.",
-        login_key(listener, mechanism)
-    );
-    Some(listener.finding(code, ENABLED, text))
+    Some(listener.finding(ENABLED, problem))
 }

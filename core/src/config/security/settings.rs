@@ -4,19 +4,17 @@ use alloc::collections::BTreeSet;
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
-use core::fmt::Display;
 
-use crate::Code;
 use crate::config::findings::Findings;
 use crate::config::identity::Roles;
 use crate::config::keys::{LISTENERS, PROTOCOL_MAP};
 use crate::config::listeners::Protocol;
-use crate::config::mask::Secret;
 use crate::config::node::NodeConfig;
 use crate::config::properties::ServerProperties;
-use crate::config::refusal::RefusedLine;
 use crate::filesystem::Fault;
-use crate::shown::Shown;
+use crate::mask::Secret;
+use crate::problems::Problem;
+use crate::rules::configuration::ConfigFinding;
 
 pub(super) const LISTENER_PREFIX: &str = "listener.name.";
 
@@ -124,13 +122,11 @@ impl<'a> ListenerSettings<'a> {
         text(self.file, &self.key(general))
     }
 
-    /// Returns a finding in the line of a key, or else in the line that secures the listener. The
-    /// text goes on after the listener's name.
-    pub(super) fn finding(&self, code: Code, general: &str, text: impl Display) -> RefusedLine {
+    /// Returns a finding in the place of a key, or else in the one that secures the listener.
+    pub(super) fn finding(&self, general: &str, problem: Problem) -> ConfigFinding {
         let key = self.key(general);
         let mut keys = [key.as_str(), PROTOCOL_MAP].into_iter();
         let key = keys.find(|key| self.file.has(key)).unwrap_or(LISTENERS);
-        let text = format!("the listener {} {text}", self.name);
-        self.file.finding(code, key, Shown(&text))
+        self.file.finding(key, problem)
     }
 }

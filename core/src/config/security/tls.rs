@@ -1,15 +1,14 @@
 //! The key store and the trust store of a listener with TLS (`DefaultSslEngineFactory`).
 
-use alloc::format;
-
 use zeroize::Zeroizing;
 
 use super::settings::{ListenerSettings, Unknown, read};
-use crate::Code;
 use crate::config::findings::Findings;
-use crate::config::refusal::RefusedLine;
 use crate::config::surroundings::Surroundings;
 use crate::filesystem::ErrorKind;
+use crate::problems::configuration::Words;
+use crate::problems::configuration::security::{self as problem, clashes};
+use crate::rules::configuration::ConfigFinding;
 use crate::shown::NOT_SHOWN;
 
 const KEY_STORE: &str = "ssl.keystore.location";
@@ -33,8 +32,17 @@ const KEY_PLUGINS: [&str; 3] = [
     "ssl.keymanager.algorithm",
 ];
 
-/// A combination of keys that Kafka refuses: the key to change, and the words of the refusal.
-struct Clash(&'static str, &'static str);
+/// A combination of keys that Kafka refuses.
+struct Clash {
+    /// The key to change.
+    key: &'static str,
+    why: Words,
+}
+
+#[expect(clippy::unnecessary_wraps, reason = "it is the answer of a rule")]
+const fn clash(key: &'static str, why: Words) -> Option<Clash> {
+    Some(Clash { key, why })
+}
 
 pub(super) fn review(
     listener: &ListenerSettings<'_>,
@@ -49,19 +57,16 @@ pub(super) fn review(
     if of_key.is_none() {
         into.extend(missing_key(listener));
     }
-    for Clash(key, why) in of_key.into_iter().chain(trust_store_clash(listener)?) {
-        let text = format!("cannot use {}: {why}.", listener.key(key));
-        into.add(listener.finding(Code::TlsStore, key, text));
+    for Clash { key, why } in of_key.into_iter().chain(trust_store_clash(listener)?) {
+        let problem = problem::stores_clash(&listener.name, &listener.key(key), why);
+        into.add(listener.finding(key, problem));
     }
     for key in [KEY_STORE, TRUST_STORE] {
         match listener.text(key)?.as_deref() {
             None => {}
             Some("") => {
-                let text = format!(
-                    "has an empty {}. Give it a path, or remove it.",
-                    listener.key(key)
-                );
-                into.add(listener.finding(Code::TlsStore, key, text));
+                let problem = problem::store_without_path(&listener.name, &listener.key(key));
+                into.add(listener.finding(key, problem));
             }
             Some(path) if surroundings.reads_files => into.extend(unreadable(listener, key, path)),
             Some(_) => into.leave_out("whether the named files exist"),
@@ -79,41 +84,23 @@ fn key_store_clash(listener: &ListenerSettings<'_>) -> Result<Option<Clash>, Unk
     let is_pem = is_pem(listener, KEY_STORE_TYPE)?;
     let [has_file, has_password, has_key, has_chain] =
         [KEY_STORE, KEY_STORE_PASSWORD, KEY, CHAIN].map(|key| listener.has(key));
-    Ok(Some(if has_key && !is_pem {
-        Clash(
-            KEY,
-            "SSL private key can be specified only for PEM. Set ssl.keystore.type=PEM",
-        )
+    Ok(if has_key && !is_pem {
+        clash(KEY, clashes::KEY_WITHOUT_PEM)
     } else if has_key && !has_chain {
-        Clash(
-            KEY,
-            "SSL private key is specified, but certificate chain is not specified",
-        )
+        clash(KEY, clashes::KEY_WITHOUT_CHAIN)
     } else if has_key && has_file {
-        Clash(
-            KEY_STORE,
-            "Both SSL key store location and separate private key are specified",
-        )
+        clash(KEY_STORE, clashes::KEY_AND_FILE)
     } else if has_chain && !has_key {
-        Clash(
-            CHAIN,
-            "SSL certificate chain is specified, but private key is not specified",
-        )
+        clash(CHAIN, clashes::CHAIN_WITHOUT_KEY)
     } else if is_pem && has_password && (has_key || has_file) {
-        let why = "SSL key store password cannot be specified with PEM format, only key password \
-                   may be specified";
-        Clash(KEY_STORE_PASSWORD, why)
+        clash(KEY_STORE_PASSWORD, clashes::KEY_PASSWORD_WITH_PEM)
     } else if has_password && !has_file {
-        let why = "SSL key store is not specified, but key store password is specified";
-        Clash(KEY_STORE_PASSWORD, why)
+        clash(KEY_STORE_PASSWORD, clashes::KEY_PASSWORD_WITHOUT_FILE)
     } else if has_file && !has_password && !is_pem {
-        Clash(
-            KEY_STORE,
-            "SSL key store is specified, but key store password is not specified",
-        )
+        clash(KEY_STORE, clashes::KEY_FILE_WITHOUT_PASSWORD)
     } else {
-        return Ok(None);
-    }))
+        None
+    })
 }
 
 /// Follows `createTruststore`.
@@ -121,56 +108,45 @@ fn trust_store_clash(listener: &ListenerSettings<'_>) -> Result<Option<Clash>, U
     let is_pem = is_pem(listener, TRUST_STORE_TYPE)?;
     let [has_file, has_password, has_certificates] =
         [TRUST_STORE, TRUST_STORE_PASSWORD, TRUSTED].map(|key| listener.has(key));
-    Ok(Some(if has_certificates && !is_pem {
-        let why =
-            "SSL trust store certs can be specified only for PEM. Set ssl.truststore.type=PEM";
-        Clash(TRUSTED, why)
+    Ok(if has_certificates && !is_pem {
+        clash(TRUSTED, clashes::TRUSTED_WITHOUT_PEM)
     } else if has_certificates && has_file {
-        let why = "Both SSL trust store location and separate trust certificates are specified";
-        Clash(TRUST_STORE, why)
+        clash(TRUST_STORE, clashes::TRUSTED_AND_FILE)
     } else if is_pem && has_password && (has_certificates || has_file) {
-        let why = "SSL trust store password cannot be specified for PEM format";
-        Clash(TRUST_STORE_PASSWORD, why)
+        clash(TRUST_STORE_PASSWORD, clashes::TRUST_PASSWORD_WITH_PEM)
     } else if has_password && !has_file {
-        let why = "SSL trust store is not specified, but trust store password is specified";
-        Clash(TRUST_STORE_PASSWORD, why)
+        clash(TRUST_STORE_PASSWORD, clashes::TRUST_PASSWORD_WITHOUT_FILE)
     } else {
-        return Ok(None);
-    }))
+        None
+    })
 }
 
 /// A server without a key fails each handshake. `SslFactory` tries one at the start, but only on the
 /// listener between brokers.
-fn missing_key(listener: &ListenerSettings<'_>) -> Option<RefusedLine> {
+fn missing_key(listener: &ListenerSettings<'_>) -> Option<ConfigFinding> {
     let mut sources = [KEY_STORE, KEY].into_iter().chain(KEY_PLUGINS);
     if !listener.is_bound || sources.any(|key| listener.has(key)) {
         return None;
     }
-    let (code, who) = if listener.leads_to_quorum || listener.leads_to_brokers {
-        (Code::TlsKeyMissing, "node")
+    let problem = if listener.leads_to_quorum || listener.leads_to_brokers {
+        problem::no_key_for_nodes(&listener.name)
     } else {
-        (Code::ListenerUnusable, "client")
+        problem::no_key_for_clients(&listener.name)
     };
-    let text = format!(
-        "has TLS, but no key, so no {who} can connect to it. Set {KEY_STORE} and \
-         {KEY_STORE_PASSWORD}, or {KEY} for PEM."
-    );
-    Some(listener.finding(code, KEY_STORE, text))
+    Some(listener.finding(KEY_STORE, problem))
 }
 
-fn unreadable(listener: &ListenerSettings<'_>, key: &str, path: &str) -> Option<RefusedLine> {
+fn unreadable(listener: &ListenerSettings<'_>, key: &str, path: &str) -> Option<ConfigFinding> {
     let fault = read(listener.file, path).map(Zeroizing::new).err()?;
-    let is_only_too_large = fault.kind == ErrorKind::FileTooLarge;
+    if fault.kind == ErrorKind::FileTooLarge {
+        return None;
+    }
     // A key that is pasted in place of its path must not be printed.
     let path = if path.contains("-----BEGIN") {
         NOT_SHOWN
     } else {
         path
     };
-    let text = format!(
-        "needs the file of {}: {}",
-        listener.key(key),
-        fault.at(path)
-    );
-    (!is_only_too_large).then(|| listener.finding(Code::NamedFileUnreadable, key, text))
+    let problem = problem::store_unreadable(&listener.name, &listener.key(key), &fault.at(path));
+    Some(listener.finding(key, problem))
 }

@@ -1,13 +1,13 @@
 //! The rules between the keys of logs, replication and connections (`KafkaConfig.validateValues`).
 
-use alloc::format;
-use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::rules::{Number, Rules};
 use crate::config::keys::{PROTOCOL_VERSION, ROLES, ZOOKEEPER};
 use crate::java::number::parse_i32;
 use crate::java::text::trim;
+use crate::problems::Problem;
+use crate::problems::configuration::values as problem;
 
 /// The keys for the time of retention. The first one that is set counts.
 pub(super) const RETENTION_TIMES: [&str; 3] = [
@@ -30,26 +30,15 @@ pub(super) fn check(rules: &mut Rules<'_>) {
     }
 }
 
-/// Returns a message of Scala's `require`.
-fn required(text: &str) -> String {
-    format!("requirement failed: {text}")
-}
-
 fn check_log_times(rules: &mut Rules<'_>) {
     for (key, least) in [("log.roll.ms", 1), ("log.roll.jitter.ms", 0)] {
         if rules.has(key) && rules.number(key).is_some_and(|time| time.value < least) {
-            rules.refuse(
-                key,
-                required(&format!("{key} must be greater than or equal to {least}")),
-            );
+            rules.refuse(key, problem::below(key, least));
         }
     }
     // Each negative time means "unlimited".
     if let Some(time @ Number { value: 0, .. }) = rules.first_number(&RETENTION_TIMES) {
-        let text = format!(
-            "log.retention.ms must be unlimited (-1) or, greater than or equal to 1. Here, {time}."
-        );
-        rules.refuse(time.key, required(&text));
+        rules.refuse(time.key, problem::no_retention(&time));
     }
 }
 
@@ -60,13 +49,9 @@ fn check_cleaner(rules: &mut Rules<'_>) {
     };
     match buffer.value.checked_div(threads.value) {
         // Kafka divides by zero, although the range of the key allows it.
-        None => rules.refuse(
-            threads.key,
-            format!("/ by zero: {} must be at least 1.", threads.key),
-        ),
+        None => rules.refuse(threads.key, problem::no_cleaner_thread()),
         Some(bytes) if bytes <= 1 << 20 => {
-            let text = format!("{} must be at least 1MB per cleaner thread.", buffer.key);
-            rules.refuse_pair([buffer, threads], &required(&text));
+            rules.refuse_pair([buffer, threads], &problem::cleaner_buffer_small());
         }
         Some(_) => {}
     }
@@ -77,20 +62,12 @@ fn check_replica_fetch(rules: &mut Rules<'_>) {
     if let Some([wait, timeout]) = rules.numbers([WAIT, "replica.socket.timeout.ms"])
         && wait.value > timeout.value
     {
-        let text = format!(
-            "{} should always be at least {WAIT} to prevent unnecessary socket timeouts",
-            timeout.key
-        );
-        rules.refuse_pair([wait, timeout], &required(&text));
+        rules.refuse_pair([wait, timeout], &problem::fetch_outlasts_socket());
     }
     if let Some([wait, lag]) = rules.numbers([WAIT, "replica.lag.time.max.ms"])
         && wait.value > lag.value
     {
-        let text = format!(
-            "{WAIT} should always be less than or equal to {} to prevent frequent changes in ISR",
-            lag.key
-        );
-        rules.refuse_pair([wait, lag], &required(&text));
+        rules.refuse_pair([wait, lag], &problem::fetch_outlasts_lag());
     }
 }
 
@@ -99,8 +76,7 @@ fn check_sockets(rules: &mut Rules<'_>) {
     if let Some([queued, request]) = rules.numbers(keys)
         && (1..request.value).contains(&queued.value)
     {
-        let text = format!("{} must be larger or equal to {}", queued.key, request.key);
-        rules.refuse_pair([queued, request], &required(&text));
+        rules.refuse_pair([queued, request], &problem::queue_below_request());
     }
     let keys = [
         "connection.failed.authentication.delay.ms",
@@ -109,12 +85,8 @@ fn check_sockets(rules: &mut Rules<'_>) {
     if let Some([delay, idle]) = rules.numbers(keys)
         && (0..=delay.value).contains(&idle.value)
     {
-        let text = format!(
-            "{}={} should always be less than {}={} to prevent failed authentication responses \
-             from timing out",
-            delay.key, delay.value, idle.key, idle.value
-        );
-        rules.refuse_pair([delay, idle], &required(&text));
+        let problem = problem::delay_outlasts_idle(delay.value, idle.value);
+        rules.refuse_pair([delay, idle], &problem);
     }
 }
 
@@ -126,18 +98,17 @@ fn check_connections_per_address(rules: &mut Rules<'_>) {
             .text(OVERRIDES)
             .is_some_and(|text| text.chars().all(|it| it == ','))
     {
-        let text = format!("{key} can be set to zero only if {OVERRIDES} property is set.");
-        rules.refuse(key, required(&text));
+        rules.refuse(key, problem::no_connection());
     }
     if let Some(entries) = rules.items(OVERRIDES)
-        && let Err(text) = check_overrides(entries)
+        && let Err(problem) = check_overrides(entries)
     {
-        rules.refuse(OVERRIDES, text);
+        rules.refuse(OVERRIDES, problem);
     }
 }
 
 /// Checks entries of the form `ADDRESS:COUNT` (`Csv.parseCsvMap`, `Utils.validHostPattern`).
-fn check_overrides(mut entries: Vec<&str>) -> Result<(), String> {
+fn check_overrides(mut entries: Vec<&str>) -> Result<(), Problem> {
     // Java's `split` drops empty items at the end.
     while entries.pop_if(|entry| entry.is_empty()).is_some() {}
     let is_of_host =
@@ -145,16 +116,11 @@ fn check_overrides(mut entries: Vec<&str>) -> Result<(), String> {
     for entry in entries {
         let parts = entry.rsplit_once(':');
         let Some((address, _)) = parts.filter(|(_, count)| parse_i32(trim(count)).is_some()) else {
-            return Err(format!(
-                "Error parsing configuration property '{OVERRIDES}': '{entry}' is not of the form \
-                 ADDRESS:COUNT"
-            ));
+            return Err(problem::override_malformed(entry));
         };
         let address = trim(address);
         if !address.chars().all(is_of_host) {
-            return Err(format!(
-                "{OVERRIDES} contains invalid addresses : {address}"
-            ));
+            return Err(problem::override_address_malformed(address));
         }
     }
     Ok(())
@@ -163,25 +129,15 @@ fn check_overrides(mut entries: Vec<&str>) -> Result<(), String> {
 fn check_keys_of_zookeeper_mode(rules: &mut Rules<'_>) {
     let key = "zookeeper.metadata.migration.enable";
     if rules.is_on(key) && rules.lacks(ZOOKEEPER) {
-        rules.refuse(
-            key,
-            format!("If using `{key}` in KRaft mode, `{ZOOKEEPER}` must also be set."),
-        );
+        rules.refuse(key, problem::migration_without_zookeeper());
     }
     let key = "control.plane.listener.name";
     if rules.given(key).is_some() {
-        rules.refuse(
-            key,
-            required(&format!("{key} is not supported in KRaft mode.")),
-        );
+        rules.refuse(key, problem::control_plane());
     }
     if let Some(version) = rules.given(PROTOCOL_VERSION)
         && (version.starts_with(['0', '1', '2']) || version.starts_with("3.0-IV0"))
     {
-        let text = format!(
-            "A non-KRaft version {version} given for {PROTOCOL_VERSION}. The minimum version is \
-             3.0-IV1"
-        );
-        rules.refuse(PROTOCOL_VERSION, text);
+        rules.refuse(PROTOCOL_VERSION, problem::version_before_kraft(version));
     }
 }

@@ -2,19 +2,16 @@
 //! `ShareCoordinatorConfig`).
 
 use alloc::collections::BTreeSet;
-use alloc::format;
 
 use super::rules::Rules;
+use crate::problems::configuration::{Words, values as problem};
 use Order::{AtLeast, AtMost, Below};
 
-/// How a number has to compare with another. It is displayed in Kafka's words.
-#[derive(Debug, Clone, Copy, derive_more::Display)]
+/// How a number has to compare with another.
+#[derive(Debug, Clone, Copy)]
 enum Order {
-    #[display("greater than or equal to")]
     AtLeast,
-    #[display("less than or equal to")]
     AtMost,
-    #[display("less than")]
     Below,
 }
 
@@ -84,16 +81,14 @@ impl Rule {
         let Some([first, second]) = rules.numbers([&key, &other]) else {
             return;
         };
-        let holds = match self.order {
-            AtLeast => first.value >= second.value,
-            AtMost => first.value <= second.value,
-            Below => first.value < second.value,
+        let (holds, order) = match self.order {
+            AtLeast => (first.value >= second.value, "greater than or equal to"),
+            AtMost => (first.value <= second.value, "less than or equal to"),
+            Below => (first.value < second.value, "less than"),
         };
         if !holds {
-            rules.refuse_pair(
-                [first, second],
-                &format!("{key} must be {} {other}", self.order),
-            );
+            let problem = problem::out_of_order(&key, Words(order), &other);
+            rules.refuse_pair([first, second], &problem);
         }
     }
 }
@@ -108,11 +103,7 @@ fn check_codecs(rules: &mut Rules<'_>) {
             && let Some(codec) = rules.number(key)
             && !(0..=4).contains(&codec.value)
         {
-            let text = format!(
-                "Unknown compression type id: {}. {key} must be from 0 to 4.",
-                codec.value
-            );
-            rules.refuse(key, text);
+            rules.refuse(key, problem::codec_unknown(key, codec.value));
         }
     }
 }
@@ -126,11 +117,7 @@ fn check_commit_acks(rules: &mut Rules<'_>) {
     if let Some([acks, replicas]) = rules.numbers(keys)
         && !(-1..=replicas.value).contains(&acks.value)
     {
-        let text = format!(
-            "{} must be greater or equal to -1 and less or equal to {}",
-            acks.key, replicas.key
-        );
-        rules.refuse_pair([acks, replicas], &text);
+        rules.refuse_pair([acks, replicas], &problem::acks_out_of_range());
     }
 }
 
@@ -141,8 +128,7 @@ fn check_protocols(rules: &mut Rules<'_>) {
         .items(key)
         .is_some_and(|items| !items.contains(&"classic"))
     {
-        let text = format!("Disabling the 'classic' protocol is not supported. Add it to {key}.");
-        rules.refuse(key, text);
+        rules.refuse(key, problem::classic_disabled());
     }
 }
 
@@ -156,16 +142,13 @@ fn check_share_groups(rules: &mut Rules<'_>) {
         }
         let count = assignors.len();
         if count != 1 {
-            rules.refuse(
-                key,
-                format!("{key} must contain exactly one assignor, but found {count}"),
-            );
+            rules.refuse(key, problem::not_one_assignor(count));
         }
     }
     // From Kafka 4.3 on, the key's definition has this range.
     let key = "share.coordinator.snapshot.update.records.per.snapshot";
     if rules.has(key) && rules.number(key).is_some_and(|records| records.value > 500) {
-        rules.refuse(key, format!("{key} must be between [0, 500]"));
+        rules.refuse(key, problem::too_many_updates(key));
     }
 }
 
@@ -174,6 +157,6 @@ fn check_rack_tags(rules: &mut Rules<'_>) {
     if let Some(tags) = rules.items(key)
         && tags.iter().collect::<BTreeSet<_>>().len() < tags.len()
     {
-        rules.refuse(key, format!("{key} must not contain duplicate tag keys."));
+        rules.refuse(key, problem::tag_repeated(key));
     }
 }

@@ -1,17 +1,15 @@
 //! Notes on keys that Kafka ignores without a word. Plugins, vendors and the images of containers
 //! have keys of their own, so an unknown key gets a note only if a known one was probably meant.
 
-use alloc::format;
 use alloc::string::String;
 
 use super::given::LISTENER_PREFIX;
-use crate::Code;
 use crate::config::dialect::Dialect;
 use crate::config::findings::Findings;
 use crate::config::properties::ServerProperties;
-use crate::config::refusal::Refusal;
 use crate::definitions::{Definitions, Key, Scope};
-use crate::shown::Shown;
+use crate::problems::Problem;
+use crate::problems::configuration::values as problem;
 
 /// The beginnings of keys that others than `KafkaConfig` define.
 const OTHERS: [&str; 5] = [
@@ -35,12 +33,12 @@ pub(super) fn review(file: &ServerProperties<'_>, definitions: Definitions, into
             None => of_no_release(name, definitions),
         };
         if let Some(note) = note {
-            into.add(note.in_line(file.lines.of(name)));
+            into.add(file.finding(name, note));
         }
     }
 }
 
-fn of_other_release(name: &str, key: &Key, own: Definitions, dialect: Dialect) -> Option<Refusal> {
+fn of_other_release(name: &str, key: &Key, own: Definitions, dialect: Dialect) -> Option<Problem> {
     if !dialect.is_known || key.definition(own).is_some() {
         return None;
     }
@@ -50,36 +48,27 @@ fn of_other_release(name: &str, key: &Key, own: Definitions, dialect: Dialect) -
     let first = from_first.next()?.release().name();
     if own.release().is_since(first) {
         let removal = from_first.find(|it| !is_defined(it))?.release().name();
-        let text = format!("{name} was removed in Kafka {removal}, and has no effect.");
-        return Some(Refusal::new(Code::RemovedKey, text));
+        return Some(problem::removed(name, removal));
     }
     // A vendor may have the key earlier.
-    let text = format!("Kafka {release} ignores {name}, which comes with Kafka {first}.");
-    (!dialect.is_of_vendor).then(|| Refusal::new(Code::UnknownKey, text))
+    if dialect.is_of_vendor {
+        return None;
+    }
+    Some(problem::too_new(name, release, first))
 }
 
-fn of_no_release(name: &str, definitions: Definitions) -> Option<Refusal> {
+fn of_no_release(name: &str, definitions: Definitions) -> Option<Problem> {
     if BEFORE_ADVERTISED_LISTENERS.contains(&name) {
-        let text = format!(
-            "{name} was removed in Kafka 3.0, and has no effect. Use advertised.listeners."
-        );
-        return Some(Refusal::new(Code::RemovedKey, text));
+        return Some(problem::removed_for_advertised(name));
     }
-    let text = if Key::find(Scope::Topic, name).is_some() {
-        let advice =
-            default_of_topics(name, definitions).map(|key| format!(" Did you mean {key}?"));
-        format!(
-            "{name} is a key of topics, which a node ignores.{}",
-            advice.unwrap_or_default()
-        )
-    } else {
+    if Key::find(Scope::Topic, name).is_none() {
         let meant = definitions.nearest(Scope::Broker, name)?;
-        format!(
-            "Kafka ignores the unknown key {}. Did you mean {meant}?",
-            Shown(name)
-        )
-    };
-    Some(Refusal::new(Code::UnknownKey, text))
+        return Some(problem::misspelled(name, meant));
+    }
+    Some(match default_of_topics(name, definitions) {
+        Some(meant) => problem::of_topics_with_default(name, &meant),
+        None => problem::of_topics(name),
+    })
 }
 
 /// Returns the key of a node that has the words of a topic's key, such as `log.retention.ms`.

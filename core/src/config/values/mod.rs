@@ -11,20 +11,19 @@ mod start;
 mod tests;
 
 use alloc::collections::{BTreeMap, BTreeSet};
-use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::findings::Findings;
 use super::node::NodeConfig;
 use super::properties::ServerProperties;
-use super::refusal::{Refusal, RefusedLine};
 use super::surroundings::Surroundings;
-use crate::Code;
 use crate::definitions::Definitions;
-use crate::shown::{Shown, joined};
+use crate::problems::Problem;
+use crate::problems::configuration::values as problem;
+use crate::rules::configuration::{ConfigFinding, Place};
 use given::Given;
-use rules::{Fault, Rules};
+use rules::{KeyFault, Rules};
 
 /// Applies the rules. A line that `into` has refused already gets no second fault.
 pub(super) fn review(
@@ -37,19 +36,19 @@ pub(super) fn review(
         return into
             .leave_out("other keys than those of roles, listeners, directories and the quorum");
     };
-    let refused_lines: BTreeSet<usize> = into.found.iter().map(|found| found.line).collect();
+    let refused_lines = into.found.iter().map(|found| found.place().without_key());
+    let refused_lines: BTreeSet<Place> = refused_lines.collect();
     let given = Given::read(file, config, surroundings, into);
     for verdict in verdicts(&given, definitions) {
-        let line = file.lines.of(&verdict.key);
-        if !refused_lines.contains(&line) {
-            into.add(verdict.refusal().in_line(line));
+        if !refused_lines.contains(&file.places.of(&verdict.key).without_key()) {
+            into.add(file.finding(&verdict.key, verdict.fault_or_note()));
         }
     }
     ignored::review(file, definitions, into);
 }
 
 /// Returns a note for each value that a format does not need, but that Kafka refuses.
-pub(super) fn notes(file: &ServerProperties<'_>, config: &NodeConfig) -> Vec<RefusedLine> {
+pub(super) fn notes(file: &ServerProperties<'_>, config: &NodeConfig) -> Vec<ConfigFinding> {
     let Some(definitions) = Definitions::of(file.dialect.release) else {
         return Vec::new();
     };
@@ -61,7 +60,7 @@ pub(super) fn notes(file: &ServerProperties<'_>, config: &NodeConfig) -> Vec<Ref
     );
     let verdicts = verdicts(&given, definitions).into_iter();
     verdicts
-        .map(|verdict| verdict.note().in_line(file.lines.of(&verdict.key)))
+        .map(|verdict| file.finding(&verdict.key, verdict.note()))
         .collect()
 }
 
@@ -69,32 +68,26 @@ pub(super) fn notes(file: &ServerProperties<'_>, config: &NodeConfig) -> Vec<Ref
 #[derive(Debug)]
 struct Verdict {
     key: String,
-    /// The message of the latest of these releases.
-    text: String,
+    /// The reason of the latest of these releases.
+    problem: Problem,
     releases: Vec<&'static str>,
     /// True if the node's own Kafka is known to be among them.
     is_certain: bool,
 }
 
 impl Verdict {
-    fn refusal(&self) -> Refusal {
+    fn fault_or_note(&self) -> Problem {
         if self.is_certain {
-            return Refusal::new(Code::ServerProperties, Shown(&self.text));
+            return self.problem.clone();
         }
         self.note()
     }
 
-    fn note(&self) -> Refusal {
-        let text = Shown(&self.text);
-        let text = if self.is_certain {
-            format!("Kafka refuses this value, so the node will not start: {text}")
-        } else {
-            format!(
-                "Apache Kafka {} would refuse this value: {text}",
-                joined(&self.releases)
-            )
-        };
-        Refusal::new(Code::ValueRefused, text)
+    fn note(&self) -> Problem {
+        if self.is_certain {
+            return problem::refused_at_start(&self.problem);
+        }
+        problem::refused_by_some(&self.releases.join(", "), &self.problem)
     }
 }
 
@@ -109,14 +102,14 @@ fn verdicts(given: &Given<'_>, own: Definitions) -> Vec<Verdict> {
     };
     let mut verdicts = BTreeMap::<String, Verdict>::new();
     for definitions in &releases {
-        for Fault { key, text } in faults(given, *definitions) {
+        for KeyFault { key, problem } in faults(given, *definitions) {
             let verdict = verdicts.entry(key.clone()).or_insert(Verdict {
                 key,
-                text: String::new(),
+                problem: problem.clone(),
                 releases: Vec::new(),
                 is_certain: false,
             });
-            verdict.text = text;
+            verdict.problem = problem;
             verdict.releases.push(definitions.release().name());
             verdict.is_certain = verdict.releases.len() == releases.len();
         }
@@ -127,7 +120,7 @@ fn verdicts(given: &Given<'_>, own: Definitions) -> Vec<Verdict> {
 }
 
 /// Returns what one release refuses: at most one fault for each key.
-fn faults(given: &Given<'_>, definitions: Definitions) -> Vec<Fault> {
+fn faults(given: &Given<'_>, definitions: Definitions) -> Vec<KeyFault> {
     let mut rules = Rules::new(given, definitions);
     rules.check_each_value();
     coordinators::check(&mut rules);

@@ -2,20 +2,21 @@
 //! not known, is refused by itself, or belongs to a key that the release lacks.
 
 use alloc::collections::BTreeMap;
-use alloc::format;
-use alloc::string::{String, ToString as _};
+use alloc::string::String;
 use alloc::vec::Vec;
 use core::fmt;
 
 use super::given::Given;
 use crate::definitions::{Definitions, Scope};
 use crate::java::text::trim;
+use crate::problems::Problem;
+use crate::problems::configuration::values as problem;
 
 /// A refusal, and the key of the file that it is about.
 #[derive(Debug)]
-pub(super) struct Fault {
+pub(super) struct KeyFault {
     pub(super) key: String,
-    pub(super) text: String,
+    pub(super) problem: Problem,
 }
 
 /// The number that a key has. It is displayed as a clause, such as `a.b is 5 by default`.
@@ -40,7 +41,7 @@ pub(super) struct Rules<'a> {
     pub(super) definitions: Definitions,
     /// The values that the release accepts by themselves.
     accepted: BTreeMap<&'a str, &'a str>,
-    faults: BTreeMap<String, String>,
+    faults: BTreeMap<String, Problem>,
 }
 
 impl<'a> Rules<'a> {
@@ -64,14 +65,16 @@ impl<'a> Rules<'a> {
                 Ok(()) => {
                     self.accepted.insert(name, value);
                 }
-                Err(invalid) => self.refuse(name, invalid.to_string()),
+                Err(invalid) => self.refuse(name, problem::invalid(&invalid)),
             }
         }
     }
 
-    pub(super) fn into_faults(self) -> Vec<Fault> {
+    pub(super) fn into_faults(self) -> Vec<KeyFault> {
         let faults = self.faults.into_iter();
-        faults.map(|(key, text)| Fault { key, text }).collect()
+        faults
+            .map(|(key, problem)| KeyFault { key, problem })
+            .collect()
     }
 
     pub(super) fn is_since(&self, first: &str) -> bool {
@@ -147,18 +150,17 @@ impl<'a> Rules<'a> {
     }
 
     /// Refuses a key, unless it has a fault already.
-    pub(super) fn refuse(&mut self, key: &str, text: String) {
-        self.faults.entry(key.into()).or_insert(text);
+    pub(super) fn refuse(&mut self, key: &str, problem: Problem) {
+        self.faults.entry(key.into()).or_insert(problem);
     }
 
     /// Refuses the first of two keys that the file has. Kafka's message lacks their numbers.
-    pub(super) fn refuse_pair(&mut self, [first, second]: [Number<'_>; 2], text: &str) {
+    pub(super) fn refuse_pair(&mut self, [first, second]: [Number<'_>; 2], fault: &Problem) {
         let key = if first.is_given {
             first.key
         } else {
             second.key
         };
-        let text = text.trim_end_matches('.');
-        self.refuse(key, format!("{text}. Here, {first}, and {second}."));
+        self.refuse(key, problem::with_numbers(fault, &first, &second));
     }
 }

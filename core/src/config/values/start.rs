@@ -1,6 +1,5 @@
 //! The values that `KafkaConfig` accepts, but with which a node does not start.
 
-use alloc::format;
 use alloc::string::ToString as _;
 
 use super::broker::RETENTION_TIMES;
@@ -8,6 +7,7 @@ use super::rules::{Number, Rules};
 use crate::config::identity::BROKER;
 use crate::config::keys::ROLES;
 use crate::definitions::Scope;
+use crate::problems::configuration::{Words, values as problem};
 
 const REMOTE_STORAGE: &str = "remote.log.storage.system.enable";
 
@@ -32,11 +32,7 @@ fn check_recording_level(rules: &mut Rules<'_>) {
     if let Some(level) = rules.given(key).map(str::to_uppercase)
         && !["INFO", "DEBUG", "TRACE"].contains(&&*level)
     {
-        let text = format!(
-            "No enum constant org.apache.kafka.common.metrics.Sensor.RecordingLevel.{level}. {key} \
-             must be INFO, DEBUG or TRACE."
-        );
-        rules.refuse(key, text);
+        rules.refuse(key, problem::recording_level_unknown(&level));
     }
 }
 
@@ -49,11 +45,8 @@ fn check_metadata_segments(rules: &mut Rules<'_>) {
     if let Some([size, least]) = rules.numbers(keys)
         && size.value < least.value
     {
-        let text = format!(
-            "Cannot set {} below {}: {}",
-            size.key, least.value, size.value
-        );
-        rules.refuse_pair([size, least], &text);
+        let problem = problem::metadata_segment_small(size.value, least.value);
+        rules.refuse_pair([size, least], &problem);
     }
 }
 
@@ -66,11 +59,8 @@ fn check_topic_defaults(rules: &mut Rules<'_>) {
     if let Some([least, most]) = rules.numbers(keys)
         && least.value > most.value
     {
-        let text = format!(
-            "conflict topic config setting min.compaction.lag.ms ({}) > max.compaction.lag.ms ({})",
-            least.value, most.value
-        );
-        rules.refuse_pair([least, most], &text);
+        let problem = problem::compaction_lags_conflict(least.value, most.value);
+        rules.refuse_pair([least, most], &problem);
     }
     // Of all these defaults, only this one has a wider range than the topic's key.
     let keys = ["log.flush.interval.ms", "log.flush.scheduler.interval.ms"];
@@ -80,10 +70,7 @@ fn check_topic_defaults(rules: &mut Rules<'_>) {
                 .definitions
                 .check(Scope::Topic, "flush.ms", &time.value.to_string())
     {
-        rules.refuse(
-            time.key,
-            format!("{invalid}. It is the value of {}.", time.key),
-        );
+        rules.refuse(time.key, problem::invalid_for_topics(&invalid, time.key));
     }
 }
 
@@ -91,7 +78,7 @@ fn check_remote_storage(rules: &mut Rules<'_>) {
     if let Some([local, whole]) =
         rules.numbers(["log.local.retention.bytes", "log.retention.bytes"])
     {
-        check_local_retention(rules, [local, whole], "bytes", whole.value);
+        check_local_retention(rules, [local, whole], Words("bytes"), whole.value);
     }
     if let Some(local) = rules.number("log.local.retention.ms")
         && let Some(whole) = rules.first_number(&RETENTION_TIMES)
@@ -104,17 +91,14 @@ fn check_remote_storage(rules: &mut Rules<'_>) {
         check_local_retention(
             rules,
             [local, whole],
-            "ms",
+            Words("ms"),
             whole.value.saturating_mul(unit_ms),
         );
     }
     // `RemoteLogManager` loads the class without a check.
     let class = "remote.log.storage.manager.class.name";
     if rules.lacks(class) {
-        rules.refuse(
-            REMOTE_STORAGE,
-            format!("{REMOTE_STORAGE} is true, so {class} must be set."),
-        );
+        rules.refuse(REMOTE_STORAGE, problem::no_remote_storage_manager());
     }
 }
 
@@ -123,20 +107,14 @@ fn check_remote_storage(rules: &mut Rules<'_>) {
 fn check_local_retention(
     rules: &mut Rules<'_>,
     [local, whole]: [Number<'_>; 2],
-    unit: &str,
+    unit: Words,
     limit: i64,
 ) {
-    let why = match local.value {
+    let problem = match local.value {
         _ if limit < 0 => return,
-        -1 => format!("Value must not be -1 as retention.{unit} value is set as {limit}"),
-        value if value > limit => {
-            format!("Value must not be more than retention.{unit} property value: {limit}")
-        }
+        -1 => problem::local_retention_unlimited(unit, limit),
+        value if value > limit => problem::local_retention_longer(unit, value, limit),
         _ => return,
     };
-    let text = format!(
-        "Invalid value {} for configuration local.retention.{unit}: {why}",
-        local.value
-    );
-    rules.refuse_pair([local, whole], &text);
+    rules.refuse_pair([local, whole], &problem);
 }

@@ -77,9 +77,10 @@ impl<'a> Trial<'a> {
         let text = [&BASE[..], &self.settings].concat().join("\n");
         let file = ServerProperties::parse("test", text.into(), dialect, &Nothing).unwrap();
         let found = Review::of(file, &Surroundings::default()).found;
-        let refusals = found.into_iter().map(|found| found.refusal);
-        let faults = refusals.filter(|refusal| refusal.code == Code::ServerProperties);
-        faults.map(|refusal| refusal.text).collect()
+        let faults = found
+            .iter()
+            .filter(|found| found.code() == Code::ServerProperties);
+        faults.map(|fault| fault.text().to_owned()).collect()
     }
 }
 

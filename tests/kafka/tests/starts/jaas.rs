@@ -1,6 +1,7 @@
 //! Kafka's `JaasConfig` and our reader get the same random lines.
 
 use krabka_format_core::Code;
+use krabka_format_core::config::ConfigFinding;
 use krabka_format_kafka_tests::cluster::Client;
 use krabka_format_kafka_tests::release::Release;
 use krabka_format_tests::random::Random;
@@ -84,7 +85,7 @@ fn assert_agreement(release: Release) {
     let mut differing = Vec::new();
     for (line, refusal) in lines.iter().zip(refusals) {
         let found = review_login(release.version(), line).found;
-        let mut codes = found.iter().map(|found| found.refusal.code);
+        let mut codes = found.iter().map(ConfigFinding::code);
         if codes.any(|code| code == Code::LoginMalformed) != refusal.is_some() {
             differing.push(format!("{line:?}: {refusal:?}"));
         }

@@ -10,12 +10,12 @@ use alloc::string::String;
 use super::shell::Shell;
 use super::shipped;
 use crate::config::keys;
-use crate::config::refusal::RefusedLine;
+use crate::rules::configuration::ConfigFinding;
 use names::{CONFIG, CONTROLLER_NAMES, MOUNTED_CONFIG, NODE_ID, PREFIX, ROLES};
 
 const SCRIPTS: &str = "/opt/bitnami/scripts";
 
-pub(super) fn run(shell: &mut Shell<'_>) -> Result<(), RefusedLine> {
+pub(super) fn run(shell: &mut Shell<'_>) -> Result<(), ConfigFinding> {
     // Before 3.6, builds with one tag have different scripts and defaults.
     if !shell.dialect.is_since("3.6") || shell.container.mounts_in(SCRIPTS) {
         shell.result.is_complete = false;
@@ -69,7 +69,7 @@ fn check_mode(shell: &mut Shell<'_>) {
 }
 
 /// Writes the variables last, so that they win (`kafka_configure_from_environment_variables`).
-fn write(shell: &mut Shell<'_>) -> Result<(), RefusedLine> {
+fn write(shell: &mut Shell<'_>) -> Result<(), ConfigFinding> {
     for mut variable in shell.with_prefix(PREFIX) {
         // The script passes each value through `sed`, for which these characters are special.
         if shell.container.files.is_none() {

@@ -4,7 +4,7 @@ use alloc::format;
 
 use super::passwords;
 use crate::config::environment::shell::Shell;
-use crate::config::refusal::RefusedLine;
+use crate::rules::configuration::ConfigFinding;
 
 pub(super) const PREFIX: &str = "KAFKA_CFG_";
 pub(super) const ROLES: &str = "KAFKA_CFG_PROCESS_ROLES";
@@ -105,7 +105,7 @@ const FROM_COMMANDS: [&str; 4] = [
 ];
 
 /// Applies files, defaults, old names and commands, in the script's order. An old name wins.
-pub(super) fn resolve(shell: &mut Shell<'_>) -> Result<(), RefusedLine> {
+pub(super) fn resolve(shell: &mut Shell<'_>) -> Result<(), ConfigFinding> {
     for (name, default) in FROM_FILES {
         let file = format!("{name}_FILE");
         if shell.is_given(&file) {

@@ -1,12 +1,10 @@
 //! The passwords that Bitnami's image takes if no variable sets them (`kafka-env.sh`). Everybody
 //! knows them, so they are written only for a release that certainly has them.
 
-use alloc::format;
-
 use super::names::{BROKER_PASSWORD, CONTROLLER_PASSWORD, PASSWORDS, USERS};
-use crate::Code;
 use crate::config::dialect::Dialect;
 use crate::config::environment::shell::Shell;
+use crate::problems::configuration::images as problem;
 
 const PASSWORD: &str = "bitnami";
 
@@ -61,18 +59,9 @@ pub(super) fn require(shell: &mut Shell<'_>, name: &str) {
 
 /// Notes that a login entry has the default of this variable, or lacks its password.
 pub(super) fn note(shell: &mut Shell<'_>, name: &str) {
-    let is_default = shell.text(name) == Some(PASSWORD) && shell.line(name) == shell.container.line;
-    if is_default {
-        let text = format!(
-            "{name} is not set, so a login has this image's default password, which everybody \
-             knows. Set the variable."
-        );
-        shell.note(name, Code::DefaultPassword, text);
+    if shell.text(name) == Some(PASSWORD) && shell.place(name) == shell.container.place {
+        shell.note(name, problem::default_password(name));
     } else if shell.is_empty(name) && !shell.runs_itself() {
-        let text = format!(
-            "{name} is not set, and only images up to Kafka 4.1 are known to have a default. The \
-             logins that need it are left out. Set the variable."
-        );
-        shell.note(name, Code::PasswordMissing, text);
+        shell.note(name, problem::password_missing(name));
     }
 }

@@ -13,7 +13,8 @@ use super::names::{
 };
 use super::passwords;
 use crate::config::environment::shell::{Shell, Value, known};
-use crate::config::refusal::RefusedLine;
+use crate::problems::configuration::{Words, images as problem};
+use crate::rules::configuration::ConfigFinding;
 
 const PLAIN: &str = "org.apache.kafka.common.security.plain.PlainLoginModule required";
 const SCRAM: &str = "org.apache.kafka.common.security.scram.ScramLoginModule required";
@@ -58,7 +59,7 @@ impl Peer {
     }
 }
 
-pub(super) fn configure(shell: &mut Shell<'_>) -> Result<(), RefusedLine> {
+pub(super) fn configure(shell: &mut Shell<'_>) -> Result<(), ConfigFinding> {
     validate(shell);
     let (Some(listeners), Some(map)) = (shell.text(LISTENERS), shell.text(PROTOCOL_MAP)) else {
         // Any listener may get a key or a login entry.
@@ -104,7 +105,7 @@ fn validate(shell: &mut Shell<'_>) {
     if let (Some(users), Some(passwords)) = (count(USERS), count(PASSWORDS))
         && users != passwords
     {
-        shell.refuse(USERS, format!("{USERS} and {PASSWORDS} differ in length."));
+        shell.refuse(USERS, problem::lists_differ());
     }
     for (name, allowed) in [
         (TLS_TYPE, "JKS PEM"),
@@ -112,7 +113,7 @@ fn validate(shell: &mut Shell<'_>) {
     ] {
         let is_allowed = |text: &str| words(allowed).any(|word| word == text);
         if !shell.text(name).is_none_or(is_allowed) {
-            shell.refuse(name, format!("{name} must be one of: {allowed}."));
+            shell.refuse(name, problem::not_one_of(name, Words(allowed)));
         }
     }
 }
@@ -132,7 +133,7 @@ fn copy(shell: &mut Shell<'_>, key: &str, name: &str) {
 }
 
 /// Points Kafka to the stores in the folder `certs` (`kafka_configure_ssl`).
-fn tls(shell: &mut Shell<'_>) -> Result<(), RefusedLine> {
+fn tls(shell: &mut Shell<'_>) -> Result<(), ConfigFinding> {
     copy(shell, "ssl.client.auth", CLIENT_AUTH);
     copy(shell, "ssl.keystore.type", TLS_TYPE);
     copy(shell, "ssl.truststore.type", TLS_TYPE);
@@ -170,7 +171,7 @@ fn tls(shell: &mut Shell<'_>) -> Result<(), RefusedLine> {
 }
 
 /// Returns the path of a store. The script copies a mounted one, but this program only names it.
-fn certificate(shell: &Shell<'_>, file: &str) -> Result<String, RefusedLine> {
+fn certificate(shell: &Shell<'_>, file: &str) -> Result<String, ConfigFinding> {
     let mounted = format!("{MOUNTED_CONFIG}/certs/{file}");
     Ok(match shell.file(&mounted)? {
         Some(_) => mounted,
@@ -178,14 +179,14 @@ fn certificate(shell: &Shell<'_>, file: &str) -> Result<String, RefusedLine> {
     })
 }
 
-fn truststore(shell: &Shell<'_>, default: &str) -> Result<Option<String>, RefusedLine> {
+fn truststore(shell: &Shell<'_>, default: &str) -> Result<Option<String>, ConfigFinding> {
     match shell.text(TRUSTSTORE) {
         Some("") => certificate(shell, default).map(Some),
         path => Ok(path.map(Into::into)),
     }
 }
 
-fn has_login_file(shell: &Shell<'_>) -> Result<bool, RefusedLine> {
+fn has_login_file(shell: &Shell<'_>) -> Result<bool, ConfigFinding> {
     for directory in [MOUNTED_CONFIG, CONFIG] {
         let path = format!("{directory}/kafka_jaas.conf");
         if shell.container.may_mount(&path) || shell.file(&path)?.is_some() {
@@ -221,7 +222,10 @@ fn sasl(shell: &mut Shell<'_>, listener: &str, has_login_file: bool) {
         shell.result.is_complete = false;
         return;
     };
-    for mechanism in words(&names).filter(|_| !has_login_file) {
+    if has_login_file {
+        return;
+    }
+    for mechanism in words(&names) {
         let key = of_listener(listener, &format!("{mechanism}.sasl.jaas.config"));
         if !is_replaced(shell, &key) {
             add_login_entry(shell, &key, peer, mechanism);

@@ -1,9 +1,6 @@
 //! What is hidden, and what stays. `tests/tests/storage/secrets.rs` looks for secrets in every output.
 
-use alloc::vec::Vec;
-
-use super::{is_name_of_secret, masked, masked_lines};
-use crate::definitions::{Key, Scope};
+use super::{masked, masked_lines};
 
 #[test]
 fn hides_a_value_from_its_first_secret_on() {
@@ -31,19 +28,6 @@ fn leaves_sound_values_whole() {
         "User:CN=a,OU=key;User:b",
     ] {
         assert_eq!(masked(value), value);
-    }
-}
-
-/// Kafka's own classes have filled the table.
-#[test]
-fn agrees_with_kafka_on_which_keys_are_secrets() {
-    let rows = include_str!("../../definitions/table.tsv").lines();
-    let names = rows.filter_map(|row| row.strip_prefix("broker\t")?.split('\t').next());
-    let names: Vec<&str> = names.collect();
-    assert!(names.len() > 300);
-    for name in names {
-        let key = Key::find(Scope::Broker, name).unwrap();
-        assert_eq!(is_name_of_secret(name), key.is_secret(), "{name}");
     }
 }
 

@@ -36,20 +36,20 @@ const HIDDEN: &str = "***";
 /// it has the next line in it.
 #[derive(Clone, derive_more::Debug)]
 #[debug("{HIDDEN}")]
-pub(super) struct Secret(Zeroizing<String>);
+pub(crate) struct Secret(Zeroizing<String>);
 
 impl Secret {
-    pub(super) const fn new(text: Zeroizing<String>) -> Self {
+    pub(crate) const fn new(text: Zeroizing<String>) -> Self {
         Self(text)
     }
 
     /// Returns the text for a file or a parser. It must not get into a message.
-    pub(super) fn reveal(&self) -> &str {
+    pub(crate) fn reveal(&self) -> &str {
         &self.0
     }
 
     /// Returns what the rules may know of the value of this key.
-    pub(super) fn masked(&self, key: &str) -> Cow<'_, str> {
+    pub(crate) fn masked(&self, key: &str) -> Cow<'_, str> {
         if is_name_of_secret(key) {
             return HIDDEN.into();
         }
@@ -58,17 +58,17 @@ impl Secret {
 }
 
 /// Returns whether the whole value of a key or a variable is a secret.
-pub(super) fn is_name_of_secret(name: &str) -> bool {
+pub(crate) fn is_name_of_secret(name: &str) -> bool {
     Secrecy::of(name) >= Secrecy::Likely
 }
 
 /// Returns whether a value has another key in it, whose value is a secret.
-pub(super) fn has_secret(value: &str) -> bool {
+pub(crate) fn has_secret(value: &str) -> bool {
     search::in_value(value).is_some()
 }
 
 /// Returns a value up to the first secret in it. Nothing shows where a secret ends.
-pub(super) fn masked(value: &str) -> Cow<'_, str> {
+pub(crate) fn masked(value: &str) -> Cow<'_, str> {
     match search::in_value(value).and_then(|start| value.get(..start)) {
         Some(visible) => [visible, HIDDEN].concat().into(),
         None => value.into(),

@@ -1,0 +1,64 @@
+//! A compose file and the files that it names: what Compose refuses, and what is left unknown.
+
+use super::Words;
+use crate::problems::Detail;
+
+rows! {
+    // Files and limits
+    undecodable(fault: Detail<'_>) => ComposeFile, "{fault}";
+    too_many_files(most: usize) => ComposeFile,
+        "the compose file names more than {most} files. Split it.";
+    too_deep(what: Words, most: usize) => ComposeFile,
+        "{what} is nested more than {most} levels deep, or names itself.";
+    too_large(mebibytes: usize) => ComposeFile,
+        "aliases, variables and other files expand the file to more than {mebibytes} MiB. Split it.";
+    mounted_file_malformed(error: Detail<'_>) => ServerProperties, "{error}";
+
+    // YAML
+    not_yaml(why: &str) => ComposeFile, "this is not YAML: {why}.";
+    yaml_cut() => ComposeFile, "the YAML ends too early.";
+    value_missing() => ComposeFile, "this is not YAML: a value is missing.";
+    alias_in_anchor() => ComposeFile, "the alias is inside its anchor.";
+    key_not_text() => ComposeFile, "Compose takes only text as a key.";
+    key_repeated(key: &str) => ComposeFile, "Compose refuses the repeated key {key}. Keep only one.";
+
+    // Variables
+    interpolation_malformed() => ComposeFile,
+        "Compose refuses a ${{…}} of this value. Write ${{NAME}} or ${{NAME:-default}}, or $$ for a $ \
+         that the container gets.";
+    value_not_text(name: &str) => ComposeFile,
+        "Compose refuses a list or map for {name}. Quote the value.";
+    item_is_map() => ComposeFile,
+        "Compose refuses this item. Write NAME=VALUE, and quote an item with `: `.";
+    blank_in_name() => ComposeFile, "Compose refuses a blank before the =.";
+    line_malformed() => ComposeFile, "Compose refuses this line. Write NAME=VALUE.";
+    quote_not_closed() => ComposeFile, "the value has no closing quotation mark.";
+
+    // A file that is not checked
+    unreadable(path: &str, why: Detail<'_>) => NotChecked, "not checked: {path} cannot be read: {why}.";
+    path_needs(variable: &str) => NotChecked,
+        "not checked: a file whose path needs the variable {variable}.";
+    comment_not_separated() => NotChecked, "not checked: put a blank before the # of the comment.";
+    override_file() => NotChecked,
+        "not checked: an override file is only a part. Check the file that it changes.";
+    no_node() => NotChecked,
+        "not checked: the file has no service that runs a node with a known image of Kafka.";
+
+    // A service that is not checked, or only in part
+    base_not_found(name: &str) => NotChecked, "not checked: it extends {name}, which was not found.";
+    only_a_part() => NotChecked,
+        "not checked: it seems to be a part, to which another file or service adds keys.";
+    no_image() => NotChecked,
+        "not checked: it has no image. Check what `docker compose config` makes of all files.";
+    image_needs(variable: &str) => NotChecked, "not checked: its image needs the variable {variable}.";
+    image_unknown() => NotChecked, "not checked: the start script of its image is not known.";
+    release_unknown() => NotChecked,
+        "not checked: the release of its image is older or newer than the known ones.";
+    needs_zookeeper() => NotChecked,
+        "not checked: it needs ZooKeeper, which Kafka has only before 4.0.";
+    may_have_more_keys() => NotChecked,
+        "not checked: a mounted file, or this build of the image, may set more keys.";
+    command_replaces_script() => NotChecked, "not checked: its command replaces the start script.";
+    command_before_script() => NotChecked,
+        "not checked: its command may set more keys before the start script runs.";
+}

@@ -1,0 +1,94 @@
+//! The table of what can be wrong with a configuration: for each problem its code and its text. Where
+//! Kafka refuses the same, the text begins with Kafka's.
+//!
+//! | file | rows |
+//! |---|---|
+//! | `reading` | a file of properties, its values and its config providers |
+//! | `node` | roles, ids, directories and the quorum |
+//! | `listeners` | listeners and their protocols |
+//! | `values` | all other keys, by themselves and against each other |
+//! | `security` | SASL, TLS, the authorizer, and classes |
+//! | `cluster` | several nodes side by side |
+//! | `compose` | a compose file, and what it leaves unknown |
+//! | `images` | the start scripts of images |
+//! | `command` | the flags of `kafka-storage format`, and the release of Kafka |
+//!
+//! A row cannot print a text as it is given: see [`Filling`].
+
+use alloc::string::ToString as _;
+use core::fmt::Display;
+
+use super::{Detail, Problem};
+use crate::mask::Masked;
+use crate::shown::Shown;
+
+/// Defines a function for each row. The text gets each field as its [`Filling`].
+macro_rules! rows {
+    ($($name:ident($($field:ident: $kind:ty),*) => $code:ident, $text:literal;)+) => {
+        $(pub(crate) fn $name($($field: $kind),*) -> crate::problems::Problem {
+            $(let $field = super::Filling::filling($field);)*
+            crate::problems::Problem {
+                code: crate::Code::$code,
+                text: alloc::fmt::format(format_args!($text)),
+                log_line: None,
+            }
+        })+
+    };
+}
+
+pub(crate) mod cluster;
+pub(crate) mod command;
+pub(crate) mod compose;
+pub(crate) mod images;
+pub(crate) mod listeners;
+pub(crate) mod node;
+pub(crate) mod reading;
+pub(crate) mod security;
+pub(crate) mod values;
+
+/// Words of this program or of Kafka. They are constant, so they have nothing of a file.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) struct Words(pub(crate) &'static str);
+
+/// What a field of a row becomes in the text.
+trait Filling {
+    fn filling(self) -> impl Display;
+}
+
+/// Any text may come from a file.
+impl Filling for &str {
+    fn filling(self) -> impl Display {
+        Masked(self)
+    }
+}
+
+impl Filling for Words {
+    fn filling(self) -> impl Display {
+        self.0
+    }
+}
+
+impl Filling for &Problem {
+    fn filling(self) -> impl Display {
+        self.text()
+    }
+}
+
+/// A place, an id, or an error with a text of its own. Its maker has masked what it quotes.
+impl Filling for Detail<'_> {
+    fn filling(self) -> impl Display {
+        Shown(&self.to_string()).to_string()
+    }
+}
+
+macro_rules! numbers {
+    ($($number:ty),+) => {
+        $(impl Filling for $number {
+            fn filling(self) -> impl Display {
+                self
+            }
+        })+
+    };
+}
+
+numbers!(u16, i32, i64, usize);

@@ -1,0 +1,102 @@
+//! The result of a rule about a configuration.
+
+use alloc::boxed::Box;
+use alloc::sync::Arc;
+use core::fmt::Display;
+
+use super::place::Place;
+use crate::Code;
+use crate::problems::Problem;
+use crate::rules::Consequence;
+
+/// A fault or a note about a configuration. Its problem and its consequence cannot be changed.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct ConfigFinding(Box<Parts>);
+
+/// They are boxed, since each reader of a file returns a finding as its error.
+#[derive(Debug, Clone, PartialEq, Eq)]
+struct Parts {
+    problem: Problem,
+    consequence: Consequence,
+    place: Place,
+    /// The place in another node's configuration that contradicts this one.
+    other: Option<Place>,
+    /// False if Kafka's tool may accept what is refused.
+    is_kafkas: bool,
+}
+
+impl ConfigFinding {
+    /// Creates a finding. The node fails, unless the code of the problem is that of a note.
+    pub(crate) fn new(place: &Place, problem: Problem) -> Self {
+        let consequence = if problem.code().is_note() {
+            Consequence::Note
+        } else {
+            Consequence::Fails
+        };
+        Self::with_consequence(place, problem, consequence)
+    }
+
+    pub(super) fn with_consequence(
+        place: &Place,
+        problem: Problem,
+        consequence: Consequence,
+    ) -> Self {
+        Self(Box::new(Parts {
+            problem,
+            consequence,
+            place: place.clone(),
+            other: None,
+            is_kafkas: true,
+        }))
+    }
+
+    /// Creates the finding that a file cannot be read.
+    pub fn unreadable(path: &str, code: Code, error: &dyn Display) -> Self {
+        Self::new(&Place::file(path), Problem::of_error(code, error))
+    }
+
+    /// Names the place that contradicts this one.
+    pub(crate) fn against(mut self, other: Place) -> Self {
+        self.0.other = Some(other);
+        self
+    }
+
+    /// Marks the refusal of something that Kafka's tool may accept.
+    pub(crate) fn only_ours(mut self) -> Self {
+        self.0.is_kafkas = false;
+        self
+    }
+
+    /// Names the service for which the line was read.
+    pub(crate) fn in_service(mut self, service: Option<&Arc<str>>) -> Self {
+        self.0.place = self.0.place.in_service(service);
+        self
+    }
+
+    /// Returns the code of the cause.
+    pub fn code(&self) -> Code {
+        self.0.problem.code()
+    }
+
+    /// Returns the message, which has no secret and no control character.
+    pub fn text(&self) -> &str {
+        self.0.problem.text()
+    }
+
+    /// Returns the place to change.
+    pub fn place(&self) -> &Place {
+        &self.0.place
+    }
+
+    pub(crate) fn consequence(&self) -> Consequence {
+        self.0.consequence
+    }
+
+    pub(crate) fn other(&self) -> Option<&Place> {
+        self.0.other.as_ref()
+    }
+
+    pub(crate) fn is_kafkas(&self) -> bool {
+        self.0.is_kafkas
+    }
+}

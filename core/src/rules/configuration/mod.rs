@@ -1,0 +1,10 @@
+//! The findings about configurations, and the rules about them that a node's disks can decide. All
+//! other rules about configurations are in `config`.
+
+mod finding;
+mod place;
+mod suspicion;
+
+pub use finding::ConfigFinding;
+pub use place::{FileLine, Place};
+pub(crate) use suspicion::{History, Suspicion};

@@ -1,0 +1,103 @@
+//! Where a key of a node is written.
+
+use alloc::sync::Arc;
+use core::fmt;
+
+use crate::mask::Masked;
+use crate::shown::Shown;
+
+/// The place of a finding about a configuration. Places are ordered as they take effect.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
+#[non_exhaustive]
+pub enum Place {
+    /// The environment as a whole: a default of the image, or a key that no variable sets.
+    Defaults,
+    /// A line of a file. The first line, or that of a service, also stands for a key that is missing.
+    Line(FileLine),
+    /// A variable of this process.
+    Variable {
+        /// Its position in the environment.
+        position: usize,
+        /// Its name.
+        name: Arc<str>,
+    },
+    /// An `--override`.
+    Override,
+}
+
+/// A line of a file, and what it is read for.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub struct FileLine {
+    pub(crate) path: Arc<str>,
+    /// The number of the line, from 1.
+    pub(crate) number: usize,
+    /// The service of a compose file. Several services may share a line.
+    pub(crate) service: Option<Arc<str>>,
+    /// The key or the variable whose value is meant.
+    pub(crate) key: Option<Arc<str>>,
+}
+
+impl Place {
+    /// Creates the place of a line, whose number counts from 1.
+    pub fn line(path: impl Into<Arc<str>>, number: usize) -> Self {
+        Self::Line(FileLine {
+            path: path.into(),
+            number,
+            service: None,
+            key: None,
+        })
+    }
+
+    /// Creates the place of a file as a whole.
+    pub fn file(path: impl Into<Arc<str>>) -> Self {
+        Self::line(path, 1)
+    }
+
+    pub(crate) const fn in_file(&self) -> Option<&FileLine> {
+        match self {
+            Self::Line(line) => Some(line),
+            Self::Defaults | Self::Variable { .. } | Self::Override => None,
+        }
+    }
+
+    /// Narrows a line to the value of a key. A variable's name stays, since the file has that one.
+    pub(crate) fn of_key(mut self, key: &str) -> Self {
+        if let Self::Line(line) = &mut self {
+            line.key.get_or_insert_with(|| key.into());
+        }
+        self
+    }
+
+    /// Returns the whole line of a value.
+    pub(crate) fn without_key(&self) -> Self {
+        let mut place = self.clone();
+        if let Self::Line(line) = &mut place {
+            line.key = None;
+        }
+        place
+    }
+
+    pub(crate) fn in_service(mut self, service: Option<&Arc<str>>) -> Self {
+        if let Self::Line(line) = &mut self {
+            line.service = service.cloned();
+        }
+        self
+    }
+}
+
+impl fmt::Display for Place {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Defaults => f.write_str("environment"),
+            Self::Line(line) => {
+                write!(f, "{}:{}", Shown(&line.path), line.number)?;
+                match &line.service {
+                    Some(service) => write!(f, " ({})", Masked(service)),
+                    None => Ok(()),
+                }
+            }
+            Self::Variable { name, .. } => Masked(name).fmt(f),
+            Self::Override => f.write_str("--override"),
+        }
+    }
+}
