@@ -5,6 +5,7 @@ use alloc::collections::BTreeSet;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use super::dialect::Dialect;
 use super::findings::Findings;
 use super::node::NodeConfig;
 use super::properties::ServerProperties;
@@ -24,12 +25,13 @@ pub struct Review {
     pub(super) suspicions: Vec<Suspicion>,
     /// What may still stop the node, but was not looked at.
     pub not_checked: BTreeSet<String>,
+    pub(super) dialect: Dialect,
 }
 
 impl Review {
     /// Applies every rule.
     pub fn of(file: ServerProperties<'_>, surroundings: &Surroundings) -> Self {
-        let mut findings = Findings::default();
+        let (mut findings, dialect) = (Findings::default(), file.dialect);
         findings.leave_out("the network");
         let config = if surroundings.is_complete {
             findings.keep(NodeConfig::read(&file))
@@ -55,6 +57,7 @@ impl Review {
             found: findings.found,
             suspicions: findings.suspicions,
             not_checked: findings.not_checked,
+            dialect,
         }
     }
 }

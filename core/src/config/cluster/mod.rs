@@ -68,6 +68,7 @@ impl Cluster {
             self.report.add(&found.in_service(service.as_ref()));
         }
         self.report.not_checked.extend(review.not_checked);
+        self.report.releases.insert(review.dialect.in_words());
         Some(Node {
             service,
             config: review.config?,
