@@ -50,7 +50,10 @@ const COMMANDS: [(&str, &str); 10] = [
     ("properties", "run krabka-format kafka-storage properties"),
     ("restore", RESTORE),
     ("recover", RESTORE),
-    ("fix", "krabka-format doctor DIR... prints the command that repairs a node"),
+    (
+        "fix",
+        "krabka-format doctor DIR... prints the command that repairs a node",
+    ),
     ("validate", CHECK),
     ("lint", CHECK),
     ("verify", "krabka-format dump --verify DIR checks the logs"),

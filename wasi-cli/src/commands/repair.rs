@@ -193,7 +193,11 @@ pub(crate) fn run_for_kafka_storage(
         return None;
     }
     // The caller applies `--codes`.
-    let words = inputs.arguments.iter().skip(1).filter(|word| *word != "--codes");
+    let words = inputs
+        .arguments
+        .iter()
+        .skip(1)
+        .filter(|word| *word != "--codes");
     let command = RepairArguments::command()
         .bin_name("kafka-storage repair")
         .override_usage("kafka-storage repair --finding <ID> [OPTIONS] <DIR>...");

@@ -48,9 +48,19 @@ impl Delegated {
 
     pub(crate) fn run(&self, form: &mut dyn Form, console: &mut dyn Console) -> ExitCode {
         let environment = form.variables();
-        let (variables, program) = (&|name: &str| variable(&environment, name), "krabka-format".into());
+        let (variables, program) = (
+            &|name: &str| variable(&environment, name),
+            "krabka-format".into(),
+        );
         let Some(arguments) = self.arguments.clone() else {
-            let number = run_with(&self.inputs, program, variables, Some(&environment), form, console);
+            let number = run_with(
+                &self.inputs,
+                program,
+                variables,
+                Some(&environment),
+                form,
+                console,
+            );
             return ExitCode::from_number(number).unwrap_or(ExitCode::Write);
         };
         let call = Call {

@@ -134,7 +134,14 @@ pub fn run_in(
     console: &mut dyn Console,
 ) -> u8 {
     let variables = |name: &str| variable(environment, name);
-    run_with(inputs, own_name(inputs), &variables, Some(environment), form, console)
+    run_with(
+        inputs,
+        own_name(inputs),
+        &variables,
+        Some(environment),
+        form,
+        console,
+    )
 }
 
 /// The program often lies outside `PATH`, or has the name of Kafka's script. A `.wasm` names the

@@ -43,6 +43,11 @@ pub(crate) fn checked_on_screen(
             code: finding.code,
             title: &finding.message,
             spot: path.map(|path| Spot { path, line }),
+            key: finding.key.as_deref(),
+            other: finding.other.as_ref().and_then(|other| {
+                let (path, line) = (other.file.as_deref().or(path)?, other.line);
+                Some(Spot { path, line })
+            }),
             details: Vec::new(),
         };
         diagnostic.split_off_advice();

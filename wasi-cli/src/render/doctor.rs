@@ -94,6 +94,8 @@ fn entry_on_screen(entry: &Entry, files: &SourceFiles, screen: Screen) -> String
         code: entry.code,
         title: &entry.message,
         spot: None,
+        key: None,
+        other: None,
         details: Vec::new(),
     };
     // A finding about the configuration begins with its place, and has its own advice.
@@ -101,6 +103,7 @@ fn entry_on_screen(entry: &Entry, files: &SourceFiles, screen: Screen) -> String
         && let Some(spot) = files.named(place)
     {
         (diagnostic.title, diagnostic.spot) = (text, Some(spot));
+        diagnostic.other = text.split(' ').find_map(|word| files.named(word));
         diagnostic.split_off_advice();
     }
     let logged = entry.kafka_logs.as_ref().map(|line| line.trim().into());

@@ -39,6 +39,10 @@ pub(super) struct Diagnostic<'a> {
     pub(super) code: Code,
     pub(super) title: &'a str,
     pub(super) spot: Option<Spot<'a>>,
+    /// The key or variable whose value is meant.
+    pub(super) key: Option<&'a str>,
+    /// The line that contradicts `spot`.
+    pub(super) other: Option<Spot<'a>>,
     pub(super) details: Vec<Detail>,
 }
 
@@ -125,10 +129,8 @@ impl Diagnostic<'_> {
         };
         let mut group = Group::with_title(title.id(code));
         if let Some(spot) = self.spot {
-            let mut words = self.title.split(' ');
-            let other = words.find_map(|word| files.named(word).filter(|other| *other != spot));
             group = self.with_line(group, spot, AnnotationKind::Primary, files);
-            if let Some(other) = other {
+            if let Some(other) = self.other.filter(|other| *other != spot) {
                 group = self.with_line(group, other, AnnotationKind::Context, files);
             }
         }
@@ -159,7 +161,8 @@ impl Diagnostic<'_> {
         let setting = Setting::of(&line);
         let key = line.get(setting.key.clone()).unwrap_or_default();
         // The first line also stands for the whole file.
-        if key.is_empty() || spot.line == 1 && !self.title.contains(key) {
+        let is_meant = spot.line > 1 || self.key == Some(key) || self.title.contains(key);
+        if key.is_empty() || !is_meant {
             return group.element(annotate_snippets::Origin::path(path));
         }
         let is_about_key = self.code == Code::UnknownKey || setting.value.is_empty();
