@@ -419,29 +419,27 @@ fn pointed_to(context: &Context) {
 fn documents(context: &Context) {
     node_state("partition-metadata-missing", context.dir());
     let printed = doctor(context, &["d1", "d2"]).stdout;
-    for document in [
-        include_str!("../../../README.md"),
-        include_str!("../../../docs/DOCTOR.md"),
-    ] {
-        let shown = document
-            .lines()
-            .skip_while(|line| *line != "    $ krabka-format doctor d1 d2");
-        let shown = shown
-            .skip(1)
-            .take_while(|line| line.is_empty() || line.starts_with("    "));
-        let shown: Vec<&str> = shown
-            .map(str::trim)
-            .filter(|line| !line.is_empty())
-            .collect();
-        assert!(shown.len() > 3);
-        for line in shown {
-            let is_of_platform = context.form().is_foreign() && line.starts_with("Assumed");
-            assert!(
-                line.split('…').all(|part| printed.contains(part)) || is_of_platform,
-                "{line}\n{printed}"
-            );
-        }
+    let document = include_str!("../../../docs/DOCTOR.md");
+    for line in answer_in(document, "doctor d1 d2") {
+        let is_of_platform = context.form().is_foreign() && line.starts_with("Assumed");
+        assert!(
+            line.split('…').all(|part| printed.contains(part)) || is_of_platform,
+            "{line}\n{printed}"
+        );
     }
+}
+
+/// Returns the lines that a document shows as the answer to a command.
+pub(crate) fn answer_in<'a>(document: &'a str, command: &str) -> Vec<&'a str> {
+    let typed = format!("    $ krabka-format {command}");
+    let after = document.lines().skip_while(|line| *line != typed).skip(1);
+    let block = after.take_while(|line| line.is_empty() || line.starts_with("    "));
+    let shown: Vec<&str> = block
+        .map(str::trim)
+        .filter(|line| !line.is_empty())
+        .collect();
+    assert!(shown.len() > 3, "{command}");
+    shown
 }
 
 /// Calls a function while a process has locked `d1` and `d2` as Java does.

@@ -29,11 +29,14 @@ pub(crate) fn cases(suite: Suite) -> Suite {
 
 fn first_command(context: &Context) {
     let readme = include_str!("../../../README.md");
-    let blocks = blocks(readme);
+    let blocks = blocks(readme).into_iter();
+    let blocks: Vec<String> = blocks
+        .skip_while(|block| !block.starts_with("make "))
+        .collect();
     let arguments = blocks[0]
         .strip_prefix("make run ARGS='")
         .and_then(|rest| rest.strip_suffix("'\n"))
-        .expect("the first command is `make run`");
+        .expect("`make run` comes before `make test`");
     context.create("clone");
     let output = Command::new(binary())
         .args(arguments.split(' '))
@@ -65,28 +68,20 @@ fn documents(context: &Context) {
         let text = fs::read_to_string(repository.join(&document)).expect("it is UTF-8");
         let examples = examples(&text);
         count += examples.len();
-        // If the reader chooses a layout, the examples have to work with each.
-        let mut layouts = blocks(&text);
-        layouts.retain(|block| block.starts_with("LAYOUT="));
-        if layouts.is_empty() {
-            layouts.push(String::new());
+        let folder = number.to_string();
+        context.create(&folder);
+        if READERS.contains(&document.as_str()) {
+            use_for_a_while(context, &format!("{folder}/data"));
         }
-        for (choice, layout) in layouts.into_iter().enumerate() {
-            let folder = format!("{number}-{choice}");
-            context.create(&folder);
-            if READERS.contains(&document.as_str()) {
-                use_for_a_while(context, &format!("{folder}/data"));
+        if document == "docs/CONFIGURATION.md" {
+            for name in ["compose.yaml", "kafka.env"] {
+                let bytes = golden::bytes(&format!("compose/{name}"));
+                context.write(&format!("{folder}/{name}"), bytes);
             }
-            if document == "docs/CONFIGURATION.md" {
-                for name in ["compose.yaml", "kafka.env"] {
-                    let bytes = golden::bytes(&format!("compose/{name}"));
-                    context.write(&format!("{folder}/{name}"), bytes);
-                }
-            }
-            // All examples run as one script, because an example may use the
-            // variables of an earlier example.
-            run(context, &folder, &document, &(layout + &examples.concat()));
         }
+        // All examples run as one script, because an example may use the
+        // variables of an earlier example.
+        run(context, &folder, &document, &examples.concat());
     }
     assert!(count >= 10, "{count} examples");
 }

@@ -1,8 +1,11 @@
 //! The findings of `check` and `doctor` in a terminal of 80 by 24.
 
 use krabka_format_tests::forms::Form;
+use krabka_format_tests::golden::{node_state, shell};
 use krabka_format_tests::suite::{Context, Suite};
 
+use crate::CLUSTER;
+use crate::doctor::answer_in;
 use crate::front_door::NODE;
 
 pub(crate) fn cases(suite: Suite) -> Suite {
@@ -16,6 +19,7 @@ pub(crate) fn cases(suite: Suite) -> Suite {
             hostile,
         )
         .case_in(&native, why, "terminal_ends_with_the_release", summaries)
+        .case_in(&native, why, "terminal_shows_what_the_readme_shows", readme)
         .case_in(&native, why, "terminal_lets_faults_stand_out", colours)
 }
 
@@ -104,6 +108,41 @@ fn summaries(context: &Context) {
         assert!(summary.contains(release), "{line}: {summary}");
     }
     assert!(last("doctor -c a", 1).starts_with("fails: "));
+}
+
+fn readme(context: &Context) {
+    const README: &str = include_str!("../../../README.md");
+    let assert_shows = |command: &str| {
+        let text = shown(context, command, 3);
+        for line in answer_in(README, command) {
+            assert!(line == "…" || text.contains(line), "{line}\n{text}");
+        }
+        text
+    };
+    context.write(
+        "server.properties",
+        NODE.replace("localhost:9093", "localhost:9094"),
+    );
+    assert_shows("check server.properties");
+
+    context.write("server.properties", NODE);
+    let mut commands = README
+        .lines()
+        .filter_map(|line| line.strip_prefix("    $ krabka-format "));
+    let format = commands
+        .find(|line| line.starts_with("kafka-storage "))
+        .unwrap();
+    let format = format.replace("\"$CLUSTER_ID\"", CLUSTER);
+    shown_with(context, "1", &format, 0);
+
+    shell("rm -r ./*", context.dir());
+    node_state("partition-metadata-missing", context.dir());
+    let text = assert_shows("doctor d1 d2");
+    let repair = text
+        .lines()
+        .find_map(|line| line.strip_prefix("    krabka-format "));
+    shown_with(context, "1", repair.unwrap(), 0);
+    assert!(shown(context, "doctor d1 d2", 0).starts_with("starts"));
 }
 
 fn colours(context: &Context) {

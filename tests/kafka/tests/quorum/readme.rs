@@ -10,11 +10,11 @@ use serde_json::json;
 
 const README: &str = include_str!("../../../../README.md");
 
-/// Returns the line that chooses Kafka, and the command after it.
+/// Returns the first command that formats for Kafka.
 fn example() -> String {
-    let code = README.lines().filter_map(|line| line.strip_prefix("    "));
-    let from_choice = code.skip_while(|line| !line.starts_with("LAYOUT='--kafka-layout"));
-    from_choice.take(2).collect::<Vec<_>>().join("\n")
+    let mut code = README.lines().filter_map(|line| line.strip_prefix("    "));
+    let command = code.find(|line| line.starts_with("krabka-format --kafka-layout "));
+    command.unwrap().into()
 }
 
 #[test]
