@@ -18,7 +18,7 @@ use crate::log_directories::restoring::COMMENT;
 use crate::log_directories::{State, Unreadable};
 use crate::meta_properties::{FILE_NAME, MetaProperties};
 use crate::partition_name::PartitionName;
-use crate::problems::Refusal;
+use crate::problems::ParserException;
 
 /// The offsets that the checkpoints of a log directory have for one partition.
 #[derive(Debug, Clone, Copy, Default)]
@@ -49,7 +49,7 @@ pub(crate) enum ShutdownMark {
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct RefusedFile {
     pub(crate) name: &'static str,
-    pub(crate) refusal: Refusal,
+    pub(crate) refusal: ParserException,
 }
 
 /// A log directory that could be listed.

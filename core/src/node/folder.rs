@@ -14,7 +14,7 @@ use crate::filesystem::{
     Directory, EntryKind, ErrorKind, Fault, Filesystem, FsError, Operation, ReadFile, fill, join,
 };
 use crate::log::order::{list_at_most, no_directory};
-use crate::problems::Refusal;
+use crate::problems::ParserException;
 
 /// The maximum number of entries in a log directory or a partition.
 const MOST_ENTRIES: usize = 1_000_000;
@@ -170,10 +170,10 @@ impl<'a> Folder<'a> {
     pub(crate) fn parse<T>(
         &self,
         name: &str,
-        parse: impl FnOnce(&[u8]) -> Result<T, Refusal>,
-    ) -> Option<Result<T, Refusal>> {
+        parse: impl FnOnce(&[u8]) -> Result<T, ParserException>,
+    ) -> Option<Result<T, ParserException>> {
         if self.kind(name)? == EntryKind::Directory {
-            return Some(Err(Refusal::DIRECTORY));
+            return Some(Err(ParserException::DIRECTORY));
         }
         self.with(name, whole).map(|bytes| parse(&bytes))
     }
@@ -182,9 +182,11 @@ impl<'a> Folder<'a> {
     pub(super) fn checkpoint<T>(
         &self,
         name: &str,
-        parse: impl FnOnce(&[u8]) -> Result<T, Refusal>,
-    ) -> Option<Result<T, Refusal>> {
-        let dangling = self.dangles(name).then_some(Err(Refusal::DANGLING_LINK));
+        parse: impl FnOnce(&[u8]) -> Result<T, ParserException>,
+    ) -> Option<Result<T, ParserException>> {
+        let dangling = self
+            .dangles(name)
+            .then_some(Err(ParserException::DANGLING_LINK));
         dangling.or_else(|| self.parse(name, parse))
     }
 

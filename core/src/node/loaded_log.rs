@@ -18,7 +18,7 @@ use crate::layout::QUORUM_STATE;
 use crate::log::Output;
 use crate::log::continuity::lacks_beginning;
 use crate::log::file_name::snapshot_id;
-use crate::problems::Refusal;
+use crate::problems::ParserException;
 
 /// The directory of the metadata log.
 #[derive(Debug, Default)]
@@ -26,7 +26,7 @@ pub(crate) struct LoadedLog {
     pub(crate) path: String,
     pub(crate) files: PartitionFiles,
     pub(crate) obstacles: Obstacles,
-    pub(crate) quorum_state: Option<Result<QuorumState, Refusal>>,
+    pub(crate) quorum_state: Option<Result<QuorumState, ParserException>>,
     /// True if `quorum-state` is there, and krabka's stricter parser refuses it.
     pub(crate) krabka_refuses_election: bool,
     /// The snapshots, the latest one last.

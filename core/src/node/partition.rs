@@ -10,7 +10,7 @@ use super::small_files;
 use crate::filesystem::EntryKind;
 use crate::ids::Uuid;
 use crate::layout::{LEADER_EPOCHS, PARTITION_METADATA};
-use crate::problems::Refusal;
+use crate::problems::ParserException;
 
 /// The suffixes of the files whose names Kafka takes an offset from.
 const NUMBERED: [&str; 7] = [
@@ -32,11 +32,11 @@ pub(crate) const NEW_EPOCHS: &str = "leader-epoch-checkpoint.tmp";
 /// The directory of a partition or of the metadata log.
 #[derive(Debug, Default)]
 pub(crate) struct PartitionFiles {
-    pub(crate) topic_id: Option<Result<Uuid, Refusal>>,
+    pub(crate) topic_id: Option<Result<Uuid, ParserException>>,
     /// True if anything has the name of the file with the topic id.
     pub(crate) has_id_entry: bool,
     /// The offset at which the first leader epoch begins.
-    pub(crate) first_epoch: Option<Result<Option<i64>, Refusal>>,
+    pub(crate) first_epoch: Option<Result<Option<i64>, ParserException>>,
     /// The highest leader epoch in that checkpoint. A leader notes its epoch before it has a record.
     pub(crate) highest_epoch: Option<i32>,
     /// The files whose names should begin with an offset, but do not.

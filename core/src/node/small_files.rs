@@ -11,11 +11,11 @@ use serde::de::IgnoredAny;
 use crate::ids::Uuid;
 use crate::java::number::parse_i32;
 use crate::partition_name::is_java_space;
-use crate::problems::Refusal;
+use crate::problems::ParserException;
 
 /// Splits a file as `BufferedReader.readLine` does.
-fn lines(bytes: &[u8]) -> Result<impl Iterator<Item = &str>, Refusal> {
-    let text = str::from_utf8(bytes).map_err(|_| Refusal::NOT_UTF_8)?;
+fn lines(bytes: &[u8]) -> Result<impl Iterator<Item = &str>, ParserException> {
+    let text = str::from_utf8(bytes).map_err(|_| ParserException::NOT_UTF_8)?;
     Ok(text.split_inclusive('\n').flat_map(|line| {
         let ended = line.strip_suffix('\n').unwrap_or(line);
         ended.strip_suffix('\r').unwrap_or(ended).split('\r')
@@ -23,50 +23,50 @@ fn lines(bytes: &[u8]) -> Result<impl Iterator<Item = &str>, Refusal> {
 }
 
 /// Splits a line at white space, if it has exactly `N` fields. A blank at its beginning counts.
-fn fields<const N: usize>(line: &str) -> Result<[&str; N], Refusal> {
+fn fields<const N: usize>(line: &str) -> Result<[&str; N], ParserException> {
     let words = line.split(is_java_space).enumerate();
     let mut words = words.filter_map(|(at, word)| (at == 0 || !word.is_empty()).then_some(word));
     let mut fields = [""; N];
     for field in &mut fields {
-        *field = words.next().ok_or(Refusal::CHECKPOINT_LINE)?;
+        *field = words.next().ok_or(ParserException::CHECKPOINT_LINE)?;
     }
     words
         .next()
-        .map_or(Ok(fields), |_| Err(Refusal::CHECKPOINT_LINE))
+        .map_or(Ok(fields), |_| Err(ParserException::CHECKPOINT_LINE))
 }
 
 /// Reads a version, a count, and that many entries (`CheckpointFile`).
 fn checkpoint<'a, T>(
     bytes: &'a [u8],
-    entry: impl Fn(&'a str) -> Result<T, Refusal>,
-) -> Result<Vec<T>, Refusal> {
+    entry: impl Fn(&'a str) -> Result<T, ParserException>,
+) -> Result<Vec<T>, ParserException> {
     let mut lines = lines(bytes)?;
     let mut number = || {
         lines
             .next()
-            .map(|line| parse_i32(line).ok_or(Refusal::CHECKPOINT_LINE))
+            .map(|line| parse_i32(line).ok_or(ParserException::CHECKPOINT_LINE))
     };
     if number().transpose()?.is_some_and(|version| version != 0) {
-        return Err(Refusal::CHECKPOINT_VERSION);
+        return Err(ParserException::CHECKPOINT_VERSION);
     }
     let count = usize::try_from(number().transpose()?.unwrap_or(0));
-    let count = count.map_err(|_| Refusal::NEGATIVE_COUNT)?;
+    let count = count.map_err(|_| ParserException::NEGATIVE_COUNT)?;
     let entries = lines.map(entry).collect::<Result<Vec<T>, _>>()?;
     if entries.len() != count {
-        return Err(Refusal::CHECKPOINT_COUNT);
+        return Err(ParserException::CHECKPOINT_COUNT);
     }
     Ok(entries)
 }
 
 /// Reads a checkpoint of offsets: the topic, the partition and the offset of each entry.
-pub(super) fn offsets(bytes: &[u8]) -> Result<Vec<(&str, i32, i64)>, Refusal> {
+pub(super) fn offsets(bytes: &[u8]) -> Result<Vec<(&str, i32, i64)>, ParserException> {
     checkpoint(bytes, |line| {
         let [topic, partition, offset] = fields(line)?;
-        let partition = parse_i32(partition).ok_or(Refusal::NOT_A_NUMBER)?;
+        let partition = parse_i32(partition).ok_or(ParserException::NOT_A_NUMBER)?;
         Ok((
             topic,
             partition,
-            offset.parse().or(Err(Refusal::NOT_A_NUMBER))?,
+            offset.parse().or(Err(ParserException::NOT_A_NUMBER))?,
         ))
     })
 }
@@ -80,14 +80,14 @@ pub(super) struct Epochs {
 }
 
 /// Reads `leader-epoch-checkpoint`.
-pub(super) fn epochs(bytes: &[u8]) -> Result<Epochs, Refusal> {
+pub(super) fn epochs(bytes: &[u8]) -> Result<Epochs, ParserException> {
     let entries = checkpoint(bytes, |line| {
         let [epoch, offset] = fields(line)?;
         let entry = parse_i32(epoch).zip(offset.parse::<i64>().ok());
-        entry.ok_or(Refusal::NOT_A_NUMBER)
+        entry.ok_or(ParserException::NOT_A_NUMBER)
     })?;
     if entries.iter().any(|(epoch, at)| *epoch < 0 || *at < 0) {
-        return Err(Refusal::NEGATIVE_EPOCH);
+        return Err(ParserException::NEGATIVE_EPOCH);
     }
     Ok(Epochs {
         first_offset: entries.first().map(|(_, offset)| *offset),
@@ -96,31 +96,31 @@ pub(super) fn epochs(bytes: &[u8]) -> Result<Epochs, Refusal> {
 }
 
 /// Reads `partition.metadata` (`PartitionMetadataReadBuffer`).
-pub(super) fn topic_id(bytes: &[u8]) -> Result<Uuid, Refusal> {
+pub(super) fn topic_id(bytes: &[u8]) -> Result<Uuid, ParserException> {
     let mut lines = lines(bytes)?;
     let mut value = || {
-        let line = lines.next().ok_or(Refusal::TOPIC_ID_MISSING)?;
+        let line = lines.next().ok_or(ParserException::TOPIC_ID_MISSING)?;
         let is_separator = |(at, _): &(usize, &str)| {
             let rest = line.get(at.saturating_add(1)..);
             rest.is_some_and(|rest| rest.starts_with(is_java_space))
         };
         let mut colons = line.match_indices(':').filter(is_separator);
         let (Some((at, _)), None) = (colons.next(), colons.next()) else {
-            return Err(Refusal::TOPIC_ID_LINE);
+            return Err(ParserException::TOPIC_ID_LINE);
         };
         let rest = line.get(at.saturating_add(1)..).unwrap_or_default();
         let rest = rest.trim_start_matches(is_java_space);
         (!rest.is_empty())
             .then_some(rest)
-            .ok_or(Refusal::TOPIC_ID_LINE)
+            .ok_or(ParserException::TOPIC_ID_LINE)
     };
-    if parse_i32(value()?).ok_or(Refusal::TOPIC_ID_LINE)? < 0 {
-        return Err(Refusal::TOPIC_ID_VERSION);
+    if parse_i32(value()?).ok_or(ParserException::TOPIC_ID_LINE)? < 0 {
+        return Err(ParserException::TOPIC_ID_VERSION);
     }
     match Uuid::parse(value()?) {
-        Ok(Uuid::ZERO) => Err(Refusal::TOPIC_ID_ZERO),
+        Ok(Uuid::ZERO) => Err(ParserException::TOPIC_ID_ZERO),
         Ok(id) => Ok(id),
-        Err(_) => Err(Refusal::TOPIC_ID_MALFORMED),
+        Err(_) => Err(ParserException::TOPIC_ID_MALFORMED),
     }
 }
 
@@ -152,17 +152,17 @@ impl QuorumState {
     }
 
     /// Reads the first value in the first line (`FileQuorumStateStore`).
-    pub(crate) fn parse(bytes: &[u8]) -> Result<Self, Refusal> {
+    pub(crate) fn parse(bytes: &[u8]) -> Result<Self, ParserException> {
         let line = lines(bytes)
-            .or(Err(Refusal::NOT_JSON))?
+            .or(Err(ParserException::NOT_JSON))?
             .next()
-            .ok_or(Refusal::NOT_JSON)?;
+            .ok_or(ParserException::NOT_JSON)?;
         let json = || serde_json::Deserializer::from_str(line);
         let is_object = line.trim_start().starts_with('{');
         if !is_object || IgnoredAny::deserialize(&mut json()).is_err() {
-            return Err(Refusal::NOT_JSON);
+            return Err(ParserException::NOT_JSON);
         }
-        let state = Self::deserialize(&mut json()).or(Err(Refusal::UNUSABLE_ELECTION))?;
+        let state = Self::deserialize(&mut json()).or(Err(ParserException::UNUSABLE_ELECTION))?;
         let is_whole = match (state.version, &state.voted_directory_id) {
             (0, _) => {
                 state.cluster_id.is_some()
@@ -174,12 +174,14 @@ impl QuorumState {
         };
         if state.leader_epoch == i32::MAX {
             // No election can follow, and no leader is accepted.
-            return Err(Refusal::UNUSABLE_ELECTION);
+            return Err(ParserException::UNUSABLE_ELECTION);
         }
         if state.leader_id < -1 {
-            return Err(Refusal::NEGATIVE_LEADER);
+            return Err(ParserException::NEGATIVE_LEADER);
         }
-        is_whole.then_some(state).ok_or(Refusal::UNUSABLE_ELECTION)
+        is_whole
+            .then_some(state)
+            .ok_or(ParserException::UNUSABLE_ELECTION)
     }
 
     /// Returns whether krabka parses the file (`load_quorum_state`). Unlike Kafka, it takes all of

@@ -2,7 +2,7 @@
 
 use alloc::format;
 
-use super::{Problem, Refusal};
+use super::{ParserException, Problem};
 use crate::shown::Shown;
 
 /// The line with which Kafka gives up a log directory.
@@ -29,7 +29,7 @@ impl Problem {
     }
 
     /// Takes the line with which Kafka's parser refuses the file.
-    pub(crate) fn refused_with(mut self, refusal: Refusal) -> Self {
+    pub(crate) fn refused_with(mut self, refusal: ParserException) -> Self {
         self.log_line = refusal.line.map(Into::into);
         self
     }

@@ -10,7 +10,7 @@
 //! | `release` | sound disks that a release of Kafka refuses |
 //! | `configuration` | configurations, in a table of their own |
 //! | `effects` | endings that several problems share |
-//! | `refusal` | the lines with which Kafka refuses a small file |
+//! | `parser_exception` | the lines with which Kafka refuses a small file |
 //! | `explained` | the explanation of every code, of which `document` makes `docs/TROUBLESHOOTING.md` |
 //!
 //! Most texts go on after the path of their file.
@@ -45,13 +45,13 @@ mod document;
 pub(crate) mod effects;
 mod explained;
 pub(crate) mod metadata_log;
+mod parser_exception;
 pub(crate) mod partitions;
 pub(crate) mod quorum;
-mod refusal;
 pub(crate) mod release;
 
 pub use document::troubleshooting;
-pub(crate) use refusal::Refusal;
+pub(crate) use parser_exception::ParserException;
 
 /// A part of a text that a row does not word itself, such as the fault of a batch.
 pub(crate) type Detail<'a> = &'a dyn Display;

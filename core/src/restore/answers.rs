@@ -5,7 +5,7 @@ use alloc::collections::btree_map::Entry;
 use alloc::string::ToString as _;
 
 use super::Restore;
-use super::error::Refusal;
+use super::error::RestoreRefusal;
 use super::report_file::{self, Unusable};
 use crate::filesystem::{EntryKind, ErrorKind, Fault, Filesystem, Operation, join};
 use crate::log::order::list_at_most;
@@ -27,12 +27,12 @@ pub(super) fn read(
     restore: &Restore,
     source: &Replica,
     filesystem: &dyn Filesystem,
-) -> Result<BTreeMap<i32, Holdings>, Refusal> {
+) -> Result<BTreeMap<i32, Holdings>, RestoreRefusal> {
     let mut answers = BTreeMap::new();
     let Some(path) = &restore.reports else {
         return Ok(answers);
     };
-    let unread = |fault: Fault| Refusal::ReportsUnread(fault.at(path));
+    let unread = |fault: Fault| RestoreRefusal::ReportsUnread(fault.at(path));
     let opened = filesystem.open(path).map_err(unread)?;
     if !opened.missing.is_empty() {
         return Err(unread(Fault::new(Operation::Open, ErrorKind::NotFound)));
@@ -45,7 +45,7 @@ pub(super) fn read(
         let path = join(path, &entry.name);
         let open = || {
             let file = directory.open_file(&entry.name);
-            file.map_err(|fault| Refusal::ReportsUnread(fault.at(&path)))
+            file.map_err(|fault| RestoreRefusal::ReportsUnread(fault.at(&path)))
         };
         let read = match report_file::facts_as_printed(open()?.as_mut()) {
             Some(report) => Ok(report),
@@ -56,7 +56,7 @@ pub(super) fn read(
             Err(Unusable::NoFacts | Unusable::OtherAnswer) => continue,
             Err(why) => {
                 let why = why.to_string();
-                return Err(Refusal::AnswerUnusable { path, why });
+                return Err(RestoreRefusal::AnswerUnusable { path, why });
             }
         };
         let Some(node_id) = survivor_of(&report, restore, source) else {
@@ -68,7 +68,7 @@ pub(super) fn read(
         match answers.entry(node_id) {
             Entry::Vacant(place) => place.insert(partitions.holdings).shrink_to_fit(),
             Entry::Occupied(other) if *other.get() == partitions.holdings => {}
-            Entry::Occupied(_) => return Err(Refusal::AnswersDiffer { node_id, path }),
+            Entry::Occupied(_) => return Err(RestoreRefusal::AnswersDiffer { node_id, path }),
         }
     }
     Ok(answers)

@@ -12,7 +12,7 @@ use crate::rules::quorum::restore::Unsafe;
 use crate::shown::Shown;
 
 #[derive(Debug, Clone, thiserror::Error)]
-pub(super) enum Refusal {
+pub(super) enum RestoreRefusal {
     #[error(transparent)]
     Unsafe(#[from] Unsafe),
     #[error("A restore needs the layout of Apache Kafka, and takes no first records.")]
@@ -114,7 +114,7 @@ pub(super) enum Refusal {
     Unsound(String),
 }
 
-impl Refusal {
+impl RestoreRefusal {
     const fn code(&self) -> Code {
         match self {
             Self::Unsafe(cause) => cause.code(),
@@ -143,8 +143,8 @@ impl Refusal {
     }
 }
 
-impl From<Refusal> for FormatError {
-    fn from(refusal: Refusal) -> Self {
+impl From<RestoreRefusal> for FormatError {
+    fn from(refusal: RestoreRefusal) -> Self {
         Self::Restore(RestoreError {
             code: refusal.code(),
             message: refusal.to_string(),

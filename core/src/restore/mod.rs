@@ -37,7 +37,7 @@ use crate::format::{
     Event, FailedRun, Platform, Report, Request, RunOptions, check_outside_restoring, run_restoring,
 };
 use crate::log_directories::{State, observe_nested};
-use error::Refusal;
+use error::RestoreRefusal;
 use staging::Staging;
 
 #[doc(hidden)]
@@ -97,7 +97,7 @@ pub fn run(
     let log = if needs_log(&request, platform) {
         source::read(&mut request, restore, platform.filesystem(), progress)
     } else {
-        Err(Refusal::Overtaken)
+        Err(RestoreRefusal::Overtaken)
     };
     let mut staging = Staging::new(&request, restore, log, progress);
     let mut ended = run_restoring(&request, options, platform, tell, Some(&mut staging));
@@ -123,7 +123,7 @@ pub fn check_outside(
 ) -> Result<(), Box<FailedRun>> {
     let request = &request.restoring();
     // The check comes to the log only if a directory was in use a moment ago.
-    let staging = &mut Staging::new(request, restore, Err(Refusal::Overtaken), &|_| {});
+    let staging = &mut Staging::new(request, restore, Err(RestoreRefusal::Overtaken), &|_| {});
     check_outside_restoring(request, options, platform, tell, Some(staging))
 }
 

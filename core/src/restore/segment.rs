@@ -5,7 +5,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::counters::Counters;
-use super::error::Refusal;
+use super::error::RestoreRefusal;
 use super::writer::{Writer, Written};
 use crate::features::MetadataVersion;
 use crate::format::{Restored, UncleanElection, voter_record};
@@ -55,11 +55,12 @@ pub(super) fn write(
     fingerprint: &Fingerprint,
     image: &ClusterImage,
     version: MetadataVersion,
-) -> Result<Segment, Refusal> {
+) -> Result<Segment, RestoreRefusal> {
     let (source, metadata) = (inputs.source, &image.metadata);
     let control = control_records(inputs, image);
     let fingerprint = fingerprint.with_control_records(control.len());
-    let counters = Counters::after(metadata, inputs, &fingerprint).ok_or(Refusal::NoEpoch)?;
+    let counters =
+        Counters::after(metadata, inputs, &fingerprint).ok_or(RestoreRefusal::NoEpoch)?;
     let (offset, time_ms) = (source.end().offset, source.summary.last_time_ms);
     let mut writer = Writer::new(offset, counters.quorum_epoch, time_ms.unwrap_or(0));
     // The record names the broker that got the last block. A replay does not look at it.
@@ -88,7 +89,7 @@ pub(super) fn write(
         unclean_elections = forbid_unclean_elections(metadata, &outlook, &mut writer)?;
     }
     let written = writer.finish(&control)?;
-    i32::try_from(written.bytes.size).or(Err(Refusal::SegmentTooLarge))?;
+    i32::try_from(written.bytes.size).or(Err(RestoreRefusal::SegmentTooLarge))?;
     Ok(Segment {
         name: segment_file(offset, "log"),
         written,

@@ -7,7 +7,7 @@ use alloc::vec::Vec;
 
 use sha2::{Digest as _, Sha256};
 
-use super::error::Refusal;
+use super::error::RestoreRefusal;
 use super::segment::{self, Segment};
 use super::{Reading, Restore, answers};
 use crate::features::{Feature, MetadataVersion};
@@ -100,17 +100,17 @@ pub(super) fn read(
     restore: &Restore,
     filesystem: &dyn Filesystem,
     progress: &dyn Fn(Reading<'_>),
-) -> Result<RestoredLog, Refusal> {
+) -> Result<RestoredLog, RestoreRefusal> {
     let (path, output) = (&restore.source, &mut Watched::new(progress));
     check_request(request, path, filesystem)?;
     let replicas = Replicas::of_one(files(filesystem), path, output);
     let quorum = Quorum::of(&replicas);
-    let source = (quorum.best()).ok_or_else(|| Refusal::NoSource(path.clone()))?;
+    let source = (quorum.best()).ok_or_else(|| RestoreRefusal::NoSource(path.clone()))?;
     let cluster_id = source.cluster_id().unwrap_or_default();
     check_cluster(request, cluster_id)?;
     judge_source(&quorum, source)?;
-    let log = source.node.log.as_ref().ok_or(Refusal::Version)?;
-    let image = log.image().ok_or(Refusal::Version)?;
+    let log = source.node.log.as_ref().ok_or(RestoreRefusal::Version)?;
+    let image = log.image().ok_or(RestoreRefusal::Version)?;
     let version = metadata_version(image)?;
     let voters = new_voters(request, source)?;
     check_nodes(request, restore, &quorum, source, image)?;
@@ -128,7 +128,7 @@ pub(super) fn read(
     let fingerprint = inputs.fingerprint();
     if (restore.plan.as_ref()).is_some_and(|plan| *plan != fingerprint.plan_id(source)) {
         let answered = listed(holdings.keys().copied());
-        return Err(Refusal::OtherPlan {
+        return Err(RestoreRefusal::OtherPlan {
             node_id: source.node_id(),
             answered: if answered.is_empty() {
                 "none".into()
@@ -144,7 +144,7 @@ pub(super) fn read(
     let copies = copies.collect::<Result<_, _>>()?;
     request
         .take_from_source(cluster_id, version)
-        .or(Err(Refusal::Version))?;
+        .or(Err(RestoreRefusal::Version))?;
     let own_id = &request.node_id().get();
     let own_directories = match holdings.get(own_id).filter(|all| all.is_complete) {
         Some(answered) => Some(answered.directories.clone()),
@@ -167,12 +167,12 @@ fn check_request(
     request: &Request,
     source: &str,
     filesystem: &dyn Filesystem,
-) -> Result<(), Refusal> {
+) -> Result<(), RestoreRefusal> {
     let seed = request.seed();
     let is_seeded =
         !(seed.records.is_empty() && seed.credentials.is_empty() && seed.acls.is_empty());
     if request.layout() != Layout::Kafka || is_seeded {
-        return Err(Refusal::Request);
+        return Err(RestoreRefusal::Request);
     }
     let source = filesystem.open(source).ok();
     let source = source.filter(|opened| opened.missing.is_empty());
@@ -186,13 +186,15 @@ fn check_request(
     };
     let mut paths = request.log_directories().iter();
     let inner = paths.find(|path| filesystem.open(path).is_ok_and(is_inside));
-    inner.map_or(Ok(()), |path| Err(Refusal::InsideSource(path.clone())))
+    inner.map_or(Ok(()), |path| {
+        Err(RestoreRefusal::InsideSource(path.clone()))
+    })
 }
 
-fn check_cluster(request: &Request, found: &str) -> Result<(), Refusal> {
+fn check_cluster(request: &Request, found: &str) -> Result<(), RestoreRefusal> {
     match request.cluster_id() {
         Some(given) if given.text != found && given.kafka_text() != found => {
-            Err(Refusal::OtherCluster {
+            Err(RestoreRefusal::OtherCluster {
                 found: found.into(),
                 given: given.text.clone(),
             })
@@ -201,19 +203,22 @@ fn check_cluster(request: &Request, found: &str) -> Result<(), Refusal> {
     }
 }
 
-fn metadata_version(image: &ClusterImage) -> Result<MetadataVersion, Refusal> {
+fn metadata_version(image: &ClusterImage) -> Result<MetadataVersion, RestoreRefusal> {
     let level = image.metadata.features.get(Feature::MetadataVersion.name());
     let version = level.and_then(|level| MetadataVersion::from_feature_level(*level));
-    version.ok_or(Refusal::Version)
+    version.ok_or(RestoreRefusal::Version)
 }
 
 /// Returns the voters to record. A restore keeps the kind of the quorum.
-fn new_voters<'a>(request: &'a Request, source: &Replica) -> Result<Option<&'a VoterSet>, Refusal> {
+fn new_voters<'a>(
+    request: &'a Request,
+    source: &Replica,
+) -> Result<Option<&'a VoterSet>, RestoreRefusal> {
     match (request.quorum(), source.summary.is_dynamic) {
         (Requested::InitialControllers(voters), true) => Ok(Some(voters)),
         (Requested::Static, false) => Ok(None),
-        (_, true) => Err(Refusal::VotersMissing),
-        (_, false) => Err(Refusal::VotersOfStatic),
+        (_, true) => Err(RestoreRefusal::VotersMissing),
+        (_, false) => Err(RestoreRefusal::VotersOfStatic),
     }
 }
 
@@ -223,7 +228,7 @@ fn check_nodes(
     quorum: &Quorum<'_>,
     source: &Replica,
     image: &ClusterImage,
-) -> Result<(), Refusal> {
+) -> Result<(), RestoreRefusal> {
     let (lost, replaced) = (&restore.lost, &restore.replaced);
     let members = Members {
         voters: &quorum.voter_ids(),
@@ -239,7 +244,7 @@ fn check_nodes(
     untouched.retain(|id| !replaced.contains(id));
     let own = request.node_id().get();
     if untouched.contains(&own) {
-        return Err(Refusal::OwnFate(own));
+        return Err(RestoreRefusal::OwnFate(own));
     }
     let Requested::InitialControllers(voters) = request.quorum() else {
         return Ok(());
@@ -248,7 +253,7 @@ fn check_nodes(
         let (node_id, kept) = (old.voter_id, old.directory_id);
         let is_renamed = (voters.get(node_id)).is_some_and(|new| new.directory_id != kept);
         if untouched.contains(&node_id) && is_renamed {
-            return Err(Refusal::SurvivorRenamed { node_id, kept });
+            return Err(RestoreRefusal::SurvivorRenamed { node_id, kept });
         }
     }
     Ok(())
@@ -261,7 +266,7 @@ fn survivor_ids(restore: &Restore, source: &Replica) -> BTreeSet<i32> {
     all.filter(|id| !restore.lost.contains(id)).collect()
 }
 
-fn open_log(filesystem: &dyn Filesystem, path: &str) -> Result<Box<dyn Directory>, Refusal> {
+fn open_log(filesystem: &dyn Filesystem, path: &str) -> Result<Box<dyn Directory>, RestoreRefusal> {
     let opened = filesystem.open(path);
     let log = opened.and_then(|opened| opened.directory.open_directory(METADATA_PARTITION));
     Ok(log.map_err(|fault| fault.at(join(path, METADATA_PARTITION)))?)
@@ -270,7 +275,7 @@ fn open_log(filesystem: &dyn Filesystem, path: &str) -> Result<Box<dyn Directory
 /// Returns the files that Kafka loads, each with the most bytes to copy: the latest snapshot, and the
 /// segments with later records. Kafka builds the indexes and the epochs anew. Without
 /// `quorum-state`, the new node has voted for nobody.
-fn chosen_files(log: &LoadedLog) -> Result<Vec<(&str, u64)>, Refusal> {
+fn chosen_files(log: &LoadedLog) -> Result<Vec<(&str, u64)>, RestoreRefusal> {
     let (history, segments) = (log.history(), &log.files.segments);
     let mut chosen: Vec<(&str, u64)> = Vec::new();
     chosen.extend(log.snapshots.last().map(|file| (&*file.name, u64::MAX)));
@@ -285,7 +290,7 @@ fn chosen_files(log: &LoadedLog) -> Result<Vec<(&str, u64)>, Refusal> {
         }
     }
     if chosen.len() > MOST_FILES {
-        return Err(Refusal::TooManyFiles);
+        return Err(RestoreRefusal::TooManyFiles);
     }
     Ok(chosen)
 }
@@ -296,7 +301,7 @@ fn copied(
     name: &str,
     most: u64,
     output: &mut dyn Output,
-) -> Result<Copied, Refusal> {
+) -> Result<Copied, RestoreRefusal> {
     let path = &join(log, name);
     let read = |mut file: Box<dyn ReadFile>| {
         let size = file.size().min(most);

@@ -7,7 +7,7 @@ use alloc::vec::Vec;
 
 use sha2::{Digest as _, Sha256};
 
-use super::error::Refusal;
+use super::error::RestoreRefusal;
 use super::source::{Copied, RestoredLog, Watched, files};
 use super::{Reading, Restore, notes};
 use crate::filesystem::{Filesystem, Readers, fill, join};
@@ -32,7 +32,7 @@ pub(super) struct Staging<'a> {
     request: &'a Request,
     restore: &'a Restore,
     /// A refusal counts only if the run comes to the metadata log directory.
-    log: Result<RestoredLog, Refusal>,
+    log: Result<RestoredLog, RestoreRefusal>,
     is_staged: bool,
     progress: &'a dyn Fn(Reading<'_>),
 }
@@ -41,7 +41,7 @@ impl<'a> Staging<'a> {
     pub(super) const fn new(
         request: &'a Request,
         restore: &'a Restore,
-        log: Result<RestoredLog, Refusal>,
+        log: Result<RestoredLog, RestoreRefusal>,
         progress: &'a dyn Fn(Reading<'_>),
     ) -> Self {
         Self {
@@ -84,14 +84,16 @@ impl<'a> Staging<'a> {
     }
 
     /// Refuses data directories that contradict the fate of this node.
-    fn check_own_disks(&self, survey: &Survey, log: &RestoredLog) -> Result<(), Refusal> {
+    fn check_own_disks(&self, survey: &Survey, log: &RestoredLog) -> Result<(), RestoreRefusal> {
         let id = self.request.node_id().get();
         let directories = NodeFacts::observe(survey, Depth::Names).directories;
         if self.restore.lost.contains(&id) {
             let has_partitions = |data: &BrokerData| data.partitions > 0 || data.more;
             let mut used = directories.iter();
             let used = used.find(|facts| facts.broker_data.as_ref().is_some_and(has_partitions));
-            return used.map_or(Ok(()), |used| Err(Refusal::LostWithData(used.path.clone())));
+            return used.map_or(Ok(()), |used| {
+                Err(RestoreRefusal::LostWithData(used.path.clone()))
+            });
         }
         let Some(registered) = &log.own_directories else {
             return Ok(());
@@ -105,7 +107,7 @@ impl<'a> Staging<'a> {
         if has_run && registered.iter().all(is_given) {
             Ok(())
         } else {
-            Err(Refusal::EmptyBroker(id))
+            Err(RestoreRefusal::EmptyBroker(id))
         }
     }
 }
@@ -161,7 +163,7 @@ impl Restoration for Staging<'_> {
         {
             return Ok(());
         }
-        Err(Refusal::FormattedOtherwise(self.path().into()).into())
+        Err(RestoreRefusal::FormattedOtherwise(self.path().into()).into())
     }
 
     fn stage(
@@ -243,6 +245,6 @@ impl Restoration for Staging<'_> {
             }
             None => return Ok(()),
         };
-        Err(Refusal::Unsound(fault.trim_end_matches('.').into()).into())
+        Err(RestoreRefusal::Unsound(fault.trim_end_matches('.').into()).into())
     }
 }

@@ -8,7 +8,7 @@ use crate::ids::Uuid;
 use crate::layout::{LEADER_EPOCHS, METADATA_PARTITION, PARTITION_METADATA};
 use crate::node::{NEW_EPOCHS, PartitionFiles, segment_file};
 use crate::partition_name::PartitionState;
-use crate::problems::{Problem, Refusal, partitions as problem};
+use crate::problems::{ParserException, Problem, partitions as problem};
 use crate::remedy::directories::move_foreign;
 use crate::remedy::peers::{self, Peers};
 use crate::remedy::{Remedy, Target, partitions as remedy};
@@ -88,7 +88,7 @@ impl<'a> Place<'a> {
         start: &Start<'_>,
         name: &str,
         problem: Problem,
-        refusal: Refusal,
+        refusal: ParserException,
     ) -> Finding {
         let (path, problem) = (self.file(name).path(), problem.refused_with(refusal));
         if refusal.is_io {
@@ -142,7 +142,9 @@ fn epochs(start: &Start<'_>, place: &Place<'_>) -> Option<Finding> {
 fn topic_id(start: &Start<'_>, place: &Place<'_>) -> Option<Finding> {
     let refusal = match place.files.topic_id? {
         Err(refusal) => refusal,
-        Ok(id) if place.is_metadata_log() && id != METADATA_TOPIC_ID => Refusal::TOPIC_ID_OTHER,
+        Ok(id) if place.is_metadata_log() && id != METADATA_TOPIC_ID => {
+            ParserException::TOPIC_ID_OTHER
+        }
         Ok(_) => return None,
     };
     let finding = place.refused(
@@ -192,7 +194,7 @@ mod tests {
 
     #[test]
     fn only_a_sole_voter_may_drop_the_epochs_of_its_log() {
-        let damaged = Some(Err(Refusal::CHECKPOINT_LINE));
+        let damaged = Some(Err(ParserException::CHECKPOINT_LINE));
         let node = node_with(&[0], |log| log.files.first_epoch = damaged);
         for (voters, actions) in [(ALONE, 1), (ONE_OF_THREE, 0)] {
             let start = start(&node, voters);

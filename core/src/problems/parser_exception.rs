@@ -2,23 +2,23 @@
 
 /// The exception with which one of Kafka's parsers ends.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) struct Refusal {
+pub(crate) struct ParserException {
     /// True for an `IOException`, which Kafka takes for a failed disk.
     pub(crate) is_io: bool,
     pub(super) line: Option<&'static str>,
 }
 
-const fn io(line: &'static str) -> Refusal {
+const fn io(line: &'static str) -> ParserException {
     let line = Some(line);
-    Refusal { is_io: true, line }
+    ParserException { is_io: true, line }
 }
 
-const fn other(line: &'static str) -> Refusal {
+const fn other(line: &'static str) -> ParserException {
     let line = Some(line);
-    Refusal { is_io: false, line }
+    ParserException { is_io: false, line }
 }
 
-impl Refusal {
+impl ParserException {
     pub(crate) const DIRECTORY: Self = io("Is a directory");
     pub(crate) const DANGLING_LINK: Self = io("NoSuchFileException");
     pub(crate) const NOT_UTF_8: Self = io("MalformedInputException");
