@@ -3,7 +3,7 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::lines::is_flag;
+use super::lines::{COMMANDS, is_flag};
 use super::{HIDDEN, has_secret, masked};
 
 /// Masks the words of a command before it is parsed, since a refusal repeats them. `masked_line` is
@@ -13,7 +13,7 @@ use super::{HIDDEN, has_secret, masked};
 #[doc(hidden)]
 pub fn masked_arguments(mut words: Vec<String>, masked_line: &str) -> Vec<String> {
     // Such a line goes on with the secret of an earlier one, unless it is a command.
-    let is_command = |first: &String| first.starts_with('-') || first == "krabka-format";
+    let is_command = |first: &String| first.starts_with('-') || COMMANDS.contains(&first.as_str());
     let mut is_in_secret =
         masked_line.trim_start() == HIDDEN && !words.first().is_some_and(is_command);
     let mut is_credential = false;

@@ -12,6 +12,9 @@ use crate::text_file::TextFile;
 
 const PEM_END: &str = "-----END";
 
+/// The words that may come before the flags of a node.
+pub(super) const COMMANDS: [&str; 2] = ["krabka-format", "format"];
+
 /// The length from which a line of nothing but base64 is taken for a part of a key.
 const LEAST_BASE64: usize = 16;
 
@@ -66,7 +69,7 @@ impl OpenSecret {
         if self.is_in_pem || self.quote.is_some() {
             return true;
         }
-        if is_flag(line.trim_start()) {
+        if is_command(line) {
             return false;
         }
         self.is_continued || indentation(line) > self.indentation || !begins_statement(line)
@@ -106,8 +109,7 @@ fn masked_line(line: &str, open: &mut Option<OpenSecret>) -> String {
 
 /// Masks a line that continues no secret. In a command line, the next flag ends a secret.
 fn without_secrets(line: &str, open: &mut Option<OpenSecret>) -> String {
-    let is_command = is_flag(line.trim_start()) || line.trim_start().starts_with("krabka-format ");
-    let parts = if is_command {
+    let parts = if is_command(line) {
         split_before_flags(line)
     } else {
         Vec::from([line])
@@ -154,6 +156,13 @@ fn indentation(line: &str) -> usize {
     line.len().saturating_sub(line.trim_start().len())
 }
 
+fn is_command(line: &str) -> bool {
+    let text = line.trim_start();
+    let first = text.split_once(" -").map(|(first, _)| first);
+    let is_named = |word| COMMANDS.contains(&word);
+    is_flag(text) || first.is_some_and(|first| first.split(' ').all(is_named))
+}
+
 pub(super) fn is_flag(text: &str) -> bool {
     let name = text.strip_prefix("--").unwrap_or_default();
     name.starts_with(|first: char| first.is_ascii_lowercase())
@@ -172,10 +181,10 @@ fn has_closing(quote: char, text: &str) -> bool {
     false
 }
 
-/// Returns whether a line begins with a key and its sign, an item of a list, a comment or a command.
+/// Returns whether a line begins with a key and its sign, an item of a list, or a comment.
 fn begins_statement(line: &str) -> bool {
     let text = line.trim_start();
-    let starts = ["- ", "# ", "export ", "krabka-format ", "<<:"];
+    let starts = ["- ", "# ", "export ", "<<:"];
     if starts.iter().any(|start| text.starts_with(start)) {
         return true;
     }

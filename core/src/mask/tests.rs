@@ -59,6 +59,10 @@ fn hides_each_line_of_a_secret_and_no_other() {
             "--node-id 1 --add-scram 'M=[password=s --t]' --standalone \\\n  --log-dir d",
             "--node-id 1 --add-scram *** --standalone \\\n  --log-dir d",
         ),
+        (
+            "format --add-scram M=[password=s]\nformat --node-id 2",
+            "format --add-scram ***\nformat --node-id 2",
+        ),
         ("a.b=1\np\0w\0=\0s\0", "a.b=1\n***"),
     ] {
         assert_eq!(masked_lines(file.as_bytes()).join("\n"), expected);

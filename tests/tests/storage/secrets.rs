@@ -221,6 +221,22 @@ fn names_a_variable_in_a_password_only_if_it_has_braces() {
 }
 
 #[test]
+fn masks_no_command_that_follows_a_credential() {
+    for first_words in ["", "format", "krabka-format", "krabka-format format", "-g"] {
+        let line = |id| {
+            format!(
+                "{first_words} --node-id {id} --log-dir d --cluster-id {ID} --add-scram \
+                 SCRAM-SHA-256=[name=a,password=hunter2]\n"
+            )
+        };
+        let home = Home::bare();
+        home.write("flags", line(1) + &line(2));
+        let ran = home.bash("krabka-format check --json flags");
+        assert_eq!(ran.says(0, "").json()["nodes"], 2, "{first_words}");
+    }
+}
+
+#[test]
 fn creates_no_directory_that_is_named_after_a_password() {
     let home = node(&[STATIC, "log.dirs=d2\\\nssl.key.password=hunter2"]);
     home.bash(FORMAT).says(1, "taken in the next line");
