@@ -31,7 +31,7 @@ use crate::voters::{Addresses, ListenerName, VoterSet};
 pub(crate) use steps::old_log;
 
 pub(crate) use forecast::Forecast;
-pub(crate) use refusal::Refusal;
+pub(crate) use refusal::PlanRefusal;
 pub(crate) use steps::Step;
 
 /// What an operator knows about a cluster, and its disks do not show.
@@ -112,13 +112,13 @@ pub(crate) fn plan(
     quorum: &Quorum<'_>,
     findings: &[Finding],
     circumstances: &Circumstances,
-) -> Result<Planned, Refusal> {
-    let source = source(quorum).ok_or(Refusal::NoSurvivor)?;
+) -> Result<Planned, PlanRefusal> {
+    let source = source(quorum).ok_or(PlanRefusal::NoSurvivor)?;
     judge_source(quorum, source)?;
     let survivors = survivors(quorum, findings)?;
     let kept: BTreeSet<i32> = survivors.iter().map(|node| node.node_id()).collect();
     let brokers = source.summary.brokers.clone();
-    let brokers = brokers.ok_or_else(|| Refusal::NotReplayed(Named(source).to_string()))?;
+    let brokers = brokers.ok_or_else(|| PlanRefusal::NotReplayed(Named(source).to_string()))?;
     let old_voters = voter_ids_of(source);
     // A majority with an old log could elect a leader before the restored nodes start.
     let outdated = outdated::find(quorum)
@@ -144,7 +144,7 @@ pub(crate) fn plan(
     };
     let mut added = plan.voter_ids.difference(&old_voters);
     if let Some(id) = added.find(|id| plan.brokers.contains(id)) {
-        return Err(Refusal::BrokerAsVoter(*id));
+        return Err(PlanRefusal::BrokerAsVoter(*id));
     }
     let is_dynamic = source.summary.is_dynamic;
     if is_dynamic {
@@ -160,9 +160,9 @@ pub(crate) fn plan(
             })
         }
         (Err(Unsafe::CanElect(voters)), Some(_)) if !is_dynamic => {
-            Err(Refusal::StaticCanElect(voters))
+            Err(PlanRefusal::StaticCanElect(voters))
         }
-        (Err(Unsafe::Unaccounted(brokers)), _) => Err(Refusal::UnseenBrokers(brokers)),
+        (Err(Unsafe::Unaccounted(brokers)), _) => Err(PlanRefusal::UnseenBrokers(brokers)),
         (Err(cause), _) => Err(cause.into()),
         (Ok(()), _) => {
             let forecast = Forecast::of(&plan, quorum);
@@ -175,7 +175,10 @@ pub(crate) fn plan(
 }
 
 /// Lists the nodes with records. Each has to start again, and to follow the new leader.
-fn survivors<'a>(quorum: &Quorum<'a>, findings: &[Finding]) -> Result<Vec<&'a Replica>, Refusal> {
+fn survivors<'a>(
+    quorum: &Quorum<'a>,
+    findings: &[Finding],
+) -> Result<Vec<&'a Replica>, PlanRefusal> {
     let mut survivors = quorum.members.clone();
     if let Some(running) = survivors.iter().find(|node| node.summary.is_running) {
         return Err(Unsafe::Running(Named(running).to_string()).into());
@@ -187,14 +190,14 @@ fn survivors<'a>(quorum: &Quorum<'a>, findings: &[Finding]) -> Result<Vec<&'a Re
             && ![Code::NotAVoter, Code::VotersBehind].contains(&finding.code())
     };
     if findings.iter().any(is_grave) {
-        return Err(Refusal::Findings);
+        return Err(PlanRefusal::Findings);
     }
     let has_only_partitions = |node: &&&Replica| {
         let partitions = quorum.partitions_of(node);
         !has_records(node) && partitions.is_some_and(|all| !all.holdings.topics.is_empty())
     };
     if let Some(node) = survivors.iter().find(has_only_partitions) {
-        return Err(Refusal::OnlyPartitions(Named(node).to_string()));
+        return Err(PlanRefusal::OnlyPartitions(Named(node).to_string()));
     }
     survivors.retain(|node| has_records(node));
     survivors.sort_by_key(|node| node.node_id());
@@ -203,7 +206,7 @@ fn survivors<'a>(quorum: &Quorum<'a>, findings: &[Finding]) -> Result<Vec<&'a Re
         quorum.voter(node).is_none() && voters.any(|voter| voter.node_id == node.node_id())
     };
     match survivors.iter().find(is_renamed) {
-        Some(node) => Err(Refusal::PerhapsAVoter(Named(node).to_string())),
+        Some(node) => Err(PlanRefusal::PerhapsAVoter(Named(node).to_string())),
         None => Ok(survivors),
     }
 }

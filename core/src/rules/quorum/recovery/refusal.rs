@@ -6,7 +6,7 @@ use crate::rules::quorum::restore::Unsafe;
 use crate::voters::VoterSetError;
 
 #[derive(Debug, thiserror::Error)]
-pub(crate) enum Refusal {
+pub(crate) enum PlanRefusal {
     #[error(transparent)]
     Unsafe(#[from] Unsafe),
     #[error("No given node has metadata records.")]
@@ -65,7 +65,7 @@ pub(crate) enum Refusal {
     Unwritable,
 }
 
-impl Refusal {
+impl PlanRefusal {
     /// Returns whether the disks may allow a restore, once the question is complete or corrected.
     pub(crate) const fn is_about_the_question(&self) -> bool {
         match self {

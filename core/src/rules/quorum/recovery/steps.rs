@@ -5,7 +5,7 @@ use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
-use super::{Forecast, Plan, Refusal, listed_set};
+use super::{Forecast, Plan, PlanRefusal, listed_set};
 use crate::ids::GivenClusterId;
 use crate::layout::METADATA_PARTITION;
 use crate::node::Replica;
@@ -33,10 +33,10 @@ impl Step {
         }
     }
 
-    fn on(node_id: i32, remedy: &Remedy) -> Result<Self, Refusal> {
+    fn on(node_id: i32, remedy: &Remedy) -> Result<Self, PlanRefusal> {
         Ok(Self {
             nodes: [node_id].into(),
-            command: Some(command(remedy.actions()).ok_or(Refusal::Unwritable)?),
+            command: Some(command(remedy.actions()).ok_or(PlanRefusal::Unwritable)?),
             ..Self::saying(remedy)
         })
     }
@@ -67,7 +67,7 @@ pub(super) fn of_restore(
     plan: &Plan<'_>,
     forecast: &Forecast,
     addresses: Option<&Addresses>,
-) -> Result<Vec<Step>, Refusal> {
+) -> Result<Vec<Step>, PlanRefusal> {
     let survivors = listed(plan.survivors.iter().map(|node| node.node_id()));
     let mut before = Vec::from([advice::stop_all()]);
     if !plan.lost.is_empty() {

@@ -7,7 +7,7 @@ use alloc::vec::Vec;
 
 use sha2::{Digest as _, Sha256};
 
-use super::{Circumstances, Plan, Refusal, listed_set};
+use super::{Circumstances, Plan, PlanRefusal, listed_set};
 use crate::ids::Uuid;
 use crate::node::{RecordedVoter, Replica};
 use crate::rules::quorum::Quorum;
@@ -19,7 +19,7 @@ pub(super) fn ids(
     known_to_source: &BTreeSet<i32>,
     survivors: &BTreeSet<i32>,
     circumstances: &Circumstances,
-) -> Result<BTreeSet<i32>, Refusal> {
+) -> Result<BTreeSet<i32>, PlanRefusal> {
     let old = quorum.voter_ids();
     let Some(addresses) = &circumstances.new_addresses else {
         return Ok(old);
@@ -31,10 +31,10 @@ pub(super) fn ids(
     // have been removed long ago.
     let is_shorter = new.len() < quorum.voters.len();
     if is_shorter || !left_out.is_disjoint(survivors) {
-        return Err(Refusal::VotersLeftOut(listed_set(&left_out)));
+        return Err(PlanRefusal::VotersLeftOut(listed_set(&left_out)));
     }
     if !added.is_empty() && !(&old | known_to_source).is_disjoint(survivors) {
-        return Err(Refusal::NewVoters(listed_set(&added)));
+        return Err(PlanRefusal::NewVoters(listed_set(&added)));
     }
     Ok(new)
 }
@@ -44,14 +44,14 @@ pub(super) fn choose(
     plan: &mut Plan<'_>,
     quorum: &Quorum<'_>,
     circumstances: &Circumstances,
-) -> Result<(), Refusal> {
+) -> Result<(), PlanRefusal> {
     let records = quorum.records();
     if records.is_empty() && circumstances.new_addresses.is_none() {
-        return Err(Refusal::AddressesNotKnown);
+        return Err(PlanRefusal::AddressesNotKnown);
     }
     let listener = match &circumstances.listener_name {
         Some(name) => name.clone(),
-        None => common_listener(records).ok_or(Refusal::ListenerNotKnown)?,
+        None => common_listener(records).ok_or(PlanRefusal::ListenerNotKnown)?,
     };
     let old = |node_id| recorded_endpoint(records, node_id, &listener);
     let mut voters = Vec::new();
@@ -60,7 +60,7 @@ pub(super) fn choose(
         let given = given.and_then(|addresses| addresses.0.get(&node_id));
         let endpoint = given.map(|address| address.endpoint(&listener));
         let endpoint = endpoint.or_else(|| old(node_id));
-        let endpoint = endpoint.ok_or(Refusal::NoAddress(node_id))?;
+        let endpoint = endpoint.ok_or(PlanRefusal::NoAddress(node_id))?;
         voters.push(Voter::new(node_id, Uuid::ZERO, endpoint));
     }
     let surviving = voters
