@@ -98,19 +98,16 @@ const VERB_FIRST: &str = "write 'format' before the flags, or leave it out";
 const AFTER_DOUBLE_DASH: &str = "leave out '--': no flag is read after it";
 
 /// Finds the advice on a refused argument.
-pub(crate) fn advice(error: &clap::Error, inputs: &Inputs) -> Vec<String> {
-    let Some(fixed) = fixed_advice(error, &inputs.arguments) else {
-        return Vec::new();
-    };
+pub(crate) fn advice(error: &clap::Error, inputs: &Inputs) -> Option<String> {
+    let fixed = fixed_advice(error, &inputs.arguments)?;
     let formats = (inputs.command()).is_some_and(|word| word == FORMAT || word.starts_with('-'));
     if fixed == CONFIG && formats {
-        vec![
-            fixed.into(),
-            format!("to format from that file, run {}", drop_in(inputs)),
-        ]
-    } else {
-        vec![fixed.into()]
+        let command = drop_in(inputs);
+        return Some(format!(
+            "{fixed}\n\n  To format from that file, run:\n    {command}"
+        ));
     }
+    Some(fixed.into())
 }
 
 /// Returns the command line that formats with a configuration. It repeats no secret.

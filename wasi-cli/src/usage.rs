@@ -82,7 +82,7 @@ impl Usage {
             error = without_what_was_typed(&error);
         }
         show_what_was_typed(&mut error);
-        if !advice.is_empty() {
+        if let Some(advice) = advice {
             error = with_advice(&error, advice);
         }
         let text = error.to_string();
@@ -141,9 +141,9 @@ fn without_what_was_typed(error: &clap::Error) -> clap::Error {
 }
 
 /// Replaces clap's advice, which only compares the spelling, with our own.
-fn with_advice(error: &clap::Error, advice: Vec<String>) -> clap::Error {
+fn with_advice(error: &clap::Error, advice: String) -> clap::Error {
     let mut advised = without_suggestions(error, |_, value| value.clone());
-    let advice = ContextValue::StyledStrs(advice.into_iter().map(Into::into).collect());
+    let advice = ContextValue::StyledStrs(vec![advice.into()]);
     advised.insert(ContextKind::Suggested, advice);
     advised
 }

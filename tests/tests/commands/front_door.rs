@@ -51,7 +51,10 @@ fn format(context: &Context, node: u32, directories: &str) {
 
 /// Returns the last command that an answer advises.
 fn advised(run: &Run) -> String {
-    let mut tips = run.stderr.lines().filter(|line| line.contains("tip: "));
+    let mut tips = run
+        .stderr
+        .lines()
+        .filter(|line| line.contains("tip: ") || line.starts_with("    krabka-format "));
     let tip = tips.next_back().unwrap_or_else(|| panic!("{}", run.stderr));
     let (_, words) = tip.split_once("krabka-format ").unwrap();
     words.trim_start_matches("--sandbox ").into()
