@@ -280,7 +280,7 @@ pub fn review_login(version: &str, line: &str) -> Review {
         ("listener.name.c.plain.sasl.jaas.config", line),
     ];
     let entry = |(number, (key, value)): (usize, (&str, &str))| {
-        Entry::new(
+        Entry::at(
             Place::line("keys", number),
             key.into(),
             Some(String::from(value).into()),
@@ -288,6 +288,6 @@ pub fn review_login(version: &str, line: &str) -> Review {
     };
     let entries = (1..).zip(keys).map(entry).collect();
     let dialect = parse_version(version, "test").expect(version);
-    let file = ServerProperties::of_entries(Place::file("keys"), entries, dialect, &Nowhere);
+    let file = ServerProperties::of_keys(Place::file("keys"), entries, dialect, &Nowhere);
     Review::of(file, &Surroundings::default())
 }

@@ -29,6 +29,8 @@ const MOST_VALUE_BYTES: usize = MOST_VALUE_MIB << 20;
 pub struct Entry {
     /// The place that a finding about the key names.
     pub place: Place,
+    /// For programs of commit e6c78285: the number of that place.
+    pub line: usize,
     /// The key.
     pub key: String,
     /// The value, if it can be resolved before the node runs.
@@ -38,8 +40,14 @@ pub struct Entry {
 
 impl Entry {
     /// Creates an entry.
-    pub const fn new(place: Place, key: String, value: Option<Zeroizing<String>>) -> Self {
-        Self { place, key, value }
+    pub const fn at(place: Place, key: String, value: Option<Zeroizing<String>>) -> Self {
+        let line = place.number();
+        Self {
+            place,
+            line,
+            key,
+            value,
+        }
     }
 }
 
@@ -52,6 +60,15 @@ pub(super) struct Places {
 }
 
 impl Places {
+    /// Names the file of the places that have only a number.
+    pub(super) fn name_file(&mut self, path: &str) {
+        for place in self.of_keys.values_mut().chain([&mut self.whole]) {
+            if let Place::Numbered(number) = place {
+                *place = Place::line(path, *number);
+            }
+        }
+    }
+
     pub(super) fn of(&self, key: &str) -> Place {
         match self.of_keys.get(key) {
             Some(place) => place.clone().of_key(key),
@@ -77,7 +94,7 @@ pub struct ServerProperties<'a> {
 
 impl<'a> ServerProperties<'a> {
     /// Parses the bytes of a file as `java.util.Properties` does. `path` is only for messages.
-    pub fn parse(
+    pub fn of_file(
         path: &str,
         bytes: Vec<u8>,
         dialect: Dialect,
@@ -96,19 +113,18 @@ impl<'a> ServerProperties<'a> {
         if bytes.starts_with(b"\xef\xbb\xbf") {
             notes.push(ConfigFinding::new(&whole, problem::byte_order_mark()));
         }
-        let entry =
-            |(line, key, value)| Entry::new(in_line(line), key, Some(Zeroizing::new(value)));
+        let entry = |(line, key, value)| Entry::at(in_line(line), key, Some(Zeroizing::new(value)));
         let entries = pairs.into_iter().map(entry).collect();
         Ok(Self {
             bytes,
             notes: notes.into(),
-            ..Self::of_entries(whole, entries, dialect, sources)
+            ..Self::of_keys(whole, entries, dialect, sources)
         })
     }
 
     /// Creates the keys that a start script writes. Of two entries for a key, the later one counts.
     /// `whole` is the place of a key that is missing.
-    pub fn of_entries(
+    pub fn of_keys(
         whole: Place,
         entries: Vec<Entry>,
         dialect: Dialect,
@@ -132,7 +148,12 @@ impl<'a> ServerProperties<'a> {
     }
 
     /// Sets a key, whatever value it has.
-    pub fn set(&mut self, Entry { place, key, value }: Entry) {
+    pub fn set(
+        &mut self,
+        Entry {
+            place, key, value, ..
+        }: Entry,
+    ) {
         self.places.of_keys.insert(key.clone(), place);
         self.values.insert(key, value.map(Secret::new));
     }
@@ -156,7 +177,7 @@ impl<'a> ServerProperties<'a> {
     }
 
     /// Returns the notes on the values that have been read so far.
-    pub fn into_notes(self) -> Vec<ConfigFinding> {
+    pub fn into_findings(self) -> Vec<ConfigFinding> {
         self.notes.into_inner()
     }
 

@@ -16,8 +16,8 @@ use crate::voters::reach::Destination;
 
 impl NodeConfig {
     /// Returns the question with all that `check` would find.
-    pub fn question_after(&self, review: Review) -> Question {
-        let (mut found, mut suspicions) = (review.found, review.suspicions);
+    pub fn question_with(&self, review: Review) -> Question {
+        let (mut found, mut suspicions) = (review.findings, review.suspicions);
         let node = Node::alone(self.clone());
         found.extend(node.findings_alone());
         suspicions.extend(node.suspicions_alone());
@@ -37,7 +37,7 @@ impl NodeConfig {
         question
     }
 
-    /// Adds the Kafka that is to start to the result of [`Self::question_after`].
+    /// Adds the Kafka that is to start to the result of [`Self::question_with`].
     pub fn name_kafka(&self, kafka: &Kafka, question: &mut Question) {
         question.kafka = self.kafka_version(kafka.dialect);
         if let Some(configuration) = &mut question.configuration {

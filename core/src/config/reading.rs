@@ -6,6 +6,7 @@ use super::dialect::Dialect;
 use super::node::NodeConfig;
 use super::properties::ServerProperties;
 use super::refusal::Refusal;
+use super::released::{self, RefusedLine};
 use super::storage::Storage;
 use super::values;
 use crate::format::Remark;
@@ -20,7 +21,9 @@ pub struct Reading {
     /// The directories, if any release may run with the file.
     pub storage: Option<Storage>,
     /// The notes on values that a format does not need, but that Kafka refuses.
-    pub refused_values: Vec<ConfigFinding>,
+    pub value_notes: Vec<ConfigFinding>,
+    /// For programs of commit e6c78285: the same, with the numbers of their lines.
+    pub refused_values: Vec<RefusedLine>,
     dialect: Dialect,
 }
 
@@ -38,9 +41,11 @@ impl Reading {
     /// Reads a file in both ways.
     pub fn of(file: &ServerProperties<'_>) -> Self {
         let config = NodeConfig::read(file).map_err(Refusal::from);
-        let refused_values = config.as_ref().map(|config| values::notes(file, config));
+        let value_notes = config.as_ref().map(|config| values::notes(file, config));
+        let value_notes = value_notes.unwrap_or_default();
         Self {
-            refused_values: refused_values.unwrap_or_default(),
+            refused_values: released::lines_of(&value_notes, &[]),
+            value_notes,
             config,
             storage: Storage::read_leniently(file),
             dialect: file.dialect,

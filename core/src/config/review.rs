@@ -9,6 +9,7 @@ use super::dialect::Dialect;
 use super::findings::Findings;
 use super::node::NodeConfig;
 use super::properties::ServerProperties;
+use super::released::{self, RefusedLine};
 use super::surroundings::Surroundings;
 use super::{lasting, security, values};
 use crate::rules::configuration::{ConfigFinding, Suspicion};
@@ -20,7 +21,9 @@ pub struct Review {
     /// The roles, listeners, directories and quorum, if they are known and Kafka accepts them.
     pub config: Option<NodeConfig>,
     /// The faults and the notes. The code tells them apart.
-    pub found: Vec<ConfigFinding>,
+    pub findings: Vec<ConfigFinding>,
+    /// For programs of commit e6c78285: the same, with the numbers of their lines.
+    pub found: Vec<RefusedLine>,
     /// What the disks of the node may decide otherwise than a first start.
     pub(super) suspicions: Vec<Suspicion>,
     /// What may still stop the node, but was not looked at.
@@ -49,12 +52,13 @@ impl Review {
                 findings.leave_out("the voters with which a dynamic quorum is formatted");
             }
         }
-        for note in file.into_notes() {
+        for note in file.into_findings() {
             findings.add(note);
         }
         Self {
             config,
-            found: findings.found,
+            found: released::lines_of(&findings.found, &findings.suspicions),
+            findings: findings.found,
             suspicions: findings.suspicions,
             not_checked: findings.not_checked,
             dialect,

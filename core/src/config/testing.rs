@@ -56,7 +56,7 @@ pub(super) fn file_named(path: &str, version: &str, changes: &[&str]) -> ServerP
         }
     }
     let dialect = parse_version(version, "test").unwrap();
-    ServerProperties::parse(path, lines.join("\n").into(), dialect, &Machine).unwrap()
+    ServerProperties::of_file(path, lines.join("\n").into(), dialect, &Machine).unwrap()
 }
 
 pub(super) fn read(version: &str, changes: &[&str]) -> Result<NodeConfig, ConfigFinding> {

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use krabka_format_core::config::environment::{Container, Image, Variable, translate};
+use krabka_format_core::config::environment::{Container, Image, Variable, run_script};
 use krabka_format_core::config::{Place, ServerProperties, Sources, parse_version};
 use krabka_format_core::filesystem::{ErrorKind, Fault, Operation};
 use krabka_format_core::java::properties::load;
@@ -33,15 +33,15 @@ impl Sources for Files {
 pub(super) fn check(bytes: &[u8]) {
     let text = String::from_utf8_lossy(bytes);
     let variable = |(line, text): (usize, &str)| match text.split_once('=') {
-        Some((name, value)) => Variable::new(
+        Some((name, value)) => Variable::at(
             Place::line("fuzzed", line),
             name.into(),
             Some(value.replace('^', "\n").into()),
         ),
-        None => Variable::new(Place::line("fuzzed", line), text.into(), None),
+        None => Variable::at(Place::line("fuzzed", line), text.into(), None),
     };
     let variables: Vec<Variable> = (2..).zip(text.split(['\n', '|'])).map(variable).collect();
-    let mut container = Container::new(&Place::Defaults, &variables);
+    let mut container = Container::at(&Place::Defaults, &variables);
     for (version, files) in [("3.9.1", None), ("4.3.1", Some(&Files as &dyn Sources))] {
         container.files = files;
         for image in Image::ALL {
@@ -52,11 +52,15 @@ pub(super) fn check(bytes: &[u8]) {
 
 fn check_image(image: Image, version: &str, container: &Container<'_>) {
     let dialect = parse_version(version, "the fuzz target").expect("a known release");
-    let translation = match translate(image, dialect, container) {
+    let translation = match run_script(image, dialect, container) {
         Ok(translation) => translation,
         Err(refused) => return assert_shown(refused.text()),
     };
-    for found in translation.refusals.iter().chain(&translation.notes) {
+    for found in translation
+        .script_faults
+        .iter()
+        .chain(&translation.script_notes)
+    {
         assert_shown(found.text());
     }
     let mut expected = BTreeMap::new();
@@ -67,6 +71,6 @@ fn check_image(image: Image, version: &str, container: &Container<'_>) {
         };
     }
     let file =
-        ServerProperties::of_entries(Place::Defaults, translation.entries, dialect, &Files).store();
+        ServerProperties::of_keys(Place::Defaults, translation.entries, dialect, &Files).store();
     assert_eq!(load(file.as_bytes()), Ok(expected));
 }

@@ -9,7 +9,7 @@ use crate::starts::review_login;
 /// malformed line has a part of it.
 pub(super) fn check(bytes: &[u8]) {
     let said = |line: &str| -> Vec<(Code, String)> {
-        let found = review_login("4.4.0", line).found.into_iter();
+        let found = review_login("4.4.0", line).findings.into_iter();
         found
             .map(|found| (found.code(), found.text().to_owned()))
             .collect()

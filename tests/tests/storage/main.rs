@@ -15,6 +15,7 @@ mod habits;
 mod keys;
 mod passwords;
 mod release;
+mod released;
 mod releases;
 mod secrets;
 mod starts;

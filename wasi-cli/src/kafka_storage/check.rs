@@ -115,8 +115,8 @@ impl<'a, 'c> Checking<'a, 'c> {
             }
             FileKind::Properties => {
                 let bytes = std::mem::take(&mut *bytes);
-                let file = ServerProperties::parse(path, bytes, dialect, call);
-                self.cluster.add(path, file);
+                let file = ServerProperties::of_file(path, bytes, dialect, call);
+                self.cluster.add_file(path, file);
             }
         }
     }
@@ -124,7 +124,7 @@ impl<'a, 'c> Checking<'a, 'c> {
     fn add_unread(&mut self, path: &str, fault: Fault) {
         self.has_configuration = true;
         let refusal = files::unreadable(self.call, path, fault);
-        self.cluster.add(path, Err(refusal));
+        self.cluster.add_file(path, Err(refusal));
     }
 
     fn finish(mut self) -> (Checked, SourceFiles) {

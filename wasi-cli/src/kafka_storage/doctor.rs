@@ -12,7 +12,7 @@ pub(super) fn run(call: &mut Call<'_>) -> Result<ExitCode, Refusal> {
     let kafka = release::find(call)?;
     let dialect = kafka.dialect;
     let (config, review) = files::reviewed(call, dialect)?;
-    let mut question = config.question_after(review);
+    let mut question = config.question_with(review);
     config.name_kafka(&kafka, &mut question);
     let cluster_id = environment::cluster_id(call, dialect)?.filter(|id| !id.is_default);
     question.cluster_id = cluster_id.map(|id| id.text);

@@ -5,7 +5,9 @@
 use std::ffi::OsString;
 
 use krabka_format_core::Code;
-use krabka_format_core::config::environment::{Container, Image, Translation, Variable, translate};
+use krabka_format_core::config::environment::{
+    Container, Image, Translation, Variable, run_script,
+};
 use krabka_format_core::config::{Dialect, Place, Refusal};
 use krabka_format_core::shown::Refused;
 use zeroize::Zeroizing;
@@ -35,7 +37,7 @@ fn variables(environment: &[(OsString, OsString)]) -> Vec<Variable> {
             position,
             name: name.as_ref().into(),
         };
-        Variable::new(
+        Variable::at(
             place,
             name.into(),
             value.map(|text| Zeroizing::new(text.into())),
@@ -48,9 +50,9 @@ fn variables(environment: &[(OsString, OsString)]) -> Vec<Variable> {
 pub(super) fn translation(call: &Call<'_>, dialect: Dialect) -> Result<Translation, Refusal> {
     let unlisted = || usage("--from-environment: this program was given no list of variables");
     let variables = variables(call.environment.ok_or_else(unlisted)?);
-    let mut container = Container::new(&Place::Defaults, &variables);
+    let mut container = Container::at(&Place::Defaults, &variables);
     container.files = Some(call);
-    let translation = translate(image(call)?, dialect, &container)
+    let translation = run_script(image(call)?, dialect, &container)
         .map_err(|refused| Refusal::from(refused).only_ours())?;
     if !translation.is_complete {
         return Err(usage(

@@ -33,7 +33,7 @@ pub(super) fn properties<'a>(
     let bytes = call
         .file(path)
         .map_err(|fault| unreadable(call, path, fault))?;
-    ServerProperties::parse(path, bytes, dialect, call)
+    ServerProperties::of_file(path, bytes, dialect, call)
 }
 
 pub(super) fn unreadable(call: &Call<'_>, path: &str, fault: Fault) -> ConfigFinding {
@@ -58,7 +58,7 @@ pub(super) struct Given<'a> {
 impl Given<'_> {
     /// Returns the lines of the notes on the variables, and on the values that have been read.
     pub(super) fn into_notes(self) -> Vec<Line> {
-        let notes = self.notes.into_iter().chain(self.file.into_notes());
+        let notes = self.notes.into_iter().chain(self.file.into_findings());
         notes.map(|note| line(&note)).collect()
     }
 }
@@ -73,9 +73,8 @@ pub(super) fn given<'a>(call: &'a Call<'_>, dialect: Dialect) -> Result<Given<'a
         (properties(call, path, dialect)?, Vec::new())
     } else {
         let translation = environment::translation(call, dialect)?;
-        let file =
-            ServerProperties::of_entries(Place::Defaults, translation.entries, dialect, call);
-        (file, translation.notes)
+        let file = ServerProperties::of_keys(Place::Defaults, translation.entries, dialect, call);
+        (file, translation.script_notes)
     };
     let usage = |text: String| Refusal::new(Code::Usage, text).only_ours();
     for pair in call.arguments.all(Flag::Override) {
@@ -84,7 +83,7 @@ pub(super) fn given<'a>(call: &'a Call<'_>, dialect: Dialect) -> Result<Given<'a
         let (key, value) =
             parts.ok_or_else(|| usage("argument --override: expected KEY=VALUE".into()))?;
         let value = Some(Zeroizing::new(value.into()));
-        file.set(Entry::new(Place::Override, key.into(), value));
+        file.set(Entry::at(Place::Override, key.into(), value));
     }
     if let Some(key) = file.unresolved() {
         return Err(usage(format!(
@@ -114,7 +113,7 @@ pub(super) fn reviewed(
     match Reading::of(&given.file).config {
         Ok(config) => {
             let mut review = Review::of(given.file, &surroundings::of_this_machine(call));
-            review.found.extend(given.notes);
+            review.findings.extend(given.notes);
             Ok((config, review))
         }
         Err(refusal) => {
@@ -127,7 +126,7 @@ pub(super) fn reviewed(
 
 /// Prints a note for each value that Kafka refuses.
 pub(super) fn note_refused_values(call: &mut Call<'_>, reading: &Reading) {
-    for note in &reading.refused_values {
+    for note in &reading.value_notes {
         call.console.print(&line(note));
     }
 }

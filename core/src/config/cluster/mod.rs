@@ -33,7 +33,7 @@ pub struct Cluster {
 
 impl Cluster {
     /// Adds the file of a node, or the reason why it cannot be read.
-    pub fn add(&mut self, path: &str, file: Result<ServerProperties<'_>, ConfigFinding>) {
+    pub fn add_file(&mut self, path: &str, file: Result<ServerProperties<'_>, ConfigFinding>) {
         self.files = self.files.saturating_add(1);
         self.report.name_file(path);
         match file {
@@ -64,7 +64,7 @@ impl Cluster {
     ) -> Option<Node> {
         let suspicions = review.suspicions.into_iter();
         let at_first_start = suspicions.filter_map(|one| one.judge(History::default()));
-        for found in review.found.into_iter().chain(at_first_start) {
+        for found in review.findings.into_iter().chain(at_first_start) {
             self.report.add(&found.in_service(service.as_ref()));
         }
         self.report.not_checked.extend(review.not_checked);

@@ -30,7 +30,7 @@ fn check(changes: &[&str]) -> Vec<Finding> {
             .chain(changes.iter().copied());
         let lines: Vec<&str> = lines.chain(TWO_REPLICAS).collect();
         let path = format!("n{id}");
-        cluster.add(&path, Ok(file_named(&path, "4.3.1", &lines)));
+        cluster.add_file(&path, Ok(file_named(&path, "4.3.1", &lines)));
     }
     cluster.check().findings
 }

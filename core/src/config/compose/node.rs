@@ -14,7 +14,7 @@ use super::mounts::Mounts;
 use super::variables::Environment;
 use crate::Code;
 use crate::config::dialect::Dialect;
-use crate::config::environment::{Container, Image, Translation, Variable, translate};
+use crate::config::environment::{Container, Image, Translation, Variable, run_script};
 use crate::config::identity::is_legacy;
 use crate::config::properties::{Entry, ServerProperties};
 use crate::config::providers::Sources;
@@ -58,12 +58,8 @@ impl Node {
     ) -> Result<Reviewed, ConfigFinding> {
         let mut keys = self.keys(files)?;
         hide_provided(&mut keys.entries);
-        let file = ServerProperties::of_entries(
-            self.place.clone(),
-            keys.entries,
-            self.dialect,
-            &NotRunning,
-        );
+        let file =
+            ServerProperties::of_keys(self.place.clone(), keys.entries, self.dialect, &NotRunning);
         if is_legacy(&file) {
             return Err(ConfigFinding::new(&self.place, problem::needs_zookeeper()));
         }
@@ -81,15 +77,15 @@ impl Node {
             ..Surroundings::default()
         };
         let mut review = Review::of(file, &surroundings);
-        if !keys.refusals.is_empty() {
+        if !keys.script_faults.is_empty() {
             // Kafka's refusal of the same omission would say it twice.
             let is_omission = |found: &ConfigFinding| *found.place() == self.place;
             review
-                .found
+                .findings
                 .retain(|found| found.code().is_note() || !is_omission(found));
         }
-        let found = [keys.refusals, keys.notes, self.gaps];
-        review.found.extend(found.into_iter().flatten());
+        let found = [keys.script_faults, keys.script_notes, self.gaps];
+        review.findings.extend(found.into_iter().flatten());
         let variables = self.environment.variables.iter();
         let of_kafka = variables.filter(|(name, _)| name.starts_with("KAFKA_"));
         let unset = of_kafka.filter_map(|(name, assigned)| assigned.value.needed_variable(name));
@@ -116,7 +112,7 @@ impl Node {
                 self.gaps
                     .push(ConfigFinding::new(&self.command.place, problem));
                 let mut keys = self.translate(files)?;
-                keys.refusals.clear();
+                keys.script_faults.clear();
                 Ok(keys)
             }
             Runs::ServerWith(path) => {
@@ -129,7 +125,7 @@ impl Node {
             }
             Runs::FromEnvironment if self.image == Image::Apache => {
                 let mut keys = self.translate(files)?;
-                keys.refusals.clear();
+                keys.script_faults.clear();
                 Ok(keys)
             }
             Runs::FromEnvironment | Runs::Server | Runs::Other => Err(replaced),
@@ -144,7 +140,7 @@ impl Node {
                 |text: &&str| !text.contains("{{") && !in_command.contains(name.as_str());
             let value = value.known().filter(is_known);
             let value = value.map(|text| Zeroizing::new(text.into()));
-            Variable::new(place.clone().of_key(name), name.clone(), value)
+            Variable::at(place.clone().of_key(name), name.clone(), value)
         };
         let variables: Vec<Variable> = self.environment.variables.iter().map(variable).collect();
         let source = match self.image {
@@ -161,9 +157,9 @@ impl Node {
             has_all_variables: self.gaps.is_empty(),
             mounts: &mounts,
             mounted_entries: mounted.as_deref(),
-            ..Container::new(&self.place, &variables)
+            ..Container::at(&self.place, &variables)
         };
-        translate(self.image, self.dialect, &container)
+        run_script(self.image, self.dialect, &container)
     }
 }
 
@@ -181,7 +177,7 @@ fn entries_of(
     let entry = |(line, key, value)| {
         let place = file.line(line);
         files.expansion.add(0, &place)?;
-        Ok(Entry::new(place, key, Some(Zeroizing::new(value))))
+        Ok(Entry::at(place, key, Some(Zeroizing::new(value))))
     };
     pairs.into_iter().map(entry).collect()
 }

@@ -44,7 +44,7 @@ pub(super) fn run(shell: &mut Shell<'_>) -> Result<(), ConfigFinding> {
         shell.ensure("KAFKA_OPTS", configure::FOR_SASL);
     }
     if shell.container.mounts_in(SCRIPTS) {
-        shell.result.refusals.clear();
+        shell.result.script_faults.clear();
     }
     let is_unread = shell.container.may_mount(MOUNTED) && shell.container.mounted_entries.is_none();
     if shell.container.mounts_in(SCRIPTS) || is_unread {

@@ -81,7 +81,7 @@ pub(super) fn run(shell: &mut Shell<'_>, image: Image) -> Result<(), ConfigFindi
         shell.ensure("KAFKA_OPTS", configure::FOR_SASL);
     }
     if shell.container.mounts_in(SCRIPTS) {
-        shell.result.refusals.clear();
+        shell.result.script_faults.clear();
         shell.result.is_complete = false;
     }
     write(shell, image, utility)?;

@@ -14,6 +14,8 @@ use crate::rules::configuration::Place;
 pub struct Variable {
     /// The place that a finding about the variable names.
     pub place: Place,
+    /// For programs of commit e6c78285: the number of that place.
+    pub line: usize,
     /// The name.
     pub name: String,
     /// The value, if it can be resolved before the node runs.
@@ -23,8 +25,14 @@ pub struct Variable {
 
 impl Variable {
     /// Creates a variable.
-    pub const fn new(place: Place, name: String, value: Option<Zeroizing<String>>) -> Self {
-        Self { place, name, value }
+    pub const fn at(place: Place, name: String, value: Option<Zeroizing<String>>) -> Self {
+        let line = place.number();
+        Self {
+            place,
+            line,
+            name,
+            value,
+        }
     }
 }
 
@@ -34,6 +42,8 @@ impl Variable {
 pub struct Container<'a> {
     /// The place of what no variable sets, such as a default of the image.
     pub place: &'a Place,
+    /// For programs of commit e6c78285: the number of that place.
+    pub line: usize,
     /// The variables. Of two with one name, the later one counts.
     pub variables: &'a [Variable],
     /// False if more variables may come from a place that was not read.
@@ -52,9 +62,10 @@ pub struct Container<'a> {
 
 impl<'a> Container<'a> {
     /// Creates a container that has only these variables, and whose files cannot be read.
-    pub const fn new(place: &'a Place, variables: &'a [Variable]) -> Self {
+    pub const fn at(place: &'a Place, variables: &'a [Variable]) -> Self {
         Self {
             place,
+            line: place.number(),
             variables,
             has_all_variables: true,
             mounts: &[],

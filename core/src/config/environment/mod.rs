@@ -1,7 +1,7 @@
 //! The `server.properties` that the start script of an image writes from environment variables.
 //!
 //! ```text
-//! Container --> Shell --the image's script--> Translation --> ServerProperties::of_entries
+//! Container --> Shell --the image's script--> Translation --> ServerProperties::of_keys
 //! ```
 
 mod apache;
@@ -20,6 +20,9 @@ pub use container::{Container, Variable};
 pub use image::Image;
 pub use translation::Translation;
 
+#[expect(deprecated, reason = "it keeps its released path")]
+pub use super::released::translate;
+
 use super::dialect::Dialect;
 use crate::rules::configuration::ConfigFinding;
 use shell::Shell;
@@ -27,7 +30,7 @@ use shell::Shell;
 /// Does what the start script of an image does before it starts Kafka.
 ///
 /// Fails if no file can result: Java refuses an escape in a value, or a file cannot be read.
-pub fn translate(
+pub fn run_script(
     image: Image,
     dialect: Dialect,
     container: &Container<'_>,

@@ -95,14 +95,14 @@ impl<'a> Shell<'a> {
 
     /// Sets a variable. It gets the place of the variable `source`, from which its value comes.
     pub(super) fn export(&mut self, name: &str, value: Value, source: &str) {
-        let variable = Variable::new(self.place(source).clone(), name.into(), value);
+        let variable = Variable::at(self.place(source).clone(), name.into(), value);
         self.variables.insert(name.into(), variable);
     }
 
     /// Does what `NAME=${NAME:-default}` does.
     pub(super) fn default(&mut self, name: &str, default: &str) {
         if self.is_empty(name) {
-            let variable = Variable::new(self.container.place.clone(), name.into(), known(default));
+            let variable = Variable::at(self.container.place.clone(), name.into(), known(default));
             self.variables.insert(name.into(), variable);
         }
     }
@@ -114,16 +114,16 @@ impl<'a> Shell<'a> {
     /// Records that the script ends, in the place of a variable.
     pub(super) fn refuse(&mut self, name: &str, problem: Problem) {
         let refusal = ConfigFinding::new(self.place(name), problem);
-        if !self.result.refusals.contains(&refusal) {
-            self.result.refusals.push(refusal);
+        if !self.result.script_faults.contains(&refusal) {
+            self.result.script_faults.push(refusal);
         }
     }
 
     /// Adds a note in the place of a variable, unless it is there already.
     pub(super) fn note(&mut self, name: &str, problem: Problem) {
         let note = ConfigFinding::new(self.place(name), problem);
-        if !self.result.notes.contains(&note) {
-            self.result.notes.push(note);
+        if !self.result.script_notes.contains(&note) {
+            self.result.script_notes.push(note);
         }
     }
 
@@ -180,7 +180,7 @@ impl<'a> Shell<'a> {
 
     /// Adds an entry that Kafka reads as it is given.
     pub(super) fn set(&mut self, key: &str, value: Value, source: &str) {
-        let entry = Entry::new(self.place(source).clone(), key.into(), value);
+        let entry = Entry::at(self.place(source).clone(), key.into(), value);
         self.result.entries.push(entry);
     }
 
@@ -204,7 +204,7 @@ impl<'a> Shell<'a> {
             return Ok(());
         };
         let note = ConfigFinding::new(&variable.place, surprise);
-        self.result.notes.push(note);
+        self.result.script_notes.push(note);
         Ok(())
     }
 
@@ -214,7 +214,7 @@ impl<'a> Shell<'a> {
             ConfigFinding::new(place, problem::malformed_escape(&error, source))
         })?;
         let count = pairs.len();
-        let entry = |(_, key, value)| Entry::new(place.clone(), key, Some(Zeroizing::new(value)));
+        let entry = |(_, key, value)| Entry::at(place.clone(), key, Some(Zeroizing::new(value)));
         self.result.entries.extend(pairs.into_iter().map(entry));
         Ok(count)
     }

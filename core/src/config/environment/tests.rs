@@ -5,7 +5,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::shell::known;
-use super::{Container, Image, Translation, Variable, translate};
+use super::{Container, Image, Translation, Variable, run_script};
 use crate::config::providers::Sources;
 use crate::config::release::parse_version;
 use crate::filesystem::{ErrorKind, Fault, Operation};
@@ -17,21 +17,21 @@ const SERVICE: usize = 10;
 /// `NAME=VALUE` is a variable, and `NAME` is one that cannot be resolved.
 fn variables(texts: &[&str]) -> Vec<Variable> {
     let variable = |(line, text): (usize, &&str)| match text.split_once('=') {
-        Some((name, value)) => Variable::new(Place::line("c", line), name.into(), known(value)),
-        None => Variable::new(Place::line("c", line), (*text).into(), None),
+        Some((name, value)) => Variable::at(Place::line("c", line), name.into(), known(value)),
+        None => Variable::at(Place::line("c", line), (*text).into(), None),
     };
     (SERVICE + 1..).zip(texts).map(variable).collect()
 }
 
 fn run_in(image: Image, version: &str, container: &Container<'_>) -> Translation {
-    translate(image, parse_version(version, "test").unwrap(), container).unwrap()
+    run_script(image, parse_version(version, "test").unwrap(), container).unwrap()
 }
 
 fn run(image: Image, version: &str, texts: &[&str]) -> Translation {
     run_in(
         image,
         version,
-        &Container::new(&Place::Defaults, &variables(texts)),
+        &Container::at(&Place::Defaults, &variables(texts)),
     )
 }
 
@@ -45,7 +45,7 @@ fn value<'a>(translation: &'a Translation, key: &str) -> &'a str {
 
 #[track_caller]
 fn assert_refused(translation: &Translation, words: &[&str]) {
-    let refusals = &translation.refusals;
+    let refusals = &translation.script_faults;
     assert_eq!(refusals.len(), words.len(), "{refusals:?}");
     for (refused, word) in refusals.iter().zip(words) {
         assert!(refused.text().contains(word), "{refused:?}");
@@ -118,7 +118,7 @@ fn refuses_controllers_that_the_scripts_cannot_start() {
 #[test]
 fn reads_passwords_only_in_the_container() {
     let variables = variables(&TLS);
-    let mut container = Container::new(&Place::Defaults, &variables);
+    let mut container = Container::at(&Place::Defaults, &variables);
     let outside = run_in(Image::Apache, "4.3.1", &container);
     let location = value(&outside, "ssl.keystore.location");
     assert_eq!(location, "/etc/kafka/secrets/k.jks");
@@ -132,7 +132,7 @@ fn reads_passwords_only_in_the_container() {
 #[test]
 fn appends_the_variables_to_apaches_mounted_file() {
     let variables = variables(&["KAFKA_NODE_ID=2"]);
-    let mut container = Container::new(&Place::Defaults, &variables);
+    let mut container = Container::at(&Place::Defaults, &variables);
     container.files = Some(&Files);
     let node = run_in(Image::Apache, "4.3.1", &container);
     assert_eq!(value(&node, "node.id"), "2");
@@ -149,7 +149,7 @@ fn notes_a_value_that_java_reads_in_another_way() {
         ("KAFKA_A=é", 1),
     ] {
         let node = run(Image::Apache, "4.3.1", &[variable]);
-        assert_eq!(node.notes.len(), notes, "{variable}");
+        assert_eq!(node.script_notes.len(), notes, "{variable}");
     }
 }
 
@@ -165,7 +165,7 @@ fn needs_the_variables_that_a_listeners_name_calls_for() {
 #[test]
 fn rests_nothing_on_a_variable_that_may_be_elsewhere() {
     let variables = variables(&[TLS[0], "KAFKA_CFG_PROCESS_ROLES=controller"]);
-    let mut container = Container::new(&Place::Defaults, &variables);
+    let mut container = Container::at(&Place::Defaults, &variables);
     container.has_all_variables = false;
     for image in Image::ALL {
         let translation = run_in(image, "3.9.1", &container);
@@ -190,7 +190,7 @@ fn tells_a_mounted_configuration_from_a_volume() {
         (Image::Bitnami, "/bitnami/kafka", true),
     ] {
         let mounts = [mount.into()];
-        let mut container = Container::new(&Place::Defaults, &[]);
+        let mut container = Container::at(&Place::Defaults, &[]);
         container.mounts = &mounts;
         let translation = run_in(image, "4.0.0", &container);
         assert_eq!(translation.is_complete, is_complete, "{mount}");
@@ -307,11 +307,16 @@ const BITNAMIS_PASSWORDS: [&str; 3] = [
 fn knows_which_of_bitnamis_scripts_end_without_passwords() {
     let with_defaults = run(Image::Bitnami, "4.1.1", &SASL);
     assert_refused(&with_defaults, &[]);
-    assert_eq!(with_defaults.notes.len(), 3, "{:?}", with_defaults.notes);
+    assert_eq!(
+        with_defaults.script_notes.len(),
+        3,
+        "{:?}",
+        with_defaults.script_notes
+    );
 
     let not_known = run(Image::Bitnami, "4.2.0", &SASL);
     assert_refused(&not_known, &[]);
-    assert_eq!(not_known.notes, []);
+    assert_eq!(not_known.script_notes, []);
     for listener in ["internal", "out", "controller"] {
         let key = alloc::format!("listener.name.{listener}.plain.sasl.jaas.config");
         assert_eq!(value(&not_known, &key), "?");

@@ -7,6 +7,7 @@ use zeroize::Zeroizing;
 
 use super::container::Variable;
 use crate::config::properties::Entry;
+use crate::config::released::RefusedLine;
 use crate::rules::configuration::ConfigFinding;
 
 /// What the start script of an image makes of the variables.
@@ -16,9 +17,13 @@ pub struct Translation {
     /// The entries of the `server.properties`. Of two for one key, the later one counts.
     pub entries: Vec<Entry>,
     /// The reasons why the script itself ends. They do not hold where another command replaces it.
-    pub refusals: Vec<ConfigFinding>,
+    pub script_faults: Vec<ConfigFinding>,
     /// The notes on values that the script changes by accident.
-    pub notes: Vec<ConfigFinding>,
+    pub script_notes: Vec<ConfigFinding>,
+    /// For programs of commit e6c78285: the faults. Only `translate` fills it.
+    pub refusals: Vec<RefusedLine>,
+    /// For programs of commit e6c78285: the notes. Only `translate` fills it.
+    pub notes: Vec<RefusedLine>,
     /// The variable or the default with which the script formats, if there is one.
     pub cluster_id: Option<Variable>,
     /// The options of the JVM, if they are known.

@@ -23,6 +23,8 @@ pub enum Place {
     },
     /// An `--override`.
     Override,
+    /// A line of which a program for commit e6c78285 has given only the number.
+    Numbered(usize),
 }
 
 /// A line of a file, and what it is read for.
@@ -53,10 +55,18 @@ impl Place {
         Self::line(path, 1)
     }
 
+    /// Returns the number of the line. The first line stands for any other place.
+    pub(crate) const fn number(&self) -> usize {
+        match self {
+            Self::Line(FileLine { number, .. }) | Self::Numbered(number) => *number,
+            Self::Defaults | Self::Variable { .. } | Self::Override => 1,
+        }
+    }
+
     pub(crate) const fn in_file(&self) -> Option<&FileLine> {
         match self {
             Self::Line(line) => Some(line),
-            Self::Defaults | Self::Variable { .. } | Self::Override => None,
+            Self::Defaults | Self::Variable { .. } | Self::Override | Self::Numbered(_) => None,
         }
     }
 
@@ -98,6 +108,7 @@ impl fmt::Display for Place {
             }
             Self::Variable { name, .. } => Masked(name).fmt(f),
             Self::Override => f.write_str("--override"),
+            Self::Numbered(number) => write!(f, "line {number}"),
         }
     }
 }

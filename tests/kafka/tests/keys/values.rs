@@ -75,8 +75,8 @@ impl<'a> Trial<'a> {
             return checked.err().iter().map(ToString::to_string).collect();
         }
         let text = [&BASE[..], &self.settings].concat().join("\n");
-        let file = ServerProperties::parse("test", text.into(), dialect, &Nothing).unwrap();
-        let found = Review::of(file, &Surroundings::default()).found;
+        let file = ServerProperties::of_file("test", text.into(), dialect, &Nothing).unwrap();
+        let found = Review::of(file, &Surroundings::default()).findings;
         let faults = found
             .iter()
             .filter(|found| found.code() == Code::ServerProperties);

@@ -84,7 +84,7 @@ fn assert_agreement(release: Release) {
     assert!((500..4500).contains(&accepted), "{accepted}");
     let mut differing = Vec::new();
     for (line, refusal) in lines.iter().zip(refusals) {
-        let found = review_login(release.version(), line).found;
+        let found = review_login(release.version(), line).findings;
         let mut codes = found.iter().map(ConfigFinding::code);
         if codes.any(|code| code == Code::LoginMalformed) != refusal.is_some() {
             differing.push(format!("{line:?}: {refusal:?}"));

@@ -1,0 +1,196 @@
+//! The interface of commit e6c78285, in which a place is the number of a line. No command uses it.
+
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use zeroize::Zeroizing;
+
+use super::environment::{Container, Image, Translation, Variable, run_script};
+use super::{Cluster, Dialect, Entry, NodeConfig, Refusal, Review, ServerProperties, Sources};
+use crate::Code;
+use crate::doctor::Question;
+use crate::problems::Problem;
+use crate::rules::configuration::{ConfigFinding, History, Place, Suspicion};
+
+/// The refusal of a `server.properties`, and the line that it is about.
+#[derive(Debug, Clone, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct RefusedLine {
+    /// The number of the line, from 1. The first line stands for the whole file.
+    pub line: usize,
+    /// The reason.
+    pub refusal: Refusal,
+}
+
+/// A note on a value that Kafka understands in another way than its author may have meant.
+#[derive(Debug, Clone, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct ValueNote {
+    /// The number of the line, from 1.
+    pub line: usize,
+    /// The message.
+    pub text: String,
+}
+
+impl ValueNote {
+    /// The code of all these notes.
+    pub const CODE: Code = Code::ValueAsTyped;
+}
+
+impl RefusedLine {
+    fn of(finding: ConfigFinding) -> Self {
+        let line = finding.place().number();
+        Self {
+            line,
+            refusal: finding.into(),
+        }
+    }
+
+    fn into_finding(self, place: &Place) -> ConfigFinding {
+        let Refusal { code, text, .. } = self.refusal;
+        ConfigFinding::new(place, Problem::of_error(code, &text))
+    }
+}
+
+impl From<RefusedLine> for Refusal {
+    fn from(refused: RefusedLine) -> Self {
+        refused.refusal
+    }
+}
+
+/// Lists findings with their lines. The suspicions count as at a first start.
+pub(super) fn lines_of(findings: &[ConfigFinding], suspicions: &[Suspicion]) -> Vec<RefusedLine> {
+    let suspicions = suspicions.iter().cloned();
+    let judged = suspicions.filter_map(|suspicion| suspicion.judge(History::default()));
+    let all = findings.iter().cloned().chain(judged);
+    all.map(RefusedLine::of).collect()
+}
+
+impl Refusal {
+    /// Places the refusal in a line of a file.
+    #[deprecated(note = "use `ConfigFinding`")]
+    pub fn in_line(self, line: usize) -> RefusedLine {
+        RefusedLine {
+            line,
+            refusal: self,
+        }
+    }
+}
+
+impl Entry {
+    /// Creates an entry.
+    #[deprecated(note = "use `at`")]
+    pub const fn new(line: usize, key: String, value: Option<Zeroizing<String>>) -> Self {
+        Self::at(Place::Numbered(line), key, value)
+    }
+}
+
+impl Variable {
+    /// Creates a variable.
+    #[deprecated(note = "use `at`")]
+    pub const fn new(line: usize, name: String, value: Option<Zeroizing<String>>) -> Self {
+        Self::at(Place::Numbered(line), name, value)
+    }
+}
+
+impl<'a> Container<'a> {
+    /// Creates a container that has only these variables, and whose files cannot be read.
+    #[deprecated(note = "use `at`")]
+    pub const fn new(line: usize, variables: &'a [Variable]) -> Self {
+        Self {
+            line,
+            ..Self::at(&Place::Defaults, variables)
+        }
+    }
+}
+
+/// Does what the start script of an image does before it starts Kafka.
+#[deprecated(note = "use `run_script`")]
+pub fn translate(
+    image: Image,
+    dialect: Dialect,
+    container: &Container<'_>,
+) -> Result<Translation, RefusedLine> {
+    let place = &Place::Numbered(container.line);
+    let container = &Container {
+        place,
+        ..*container
+    };
+    let mut translation = run_script(image, dialect, container).map_err(RefusedLine::of)?;
+    translation.refusals = lines_of(&translation.script_faults, &[]);
+    translation.notes = lines_of(&translation.script_notes, &[]);
+    Ok(translation)
+}
+
+impl<'a> ServerProperties<'a> {
+    /// Parses the bytes of a file as `java.util.Properties` does. `path` is only for messages.
+    #[deprecated(note = "use `of_file`")]
+    pub fn parse(
+        path: &str,
+        bytes: Vec<u8>,
+        dialect: Dialect,
+        sources: &'a dyn Sources,
+    ) -> Result<Self, RefusedLine> {
+        Self::of_file(path, bytes, dialect, sources).map_err(RefusedLine::of)
+    }
+
+    /// Creates the keys that a start script writes. Of two entries for a key, the later one counts.
+    #[deprecated(note = "use `of_keys`")]
+    pub fn of_entries(entries: Vec<Entry>, dialect: Dialect, sources: &'a dyn Sources) -> Self {
+        Self::of_keys(Place::Numbered(1), entries, dialect, sources)
+    }
+
+    /// Returns the notes on the values that have been read so far.
+    #[deprecated(note = "use `into_findings`")]
+    pub fn into_notes(self) -> Vec<ValueNote> {
+        let note = |finding: ConfigFinding| ValueNote {
+            line: finding.place().number(),
+            text: finding.text().into(),
+        };
+        self.into_findings().into_iter().map(note).collect()
+    }
+}
+
+impl Cluster {
+    /// Adds the file of a node, or the reason why it cannot be read.
+    #[deprecated(note = "use `add_file`")]
+    pub fn add(&mut self, path: &str, file: Result<ServerProperties<'_>, RefusedLine>) {
+        let file = match file {
+            Ok(mut file) => {
+                file.places.name_file(path);
+                Ok(file)
+            }
+            Err(refused) => {
+                let place = Place::line(path, refused.line);
+                Err(refused.into_finding(&place))
+            }
+        };
+        self.add_file(path, file);
+    }
+}
+
+impl NodeConfig {
+    /// Returns the question with all that `check` would find. `place` names the line of a key.
+    #[deprecated(note = "use `question_with`")]
+    pub fn question_after(
+        &self,
+        mut review: Review,
+        _source: &str,
+        place: &dyn Fn(usize) -> String,
+    ) -> Question {
+        let named = |position: usize| {
+            let name = place(position).into();
+            Place::Variable { position, name }
+        };
+        // The caller may have changed this list. The disks still decide the suspicions in it.
+        let suspected = lines_of(&[], &review.suspicions);
+        let found = core::mem::take(&mut review.found).into_iter();
+        let finding = |found: RefusedLine| {
+            let place = named(found.line);
+            found.into_finding(&place)
+        };
+        let certain = found.filter(|found| !suspected.contains(found));
+        review.findings = certain.map(finding).collect();
+        self.question_with(review)
+    }
+}
