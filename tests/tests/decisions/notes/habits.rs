@@ -48,7 +48,7 @@ fn advised(context: &Context) {
             "--node-id for node.id",
         ),
         (
-            &["info", "-c", "server.properties"],
+            &["quorum", "-c", "server.properties"],
             "'-c'",
             "--node-id for node.id (only when formatting)",
         ),
