@@ -118,7 +118,9 @@ fn drop_in(inputs: &Inputs) -> String {
         *word != FORMAT && *word != "--sandbox" && !begins(word, "--krabka-version")
     });
     let has = |flag: &str| flags.clone().any(|word| begins(word, flag));
-    let typed = if inputs.show_secrets() || INSTEAD_OF_KEYS.into_iter().any(has) {
+    // Any `KEY=VALUE` may be a secret, also behind a flag that no program has.
+    let sets_a_key = (flags.clone()).any(|word| word.as_encoded_bytes().contains(&b'='));
+    let typed = if inputs.show_secrets() || sets_a_key || INSTEAD_OF_KEYS.into_iter().any(has) {
         "-c FILE -t CLUSTER_ID".into()
     } else if has("-t") || has("--cluster-id") {
         command_line(flags)

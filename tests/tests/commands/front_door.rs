@@ -31,6 +31,7 @@ pub(crate) fn cases(suite: Suite) -> Suite {
             same,
         )
         .case("door_reads_configurations_outside_the_sandbox", configured)
+        .case("door_repeats_no_secret_in_its_advice", discreet)
         .case("door_begins_with_the_tasks", first_screen)
         .case("door_takes_a_list_of_directories", lists)
         .case("door_prints_the_command_that_was_meant", guesses)
@@ -125,8 +126,17 @@ fn same(context: &Context) {
     ] {
         run(context, line).assert_code(2);
     }
-    let secret = run(context, "-c s -S SCRAM-SHA-256=[name=a,password=S3CRET]");
-    assert!(!secret.assert_code(2).stderr.contains("S3CRET"));
+}
+
+fn discreet(context: &Context) {
+    for flags in [
+        "-S SCRAM-SHA-256=[name=a,password=S3CRET]",
+        "--override ssl.keystore.key=S3CRET",
+        "-Dssl.keystore.key=S3CRET",
+    ] {
+        let refused = run(context, &format!("-c s {flags}"));
+        assert!(!refused.assert_code(2).stderr.contains("S3CRET"), "{flags}");
+    }
 }
 
 fn configured(context: &Context) {
