@@ -291,16 +291,20 @@ impl<'a> ServerProperties<'a> {
 
     /// Notes the habits of other file formats, which `java.util.Properties` does not have.
     fn note_surprises(&self, key: &str, value: &str) {
-        let mut lines = self.bytes.split(|byte| *byte == b'\n');
-        let number = self.places.of(key).in_file().map(|line| line.number);
-        let line = number.and_then(|number| lines.nth(number.saturating_sub(1)));
-        let line = line.unwrap_or_default();
         if value.starts_with(['"', '\'']) {
             self.note(key, problem::quotation_marks);
         }
         if value.contains(" #") || value.contains("\t#") {
             self.note(key, problem::trailing_comment);
         }
+        // Almost no file has such bytes, and each key would read all lines before its own.
+        if self.bytes.is_ascii() && !self.bytes.contains(&b'\\') {
+            return;
+        }
+        let mut lines = self.bytes.split(|byte| *byte == b'\n');
+        let number = self.places.of(key).in_file().map(|line| line.number);
+        let line = number.and_then(|number| lines.nth(number.saturating_sub(1)));
+        let line = line.unwrap_or_default();
         if line.windows(5).any(is_unescaped_drive) {
             self.note(key, problem::windows_path);
         }

@@ -75,38 +75,44 @@ pub(super) fn names(scope: &str) -> impl Iterator<Item = &'static str> {
 
 /// Returns the rows of a key.
 pub(super) fn rows_of(scope: &str, key: &str) -> Vec<Row> {
-    let start = [scope, "\t", key, "\t"].concat();
-    let lines = lines_from(|line| line < start.as_str()).lines();
-    let rows = lines
-        .take_while(|line| line.starts_with(&start))
-        .filter_map(Row::parse);
+    let wanted = [scope, "\t", key, "\t"].concat();
+    let text_from = |start: &u16| TEXT.get(usize::from(*start)..).unwrap_or_default();
+    // The two lines of comments sort before all rows.
+    let first = LINE_STARTS.partition_point(|start| text_from(start) < wanted.as_str());
+    let rests = LINE_STARTS.iter().skip(first).map(text_from);
+    let rows = rests
+        .take_while(|rest| rest.starts_with(&wanted))
+        .filter_map(|rest| Row::parse(rest.lines().next()?));
     rows.filter(|row| row.key == key).collect()
 }
 
-/// Returns the text from the first line on that is not before the wanted one. The two lines of
-/// comments sort before all rows.
-fn lines_from(is_before: impl Fn(&str) -> bool) -> &'static str {
-    // Both are starts of lines.
-    let (mut low, mut high) = (0, TEXT.len());
-    while low < high {
-        let before_middle = TEXT.get(..low.midpoint(high)).unwrap_or_default();
-        let start = (before_middle.rfind('\n')).map_or(0, |end| end.saturating_add(1));
-        let rest = TEXT.get(start..).unwrap_or_default();
-        let line = rest.split_inclusive('\n').next().unwrap_or_default();
-        if is_before(line) {
-            low = start.saturating_add(line.len());
-        } else {
-            high = start;
+/// The position of each line. A check looks up each key of each node, and some dozen defaults.
+static LINE_STARTS: [u16; count_lines()] = line_starts();
+
+const fn count_lines() -> usize {
+    let (mut rest, mut count) = (TEXT.as_bytes(), 0_usize);
+    while let [byte, after @ ..] = rest {
+        if *byte == b'\n' {
+            count = count.saturating_add(1);
         }
+        rest = after;
     }
-    TEXT.get(low..).unwrap_or_default()
+    count
 }
 
-#[cfg(test)]
-mod tests {
-    /// The bisection cuts the text at any byte.
-    #[test]
-    fn the_table_is_ascii() {
-        assert!(super::TEXT.is_ascii());
+#[expect(
+    clippy::indexing_slicing,
+    clippy::arithmetic_side_effects,
+    reason = "it runs in the compiler, so a table that is too long fails the build"
+)]
+const fn line_starts<const LINES: usize>() -> [u16; LINES] {
+    let (mut starts, mut position, mut line) = ([0; LINES], 0_u16, 1);
+    while line < LINES {
+        position += 1;
+        if TEXT.as_bytes()[position as usize - 1] == b'\n' {
+            starts[line] = position;
+            line += 1;
+        }
     }
+    starts
 }

@@ -22,11 +22,19 @@ struct Named<'a> {
 /// Searches a value that rules will judge. A sound value must stay whole, so a name counts only with
 /// the sign of an assignment.
 pub(super) fn in_value(value: &str) -> Option<usize> {
+    // Most values are one short word or number.
+    if value.len() < PEM_LINE && value.chars().all(is_of_plain_word) {
+        return None;
+    }
     let assigned = names(value).find_map(assigned_secret);
     earliest(
         value,
         &[assigned, in_pem(value), in_base64(value), in_url(value)],
     )
+}
+
+const fn is_of_plain_word(character: char) -> bool {
+    character.is_ascii_alphanumeric() || matches!(character, '.' | '_' | ',' | '/')
 }
 
 /// Searches a line that is only shown. Here, it does no harm to hide too much.
