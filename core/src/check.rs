@@ -5,6 +5,7 @@ use alloc::boxed::Box;
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::format;
 use alloc::string::{String, ToString};
+use alloc::sync::Arc;
 use alloc::vec::Vec;
 use core::fmt;
 
@@ -36,6 +37,8 @@ pub struct CheckedNode {
     pub request: Request,
     /// True if the arguments name a file of credentials. This file is not read.
     pub has_scram_file: bool,
+    /// The name of its pod, which messages have in place of the line.
+    pub(crate) name: Option<Arc<str>>,
 }
 
 impl CheckedNode {
@@ -45,7 +48,20 @@ impl CheckedNode {
             line,
             request,
             has_scram_file: false,
+            name: None,
         }
+    }
+
+    fn name(&self) -> String {
+        match &self.name {
+            Some(name) => Shown(name).to_string(),
+            None => format!("line {}", self.line),
+        }
+    }
+
+    /// Returns the word for a node in the input.
+    const fn kind(&self) -> &'static str {
+        if self.name.is_some() { "pod" } else { "line" }
     }
 
     fn finding(&self, code: Code, message: impl Into<String>) -> Finding {
@@ -81,7 +97,10 @@ pub struct Checked {
     pub exit_code: ExitCode,
     /// The number of lines that are valid requests.
     pub nodes: usize,
-    /// The number of these lines that name a file of credentials. These files are not read.
+    /// The number of further nodes, of which only some keys are known and were checked.
+    #[serde(default, skip_serializing_if = "is_zero")]
+    pub nodes_in_part: usize,
+    /// The number of the lines that name a file of credentials. These files are not read.
     pub unread_files: usize,
     /// The faults and the notes, in the order of their lines.
     pub findings: Vec<Finding>,
@@ -92,6 +111,14 @@ pub struct Checked {
     #[doc(hidden)]
     #[serde(skip)]
     pub releases: BTreeSet<String>,
+}
+
+#[expect(
+    clippy::trivially_copy_pass_by_ref,
+    reason = "serde passes a reference"
+)]
+const fn is_zero(number: &usize) -> bool {
+    *number == 0
 }
 
 /// A fault or a note about one line, or about lines that contradict each other.
@@ -119,6 +146,8 @@ pub struct Finding {
     #[doc(hidden)]
     #[serde(skip)]
     pub other: Option<Box<OtherLine>>,
+    #[serde(skip)]
+    hides_no_node: bool,
 }
 
 /// The second line of a [`Finding`] about two nodes.
@@ -146,6 +175,7 @@ impl Finding {
             ignored: false,
             key: None,
             other: None,
+            hides_no_node: false,
         }
     }
 
@@ -165,6 +195,7 @@ impl Finding {
         Self {
             key: line.key.as_deref().map(String::from),
             other: other.map(Box::new),
+            hides_no_node: found.hides_no_node(),
             ..Self::new(line.number, found.code(), found.text()).in_file(&line.path)
         }
     }
@@ -237,6 +268,7 @@ impl Checked {
             schema: SCHEMA,
             exit_code: exit_code(&findings),
             nodes,
+            nodes_in_part: 0,
             unread_files: 0,
             findings,
             not_checked: Vec::new(),
@@ -249,7 +281,9 @@ impl Checked {
     pub fn joined(parts: Vec<Self>) -> Self {
         let (mut nodes, mut findings, mut not_checked) = (0_usize, Vec::new(), BTreeSet::new());
         let (mut unread_files, mut releases) = (0_usize, BTreeSet::new());
+        let mut nodes_in_part = 0_usize;
         for part in parts {
+            nodes_in_part = nodes_in_part.saturating_add(part.nodes_in_part);
             unread_files = unread_files.saturating_add(part.unread_files);
             nodes = nodes.saturating_add(part.nodes);
             releases.extend(part.releases);
@@ -257,6 +291,7 @@ impl Checked {
             not_checked.extend(part.not_checked);
         }
         Self {
+            nodes_in_part,
             unread_files,
             releases,
             not_checked: not_checked.into_iter().collect(),
@@ -271,6 +306,27 @@ impl Checked {
             finding.ignored |= codes.contains(&finding.code);
         }
         self.exit_code = exit_code(&self.findings);
+    }
+
+    /// Returns whether any rule was applied to any node.
+    pub const fn has_looked(&self) -> bool {
+        self.nodes > 0 || self.nodes_in_part > 0
+    }
+
+    /// Returns whether a note says that a node was not fully checked, and the user does not accept it.
+    pub fn has_gaps(&self) -> bool {
+        let mut findings = self.findings.iter();
+        findings.any(|finding| {
+            finding.code == Code::NotChecked && !finding.ignored && !finding.hides_no_node
+        })
+    }
+
+    /// Turns a success into exit code 4, since a verdict is missing.
+    #[doc(hidden)]
+    pub fn refuse_success(&mut self) {
+        if self.exit_code == ExitCode::Success {
+            self.exit_code = ExitCode::Write;
+        }
     }
 
     /// Returns the findings as JSON, on one line and without control characters.
@@ -332,9 +388,10 @@ fn repeated<I: Ord + Copy + fmt::Display>(
         let Some(id) = id(&node.request) else {
             continue;
         };
-        if let Some(line) = lines.insert(id, node.line) {
-            let text = format!("line {line} has {name} {id} too. Give each node a different id.");
-            findings.push(node.finding(code, text).against(line));
+        if let Some(earlier) = lines.insert(id, node) {
+            let other = earlier.name();
+            let text = format!("{other} has {name} {id} too. Give each node a different id.");
+            findings.push(node.finding(code, text).against(earlier.line));
         }
     }
     findings
@@ -365,7 +422,7 @@ fn cluster_ids(first: &CheckedNode, others: &[CheckedNode]) -> Vec<Finding> {
                 Some(found) => format!("the cluster id is {}", Shown(&found)),
                 None => "there is no --cluster-id".into(),
             };
-            let text = format!("{found}, but line {} has {}.", first.line, Shown(&expected));
+            let text = format!("{found}, but {} has {}.", first.name(), Shown(&expected));
             node.finding(Code::ClusterIdMismatch, text)
                 .against(first.line)
         })
@@ -401,10 +458,10 @@ fn quorum(first: &CheckedNode, others: &[CheckedNode]) -> Vec<Finding> {
         let may_join = node.joins() && (!is_static || node.request.layout() == Layout::Kafka);
         if of(node) != of(founder) && !may_join {
             let text = format!(
-                "the quorum mode is {}, but line {} has {}. These nodes would not form one \
+                "the quorum mode is {}, but {} has {}. These nodes would not form one \
                  quorum.",
                 of(node),
-                founder.line,
+                founder.name(),
                 of(founder)
             );
             findings.push(
@@ -413,10 +470,11 @@ fn quorum(first: &CheckedNode, others: &[CheckedNode]) -> Vec<Finding> {
             );
         } else if matches!(node.request.quorum(), Quorum::Standalone(_)) {
             let text = format!(
-                "line {} has --standalone too, so each of these nodes would start its own \
-                 cluster. Keep --standalone on one line, and use --no-initial-controllers on \
+                "{} has --standalone too, so each of these nodes would start its own \
+                 cluster. Keep --standalone on one {}, and use --no-initial-controllers on \
                  the others.",
-                founder.line
+                founder.name(),
+                founder.kind()
             );
             findings.push(
                 node.finding(Code::SeveralStandalone, text)
@@ -427,8 +485,8 @@ fn quorum(first: &CheckedNode, others: &[CheckedNode]) -> Vec<Finding> {
     findings
 }
 
-/// Returns how the initial controllers differ from those of the line that is given.
-fn other_voters(voters: &VoterSet, line: usize, expected: &VoterSet) -> Option<String> {
+/// Returns how the initial controllers differ from those of the node `other`.
+fn other_voters(voters: &VoterSet, other: &str, expected: &VoterSet) -> Option<String> {
     // The listener name is compared below. All voters of a list have the same name.
     let nodes = |voters: &VoterSet| -> Vec<_> {
         let nodes = voters
@@ -438,14 +496,14 @@ fn other_voters(voters: &VoterSet, line: usize, expected: &VoterSet) -> Option<S
     };
     if nodes(voters) != nodes(expected) {
         return Some(format!(
-            "--initial-controllers differs from line {line}. Give all nodes the same list."
+            "--initial-controllers differs from {other}. Give all nodes the same list."
         ));
     }
     let name = |voters: &VoterSet| Some(voters.iter().next()?.endpoint.listener.clone());
     let (found, expected) = (name(voters)?, name(expected)?);
     (found != expected).then(|| {
         format!(
-            "the controller listener name is {}, but line {line} has {}. Give all nodes the same \
+            "the controller listener name is {}, but {other} has {}. Give all nodes the same \
              listener name.",
             Shown(&found),
             Shown(&expected)
@@ -462,14 +520,18 @@ fn voters(nodes: &[CheckedNode]) -> Vec<Finding> {
         let Quorum::InitialControllers(voters) = node.request.quorum() else {
             continue;
         };
-        let (line, expected) = *first.get_or_insert((node.line, voters));
-        if let Some(message) = other_voters(voters, line, expected) {
-            findings.push(node.finding(Code::VoterSetsDiffer, message).against(line));
+        let (other, expected) = *first.get_or_insert((node, voters));
+        if let Some(message) = other_voters(voters, &other.name(), expected) {
+            findings.push(
+                node.finding(Code::VoterSetsDiffer, message)
+                    .against(other.line),
+            );
         }
     }
-    let Some((line, voters)) = first else {
+    let Some((first, voters)) = first else {
         return findings;
     };
+    let line = first.line;
     for voter in voters {
         let is_it = |node: &&CheckedNode| node.request.node_id().get() == voter.node_id;
         let Some(node) = nodes.iter().find(is_it) else {
@@ -477,17 +539,19 @@ fn voters(nodes: &[CheckedNode]) -> Vec<Finding> {
                 line,
                 Code::VoterWithoutNode,
                 format!(
-                    "--initial-controllers names node {}, which has no line.",
-                    voter.node_id
+                    "--initial-controllers names node {}, which has no {}.",
+                    voter.node_id,
+                    first.kind()
                 ),
             ));
             continue;
         };
         if node.joins() {
             let text = format!(
-                "node {} is one of the --initial-controllers of line {line}: give this node \
+                "node {} is one of the --initial-controllers of {}: give this node \
                  the same list.",
-                voter.node_id
+                voter.node_id,
+                first.name()
             );
             findings.push(node.finding(Code::VoterSetsDiffer, text).against(line));
         }
@@ -526,9 +590,9 @@ fn other_seeds(node: &CheckedNode, first: &CheckedNode) -> Option<Finding> {
     if node.joins() {
         return lacks_some.then(|| {
             let text = format!(
-                "some of the credentials or access control entries have no effect, since line \
+                "some of the credentials or access control entries have no effect, since \
                  {} does not have them. Give them to the first controllers.",
-                first.line
+                first.name()
             );
             node.finding(Code::SeedWithoutEffect, text)
                 .against(first.line)
@@ -536,10 +600,10 @@ fn other_seeds(node: &CheckedNode, first: &CheckedNode) -> Option<Finding> {
     }
     (lacks_some || !seeds_all_of(node, first)).then(|| {
         let text = format!(
-            "the credentials or access control entries differ from those of line {}. Only \
+            "the credentials or access control entries differ from those of {}. Only \
              those of the first elected controller take effect. Give all nodes the same \
              credentials and entries.",
-            first.line
+            first.name()
         );
         node.finding(Code::SeedsMismatch, text).against(first.line)
     })
@@ -579,17 +643,14 @@ fn first_records(nodes: &[CheckedNode]) -> Vec<Finding> {
                 Layout::Krabka => ("there is no --kafka-layout", "has it"),
             };
             let text = format!(
-                "{found}, but line {} {expected}. Give the flag to all nodes if they run \
+                "{found}, but {} {expected}. Give the flag to all nodes if they run \
                  Apache Kafka, and to none if they run krabka.",
-                first.line
+                first.name()
             );
             findings.push(node.finding(Code::LayoutsMixed, text).against(first.line));
         }
         if let Some((feature, found, expected)) = other_level(node, first) {
-            let text = format!(
-                "{feature} is {found}, but line {} has {expected}.",
-                first.line
-            );
+            let text = format!("{feature} is {found}, but {} has {expected}.", first.name());
             findings.push(
                 node.finding(Code::FeaturesMismatch, text)
                     .against(first.line),

@@ -404,6 +404,17 @@ codes! {
     FindingGone "finding-gone" Directory;
     MountNotConfirmed "mount-not-confirmed" USAGE;
     RepairRecord "repair-record" Directory;
+    // Containers
+    HostUnknown "host-unknown" Directory;
+    HostUnlikely "host-unlikely" Note;
+    NoCommonNetwork "no-common-network" Directory;
+    DirectoryShared "directory-shared" Directory;
+    VolumeOfRoot "volume-of-root" Note;
+    ManifestFile "manifest-file" USAGE;
+    ServiceMismatch "service-mismatch" Note;
+    NameNeedsReadiness "name-needs-readiness" Note;
+    ServiceVariable "service-variable" Note;
+    FormatMismatch "format-mismatch" Directory;
 }
 
 impl Code {

@@ -6,6 +6,14 @@ use core::str::FromStr;
 use super::dialect::Dialect;
 use crate::voters::reach::Destination;
 
+/// The host in place of one that is not known before a node runs. Kafka's pattern accepts it, and no
+/// real host has this name.
+pub(super) const UNKNOWN_HOST: &str = "%unknown%";
+
+pub(super) fn is_unknown_host(host: &str) -> bool {
+    host == UNKNOWN_HOST
+}
+
 /// A host and a port. Kafka parses the port of a listener as an `int`, and checks its range later.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct Address<Port = u16> {
@@ -17,6 +25,14 @@ pub(super) struct Address<Port = u16> {
 impl Address {
     pub(super) fn destination(&self) -> Destination {
         Destination::new(&self.host, self.port)
+    }
+
+    /// Returns whether two addresses are known to lead to different places.
+    pub(super) fn differs_from(&self, other: &Self) -> bool {
+        if is_unknown_host(&self.host) || is_unknown_host(&other.host) {
+            return self.port != other.port;
+        }
+        self != other && self.destination() != other.destination()
     }
 }
 

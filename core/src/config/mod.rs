@@ -13,6 +13,7 @@
 mod address;
 mod cluster;
 mod compose;
+mod deployment;
 mod dialect;
 pub mod environment;
 mod findings;
@@ -20,6 +21,7 @@ mod format;
 mod identity;
 mod internal_topics;
 mod keys;
+mod kubernetes;
 mod lasting;
 mod listeners;
 mod node;
@@ -37,12 +39,14 @@ mod storage;
 mod surroundings;
 #[cfg(test)]
 mod testing;
+mod unread;
 mod values;
 
 pub use cluster::Cluster;
 pub use compose::{check_compose_file, is_compose_file};
 pub use dialect::Dialect;
 pub use format::{Chosen, Disks, FormatCommand, FormatFlags, QuorumFlag, StoredIds};
+pub use kubernetes::{Formatter, Manifests, is_manifest};
 pub use node::NodeConfig;
 pub use properties::{Entry, ServerProperties};
 pub use providers::Sources;
@@ -53,6 +57,7 @@ pub use released::{RefusedLine, ValueNote};
 pub use review::Review;
 pub use storage::Storage;
 pub use surroundings::{JAVA_OPTIONS, Surroundings};
+pub use unread::Unread;
 
 pub use crate::mask::{Masked, masked_arguments, masked_lines};
 pub use crate::rules::configuration::{ConfigFinding, FileLine, Place};

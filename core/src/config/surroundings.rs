@@ -5,6 +5,8 @@ use alloc::vec::Vec;
 
 use zeroize::Zeroizing;
 
+use super::environment::Image;
+
 /// The variables from which Java and `kafka-run-class.sh` take options. A later option wins.
 pub const JAVA_OPTIONS: [&str; 10] = [
     "JAVA_TOOL_OPTIONS",
@@ -35,6 +37,16 @@ pub struct Surroundings {
     /// False if more keys may come from a place that was not read. Then no rule may rest on a
     /// missing key.
     pub is_complete: bool,
+    pub(super) container: Option<InContainer>,
+}
+
+/// What the advice on the volumes of a container depends on.
+#[derive(Debug, Clone, Default)]
+pub(super) struct InContainer {
+    pub(super) image: Option<Image>,
+    pub(super) is_in_pod: bool,
+    /// The paths of the volumes of Docker, unless the node runs as root.
+    pub(super) volumes_of_docker: Vec<String>,
 }
 
 impl Default for Surroundings {
@@ -46,6 +58,7 @@ impl Default for Surroundings {
             machine: None,
             reads_files: false,
             is_complete: true,
+            container: None,
         }
     }
 }

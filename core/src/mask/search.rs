@@ -44,7 +44,13 @@ pub(super) fn in_line(line: &str) -> Option<usize> {
     let mentioned = names(line).find_map(behind_mention);
     let loose = earliest(
         line,
-        &[of_key, mentioned, glued_to_key(line), behind_anchor(line)],
+        &[
+            of_key,
+            mentioned,
+            glued_to_key(line),
+            behind_anchor(line),
+            in_manifest(line),
+        ],
     );
     loose.into_iter().chain(in_value(line)).min()
 }
@@ -149,6 +155,16 @@ fn behind_mention(Named { name, rest }: Named<'_>) -> Option<&str> {
         return Some(behind_sign(rest));
     }
     None
+}
+
+/// A manifest may have a variable with its name in one line, in either order, or even a Secret.
+fn in_manifest(line: &str) -> Option<&str> {
+    let is_telling = |named: Named<'_>| Secrecy::of(named.name) > Secrecy::None;
+    let is_of_values = |named: &Named<'_>| matches!(named.name, "value" | "data" | "stringData");
+    let first = names(line)
+        .find(|named| is_of_values(named) && named.rest.trim_start_matches('"').starts_with(':'))?;
+    let rest = behind_sign(first.rest.trim_start_matches('"'));
+    (names(line).any(is_telling) && !rest.is_empty()).then_some(rest)
 }
 
 /// Finds the value in a key whose `=` is missing, such as `ssl.key.passwordVALUE`.

@@ -49,7 +49,7 @@ impl Destination {
     }
 }
 
-fn is_address(host: &str) -> bool {
+pub(crate) fn is_address(host: &str) -> bool {
     match split_scope(host) {
         (literal, None) => parse_ip(literal).is_some(),
         (literal, Some(scope)) => !scope.is_empty() && parse_ipv6(literal).is_some(),

@@ -32,8 +32,8 @@ use crate::usage::Usage;
     disable_version_flag = true,
 )]
 pub struct CheckInvocation {
-    /// A server.properties, a compose file, a file with the flags of one node per line, or - for
-    /// standard input
+    /// A server.properties, a compose file, Kubernetes manifests or their directory, a file with the
+    /// flags of one node per line, or - for standard input
     #[arg(value_name = "FILE")]
     pub file: String,
 
@@ -48,6 +48,10 @@ pub struct CheckInvocation {
     /// Check each server.properties by itself, not as a node of one cluster
     #[arg(long)]
     each: bool,
+
+    /// Exit with 4 if a node was not fully checked
+    #[arg(long)]
+    strict: bool,
 
     /// Accept the findings with this code; repeatable, or separated by commas
     #[arg(long, value_name = "CODE", value_delimiter = ',', value_parser = ignored_code)]
@@ -68,7 +72,8 @@ pub struct CheckInvocation {
 
 const LONG_END: &str = "\
 The content of a file shows its kind. All server.properties are checked as one
-cluster, and each other file by itself. No log directory is read.
+cluster, all manifests together, and each other file by itself. No log
+directory is read.
 
 In a file of flags, a line has the arguments of krabka-format for one node,
 quoted as for a shell. A comment begins with #. A line that ends with \\
@@ -77,6 +82,7 @@ continues on the next line. Files of credentials are not read.
 Examples:
   krabka-format check --kafka-version 4.3.1 node-*.properties
   krabka-format check compose.yaml
+  helm template CHART | krabka-format check --strict -
 
 A file of flags, for two nodes:
   --node-id 1 --log-dir /data -t 5L6g3nShT-eMCtK--X86sw \\
@@ -87,7 +93,7 @@ Exit codes, as for formatting:
   0  no fault was found
   2  a line does not parse, or Kafka refuses a value
   3  the nodes do not form one cluster, or a log directory lies inside another
-  4  a file cannot be read, or a voter set is invalid
+  4  no node was checked, a file cannot be read, or a voter set is invalid
   5  a release, a feature level or the quorum mode is invalid";
 
 impl CheckInvocation {
@@ -115,6 +121,7 @@ pub(crate) fn run(
     arguments.files.extend_from_slice(&invocation.more_files);
     arguments.add(Flag::KafkaVersion, &invocation.kafka_version);
     arguments.set(Flag::Each, invocation.each);
+    arguments.set(Flag::Strict, invocation.strict);
     arguments.add(
         Flag::Ignore,
         invocation.ignore.iter().map(|code| code.name()),
@@ -155,7 +162,7 @@ pub(crate) fn refuse_unread(
     }
     if fault.kind == ErrorKind::IsADirectory {
         console.print(&render::tip(
-            "check takes files. For log directories, run krabka-format doctor DIR...",
+            "check found no manifest and no compose file there. For log directories, run krabka-format doctor DIR...",
         ));
     }
     let error: FsError = fault.at(path);
@@ -268,7 +275,11 @@ fn lines(file: &TextFile) -> Vec<(usize, Vec<u8>)> {
 
 /// Checks the arguments in a line. A run that formats makes the same checks before it reads the log
 /// directories. Does not read a file of credentials.
-fn node(words: &[String], line: usize, files: &dyn InputFiles) -> Result<CheckedNode, Finding> {
+pub(crate) fn node(
+    words: &[String],
+    line: usize,
+    files: &dyn InputFiles,
+) -> Result<CheckedNode, Finding> {
     const PROGRAM: &str = "krabka-format";
     let words = words.iter().map(String::as_str);
     let typed = words.skip_while(|word| *word == PROGRAM);

@@ -48,6 +48,7 @@ pub(crate) enum Flag {
     Deep,
     Ignore,
     Each,
+    Strict,
     GitHub,
     KafkaVersion,
     Codes,
@@ -148,6 +149,7 @@ impl Command {
                 &[
                     Help,
                     Flag::Each,
+                    Flag::Strict,
                     Flag::Ignore,
                     Flag::GitHub,
                     Json,
@@ -182,6 +184,7 @@ impl Flag {
             Self::Json => ("--json", "", ""),
             Self::Deep => ("--deep", "", ""),
             Self::Each => ("--each", "", ""),
+            Self::Strict => ("--strict", "", ""),
             Self::GitHub => ("--github", "", ""),
             Self::Ignore => ("--ignore", "", "CODE"),
             Self::KafkaVersion => ("--kafka-version", "", "VERSION"),

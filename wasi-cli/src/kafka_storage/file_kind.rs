@@ -1,6 +1,6 @@
 //! Which kind of file a user has given.
 
-use krabka_format_core::config::is_compose_file;
+use krabka_format_core::config::{Unread, is_manifest};
 use krabka_format_core::text_file::TextFile;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -9,28 +9,105 @@ pub(crate) enum FileKind {
     Flags,
     Properties,
     Compose,
+    Manifest,
+    Unread(Unread),
+}
+
+const TEMPLATES: [&str; 7] = ["erb", "j2", "jinja", "jinja2", "template", "tmpl", "tpl"];
+
+/// The beginnings of lines that only a script or a Dockerfile has.
+const COMMANDS: [&str; 7] = [
+    "docker ", "podman ", "sudo ", "exec ", "export ", "FROM ", "cat ",
+];
+
+/// Returns the last part of a path, in lower case.
+fn name_of(path: &str) -> String {
+    path.rsplit('/').next().unwrap_or(path).to_ascii_lowercase()
+}
+
+fn has_ending(path: &str, endings: &[&str]) -> bool {
+    let ending = path.rsplit_once('.').map_or("", |(_, ending)| ending);
+    endings.iter().any(|one| one.eq_ignore_ascii_case(ending))
+}
+
+pub(super) fn is_named_yaml(path: &str) -> bool {
+    has_ending(path, &["yaml", "yml"])
+}
+
+pub(super) fn is_named_compose(path: &str) -> bool {
+    is_named_yaml(path) && name_of(path).contains("compose")
 }
 
 impl FileKind {
     /// Returns `None` if nothing shows the kind.
     pub(crate) fn of(path: &str, bytes: &[u8]) -> Option<Self> {
-        let file = TextFile::decode(bytes).ok();
-        let lines = file.iter().flat_map(TextFile::lines);
-        let lines = lines.map(|(_, line)| line.trim_ascii());
-        let mut lines = lines
-            .filter(|line| !line.is_empty() && !line.starts_with(b"#"))
-            .peekable();
+        let Ok(file) = TextFile::decode(bytes) else {
+            return is_named_yaml(path).then_some(Self::Compose);
+        };
+        let is_said = |line: &&[u8]| !matches!(line.trim_ascii().first(), None | Some(b'#'));
+        let lines: Vec<&[u8]> = file.lines().map(|(_, line)| line).filter(is_said).collect();
+        let any = |holds: fn(&[u8]) -> bool| lines.iter().copied().any(holds);
         // Only the first line counts, since a compose file may have flags in a command.
-        if lines.peek().is_some_and(|first| has_flags(first)) {
-            Some(Self::Flags)
-        } else if is_compose_file(path, bytes) {
+        let first = lines.first().copied().unwrap_or_default().trim_ascii();
+        if has_flags(first) {
+            return Some(Self::Flags);
+        }
+        if has_ending(path, &TEMPLATES) {
+            return Some(Self::Unread(Unread::Template));
+        }
+        let is_command = |start: &&str| first.starts_with(start.as_bytes());
+        if bytes.starts_with(b"#!/") || has_ending(path, &["sh"]) || COMMANDS.iter().any(is_command)
+        {
+            return Some(Self::Unread(Unread::Script));
+        }
+        let is_properties = !is_named_yaml(path) && any(|line| line.starts_with(b"process.roles"));
+        if !is_properties && let Some(kind) = Self::of_yaml(path, &lines) {
+            return Some(kind);
+        }
+        if any(has_placeholder) {
+            return Some(Self::Unread(Unread::Template));
+        }
+        any(|line| sets_a_key(line.trim_ascii())).then_some(Self::Properties)
+    }
+
+    fn of_yaml(path: &str, lines: &[&[u8]]) -> Option<Self> {
+        let any = |holds: fn(&[u8]) -> bool| lines.iter().copied().any(holds);
+        if is_manifest(lines.iter().copied()) {
+            Some(Self::Manifest)
+        } else if is_named_compose(path)
+            || (any(begins_services) && !name_of(path).starts_with("values"))
+        {
             Some(Self::Compose)
-        } else if lines.any(sets_a_key) {
-            Some(Self::Properties)
+        } else if is_named_yaml(path) || any(begins_map) {
+            Some(Self::Unread(Unread::OtherYaml))
         } else {
             None
         }
     }
+}
+
+/// JSON has the key in any line.
+fn begins_services(line: &[u8]) -> bool {
+    let has = |key: &[u8]| line.windows(key.len()).any(|part| part == key);
+    line.starts_with(b"services:")
+        || line.starts_with(b"include:")
+        || has(b"\"services\":")
+        || has(b"{services:")
+}
+
+/// A key of Kafka has dots.
+fn begins_map(line: &[u8]) -> bool {
+    let key = line.trim_ascii_end().strip_suffix(b":").unwrap_or_default();
+    !key.is_empty() && key != b"listeners" && key.iter().all(u8::is_ascii_alphabetic)
+}
+
+/// Returns whether a line has `{{…}}`, `{%…%}` or `<%…%>`.
+fn has_placeholder(line: &[u8]) -> bool {
+    let has = |sign: &[u8; 2]| line.windows(2).any(|pair| pair == sign);
+    (line.contains(&b'{') || line.contains(&b'<'))
+        && [[b"{{", b"}}"], [b"{%", b"%}"], [b"<%", b"%>"]]
+            .into_iter()
+            .any(|signs| signs.into_iter().all(has))
 }
 
 fn has_flags(line: &[u8]) -> bool {
@@ -67,7 +144,36 @@ mod tests {
                 "---\nservices:\n  a:\n    command:\n      --x",
                 Some(FileKind::Compose),
             ),
-            ("a.yml", "x-a.b: 1", Some(FileKind::Compose)),
+            ("compose.yml", "x-a.b: 1", Some(FileKind::Compose)),
+            ("-", "s\0e\0r\0v\0i\0c\0e\0s\0:\0", Some(FileKind::Compose)),
+            ("-", "{\"services\": {}}", Some(FileKind::Compose)),
+            ("-", "kind: Pod\napiVersion: v1", Some(FileKind::Manifest)),
+            (
+                "-",
+                "{\"kind\":\"Pod\",\"apiVersion\":\"v1\"}",
+                Some(FileKind::Manifest),
+            ),
+            (
+                "-",
+                "image:\n  a.b: 1",
+                Some(FileKind::Unread(Unread::OtherYaml)),
+            ),
+            (
+                "values.yaml",
+                "services:",
+                Some(FileKind::Unread(Unread::OtherYaml)),
+            ),
+            (
+                "-",
+                "node.id={{ id }}",
+                Some(FileKind::Unread(Unread::Template)),
+            ),
+            (
+                "-",
+                "#!/bin/sh\nnode.id=1",
+                Some(FileKind::Unread(Unread::Script)),
+            ),
+            ("-", "#!/bin/sh\nkrabka-format -g", Some(FileKind::Flags)),
             ("-", "! a\r\nnode.id : 1\r\n", Some(FileKind::Properties)),
             ("-", "\u{feff}listeners=A://:1", Some(FileKind::Properties)),
             ("-", "node-id 1 --log-dir d", None),

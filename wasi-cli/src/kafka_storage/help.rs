@@ -18,7 +18,7 @@ const fn purpose(command: Command) -> &'static str {
         Command::FeatureDependencies => "Prints what a feature level depends on",
         Command::RandomUuid => "Prints a new id",
         Command::Doctor => "Says whether the node will start, and what helps",
-        Command::Check => "Checks server.properties, compose files, or flags",
+        Command::Check => "Checks server.properties, compose files, manifests, or flags",
         Command::Properties => "Writes a server.properties from variables",
     }
 }
@@ -53,6 +53,7 @@ const fn effect(flag: Flag) -> &'static str {
             "Accept the findings with this code; repeatable. For doctor, a node that fails still counts"
         }
         Flag::Each => "Check each server.properties by itself, not as a node of one cluster",
+        Flag::Strict => "Exit with 4 if there is no node, or if one was not fully checked",
         Flag::GitHub => "Also print the findings as annotations of GitHub Actions",
         Flag::KafkaVersion => {
             "The Kafka to stand in for; by default that of the jars, or KAFKA_VERSION"

@@ -19,6 +19,7 @@ mod marker;
 mod properties;
 mod release;
 mod surroundings;
+mod walk;
 
 use std::ffi::OsString;
 

@@ -1,8 +1,8 @@
 //! The result of `check`.
 
-use krabka_format_core::Code;
 use krabka_format_core::check::{Checked, Finding};
 use krabka_format_core::shown::{Shown, counted};
+use krabka_format_core::{Code, ExitCode};
 
 use super::Line;
 use super::screen::{Diagnostic, SourceFiles, Spot, Weight, wrapped};
@@ -71,14 +71,25 @@ pub(crate) fn checked_on_screen(
 }
 
 fn verdict(checked: &Checked, ignored: usize) -> String {
-    let nodes = counted(checked.nodes, "node", "nodes");
+    if !checked.has_looked() {
+        return "No node was checked.".into();
+    }
+    let nodes = |count| counted(count, "node", "nodes");
+    let nodes = match (checked.nodes, checked.nodes_in_part) {
+        (whole, 0) => format!("{} checked", nodes(whole)),
+        (0, in_part) => format!("{} checked in part", nodes(in_part)),
+        (whole, in_part) => format!("{} checked, and {in_part} in part", nodes(whole)),
+    };
     let is_all = checked.not_checked.is_empty();
     let mut sentences = vec![match ignored {
-        0 if is_all => format!("{nodes} checked: nothing is wrong."),
-        0 => format!("{nodes} checked: no fault found."),
+        _ if checked.exit_code != ExitCode::Success => {
+            format!("{nodes}, but --strict needs each node fully checked.")
+        }
+        0 if is_all => format!("{nodes}: nothing is wrong."),
+        0 => format!("{nodes}: no fault found."),
         _ => {
             let findings = counted(ignored, "finding is", "findings are");
-            format!("{nodes} checked: no other fault found. {findings} ignored.")
+            format!("{nodes}: no other fault found. {findings} ignored.")
         }
     }];
     if checked.unread_files > 0 {

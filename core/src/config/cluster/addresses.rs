@@ -5,6 +5,7 @@ use alloc::vec::Vec;
 use core::ptr;
 
 use super::node::{Node, brokers};
+use crate::config::address::is_unknown_host;
 use crate::config::keys::{ADVERTISED, BOOTSTRAP_SERVERS, LISTENERS, VOTERS};
 use crate::config::listeners::Listener;
 use crate::problems::configuration::cluster as problem;
@@ -53,6 +54,9 @@ fn destination(node: &Node, listener: &Listener) -> Option<Destination> {
     let port = u16::try_from(listener.port)
         .ok()
         .filter(|port| *port != 0)?;
+    if is_unknown_host(&listener.host) {
+        return None;
+    }
     let host = if is_every_interface(&listener.host) {
         node.machine()?
     } else {
@@ -84,8 +88,11 @@ fn advertised_twice(nodes: &[Node]) -> Vec<ConfigFinding> {
                     .contains(&listener.name);
             let is_one_machine = node.machine().is_some() && node.machine() == first.machine();
             let may_be_local = is_own_machine(&listener.host) && !is_one_machine;
+            // A Service leads each connection to one of its pods, and a client tries again.
+            let may_be_balanced =
+                (node.surroundings.container.as_ref()).is_some_and(|it| it.is_in_pod);
             let Listener { name, host, port } = &listener;
-            let problem = if may_be_local && !is_between_nodes {
+            let problem = if (may_be_local || may_be_balanced) && !is_between_nodes {
                 problem::local_address_twice(name, host, *port, &other)
             } else {
                 problem::address_twice(name, host, *port, &other)

@@ -21,7 +21,7 @@ use crate::rules::configuration::{ConfigFinding, History};
 pub(super) use node::Node;
 use report::Report;
 
-/// The files of a cluster, or the services of a compose file.
+/// The files of a cluster, or its containers.
 #[derive(Debug, Default)]
 pub struct Cluster {
     /// The number of files.
@@ -62,6 +62,7 @@ impl Cluster {
         review: Review,
         surroundings: Surroundings,
     ) -> Option<Node> {
+        let has_fault = review.findings.iter().any(|found| !found.code().is_note());
         let suspicions = review.suspicions.into_iter();
         let at_first_start = suspicions.filter_map(|one| one.judge(History::default()));
         for found in review.findings.into_iter().chain(at_first_start) {
@@ -69,11 +70,31 @@ impl Cluster {
         }
         self.report.not_checked.extend(review.not_checked);
         self.report.releases.insert(review.dialect.in_words());
+        let Some(config) = review.config else {
+            if !has_fault {
+                self.count_node_in_part();
+            }
+            return None;
+        };
+        self.count_node();
         Some(Node {
             service,
-            config: review.config?,
             surroundings,
+            ..Node::alone(config)
         })
+    }
+
+    pub(super) const fn count_node(&mut self) {
+        self.report.nodes = self.report.nodes.saturating_add(1);
+    }
+
+    const fn count_node_in_part(&mut self) {
+        self.report.nodes_in_part = self.report.nodes_in_part.saturating_add(1);
+    }
+
+    /// Gives a file its position among the others, by which the findings are sorted.
+    pub(super) fn name_file(&mut self, path: &str) {
+        self.report.name_file(path);
     }
 
     pub(super) fn add_found(&mut self, found: &ConfigFinding) {
@@ -87,7 +108,6 @@ impl Cluster {
 
     /// Applies the rules between the nodes of one cluster. `is_whole` is true if it has no others.
     pub(super) fn compare(&mut self, nodes: &[Node], is_whole: bool) {
-        self.report.nodes = self.report.nodes.saturating_add(nodes.len());
         for found in rules::all(nodes, is_whole) {
             self.report.add(&found);
         }

@@ -8,28 +8,42 @@ use crate::problems::Problem;
 use crate::rules::configuration::{ConfigFinding, Place};
 
 /// A node, and where it runs.
-#[derive(Debug)]
+#[derive(Debug, Clone)]
 pub(in crate::config) struct Node {
-    /// Its service, if it is one of a compose file.
+    /// Its service or its pod, if it runs in a container.
     pub(in crate::config) service: Option<Arc<str>>,
+    /// A name that it shares with its replicas, if it runs in a container.
+    pub(in crate::config) workload: Option<Arc<str>>,
+    /// True if other nodes may reach its container through a port that leads to another one.
+    pub(in crate::config) may_have_forwarded_port: bool,
     pub(in crate::config) config: NodeConfig,
-    pub(super) surroundings: Surroundings,
+    pub(in crate::config) surroundings: Surroundings,
 }
 
 impl Node {
     pub(in crate::config) fn alone(config: NodeConfig) -> Self {
         Self {
             service: None,
+            workload: None,
+            may_have_forwarded_port: false,
             config,
             surroundings: Surroundings::default(),
         }
     }
 
-    pub(super) fn place(&self, key: &str) -> Place {
+    pub(in crate::config) fn name(&self) -> &str {
+        self.service.as_deref().unwrap_or_default()
+    }
+
+    pub(in crate::config) fn workload(&self) -> &str {
+        self.workload.as_deref().unwrap_or_default()
+    }
+
+    pub(in crate::config) fn place(&self, key: &str) -> Place {
         self.config.places.of(key).in_service(self.service.as_ref())
     }
 
-    pub(super) fn finding(&self, key: &str, problem: Problem) -> ConfigFinding {
+    pub(in crate::config) fn finding(&self, key: &str, problem: Problem) -> ConfigFinding {
         ConfigFinding::new(&self.place(key), problem)
     }
 

@@ -18,6 +18,8 @@ const MOST_NAMED: usize = 3;
 pub(super) struct Report {
     /// The number of nodes that all rules were applied to.
     pub(super) nodes: usize,
+    /// The number of nodes of which some keys are not known.
+    pub(super) nodes_in_part: usize,
     pub(super) not_checked: BTreeSet<String>,
     pub(super) releases: BTreeSet<String>,
     /// The position of each file among the others.
@@ -79,6 +81,7 @@ impl Report {
         Checked {
             not_checked: self.not_checked.into_iter().collect(),
             releases: self.releases,
+            nodes_in_part: self.nodes_in_part,
             ..Checked::with(self.nodes, findings.collect())
         }
     }
@@ -87,7 +90,9 @@ impl Report {
 impl Row {
     /// Puts the services before the message.
     fn finish(mut self) -> Finding {
-        self.services.dedup();
+        // The nodes without a profile are compared once for each profile.
+        let mut seen = BTreeSet::new();
+        self.services.retain(|name| seen.insert(Arc::clone(name)));
         if !self.services.is_empty() {
             let named = joined(self.services.iter().take(MOST_NAMED));
             let others = match self.services.len().saturating_sub(MOST_NAMED) {

@@ -11,7 +11,7 @@ use crate::features::KafkaRelease;
 use crate::format::{FormatError, Request, notes_on_request};
 use crate::log_directories::refuse_nested_paths;
 use crate::problems::Problem;
-use crate::problems::configuration::cluster as problem;
+use crate::problems::configuration::{cluster as problem, deployment};
 use crate::rules::configuration::{ConfigFinding, History, Suspicion};
 
 /// Applies every rule, as at the first start of a cluster. `is_whole_cluster` is true if each of its
@@ -77,7 +77,11 @@ fn repeated_node_ids(nodes: &[Node]) -> Vec<ConfigFinding> {
         let id = node.config.node_id;
         if let Some(earlier) = last_with_id.insert(id, node) {
             let other = earlier.place(NODE_ID);
-            let problem = problem::node_id_repeated(id.get(), &other);
+            let problem = if node.workload.is_some() && node.workload == earlier.workload {
+                deployment::replicas_share_id(id.get())
+            } else {
+                problem::node_id_repeated(id.get(), &other)
+            };
             found.push(node.finding(NODE_ID, problem).against(other));
         }
     }

@@ -4,12 +4,11 @@ use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec::Vec;
 
 use super::node::{Node, controllers};
-use crate::config::address::Address;
+use crate::config::address::{Address, is_unknown_host};
 use crate::config::keys::{BOOTSTRAP_SERVERS, LISTENERS, VOTERS};
 use crate::config::listeners::Listener;
 use crate::problems::configuration::cluster as problem;
 use crate::rules::configuration::{ConfigFinding, Suspicion};
-use crate::voters::reach::{Destination, is_own_machine};
 
 pub(super) fn compare(nodes: &[Node], is_whole_cluster: bool) -> Vec<ConfigFinding> {
     let Some(reference) = with_static_voters(nodes) else {
@@ -19,7 +18,7 @@ pub(super) fn compare(nodes: &[Node], is_whole_cluster: bool) -> Vec<ConfigFindi
     let mut found: Vec<ConfigFinding> = nodes.iter().filter_map(other_quorum).collect();
     let (by_id, mut destinations) = (controllers_by_id(nodes), BTreeSet::new());
     for (id, address) in &reference.config.quorum.voters {
-        if !destinations.insert(address.destination()) {
+        if !is_unknown_host(&address.host) && !destinations.insert(address.destination()) {
             found.push(repeated_address(reference, *id, address));
         }
         if is_whole_cluster && !by_id.contains_key(id) {
@@ -51,9 +50,10 @@ fn controllers_by_id(nodes: &[Node]) -> BTreeMap<i32, &Node> {
     by_id
 }
 
-fn voters(node: &Node) -> impl Iterator<Item = (&i32, Destination)> {
-    let voters = node.config.quorum.voters.iter();
-    voters.map(|(id, address)| (id, address.destination()))
+fn have_other_voters(node: &Node, other: &Node) -> bool {
+    let (own, others) = (&node.config.quorum.voters, &other.config.quorum.voters);
+    let mut addresses = own.values().zip(others.values());
+    own.keys().ne(others.keys()) || addresses.any(|(own, other)| own.differs_from(other))
 }
 
 /// Returns the node whose voters the others are compared with. A controller's list counts more than
@@ -68,7 +68,7 @@ fn with_static_voters(nodes: &[Node]) -> Option<&Node> {
 /// find a static quorum through bootstrap servers, but a controller would only observe it.
 fn other_quorum(node: &Node, reference: &Node) -> Option<ConfigFinding> {
     let (quorum, other) = (&node.config.quorum, reference.place(VOTERS));
-    let finding = if quorum.is_static() && voters(node).ne(voters(reference)) {
+    let finding = if quorum.is_static() && have_other_voters(node, reference) {
         node.finding(VOTERS, problem::voter_sets_differ(&other))
     } else if !quorum.is_static() && node.config.roles.is_controller {
         node.finding(BOOTSTRAP_SERVERS, problem::quorum_modes_mixed(&other))
@@ -93,9 +93,7 @@ fn voter_without_node(reference: &Node, id: i32) -> ConfigFinding {
 /// The other nodes connect to the port in the voter set, with the first controller listener
 /// (`KafkaRaftManager`). The advertised port counts too, since a port may be forwarded.
 fn other_port(voter: &Node, listed: &Address, reference: &Node) -> Option<Suspicion> {
-    // Such a host is no name of a container, so the port may be a published one.
-    let is_outside = listed.host.contains(['.', ':']) && !is_own_machine(&listed.host);
-    if voter.machine().is_some() && is_outside {
+    if voter.may_have_forwarded_port {
         return None;
     }
     let listeners = &voter.config.listeners;

@@ -1,25 +1,15 @@
 //! The files of `env_file`, and `.env`, as Compose reads them.
 
-use alloc::collections::BTreeMap;
 use alloc::string::String;
 
 use zeroize::Zeroizing;
 
-use super::files::File;
 use super::interpolation::{Interpolation, Lookup, Text};
-use super::limits::Expansion;
+use crate::config::deployment::files::File;
+use crate::config::deployment::limits::Expansion;
+pub(super) use crate::config::deployment::text::{Assigned, Variables};
 use crate::problems::configuration::compose as problem;
 use crate::rules::configuration::{ConfigFinding, Place};
-
-/// The value of a variable, and the line that sets it.
-#[derive(Clone)]
-pub(super) struct Assigned {
-    pub(super) place: Place,
-    pub(super) value: Text,
-}
-
-/// Variables by their names.
-pub(super) type Variables = BTreeMap<String, Assigned>;
 
 /// The reading of one file.
 pub(super) struct EnvFile<'a> {

@@ -1,85 +1,9 @@
 //! `$NAME`, `${NAME}`, `${NAME:-default}` and their relatives, as the Compose Specification has them.
 
-use alloc::format;
-use alloc::string::{String, ToString as _};
-
-use zeroize::Zeroizing;
-
-use super::limits::{Expansion, check_depth};
-use crate::mask::{Masked, Secret, has_secret, is_name_of_secret};
+use crate::config::deployment::limits::{Expansion, check_depth};
+pub(super) use crate::config::deployment::text::Text;
 use crate::problems::configuration::{Words, compose as problem};
 use crate::rules::configuration::{ConfigFinding, Place};
-
-/// The character that stands in a text for a part that is not known. No variable can hold it.
-pub(super) const UNKNOWN: char = '\0';
-
-/// A text whose variables are replaced.
-#[derive(Clone, Default)]
-pub(super) struct Text {
-    pub(super) text: Zeroizing<String>,
-    /// The first variable without a value. Compose would put in nothing, but the variable is
-    /// probably set where the file is used.
-    pub(super) unset: Option<Unset>,
-}
-
-/// A variable without a value.
-#[derive(Clone)]
-pub(super) struct Unset {
-    name: Secret,
-    /// True for `$NAME` without braces, which may be the end of a password with a `$` in it.
-    is_bare: bool,
-}
-
-impl Text {
-    pub(super) fn of(text: impl Into<String>) -> Self {
-        Self {
-            text: Zeroizing::new(text.into()),
-            unset: None,
-        }
-    }
-
-    /// Creates the value of a variable that is not set.
-    pub(super) fn unset(name: &str) -> Self {
-        Self::lacking(name, false)
-    }
-
-    fn lacking(name: &str, is_bare: bool) -> Self {
-        let name = Secret::new(Zeroizing::new(name.into()));
-        Self {
-            unset: Some(Unset { name, is_bare }),
-            ..Self::of(UNKNOWN)
-        }
-    }
-
-    /// Returns the name of the first variable without a value, as a message may have it. The text is
-    /// the value of `key`.
-    pub(super) fn needed_variable(&self, key: &str) -> Option<String> {
-        let unset = self.unset.as_ref()?;
-        if unset.is_bare && (is_name_of_secret(key) || has_secret(&self.text)) {
-            return Some(format!("a variable in {}", Masked(key)));
-        }
-        Some(Masked(unset.name.reveal()).to_string())
-    }
-
-    /// Returns the text if all of it is known.
-    pub(super) fn known(&self) -> Option<&str> {
-        self.unset.is_none().then_some(&self.text)
-    }
-
-    /// Returns a part of the text, which may be known although the whole is not.
-    pub(super) fn part(&self, part: &str) -> Self {
-        let mut text = Self::of(part);
-        if part.contains(UNKNOWN) {
-            text.unset.clone_from(&self.unset);
-        }
-        text
-    }
-
-    fn append(&mut self, other: Self) {
-        self.text.push_str(&other.text);
-        self.unset = self.unset.take().or(other.unset);
-    }
-}
 
 /// A function that returns the value of a variable, if it is set.
 pub(super) type Lookup<'a> = &'a dyn Fn(&str) -> Option<Text>;

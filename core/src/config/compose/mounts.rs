@@ -1,86 +1,72 @@
 //! What is mounted in the container of a service: `volumes`, `configs` and `secrets`.
 
-use alloc::collections::BTreeMap;
+use alloc::format;
 use alloc::string::String;
-use alloc::vec::Vec;
 
-use super::files::{Files, resolve};
 use super::interpolation::Text;
 use super::service::{Service, Written};
-use crate::filesystem::clean;
+use crate::config::deployment::files::Files;
+use crate::config::deployment::mounts::{Mount, Mounts, Source};
 use crate::rules::configuration::ConfigFinding;
 
-struct Mount {
-    /// The path beside the compose file, if that is what is mounted.
-    source: Option<String>,
-    /// False for a `tmpfs`, a config and a secret.
-    lasts: bool,
+pub(super) fn of(service: &Service, files: &Files<'_>) -> Result<Mounts, ConfigFinding> {
+    let mut mounts = Mounts::default();
+    mounts.has_others = service.last("volumes_from").is_some();
+    // Swarm puts the containers on several machines, each with volumes of its own.
+    let is_in_swarm = service.merged("deploy").iter().any(|deploy| {
+        deploy.yaml.get("placement").is_some() || deploy.yaml.text_at(&["mode"]) == Some("global")
+    });
+    for volume in service.items("volumes") {
+        let (source, target) = source_and_target(&volume, files)?;
+        let mut mount = mount_of(&volume, source.known());
+        if is_in_swarm {
+            mount.storage = None;
+        }
+        add(&mut mounts, &target, mount);
+    }
+    let files_of_project = ["configs", "secrets"].map(|key| service.items(key));
+    for file in files_of_project.iter().flatten() {
+        if let Some(target) = file.get("target") {
+            add(&mut mounts, &target.text(files)?, Mount::default());
+        }
+    }
+    Ok(mounts)
 }
 
-/// The mounts of a container.
-pub(super) struct Mounts {
-    /// The mounts by their paths in the container.
-    by_target: BTreeMap<String, Mount>,
-    /// False if there may be more.
-    is_complete: bool,
+fn add(mounts: &mut Mounts, target: &Text, mount: Mount) {
+    match target.known() {
+        Some(target) => mounts.add(target, mount),
+        None => mounts.has_others = true,
+    }
 }
 
-impl Mounts {
-    pub(super) fn of(service: &Service, files: &Files<'_>) -> Result<Self, ConfigFinding> {
-        let mut mounts = Self {
-            by_target: BTreeMap::new(),
-            is_complete: service.last("volumes_from").is_none(),
-        };
-        for volume in service.items("volumes") {
-            let (source, target) = source_and_target(&volume, files)?;
-            // Another source is the name of a volume, or a path on the machine of the containers.
-            let source = source.known().filter(|source| source.starts_with('.'));
-            let mount = Mount {
-                source: source.map(|source| volume.scope.resolve(source)),
-                lasts: volume.yaml.get("type").and_then(|kind| kind.text()) != Some("tmpfs"),
-            };
-            mounts.add(&target, mount);
-        }
-        let files_of_project = ["configs", "secrets"].map(|key| service.items(key));
-        for file in files_of_project.iter().flatten() {
-            if let Some(target) = file.get("target") {
-                let (source, lasts) = (None, false);
-                mounts.add(&target.text(files)?, Mount { source, lasts });
-            }
-        }
-        Ok(mounts)
+/// A source is a path beside the compose file, one on the machine of the containers, or the name of a
+/// volume. A volume without a name belongs to one container.
+fn mount_of(volume: &Written, source: Option<&str>) -> Mount {
+    if volume.yaml.text_at(&["type"]) == Some("tmpfs") {
+        return Mount::default();
     }
-
-    fn add(&mut self, target: &Text, mount: Mount) {
-        match target.known() {
-            Some(target) => drop(self.by_target.insert(clean(target), mount)),
-            None => self.is_complete = false,
+    let mut mount = Mount {
+        lasts: true,
+        ..Mount::default()
+    };
+    match source {
+        None => {}
+        Some("") => mount.is_volume_of_docker = true,
+        Some(path) if path.starts_with('.') => {
+            let path = volume.scope.resolve(path);
+            mount.storage = Some(path.clone());
+            mount.source = Source::Path(path);
+        }
+        Some(path) if path.contains(['/', '\\']) => mount.storage = Some(String::from(path)),
+        Some(name) => {
+            let below = volume.yaml.text_at(&["volume", "subpath"]);
+            mount.is_volume_of_docker = below.is_none();
+            let below = below.unwrap_or_default();
+            mount.storage = (!below.contains('$')).then(|| format!("volume:{name}/{below}"));
         }
     }
-
-    pub(super) fn targets(&self) -> Vec<String> {
-        self.by_target.keys().cloned().collect()
-    }
-
-    /// Returns the paths whose content outlasts the container, if they are all known.
-    pub(super) fn volumes(&self) -> Option<Vec<String>> {
-        let lasting = self.by_target.iter().filter(|(_, mount)| mount.lasts);
-        let targets = lasting.map(|(target, _)| target.clone());
-        self.is_complete.then(|| targets.collect())
-    }
-
-    /// Returns the path beside the compose file of a file in the container. Of several mounts, the
-    /// innermost one counts.
-    pub(super) fn source_of(&self, path: &str) -> Option<String> {
-        let (below, mount) = self.by_target.iter().rev().find_map(|(target, mount)| {
-            let below = path.strip_prefix(target.as_str())?;
-            (below.is_empty() || below.starts_with('/')).then_some((below, mount))
-        })?;
-        Some(resolve(
-            mount.source.as_ref()?,
-            below.trim_start_matches('/'),
-        ))
-    }
+    mount
 }
 
 /// Reads `[SOURCE:]TARGET[:MODE]`, or the long form.

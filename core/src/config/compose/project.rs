@@ -7,12 +7,12 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::env_file::{EnvFile, Variables};
-use super::files::{File, Files, resolve, split_path};
 use super::interpolation::Text;
-use super::limits::{VALUE_BYTES, check_depth};
 use super::service::{Scope, Service, Written};
-use super::yaml::Yaml;
 use crate::Code;
+use crate::config::deployment::files::{File, Files, resolve, split_path};
+use crate::config::deployment::limits::{VALUE_BYTES, check_depth};
+use crate::config::deployment::yaml::Yaml;
 use crate::problems::configuration::{Words, compose as problem};
 use crate::rules::configuration::ConfigFinding;
 

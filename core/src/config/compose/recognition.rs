@@ -1,96 +1,118 @@
-//! Which services run a node, and whether their keys can be known.
+//! The container that a service runs, and whether its keys can be known.
 
-use super::command::{Command, Runs};
-use super::files::Files;
-use super::mounts::Mounts;
-use super::node::{Node, Reviewed};
-use super::reference::{Reference, Release};
+use alloc::vec::Vec;
+
+use super::interpolation::Text;
+use super::mounts;
 use super::service::Service;
 use super::variables::Environment;
-use crate::config::dialect::Dialect;
+use crate::config::deployment::files::Files;
+use crate::config::deployment::instance::{Instance, are_of_a_node};
+use crate::config::deployment::reference::Reference;
+use crate::config::deployment::script::{Argument, Host};
+use crate::config::deployment::text::has;
+use crate::mask::is_name_of_secret;
 use crate::problems::configuration::compose as problem;
-use crate::rules::configuration::ConfigFinding;
+use crate::rules::configuration::{ConfigFinding, Place};
 
-/// The variables that only a node has, whatever its image is.
-const OF_A_NODE: [&str; 6] = [
-    "KAFKA_PROCESS_ROLES",
-    "KAFKA_CFG_PROCESS_ROLES",
-    "KAFKA_ADVERTISED_LISTENERS",
-    "KAFKA_CFG_ADVERTISED_LISTENERS",
-    "KAFKA_NODE_ID",
-    "KAFKA_CFG_NODE_ID",
-];
-
-/// What is known about all services of a file.
-#[derive(Clone, Copy)]
-pub(super) struct Context {
-    /// The rules for an image whose tag names no release.
-    pub(super) dialect: Dialect,
-    /// True if Compose takes the file only together with another, which may set more variables.
-    pub(super) is_fragment: bool,
-}
-
-/// Reviews a service. Returns `None` if it runs no node, and fails if its keys are not known.
-pub(super) fn review(
+/// Returns the container of a service, unless it runs no node. `is_fragment` is true if Compose takes
+/// the file only together with another, which may set more variables.
+pub(super) fn instance(
     service: &Service,
-    machine: &str,
-    context: Context,
+    host: &Host,
+    is_fragment: bool,
     files: &mut Files<'_>,
-) -> Result<Option<Reviewed>, ConfigFinding> {
+) -> Result<Option<Instance>, ConfigFinding> {
     let image = service.last("image").map(|image| image.text(files));
     let reference = image
         .transpose()?
         .and_then(|image| Reference::parse(&image.text));
     // What `build` makes only has the name of the image.
-    let reference = match reference {
-        Some(reference) if service.last("build").is_none() => reference,
-        _ => return of_other_image(service, files).map_or(Ok(None), Err),
-    };
-    let (command, environment) = (
-        Command::of(service, files)?,
-        Environment::of(service, files)?,
-    );
-    // A client needs no published port.
-    if command.runs == Runs::Other && !is_of_node(&environment) && service.last("ports").is_none() {
-        return Ok(None);
+    let reference = reference.filter(|_| service.last("build").is_none());
+    let command = command(service, files);
+    if reference.is_none() && !command.as_ref().is_ok_and(Command::starts_kafka) {
+        return of_other_image(service, files).map_or(Ok(None), Err);
     }
-    let dialect = match reference.release {
-        Release::Known(dialect) => dialect,
-        Release::NotNamed => context.dialect,
-        Release::Other => {
-            return Err(ConfigFinding::new(
-                &service.place,
-                problem::release_unknown(),
-            ));
-        }
-    };
+    let (command, environment) = (command?, Environment::of(service, files)?);
     let mut gaps = environment.unread.clone();
     gaps.extend(service.unread_base.clone());
-    if context.is_fragment || is_template(service, &environment) {
+    if is_fragment || is_template(service, &environment) {
         gaps.push(ConfigFinding::new(&service.place, problem::only_a_part()));
     }
-    let node = Node {
+    let with_dollar = environment
+        .variables
+        .iter()
+        .filter(|(name, assigned)| assigned.value.has_stray_dollar() && is_name_of_secret(name));
+    let findings = with_dollar
+        .map(|(name, it)| ConfigFinding::new(&it.place, problem::dollar_in_secret(name)))
+        .collect();
+    let user = service.last("user").map(|user| user.text(files));
+    let user = user.transpose()?;
+    Ok(Some(Instance {
         place: service.place.clone(),
-        image: reference.image,
-        dialect,
-        mounts: Mounts::of(service, files)?,
-        command,
-        environment,
+        reference,
+        command: command.arguments,
+        command_place: command.place,
+        variables: environment.variables,
+        host: host.clone(),
+        mounts: mounts::of(service, files)?,
+        seems_a_server: reference.is_some() && service.last("ports").is_some(),
+        runs_as_root: user.is_some_and(|user| is_root(&user)),
+        is_in_pod: false,
+        service_variable: None,
+        draft: None,
         gaps,
-    };
-    node.review(machine, files).map(Some)
+        findings,
+    }))
 }
 
-fn is_of_node(environment: &Environment) -> bool {
-    OF_A_NODE.iter().any(|name| environment.has(name))
+fn is_root(user: &Text) -> bool {
+    let name = user.known().and_then(|user| user.split(':').next());
+    matches!(name, None | Some("0" | "root"))
+}
+
+/// The entrypoint and the command of a service.
+struct Command {
+    arguments: Vec<Argument>,
+    place: Place,
+}
+
+impl Command {
+    fn starts_kafka(&self) -> bool {
+        let mut arguments = self.arguments.iter();
+        arguments.any(|argument| argument.value.text.contains("kafka-server-start"))
+    }
+}
+
+fn command(service: &Service, files: &Files<'_>) -> Result<Command, ConfigFinding> {
+    let (mut arguments, mut place) = (Vec::new(), service.place.clone());
+    for part in ["entrypoint", "command"].map(|key| service.last(key)) {
+        let Some(part) = part else { continue };
+        place = part.yaml.place.clone();
+        for word in part.one_or_more() {
+            let (value, first_line) = (word.text(files)?, word.yaml.first_line);
+            if part.yaml.text().is_none() {
+                arguments.push(Argument { value, first_line });
+                continue;
+            }
+            // Compose splits a text as a shell would, but takes `#` for a letter.
+            let words = shlex::split(&value.text.replace('#', "\u{1}"));
+            let words = words.unwrap_or_else(|| Vec::from([value.text.as_str().into()]));
+            arguments.extend(words.iter().map(|word| Argument {
+                value: value.part(&word.replace('\u{1}', "#")),
+                first_line: None,
+            }));
+        }
+    }
+    Ok(Command { arguments, place })
 }
 
 /// Returns whether a service seems to be only there for `extends`, perhaps in another file.
 fn is_template(service: &Service, environment: &Environment) -> bool {
     let mut words = service.name.split(['-', '_', '.']);
     words.any(|word| matches!(word, "base" | "common" | "template"))
-        && !environment.has("KAFKA_NODE_ID")
-        && !environment.has("KAFKA_CFG_NODE_ID")
+        && !has(&environment.variables, "KAFKA_NODE_ID")
+        && !has(&environment.variables, "KAFKA_CFG_NODE_ID")
 }
 
 /// Returns the note on a service that may run a node, although its image is not known.
@@ -105,6 +127,8 @@ fn of_other_image(service: &Service, files: &mut Files<'_>) -> Option<ConfigFind
         None if has_image => problem::image_unknown(),
         None => problem::no_image(),
     };
-    let is_node = Environment::of(service, files).is_ok_and(|found| is_of_node(&found));
+    let is_node = Environment::of(service, files)
+        .is_ok_and(|found| are_of_a_node(&found.variables))
+        || mounts::of(service, files).is_ok_and(|mounts| mounts.has_server_properties());
     is_node.then(|| ConfigFinding::new(&service.place, why))
 }

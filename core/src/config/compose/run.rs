@@ -1,28 +1,21 @@
 //! The check of one compose file, from its bytes to the findings.
 
-use alloc::string::String;
-use alloc::sync::Arc;
+use alloc::format;
 use alloc::vec::Vec;
 
-use super::files::{Files, split_path};
-use super::groups::{Group, Member, groups};
-use super::node::Reviewed;
-use super::placement::Placement;
+use super::placement::Networks;
 use super::project::Project;
-use super::recognition::{self, Context};
+use super::recognition;
 use super::service::Service;
-use crate::Code;
 use crate::check::Checked;
 use crate::config::cluster::Cluster;
+use crate::config::deployment::files::{Files, split_path};
+use crate::config::deployment::judge::{Candidate, Deployment, finish, shown_name};
+use crate::config::deployment::network::{HOST_MACHINE, Placement};
 use crate::config::dialect::Dialect;
 use crate::config::providers::Sources;
-use crate::mask::masked;
-use crate::problems::configuration::cluster::cluster_ids_differ;
 use crate::problems::configuration::compose as problem;
 use crate::rules::configuration::ConfigFinding;
-
-/// The length of a service's name in a finding, since each finding repeats it.
-const MOST_NAME_CHARACTERS: usize = 128;
 
 /// Returns whether a file is YAML by its name, or has a line that only a compose file has.
 pub fn is_compose_file(path: &str, bytes: &[u8]) -> bool {
@@ -40,135 +33,95 @@ pub fn check_compose_file(
     dialect: Dialect,
     sources: &dyn Sources,
 ) -> Checked {
-    let mut cluster = Cluster::default();
-    match read(path, bytes, dialect, &mut Files::new(sources)) {
-        Ok(read) => judge(read, &mut cluster),
-        Err(found) => cluster.add_found(&found),
-    }
-    let mut checked = cluster.check();
-    let mut codes = checked.findings.iter().map(|finding| finding.code);
-    if codes.any(|code| code == Code::NotChecked) {
-        checked.not_checked.push("what the notes name".into());
-    }
-    checked
+    check(path, bytes, dialect, &mut Files::new(sources)).unwrap_or_else(|found| {
+        let mut cluster = Cluster::default();
+        cluster.add_found(&found);
+        finish(cluster)
+    })
 }
 
-/// A service that runs a node, or may do so.
-struct Candidate {
-    name: Arc<str>,
-    placement: Placement,
-    reviewed: Result<Reviewed, ConfigFinding>,
-}
-
-/// What a compose file has.
-struct Read {
-    candidates: Vec<Candidate>,
-    /// The notes on the file as a whole.
-    notes: Vec<ConfigFinding>,
-    has_external_network: bool,
-}
-
-fn read(
+fn check(
     path: &str,
     bytes: &[u8],
     dialect: Dialect,
     files: &mut Files<'_>,
-) -> Result<Read, ConfigFinding> {
+) -> Result<Checked, ConfigFinding> {
     let file = files.add(path, bytes)?;
     let project = Project::load(&file, files)?;
     if split_path(path).1.contains(".override.") {
-        return Err(ConfigFinding::new(&file.whole(), problem::override_file()));
+        return Err(ConfigFinding::new(&file.whole(), problem::override_file()).without_node());
     }
     let mut services: Vec<&Service> = project.services.values().collect();
     services.sort_by_key(|service| (files.position(&service.place), &service.place));
-    let is_fragment = services.iter().any(|service| !service.can_run());
-    let context = Context {
+    let mut reading = Reading {
         dialect,
-        is_fragment,
+        is_fragment: services.iter().any(|service| !service.can_run()),
+        networks: Networks::default(),
+        deployment: Deployment::default(),
+        has_candidate: false,
     };
-    let mut candidates = Vec::new();
+    reading.networks.has_other_names = project.has_external_network || !project.notes.is_empty();
+    for note in &project.notes {
+        reading.deployment.add_unread(note);
+    }
     for service in services {
-        let placement = Placement::of(service, files);
-        let reviewed = recognition::review(service, &placement.machine, context, files);
+        reading.add(service, files);
         // A limit holds for the whole file, whichever service reaches it.
         files.expansion.add(0, &service.place)?;
-        if let Some(reviewed) = reviewed.transpose()
-            && placement.replicas != Some(0)
-        {
-            let name = masked(&service.name);
-            let name: String = name.chars().take(MOST_NAME_CHARACTERS).collect();
-            candidates.push(Candidate {
-                name: name.into(),
-                placement,
+    }
+    if !reading.has_candidate {
+        let note = ConfigFinding::new(&file.whole(), problem::no_node()).without_node();
+        reading.deployment.add_unread(&note);
+    }
+    Ok(reading.deployment.check(&reading.networks))
+}
+
+/// The services that have been read so far.
+struct Reading {
+    /// The rules for an image whose tag names no release.
+    dialect: Dialect,
+    /// True if Compose takes the file only together with another.
+    is_fragment: bool,
+    networks: Networks,
+    deployment: Deployment,
+    has_candidate: bool,
+}
+
+impl Reading {
+    fn add(&mut self, service: &Service, files: &mut Files<'_>) {
+        let number = self.networks.add(service, files);
+        let Some(attached) = self.networks.service(number) else {
+            return;
+        };
+        // The replicas of a service are all alike, so two show all that more would.
+        for replica in 0..attached.replicas.unwrap_or(1).min(2) {
+            let machine = if replica == 0 || &*attached.machine == HOST_MACHINE {
+                attached.machine.clone()
+            } else {
+                format!("{}#{replica}", attached.machine).into()
+            };
+            let instance = recognition::instance(service, &attached.host, self.is_fragment, files);
+            let reviewed = instance.and_then(|instance| match instance {
+                Some(instance) => instance.review(&machine, self.dialect, files),
+                None => Ok(None),
+            });
+            let Some(reviewed) = reviewed.transpose() else {
+                return;
+            };
+            self.has_candidate = true;
+            self.deployment.add(Candidate {
+                name: shown_name(&service.name),
+                workload: service.name.as_str().into(),
+                placement: Placement {
+                    number,
+                    replica,
+                    machine,
+                    profiles: attached.profiles.clone(),
+                    is_counted: attached.replicas == Some(1),
+                },
                 reviewed,
+                first_voters: None,
             });
         }
-    }
-    let mut notes = project.notes;
-    if candidates.is_empty() {
-        notes.push(ConfigFinding::new(&file.whole(), problem::no_node()));
-    }
-    Ok(Read {
-        candidates,
-        notes,
-        has_external_network: project.has_external_network,
-    })
-}
-
-fn judge(read: Read, cluster: &mut Cluster) {
-    // A service without a result may belong to each of the clusters.
-    let mut has_all_nodes = read.notes.is_empty();
-    for note in read.notes {
-        cluster.add_found(&note);
-    }
-    let mut members = Vec::new();
-    for candidate in read.candidates {
-        match member(candidate, cluster) {
-            Some(member) => members.push(member),
-            None => has_all_nodes = false,
-        }
-    }
-    for Group { members, is_whole } in groups(members, read.has_external_network) {
-        compare_cluster_ids(&members, cluster);
-        if !is_whole || !has_all_nodes {
-            cluster.leave_out("whether a cluster has all its nodes");
-        }
-        let nodes: Vec<_> = members.into_iter().map(|member| member.node).collect();
-        cluster.compare(&nodes, is_whole && has_all_nodes);
-    }
-}
-
-/// Adds the findings about one service, and returns it if it can be compared with others.
-fn member(candidate: Candidate, cluster: &mut Cluster) -> Option<Member> {
-    let service = Some(candidate.name);
-    let reviewed = match candidate.reviewed {
-        Ok(reviewed) => reviewed,
-        Err(found) => {
-            cluster.add_found(&found.in_service(service.as_ref()));
-            return None;
-        }
-    };
-    Some(Member {
-        node: cluster.add_review(service, reviewed.review, reviewed.surroundings)?,
-        placement: candidate.placement,
-        cluster_id: reviewed.cluster_id,
-    })
-}
-
-/// A controller refuses the requests of a node with another cluster id (`KafkaRaftClient`).
-fn compare_cluster_ids(members: &[Member], cluster: &mut Cluster) {
-    let mut known = members.iter().filter_map(|member| {
-        let place = member.cluster_id.as_ref()?.place.clone();
-        Some((
-            place.in_service(member.node.service.as_ref()),
-            member.cluster_id()?,
-        ))
-    });
-    let Some((first, expected)) = known.next() else {
-        return;
-    };
-    for (place, id) in known.filter(|(_, id)| *id != expected) {
-        let problem = cluster_ids_differ(id, &first, expected);
-        cluster.add_found(&ConfigFinding::new(&place, problem).against(first.clone()));
     }
 }

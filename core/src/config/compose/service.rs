@@ -6,9 +6,9 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::env_file::Variables;
-use super::files::{File, Files, resolve};
 use super::interpolation::{Interpolation, Text};
-use super::yaml::Yaml;
+use crate::config::deployment::files::{File, Files, resolve};
+use crate::config::deployment::yaml::Yaml;
 use crate::problems::configuration::compose as problem;
 use crate::rules::configuration::{ConfigFinding, Place};
 

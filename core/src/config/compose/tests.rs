@@ -5,9 +5,9 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::files::Files;
 use super::project::Project;
 use super::variables::Environment;
+use crate::config::deployment::files::Files;
 use crate::config::providers::Sources;
 use crate::filesystem::{ErrorKind, Fault, Operation};
 

@@ -4,10 +4,10 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::env_file::{Assigned, EnvFile, Variables};
-use super::files::Files;
 use super::interpolation::Text;
 use super::service::{Service, Written};
 use crate::Code;
+use crate::config::deployment::files::Files;
 use crate::problems::configuration::compose as problem;
 use crate::rules::configuration::ConfigFinding;
 
@@ -53,12 +53,6 @@ impl Environment {
         }
         variables.append(&mut own);
         Ok(Self { variables, unread })
-    }
-
-    /// Returns whether a variable is set, and not empty.
-    pub(super) fn has(&self, name: &str) -> bool {
-        let assigned = self.variables.get(name);
-        assigned.is_some_and(|assigned| !assigned.value.text.is_empty())
     }
 }
 

@@ -26,6 +26,8 @@ rows! {
     interpolation_malformed() => ComposeFile,
         "Compose refuses a ${{…}} of this value. Write ${{NAME}} or ${{NAME:-default}}, or $$ for a $ \
          that the container gets.";
+    dollar_in_secret(name: &str) => ValueAsTyped,
+        "{name} has a $, so Compose takes what follows for a variable, which is not set. Write $$.";
     value_not_text(name: &str) => ComposeFile,
         "Compose refuses a list or map for {name}. Quote the value.";
     item_is_map() => ComposeFile,
@@ -59,6 +61,4 @@ rows! {
     may_have_more_keys() => NotChecked,
         "not checked: a mounted file, or this build of the image, may set more keys.";
     command_replaces_script() => NotChecked, "not checked: its command replaces the start script.";
-    command_before_script() => NotChecked,
-        "not checked: its command may set more keys before the start script runs.";
 }

@@ -10,6 +10,8 @@
 //! | `security` | SASL, TLS, the authorizer, and classes |
 //! | `cluster` | several nodes side by side |
 //! | `compose` | a compose file, and what it leaves unknown |
+//! | `kubernetes` | manifests, and the init container of this program in them |
+//! | `deployment` | the containers of both: their hosts, volumes and commands |
 //! | `images` | the start scripts of images |
 //! | `command` | the flags of `kafka-storage format`, and the release of Kafka |
 //!
@@ -39,7 +41,9 @@ macro_rules! rows {
 pub(crate) mod cluster;
 pub(crate) mod command;
 pub(crate) mod compose;
+pub(crate) mod deployment;
 pub(crate) mod images;
+pub(crate) mod kubernetes;
 pub(crate) mod listeners;
 pub(crate) mod node;
 pub(crate) mod reading;

@@ -36,9 +36,6 @@ rows! {
     path_with_variable(key: &str, path: &str) => ServerProperties,
         "{key} has the path {path}, in which no provider has replaced the variable. Set the variable, \
          and list its provider in config.providers.";
-    no_volume(key: &str, path: &str) => NoVolume,
-        "{path} is on no volume, so its data goes with the container. Mount a volume there, or set \
-         {key} to a path on one.";
     temporary(key: &str, path: &str) => TemporaryLogDirectory,
         "{path} is in a directory that the system empties. Set {key} to a path that lasts.";
 

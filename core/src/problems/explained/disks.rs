@@ -254,7 +254,7 @@ pub(super) const WHAT_DOCTOR_FINDS: Section = Section {
                 Code::RecordNotSupported,
                 Code::SettingRefused,
             ],
-            meaning: "The release of `--kafka-version` [refuses](CONFIGURATION.md#before-an-upgrade) \
+            meaning: "The release of `--kafka-version` [refuses](UPGRADE-KAFKA.md) \
                       a feature level, a record of the metadata log, or a stored setting.",
             help: "",
         },

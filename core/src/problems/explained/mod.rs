@@ -1,5 +1,6 @@
 //! What each code means, and what helps. The texts are Markdown.
 
+mod containers;
 mod disks;
 mod machine;
 mod notes;
@@ -40,4 +41,5 @@ pub(super) const SECTIONS: &[Section] = &[
     restore::A_RESTORE,
     runs::KAFKA_STORAGE,
     security::SECURITY_AND_SEVERAL_NODES,
+    containers::CONTAINERS,
 ];

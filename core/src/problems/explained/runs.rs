@@ -290,13 +290,13 @@ pub(super) const KAFKA_STORAGE: Section = Section {
         Row {
             codes: &[Code::ComposeFile],
             meaning: "Compose refuses the file, or it is beyond the \
-                      [limits](CONFIGURATION.md#compose-files) of `check`.",
+                      [limits](CONFIGURATION.md#limits) of `check`.",
             help: "Correct the line. `docker compose config` shows what Compose reads.",
         },
         Row {
             codes: &[Code::NotChecked],
-            meaning: "A value or a service cannot be resolved before the node runs, so the rules \
-                      that need it were left out.",
+            meaning: "A value, a node or a file cannot be resolved before the node runs, so the \
+                      rules that need it were left out. `--strict` then fails.",
             help: "Set the variable that it names, or run `doctor -c` on the node.",
         },
         Row {
@@ -314,7 +314,7 @@ pub(super) const KAFKA_STORAGE: Section = Section {
         Row {
             codes: &[Code::DefaultPassword, Code::PasswordMissing],
             meaning: "A listener with SASL needs a password that no variable sets. Bitnami's image \
-                      has [a public default, or none](CONFIGURATION.md#bitnamis-passwords).",
+                      has [a public default, or none](KAFKA.md#bitnamis-passwords).",
             help: "Set the variable that the note names.",
         },
         Row {

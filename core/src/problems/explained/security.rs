@@ -88,8 +88,8 @@ pub(super) const SECURITY_AND_SEVERAL_NODES: Section = Section {
         },
         Row {
             codes: &[Code::NoVolume],
-            meaning: "A note of `check`: a log directory is lost when its container is removed.",
-            help: "Mount a volume there.",
+            meaning: "A note of `check`: a log directory is lost with its container or its pod.",
+            help: "Follow the note. Do not mount a volume at a path that the image lacks.",
         },
         Row {
             codes: &[Code::VotersNotConfigured],

@@ -23,6 +23,8 @@ struct Parts {
     other: Option<Place>,
     /// False if Kafka's tool may accept what is refused.
     is_kafkas: bool,
+    /// True for a note that a file has no node of its own to check.
+    hides_no_node: bool,
 }
 
 impl ConfigFinding {
@@ -47,6 +49,7 @@ impl ConfigFinding {
             place: place.clone(),
             other: None,
             is_kafkas: true,
+            hides_no_node: false,
         }))
     }
 
@@ -65,6 +68,16 @@ impl ConfigFinding {
     pub(crate) fn only_ours(mut self) -> Self {
         self.0.is_kafkas = false;
         self
+    }
+
+    /// Marks the note that a file has no node of its own, which `--strict` accepts.
+    pub(crate) fn without_node(mut self) -> Self {
+        self.0.hides_no_node = true;
+        self
+    }
+
+    pub(crate) fn hides_no_node(&self) -> bool {
+        self.0.hides_no_node
     }
 
     /// Names the service for which the line was read.

@@ -1,24 +1,26 @@
 //! The family and the release of Kafka that the name of an image stands for.
 
-use super::interpolation::UNKNOWN;
+use super::text::UNKNOWN;
 use crate::config::dialect::Dialect;
 use crate::config::environment::Image;
 use crate::config::release::parse_version;
 
-const REPOSITORIES: [(&str, Image); 8] = [
+/// The ends of the names. Only Confluent's are known without their owner.
+const REPOSITORIES: [(&str, Image); 9] = [
     ("apache/kafka", Image::Apache),
     ("apache/kafka-native", Image::Apache),
     ("bitnami/kafka", Image::Bitnami),
     ("bitnamilegacy/kafka", Image::Bitnami),
-    ("confluentinc/confluent-local", Image::ConfluentLocal),
-    ("confluentinc/cp-enterprise-kafka", Image::ConfluentServer),
-    ("confluentinc/cp-kafka", Image::Confluent),
-    ("confluentinc/cp-server", Image::ConfluentServer),
+    ("bitnamisecure/kafka", Image::Bitnami),
+    ("confluent-local", Image::ConfluentLocal),
+    ("cp-enterprise-kafka", Image::ConfluentServer),
+    ("cp-kafka", Image::Confluent),
+    ("cp-server", Image::ConfluentServer),
 ];
 
 /// What the tag of an image says.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Release {
+pub(in crate::config) enum Release {
     Known(Dialect),
     /// A version that is older or newer than the known ones.
     Other,
@@ -28,14 +30,14 @@ pub(super) enum Release {
 
 /// An image whose start script is known.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) struct Reference {
-    pub(super) image: Image,
-    pub(super) release: Release,
+pub(in crate::config) struct Reference {
+    pub(in crate::config) image: Image,
+    pub(in crate::config) release: Release,
 }
 
 impl Reference {
     /// Parses `[REGISTRY/]REPOSITORY[:TAG][@DIGEST]`. Each registry is taken for a mirror.
-    pub(super) fn parse(text: &str) -> Option<Self> {
+    pub(in crate::config) fn parse(text: &str) -> Option<Self> {
         let name = text.split_once('@').map_or(text, |(name, _)| name);
         let tagged = name.rsplit_once(':').filter(|(_, tag)| !tag.contains('/'));
         let (repository, tag) = tagged.unwrap_or((name, ""));

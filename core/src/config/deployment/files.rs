@@ -1,4 +1,4 @@
-//! The files that belong to a compose file.
+//! The files that belong to a compose file, or the manifests of one check.
 
 use alloc::collections::BTreeMap;
 use alloc::rc::Rc;
@@ -9,7 +9,7 @@ use alloc::vec::Vec;
 use zeroize::Zeroizing;
 
 use super::limits::{Expansion, MOST_FILES};
-use super::yaml::{self, Yaml};
+use super::yaml::{self, RepeatedKeys, Yaml};
 use crate::config::providers::Sources;
 use crate::filesystem::{Fault, clean, join};
 use crate::problems::configuration::compose as problem;
@@ -17,33 +17,33 @@ use crate::rules::configuration::{ConfigFinding, Place};
 use crate::text_file::TextFile;
 
 /// The text of a file, whose lines end with LF.
-pub(super) struct File {
-    pub(super) path: Arc<str>,
-    pub(super) text: Zeroizing<String>,
+pub(in crate::config) struct File {
+    pub(in crate::config) path: Arc<str>,
+    pub(in crate::config) text: Zeroizing<String>,
     /// The number of files that were read before it.
     position: usize,
 }
 
 impl File {
-    pub(super) fn line(&self, number: usize) -> Place {
+    pub(in crate::config) fn line(&self, number: usize) -> Place {
         Place::line(Arc::clone(&self.path), number)
     }
 
-    pub(super) fn whole(&self) -> Place {
+    pub(in crate::config) fn whole(&self) -> Place {
         Place::file(Arc::clone(&self.path))
     }
 }
 
 /// The files that have been read. Each is read and parsed once.
-pub(super) struct Files<'a> {
-    pub(super) sources: &'a dyn Sources,
-    pub(super) expansion: Expansion,
+pub(in crate::config) struct Files<'a> {
+    pub(in crate::config) sources: &'a dyn Sources,
+    pub(in crate::config) expansion: Expansion,
     texts: BTreeMap<String, Rc<File>>,
     parsed: BTreeMap<Arc<str>, Rc<[Yaml]>>,
 }
 
 impl<'a> Files<'a> {
-    pub(super) fn new(sources: &'a dyn Sources) -> Self {
+    pub(in crate::config) fn new(sources: &'a dyn Sources) -> Self {
         Self {
             sources,
             expansion: Expansion::default(),
@@ -53,7 +53,11 @@ impl<'a> Files<'a> {
     }
 
     /// Adds a file whose bytes the caller has.
-    pub(super) fn add(&mut self, path: &str, bytes: &[u8]) -> Result<Rc<File>, ConfigFinding> {
+    pub(in crate::config) fn add(
+        &mut self,
+        path: &str,
+        bytes: &[u8],
+    ) -> Result<Rc<File>, ConfigFinding> {
         let decoded = TextFile::decode(bytes).map_err(|error| {
             ConfigFinding::new(
                 &Place::line(path, error.line),
@@ -77,7 +81,11 @@ impl<'a> Files<'a> {
 
     /// Reads the file that a line names. One that cannot be read gives a note: a file with secrets is
     /// often not in the repository.
-    pub(super) fn read(&mut self, path: &str, named_in: &Place) -> Result<Rc<File>, ConfigFinding> {
+    pub(in crate::config) fn read(
+        &mut self,
+        path: &str,
+        named_in: &Place,
+    ) -> Result<Rc<File>, ConfigFinding> {
         if let Some(file) = self.texts.get(path) {
             return Ok(Rc::clone(file));
         }
@@ -94,16 +102,19 @@ impl<'a> Files<'a> {
     }
 
     /// Returns the number of files that were read before the one with this place.
-    pub(super) fn position(&self, place: &Place) -> Option<usize> {
+    pub(in crate::config) fn position(&self, place: &Place) -> Option<usize> {
         Some(self.texts.get(&*place.in_file()?.path)?.position)
     }
 
     /// Returns the YAML documents of a file.
-    pub(super) fn documents(&mut self, file: &File) -> Result<Rc<[Yaml]>, ConfigFinding> {
+    pub(in crate::config) fn documents(
+        &mut self,
+        file: &File,
+    ) -> Result<Rc<[Yaml]>, ConfigFinding> {
         if let Some(documents) = self.parsed.get(&file.path) {
             return Ok(Rc::clone(documents));
         }
-        let documents: Vec<Yaml> = yaml::parse(file, &self.expansion)?;
+        let documents: Vec<Yaml> = yaml::parse(file, &self.expansion, RepeatedKeys::AreRefused)?;
         let documents: Rc<[Yaml]> = documents.into();
         self.parsed
             .insert(Arc::clone(&file.path), Rc::clone(&documents));
@@ -112,7 +123,7 @@ impl<'a> Files<'a> {
 }
 
 /// Returns the folder of a file, and its name.
-pub(super) fn split_path(path: &str) -> (&str, &str) {
+pub(in crate::config) fn split_path(path: &str) -> (&str, &str) {
     match path.rsplit_once('/') {
         Some(("", name)) => ("/", name),
         Some(parts) => parts,
@@ -121,7 +132,7 @@ pub(super) fn split_path(path: &str) -> (&str, &str) {
 }
 
 /// Returns the path that a file in `folder` means. It is never `-`, which is standard input.
-pub(super) fn resolve(folder: &str, path: &str) -> String {
+pub(in crate::config) fn resolve(folder: &str, path: &str) -> String {
     let folder = if path.starts_with('/') { "/" } else { folder };
     let path = clean(&join(folder, path));
     if path == "-" { "./-".into() } else { path }

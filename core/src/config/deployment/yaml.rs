@@ -11,6 +11,7 @@ use zeroize::Zeroizing;
 use super::files::File;
 use super::limits::{Expansion, MOST_DEPTH, VALUE_BYTES, check_depth};
 use super::scalar;
+use crate::config::unread::{self, Unread};
 use crate::problems::configuration::{Words, compose as problem};
 use crate::rules::configuration::{ConfigFinding, Place};
 
@@ -21,11 +22,15 @@ const YAML: Words = Words("the YAML");
 
 /// A value. A copy shares the content.
 #[derive(Clone)]
-pub(super) struct Yaml {
+pub(in crate::config) struct Yaml {
     /// The line of the value's key, or else the line in which the value begins.
-    pub(super) place: Place,
+    pub(in crate::config) place: Place,
     /// True for `!reset` and `!override`, which discard what an earlier file has in this place.
-    pub(super) replaces: bool,
+    pub(in crate::config) replaces: bool,
+    /// True for a scalar without quotes that YAML 1.1 takes for a number or a boolean.
+    pub(in crate::config) is_typed: bool,
+    /// The first line of a scalar after `|`, whose lines are those of the file.
+    pub(in crate::config) first_line: Option<usize>,
     content: Rc<Content>,
     /// The size with all aliases expanded.
     bytes: usize,
@@ -45,6 +50,8 @@ impl Yaml {
         let mut value = Self {
             place,
             replaces: false,
+            is_typed: false,
+            first_line: None,
             content: Rc::new(content),
             bytes: VALUE_BYTES,
             depth: 0,
@@ -60,19 +67,19 @@ impl Yaml {
         value
     }
 
-    pub(super) const fn bytes(&self) -> usize {
+    pub(in crate::config) const fn bytes(&self) -> usize {
         self.bytes
     }
 
-    pub(super) fn is_null(&self) -> bool {
+    pub(in crate::config) fn is_null(&self) -> bool {
         matches!(*self.content, Content::Null)
     }
 
-    pub(super) fn is_map(&self) -> bool {
+    pub(in crate::config) fn is_map(&self) -> bool {
         matches!(*self.content, Content::Map(_))
     }
 
-    pub(super) fn text(&self) -> Option<&str> {
+    pub(in crate::config) fn text(&self) -> Option<&str> {
         match &*self.content {
             Content::Text(text) => Some(text),
             _ => None,
@@ -80,7 +87,7 @@ impl Yaml {
     }
 
     /// Returns the items of a list. Other values have none.
-    pub(super) fn items(&self) -> &[Self] {
+    pub(in crate::config) fn items(&self) -> &[Self] {
         match &*self.content {
             Content::List(items) => items,
             _ => &[],
@@ -88,7 +95,7 @@ impl Yaml {
     }
 
     /// Returns the items of a list, or else a text or a map as the only item.
-    pub(super) fn one_or_more(&self) -> &[Self] {
+    pub(in crate::config) fn one_or_more(&self) -> &[Self] {
         match &*self.content {
             Content::Null | Content::List(_) => self.items(),
             Content::Text(_) | Content::Map(_) => core::slice::from_ref(self),
@@ -96,13 +103,27 @@ impl Yaml {
     }
 
     /// Returns the keys and values of a map. Other values have none.
-    pub(super) fn pairs(&self) -> impl Iterator<Item = (&str, &Self)> {
+    pub(in crate::config) fn pairs(&self) -> impl Iterator<Item = (&str, &Self)> {
         let pairs = self.map().into_iter().flatten();
         pairs.map(|(key, value)| (&**key, value))
     }
 
-    pub(super) fn get(&self, key: &str) -> Option<&Self> {
+    pub(in crate::config) fn get(&self, key: &str) -> Option<&Self> {
         self.map()?.get(key)
+    }
+
+    /// Returns the value at the end of a chain of keys, unless it is null.
+    pub(in crate::config) fn at(&self, keys: &[&str]) -> Option<&Self> {
+        let value = keys.iter().try_fold(self, |value, key| value.get(key))?;
+        (!value.is_null()).then_some(value)
+    }
+
+    pub(in crate::config) fn text_at(&self, keys: &[&str]) -> Option<&str> {
+        self.at(keys)?.text()
+    }
+
+    pub(in crate::config) fn items_at(&self, keys: &[&str]) -> &[Self] {
+        self.at(keys).map_or(&[], Self::items)
     }
 
     fn map(&self) -> Option<&BTreeMap<Rc<str>, Self>> {
@@ -113,14 +134,47 @@ impl Yaml {
     }
 }
 
+/// What a key means that a map has twice.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(in crate::config) enum RepeatedKeys {
+    /// As in Compose.
+    AreRefused,
+    /// As in `kubectl`.
+    LastCounts,
+}
+
 /// Parses all documents of a file.
-pub(super) fn parse(file: &File, expansion: &Expansion) -> Result<Vec<Yaml>, ConfigFinding> {
+pub(in crate::config) fn parse(
+    file: &File,
+    expansion: &Expansion,
+    repeated_keys: RepeatedKeys,
+) -> Result<Vec<Yaml>, ConfigFinding> {
+    read_all(file, expansion, repeated_keys).map_err(|refused| {
+        // Real YAML may have these signs too, so they count only if the file is none.
+        let line = file
+            .text
+            .lines()
+            .nth(refused.place().number().saturating_sub(1));
+        let mut signs = ["{{ ", "{{-", "{% ", "{%-"].into_iter();
+        if line.is_some_and(|line| line.contains("{{")) || signs.any(|it| file.text.contains(it)) {
+            return unread::note(&file.path, Unread::Template);
+        }
+        refused
+    })
+}
+
+fn read_all(
+    file: &File,
+    expansion: &Expansion,
+    repeated_keys: RepeatedKeys,
+) -> Result<Vec<Yaml>, ConfigFinding> {
     let mut reader = Reader {
         parser: Parser::new_from_str(&file.text),
         anchors: BTreeMap::new(),
         place: file.whole(),
         file,
         expansion,
+        repeated_keys,
     };
     let mut documents = Vec::new();
     loop {
@@ -140,6 +194,7 @@ struct Reader<'a> {
     place: Place,
     file: &'a File,
     expansion: &'a Expansion,
+    repeated_keys: RepeatedKeys,
 }
 
 impl<'a> Reader<'a> {
@@ -167,6 +222,18 @@ impl<'a> Reader<'a> {
         check_depth(depth, &place, YAML)?;
         self.expansion.add(0, &place)?;
         let inner = depth.saturating_add(1);
+        let (is_typed, is_literal) = match &event {
+            Event::Scalar {
+                value, style, tag, ..
+            } => (
+                matches!(style, ScalarStyle::Plain { .. })
+                    && tag.is_none()
+                    && scalar::is_typed(value),
+                matches!(style, ScalarStyle::Literal { .. }),
+            ),
+            _ => (false, false),
+        };
+        let first_line = is_literal.then(|| place.number());
         let (content, anchor, tag) = match event {
             Event::Alias { anchor_id, .. } => return self.alias(anchor_id, depth),
             Event::Scalar {
@@ -184,6 +251,8 @@ impl<'a> Reader<'a> {
         let is_reset = tag == Some("reset");
         let mut value = Yaml::new(place, if is_reset { Content::Null } else { content });
         value.replaces = is_reset || tag == Some("override");
+        value.is_typed = is_typed;
+        value.first_line = first_line;
         if anchor != 0 {
             self.anchors.insert(anchor, value.clone());
         }
@@ -223,7 +292,8 @@ impl<'a> Reader<'a> {
             let event = self.event()?;
             let mut value = self.value(event, depth)?;
             value.place = place.clone();
-            if map.insert(key.into(), value).is_some() {
+            let is_repeated = map.insert(key.into(), value).is_some();
+            if is_repeated && self.repeated_keys == RepeatedKeys::AreRefused {
                 return Err(ConfigFinding::new(&place, problem::key_repeated(key)));
             }
         }

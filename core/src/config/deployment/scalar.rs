@@ -13,6 +13,15 @@ pub(super) fn plain(text: &str) -> Option<String> {
     }
 }
 
+/// Returns whether Kubernetes takes the scalar for a number or a boolean. It follows YAML 1.1.
+pub(super) fn is_typed(text: &str) -> bool {
+    const BOOLEANS: [&str; 22] = [
+        "y", "Y", "yes", "Yes", "YES", "n", "N", "no", "No", "NO", "true", "True", "TRUE", "false",
+        "False", "FALSE", "on", "On", "ON", "off", "Off", "OFF",
+    ];
+    BOOLEANS.contains(&text) || number(text).is_some()
+}
+
 fn number(text: &str) -> Option<String> {
     let is_numeric = |first: char| first.is_ascii_digit() || matches!(first, '+' | '-' | '.');
     if !text.starts_with(is_numeric) {

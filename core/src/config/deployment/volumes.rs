@@ -1,0 +1,54 @@
+//! Whether each node has log directories of its own.
+
+use alloc::collections::BTreeMap;
+use alloc::vec::Vec;
+
+use super::member::{Member, StoredDirectory};
+use super::mounts::Mounts;
+use crate::config::storage::Storage;
+use crate::problems::configuration::deployment as problem;
+use crate::rules::configuration::ConfigFinding;
+
+pub(super) fn stored_directories(storage: &Storage, mounts: &Mounts) -> Vec<StoredDirectory> {
+    let mut directories = Vec::<StoredDirectory>::new();
+    for named in storage.named_paths() {
+        let is_first = |first: &StoredDirectory| first.path == named.path;
+        // By default, the metadata log is in the first log directory.
+        if let Some(storage) = mounts.storage_of(named.path)
+            && !directories.first().is_some_and(is_first)
+        {
+            directories.push(StoredDirectory {
+                storage,
+                path: named.path.into(),
+                key: named.key,
+            });
+        }
+    }
+    directories
+}
+
+/// The second node finds the id of the first one in `meta.properties`, or its lock, and stops
+/// (`MetaPropertiesEnsemble.verify`, `LogManager.lockLogDirs`). The nodes need not be of one cluster.
+pub(super) fn shared(members: &[Member]) -> Vec<ConfigFinding> {
+    let (mut users, mut found) = (BTreeMap::<&str, Vec<&Member>>::new(), Vec::new());
+    for member in members {
+        for StoredDirectory { storage, path, key } in &member.directories {
+            let earlier = users.entry(storage).or_default();
+            let runs_too = |other: &&&Member| {
+                let is_itself = core::ptr::eq(**other, member);
+                !is_itself && other.placement.profiles.go_with(&member.placement.profiles)
+            };
+            if let Some(other) = earlier.iter().find(runs_too) {
+                let place = other.node.place(key);
+                let problem = if other.node.workload() == member.node.workload() {
+                    problem::replicas_share_directory(path)
+                } else {
+                    problem::directory_shared(path, other.node.name())
+                };
+                found.push(member.node.finding(key, problem).against(place));
+            }
+            earlier.push(member);
+        }
+    }
+    found
+}

@@ -1,0 +1,67 @@
+//! The codes of `check` about containers and pods.
+
+use super::{Row, Section};
+use crate::Code;
+
+pub(super) const CONTAINERS: Section = Section {
+    title: "Compose and Kubernetes",
+    introduction: "`check` finds these in [containers](CONFIGURATION.md#containers).",
+    rows: &[
+        Row {
+            codes: &[Code::HostUnknown],
+            meaning: "The host of a voter or a listener is no name of its container.",
+            help: "Write the name of its service, or `POD.SERVICE`.",
+        },
+        Row {
+            codes: &[Code::HostUnlikely],
+            meaning: "A note: the host is no name of a service, but may be that of the machine \
+                      that publishes the port.",
+            help: "Write the name of the service.",
+        },
+        Row {
+            codes: &[Code::NoCommonNetwork],
+            meaning: "A node names another one with which it shares no network.",
+            help: "Put all nodes into one network.",
+        },
+        Row {
+            codes: &[Code::DirectoryShared],
+            meaning: "Two nodes have the same directory on a volume.",
+            help: "Keep the volume for the node whose id is in its `meta.properties`, and give \
+                   the other one a new volume.",
+        },
+        Row {
+            codes: &[Code::VolumeOfRoot],
+            meaning: "A note: Docker creates a volume for root if the image lacks its path.",
+            help: "Mount it at the image's directory for data.",
+        },
+        Row {
+            codes: &[Code::ManifestFile],
+            meaning: "Kubernetes refuses the manifest, or it is beyond the \
+                      [limits](CONFIGURATION.md#limits) of `check`.",
+            help: "Correct the line.",
+        },
+        Row {
+            codes: &[Code::ServiceMismatch],
+            meaning: "A note: no Service in the files leads from this host and port to the node.",
+            help: "Correct the Service, or give `check` its manifest too.",
+        },
+        Row {
+            codes: &[Code::NameNeedsReadiness],
+            meaning: "A note: a controller cannot be reached until its pod is ready, and the pod \
+                      is not ready until the controller is reached.",
+            help: "Set what the note names.",
+        },
+        Row {
+            codes: &[Code::ServiceVariable],
+            meaning: "A note: a Service named `kafka` gives each pod `KAFKA_PORT`, on which \
+                      Confluent's start script ends.",
+            help: "Set `enableServiceLinks: false`, or rename the Service.",
+        },
+        Row {
+            codes: &[Code::FormatMismatch],
+            meaning: "The init container formats for another broker, release, node, directory or \
+                      quorum than the node after it has.",
+            help: "Correct the arguments of the init container.",
+        },
+    ],
+};
