@@ -14,7 +14,7 @@ fn project() -> Home {
 }
 
 /// Returns the number of checked nodes, and the place and the code of each finding.
-fn summary(home: &Home, script: &str) -> String {
+pub(crate) fn summary(home: &Home, script: &str) -> String {
     let checked = home.bash(script).json();
     assert_valid("check", &checked);
     let text = |value: &Value| value.as_str().unwrap().to_owned();

@@ -13,12 +13,15 @@ mod environment;
 mod golden;
 mod habits;
 mod keys;
+mod manifests;
+mod one_liners;
 mod passwords;
 mod release;
 mod released;
 mod releases;
 mod secrets;
 mod starts;
+mod verdicts;
 mod voters;
 
 use krabka_format_tests::storage::Home;

@@ -87,6 +87,29 @@ const COMPOSE_MAP: &str = r#"services:
       KAFKA_SSL_TRUSTSTORE_PASSWORD: %
 "#;
 
+const MANIFEST: &str = r#"apiVersion: v1
+kind: Pod
+metadata: {name: k}
+spec:
+  containers:
+    - image: apache/kafka:4.3.1
+      command:
+        - sh
+        - -c
+        - |
+          export KAFKA_SSL_KEY_PASSWORD='%'
+          export KAFKA_NODE_ID=1
+          exec /etc/kafka/docker/run
+      env:
+        - name: KAFKA_SSL_KEYSTORE_PASSWORD
+          value: "%"
+        - name: KAFKA_PROCESS_ROLES
+          value: broker
+        - {value: "%", name: API_TOKEN}
+        - {name: KAFKA_SASL_JAAS_CONFIG, value: 'M required password="%";'}
+        - {name: KAFKA_NUM_PARTITIONS, value: "3"}
+"#;
+
 const ENV_FILE: &str = r#"KAFKA_NUM_PARTITIONS="3"
 KAFKA_SSL_TRUSTSTORE_PASSWORD="%"
 KAFKA_LOG_CLEANUP_POLICY='delete'
@@ -171,6 +194,7 @@ fn no_damage_brings_a_secret_into_any_output() {
         ("server.properties", PROPERTIES),
         ("compose.yaml", COMPOSE_LIST),
         ("compose.yaml", COMPOSE_MAP),
+        ("pod.yaml", MANIFEST),
         ("k.env", ENV_FILE),
         ("flags", FLAGS),
     ] {

@@ -7,5 +7,6 @@
 )]
 
 mod classes;
+mod containers;
 mod jaas;
 mod table;

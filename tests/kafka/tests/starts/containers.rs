@@ -1,0 +1,270 @@
+//! The rules between containers, and between an init container and its node. Each case is one
+//! description, of which `check` gets a manifest, and real nodes get directories on 127.0.0.1.
+
+use std::fmt::Write as _;
+
+use krabka_format_kafka_tests::cluster::{Host, Phase, ports, until};
+use krabka_format_kafka_tests::release::Release;
+use krabka_format_tests::starts::Keys;
+use krabka_format_tests::storage::Home;
+use serde_json::json;
+
+/// In both texts, `$ID` is the number of the pod, `$1` and `$2` are the addresses of the controllers,
+/// `$OWN` and `$PORT` are its own ports, and `$DATA` is its volume.
+const FORMAT: &str = "--kafka-layout --release-version=4.3 --node-id=$ID --log-dir=$DATA/a \
+                      --cluster-id=q1Sh-9_ISia_zwGINzRvyQ --ignore-formatted \
+                      --initial-controllers=1@$1:4znU-ou9Taa06bmEJxsjnw,2@$2:MvDxzVmcRsaTz33bUuRU6A";
+const KEYS: &str = "process.roles=broker,controller node.id=$ID log.dirs=$DATA/a \
+                    listeners=PLAINTEXT://$HOST:$PORT,CONTROLLER://$HOST:$OWN \
+                    controller.listener.names=CONTROLLER controller.quorum.bootstrap.servers=$1,$2 \
+                    listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT";
+const VOTERS: &str =
+    " --initial-controllers=1@$1:4znU-ou9Taa06bmEJxsjnw,2@$2:MvDxzVmcRsaTz33bUuRU6A";
+const STATIC: [Edit; 2] = [
+    [VOTERS, ""],
+    ["bootstrap.servers=$1,$2", "voters=1@$1,2@$2"],
+];
+
+/// A text, and what replaces it.
+type Edit = [&'static str; 2];
+
+struct Case {
+    is_static: bool,
+    edit: Edit,
+    /// The code of `check`, and a text in the log of the nodes, which then do not start.
+    failure: Option<[&'static str; 2]>,
+}
+
+const fn fails(is_static: bool, edit: Edit, code: &'static str, logged: &'static str) -> Case {
+    Case {
+        is_static,
+        edit,
+        failure: Some([code, logged]),
+    }
+}
+
+const fn sound(is_static: bool) -> Case {
+    Case {
+        is_static,
+        edit: ["$ID", "$ID"],
+        failure: None,
+    }
+}
+
+const NO_LEADER: &str = "unable to register with the controller quorum";
+const MISMATCH: &str = "format-mismatch";
+
+const CASES: [Case; 15] = [
+    sound(false),
+    sound(true),
+    fails(
+        true,
+        ["2@$2", "2@k2.other:9093"],
+        "service-mismatch",
+        "UnknownHostException",
+    ),
+    fails(true, ["1@$1,2@$2", "1@$2,2@$1"], "host-unknown", NO_LEADER),
+    fails(
+        true,
+        ["PLAINTEXT://$HOST", "PLAINTEXT://k1.other"],
+        "service-mismatch",
+        "Unresolved address",
+    ),
+    fails(
+        true,
+        ["$DATA/a", "$SHARED/a"],
+        "directory-shared",
+        "Stored node id 1 doesn't match",
+    ),
+    fails(
+        true,
+        ["zwGINzRvyQ", "zwGINzRv$IDQ"],
+        "cluster-id-mismatch",
+        "INCONSISTENT_CLUSTER_ID",
+    ),
+    fails(
+        true,
+        [
+            "--kafka-layout --release-version=4.3",
+            "--release-version=4.3",
+        ],
+        MISMATCH,
+        "Exception",
+    ),
+    fails(
+        true,
+        ["version=4.3", "version=4.4"],
+        MISMATCH,
+        "feature level",
+    ),
+    fails(
+        true,
+        ["--node-id=$ID", "--node-id=1$ID"],
+        MISMATCH,
+        "Stored node id 11 doesn't match",
+    ),
+    fails(
+        true,
+        ["--log-dir=$DATA/a", "--log-dir=$DATA/b"],
+        MISMATCH,
+        "No readable meta.properties",
+    ),
+    fails(false, [VOTERS, ""], MISMATCH, NO_LEADER),
+    fails(
+        false,
+        [
+            "log.dirs=$DATA/a",
+            "log.dirs=$DATA/a metadata.log.dir=$DATA/b",
+        ],
+        MISMATCH,
+        "meta.properties",
+    ),
+    fails(
+        false,
+        ["--ignore-formatted", "--controller-listener-name=OTHER"],
+        MISMATCH,
+        "Exception",
+    ),
+    fails(
+        false,
+        ["2@$2:Mv", "2@$H2:1:Mv"],
+        "listener-mismatch",
+        NO_LEADER,
+    ),
+];
+
+impl Case {
+    fn words(&self, text: &str, values: &[(&str, String)]) -> Vec<String> {
+        let edits = STATIC.iter().filter(|_| self.is_static).chain([&self.edit]);
+        let mut text = edits.fold(text.to_owned(), |text, [from, to]| text.replace(from, to));
+        for (name, value) in values {
+            text = text.replace(name, value);
+        }
+        text.split(' ').map(String::from).collect()
+    }
+
+    fn manifest(&self) -> String {
+        let mut manifest = String::new();
+        for id in [1, 2] {
+            let values = [
+                ("$ID", id.to_string()),
+                ("$1", "k1.k:9093".into()),
+                ("$2", "k2.k:9093".into()),
+                ("$H2", "k2.k".into()),
+                ("$HOST", format!("k{id}.k")),
+                ("$OWN", "9093".into()),
+                ("$PORT", "9092".into()),
+                ("$DATA", "/data".into()),
+                ("$SHARED", "/shared".into()),
+            ];
+            let name = format!("k{id}");
+            let mounts = ["data", "shared", "keys"];
+            let mounts = mounts.map(|name| json!({"name": name, "mountPath": format!("/{name}")}));
+            let keys = json!({
+                "apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": name},
+                "data": {"file": self.words(KEYS, &values).join("\n")},
+            });
+            let pod = json!({
+                "apiVersion": "v1", "kind": "Pod", "metadata": {"name": name},
+                "spec": {
+                    "hostname": name, "subdomain": "k",
+                    "initContainers": [{
+                        "image": "krabka-format", "args": self.words(FORMAT, &values),
+                        "volumeMounts": mounts,
+                    }],
+                    "containers": [{
+                        "image": "apache/kafka:4.3.1", "volumeMounts": mounts,
+                        "command": ["kafka-server-start.sh", "/keys/file"],
+                    }],
+                    "volumes": [
+                        {"name": "data", "persistentVolumeClaim": {"claimName": name}},
+                        {"name": "shared", "persistentVolumeClaim": {"claimName": "shared"}},
+                        {"name": "keys", "configMap": {"name": name}},
+                    ],
+                },
+            });
+            write!(manifest, "---\n{keys}\n---\n{pod}\n").unwrap();
+        }
+        manifest
+    }
+
+    /// Formats and starts both nodes. Returns whether they become ready.
+    fn start(&self, home: &Home, host: &mut Host) -> bool {
+        let (own, root) = ([ports::free(), ports::free()], home.path().display());
+        let patience_ms = if self.failure.is_some() {
+            15_000
+        } else {
+            90_000
+        };
+        for (id, port) in [1, 2].into_iter().zip(own) {
+            let values = [
+                ("$ID", id.to_string()),
+                ("$1", format!("127.0.0.1:{}", own[0])),
+                ("$2", format!("127.0.0.1:{}", own[1])),
+                ("$H2", "127.0.0.1".into()),
+                ("$HOST", "127.0.0.1".into()),
+                ("$OWN", port.to_string()),
+                ("$PORT", ports::free().to_string()),
+                ("$DATA", format!("{root}/{id}")),
+                ("$SHARED", format!("{root}/shared")),
+                // No resolver knows this domain (RFC 2606).
+                (".other", ".invalid".into()),
+            ];
+            // A refused format shows in the start that follows.
+            home.bash(&format!(
+                "krabka-format {}",
+                self.words(FORMAT, &values).join(" ")
+            ));
+            let words = self.words(KEYS, &values);
+            let pairs = words.iter().filter_map(|word| word.split_once('='));
+            let mut keys: Keys = pairs
+                .map(|(key, value)| (key.into(), value.into()))
+                .collect();
+            let timeout = "initial.broker.registration.timeout.ms";
+            keys.insert(timeout.into(), patience_ms.to_string());
+            keys.insert("log.cleaner.enable".into(), "false".into());
+            host.start(&keys);
+        }
+        until("the end of the start", || match host.phase() {
+            Phase::Starting => None,
+            phase => Some(phase == Phase::Ready),
+        })
+    }
+}
+
+#[test]
+fn check_gives_each_case_its_code() {
+    for case in CASES {
+        let home = Home::bare();
+        home.write("k.yaml", case.manifest());
+        let ran = home.bash("krabka-format check --strict k.yaml");
+        match case.failure {
+            None => drop(ran.says(0, "2 nodes checked")),
+            Some([code, _]) => assert!(ran.stderr.contains(code), "{:?}: {ran:?}", case.edit),
+        }
+    }
+}
+
+#[test]
+#[ignore = "starts thirty nodes: make test-starts"]
+fn real_nodes_start_only_in_the_sound_cases() {
+    let (logs, mut differences) = (tempfile::tempdir().unwrap(), 0);
+    let mut host = Host::new(Release::V4_3_1, &logs.path().join("host.log"));
+    for case in CASES {
+        let home = Home::bare();
+        let (is_ready, log) = (case.start(&home, &mut host), host.log());
+        host.stop();
+        let agrees = match case.failure {
+            None => is_ready,
+            Some([_, logged]) => !is_ready && log.contains(logged),
+        };
+        let is_trouble = |line: &&str| line.contains("Exception") || line.contains("ERROR");
+        let trouble: Vec<&str> = log.lines().filter(is_trouble).take(3).collect();
+        println!(
+            "{:?}: ready {is_ready}, as expected {agrees}: {trouble:#?}",
+            case.edit
+        );
+        differences += usize::from(!agrees);
+    }
+    assert_eq!(differences, 0);
+}

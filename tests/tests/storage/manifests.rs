@@ -1,0 +1,292 @@
+//! `check` on Kubernetes manifests. Most tests change a sound `StatefulSet` of three nodes.
+
+use krabka_format_tests::storage::Home;
+
+use super::compose::summary;
+
+const MANIFEST: &str = include_str!("../../data/manifests/kafka.yaml");
+const WITH_FORMAT: &str = include_str!("../../../deploy/kafka-statefulset.yaml");
+const OF_KRABKA: &str = include_str!("../../../deploy/statefulset.yaml");
+
+fn folder() -> Home {
+    let home = Home::bare();
+    home.write("k.yaml", MANIFEST);
+    home
+}
+
+/// Applies each script of `sed` to a new copy, and compares the summary.
+#[track_caller]
+fn assert_after(cases: &[(&str, &str)]) {
+    for (edit, expected) in cases {
+        let home = folder();
+        home.write("edit", edit);
+        let script = "sed -i -f edit k.yaml; krabka-format check --json k.yaml";
+        assert_eq!(summary(&home, script), *expected, "{edit}");
+    }
+}
+
+#[test]
+fn reads_manifests_however_they_are_given() {
+    let list =
+        r"(printf 'kind: List\napiVersion: v1\nitems:\n-\n'; sed 's/^/  /; s/^  ---/-/' k.yaml)";
+    let split = "mkdir -p d/e; csplit -s -f d/e/ -b %d.yaml k.yaml /---/ '{*}'";
+    for script in [
+        "krabka-format check --json k.yaml",
+        "kafka-storage check --json --strict - <k.yaml",
+        r"sed 's/$/\r/' k.yaml | krabka-format check --json -",
+        "iconv -t UTF-16 k.yaml | krabka-format check --json -",
+        &format!("{list} | krabka-format check --json -"),
+        &format!("{split}; echo 'a: 1' >d/other.yaml; krabka-format check --json --strict d"),
+        &format!("{split}; krabka-format check --json --each d/e/*"),
+    ] {
+        assert_eq!(summary(&folder(), script), "3 nodes", "{script}");
+    }
+}
+
+#[test]
+fn names_the_line_of_a_fault() {
+    assert_after(&[
+        ("14s/9092/x/", "0 nodes, k.yaml:14 server-properties"),
+        ("49s/(POD)/{POD}/", "0 nodes, k.yaml:49 server-properties"),
+        ("49s/(POD)/(LATER)/", "0 nodes, k.yaml:49 server-properties"),
+        (
+            "42s/=.*/=0/",
+            "3 nodes, k.yaml:16 voter-without-node, k.yaml:16 voter-without-node, k.yaml:42 node-id-repeated",
+        ),
+        ("29s/3/2/", "2 nodes, k.yaml:16 voter-without-node"),
+        (
+            "16s/0@kafka-0/0@kafka-1/; 16s/1@kafka-1/1@kafka-0/",
+            "3 nodes, k.yaml:16 host-unknown",
+        ),
+        (
+            "16s/2.nodes:9093/2.nodes:9094/",
+            "3 nodes, k.yaml:14 listener-mismatch",
+        ),
+        (
+            "51s/valueFrom.*/value: $(POD)/",
+            "3 nodes, k.yaml:51 cluster-id-mismatch, k.yaml:51 cluster-id-mismatch",
+        ),
+        (
+            "54s/.*/      volumes: [{name: data, persistentVolumeClaim: {claimName: one}}]/",
+            "3 nodes, k.yaml:17 directory-shared",
+        ),
+    ]);
+}
+
+/// `kubectl set env --local` of Kubernetes 1.34 refuses the first three, and takes the last.
+#[test]
+fn refuses_what_kubernetes_refuses() {
+    assert_after(&[
+        (
+            "17a\\  KAFKA_NUM_PARTITIONS: 3",
+            "3 nodes, k.yaml:18 manifest-file",
+        ),
+        (
+            "49a\\            - {name: A, value: on}",
+            "3 nodes, k.yaml:50 manifest-file",
+        ),
+        ("3s/}//", "0 nodes, k.yaml:4 manifest-file"),
+        ("29p", "3 nodes"),
+    ]);
+}
+
+#[test]
+fn an_unknown_value_hides_only_what_depends_on_it() {
+    assert_after(&[
+        ("47s/metadata.name/status.podIP/", "3 nodes"),
+        ("49s/$(POD)/${HOST}/", "3 nodes, k.yaml:49 not-checked"),
+        (
+            "47s/metadata.name/status.podIP/; 49s/PLAINTEXT/OTHER/",
+            "0 nodes, k.yaml:49 server-properties",
+        ),
+        ("19,23d", "3 nodes"),
+        (
+            "44s/}}]/}}, {secretRef: {name: gone, optional: true}}]/",
+            "3 nodes",
+        ),
+        ("44s/keys/gone/", "0 nodes, k.yaml:44 not-checked"),
+    ]);
+}
+
+#[test]
+fn names_what_it_does_not_follow() {
+    for (edit, named) in [
+        (
+            "42s,export.*,/opt/ids.sh,",
+            "/opt/ids.sh before the start script",
+        ),
+        ("43s,exec.*,start-my-kafka,", "has start-my-kafka"),
+        ("37s,confluentinc/cp-,mine/,", "its image is not known"),
+        (
+            "25s/StatefulSet/Kafka/",
+            "an operator makes the nodes of the Kafka kafka",
+        ),
+        ("37d", "kubectl kustomize"),
+    ] {
+        let script = format!("sed -i '{edit}' k.yaml; kafka-storage check --strict k.yaml");
+        folder().bash(&script).says(4, named);
+    }
+}
+
+#[test]
+fn notes_the_traps_of_kubernetes() {
+    let with_address = "3s/nodes/kafka/; 5d; 28s/nodes/kafka/; s/\\.nodes/.kafka/g";
+    let sole = "5s/clusterIP: None/ports: [{port: 9092}]/; 16s/0@.*/0@nodes:9093/; 29s/3/1/";
+    let is_noted = |edit: &str, text: &str| {
+        let home = folder();
+        home.write("edit", edit);
+        home.bash("sed -i -f edit k.yaml; krabka-format check k.yaml")
+            .says(0, text);
+    };
+    is_noted(
+        "6d",
+        "publishNotReadyAddresses: true. [name-needs-readiness]",
+    );
+    is_noted(
+        "30d",
+        "podManagementPolicy: Parallel. [name-needs-readiness]",
+    );
+    is_noted(
+        "3s/nodes/other/",
+        "the Service nodes, which these files lack",
+    );
+    is_noted("7s/kafka/other/", "the selector of the Service nodes");
+    is_noted("16s/.nodes//g", "which no Service in these files gives");
+    is_noted(sole, "the Service nodes lacks port 9093");
+    is_noted(
+        with_address,
+        "enableServiceLinks: false in the pod. [service-variable]",
+    );
+    is_noted(
+        "54s/.*/      volumes: [{name: data, emptyDir: {}}]/",
+        "on no persistent volume",
+    );
+    is_noted("17s,/data/node,/tmp/k,", "the volume at /data stays empty");
+    assert_after(&[
+        ("6d; 30d; 52s/9092/9093/", "3 nodes"),
+        (
+            &format!("{with_address}; 34a\\      enableServiceLinks: false"),
+            "3 nodes",
+        ),
+        (
+            &format!("{with_address}; 41a\\              unset KAFKA_PORT"),
+            "3 nodes",
+        ),
+    ]);
+}
+
+#[test]
+fn takes_files_with_the_same_objects_for_alternatives() {
+    for script in [
+        "mkdir dev prod; cp k.yaml dev; mv k.yaml prod",
+        "sed s/9093/9193/g k.yaml >other.yaml",
+    ] {
+        let script = format!("{script}; krabka-format check --json .");
+        assert_eq!(summary(&folder(), &script), "6 nodes", "{script}");
+    }
+}
+
+#[test]
+fn refuses_more_replicas_than_the_limit() {
+    let script = "sed -i '29s/3/2000000000/' k.yaml; krabka-format check k.yaml";
+    folder().bash(script).says(2, "more than 1000 replicas");
+}
+
+/// `tests/kafka/tests/starts/containers.rs` starts real nodes after such formats.
+#[test]
+fn compares_the_init_container_with_its_node() {
+    for (manifest, edit, exit, text) in [
+        (WITH_FORMAT, "", 0, "3 nodes checked"),
+        (WITH_FORMAT, "/--kafka-layout/d", 3, "formats for krabka"),
+        (
+            WITH_FORMAT,
+            "s/version=4.3/version=4.4/",
+            3,
+            "Give --release-version 4.3",
+        ),
+        (
+            WITH_FORMAT,
+            "s/node.id=$(/node.id=1$(/",
+            3,
+            "formats for node 1, but the node has the id 11",
+        ),
+        (
+            WITH_FORMAT,
+            "s,log.dirs=/data/node,log.dirs=/data,",
+            3,
+            "does not format the node's log directory /data.",
+        ),
+        (
+            WITH_FORMAT,
+            "0,/name: data, mountPath/s//name: tmp, mountPath/",
+            3,
+            "does not format",
+        ),
+        (
+            WITH_FORMAT,
+            "s/replicas: 3/replicas: 2/",
+            3,
+            "names node 2, which has no pod",
+        ),
+        (
+            WITH_FORMAT,
+            "s/1@kafka-1/1@kafka-2/; s/2@kafka-2/2@kafka-1/",
+            3,
+            "but that is a name of kafka-2",
+        ),
+        (
+            WITH_FORMAT,
+            "s/0.kafka:9093:/0.kafka:9099:/",
+            3,
+            "records port 9099",
+        ),
+        (
+            WITH_FORMAT,
+            "s/--initial-controllers=.*/--standalone\\n            - --controller-listener=k:9093/",
+            3,
+            "kafka-0 has --standalone too",
+        ),
+        (
+            WITH_FORMAT,
+            "/--cluster-id/d",
+            3,
+            "there is no --cluster-id",
+        ),
+        (
+            WITH_FORMAT,
+            "s/--ignore-formatted/--ignore/",
+            2,
+            "unexpected argument",
+        ),
+        (OF_KRABKA, "", 0, "3 nodes checked"),
+        (
+            OF_KRABKA,
+            "s/- --ignore-formatted/- --kafka-layout\\n            - -r4.3/",
+            3,
+            "the node is krabka",
+        ),
+        (
+            OF_KRABKA,
+            "s/broker-id=$(ORDINAL)/broker-id=1/",
+            3,
+            "formats for node 0",
+        ),
+    ] {
+        let home = Home::bare();
+        home.write("k.yaml", manifest);
+        home.write("edit", edit);
+        home.bash("sed -i -f edit k.yaml; krabka-format check --strict k.yaml")
+            .says(exit, text);
+    }
+}
+
+#[test]
+fn reads_a_mounted_file_in_its_lines() {
+    let home = Home::bare();
+    let manifest = WITH_FORMAT.replace("min.insync.replicas=2", "min.insync.replicas=two");
+    let mut lines = (1..).zip(manifest.lines());
+    let (line, _) = lines.find(|(_, line)| line.ends_with("=two")).unwrap();
+    home.write("k.yaml", &manifest);
+    let place = format!("k.yaml:{line}: kafka-0, kafka-1, kafka-2: Invalid value two");
+    home.bash("krabka-format check k.yaml").says(2, &place);
+}
