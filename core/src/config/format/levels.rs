@@ -1,17 +1,15 @@
 //! The points in which the releases differ once the feature levels are resolved (`Formatter`).
 
-use alloc::format;
-use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 
 use super::command::FormatCommand;
 use crate::Code;
 use crate::config::dialect::Dialect;
-use crate::config::keys::VOTERS;
 use crate::config::node::NodeConfig;
 use crate::config::refusal::Refusal;
 use crate::features::{Feature, FeatureError, FinalizedFeatures};
 use crate::format::FormatError;
+use crate::problems::Problem;
 use crate::problems::configuration::{Words, command as problem};
 use crate::shown::Refused;
 
@@ -20,11 +18,6 @@ const DIRECTORY_IDS: &str = "3.7-IV2";
 
 /// The level of 3.9-IV0, the first version with a dynamic quorum (KIP-853).
 const DYNAMIC_QUORUM: i16 = 21;
-
-const QUORUM_FLAGS: &str =
-    "one of the flags --standalone, --initial-controllers, or --no-initial-controllers is used";
-
-const WITHOUT_FEATURE: &str = "Try removing the --feature flag for kraft.version.";
 
 impl FormatCommand<'_> {
     /// Applies the checks of the levels that only earlier releases have.
@@ -60,8 +53,8 @@ impl FormatCommand<'_> {
     pub fn refusal(&self, error: &FormatError) -> Refusal {
         let code = error.code();
         if let FormatError::Feature(cause) = error {
-            let text = in_words_of(self.kafka.dialect, cause);
-            return Refusal::new(code, text.unwrap_or_else(|| error.to_string()));
+            let worded = in_words_of(self.kafka.dialect, cause);
+            return worded.map_or_else(|| Refusal::new(code, error), Refusal::from);
         }
         let refusal = Refusal::new(code, error);
         match code {
@@ -72,27 +65,19 @@ impl FormatCommand<'_> {
     }
 }
 
-/// Returns the message of an error that the releases word in their own ways
+/// Returns the problem of an error that the releases word in their own ways
 /// (`Formatter.effectiveKRaftFeatureLevel`, `Formatter.calculateEffectiveFeatureLevels`).
-fn in_words_of(dialect: Dialect, error: &FeatureError) -> Option<String> {
+fn in_words_of(dialect: Dialect, error: &FeatureError) -> Option<Problem> {
     let is_by_flag = !dialect.has_quorum_in_config();
     Some(match error {
-        FeatureError::DynamicQuorumAtKRaftVersion0 if is_by_flag => format!(
-            "Cannot set kraft.version to 0 if KIP-853 configuration is present. {WITHOUT_FEATURE}"
-        ),
-        FeatureError::DynamicQuorumAtKRaftVersion0 => format!(
-            "Cannot set kraft.version to 0 if {VOTERS} is empty and {QUORUM_FLAGS}. For dynamic \
-             controllers support, try removing the --feature flag for kraft.version."
-        ),
-        FeatureError::StaticQuorumAtKRaftVersion { level } if is_by_flag => format!(
-            "Cannot set kraft.version to {level} unless KIP-853 configuration is present. \
-             {WITHOUT_FEATURE}"
-        ),
-        FeatureError::StaticQuorumAtKRaftVersion { level } => format!(
-            "Cannot set kraft.version to {level} unless {VOTERS} is empty and {QUORUM_FLAGS}. For \
-             dynamic controllers support, try using one of --standalone, --initial-controllers, or \
-             --no-initial-controllers and removing {VOTERS}."
-        ),
+        FeatureError::DynamicQuorumAtKRaftVersion0 if is_by_flag => problem::level_0_with_flag(),
+        FeatureError::DynamicQuorumAtKRaftVersion0 => problem::level_0_without_voters(),
+        FeatureError::StaticQuorumAtKRaftVersion { level } if is_by_flag => {
+            problem::level_needs_flag(*level)
+        }
+        FeatureError::StaticQuorumAtKRaftVersion { level } => {
+            problem::level_needs_dynamic_quorum(*level)
+        }
         FeatureError::UnsupportedFeature { name } => {
             let is_listed = |feature: &&Feature| {
                 **feature != Feature::MetadataVersion
@@ -100,11 +85,7 @@ fn in_words_of(dialect: Dialect, error: &FeatureError) -> Option<String> {
             };
             let listed = Feature::BY_NAME.iter().filter(is_listed);
             let names: Vec<&str> = listed.map(|feature| feature.name()).collect();
-            format!(
-                "Unsupported feature: {}. Supported features are: {}",
-                Refused(name),
-                names.join(", ")
-            )
+            problem::feature_unsupported(&Refused(name), &names.join(", "))
         }
         _ => return None,
     })

@@ -20,6 +20,25 @@ rows! {
         "Invalid configuration for metadata version: requirement failed: Multiple log directories \
          (aka JBOD) are not supported in the current MetadataVersion {version}. Need {first} or higher";
 
+    // Feature levels
+    feature_unsupported(name: Detail<'_>, supported: &str) => UnknownFeature,
+        "Unsupported feature: {name}. Supported features are: {supported}";
+    level_0_with_flag() => QuorumModeMismatch,
+        "Cannot set kraft.version to 0 if KIP-853 configuration is present. Try removing the \
+         --feature flag for kraft.version.";
+    level_0_without_voters() => QuorumModeMismatch,
+        "Cannot set kraft.version to 0 if controller.quorum.voters is empty and one of the flags \
+         --standalone, --initial-controllers, or --no-initial-controllers is used. For dynamic \
+         controllers support, try removing the --feature flag for kraft.version.";
+    level_needs_flag(level: i16) => QuorumModeMismatch,
+        "Cannot set kraft.version to {level} unless KIP-853 configuration is present. Try removing \
+         the --feature flag for kraft.version.";
+    level_needs_dynamic_quorum(level: i16) => QuorumModeMismatch,
+        "Cannot set kraft.version to {level} unless controller.quorum.voters is empty and one of the \
+         flags --standalone, --initial-controllers, or --no-initial-controllers is used. For dynamic \
+         controllers support, try using one of --standalone, --initial-controllers, or \
+         --no-initial-controllers and removing controller.quorum.voters.";
+
     // Ids
     cluster_id_malformed(id: Detail<'_>, why: Detail<'_>) => Usage,
         "Cluster ID string {id} does not appear to be a valid UUID: {why}";

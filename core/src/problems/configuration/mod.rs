@@ -91,4 +91,4 @@ macro_rules! numbers {
     };
 }
 
-numbers!(u16, i32, i64, usize);
+numbers!(i16, u16, i32, i64, usize);
