@@ -4,6 +4,7 @@
 use std::borrow::Cow;
 use std::ffi::OsString;
 
+use clap::ArgMatches;
 use krabka_format_core::filesystem::{Directory, EntryKind, join};
 use krabka_format_core::layout::METADATA_PARTITION;
 use krabka_format_core::meta_properties::{FILE_NAME, KafkaMetaProperties, MOST_BYTES};
@@ -18,7 +19,7 @@ use crate::process::MOST_INPUT_BYTES;
 use crate::usage::Usage;
 
 /// The commands whose operands are log directories.
-const COMMANDS: [&str; 3] = ["doctor", "info", "quorum"];
+const COMMANDS: [&str; 4] = ["doctor", "info", "quorum", "repair"];
 
 /// The number of entries among which log directories are looked for.
 const MOST_ENTRIES: usize = 100;
@@ -41,13 +42,18 @@ pub fn understood<'a>(inputs: &'a Inputs, form: &dyn Form) -> Result<Cow<'a, Inp
     else {
         return Ok(inputs);
     };
-    let mut paths = Vec::new();
-    for operand in operands(&inputs) {
-        let listed = list_in(&operand, form);
-        if listed != [&*operand] {
-            replace(&mut inputs.to_mut().arguments, &operand, &listed);
-        }
-        paths.extend(listed);
+    let matches = command().try_get_matches_from(&inputs.arguments).ok();
+    let Some((_, matches)) = matches.as_ref().and_then(ArgMatches::subcommand) else {
+        return Ok(inputs);
+    };
+    let mut words = inputs.arguments.clone();
+    let paths = split_lists(&mut words, matches, form);
+    if words != inputs.arguments {
+        inputs.to_mut().arguments = words;
+    }
+    // `doctor` prints each path as an operand, also one that it has judged because a flag named it.
+    if name == "repair" {
+        return Ok(inputs);
     }
     let (mut meant, mut first_fault) = (inputs.arguments.clone(), None);
     for path in &paths {
@@ -64,14 +70,21 @@ pub fn understood<'a>(inputs: &'a Inputs, form: &dyn Form) -> Result<Cow<'a, Inp
     Err(Usage::new(format!("{fault}\n\n  tip: krabka-format {right}")).styled(&inputs))
 }
 
-/// Returns the paths that no flag names. A script that says `--log-dir` gets a verdict on that path.
-fn operands(inputs: &Inputs) -> Vec<String> {
-    let Ok(matches) = command().try_get_matches_from(&inputs.arguments) else {
-        return Vec::new();
-    };
-    let operands = (matches.subcommand())
-        .and_then(|(_, matches)| matches.try_get_many::<String>("directories").ok()?);
-    operands.into_iter().flatten().cloned().collect()
+/// Splits the lists among the paths that no flag names, and returns those paths. A script that says
+/// `--log-dir` gets a verdict on that path.
+pub(crate) fn split_lists(
+    words: &mut Vec<OsString>,
+    matches: &ArgMatches,
+    form: &dyn Form,
+) -> Vec<String> {
+    let operands = matches.try_get_many::<String>("directories").ok().flatten();
+    let mut paths = Vec::new();
+    for operand in operands.into_iter().flatten() {
+        let listed = list_in(operand, form);
+        replace(words, operand, &listed);
+        paths.extend(listed);
+    }
+    paths
 }
 
 /// Splits a value that is spelled as `log.dirs` is, unless something has that name.

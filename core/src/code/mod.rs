@@ -404,6 +404,7 @@ codes! {
     FindingGone "finding-gone" Directory;
     MountNotConfirmed "mount-not-confirmed" USAGE;
     RepairRecord "repair-record" Directory;
+    StopNotConfirmed "stop-not-confirmed" USAGE;
 }
 
 impl Code {

@@ -1,5 +1,6 @@
 //! The answer of `doctor` as a value.
 
+use alloc::boxed::Box;
 use alloc::string::String;
 use alloc::vec::Vec;
 
@@ -128,6 +129,34 @@ pub struct Entry {
     pub ignored: bool,
     #[serde(skip)]
     pub(super) needs_only_a_format: bool,
+    #[serde(skip)]
+    pub(super) source: Option<Box<Source>>,
+}
+
+/// The parts of a message about a line of the configuration, for a terminal that shows the line.
+#[doc(hidden)]
+#[derive(Debug, Clone, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Source {
+    /// The message without its place.
+    pub text: String,
+    /// The line to change.
+    pub line: SourceLine,
+    /// The key whose value is meant.
+    pub key: Option<String>,
+    /// The line that contradicts it.
+    pub other: Option<SourceLine>,
+}
+
+/// A line of a file.
+#[doc(hidden)]
+#[derive(Debug, Clone, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct SourceLine {
+    /// The path, as it was given.
+    pub path: String,
+    /// The number of the line, from 1.
+    pub number: usize,
 }
 
 impl Examination {
@@ -146,6 +175,12 @@ impl Entry {
         Remark { code, message }
     }
 
+    /// Returns the place of a finding about a line of the configuration.
+    #[doc(hidden)]
+    pub fn source(&self) -> Option<&Source> {
+        self.source.as_deref()
+    }
+
     /// Creates the entry of a finding about the configuration, whose message has its own advice.
     pub(super) const fn of_configuration(code: Code, consequence: Effect, message: String) -> Self {
         Self {
@@ -160,6 +195,7 @@ impl Entry {
             command: None,
             ignored: false,
             needs_only_a_format: false,
+            source: None,
         }
     }
 
@@ -187,6 +223,7 @@ impl Entry {
             command: remedy.and_then(|remedy| command(remedy.actions())),
             ignored: false,
             needs_only_a_format: finding.consequence() == Consequence::NeedsFormat,
+            source: None,
         }
     }
 }

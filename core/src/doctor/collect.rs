@@ -6,6 +6,7 @@ use alloc::vec::Vec;
 
 use super::repairs::Patient;
 use super::{Assumed, Effect, Entry, Examination, Verdict};
+use crate::filesystem::Filesystem;
 use crate::format::SCHEMA;
 use crate::remedy::{Action, Offer};
 use crate::rules::Finding;
@@ -79,9 +80,13 @@ impl Collector {
     }
 
     /// Adds the commands that change the node, in the order of the answer.
-    pub(super) fn prescribe(&mut self, patient: &Patient<'_>) -> Vec<Offer> {
+    pub(super) fn prescribe(
+        &mut self,
+        patient: &Patient<'_>,
+        filesystem: &dyn Filesystem,
+    ) -> Vec<Offer> {
         self.groups.sort_by_key(|group| group.entry.consequence);
-        patient.prescribe(&mut self.groups)
+        patient.prescribe(&mut self.groups, filesystem)
     }
 
     /// `ignored` has the codes that the user accepts.

@@ -1,12 +1,13 @@
 //! How the findings about a node's configuration enter the answer.
 
+use alloc::boxed::Box;
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::answer::{Effect, Entry};
+use super::answer::{Effect, Entry, Source, SourceLine};
 use crate::problems::Problem;
-use crate::rules::configuration::{ConfigFinding, History, Suspicion};
+use crate::rules::configuration::{ConfigFinding, History, Place, Suspicion};
 use crate::rules::start::{ConfiguredQuorum, Start};
 
 /// What the rules of `check` say about the node.
@@ -40,5 +41,25 @@ impl Configuration {
 
 fn entry(finding: &ConfigFinding) -> Entry {
     let message = format!("{}: {}", finding.place(), finding.text());
-    Entry::of_configuration(finding.code(), Effect::of(finding.consequence()), message)
+    Entry {
+        source: source(finding).map(Box::new),
+        ..Entry::of_configuration(finding.code(), Effect::of(finding.consequence()), message)
+    }
+}
+
+fn source(finding: &ConfigFinding) -> Option<Source> {
+    let place = finding.place();
+    Some(Source {
+        text: finding.text().into(),
+        line: source_line(place)?,
+        key: place.in_file()?.key.as_deref().map(String::from),
+        other: finding.other().and_then(source_line),
+    })
+}
+
+fn source_line(place: &Place) -> Option<SourceLine> {
+    place.in_file().map(|line| SourceLine {
+        path: String::from(&*line.path),
+        number: line.number,
+    })
 }

@@ -7,6 +7,7 @@ mod collect;
 mod configuration;
 mod flags;
 mod repairs;
+mod unlocked;
 pub(crate) mod walk;
 
 use alloc::string::String;
@@ -27,8 +28,9 @@ use crate::rules::start::Start;
 use crate::rules::{Finding, identity};
 
 pub use crate::node::OpenLinked;
-pub use answer::{Assumed, Effect, Entry, Examination, Verdict};
+pub use answer::{Assumed, Effect, Entry, Examination, Source, SourceLine, Verdict};
 pub(crate) use configuration::Configuration;
+pub(crate) use unlocked::may_run_unlocked;
 
 /// The log directories of a node, and what the user knows about it. The rest is inferred.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -144,7 +146,7 @@ pub(crate) fn examine_for_repair(
         found.put_entries_first(configuration.entries(Some(start)));
     }
     let patient = Patient::of(question, start, Needed::of(question, &node, inferred));
-    let offered = patient.map(|patient| found.prescribe(&patient));
+    let offered = patient.map(|patient| found.prescribe(&patient, filesystem));
     let assumed = assume::told(question, start);
     let not_read = assume::not_read(question, start);
     Examined {

@@ -4,16 +4,22 @@ use alloc::collections::BTreeMap;
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
+use core::cell::LazyCell;
 
 use super::collect::{Group, MOST_LISTED};
 use super::flags::{self, Needed};
-use super::{Entry, Question};
+use super::{Entry, Question, may_run_unlocked};
+use crate::filesystem::{Filesystem, join};
 use crate::meta_properties::{FILE_NAME, MetaProperties};
 use crate::node::Listing;
 use crate::remedy::{
-    Action, Change, Edit, Identified, LastSegment, Offer, Offers, Spot, Target, Work, owner_command,
+    Action, Change, Edit, Identified, LastSegment, Offer, Offers, OwnerLine, Spot, Target, Work,
 };
 use crate::rules::start::Start;
+
+/// The command does not have the flag, since only the operator can say it.
+const STOP_FIRST: &str = "krabka may run here, and takes no lock: make sure that the node is \
+                          stopped, and add --stopped=yes.";
 
 /// A stopped node whose id is known. No other gets a command that changes it.
 pub(super) struct Patient<'a> {
@@ -49,16 +55,28 @@ impl<'a> Patient<'a> {
     }
 
     /// Gives the entries their commands, and returns the repairs behind them.
-    pub(super) fn prescribe(&self, groups: &mut [Group]) -> Vec<Offer> {
+    pub(super) fn prescribe(
+        &self,
+        groups: &mut [Group],
+        filesystem: &dyn Filesystem,
+    ) -> Vec<Offer> {
         let accepted = flags::accepted(self.question, groups);
         let last_segment = last_segment(self.start);
         let node_id = self.as_stored(self.node_id, MetaProperties::node_id);
         let cluster_id = self.as_stored(self.start.cluster_id(), |it| Some(it.cluster_id_text()));
+        let is_unlocked = LazyCell::new(|| may_run_unlocked(filesystem, &self.question.paths));
         let (shares, mut offers) = (self.share_out(groups), Vec::new());
         for (group, share) in groups.iter_mut().zip(shares) {
             let (entry, mut work) = (&mut group.entry, share.work);
             let listed = group.remedies.iter().take(MOST_LISTED);
-            for line in listed.filter_map(|actions| owner_command(actions)) {
+            let lines: Vec<String> = listed.filter_map(|all| self.owner_command(all)).collect();
+            if !lines.is_empty() {
+                add_sentence(
+                    entry,
+                    "On another node, the command fails and changes nothing.",
+                );
+            }
+            for line in lines {
                 entry.add_command(line);
             }
             if share.is_helped {
@@ -80,6 +98,9 @@ impl<'a> Patient<'a> {
             let earlier_id = Some(identified(None).id());
             if let Some(line) = self.flags.line(id, &work, &accepted) {
                 add_sentence(entry, &work.sentence(&self.question.paths));
+                if *is_unlocked {
+                    add_sentence(entry, STOP_FIRST);
+                }
                 entry.add_command(line);
             }
             offers.push(Offer {
@@ -89,6 +110,26 @@ impl<'a> Patient<'a> {
             });
         }
         offers
+    }
+
+    /// The witness is in the log directory of the path, unless that one has no `meta.properties`.
+    fn owner_command(&self, actions: &[Action]) -> Option<String> {
+        let [Action::GiveTo { user, path, opens }] = actions else {
+            return None;
+        };
+        let formatted = || self.start.node.formatted();
+        let inside = |path: &str| format!("{}/", path.trim_end_matches('/'));
+        let own = formatted().find(|(directory, _)| inside(path).starts_with(&inside(directory)));
+        let (directory, marker) = own.or_else(|| formatted().next())?;
+        let line = OwnerLine {
+            user: *user,
+            path,
+            opens: *opens,
+            witness: &join(directory, FILE_NAME),
+            node_id: marker.node_id(),
+            cluster_id: marker.cluster_id_text(),
+        };
+        line.render()
     }
 
     /// Returns an assumed id, unless every `meta.properties` has another: the directories are then

@@ -33,7 +33,7 @@ use crate::filesystem::join;
 pub use id::{FindingId, InvalidFindingId};
 pub(crate) use id::{Identified, LastSegment};
 pub(crate) use offer::{Offer, Offers};
-pub(crate) use shell::{Flag, RepairLine, command, move_command, old_log_command, owner_command};
+pub(crate) use shell::{Flag, OwnerLine, RepairLine, command, move_command, old_log_command};
 pub(crate) use work::{Change, Edit, Spot, Work};
 
 /// What helps against a problem.

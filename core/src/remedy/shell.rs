@@ -1,4 +1,4 @@
-//! Renders commands as lines for `sh`. None has a condition: the program that it calls checks.
+//! Renders commands as lines for `sh`. Only `chown` has a condition: our programs check themselves.
 
 use alloc::format;
 use alloc::string::String;
@@ -100,17 +100,37 @@ pub(crate) fn command(actions: &[Action]) -> Option<String> {
     })
 }
 
-/// Returns the command that changes owners. `repair` does not, since no rename would undo it.
-pub(crate) fn owner_command(actions: &[Action]) -> Option<String> {
-    let [Action::GiveTo { user, path, opens }] = actions else {
-        return None;
-    };
-    let path = quoting::path(path);
-    let mut line = format!("chown -R {user} {path}");
-    if *opens {
-        line.extend([" && chmod -R u+rwX ", &path]);
+/// The command that changes owners. `repair` does not, since no rename would undo it.
+///
+/// On another node, the same path may belong to another user, whose node would lose its disk, and
+/// nothing would record the former owners. So the line first looks for the ids of the judged node.
+pub(crate) struct OwnerLine<'a> {
+    pub(crate) user: u32,
+    pub(crate) path: &'a str,
+    /// True if the owner also needs the rights to read and write.
+    pub(crate) opens: bool,
+    /// The path of a `meta.properties` that has the two ids.
+    pub(crate) witness: &'a str,
+    pub(crate) node_id: i32,
+    pub(crate) cluster_id: &'a str,
+}
+
+impl OwnerLine<'_> {
+    pub(crate) fn render(&self) -> Option<String> {
+        let (path, witness) = (quoting::path(self.path), quoting::path(self.witness));
+        let (user, node_id) = (self.user, self.node_id);
+        let mut check = format!("grep -q '\\.id *[=:] *{node_id}[[:space:]]*$' {witness}");
+        // The file may have any other id with escapes.
+        let is_literal = |byte: u8| byte.is_ascii_alphanumeric() || b"-_".contains(&byte);
+        if self.cluster_id.bytes().all(is_literal) {
+            check.extend([" && grep -qFe ", &word(self.cluster_id), " ", &witness]);
+        }
+        let mut line = format!("{check} && chown -R {user} {path}");
+        if self.opens {
+            line.extend([" && chmod -R u+rwX ", &path]);
+        }
+        quoting::finished(line)
     }
-    quoting::finished(line)
 }
 
 /// Returns the command that moves an entry, and replaces nothing.
@@ -148,7 +168,6 @@ mod tests {
     fn leaves_the_entries_of_a_node_to_repair() {
         let moving = [Action::MoveAside(Target::new("d1", "x"))];
         assert_eq!(command(&moving), None);
-        assert_eq!(owner_command(&moving), None);
         let (log, from) = ("n1".into(), 7);
         assert!(command(&[Action::Show { log, from }]).is_some());
     }

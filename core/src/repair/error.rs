@@ -43,6 +43,11 @@ pub(super) enum RepairError {
     )]
     NotMounted(String),
     #[error(
+        "krabka may run on these directories, and it takes no lock. Nothing was repaired. Make \
+         sure that the node is stopped, and stays so, and add --stopped=yes"
+    )]
+    MayRun,
+    #[error(
         "{} is no record of a repair of these log directories. Give them as doctor has printed \
          them, or move the folder of this file away",
         Shown(.0)
@@ -61,6 +66,7 @@ impl RepairError {
             Self::Running { .. } | Self::InUse { .. } => Code::Locked,
             Self::NotFoundAgain(_) | Self::OtherLog(_) | Self::ChangedSince(_) => Code::FindingGone,
             Self::NotMounted(_) => Code::MountNotConfirmed,
+            Self::MayRun => Code::StopNotConfirmed,
             Self::Record(_) => Code::RepairRecord,
             Self::File(error) => error.fault.code(),
             Self::Entropy(_) => Code::NoEntropy,
@@ -75,9 +81,11 @@ impl RepairError {
             | Self::NotMounted(path)
             | Self::Record(path)
             | Self::File(FsError { path, .. }) => Some(path),
-            Self::NoLocks | Self::NotFoundAgain(_) | Self::ChangedSince(_) | Self::Entropy(_) => {
-                None
-            }
+            Self::NoLocks
+            | Self::MayRun
+            | Self::NotFoundAgain(_)
+            | Self::ChangedSince(_)
+            | Self::Entropy(_) => None,
         }
     }
 }

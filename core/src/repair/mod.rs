@@ -29,7 +29,7 @@ mod report;
 use self::disks::Disks;
 use self::error::RepairError;
 use self::plan::Decision;
-use crate::doctor::{OpenLinked, Question};
+use crate::doctor::{OpenLinked, Question, may_run_unlocked};
 use crate::filesystem::Filesystem;
 use crate::ids::Entropy;
 use crate::log::Output;
@@ -40,6 +40,7 @@ pub use report::{Deed, DeedKind, Outcome, Report};
 /// One call of `repair`.
 #[derive(Debug, Clone, PartialEq, Eq)]
 #[non_exhaustive]
+#[expect(clippy::struct_excessive_bools, reason = "they are independent flags")]
 pub struct Request {
     /// The node, as it was described to `doctor`.
     pub question: Question,
@@ -49,6 +50,8 @@ pub struct Request {
     pub is_of_old_log: bool,
     /// True if the user says that the disk of a new log directory is mounted.
     pub is_mounted: bool,
+    /// True if the user says that the node is stopped. No lock shows that for krabka.
+    pub is_stopped: bool,
     /// True if the run only reports what it would do. It then takes no lock.
     pub dry_run: bool,
 }
@@ -61,6 +64,7 @@ impl Request {
             id,
             is_of_old_log: false,
             is_mounted: false,
+            is_stopped: false,
             dry_run: false,
         }
     }
@@ -132,6 +136,11 @@ fn decide(
     let decision = plan::decide(request, &offers, earlier)?;
     if let Decision::Do(plan) = &decision {
         disks.require_changeable(&plan.record.work)?;
+        // The id does not protect a running node: its metadata log may be idle, or not to be seen.
+        let needs_statement = !request.dry_run && !request.is_stopped;
+        if needs_statement && may_run_unlocked(machine.filesystem, &request.question.paths) {
+            return Err(RepairError::MayRun);
+        }
     }
     Ok(decision)
 }

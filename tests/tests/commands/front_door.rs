@@ -88,6 +88,7 @@ fn same(context: &Context) {
         ("kafka-storage info -c absent --codes", 1),
         ("kafka-storage properties -c s", 0),
         ("kafka-storage help format", 0),
+        ("kafka-storage help repair", 0),
         ("kafka-storage format", 1),
     ] {
         let theirs = Command::new(storage::program())
@@ -171,7 +172,7 @@ fn first_screen(context: &Context) {
     assert!(screen.lines().all(|line| line.chars().count() <= 80));
     run(context, "help").assert_code(0).assert_stdout(&screen);
     run(context, "").assert_code(2).assert_stderr(&screen);
-    for command in ["format", "doctor", "check", "dump", "quorum"] {
+    for command in ["format", "doctor", "check", "dump", "quorum", "repair"] {
         let help = run(context, &format!("{command} --help"));
         let asked = run(context, &format!("help {command}"));
         asked.assert_code(0).assert_stdout(&help.stdout);

@@ -15,12 +15,16 @@ use crate::pasted::{command_for, paste};
 type Case = fn(&Context);
 
 pub(crate) fn cases(suite: Suite) -> Suite {
-    let native: [(&str, Case); 8] = [
+    let native: [(&str, Case); 12] = [
         ("repair_says_what_it_does", says),
         ("repair_prints_how_to_undo_it", undoes),
         ("repair_gets_what_doctor_was_given", flags),
         ("repair_is_a_command_of_kafka_storage", kafka_storage),
         ("repair_takes_findings_that_overlap_together", overlapping),
+        ("repair_takes_a_list_and_has_a_help", lists),
+        ("repair_asks_whether_krabka_is_stopped", krabka),
+        ("repair_asks_if_krabka_has_come_since", krabka_since),
+        ("repair_leaves_the_owners_of_another_node", owners),
         ("repair_follows_no_link", links),
         ("repair_names_a_running_node_and_another_run", locked),
         ("repair_is_refused_with_the_sandbox", sandbox),
@@ -162,6 +166,94 @@ fn kafka_storage(context: &Context) {
     assert!(command.starts_with("kafka-storage repair "), "{command}");
     assert!(command.len() <= 100 + " d1 d2".len(), "{command}");
     assert!(paste(context, &format!("{command} && {ask}")), "{command}");
+}
+
+fn lists(context: &Context) {
+    for program in [
+        "krabka-format",
+        "kafka-storage",
+        "krabka-format kafka-storage",
+    ] {
+        let context = &Context::new(context.form());
+        let command = command_for(context, "duplicate-partition");
+        let command = command.replace("krabka-format", program);
+        assert!(
+            paste(context, &command.replace("d1 d2", "d1,d2")),
+            "{command}"
+        );
+        shell("test ! -e d2/orders-0", context.dir());
+        let helps = format!("{program} help repair > a && {program} repair --help > b");
+        assert!(paste(context, &helps), "{program}");
+        shell("cmp a b && grep -q -e --finding a", context.dir());
+    }
+}
+
+fn assert_asks_whether_stopped(context: &Context, command: &str) {
+    let before = context.tree();
+    for flags in ["--json", "--json --stopped=no"] {
+        let refused = report(&repair(context, command, flags), 2);
+        assert_eq!(refused["error"]["code"], "stop-not-confirmed");
+    }
+    repair(context, command, "--dry-run").assert_code(0);
+    context.assert_unchanged(&before);
+    repair(context, command, "--stopped=yes").assert_code(0);
+    assert_ne!(context.tree().contents(), before.contents());
+}
+
+/// In these three ways, the disks of krabka get a remedy of Kafka's. A running krabka has
+/// `incarnation_id` and `audit-spool`, and no lock.
+fn krabka(context: &Context) {
+    for (damage, flags) in [
+        ("true", "--broker kafka d1 d2"),
+        ("rm d1/meta.properties", "d1 d2"),
+        // The file of the lock is left by any repair.
+        (": > d2/.lock", "d2"),
+    ] {
+        let context = &Context::new(context.form());
+        assert!(paste(context, "krabka-format --node-id 1 --log-dir d1,d2"));
+        let has_run = "echo x > d1/incarnation_id; mkdir d1/audit-spool d2/x";
+        shell(&format!("{has_run}; {damage}"), context.dir());
+        let answer = json(context, &flags.split(' ').collect::<Vec<_>>());
+        let mut all = findings(&answer).iter();
+        let first = all.find(|one| one["command"].is_string()).unwrap();
+        let [remedy, command] = ["remedy", "command"].map(|name| first[name].as_str().unwrap());
+        assert!(remedy.ends_with("add --stopped=yes."), "{remedy}");
+        assert!(!command.contains("stopped"), "{command}");
+        assert_asks_whether_stopped(context, command);
+    }
+}
+
+fn krabka_since(context: &Context) {
+    let command = &command_for(context, "duplicate-partition");
+    assert!(!doctor(context, &["d1", "d2"]).stdout.contains("--stopped"));
+    context.write("d1/incarnation_id", "x");
+    assert_asks_whether_stopped(context, command);
+}
+
+fn owners(context: &Context) {
+    node_state("clean", context.dir());
+    // Any other user than root has files of its own.
+    let damage = "[ $(id -u) != 0 ] || chown -R 65534 .; chmod a+rx .; chmod 0 d2/users-0";
+    shell(damage, context.dir());
+    let invocation = context.invocation(&["doctor", "--json", "d1", "d2"]);
+    let answer = serde_json::from_str(&invocation.as_nobody().run().stdout).unwrap();
+    let command = findings(&answer)[0]["command"].as_str().unwrap();
+    assert!(command.contains("chown"), "{command}");
+    let marker = fs::read(context.path("d2/meta.properties")).unwrap();
+    let is_opened = || paste(context, "[ $(stat -c %a d2/users-0) != 0 ]");
+    for other in [
+        "s/^node.id=1/node.id=11/",
+        "s/^cluster.id=./cluster.id=0/",
+        "d",
+    ] {
+        shell(
+            &format!("sed -i '{other}' d2/meta.properties"),
+            context.dir(),
+        );
+        assert!(!paste(context, command) && !is_opened(), "{other}");
+        context.write("d2/meta.properties", &marker);
+    }
+    assert!(paste(context, command) && is_opened(), "{command}");
 }
 
 /// Without the mark of the shutdown, the second torn segment would no longer be such a finding.

@@ -73,6 +73,11 @@ fn lines(context: &Context) {
     context.write("c", format!("{NODE}num.io.threads = x\n"));
     let text = shown(context, "doctor -c c", 3);
     assert_eq!(marked(&text, "| num.io.threads = x", '^'), "x");
+
+    context.write("d", NODE.replace("localhost:9093", "localhost:9094"));
+    let text = shown(context, "doctor -c d", 3);
+    assert!(text.contains("| listeners=PLAINTEXT"), "{text}");
+    assert!(text.contains("| controller.quorum.voters="), "{text}");
 }
 
 fn hostile(context: &Context) {

@@ -1,5 +1,7 @@
 //! `krabka-format repair`: carries out the remedy of one finding.
 
+use std::ffi::OsString;
+
 use clap::builder::{PossibleValuesParser, TypedValueParser as _};
 use clap::{ArgGroup, CommandFactory as _, FromArgMatches as _, Parser, value_parser};
 use krabka_format_core::doctor::Question;
@@ -14,6 +16,7 @@ use super::dump::Printer;
 use crate::console::Console;
 use crate::ending::{close, end_with, print_usage};
 use crate::form::{Form, Inputs};
+use crate::guesses::split_lists;
 use crate::process::SystemEntropy;
 use crate::render;
 use crate::usage::Usage;
@@ -48,6 +51,10 @@ pub(crate) struct RepairArguments {
     /// With yes: the empty directory is on the new disk, which is mounted
     #[arg(long, value_name = "yes")]
     mounted: Option<String>,
+
+    /// With yes: the node is stopped. krabka takes no lock that would show it
+    #[arg(long, value_name = "yes")]
+    stopped: Option<String>,
 
     /// Print what would be moved or written, and change nothing
     #[arg(long)]
@@ -103,7 +110,7 @@ Example:
 
 Exit codes:
   0  repaired, now or by an earlier run
-  2  the command line does not parse, or lacks --mounted=yes
+  2  the command line does not parse, or lacks --mounted=yes or --stopped=yes
   3  the finding is not there: run doctor again
   4  the node runs, or reading or writing failed";
 
@@ -145,6 +152,7 @@ impl RepairInvocation {
         let mut request = Request::new(question, id);
         request.is_of_old_log = arguments.old_log.is_some();
         request.is_mounted = arguments.mounted.as_deref() == Some("yes");
+        request.is_stopped = arguments.stopped.as_deref() == Some("yes");
         request.dry_run = arguments.dry_run;
         let json = arguments.json;
         Ok(Self { request, json })
@@ -182,25 +190,31 @@ pub(crate) fn run(
     }
 }
 
-/// Runs the command for `kafka-storage`, if that is its first argument. Kafka's tool has no such
+/// Runs the command for `kafka-storage`, or prints its help. Kafka's tool has no such
 /// command, so the flags and the exit codes are those of `krabka-format`.
 pub(crate) fn run_for_kafka_storage(
     inputs: &Inputs,
     form: &dyn Form,
     console: &mut dyn Console,
 ) -> Option<ExitCode> {
-    if inputs.command() != Some("repair") {
-        return None;
-    }
     // The caller applies `--codes`.
     let words = inputs
         .arguments
         .iter()
         .skip(1)
         .filter(|word| *word != "--codes");
+    let mut words: Vec<OsString> = words.cloned().collect();
+    if matches!(words.as_slice(), [first, second, ..] if first == "help" && second == "repair") {
+        words = vec!["repair".into(), "--help".into()];
+    } else if inputs.command() != Some("repair") {
+        return None;
+    }
     let command = RepairArguments::command()
         .bin_name("kafka-storage repair")
         .override_usage("kafka-storage repair --finding <ID> [OPTIONS] <DIR>...");
+    if let Ok(matches) = command.clone().try_get_matches_from(&words) {
+        split_lists(&mut words, &matches, form);
+    }
     let invocation = command
         .try_get_matches_from(words)
         .and_then(|matches| RepairArguments::from_arg_matches(&matches))

@@ -1,7 +1,7 @@
 //! The lines of `doctor`.
 
 use krabka_format_core::Code;
-use krabka_format_core::doctor::{Assumed, Effect, Entry, Examination, Verdict};
+use krabka_format_core::doctor::{Assumed, Effect, Entry, Examination, SourceLine, Verdict};
 use krabka_format_core::shown::{Shown, counted};
 
 use super::Line;
@@ -98,12 +98,14 @@ fn entry_on_screen(entry: &Entry, files: &SourceFiles, screen: Screen) -> String
         other: None,
         details: Vec::new(),
     };
-    // A finding about the configuration begins with its place, and has its own advice.
-    if let Some((place, text)) = entry.message.split_once(": ")
-        && let Some(spot) = files.named(place)
+    // A finding about the configuration has its own advice.
+    let spot_of = |line: &SourceLine| files.spot(&line.path, line.number);
+    if let Some(source) = entry.source()
+        && let Some(spot) = spot_of(&source.line)
     {
-        (diagnostic.title, diagnostic.spot) = (text, Some(spot));
-        diagnostic.other = text.split(' ').find_map(|word| files.named(word));
+        (diagnostic.title, diagnostic.spot) = (&source.text, Some(spot));
+        diagnostic.key = source.key.as_deref();
+        diagnostic.other = source.other.as_ref().and_then(spot_of);
         diagnostic.split_off_advice();
     }
     let logged = entry.kafka_logs.as_ref().map(|line| line.trim().into());

@@ -73,13 +73,10 @@ impl SourceFiles {
         Some(Shown(&line.replace('\t', " ")).to_string())
     }
 
-    /// Returns the line that a word such as `server.properties:7` names.
-    pub(super) fn named(&self, word: &str) -> Option<Spot<'_>> {
-        let (path, line) = word.trim_end_matches([':', ',', '.']).rsplit_once(':')?;
-        Some(Spot {
-            path: self.0.get_key_value(path)?.0,
-            line: line.parse().ok()?,
-        })
+    /// Returns a line of a file, unless that file was not read.
+    pub(super) fn spot(&self, path: &str, line: usize) -> Option<Spot<'_>> {
+        let (path, _) = self.0.get_key_value(path)?;
+        Some(Spot { path, line })
     }
 }
 

@@ -22,6 +22,12 @@ pub(super) const A_REPAIR: Section = Section {
             help: "Mount the old disk. If it is lost, mount a new one, and give `--mounted=yes`.",
         },
         Row {
+            codes: &[Code::StopNotConfirmed],
+            meaning: "krabka has run on the directories, or they have no file of Apache Kafka. \
+                      krabka takes no lock, so `repair` cannot see whether it runs.",
+            help: "Stop the node, and give `--stopped=yes`.",
+        },
+        Row {
             codes: &[Code::RepairRecord],
             meaning: "The record of an earlier run of this command is damaged, or names more log \
                       directories than were given.",
