@@ -110,9 +110,10 @@ impl Record {
         self.work.spots().next().map_or(0, |spot| spot.disk)
     }
 
-    /// A record comes from a disk, so its names may be anything.
+    /// A record comes from a disk, so its names may be anything. The folder of the repairs would be
+    /// moved or copied into itself.
     fn stays_within(&self, disks: &Disks) -> bool {
-        let is_name = |name: &str| !matches!(name, "" | "." | "..") && !name.contains('/');
+        let is_name = |name: &str| !matches!(name, "" | "." | ".." | ASIDE) && !name.contains('/');
         let is_within = |spot: &Spot| {
             let names = names(spot);
             spot.disk < disks.count() && names.len() <= 2 && names.into_iter().all(is_name)

@@ -16,11 +16,13 @@ mod directories;
 mod dump;
 mod environment;
 mod jaas;
+mod mask;
 mod messages;
 mod nodes;
 mod plans;
 mod properties;
 mod records;
+mod repair;
 mod run;
 mod script;
 mod storage;
@@ -40,7 +42,7 @@ pub struct Target {
 }
 
 /// Every target.
-pub const TARGETS: [Target; 23] = [
+pub const TARGETS: [Target; 25] = [
     Target::new("at_once", at_once::check),
     Target::new("boots", boot::check),
     Target::new("command_line", command_line::check),
@@ -53,11 +55,13 @@ pub const TARGETS: [Target; 23] = [
     Target::new("ids", values::ids),
     Target::new("jaas", jaas::check),
     Target::new("krabka_records", records::krabka),
+    Target::new("mask", mask::check),
     Target::new("messages", messages::check),
     Target::new("meta_properties", properties::meta_properties),
     Target::new("nodes", nodes::check),
     Target::new("plans", plans::check),
     Target::new("properties", properties::properties),
+    Target::new("repair_record", repair::check),
     Target::new("reports", answers::reports),
     Target::new("runs", run::check),
     Target::new("seeds", values::seeds),

@@ -1,0 +1,62 @@
+//! The mask, with any text around a secret.
+
+use krabka_format_core::config::{Masked, masked_arguments, masked_lines};
+use krabka_format_core::text_file::TextFile;
+
+use super::assert_shown;
+use super::script::Script;
+
+/// Two secrets of different lengths. What is the same with both has nothing of either.
+const SECRETS: [&str; 2] = ["hunter2", "S3CRET-of-admin"];
+
+/// Keys whose values Kafka takes for passwords, as a file and as a variable has them.
+const KEYS: [&str; 4] = [
+    "ssl.key.password",
+    "ssl.keystore.key",
+    "listener.name.a.plain.sasl.jaas.config",
+    "KAFKA_SSL_KEYSTORE_PASSWORD",
+];
+
+/// Checks that no text panics, that a file keeps the numbers of its lines, and that nothing which
+/// is shown depends on a secret.
+///
+/// The first byte chooses the key of the secret, and the second its place in the other bytes.
+pub(super) fn check(bytes: &[u8]) {
+    let (choices, text) = bytes.split_at(bytes.len().min(2));
+    let mut script = Script::new(choices);
+    let key = script.choice(&KEYS);
+    let (before, after) = text.split_at(usize::from(script.byte()) * text.len() / 255);
+
+    let lines = TextFile::decode(text).map_or(0, |file| file.lines().count());
+    assert_eq!(masked_lines(text).len(), lines);
+    assert_shown(&Masked(&String::from_utf8_lossy(text)).to_string());
+
+    // The comment keeps the file from being taken for UTF-16, in which the key would be other text.
+    let around = |planted: String| [b"#\n", before, planted.as_bytes(), after].concat();
+    assert_hidden(|secret| {
+        let value = around(format!(" {key}={secret} "));
+        Masked(&String::from_utf8_lossy(&value)).to_string()
+    });
+    assert_hidden(|secret| masked_lines(&around(format!(" {key}={secret} "))));
+    assert_hidden(|secret| masked_lines(&around(format!("\n{key}=a\\\n{secret}\n"))));
+
+    let [before, after] = [before, after].map(String::from_utf8_lossy);
+    let first_line = masked_lines(text).into_iter().next().unwrap_or_default();
+    assert_hidden(|secret| {
+        // The flag keeps the secret from being a value of `--add-scram`, which stays.
+        let planted = ["--override", &format!("{key}={secret}"), secret].map(String::from);
+        let mut words: Vec<String> = before.split(' ').map(String::from).collect();
+        words.extend(planted);
+        words.extend(after.split(' ').map(String::from));
+        let count = words.len();
+        let masked = masked_arguments(words, &first_line);
+        assert_eq!(masked.len(), count);
+        masked
+    });
+}
+
+#[track_caller]
+fn assert_hidden<T: PartialEq + std::fmt::Debug>(shown: impl Fn(&str) -> T) {
+    let [first, second] = SECRETS.map(shown);
+    assert_eq!(first, second);
+}
