@@ -404,6 +404,7 @@ codes! {
     FindingGone "finding-gone" Directory;
     MountNotConfirmed "mount-not-confirmed" USAGE;
     RepairRecord "repair-record" Directory;
+    StopNotConfirmed "stop-not-confirmed" USAGE;
     // Containers
     HostUnknown "host-unknown" Directory;
     HostUnlikely "host-unlikely" Note;

@@ -95,4 +95,4 @@ macro_rules! numbers {
     };
 }
 
-numbers!(u16, i32, i64, usize);
+numbers!(i16, u16, i32, i64, usize);
