@@ -435,6 +435,7 @@ pub(crate) fn answer_in<'a>(document: &'a str, command: &str) -> Vec<&'a str> {
     let after = document.lines().skip_while(|line| *line != typed).skip(1);
     let block = after.take_while(|line| line.is_empty() || line.starts_with("    "));
     let shown: Vec<&str> = block
+        .take_while(|line| !line.starts_with("    $ "))
         .map(str::trim)
         .filter(|line| !line.is_empty())
         .collect();
