@@ -10,6 +10,7 @@ use krabka_format_tests::golden;
 use krabka_format_tests::suite::{Context, Suite};
 
 use crate::CLUSTER;
+use crate::tasks::prompted;
 
 pub(crate) fn cases(suite: Suite) -> Suite {
     suite
@@ -73,7 +74,7 @@ fn documents(context: &Context) {
         if READERS.contains(&document.as_str()) {
             use_for_a_while(context, &format!("{folder}/data"));
         }
-        if document == "docs/CONFIGURATION.md" {
+        if ["docs/CHECK.md", "docs/CONFIGURATION.md"].contains(&document.as_str()) {
             for name in ["compose.yaml", "kafka.env"] {
                 let bytes = golden::bytes(&format!("compose/{name}"));
                 context.write(&format!("{folder}/{name}"), bytes);
@@ -83,7 +84,7 @@ fn documents(context: &Context) {
         // variables of an earlier example.
         run(context, &folder, &document, &examples.concat());
     }
-    assert!(count >= 10, "{count} examples");
+    assert!(count >= 5, "{count} examples");
 }
 
 /// Returns the paths of the documents, relative to the repository.
@@ -119,13 +120,13 @@ fn blocks(text: &str) -> Vec<String> {
 }
 
 /// Returns the indented blocks that run the program. Leaves out a block that begins with a prompt
-/// or a dash, because it shows output or a configuration.
+/// or a dash, because it shows output or a configuration. `tasks.rs` runs those of the task pages.
 fn examples(text: &str) -> Vec<String> {
     let mut blocks = blocks(text);
     blocks.retain(|block| {
         let runs =
             |line: &str| line.starts_with("krabka-format ") || line.contains("$(krabka-format ");
-        !block.starts_with(['$', '-']) && block.lines().any(runs)
+        !block.starts_with('-') && prompted(block).is_none() && block.lines().any(runs)
     });
     blocks
 }

@@ -26,6 +26,7 @@ mod released;
 mod repair;
 mod restoring;
 mod scripts;
+mod tasks;
 mod terminal;
 mod used_disks;
 
@@ -92,6 +93,7 @@ fn main() -> ExitCode {
         repair::cases,
         restoring::cases,
         scripts::cases,
+        tasks::cases,
         terminal::cases,
         used_disks::cases,
     ]

@@ -150,6 +150,19 @@ pub(crate) fn links() {
     assert!(broken.is_empty(), "{broken:#?}");
 }
 
+/// Checks that docs/README.md leads to each page of the manual.
+pub(crate) fn index() {
+    let index = text(Path::new("docs/README.md"));
+    let linked: BTreeSet<&Path> = link_targets(&index).map(Path::new).collect();
+    let documents = documents();
+    let pages: BTreeSet<&Path> = documents
+        .iter()
+        .filter_map(|(path, _)| path.strip_prefix("docs").ok())
+        .filter(|page| *page != Path::new("README.md"))
+        .collect();
+    assert_eq!(linked, pages);
+}
+
 /// Returns whether a document has a heading with this anchor on GitHub.
 fn has_heading(path: &Path, name: &str) -> bool {
     let named = |heading: &str| -> String {

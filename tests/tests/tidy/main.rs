@@ -36,6 +36,7 @@ fn main() -> ExitCode {
         .plain("every_code_is_explained", documents::codes)
         .plain("only_the_renderers_create_lines", tree::lines)
         .plain("links_have_existing_targets", documents::links)
+        .plain("the_index_has_every_page", documents::index)
         .plain(
             "documents_that_the_readme_names_exist",
             documents::named_documents,
