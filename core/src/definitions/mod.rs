@@ -4,7 +4,7 @@
 
 mod check;
 mod definition;
-mod near;
+pub(crate) mod near;
 mod table;
 
 pub use definition::{Definition, InvalidValue};

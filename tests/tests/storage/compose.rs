@@ -101,7 +101,7 @@ fn refuses_what_compose_refuses() {
         ),
         (
             "sed -i '20s/=/: /' compose.yaml",
-            "1 nodes, compose.yaml:20 compose-file",
+            "0 nodes, compose.yaml:20 compose-file",
         ),
         (
             "sed -i '20s/=/ = /' compose.yaml",

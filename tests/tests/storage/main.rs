@@ -14,6 +14,7 @@ mod golden;
 mod habits;
 mod keys;
 mod passwords;
+mod real_compose;
 mod release;
 mod released;
 mod releases;

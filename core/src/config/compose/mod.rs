@@ -9,6 +9,7 @@
 //! a note.
 
 mod command;
+mod consistency;
 mod env_file;
 mod files;
 mod groups;
@@ -23,6 +24,8 @@ mod reference;
 mod run;
 mod scalar;
 mod service;
+mod shape;
+mod structure;
 #[cfg(test)]
 mod tests;
 mod variables;

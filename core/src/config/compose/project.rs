@@ -1,6 +1,6 @@
 //! The services of a compose file, with what `include`, `extends` and an override file add to them.
 
-use alloc::collections::BTreeMap;
+use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::format;
 use alloc::rc::Rc;
 use alloc::string::String;
@@ -12,12 +12,26 @@ use super::interpolation::Text;
 use super::limits::{VALUE_BYTES, check_depth};
 use super::service::{Scope, Service, Written};
 use super::yaml::Yaml;
+use super::{consistency, structure};
 use crate::Code;
 use crate::problems::configuration::{Words, compose as problem};
 use crate::rules::configuration::ConfigFinding;
 
-/// The beginnings of the names that Compose looks for if no file is named.
-const DEFAULT_NAMES: [&str; 2] = ["compose", "docker-compose"];
+/// The names that Compose looks for if no file is named.
+const DEFAULT_NAMES: [&str; 4] = [
+    "compose.yaml",
+    "compose.yml",
+    "docker-compose.yaml",
+    "docker-compose.yml",
+];
+
+/// Compose adds the first of these files that it finds, whichever default name the main file has.
+const OVERRIDE_NAMES: [&str; 4] = [
+    "compose.override.yml",
+    "compose.override.yaml",
+    "docker-compose.override.yml",
+    "docker-compose.override.yaml",
+];
 
 /// What Compose would run.
 #[derive(Default)]
@@ -28,6 +42,10 @@ pub(super) struct Project {
     pub(super) has_external_network: bool,
     /// The notes on included files that cannot be read.
     pub(super) notes: Vec<ConfigFinding>,
+    /// What Compose refuses or may refuse, although all services can be read.
+    pub(super) findings: Vec<ConfigFinding>,
+    /// The documents of all files but those that are only extended, in the order of their merging.
+    pub(super) documents: Vec<Written>,
 }
 
 impl Project {
@@ -37,18 +55,85 @@ impl Project {
         let scope = scope_of(folder, dotenv.as_slice(), &Scope::default(), files)?;
         let mut project = Self::default();
         project.add(file, &scope, files, 0)?;
-        if let Some((stem, "yaml" | "yml")) = name.rsplit_once('.')
-            && DEFAULT_NAMES.contains(&stem)
-        {
-            for ending in ["yml", "yaml"] {
-                let path = resolve(folder, &format!("{stem}.override.{ending}"));
-                if let Some(file) = optional(files.read(&path, &file.whole()))? {
-                    project.add(&file, &scope, files, 0)?;
-                    break;
-                }
+        let has_default_name = DEFAULT_NAMES.contains(&name);
+        for name in OVERRIDE_NAMES.iter().filter(|_| has_default_name) {
+            if let Some(file) = optional(files.read(&resolve(folder, name), &file.whole()))? {
+                project.add(&file, &scope, files, 0)?;
+                break;
+            }
+        }
+        project.has_external_network = project.shares_a_network(files);
+        // Other YAML, such as the values of a chart, may have the key `services` too.
+        if structure::is_about_kafka(&project, files) {
+            let is_part = name.contains(".override.")
+                || !project.notes.is_empty()
+                || !project.services.values().all(Service::can_run);
+            project.findings = structure::check(&project, is_part)?;
+            // A file of another name is often one of several behind `-f`.
+            let is_whole = has_default_name
+                && !is_part
+                && scope.variable("COMPOSE_FILE", files).is_none()
+                && project
+                    .services
+                    .values()
+                    .all(|own| own.unread_base.is_none());
+            if !is_part {
+                let mut found = consistency::check(&project, is_whole, files);
+                project.findings.append(&mut found);
             }
         }
         Ok(project)
+    }
+
+    /// Returns the entries of a section such as `volumes`, each with its definitions in their order.
+    pub(super) fn section(&self, key: &str) -> BTreeMap<&str, Vec<Written>> {
+        let mut entries = BTreeMap::<_, Vec<_>>::new();
+        for document in &self.documents {
+            let Some(section) = document.yaml.get(key) else {
+                continue;
+            };
+            if section.replaces {
+                entries.clear();
+            }
+            for (name, entry) in section.pairs() {
+                if entry.replaces {
+                    entries.remove(name);
+                }
+                if !entry.is_reset() {
+                    entries
+                        .entry(name)
+                        .or_default()
+                        .push(document.scope.with(entry));
+                }
+            }
+        }
+        entries
+    }
+
+    /// Returns whether a service is in a network that other projects can name.
+    fn shares_a_network(&self, files: &Files<'_>) -> bool {
+        let mut used = BTreeSet::new();
+        for service in self.services.values() {
+            let names = service.names("networks", files);
+            if names.is_empty() && service.last("network_mode").is_none() {
+                used.insert("default".into());
+            }
+            used.extend(names.into_keys());
+        }
+        let mut items = self.services.values().flat_map(|own| own.items("networks"));
+        let may_use_all = items.any(|item| !item.yaml.is_map() && item.known(files).is_none());
+        let last =
+            |definitions: &[Written], key| definitions.iter().rev().find_map(|own| own.get(key));
+        let project = last(&self.documents, "name").and_then(|name| name.known(files));
+        self.section("networks").iter().any(|(key, definitions)| {
+            // `docker compose config` prints this name for each network that has none.
+            let generated = project.as_ref().map(|project| format!("{project}_{key}"));
+            let is_chosen = |name: Written| generated.is_none() || name.known(files) != generated;
+            let is_on = |external: Written| external.switch(files) != Some(false);
+            (may_use_all || used.contains(*key))
+                && (last(definitions, "external").is_some_and(is_on)
+                    || last(definitions, "name").is_some_and(is_chosen))
+        })
     }
 
     /// Adds the documents of a file. Each changes the services of those before it.
@@ -68,11 +153,18 @@ impl Project {
                     other => other?,
                 }
             }
-            let mut networks = document.get("networks").into_iter().flat_map(Yaml::pairs);
-            self.has_external_network |= networks.any(|(_, network)| {
-                network.get("external").is_some() || network.get("name").is_some()
-            });
-            for (name, yaml) in document.get("services").into_iter().flat_map(Yaml::pairs) {
+            self.documents.push(scope.with(document));
+            let services = document.get("services");
+            if services.is_some_and(|services| services.replaces) {
+                self.services.clear();
+            }
+            for (name, yaml) in services.into_iter().flat_map(Yaml::pairs) {
+                if yaml.replaces {
+                    self.services.remove(name);
+                }
+                if yaml.is_reset() {
+                    continue;
+                }
                 let service = self.services.entry(name.into());
                 let service = service.or_insert_with(|| Service::new(name, yaml.place.clone()));
                 match extend(service, scope.with(yaml), document, files, 0) {

@@ -30,7 +30,7 @@ pub fn is_compose_file(path: &str, bytes: &[u8]) -> bool {
     let bytes = bytes.strip_prefix("\u{feff}".as_bytes()).unwrap_or(bytes);
     let mut lines = bytes.split(|byte| *byte == b'\n');
     matches!(&*ending.to_ascii_lowercase(), "yaml" | "yml")
-        || lines.any(|line| line.trim_ascii_end() == b"services:")
+        || lines.any(|line| matches!(line.trim_ascii_end(), b"services:" | b"  \"services\": {"))
 }
 
 /// Checks the Kafka services of a compose file. `dialect` is for images whose tag names no release.
@@ -66,6 +66,7 @@ struct Read {
     /// The notes on the file as a whole.
     notes: Vec<ConfigFinding>,
     has_external_network: bool,
+    findings: Vec<ConfigFinding>,
 }
 
 fn read(
@@ -112,13 +113,14 @@ fn read(
         candidates,
         notes,
         has_external_network: project.has_external_network,
+        findings: project.findings,
     })
 }
 
 fn judge(read: Read, cluster: &mut Cluster) {
     // A service without a result may belong to each of the clusters.
     let mut has_all_nodes = read.notes.is_empty();
-    for note in read.notes {
+    for note in read.notes.into_iter().chain(read.findings) {
         cluster.add_found(&note);
     }
     let mut members = Vec::new();

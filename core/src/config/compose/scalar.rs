@@ -13,6 +13,11 @@ pub(super) fn plain(text: &str) -> Option<String> {
     }
 }
 
+/// Returns whether Go takes the scalar for a number or a boolean, and not for a string.
+pub(super) fn is_typed(text: &str) -> bool {
+    matches!(text, "true" | "True" | "TRUE" | "false" | "False" | "FALSE") || number(text).is_some()
+}
+
 fn number(text: &str) -> Option<String> {
     let is_numeric = |first: char| first.is_ascii_digit() || matches!(first, '+' | '-' | '.');
     if !text.starts_with(is_numeric) {

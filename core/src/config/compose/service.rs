@@ -1,6 +1,7 @@
 //! A service as its definitions have it. Only the values that are asked for are resolved, so that
 //! the services of other programs raise no alarm.
 
+use alloc::collections::BTreeMap;
 use alloc::rc::Rc;
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -84,6 +85,21 @@ impl Written {
         interpolation.apply(self.yaml.text().unwrap_or_default())
     }
 
+    /// Returns the text if all of it is known, and Compose takes it.
+    pub(super) fn known(&self, files: &Files<'_>) -> Option<String> {
+        self.yaml.text()?;
+        self.text(files).ok()?.known().map(Into::into)
+    }
+
+    /// Returns the value of a switch, in each of the spellings that Compose takes.
+    pub(super) fn switch(&self, files: &Files<'_>) -> Option<bool> {
+        match self.known(files)?.to_ascii_lowercase().as_str() {
+            "true" | "yes" | "y" | "on" => Some(true),
+            "false" | "no" | "n" | "off" => Some(false),
+            _ => None,
+        }
+    }
+
     pub(super) fn path(&self, files: &Files<'_>) -> Result<String, ConfigFinding> {
         let path = self.text(files)?;
         match path.needed_variable("its path") {
@@ -135,7 +151,10 @@ impl Service {
             if value.yaml.replaces {
                 values.clear();
             }
-            values.push(value);
+            // A key without a value changes nothing, but for a command.
+            if !value.yaml.is_null() || matches!(key, "command" | "entrypoint") {
+                values.push(value);
+            }
         }
         values
     }
@@ -143,6 +162,25 @@ impl Service {
     /// Returns the value of a key that a later definition replaces, unless it is null.
     pub(super) fn last(&self, key: &str) -> Option<Written> {
         self.merged(key).pop().filter(|last| !last.yaml.is_null())
+    }
+
+    /// Returns the known names in a key that is a list of names, or a map by names.
+    pub(super) fn names(&self, key: &str, files: &Files<'_>) -> BTreeMap<String, Place> {
+        let mut names = BTreeMap::new();
+        for value in self.merged(key) {
+            for item in value.yaml.items() {
+                let name = value.scope.with(item).known(files);
+                names.extend(name.map(|name| (name, item.place.clone())));
+            }
+            for (name, own) in value.yaml.pairs() {
+                if own.is_reset() {
+                    names.remove(name);
+                } else {
+                    names.insert(name.into(), own.place.clone());
+                }
+            }
+        }
+        names
     }
 
     /// Returns the items of a list that Compose merges.

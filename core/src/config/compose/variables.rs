@@ -1,13 +1,17 @@
 //! The variables that the container of a service gets, from `env_file` and `environment`.
 
+use alloc::collections::BTreeMap;
 use alloc::string::String;
 use alloc::vec::Vec;
+
+use zeroize::Zeroizing;
 
 use super::env_file::{Assigned, EnvFile, Variables};
 use super::files::Files;
 use super::interpolation::Text;
 use super::service::{Service, Written};
 use crate::Code;
+use crate::filesystem::ErrorKind;
 use crate::problems::configuration::compose as problem;
 use crate::rules::configuration::ConfigFinding;
 
@@ -27,10 +31,10 @@ impl Environment {
             add_list(&environment, files, &mut own)?;
         }
         let (mut variables, mut unread) = (Variables::new(), Vec::new());
-        for item in service.items("env_file") {
-            let path = item.get("path").unwrap_or_else(|| item.clone());
-            let file = match path.file(files) {
+        for item in env_files(service, files) {
+            let file = match path_of(&item).file(files) {
                 Ok(file) => file,
+                Err(_) if is_optional_and_absent(&item, files) => continue,
                 Err(note) if note.code() == Code::NotChecked => {
                     // The file may change each variable of the files before it.
                     variables.clear();
@@ -62,6 +66,33 @@ impl Environment {
     }
 }
 
+fn path_of(env_file: &Written) -> Written {
+    env_file.get("path").unwrap_or_else(|| env_file.clone())
+}
+
+/// Returns the items of `env_file`. A later one with the same path takes the place of the first.
+fn env_files(service: &Service, files: &Files<'_>) -> Vec<Written> {
+    let (mut positions, mut items) = (BTreeMap::new(), BTreeMap::new());
+    for (index, item) in service.items("env_file").into_iter().enumerate() {
+        let path = path_of(&item).known(files);
+        let path = path.map(|path| (item.scope.resolve(&path), path));
+        let position = path.map_or(index, |path| *positions.entry(path).or_insert(index));
+        items.insert(position, item);
+    }
+    items.into_values().collect()
+}
+
+/// Returns whether Compose passes over an item of `env_file`.
+fn is_optional_and_absent(item: &Written, files: &Files<'_>) -> bool {
+    let is_absent = |path: String| {
+        let bytes = files.sources.file(&path).map(Zeroizing::new);
+        bytes.is_err_and(|fault| fault.kind == ErrorKind::NotFound)
+    };
+    let required = item.get("required");
+    required.and_then(|required| required.switch(files)) == Some(false)
+        && path_of(item).path(files).is_ok_and(is_absent)
+}
+
 /// Returns the value of a variable that is only named: Compose passes its own on.
 fn passed_on(name: &str, written: &Written, files: &Files<'_>) -> Result<Text, ConfigFinding> {
     let value = written.scope.variable(name, files);
@@ -88,9 +119,12 @@ fn add_map(map: &Written, files: &Files<'_>, into: &mut Variables) -> Result<(),
     Ok(())
 }
 
-/// Adds the form `- NAME=VALUE`.
+/// Adds the form `- NAME=VALUE`. Where Compose merges definitions, a text counts as one item.
 fn add_list(list: &Written, files: &Files<'_>, into: &mut Variables) -> Result<(), ConfigFinding> {
-    for yaml in list.yaml.items() {
+    if list.yaml.is_map() {
+        return Ok(());
+    }
+    for yaml in list.yaml.one_or_more() {
         let (place, written) = (yaml.place.clone(), list.scope.with(yaml));
         if yaml.is_map() {
             return Err(ConfigFinding::new(&place, problem::item_is_map()));

@@ -1,4 +1,5 @@
-//! YAML as a tree with line numbers, in which aliases and merge keys are resolved.
+//! YAML as a tree with line numbers, in which aliases and merge keys are resolved. It is the
+//! YAML of Go's library, which takes some text that the specification refuses.
 
 use alloc::collections::BTreeMap;
 use alloc::rc::Rc;
@@ -19,6 +20,9 @@ const MERGE_KEY: &str = "<<";
 /// The subject of the message about a depth.
 const YAML: Words = Words("the YAML");
 
+/// The maximum size of the text that is read again to mend one file.
+const MOST_REREAD_BYTES: usize = 8 << 20;
+
 /// A value. A copy shares the content.
 #[derive(Clone)]
 pub(super) struct Yaml {
@@ -26,6 +30,8 @@ pub(super) struct Yaml {
     pub(super) place: Place,
     /// True for `!reset` and `!override`, which discard what an earlier file has in this place.
     pub(super) replaces: bool,
+    /// True for a text that is written as a number or a boolean.
+    pub(super) is_typed: bool,
     content: Rc<Content>,
     /// The size with all aliases expanded.
     bytes: usize,
@@ -45,6 +51,7 @@ impl Yaml {
         let mut value = Self {
             place,
             replaces: false,
+            is_typed: false,
             content: Rc::new(content),
             bytes: VALUE_BYTES,
             depth: 0,
@@ -68,8 +75,17 @@ impl Yaml {
         matches!(*self.content, Content::Null)
     }
 
+    /// Returns whether the value is `!reset`, which removes its key.
+    pub(super) fn is_reset(&self) -> bool {
+        self.replaces && self.is_null()
+    }
+
     pub(super) fn is_map(&self) -> bool {
         matches!(*self.content, Content::Map(_))
+    }
+
+    pub(super) fn is_list(&self) -> bool {
+        matches!(*self.content, Content::List(_))
     }
 
     pub(super) fn text(&self) -> Option<&str> {
@@ -115,26 +131,109 @@ impl Yaml {
 
 /// Parses all documents of a file.
 pub(super) fn parse(file: &File, expansion: &Expansion) -> Result<Vec<Yaml>, ConfigFinding> {
-    let mut reader = Reader {
-        parser: Parser::new_from_str(&file.text),
-        anchors: BTreeMap::new(),
-        place: file.whole(),
-        file,
-        expansion,
+    let mut reader = Reader::new(&file.text, file, expansion);
+    let documents = reader.documents();
+    let Some(mut text) = reader.mended else {
+        return documents;
     };
-    let mut documents = Vec::new();
-    loop {
-        match reader.event()? {
-            Event::StreamEnd { .. } => return Ok(documents),
-            Event::StreamStart { .. } | Event::DocumentStart { .. } | Event::DocumentEnd { .. } => {
-            }
-            event => documents.push(reader.value(event, 0)?),
+    let mut reread = 0_usize;
+    while let Some(error) = first_error(&text)
+        && let Some(next) = mend(&text, &error)
+    {
+        reread = reread.saturating_add(text.len());
+        if reread > MOST_REREAD_BYTES {
+            let place = file.line(error.marker().line());
+            return Err(ConfigFinding::new(&place, problem::often_not_yaml()));
+        }
+        text = next;
+    }
+    Reader::new(&text, file, expansion).documents()
+}
+
+fn first_error(text: &str) -> Option<ScanError> {
+    Parser::new_from_str(text).find_map(Result::err)
+}
+
+/// Returns the text with the place of the error written as the specification has it, if Go takes
+/// that place. All lines keep their numbers.
+fn mend(text: &str, error: &ScanError) -> Option<Zeroizing<String>> {
+    let (before, rest) = text.split_at_checked(error.marker().byte_offset()?)?;
+    let joined = |parts: &[&str]| Some(Zeroizing::new(parts.concat()));
+    match error.kind() {
+        // `"a"#comment`
+        ErrorKind::CommentNotSeparated if rest.starts_with('#') => joined(&[before, " ", rest]),
+        // `[sh, -]`
+        ErrorKind::PlainScalarStartsWithDashFlowIndicator => {
+            joined(&[before, "'-'", rest.strip_prefix('-')?])
+        }
+        // `"it\'s"`
+        ErrorKind::UnknownQuotedScalarEscape => {
+            let (inside, rest) = without_escaped_apostrophes(rest.strip_prefix('"')?)?;
+            joined(&[before, "\"", &inside, rest])
+        }
+        // `*alias: value`
+        ErrorKind::UnknownAnchor | ErrorKind::SimpleKeyExpected => {
+            let (name, rest) = split_alias(rest)?;
+            let is_key = rest.starts_with(": ") || rest.starts_with(":\n");
+            is_key.then(|| joined(&[before, "*", name, " ", rest]))?
+        }
+        // A tab that indents a line between brackets.
+        ErrorKind::TabInBlockIndentation => {
+            let (above, indent) = before.rsplit_once('\n')?;
+            let is_tabbed = indent.contains('\t') && indent.trim_ascii().is_empty();
+            (is_tabbed && ends_between_brackets(above))
+                .then(|| joined(&[above, "\n", &indent.replace('\t', " "), rest]))?
+        }
+        _ => None,
+    }
+}
+
+/// Returns the text up to the closing `"` with `'` for `\'`, and the rest, if it has that escape.
+fn without_escaped_apostrophes(text: &str) -> Option<(Zeroizing<String>, &str)> {
+    let (mut inside, mut characters) = (Zeroizing::new(String::new()), text.chars());
+    let mut is_changed = false;
+    while !characters.as_str().starts_with('"') {
+        match characters.next()? {
+            '\\' => match characters.next()? {
+                '\'' => {
+                    inside.push('\'');
+                    is_changed = true;
+                }
+                other => inside.extend(['\\', other]),
+            },
+            other => inside.push(other),
         }
     }
+    is_changed.then_some((inside, characters.as_str()))
+}
+
+/// Splits a text that begins with an alias behind its name.
+fn split_alias(text: &str) -> Option<(&str, &str)> {
+    let text = text.strip_prefix('*')?;
+    text.split_at_checked(text.find(|next: char| next.is_whitespace() || ":,[]{}".contains(next))?)
+}
+
+fn ends_between_brackets(text: &str) -> bool {
+    let error = first_error(text);
+    error.is_some_and(|error| matches!(error.kind(), ErrorKind::UnclosedFlowCollection { .. }))
+}
+
+/// Returns whether the error is an alias whose anchor is in an earlier document, as Go allows it.
+fn is_alias_across_documents(text: &str, error: &ScanError) -> bool {
+    let offset = error.marker().byte_offset().unwrap_or_default();
+    let (before, rest) = text.split_at_checked(offset).unwrap_or_default();
+    let earlier = before.rsplit_once("\n---").unwrap_or_default().0;
+    let mut anchors = earlier
+        .split_whitespace()
+        .map(|word| word.strip_prefix('&'));
+    split_alias(rest).is_some_and(|(name, _)| anchors.any(|anchor| anchor == Some(name)))
 }
 
 struct Reader<'a> {
     parser: Parser<'a, StrInput<'a>>,
+    text: &'a str,
+    /// The text without the error that has ended the reading, if that is none for Go.
+    mended: Option<Zeroizing<String>>,
     anchors: BTreeMap<usize, Yaml>,
     /// The line of the latest event.
     place: Place,
@@ -143,6 +242,31 @@ struct Reader<'a> {
 }
 
 impl<'a> Reader<'a> {
+    fn new(text: &'a str, file: &'a File, expansion: &'a Expansion) -> Self {
+        Self {
+            parser: Parser::new_from_str(text),
+            text,
+            mended: None,
+            anchors: BTreeMap::new(),
+            place: file.whole(),
+            file,
+            expansion,
+        }
+    }
+
+    fn documents(&mut self) -> Result<Vec<Yaml>, ConfigFinding> {
+        let mut documents = Vec::new();
+        loop {
+            match self.event()? {
+                Event::StreamEnd { .. } => return Ok(documents),
+                Event::StreamStart { .. }
+                | Event::DocumentStart { .. }
+                | Event::DocumentEnd { .. } => {}
+                event => documents.push(self.value(event, 0)?),
+            }
+        }
+    }
+
     fn event(&mut self) -> Result<Event<'a>, ConfigFinding> {
         let next = self.parser.next();
         let next = next.ok_or_else(|| ConfigFinding::new(&self.place, problem::yaml_cut()))?;
@@ -151,10 +275,12 @@ impl<'a> Reader<'a> {
         Ok(event)
     }
 
-    fn malformed(&self, error: &ScanError) -> ConfigFinding {
+    fn malformed(&mut self, error: &ScanError) -> ConfigFinding {
+        self.mended = mend(self.text, error);
         let problem = match error.kind() {
-            // Compose is more lenient than YAML here.
-            ErrorKind::CommentNotSeparated => problem::comment_not_separated(),
+            ErrorKind::UnknownAnchor if is_alias_across_documents(self.text, error) => {
+                problem::alias_across_documents()
+            }
             ErrorKind::RecursionLimitExceeded => problem::too_deep(YAML, MOST_DEPTH),
             _ => problem::not_yaml(&error.info()),
         };
@@ -167,6 +293,7 @@ impl<'a> Reader<'a> {
         check_depth(depth, &place, YAML)?;
         self.expansion.add(0, &place)?;
         let inner = depth.saturating_add(1);
+        let mut is_typed = false;
         let (content, anchor, tag) = match event {
             Event::Alias { anchor_id, .. } => return self.alias(anchor_id, depth),
             Event::Scalar {
@@ -175,7 +302,10 @@ impl<'a> Reader<'a> {
                 anchor_id,
                 tag,
                 ..
-            } => (typed(&value, style, tag.as_deref()), anchor_id, tag),
+            } => {
+                is_typed = is_plain(style, tag.as_deref()) && scalar::is_typed(&value);
+                (typed(&value, style, tag.as_deref()), anchor_id, tag)
+            }
             Event::SequenceStart { anchor_id, tag, .. } => (self.list(inner)?, anchor_id, tag),
             Event::MappingStart { anchor_id, tag, .. } => (self.map(inner)?, anchor_id, tag),
             _ => return Err(ConfigFinding::new(&place, problem::value_missing())),
@@ -184,6 +314,7 @@ impl<'a> Reader<'a> {
         let is_reset = tag == Some("reset");
         let mut value = Yaml::new(place, if is_reset { Content::Null } else { content });
         value.replaces = is_reset || tag == Some("override");
+        value.is_typed = is_typed && !is_reset;
         if anchor != 0 {
             self.anchors.insert(anchor, value.clone());
         }
@@ -229,6 +360,11 @@ impl<'a> Reader<'a> {
         }
         // The map's own keys count before merged ones, and an earlier map before a later one.
         let merged = map.remove(MERGE_KEY);
+        if let Some(merged) = &merged
+            && (merged.is_null() || !merged.one_or_more().iter().all(Yaml::is_map))
+        {
+            return Err(ConfigFinding::new(&merged.place, problem::merge_not_map()));
+        }
         let others = merged.iter().flat_map(Yaml::one_or_more);
         for (key, value) in others.filter_map(Yaml::map).flatten() {
             map.entry(Rc::clone(key)).or_insert_with(|| value.clone());
@@ -237,11 +373,17 @@ impl<'a> Reader<'a> {
     }
 }
 
+/// Returns whether the text of a scalar decides its type.
+fn is_plain(style: ScalarStyle, tag: Option<&Tag>) -> bool {
+    matches!(style, ScalarStyle::Plain { .. })
+        && tag.is_none_or(|tag| tag.is_yaml_core_schema() && !tag.is_yaml_core_schema_tag("str"))
+}
+
 fn typed(text: &str, style: ScalarStyle, tag: Option<&Tag>) -> Content {
-    let is_text = tag.is_some_and(|tag| tag.is_yaml_core_schema_tag("str"));
-    let text = match style {
-        ScalarStyle::Plain { .. } if !is_text => scalar::plain(text),
-        _ => Some(text.into()),
+    let text = if is_plain(style, tag) {
+        scalar::plain(text)
+    } else {
+        Some(text.into())
     };
     text.map_or(Content::Null, |text| Content::Text(Zeroizing::new(text)))
 }

@@ -21,6 +21,39 @@ rows! {
     alias_in_anchor() => ComposeFile, "the alias is inside its anchor.";
     key_not_text() => ComposeFile, "Compose takes only text as a key.";
     key_repeated(key: &str) => ComposeFile, "Compose refuses the repeated key {key}. Keep only one.";
+    merge_not_map() => ComposeFile, "<< takes only maps. Write <<: *ANCHOR or <<: [*ONE, *OTHER].";
+
+    // Keys and types
+    key_misspelt(key: &str, meant: Words) => ComposeFile,
+        "Compose refuses the key {key}. Did you mean {meant}?";
+    key_misplaced(key: &str) => ComposeFile,
+        "Compose refuses the key {key} here. Check its indentation.";
+    key_unknown(key: &str) => NotChecked,
+        "not checked: Compose 5.5 refuses the key {key}, which a newer one may know. Begin a key of \
+         your own with x-.";
+    key_missing(subject: &str, key: Words) => ComposeFile, "Compose refuses {subject} without {key}.";
+    type_wrong(found: Words, subject: &str, advice: Words) => ComposeFile,
+        "Compose refuses {found} as {subject}. {advice}.";
+    service_name_malformed() => ComposeFile,
+        "Compose refuses this name of a service. Use only letters, digits and ._-.";
+
+    // What services name
+    undefined(what: Words, name: &str, section: Words) => ComposeFile,
+        "Compose refuses the {what} {name}, which the file does not define. Correct the name, or add \
+         it to the top-level key {section}.";
+    maybe_undefined(what: Words, name: &str) => NotChecked,
+        "not checked: the file does not define the {what} {name}, so Compose takes it only together \
+         with another file.";
+    dependency_cycle(name: &str) => ComposeFile,
+        "Compose refuses services that wait for each other, and {name} is one. Remove an item of \
+         depends_on.";
+    container_name_repeated(name: &str) => ComposeFile,
+        "Compose refuses a second container with the name {name}. Give each its own, or remove \
+         container_name.";
+    networks_beside_mode() => ComposeFile,
+        "Compose refuses network_mode beside networks. Keep only one.";
+    port_malformed() => ComposeFile,
+        "Compose refuses this port. Write [[IP:]HOST_PORT:]PORT, with numbers up to 65535.";
 
     // Variables
     interpolation_malformed() => ComposeFile,
@@ -38,7 +71,10 @@ rows! {
     unreadable(path: &str, why: Detail<'_>) => NotChecked, "not checked: {path} cannot be read: {why}.";
     path_needs(variable: &str) => NotChecked,
         "not checked: a file whose path needs the variable {variable}.";
-    comment_not_separated() => NotChecked, "not checked: put a blank before the # of the comment.";
+    often_not_yaml() => NotChecked,
+        "not checked: too many lines, such as this one, are YAML only for Go's library.";
+    alias_across_documents() => NotChecked,
+        "not checked: the anchor of this alias is in an earlier document.";
     override_file() => NotChecked,
         "not checked: an override file is only a part. Check the file that it changes.";
     no_node() => NotChecked,

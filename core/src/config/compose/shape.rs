@@ -1,0 +1,162 @@
+//! The keys that Compose 5.5 knows, and the types of their values.
+
+use Shape::{Any, Either, Fields, List, Named, Null, Scalar, Text};
+
+/// What a value may be.
+#[derive(Clone, Copy)]
+pub(super) enum Shape {
+    /// A value that is not looked at.
+    Any,
+    Null,
+    /// A string, and so no number or boolean without quotes.
+    Text,
+    /// A string, a number or a boolean.
+    Scalar,
+    List(&'static Shape),
+    /// A map whose keys the author chooses.
+    Named(&'static Shape),
+    /// A map with known keys, and those that begin with `x-`.
+    Fields(Keys),
+    /// One of several shapes, no two of which are lists or maps.
+    Either(&'static [Shape]),
+}
+
+/// The keys of a map.
+#[derive(Clone, Copy)]
+pub(super) struct Keys {
+    /// For each shape its keys, with blanks between them.
+    groups: &'static [(&'static str, Shape)],
+    pub(super) required: &'static [&'static str],
+}
+
+impl Keys {
+    const fn of(groups: &'static [(&'static str, Shape)]) -> Self {
+        Self {
+            groups,
+            required: &[],
+        }
+    }
+
+    const fn requiring(self, required: &'static [&'static str]) -> Self {
+        Self { required, ..self }
+    }
+
+    pub(super) fn names(self) -> impl Iterator<Item = &'static str> {
+        self.groups.iter().flat_map(|(names, _)| names.split(' '))
+    }
+
+    pub(super) fn get(self, key: &str) -> Option<Shape> {
+        let mut groups = self.groups.iter();
+        let group = groups.find(|(names, _)| names.split(' ').any(|name| name == key));
+        group.map(|(_, shape)| *shape)
+    }
+}
+
+const MAP: Shape = Named(&Any);
+const TEXTS: Shape = List(&Text);
+const TEXT_OR_TEXTS: Shape = Either(&[Text, TEXTS]);
+const PAIRS: Shape = Either(&[TEXTS, Named(&Either(&[Scalar, Null]))]);
+
+/// The keys of a document. The services are looked at once their definitions are merged.
+pub(super) const DOCUMENT: Keys = Keys::of(&[
+    ("services models", MAP),
+    ("version name", Text),
+    ("include", Either(&[List(&Any), Null])),
+    ("networks", Named(&Either(&[Fields(NETWORK), Null]))),
+    ("volumes", Named(&Either(&[Fields(VOLUME), Null]))),
+    ("configs secrets", Named(&MAP)),
+]);
+
+const VOLUME: Keys = Keys::of(&[("name driver", Text), ("driver_opts external labels", Any)]);
+
+const NETWORK: Keys = Keys::of(&[
+    ("name driver", Text),
+    (
+        "attachable driver_opts enable_ipv4 enable_ipv6 external internal ipam labels",
+        Any,
+    ),
+]);
+
+pub(super) const SERVICE: Keys = Keys::of(&[
+    ("environment annotations labels sysctls", PAIRS),
+    ("image container_name hostname network_mode", Text),
+    ("command entrypoint", Either(&[Text, TEXTS, Null])),
+    ("volumes", List(&Either(&[Text, Fields(MOUNT)]))),
+    ("ports", List(&Either(&[Scalar, Fields(PORT)]))),
+    (
+        "env_file",
+        Either(&[Text, List(&Either(&[Text, Fields(ENV_FILE)]))]),
+    ),
+    (
+        "networks",
+        Either(&[TEXTS, Named(&Either(&[Fields(ATTACHMENT), Null]))]),
+    ),
+    ("depends_on", Either(&[TEXTS, Named(&Fields(DEPENDENCY))])),
+    ("deploy", Either(&[Fields(DEPLOY), Null])),
+    ("healthcheck", Fields(HEALTHCHECK)),
+    ("build extends", Either(&[Text, MAP])),
+    ("configs secrets devices", List(&Either(&[Text, MAP]))),
+    ("extra_hosts models", Either(&[TEXTS, MAP])),
+    ("dns dns_search label_file tmpfs", TEXT_OR_TEXTS),
+    ("expose group_add", List(&Scalar)),
+    (
+        "blkio_config credential_spec logging provider storage_opt ulimits",
+        MAP,
+    ),
+    ("develop gpus pid post_start pre_start pre_stop", Any),
+    (
+        "cap_add cap_drop device_cgroup_rules dns_opt external_links links profiles security_opt \
+         volumes_from",
+        TEXTS,
+    ),
+    (
+        "cgroup cgroup_parent cpuset domainname ipc isolation mac_address platform pull_policy \
+         pull_refresh_after restart runtime stop_grace_period stop_signal user userns_mode uts \
+         working_dir",
+        Text,
+    ),
+    (
+        "attach cpu_count cpu_percent cpu_period cpu_quota cpu_rt_period cpu_rt_runtime cpu_shares \
+         cpus init mem_limit mem_reservation mem_swappiness memswap_limit oom_kill_disable \
+         oom_score_adj pids_limit privileged read_only scale shm_size stdin_open tty use_api_socket",
+        Scalar,
+    ),
+]);
+
+const MOUNT: Keys = Keys::of(&[
+    ("type source target consistency", Text),
+    ("read_only bind volume tmpfs image", Any),
+])
+.requiring(&["target", "type"]);
+
+const PORT: Keys = Keys::of(&[
+    ("target published", Scalar),
+    ("name mode host_ip protocol app_protocol", Text),
+])
+.requiring(&["target"]);
+
+const ENV_FILE: Keys =
+    Keys::of(&[("path format", Text), ("required", Scalar)]).requiring(&["path"]);
+
+const ATTACHMENT: Keys = Keys::of(&[
+    ("aliases link_local_ips", TEXTS),
+    ("interface_name ipv4_address ipv6_address mac_address", Text),
+    ("driver_opts gw_priority priority", Any),
+]);
+
+const DEPENDENCY: Keys =
+    Keys::of(&[("condition", Text), ("required restart", Scalar)]).requiring(&["condition"]);
+
+const DEPLOY: Keys = Keys::of(&[
+    ("replicas", Scalar),
+    (
+        "endpoint_mode labels mode placement resources restart_policy rollback_config update_config",
+        Any,
+    ),
+]);
+
+const HEALTHCHECK: Keys = Keys::of(&[
+    ("test", TEXT_OR_TEXTS),
+    ("interval timeout start_period start_interval", Text),
+    ("disable retries", Scalar),
+]);

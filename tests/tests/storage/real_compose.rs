@@ -1,0 +1,276 @@
+//! `check` beside `docker-compose config`. Compose refuses a file exactly if `check` reports
+//! `compose-file`, and `check` says the same to a file and to what Compose makes of it.
+
+use std::io::{self, Write as _};
+use std::os::unix::fs::symlink;
+use std::path::Path;
+
+use krabka_format_tests::forms::in_ci;
+use krabka_format_tests::random::Random;
+use krabka_format_tests::storage::Home;
+
+/// A sound cluster. A case continues the variables of the second node, that node, or the file.
+const NODES: &str = "x-shared: &shared
+  KAFKA_PROCESS_ROLES: broker,controller
+  KAFKA_LISTENERS: PLAINTEXT://:9092,CONTROLLER://:9093
+  KAFKA_CONTROLLER_LISTENER_NAMES: CONTROLLER
+  KAFKA_CONTROLLER_QUORUM_VOTERS: 1@one:9093,2@two:9093
+  KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR: 1
+services:
+  one:
+    image: apache/kafka:4.3.1
+    environment:
+      <<: *shared
+      KAFKA_NODE_ID: 1
+      KAFKA_ADVERTISED_LISTENERS: PLAINTEXT://one:9092
+  two:
+    image: apache/kafka:4.3.1
+    environment:
+      <<: *shared
+      KAFKA_NODE_ID: 2
+      KAFKA_ADVERTISED_LISTENERS: PLAINTEXT://two:9092
+";
+
+/// Keys of a service, with values that Compose takes and values that it refuses.
+const VALUES: [(&str, [&[&str]; 2]); 9] = [
+    (
+        "environment",
+        [
+            &["[]", "[A=1, B]", "{A: 1, B: true, C: }"],
+            &["", "A=1", "[1]", "{A: [1]}"],
+        ],
+    ),
+    (
+        "volumes",
+        [
+            &[
+                "[data:/a, ./b:/b:ro, /c]",
+                "['C:\\a:/a']",
+                "[{type: bind, source: a, target: /a}]",
+            ],
+            &[
+                "",
+                "data:/a",
+                "[data: /a]",
+                "[gone:/a]",
+                "[{target: /a}]",
+                "[{type: volume, source: gone, target: /a}]",
+            ],
+        ],
+    ),
+    (
+        "networks",
+        [
+            &["[default, net]", "{net: , default: {aliases: [a]}}"],
+            &[
+                "",
+                "net",
+                "[gone]",
+                "{gone: }",
+                "[net: {}]",
+                "{net: {aliases: a}}",
+            ],
+        ],
+    ),
+    (
+        "ports",
+        [
+            &[
+                "[1, '2:2/udp', '127.0.0.1::3', '[::1]:4-5:4-5']",
+                "[{target: 1, published: '1'}]",
+            ],
+            &[
+                "'1:1'",
+                "[1: 1]",
+                "['1:99999']",
+                "['localhost:1:1']",
+                "[{published: 1}]",
+            ],
+        ],
+    ),
+    (
+        "env_file",
+        [
+            &[".env", "[.env, {path: gone, required: false}]"],
+            &["", "{path: .env}", "[{required: false}]"],
+        ],
+    ),
+    (
+        "command",
+        [
+            &["", "sleep 1", "[sleep, '1', yes, -]"],
+            &["1", "[sleep, 1]", "[true]", "{a: b}"],
+        ],
+    ),
+    (
+        "depends_on",
+        [
+            &[
+                "[one]",
+                "{one: {condition: service_started, required: false}}",
+            ],
+            &[
+                "one",
+                "[gone]",
+                "[app]",
+                "{one: }",
+                "{one: {}}",
+                "{one: service_started}",
+            ],
+        ],
+    ),
+    (
+        "healthcheck",
+        [
+            &["{test: a, interval: 1s, retries: 1}"],
+            &["{interval: 1}", "{retrys: a, tests: a}"],
+        ],
+    ),
+    ("user", [&["'1000'", "0:0", "!!str 1"], &["1000", ""]]),
+];
+
+/// What the services of [`VALUES`] may name.
+const SECTIONS: &str = "volumes: {data: }\nnetworks: {net: }\n==> .env\nA=1\n";
+
+/// Returns the number of nodes, and the sorted codes.
+fn verdict(home: &Home, arguments: &str) -> (String, Vec<String>) {
+    let checked = home
+        .bash(&format!("kafka-storage check --json {arguments}"))
+        .json();
+    let findings = checked["findings"].as_array().unwrap().iter();
+    let mut codes: Vec<String> = findings
+        .map(|found| found["code"].as_str().unwrap().into())
+        .collect();
+    codes.sort();
+    (checked["nodes"].to_string(), codes)
+}
+
+/// Writes the nodes with the text behind them. A line of `==>` and a path begins another file.
+fn project(text: &str) -> Home {
+    let home = Home::bare();
+    for file in format!("compose.yaml\n{NODES}{text}").split("==> ") {
+        let (path, text) = file.split_once('\n').unwrap();
+        home.write(path, text);
+    }
+    home
+}
+
+/// Returns how `check` differs from Compose, if it does.
+fn difference(compose: &Path, text: &str, format: &str) -> Option<String> {
+    let home = project(text);
+    symlink(compose, home.path().join("bin/docker-compose")).unwrap();
+    let real = home.bash(&format!(
+        "HOME=$PWD docker-compose config --format {format} > printed"
+    ));
+    let of_file = verdict(&home, "compose.yaml");
+    if (real.exit != 0) != of_file.1.iter().any(|code| code == "compose-file") {
+        return Some(format!("{text}Compose: {real:?}\ncheck: {of_file:?}"));
+    }
+    let of_printed = (real.exit == 0).then(|| verdict(&home, "- < printed"))?;
+    (of_printed != of_file).then(|| format!("{text}file: {of_file:?}\n{format}: {of_printed:?}"))
+}
+
+/// Compares each case, in turn through YAML and JSON.
+#[allow(
+    clippy::explicit_write,
+    reason = "the test framework would hide what `eprintln` prints"
+)]
+fn compare(cases: &[String]) {
+    let version = include_str!("../../data/compose/version").trim();
+    let program = format!("../target/runtimes/compose-{version}/bin/docker-compose");
+    let compose = Path::new(env!("CARGO_MANIFEST_DIR")).join(program);
+    if !compose.exists() {
+        let missing = "check was NOT compared with Docker Compose: run scripts/test-tools";
+        assert!(!in_ci(), "{missing}");
+        writeln!(io::stderr(), "{missing}").unwrap();
+        return;
+    }
+    assert!(!cases.is_empty());
+    let cases = cases.iter().zip(["yaml", "json"].into_iter().cycle());
+    let differences = cases.filter_map(|(text, format)| difference(&compose, text, format));
+    let differences: Vec<String> = differences.collect();
+    assert!(differences.is_empty(), "{}", differences.join("\n\n"));
+}
+
+#[test]
+fn agrees_on_the_table() {
+    let cases = include_str!("../../data/compose/cases.txt").split("\n=== ");
+    let case = |case: &str| format!("# {case}\n");
+    compare(&cases.skip(1).map(case).collect::<Vec<_>>());
+}
+
+#[test]
+fn agrees_on_each_wrong_value() {
+    let cases = VALUES.iter().flat_map(|(key, [_, wrong])| {
+        let case =
+            move |value| format!("  app:\n    image: alpine\n    {key}: {value}\n{SECTIONS}");
+        wrong.iter().map(case)
+    });
+    compare(&cases.collect::<Vec<_>>());
+}
+
+/// Draws a service, whose keys are spread over the file, a base and an override.
+fn drawn(random: &mut Random) -> String {
+    let mut places = [const { String::new() }; 3];
+    for (key, [right, wrong]) in VALUES {
+        let values = if random.below(24) == 0 { wrong } else { right };
+        let line = ["    ", key, ": ", random.pick(values), "\n"].concat();
+        places[random.below(3)].push_str(&line);
+    }
+    let [own, base, changed] = places;
+    let variable = random.pick(&[
+        "KAFKA_NUM_PARTITIONS: 010",
+        "KAFKA_NUM_PARTITIONS: ${A}x",
+        "KAFKA_NUM_PARTITIONS: $${A}",
+        "KAFKA_NUM_PARTITIONS: 1e3",
+        "KAFKA_CONTROLLER_QUORUM_VOTERS: ${A}@one:9093,2@two:9093,3@three:9093",
+    ]);
+    format!(
+        "      {variable}\n  app:\n    extends: {{file: base.yaml, service: base}}\n{own}{SECTIONS}\
+         ==> base.yaml\nservices:\n  base:\n    image: alpine\n{base}\
+         ==> compose.override.yml\nservices:\n  app:\n{changed}"
+    )
+}
+
+#[test]
+fn agrees_on_drawn_files() {
+    let mut random = Random::new(54);
+    compare(&(0..30).map(|_| drawn(&mut random)).collect::<Vec<_>>());
+}
+
+#[test]
+fn names_the_key_that_was_meant() {
+    let ran = project("    enviroment: {A: a}\n").bash("kafka-storage check compose.yaml");
+    ran.says(2, "compose.yaml:20: ")
+        .says(2, "Did you mean environment?");
+}
+
+/// Compose refuses each of these as it is, but a newer one or a further file may mend that.
+#[test]
+fn only_notes_what_is_not_certain() {
+    for (text, path) in [
+        ("    teleport: true\n", "compose.yaml"),
+        ("    env_file: secret.env\n", "compose.yaml"),
+        ("    networks: [main]\n  app: {tty: true}\n", "compose.yaml"),
+        (
+            "    networks: [main]\n==> .env\nCOMPOSE_FILE=compose.yaml:a.yaml\n",
+            "compose.yaml",
+        ),
+        ("    networks: [main]\n", "kafka.yaml"),
+    ] {
+        let home = project(text);
+        home.bash(&format!("mv -n compose.yaml {path}"));
+        let ran = home.bash(&format!("kafka-storage check {path}"));
+        ran.says(0, "not checked: ");
+    }
+}
+
+#[test]
+fn leaves_other_yaml_alone() {
+    let home = Home::bare();
+    home.write(
+        "values.yaml",
+        "service: {port: 1}\nservices: {api: {image: {tag: 1}, port: 1}}",
+    );
+    assert_eq!(verdict(&home, "values.yaml").1, ["not-checked"]);
+}
