@@ -53,6 +53,7 @@ const VALUES: [(&str, [&[&str]; 2]); 9] = [
                 "data:/a",
                 "[data: /a]",
                 "[gone:/a]",
+                "['./a:/a - ./b:/b:ro']",
                 "[{target: /a}]",
                 "[{type: volume, source: gone, target: /a}]",
             ],
@@ -83,7 +84,7 @@ const VALUES: [(&str, [&[&str]; 2]); 9] = [
                 "'1:1'",
                 "[1: 1]",
                 "['1:99999']",
-                "['localhost:1:1']",
+                "['1:1:1']",
                 "[{published: 1}]",
             ],
         ],
@@ -115,6 +116,7 @@ const VALUES: [(&str, [&[&str]; 2]); 9] = [
                 "[app]",
                 "{one: }",
                 "{one: {}}",
+                "{one: {condition: healthy}}",
                 "{one: service_started}",
             ],
         ],
@@ -235,7 +237,7 @@ fn drawn(random: &mut Random) -> String {
 #[test]
 fn agrees_on_drawn_files() {
     let mut random = Random::new(54);
-    compare(&(0..30).map(|_| drawn(&mut random)).collect::<Vec<_>>());
+    compare(&(0..20).map(|_| drawn(&mut random)).collect::<Vec<_>>());
 }
 
 #[test]

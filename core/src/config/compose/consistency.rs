@@ -4,6 +4,7 @@
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::String;
 use alloc::vec::Vec;
+use core::net::IpAddr;
 
 use super::files::Files;
 use super::project::Project;
@@ -49,13 +50,12 @@ pub(super) fn check(project: &Project, is_whole: bool, files: &Files<'_>) -> Vec
     for service in &services {
         found.extend(repeated_container(service, &mut containers, files));
         found.extend(networks_beside_mode(service, files));
-        let ports = service.items("ports");
-        let malformed = ports
-            .iter()
-            .filter(|port| port.known(files).is_some_and(|text| !is_port(&text)));
-        found.extend(
-            malformed.map(|port| ConfigFinding::new(&port.yaml.place, problem::port_malformed())),
-        );
+        for place in malformed(service, "ports", is_port, files) {
+            found.push(ConfigFinding::new(&place, problem::port_malformed()));
+        }
+        for place in malformed(service, "volumes", is_mount, files) {
+            found.push(ConfigFinding::new(&place, problem::mount_malformed()));
+        }
     }
     found.extend(cycle(&services, files));
     found
@@ -144,19 +144,37 @@ fn networks_beside_mode(service: &Service, files: &Files<'_>) -> Option<ConfigFi
     has_both.then(|| ConfigFinding::new(&mode.yaml.place, problem::networks_beside_mode()))
 }
 
+/// Returns the lines of the items of a list that are known, and do not have the short form.
+fn malformed(
+    service: &Service,
+    key: &str,
+    has_form: fn(&str) -> bool,
+    files: &Files<'_>,
+) -> Vec<Place> {
+    let mut items = service.items(key);
+    items.retain(|item| item.known(files).is_some_and(|text| !has_form(&text)));
+    items.into_iter().map(|item| item.yaml.place).collect()
+}
+
+/// Returns whether a text may be `[SOURCE:]TARGET[:MODE]`. One letter may be a drive of Windows.
+fn is_mount(text: &str) -> bool {
+    let parts = text.split(':').filter(|part| part.chars().count() != 1);
+    parts.count() <= 3
+}
+
 /// Returns whether a text may be `[[IP:]HOST_PORTS:]PORTS[/PROTOCOL]`.
 fn is_port(text: &str) -> bool {
     let is_range = |range: &str| range.split('-').all(|port| port.parse::<u16>().is_ok());
-    let is_of_address = |next: char| next.is_ascii_hexdigit() || ".:[]".contains(next);
-    let mut parts = text.rsplitn(3, ':');
-    let ports = parts.next().and_then(|ports| ports.split('/').next());
+    let is_address = |address: &str| {
+        address.is_empty() || address.trim_matches(['[', ']']).parse::<IpAddr>().is_ok()
+    };
+    let mut fields = text.rsplitn(3, ':');
+    let ports = fields.next().and_then(|ports| ports.split('/').next());
     ports.is_some_and(is_range)
-        && parts
+        && fields
             .next()
             .is_none_or(|host| host.is_empty() || is_range(host))
-        && parts
-            .next()
-            .is_none_or(|address| address.chars().all(is_of_address))
+        && fields.next().is_none_or(is_address)
 }
 
 /// Returns the fault of one service that waits for itself, through `depends_on`.

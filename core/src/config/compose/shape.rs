@@ -1,6 +1,6 @@
 //! The keys that Compose 5.5 knows, and the types of their values.
 
-use Shape::{Any, Either, Fields, List, Named, Null, Scalar, Text};
+use Shape::{Any, Either, Fields, List, Named, Null, Scalar, Text, Word};
 
 /// What a value may be.
 #[derive(Clone, Copy)]
@@ -10,6 +10,8 @@ pub(super) enum Shape {
     Null,
     /// A string, and so no number or boolean without quotes.
     Text,
+    /// One of these strings, which have a comma and a blank between them.
+    Word(&'static str),
     /// A string, a number or a boolean.
     Scalar,
     List(&'static Shape),
@@ -94,7 +96,8 @@ pub(super) const SERVICE: Keys = Keys::of(&[
     ("depends_on", Either(&[TEXTS, Named(&Fields(DEPENDENCY))])),
     ("deploy", Either(&[Fields(DEPLOY), Null])),
     ("healthcheck", Fields(HEALTHCHECK)),
-    ("build extends", Either(&[Text, MAP])),
+    ("build", Either(&[Text, Fields(BUILD)])),
+    ("extends", Either(&[Text, MAP])),
     ("configs secrets devices", List(&Either(&[Text, MAP]))),
     ("extra_hosts models", Either(&[TEXTS, MAP])),
     ("dns dns_search label_file tmpfs", TEXT_OR_TEXTS),
@@ -123,6 +126,13 @@ pub(super) const SERVICE: Keys = Keys::of(&[
     ),
 ]);
 
+const BUILD: Keys = Keys::of(&[(
+    "additional_contexts args cache_from cache_to context dockerfile dockerfile_inline entitlements \
+     extra_hosts isolation labels network no_cache no_cache_filter platforms privileged provenance \
+     pull sbom secrets shm_size ssh tags target ulimits",
+    Any,
+)]);
+
 const MOUNT: Keys = Keys::of(&[
     ("type source target consistency", Text),
     ("read_only bind volume tmpfs image", Any),
@@ -144,8 +154,14 @@ const ATTACHMENT: Keys = Keys::of(&[
     ("driver_opts gw_priority priority", Any),
 ]);
 
-const DEPENDENCY: Keys =
-    Keys::of(&[("condition", Text), ("required restart", Scalar)]).requiring(&["condition"]);
+const DEPENDENCY: Keys = Keys::of(&[
+    (
+        "condition",
+        Word("service_started, service_healthy, service_completed_successfully"),
+    ),
+    ("required restart", Scalar),
+])
+.requiring(&["condition"]);
 
 const DEPLOY: Keys = Keys::of(&[
     ("replicas", Scalar),

@@ -85,7 +85,7 @@ impl Walk {
         let is_open = is_part || service.unread_base.is_some();
         let mut earlier = BTreeSet::new();
         for (index, Written { yaml, .. }) in service.definitions.iter().enumerate() {
-            self.is_merged = is_open || index > 0;
+            self.is_merged = yaml.is_null() && (is_open || index > 0);
             self.value(yaml, Shape::Named(&Shape::Any), "a service")?;
             // Compose looks at a base only together with the definitions that extend it.
             let later = service.definitions.iter().skip(index.saturating_add(1));
@@ -93,8 +93,10 @@ impl Walk {
             let heirs: Vec<&Written> = heirs.take(MOST_DEPTH).collect();
             for (key, value) in yaml.pairs() {
                 let is_changed = heirs.iter().any(|own| own.yaml.get(key).is_some());
-                self.is_merged = !earlier.insert(key) || is_open || is_changed;
-                self.field(key, value, SERVICE)?;
+                self.is_merged = !earlier.insert(key) || is_open;
+                if !is_changed {
+                    self.field(key, value, SERVICE)?;
+                }
             }
         }
         Ok(())
@@ -161,6 +163,13 @@ impl Walk {
                     Err(refusal(value, problem::key_missing(subject, Words(key))))
                 })
             }
+            Some(Shape::Word(words)) => {
+                let text = value.text().unwrap_or_default();
+                if text.contains('$') || words.split(", ").any(|word| word == text) {
+                    return Ok(());
+                }
+                Err(refusal(value, problem::word_unknown(subject, Words(words))))
+            }
             Some(_) => Ok(()),
         }
     }
@@ -176,7 +185,7 @@ fn fitting(value: &Yaml, shape: Shape) -> Option<Shape> {
         Shape::Either(shapes) => return shapes.iter().find_map(|shape| fitting(value, *shape)),
         Shape::Any => true,
         Shape::Null => value.is_null(),
-        Shape::Text => value.text().is_some() && !value.is_typed,
+        Shape::Text | Shape::Word(_) => value.text().is_some() && !value.is_typed,
         Shape::Scalar => value.text().is_some(),
         Shape::List(_) => value.is_list(),
         Shape::Named(_) | Shape::Fields(_) => value.is_map(),
@@ -206,6 +215,9 @@ fn kind(value: &Yaml) -> Words {
 fn wrong_type(value: &Yaml, shape: Shape, subject: &str) -> Problem {
     let advice = match usual(shape) {
         _ if value.is_null() => "Fill it in, or remove it",
+        Shape::List(_) if subject == "environment" => {
+            "Write each variable as `- NAME=VALUE` or as `NAME: VALUE`"
+        }
         Shape::List(_) => "Write a list, each of whose lines begins with a dash and a blank",
         Shape::Named(_) | Shape::Fields(_) => {
             "Write a map, whose lines are KEY: VALUE without a dash"

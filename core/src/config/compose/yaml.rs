@@ -171,6 +171,11 @@ fn mend(text: &str, error: &ScanError) -> Option<Zeroizing<String>> {
             let (inside, rest) = without_escaped_apostrophes(rest.strip_prefix('"')?)?;
             joined(&[before, "\"", &inside, rest])
         }
+        // A `|` or `>` right below its key.
+        ErrorKind::SimpleKeyExpected if rest.starts_with(['|', '>']) => {
+            let is_below_key = before.trim_end().ends_with(':');
+            is_below_key.then(|| joined(&[before, " ", rest]))?
+        }
         // `*alias: value`
         ErrorKind::UnknownAnchor | ErrorKind::SimpleKeyExpected => {
             let (name, rest) = split_alias(rest)?;

@@ -34,6 +34,8 @@ rows! {
     key_missing(subject: &str, key: Words) => ComposeFile, "Compose refuses {subject} without {key}.";
     type_wrong(found: Words, subject: &str, advice: Words) => ComposeFile,
         "Compose refuses {found} as {subject}. {advice}.";
+    word_unknown(subject: &str, words: Words) => ComposeFile,
+        "Compose refuses this {subject}. Write one of {words}.";
     service_name_malformed() => ComposeFile,
         "Compose refuses this name of a service. Use only letters, digits and ._-.";
 
@@ -52,6 +54,8 @@ rows! {
          container_name.";
     networks_beside_mode() => ComposeFile,
         "Compose refuses network_mode beside networks. Keep only one.";
+    mount_malformed() => ComposeFile,
+        "Compose refuses this mount, which has too many colons. Write SOURCE:TARGET[:MODE].";
     port_malformed() => ComposeFile,
         "Compose refuses this port. Write [[IP:]HOST_PORT:]PORT, with numbers up to 65535.";
 
