@@ -16,6 +16,7 @@ mod keys;
 mod manifests;
 mod one_liners;
 mod passwords;
+mod real_compose;
 mod release;
 mod released;
 mod releases;

@@ -4,6 +4,7 @@
 //! bytes --yaml--> Project --for each service--> Instance, Placement --> Deployment
 //! ```
 
+mod consistency;
 mod env_file;
 mod interpolation;
 mod mounts;
@@ -12,6 +13,8 @@ mod project;
 mod recognition;
 mod run;
 mod service;
+mod shape;
+mod structure;
 #[cfg(test)]
 mod tests;
 mod variables;

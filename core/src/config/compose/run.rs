@@ -23,7 +23,7 @@ pub fn is_compose_file(path: &str, bytes: &[u8]) -> bool {
     let bytes = bytes.strip_prefix("\u{feff}".as_bytes()).unwrap_or(bytes);
     let mut lines = bytes.split(|byte| *byte == b'\n');
     matches!(&*ending.to_ascii_lowercase(), "yaml" | "yml")
-        || lines.any(|line| line.trim_ascii_end() == b"services:")
+        || lines.any(|line| matches!(line.trim_ascii_end(), b"services:" | b"  \"services\": {"))
 }
 
 /// Checks the Kafka services of a compose file. `dialect` is for images whose tag names no release.
@@ -63,6 +63,9 @@ fn check(
     reading.networks.has_other_names = project.has_external_network || !project.notes.is_empty();
     for note in &project.notes {
         reading.deployment.add_unread(note);
+    }
+    for found in &project.findings {
+        reading.deployment.cluster.add_found(found);
     }
     for service in services {
         reading.add(service, files);

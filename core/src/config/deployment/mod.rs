@@ -13,6 +13,7 @@ mod groups;
 mod hosts;
 pub(super) mod instance;
 pub(super) mod judge;
+mod leniency;
 pub(super) mod limits;
 pub(super) mod member;
 mod mounted;

@@ -1,4 +1,5 @@
-//! YAML as a tree with line numbers, in which aliases and merge keys are resolved.
+//! YAML as a tree with line numbers, in which aliases and merge keys are resolved. It is the
+//! YAML of Go's library, which takes some text that the specification refuses.
 
 use alloc::collections::BTreeMap;
 use alloc::rc::Rc;
@@ -9,6 +10,7 @@ use granit_parser::{ErrorKind, Event, Parser, ScalarStyle, ScanError, StrInput, 
 use zeroize::Zeroizing;
 
 use super::files::File;
+use super::leniency::{first_error, is_alias_across_documents, mend};
 use super::limits::{Expansion, MOST_DEPTH, VALUE_BYTES, check_depth};
 use super::scalar;
 use crate::config::unread::{self, Unread};
@@ -20,6 +22,9 @@ const MERGE_KEY: &str = "<<";
 /// The subject of the message about a depth.
 const YAML: Words = Words("the YAML");
 
+/// The maximum size of the text that is read again to mend one file.
+const MOST_REREAD_BYTES: usize = 8 << 20;
+
 /// A value. A copy shares the content.
 #[derive(Clone)]
 pub(in crate::config) struct Yaml {
@@ -27,8 +32,10 @@ pub(in crate::config) struct Yaml {
     pub(in crate::config) place: Place,
     /// True for `!reset` and `!override`, which discard what an earlier file has in this place.
     pub(in crate::config) replaces: bool,
-    /// True for a scalar without quotes that YAML 1.1 takes for a number or a boolean.
+    /// True for a text that is written as a number or a boolean.
     pub(in crate::config) is_typed: bool,
+    /// True for a scalar without quotes.
+    pub(in crate::config) is_plain: bool,
     /// The first line of a scalar after `|`, whose lines are those of the file.
     pub(in crate::config) first_line: Option<usize>,
     content: Rc<Content>,
@@ -51,6 +58,7 @@ impl Yaml {
             place,
             replaces: false,
             is_typed: false,
+            is_plain: false,
             first_line: None,
             content: Rc::new(content),
             bytes: VALUE_BYTES,
@@ -75,8 +83,17 @@ impl Yaml {
         matches!(*self.content, Content::Null)
     }
 
+    /// Returns whether the value is `!reset`, which removes its key.
+    pub(in crate::config) fn is_reset(&self) -> bool {
+        self.replaces && self.is_null()
+    }
+
     pub(in crate::config) fn is_map(&self) -> bool {
         matches!(*self.content, Content::Map(_))
+    }
+
+    pub(in crate::config) fn is_list(&self) -> bool {
+        matches!(*self.content, Content::List(_))
     }
 
     pub(in crate::config) fn text(&self) -> Option<&str> {
@@ -168,27 +185,30 @@ fn read_all(
     expansion: &Expansion,
     repeated_keys: RepeatedKeys,
 ) -> Result<Vec<Yaml>, ConfigFinding> {
-    let mut reader = Reader {
-        parser: Parser::new_from_str(&file.text),
-        anchors: BTreeMap::new(),
-        place: file.whole(),
-        file,
-        expansion,
-        repeated_keys,
+    let mut reader = Reader::new(&file.text, file, expansion, repeated_keys);
+    let documents = reader.documents();
+    let Some(mut text) = reader.mended else {
+        return documents;
     };
-    let mut documents = Vec::new();
-    loop {
-        match reader.event()? {
-            Event::StreamEnd { .. } => return Ok(documents),
-            Event::StreamStart { .. } | Event::DocumentStart { .. } | Event::DocumentEnd { .. } => {
-            }
-            event => documents.push(reader.value(event, 0)?),
+    let mut reread = 0_usize;
+    while let Some(error) = first_error(&text)
+        && let Some(next) = mend(&text, &error)
+    {
+        reread = reread.saturating_add(text.len());
+        if reread > MOST_REREAD_BYTES {
+            let place = file.line(error.marker().line());
+            return Err(ConfigFinding::new(&place, problem::often_not_yaml()));
         }
+        text = next;
     }
+    Reader::new(&text, file, expansion, repeated_keys).documents()
 }
 
 struct Reader<'a> {
     parser: Parser<'a, StrInput<'a>>,
+    text: &'a str,
+    /// The text without the error that has ended the reading, if that is none for Go.
+    mended: Option<Zeroizing<String>>,
     anchors: BTreeMap<usize, Yaml>,
     /// The line of the latest event.
     place: Place,
@@ -198,6 +218,37 @@ struct Reader<'a> {
 }
 
 impl<'a> Reader<'a> {
+    fn new(
+        text: &'a str,
+        file: &'a File,
+        expansion: &'a Expansion,
+        repeated_keys: RepeatedKeys,
+    ) -> Self {
+        Self {
+            parser: Parser::new_from_str(text),
+            text,
+            mended: None,
+            anchors: BTreeMap::new(),
+            place: file.whole(),
+            file,
+            expansion,
+            repeated_keys,
+        }
+    }
+
+    fn documents(&mut self) -> Result<Vec<Yaml>, ConfigFinding> {
+        let mut documents = Vec::new();
+        loop {
+            match self.event()? {
+                Event::StreamEnd { .. } => return Ok(documents),
+                Event::StreamStart { .. }
+                | Event::DocumentStart { .. }
+                | Event::DocumentEnd { .. } => {}
+                event => documents.push(self.value(event, 0)?),
+            }
+        }
+    }
+
     fn event(&mut self) -> Result<Event<'a>, ConfigFinding> {
         let next = self.parser.next();
         let next = next.ok_or_else(|| ConfigFinding::new(&self.place, problem::yaml_cut()))?;
@@ -206,10 +257,12 @@ impl<'a> Reader<'a> {
         Ok(event)
     }
 
-    fn malformed(&self, error: &ScanError) -> ConfigFinding {
+    fn malformed(&mut self, error: &ScanError) -> ConfigFinding {
+        self.mended = mend(self.text, error);
         let problem = match error.kind() {
-            // Compose is more lenient than YAML here.
-            ErrorKind::CommentNotSeparated => problem::comment_not_separated(),
+            ErrorKind::UnknownAnchor if is_alias_across_documents(self.text, error) => {
+                problem::alias_across_documents()
+            }
             ErrorKind::RecursionLimitExceeded => problem::too_deep(YAML, MOST_DEPTH),
             _ => problem::not_yaml(&error.info()),
         };
@@ -222,18 +275,7 @@ impl<'a> Reader<'a> {
         check_depth(depth, &place, YAML)?;
         self.expansion.add(0, &place)?;
         let inner = depth.saturating_add(1);
-        let (is_typed, is_literal) = match &event {
-            Event::Scalar {
-                value, style, tag, ..
-            } => (
-                matches!(style, ScalarStyle::Plain { .. })
-                    && tag.is_none()
-                    && scalar::is_typed(value),
-                matches!(style, ScalarStyle::Literal { .. }),
-            ),
-            _ => (false, false),
-        };
-        let first_line = is_literal.then(|| place.number());
+        let (mut is_typed, mut has_no_quotes, mut first_line) = (false, false, None);
         let (content, anchor, tag) = match event {
             Event::Alias { anchor_id, .. } => return self.alias(anchor_id, depth),
             Event::Scalar {
@@ -242,7 +284,12 @@ impl<'a> Reader<'a> {
                 anchor_id,
                 tag,
                 ..
-            } => (typed(&value, style, tag.as_deref()), anchor_id, tag),
+            } => {
+                has_no_quotes = is_plain(style, tag.as_deref());
+                is_typed = has_no_quotes && scalar::is_typed(&value);
+                first_line = matches!(style, ScalarStyle::Literal { .. }).then(|| place.number());
+                (typed(&value, style, tag.as_deref()), anchor_id, tag)
+            }
             Event::SequenceStart { anchor_id, tag, .. } => (self.list(inner)?, anchor_id, tag),
             Event::MappingStart { anchor_id, tag, .. } => (self.map(inner)?, anchor_id, tag),
             _ => return Err(ConfigFinding::new(&place, problem::value_missing())),
@@ -251,7 +298,8 @@ impl<'a> Reader<'a> {
         let is_reset = tag == Some("reset");
         let mut value = Yaml::new(place, if is_reset { Content::Null } else { content });
         value.replaces = is_reset || tag == Some("override");
-        value.is_typed = is_typed;
+        value.is_typed = is_typed && !is_reset;
+        value.is_plain = has_no_quotes;
         value.first_line = first_line;
         if anchor != 0 {
             self.anchors.insert(anchor, value.clone());
@@ -299,6 +347,11 @@ impl<'a> Reader<'a> {
         }
         // The map's own keys count before merged ones, and an earlier map before a later one.
         let merged = map.remove(MERGE_KEY);
+        if let Some(merged) = &merged
+            && (merged.is_null() || !merged.one_or_more().iter().all(Yaml::is_map))
+        {
+            return Err(ConfigFinding::new(&merged.place, problem::merge_not_map()));
+        }
         let others = merged.iter().flat_map(Yaml::one_or_more);
         for (key, value) in others.filter_map(Yaml::map).flatten() {
             map.entry(Rc::clone(key)).or_insert_with(|| value.clone());
@@ -307,11 +360,17 @@ impl<'a> Reader<'a> {
     }
 }
 
+/// Returns whether the text of a scalar decides its type.
+fn is_plain(style: ScalarStyle, tag: Option<&Tag>) -> bool {
+    matches!(style, ScalarStyle::Plain { .. })
+        && tag.is_none_or(|tag| tag.is_yaml_core_schema() && !tag.is_yaml_core_schema_tag("str"))
+}
+
 fn typed(text: &str, style: ScalarStyle, tag: Option<&Tag>) -> Content {
-    let is_text = tag.is_some_and(|tag| tag.is_yaml_core_schema_tag("str"));
-    let text = match style {
-        ScalarStyle::Plain { .. } if !is_text => scalar::plain(text),
-        _ => Some(text.into()),
+    let text = if is_plain(style, tag) {
+        scalar::plain(text)
+    } else {
+        Some(text.into())
     };
     text.map_or(Content::Null, |text| Content::Text(Zeroizing::new(text)))
 }

@@ -17,6 +17,12 @@ use crate::mask::is_name_of_secret;
 use crate::problems::configuration::{Words, kubernetes as problem};
 use crate::rules::configuration::{ConfigFinding, Place};
 
+/// The further booleans of YAML 1.1, which `kubectl` follows.
+const SWITCHES: [&str; 16] = [
+    "y", "Y", "yes", "Yes", "YES", "n", "N", "no", "No", "NO", "on", "On", "ON", "off", "Off",
+    "OFF",
+];
+
 /// What the reading of a pod needs.
 #[derive(Clone, Copy)]
 pub(super) struct InPod<'a> {
@@ -173,7 +179,8 @@ impl Environment {
 
     /// The API server decodes these values as strings, and refuses a number or a boolean.
     pub(super) fn require_text(&mut self, value: &Yaml, name: &str, place: &Place) {
-        if value.is_typed || (value.text().is_none() && !value.is_null()) {
+        let is_switch = value.is_plain && value.text().is_some_and(|text| SWITCHES.contains(&text));
+        if value.is_typed || is_switch || value.is_map() || value.is_list() {
             let fault = ConfigFinding::new(place, problem::value_needs_quotes(name));
             self.faults.push(fault);
         }
