@@ -12,12 +12,14 @@ jobs:
         with:
           # The checks compare with the latest release.
           fetch-depth: 0
+      - uses: mamba-org/setup-micromamba@v2
       - run: sudo --preserve-env=PATH,HOME .ci/run
   check-release:
     runs-on: ubuntu-latest
     timeout-minutes: 90
     steps:
       - uses: actions/checkout@v7
+      - uses: mamba-org/setup-micromamba@v2
       - run: sudo --preserve-env=PATH,HOME make check-release
   dist:
     runs-on: ubuntu-24.04

@@ -16,6 +16,7 @@ mod directories;
 mod dump;
 mod environment;
 mod jaas;
+mod manifests;
 mod mask;
 mod messages;
 mod nodes;
@@ -42,7 +43,7 @@ pub struct Target {
 }
 
 /// Every target.
-pub const TARGETS: [Target; 25] = [
+pub const TARGETS: [Target; 26] = [
     Target::new("at_once", at_once::check),
     Target::new("boots", boot::check),
     Target::new("command_line", command_line::check),
@@ -55,6 +56,7 @@ pub const TARGETS: [Target; 25] = [
     Target::new("ids", values::ids),
     Target::new("jaas", jaas::check),
     Target::new("krabka_records", records::krabka),
+    Target::new("manifests", manifests::check),
     Target::new("mask", mask::check),
     Target::new("messages", messages::check),
     Target::new("meta_properties", properties::meta_properties),

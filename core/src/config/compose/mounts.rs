@@ -50,10 +50,12 @@ fn mount_of(volume: &Written, source: Option<&str>) -> Mount {
         lasts: true,
         ..Mount::default()
     };
+    // `docker compose config` makes the relative paths absolute.
+    let is_piped = (volume.yaml.place.in_file()).is_some_and(|line| &*line.path == "-");
     match source {
         None => {}
         Some("") => mount.is_volume_of_docker = true,
-        Some(path) if path.starts_with('.') => {
+        Some(path) if path.starts_with('.') || (is_piped && path.starts_with('/')) => {
             let path = volume.scope.resolve(path);
             mount.storage = Some(path.clone());
             mount.source = Source::Path(path);
