@@ -26,6 +26,8 @@ pub struct Translation {
     pub notes: Vec<RefusedLine>,
     /// The variable or the default with which the script formats, if there is one.
     pub cluster_id: Option<Variable>,
+    /// True if the script would format an empty volume with a random cluster id of its own.
+    pub(crate) generates_cluster_id: bool,
     /// The options of the JVM, if they are known.
     #[debug(skip)]
     pub java_options: Option<Zeroizing<String>>,

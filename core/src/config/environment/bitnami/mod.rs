@@ -23,9 +23,14 @@ pub(super) fn run(shell: &mut Shell<'_>) -> Result<(), ConfigFinding> {
         return write(shell);
     }
     names::resolve(shell)?;
-    let mut ids = ["KAFKA_CLUSTER_ID", "KAFKA_KRAFT_CLUSTER_ID"].into_iter();
-    let id = ids.find(|name| shell.is_given(name));
+    let ids = ["KAFKA_CLUSTER_ID", "KAFKA_KRAFT_CLUSTER_ID"];
+    let id = ids.into_iter().find(|name| shell.is_given(name));
     shell.result.cluster_id = id.and_then(|name| shell.get(name)).cloned();
+    shell.result.generates_cluster_id = ids.iter().all(|name| shell.is_empty(name))
+        && matches!(
+            shell.text("KAFKA_SKIP_KRAFT_STORAGE_INIT"),
+            Some("" | "false" | "no")
+        );
     // A mounted file takes the place of all variables.
     let mounted = format!("{MOUNTED_CONFIG}/server.properties");
     if let Some(bytes) = shell.file(&mounted)? {
