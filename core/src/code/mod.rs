@@ -404,6 +404,9 @@ codes! {
     FindingGone "finding-gone" Directory;
     MountNotConfirmed "mount-not-confirmed" USAGE;
     RepairRecord "repair-record" Directory;
+    // The start script of an image
+    StartScriptVaries "start-script-varies" Note;
+    VariableNotRead "variable-not-read" Note;
 }
 
 impl Code {

@@ -60,6 +60,10 @@ pub fn parse_version(version: &str, source: &str) -> Result<Dialect, Refusal> {
 }
 
 fn dialect_of(version: &str) -> Option<Dialect> {
+    // Bitnami's tags, such as `4.1.0-debian-12-r3`, have Apache's own build.
+    let version = version
+        .split_once("-debian-")
+        .map_or(version, |(own, _)| own);
     let mut numbers = version.split(['.', '-']).map(str::parse::<u16>);
     let (major, minor) = (numbers.next()?.ok()?, numbers.next()?.ok()?);
     // A vendor's build has more behind the third number.
@@ -86,6 +90,7 @@ mod tests {
             ("4.1.1", "4.1", true),
             ("4.1", "4.1", false),
             ("4.1.1-vendor", "4.1", false),
+            ("4.1.1-debian-12-r3", "4.1", true),
             ("7.9.1-ccs", "3.9", false),
             ("8.0.0", "4.0", false),
         ] {

@@ -2,11 +2,12 @@
 
 use alloc::string::String;
 
-use super::configure::{self, CLUSTER_ID, NOT_KEYS};
+use super::configure::{self, CLUSTER_ID, JMX_PORT, NOT_KEYS};
 use super::shell::Shell;
-use super::shipped;
+use super::{links, misnamed, shipped};
 use crate::config::dialect::Dialect;
 use crate::config::keys;
+use crate::problems::configuration::images as problem;
 use crate::rules::configuration::ConfigFinding;
 
 const PREFIX: &str = "KAFKA_";
@@ -36,6 +37,7 @@ const DEFAULT_NODE: [(&str, &str); 10] = [
 ];
 
 pub(super) fn run(shell: &mut Shell<'_>) -> Result<(), ConfigFinding> {
+    let misnamed = misnamed::of_bitnami(shell);
     shell.default(CLUSTER_ID, DEFAULT_CLUSTER_ID);
     shell.result.cluster_id = shell.get(CLUSTER_ID).cloned();
     configure::listeners(shell);
@@ -43,6 +45,7 @@ pub(super) fn run(shell: &mut Shell<'_>) -> Result<(), ConfigFinding> {
     if configure::advertises_sasl(shell) {
         shell.ensure("KAFKA_OPTS", configure::FOR_SASL);
     }
+    links::refuse_address(shell, JMX_PORT);
     if shell.container.mounts_in(SCRIPTS) {
         shell.result.script_faults.clear();
     }
@@ -52,6 +55,9 @@ pub(super) fn run(shell: &mut Shell<'_>) -> Result<(), ConfigFinding> {
     }
     write(shell)?;
     configure::static_quorum(shell);
+    if !shell.container.mounts_in(SCRIPTS) {
+        misnamed::report(shell, misnamed);
+    }
     Ok(())
 }
 
@@ -72,8 +78,15 @@ fn write(shell: &mut Shell<'_>) -> Result<(), ConfigFinding> {
     for variable in &variables {
         shell.write(&key(&variable.name, shell.dialect), variable)?;
     }
-    if variables.is_empty() && !has_file && shell.result.is_complete {
-        shipped::add(shell, &DEFAULT_NODE);
+    if has_file || !shell.result.is_complete {
+        return Ok(());
+    }
+    match variables.first() {
+        None => shipped::add(shell, &DEFAULT_NODE),
+        Some(first) if variables.iter().all(|one| links::is_link(shell, &one.name)) => {
+            shell.refuse(&first.name, problem::service_hides_defaults(&first.name));
+        }
+        Some(_) => {}
     }
     Ok(())
 }

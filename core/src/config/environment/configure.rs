@@ -10,6 +10,8 @@ use crate::problems::configuration::images as problem;
 use crate::rules::configuration::ConfigFinding;
 
 pub(super) const CLUSTER_ID: &str = "CLUSTER_ID";
+/// The scripts give this variable to the JVM as the port for JMX.
+pub(super) const JMX_PORT: &str = "KAFKA_JMX_PORT";
 pub(super) const ROLES: &str = "KAFKA_PROCESS_ROLES";
 pub(super) const LISTENERS: &str = "KAFKA_LISTENERS";
 pub(super) const ADVERTISED: &str = "KAFKA_ADVERTISED_LISTENERS";
@@ -141,13 +143,7 @@ pub(super) const FOR_SASL: &str = " for an advertised listener with SASL_ in its
 /// Refuses a controller of a dynamic quorum. The scripts format without a flag for the first
 /// voters, which Kafka's tool needs for it (`StorageTool.runFormatCommand`).
 pub(super) fn static_quorum(shell: &mut Shell<'_>) {
-    let last = |key: &str| {
-        let mut entries = shell.result.entries.iter();
-        let entry = entries.rfind(|entry| entry.key == key);
-        entry.map_or(Some(""), |entry| {
-            entry.value.as_deref().map(|text| text.trim())
-        })
-    };
+    let last = |key| shell.written(key);
     let is_controller = last(keys::ROLES).is_some_and(|roles| roles.contains("controller"));
     let is_dynamic = last(keys::VOTERS) == Some("") && shell.dialect.is_since("3.9");
     if is_controller && is_dynamic && shell.result.is_complete {

@@ -4,14 +4,16 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::configure::{self, ADVERTISED, CLUSTER_ID, LISTENERS, NOT_KEYS, ROLES};
+use super::configure::{self, ADVERTISED, CLUSTER_ID, JMX_PORT, LISTENERS, NOT_KEYS, ROLES};
 use super::image::Image;
 use super::shell::{Shell, known};
+use super::{links, misnamed};
 use crate::problems::configuration::images as problem;
 use crate::rules::configuration::ConfigFinding;
 
 const SCRIPTS: &str = "/etc/confluent/docker";
 const ZOOKEEPER: &str = "KAFKA_ZOOKEEPER_CONNECT";
+const PROXY_PORT: &str = "KAFKA_REST_PORT";
 const PROTOCOL_MAP: &str = "KAFKA_LISTENER_SECURITY_PROTOCOL_MAP";
 
 /// The variables that the scripts refuse. Kubernetes sets `KAFKA_PORT` for a service named `kafka`.
@@ -64,17 +66,14 @@ pub(super) fn run(shell: &mut Shell<'_>, image: Image) -> Result<(), ConfigFindi
     } else {
         Utility::Dub
     };
+    let misnamed = misnamed::of_bitnami(shell);
     if image == Image::ConfluentLocal {
         for (name, default) in LOCAL_DEFAULTS {
             shell.default(name, default);
         }
     }
     check_mode(shell, utility);
-    for name in DEPRECATED {
-        if shell.is_filled(name) {
-            shell.refuse(name, problem::deprecated(name));
-        }
-    }
+    check_ports(shell, image);
     derive(shell, image)?;
     let has_options = utility == Utility::Ub && shell.get("KAFKA_OPTS").is_some();
     if configure::advertises_sasl(shell) && !has_options {
@@ -86,7 +85,39 @@ pub(super) fn run(shell: &mut Shell<'_>, image: Image) -> Result<(), ConfigFindi
     }
     write(shell, image, utility)?;
     configure::static_quorum(shell);
+    if !shell.container.mounts_in(SCRIPTS) {
+        misnamed::report(shell, misnamed);
+    }
     Ok(())
+}
+
+/// Checks the variables for hosts and ports, some of which Kubernetes sets for a Service.
+fn check_ports(shell: &mut Shell<'_>, image: Image) {
+    for name in DEPRECATED {
+        if !links::refuse_address(shell, name) && shell.is_filled(name) {
+            shell.refuse(name, problem::deprecated(name));
+        }
+    }
+    if image != Image::ConfluentLocal {
+        links::refuse_address(shell, JMX_PORT);
+    } else if !links::refuse_address(shell, PROXY_PORT) && shell.is_filled(PROXY_PORT) {
+        shell.refuse(PROXY_PORT, problem::proxy_port());
+    }
+}
+
+/// From 8.1 on, `ub listeners` derives `HOST:PORT` from each advertised listener, without its name.
+/// Where this program takes the script's place, the names stay.
+fn check_derived_listeners(shell: &mut Shell<'_>) {
+    let is_broker = shell.is_filled(ROLES) && !configure::is_only_controller(shell);
+    let derives = is_broker && shell.is_empty(LISTENERS) && shell.is_given(ADVERTISED);
+    if !derives || !shell.dialect.is_known || !shell.dialect.is_since("4.1") {
+        return;
+    }
+    if !shell.dialect.is_since("4.3") {
+        shell.refuse(LISTENERS, problem::listeners_without_names());
+    } else if shell.runs_itself() {
+        shell.note(LISTENERS, problem::some_builds_need(LISTENERS));
+    }
 }
 
 /// Checks the variables that `KRaft` needs since 7.4, or those that `ZooKeeper` needs before 8.0.
@@ -98,12 +129,13 @@ fn check_mode(shell: &mut Shell<'_>, utility: Utility) {
     } else if shell.is_empty(ROLES) {
         shell.ensure(ZOOKEEPER, " or KAFKA_PROCESS_ROLES");
     }
-    // The image sets both variables to the empty text, which is enough for `ub`.
+    // The image sets the variable to the empty text, which is enough for `ub` and for Kafka's tool.
     if utility == Utility::Dub && shell.is_filled(ROLES) && shell.dialect.is_since("3.4") {
         shell.ensure(CLUSTER_ID, "");
     }
     let is_broker = shell.text(ROLES).is_some() && !configure::is_only_controller(shell);
-    if is_broker && (utility == Utility::Dub || shell.is_empty(LISTENERS)) {
+    // `ub` accepts the image's empty value, but then Kafka's tool refuses it.
+    if is_broker {
         shell.ensure(ADVERTISED, "");
     }
     if shell.is_given(CLUSTER_ID) {
@@ -112,6 +144,9 @@ fn check_mode(shell: &mut Shell<'_>, utility: Utility) {
 }
 
 fn derive(shell: &mut Shell<'_>, image: Image) -> Result<(), ConfigFinding> {
+    if image != Image::ConfluentLocal {
+        check_derived_listeners(shell);
+    }
     configure::listeners(shell);
     // Since 8.0, `cp-kafka` writes the image's empty value also on a controller. Kafka refuses that
     // from 4.2 on.

@@ -10,6 +10,8 @@ mod configure;
 mod confluent;
 mod container;
 mod image;
+mod links;
+mod misnamed;
 mod shell;
 mod shipped;
 #[cfg(test)]

@@ -178,6 +178,15 @@ impl<'a> Shell<'a> {
         Ok(bytes.iter().any(|byte| *byte > b' '))
     }
 
+    /// Returns the value that the file has for a key so far, if it is known. A missing one is empty.
+    pub(super) fn written(&self, key: &str) -> Option<&str> {
+        let mut entries = self.result.entries.iter();
+        let entry = entries.rfind(|entry| entry.key == key);
+        entry.map_or(Some(""), |entry| {
+            entry.value.as_deref().map(|text| text.trim())
+        })
+    }
+
     /// Adds an entry that Kafka reads as it is given.
     pub(super) fn set(&mut self, key: &str, value: Value, source: &str) {
         let entry = Entry::at(self.place(source).clone(), key.into(), value);

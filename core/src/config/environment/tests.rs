@@ -256,8 +256,9 @@ fn knows_bitnamis_old_names_and_commands() {
     assert_eq!(value(&node, "min.insync.replicas"), "-");
     assert_eq!(value(&node, "offsets.topic.replication.factor"), "1");
     assert_eq!(value(&node, "log.dirs"), "/bitnami/kafka/data");
-    assert_refused(&node, &[]);
-    assert_refused(&run(Image::Bitnami, "3.9.0", &texts[..1]), &["NODE_ID"]);
+    assert_refused(&node, &["QUORUM_VOTERS"]);
+    let bare = run(Image::Bitnami, "3.9.0", &texts[..1]);
+    assert_refused(&bare, &["NODE_ID", "QUORUM_VOTERS"]);
     assert!(!run(Image::Bitnami, "3.4.0", &texts).is_complete);
 }
 
@@ -323,4 +324,61 @@ fn knows_which_of_bitnamis_scripts_end_without_passwords() {
     }
 
     assert_refused(&run(Image::Bitnami, "4.3.1", &SASL), &BITNAMIS_PASSWORDS);
+}
+
+const NODE: [&str; 6] = [
+    "KAFKA_CFG_PROCESS_ROLES=broker,controller",
+    "KAFKA_CFG_NODE_ID=1",
+    "KAFKA_CFG_CONTROLLER_QUORUM_VOTERS=1@k:9093",
+    "KAFKA_CFG_CONTROLLER_LISTENER_NAMES=CONTROLLER",
+    "KAFKA_CFG_LISTENERS=PLAINTEXT://:9092,CONTROLLER://:9093",
+    "KAFKA_CFG_ADVERTISED_LISTENERS=PLAINTEXT://k:9092",
+];
+
+#[test]
+fn knows_when_bitnami_generates_a_cluster_id() {
+    for (version, variable, generates) in [
+        ("3.9.0", "OTHER=1", true),
+        ("3.9.0", "KAFKA_CLUSTER_ID=c", true),
+        ("4.0.0", "KAFKA_CLUSTER_ID=c", false),
+        ("3.9.0", "KAFKA_KRAFT_CLUSTER_ID", false),
+        ("3.9.0", "KAFKA_KRAFT_CLUSTER_ID_FILE=/f", false),
+        ("4.3.1", "KAFKA_SKIP_KRAFT_STORAGE_INIT=Yes", false),
+    ] {
+        let node = run(Image::Bitnami, version, &[&NODE[..], &[variable]].concat());
+        assert_eq!(node.generates_cluster_id, generates, "{version} {variable}");
+    }
+}
+
+#[test]
+fn knows_an_early_node_of_bitnami_if_it_needs_no_default() {
+    let node = run(Image::Bitnami, "3.4.0", &NODE);
+    assert!(node.is_complete);
+    assert_eq!(value(&node, "log.dirs"), "/bitnami/kafka/data");
+    let partial = run(Image::Bitnami, "3.4.0", &NODE[1..]);
+    assert!(!partial.is_complete);
+    assert_refused(&partial, &[]);
+    assert_refused(&run(Image::Bitnami, "3.5", &NODE[1..]), &["ROLES"]);
+}
+
+#[test]
+fn hides_no_other_key_behind_unknown_listeners() {
+    let map = "KAFKA_CFG_LISTENER_SECURITY_PROTOCOL_MAP=A:SSL,CONTROLLER:PLAINTEXT";
+    let texts = [&NODE[..], &[map, "KAFKA_CFG_LISTENERS"]].concat();
+    let node = run(Image::Bitnami, "3.9.0", &texts);
+    assert!(node.is_complete);
+    assert_eq!(value(&node, "ssl.keystore.location"), "?");
+}
+
+/// Java ends with "Invalid com.sun.management.jmxremote.port number".
+#[test]
+fn refuses_the_address_of_a_service_as_the_port_for_jmx() {
+    for image in [Image::Apache, Image::Confluent] {
+        let with = |more: &[&str]| run(image, "3.9.1", &[&BROKER[..], more].concat());
+        assert_refused(&with(&["KAFKA_JMX_PORT=tcp://10.0.0.1:1"]), &["JMX_PORT"]);
+        let unknown = ["KAFKA_JMX_PORT", "KAFKA_JMX_SERVICE_HOST"];
+        assert_refused(&with(&unknown), &["JMX_PORT"]);
+        assert_refused(&with(&unknown[..1]), &[]);
+        assert_refused(&with(&["KAFKA_JMX_PORT=9999"]), &[]);
+    }
 }

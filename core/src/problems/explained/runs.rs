@@ -312,6 +312,17 @@ pub(super) const KAFKA_STORAGE: Section = Section {
             help: "Correct the key, or remove it. If a plugin reads it, no action is needed.",
         },
         Row {
+            codes: &[Code::StartScriptVaries],
+            meaning: "Some start scripts of such an image end with these variables. The tag does not \
+                      tell which script this image has.",
+            help: "Set the variable that the note names. If the node starts, no action is needed.",
+        },
+        Row {
+            codes: &[Code::VariableNotRead],
+            meaning: "The variable has the name that another image reads, so it has no effect.",
+            help: "Rename it, or remove it. Keep the cluster id with which a node was formatted.",
+        },
+        Row {
             codes: &[Code::DefaultPassword, Code::PasswordMissing],
             meaning: "A listener with SASL needs a password that no variable sets. Bitnami's image \
                       has [a public default, or none](CONFIGURATION.md#bitnamis-passwords).",

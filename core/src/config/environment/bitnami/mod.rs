@@ -1,36 +1,42 @@
 //! Bitnami's image (`libkafka.sh`).
 
+mod builds;
+mod format;
 mod names;
 mod passwords;
 mod security;
+mod validation;
 
 use alloc::format;
 use alloc::string::String;
+use alloc::vec::Vec;
 
-use super::shell::Shell;
+use super::configure::CLUSTER_ID;
+use super::misnamed::{self, Misnamed};
+use super::shell::{Shell, known};
 use super::shipped;
 use crate::config::keys;
+use crate::definitions::{Key, Scope};
+use crate::problems::configuration::images as problem;
 use crate::rules::configuration::ConfigFinding;
-use names::{CONFIG, CONTROLLER_NAMES, MOUNTED_CONFIG, NODE_ID, PREFIX, ROLES};
+use builds::Builds;
+use names::{
+    ADVERTISED, BROKER_ID, CONFIG, CONTROLLER_NAMES, LISTENERS, MOUNTED_CONFIG, NODE_ID,
+    PROTOCOL_MAP, ROLES, VOTERS,
+};
+pub(super) use names::{CLUSTER_IDS, PREFIX};
 
 const SCRIPTS: &str = "/opt/bitnami/scripts";
+const DATA: &str = "/bitnami/kafka/data";
 
 pub(super) fn run(shell: &mut Shell<'_>) -> Result<(), ConfigFinding> {
-    // Before 3.6, builds with one tag have different scripts and defaults.
-    if !shell.dialect.is_since("3.6") || shell.container.mounts_in(SCRIPTS) {
+    if shell.container.mounts_in(SCRIPTS) {
         shell.result.is_complete = false;
         shell.result.java_options = None;
         return write(shell);
     }
     names::resolve(shell)?;
-    let ids = ["KAFKA_CLUSTER_ID", "KAFKA_KRAFT_CLUSTER_ID"];
-    let id = ids.into_iter().find(|name| shell.is_given(name));
-    shell.result.cluster_id = id.and_then(|name| shell.get(name)).cloned();
-    shell.result.generates_cluster_id = ids.iter().all(|name| shell.is_empty(name))
-        && matches!(
-            shell.text("KAFKA_SKIP_KRAFT_STORAGE_INIT"),
-            Some("" | "false" | "no")
-        );
+    format::cluster_id(shell);
     // A mounted file takes the place of all variables.
     let mounted = format!("{MOUNTED_CONFIG}/server.properties");
     if let Some(bytes) = shell.file(&mounted)? {
@@ -50,27 +56,68 @@ pub(super) fn run(shell: &mut Shell<'_>) -> Result<(), ConfigFinding> {
         shell.result.java_options = None;
         return Ok(());
     }
-    check_mode(shell);
+    if Builds::of(shell.dialect) == Builds::Early {
+        return run_early(shell);
+    }
+    validation::check(shell);
     if shell.container.has_all_variables {
-        shipped::add(shell, &[(keys::LOG_DIRS, "/bitnami/kafka/data")]);
+        shipped::add(shell, &[(keys::LOG_DIRS, DATA)]);
         security::configure(shell)?;
+    }
+    format::drop_idle_default(shell);
+    write(shell)?;
+    misnamed::report(shell, unread(shell));
+    Ok(())
+}
+
+/// Does what all builds before 3.5.2 do. They agree on a node whose variables leave nothing to a
+/// default, and that has neither TLS nor SASL.
+fn run_early(shell: &mut Shell<'_>) -> Result<(), ConfigFinding> {
+    let is_plain = |name| {
+        let text = shell.text(name);
+        text.is_some_and(|text| !text.contains("SSL") && !text.contains("SASL"))
+    };
+    let needed = [ROLES, VOTERS, CONTROLLER_NAMES, LISTENERS];
+    let is_explicit = needed.iter().all(|name| shell.is_given(name))
+        && (shell.is_given(NODE_ID) || shell.is_given(BROKER_ID))
+        && (shell.is_given(ADVERTISED) || shell.text(ROLES) == Some("controller"));
+    if is_explicit && is_plain(LISTENERS) && is_plain(PROTOCOL_MAP) {
+        shipped::add(shell, &[]);
+        if shell.is_empty(NODE_ID) {
+            shell.note(BROKER_ID, problem::some_builds_need(NODE_ID));
+        }
+    } else {
+        shell.result.is_complete = false;
+        shell.result.java_options = None;
+    }
+    if shell.container.has_all_variables {
+        shell.set(keys::LOG_DIRS, known(DATA), "");
     }
     write(shell)
 }
 
-/// Checks the variables that every node needs (`kafka_validate`).
-fn check_mode(shell: &mut Shell<'_>) {
-    if shell.dialect.is_since("4.0") {
-        shell.ensure(ROLES, "");
-    } else if shell.is_empty("KAFKA_CFG_ZOOKEEPER_CONNECT") {
-        shell.ensure(ROLES, " or KAFKA_CFG_ZOOKEEPER_CONNECT");
+/// Returns the variables that would set a key, or the cluster id, in Apache's image but not here.
+fn unread(shell: &Shell<'_>) -> Vec<Misnamed> {
+    let mut found = Vec::new();
+    for variable in shell.with_prefix("KAFKA_") {
+        let meant = variable.name.replacen("KAFKA_", PREFIX, 1);
+        let key = key(&meant);
+        let is_key = key.starts_with("listener.name.") || Key::find(Scope::Broker, &key).is_some();
+        // `KAFKA_LOG_DIR` is the script's own name for the folder of the logger.
+        if is_key && key != keys::LOG_DIR && shell.is_empty(&meant) {
+            let given = variable.name;
+            found.push(Misnamed { given, meant });
+        }
     }
-    if shell.is_filled(ROLES) {
-        shell.ensure(NODE_ID, "");
+    let [newer, older] = CLUSTER_IDS;
+    if shell.result.generates_cluster_id {
+        found.extend([CLUSTER_ID, newer].map(|given| Misnamed {
+            given: given.into(),
+            meant: older.into(),
+        }));
     }
-    if shell.text(ROLES).unwrap_or_default().contains("controller") {
-        shell.ensure(CONTROLLER_NAMES, " on a controller");
-    }
+    found.retain(|one| shell.is_given(&one.given));
+    found
 }
 
 /// Writes the variables last, so that they win (`kafka_configure_from_environment_variables`).

@@ -2,13 +2,16 @@
 
 use alloc::format;
 
+use super::builds::Builds;
 use super::passwords;
 use crate::config::environment::shell::Shell;
 use crate::rules::configuration::ConfigFinding;
 
-pub(super) const PREFIX: &str = "KAFKA_CFG_";
+pub(in super::super) const PREFIX: &str = "KAFKA_CFG_";
 pub(super) const ROLES: &str = "KAFKA_CFG_PROCESS_ROLES";
 pub(super) const NODE_ID: &str = "KAFKA_CFG_NODE_ID";
+pub(super) const BROKER_ID: &str = "KAFKA_CFG_BROKER_ID";
+pub(super) const ADVERTISED: &str = "KAFKA_CFG_ADVERTISED_LISTENERS";
 pub(super) const LISTENERS: &str = "KAFKA_CFG_LISTENERS";
 pub(super) const PROTOCOL_MAP: &str = "KAFKA_CFG_LISTENER_SECURITY_PROTOCOL_MAP";
 pub(super) const CONTROLLER_NAMES: &str = "KAFKA_CFG_CONTROLLER_LISTENER_NAMES";
@@ -26,13 +29,22 @@ pub(super) const TRUSTSTORE: &str = "KAFKA_TLS_TRUSTSTORE_FILE";
 pub(super) const MOUNTED_CONFIG: &str = "/bitnami/kafka/config";
 pub(super) const CONFIG: &str = "/opt/bitnami/kafka/config";
 
-const VOTERS: &str = "KAFKA_CFG_CONTROLLER_QUORUM_VOTERS";
-const BOOTSTRAP_SERVERS: &str = "KAFKA_CFG_CONTROLLER_QUORUM_BOOTSTRAP_SERVERS";
+pub(super) const VOTERS: &str = "KAFKA_CFG_CONTROLLER_QUORUM_VOTERS";
+pub(super) const BOOTSTRAP_SERVERS: &str = "KAFKA_CFG_CONTROLLER_QUORUM_BOOTSTRAP_SERVERS";
+pub(super) const INITIAL_CONTROLLERS: &str = "KAFKA_INITIAL_CONTROLLERS";
+pub(super) const KRAFT_VERSION: &str = "KAFKA_KRAFT_VERSION";
+pub(super) const SKIP_FORMAT: &str = "KAFKA_SKIP_KRAFT_STORAGE_INIT";
+
+/// The names of the cluster id. The first is the newer one, and wins.
+pub(in super::super) const CLUSTER_IDS: [&str; 2] = ["KAFKA_CLUSTER_ID", "KAFKA_KRAFT_CLUSTER_ID"];
+
+/// The default of [`BOOTSTRAP_SERVERS`].
+pub(super) const OWN_CONTROLLER: &str = "localhost:9093";
 
 /// The variables that `NAME_FILE` can set, with their defaults. `passwords` has more defaults.
 const FROM_FILES: [(&str, &str); 13] = [
-    ("KAFKA_CLUSTER_ID", ""),
-    ("KAFKA_KRAFT_CLUSTER_ID", ""),
+    (CLUSTER_IDS[0], ""),
+    (CLUSTER_IDS[1], ""),
     (MECHANISMS, "PLAIN,SCRAM-SHA-256,SCRAM-SHA-512"),
     ("KAFKA_INTER_BROKER_USER", "user"),
     (BROKER_PASSWORD, ""),
@@ -45,6 +57,9 @@ const FROM_FILES: [(&str, &str); 13] = [
     (TLS_TYPE, "JKS"),
     (CLIENT_AUTH, "required"),
 ];
+
+/// The variables of the format that `NAME_FILE` can set.
+const OF_FORMAT: [&str; 3] = [INITIAL_CONTROLLERS, KRAFT_VERSION, SKIP_FORMAT];
 
 /// The old names that differ from the new ones by more than `CFG_`.
 const RENAMED: [(&str, &str); 6] = [
@@ -59,12 +74,11 @@ const RENAMED: [(&str, &str); 6] = [
     ("KAFKA_BROKER_PASSWORD", PASSWORDS),
 ];
 
-/// The only keys that a variable without `CFG_` sets.
-const WITHOUT_CFG: [&str; 33] = [
+/// The only keys that a variable without `CFG_` sets, beside that of the quorum.
+const WITHOUT_CFG: [&str; 32] = [
     "ADVERTISED_LISTENERS",
     "AUTO_CREATE_TOPICS_ENABLE",
     "BROKER_ID",
-    "CONTROLLER_QUORUM_VOTERS",
     "DEFAULT_REPLICATION_FACTOR",
     "DELETE_TOPIC_ENABLE",
     "INTER_BROKER_LISTENER_NAME",
@@ -96,24 +110,22 @@ const WITHOUT_CFG: [&str; 33] = [
     "ZOOKEEPER_CONNECTION_TIMEOUT_MS",
 ];
 
-/// The keys that `KAFKA_NAME_COMMAND` sets to the output of a command.
-const FROM_COMMANDS: [&str; 4] = [
-    "NODE_ID",
-    "BROKER_ID",
-    "CONTROLLER_QUORUM_VOTERS",
-    "CONTROLLER_QUORUM_BOOTSTRAP_SERVERS",
-];
-
 /// Applies files, defaults, old names and commands, in the script's order. An old name wins.
 pub(super) fn resolve(shell: &mut Shell<'_>) -> Result<(), ConfigFinding> {
     for (name, default) in FROM_FILES {
+        read_file(shell, name)?;
+        shell.default(name, default);
+    }
+    let builds = Builds::of(shell.dialect);
+    if builds == Builds::Dynamic {
+        read_file(shell, BOOTSTRAP_SERVERS)?;
+    }
+    for name in OF_FORMAT {
+        // No key depends on these, so their files are not read.
         let file = format!("{name}_FILE");
         if shell.is_given(&file) {
-            let content = shell.text(&file).map(|path| shell.content(path, &file));
-            shell.export(name, content.transpose()?.flatten(), &file);
-            shell.unset(&file);
+            shell.export(name, None, &file);
         }
-        shell.default(name, default);
     }
     passwords::apply_defaults(shell);
     if shell.is_given("KAFKA_OPTS_FILE") {
@@ -125,19 +137,52 @@ pub(super) fn resolve(shell: &mut Shell<'_>) -> Result<(), ConfigFinding> {
     for name in WITHOUT_CFG {
         alias(shell, &format!("KAFKA_{name}"), &format!("{PREFIX}{name}"));
     }
-    for name in FROM_COMMANDS {
-        let command = format!("KAFKA_{name}_COMMAND");
-        if shell.is_given(&command) {
-            shell.export(&format!("{PREFIX}{name}"), None, &command);
-        }
+    let quorum: &[&str] = match builds {
+        Builds::Early | Builds::Static => &[VOTERS],
+        Builds::Between => &[VOTERS, BOOTSTRAP_SERVERS],
+        Builds::Dynamic => &[BOOTSTRAP_SERVERS],
+    };
+    for name in quorum {
+        let short = name.replacen("CFG_", "", 1);
+        alias(shell, &short, name);
+        command(shell, &format!("{short}_COMMAND"), name);
     }
-    // Only the later builds of 4.0 have this default, and only they start without voters.
-    // An image without a version may be any of these builds.
-    let is_later = shell.dialect.is_known && shell.dialect.is_since("4.1");
-    if is_later || shell.dialect.is_since("4.0") && shell.is_empty(VOTERS) {
-        shell.default(BOOTSTRAP_SERVERS, "localhost:9093");
+    command(shell, "KAFKA_NODE_ID_COMMAND", NODE_ID);
+    command(
+        shell,
+        "KAFKA_INITIAL_CONTROLLERS_COMMAND",
+        INITIAL_CONTROLLERS,
+    );
+    if !shell.dialect.is_known || !shell.dialect.is_since("4.0") {
+        command(shell, "BROKER_ID_COMMAND", BROKER_ID);
+        command(shell, "KAFKA_BROKER_ID_COMMAND", BROKER_ID);
+    }
+    if builds == Builds::Early && shell.is_empty(NODE_ID) {
+        command(shell, "NODE_ID_COMMAND", NODE_ID);
+    }
+    // If a build of 4.0 starts without voters, it is one with this default.
+    if builds == Builds::Dynamic || shell.dialect.is_since("4.0") && shell.is_empty(VOTERS) {
+        shell.default(BOOTSTRAP_SERVERS, OWN_CONTROLLER);
     }
     Ok(())
+}
+
+/// Sets a variable to the content of the file that `NAME_FILE` names.
+fn read_file(shell: &mut Shell<'_>, name: &str) -> Result<(), ConfigFinding> {
+    let file = format!("{name}_FILE");
+    if shell.is_given(&file) {
+        let content = shell.text(&file).map(|path| shell.content(path, &file));
+        shell.export(name, content.transpose()?.flatten(), &file);
+        shell.unset(&file);
+    }
+    Ok(())
+}
+
+/// Sets a variable to the output of the command in another, which is not known.
+fn command(shell: &mut Shell<'_>, source: &str, name: &str) {
+    if shell.is_given(source) {
+        shell.export(name, None, source);
+    }
 }
 
 fn alias(shell: &mut Shell<'_>, old: &str, new: &str) {

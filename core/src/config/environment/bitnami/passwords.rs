@@ -52,7 +52,16 @@ pub(super) fn apply_defaults(shell: &mut Shell<'_>) {
 
 /// Records that the script ends if a listener's variable is empty (`check_listener_protocols`).
 pub(super) fn require(shell: &mut Shell<'_>, name: &str) {
-    if Defaults::of(shell.dialect) == Defaults::Dropped {
+    if Defaults::of(shell.dialect) != Defaults::Dropped {
+        return;
+    }
+    if name == PASSWORDS && shell.is_empty(PASSWORDS) && shell.is_empty(USERS) {
+        shell.ensure(
+            USERS,
+            " and KAFKA_CLIENT_PASSWORDS for a listener with SASL",
+        );
+    } else if name != PASSWORDS {
+        // If only one of the clients' lists is empty, they differ in length.
         shell.ensure(name, " for a listener with SASL");
     }
 }

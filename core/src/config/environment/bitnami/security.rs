@@ -61,7 +61,7 @@ impl Peer {
 
 pub(super) fn configure(shell: &mut Shell<'_>) -> Result<(), ConfigFinding> {
     validate(shell);
-    let (Some(listeners), Some(map)) = (shell.text(LISTENERS), shell.text(PROTOCOL_MAP)) else {
+    let Some(map) = shell.text(PROTOCOL_MAP) else {
         // Any listener may get a key or a login entry.
         shell.result.is_complete = false;
         return Ok(());
@@ -78,10 +78,19 @@ pub(super) fn configure(shell: &mut Shell<'_>) -> Result<(), ConfigFinding> {
         shell.result.is_complete = false;
         return Ok(());
     }
-    let is_used =
-        |item: &Mapped| item.protocol.ends_with("SSL") && listeners.contains(&item.listener);
-    if map.iter().any(is_used) || map.is_empty() && listeners.contains("SSL:") {
+    let mut with_tls = map.iter().filter(|item| item.protocol.ends_with("SSL"));
+    if let Some(listeners) = shell.text(LISTENERS) {
+        let is_used = with_tls.any(|item| listeners.contains(&item.listener));
+        if is_used || map.is_empty() && listeners.contains("SSL:") {
+            tls(shell)?;
+        }
+    } else if map.is_empty() || with_tls.next().is_some() {
+        // It is not known whether the script writes the keys of TLS.
+        let before = shell.result.entries.len();
         tls(shell)?;
+        for entry in shell.result.entries.iter_mut().skip(before) {
+            entry.value = None;
+        }
     }
     let has_login_file = has_login_file(shell)?;
     if has_login_file {

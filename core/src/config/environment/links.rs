@@ -1,0 +1,37 @@
+//! The variables that Kubernetes sets for each Service of a namespace, unless the pod has
+//! `enableServiceLinks: false`. Those of `kafka` and `kafka-x` begin with `KAFKA_`.
+
+use alloc::format;
+
+use super::shell::Shell;
+use crate::problems::configuration::images as problem;
+
+/// Returns whether a variable is the `NAME_PORT` of a Service, such as `tcp://10.0.0.1:9092`.
+pub(super) fn is_address(shell: &Shell<'_>, name: &str) -> bool {
+    let (Some(service), Some(_)) = (name.strip_suffix("_PORT"), shell.get(name)) else {
+        return false;
+    };
+    match shell.text(name) {
+        Some(text) => text.starts_with("tcp://") || text.starts_with("udp://"),
+        None => shell.get(&format!("{service}_SERVICE_HOST")).is_some(),
+    }
+}
+
+/// Returns whether a variable is any of those of a Service.
+pub(super) fn is_link(shell: &Shell<'_>, name: &str) -> bool {
+    let ends = name
+        .match_indices("_PORT")
+        .chain(name.match_indices("_SERVICE_"));
+    let mut services = ends.filter_map(|(end, _)| name.get(..end));
+    services.any(|service| is_address(shell, &format!("{service}_PORT")))
+}
+
+/// Refuses the address of a Service in a variable that the script takes for something else. Returns
+/// whether it is one.
+pub(super) fn refuse_address(shell: &mut Shell<'_>, name: &str) -> bool {
+    let is_refused = is_address(shell, name);
+    if is_refused {
+        shell.refuse(name, problem::address_of_service(name));
+    }
+    is_refused
+}
