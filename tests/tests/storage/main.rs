@@ -12,6 +12,7 @@ mod directories;
 mod environment;
 mod golden;
 mod habits;
+mod images;
 mod keys;
 mod passwords;
 mod release;

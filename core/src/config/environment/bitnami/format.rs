@@ -69,7 +69,7 @@ fn check_flags(shell: &mut Shell<'_>) {
 }
 
 /// Leaves out the default bootstrap server of a static voter. A voter asks the other voters, so the
-/// value has no effect that a check could judge.
+/// value has no effect. A broker asks only the bootstrap servers, so it keeps the value.
 pub(super) fn drop_idle_default(shell: &mut Shell<'_>) {
     let is_default = shell.text(BOOTSTRAP_SERVERS) == Some(OWN_CONTROLLER);
     if is_default && shell.runs_itself() && is_controller(shell) && shell.is_given(VOTERS) {

@@ -137,15 +137,12 @@ pub(super) fn resolve(shell: &mut Shell<'_>) -> Result<(), ConfigFinding> {
     for name in WITHOUT_CFG {
         alias(shell, &format!("KAFKA_{name}"), &format!("{PREFIX}{name}"));
     }
-    let quorum: &[&str] = match builds {
-        Builds::Early | Builds::Static => &[VOTERS],
-        Builds::Between => &[VOTERS, BOOTSTRAP_SERVERS],
-        Builds::Dynamic => &[BOOTSTRAP_SERVERS],
-    };
-    for name in quorum {
-        let short = name.replacen("CFG_", "", 1);
-        alias(shell, &short, name);
-        command(shell, &format!("{short}_COMMAND"), name);
+    // A script has the short name and the command for only one key of the quorum.
+    if builds != Builds::Dynamic {
+        alias_and_command(shell, VOTERS);
+    }
+    if builds == Builds::Dynamic || builds == Builds::Between && shell.is_empty(VOTERS) {
+        alias_and_command(shell, BOOTSTRAP_SERVERS);
     }
     command(shell, "KAFKA_NODE_ID_COMMAND", NODE_ID);
     command(
@@ -189,4 +186,10 @@ fn alias(shell: &mut Shell<'_>, old: &str, new: &str) {
     if let Some(variable) = shell.get(old) {
         shell.export(new, variable.value.clone(), old);
     }
+}
+
+fn alias_and_command(shell: &mut Shell<'_>, name: &str) {
+    let short = name.replacen("CFG_", "", 1);
+    alias(shell, &short, name);
+    command(shell, &format!("{short}_COMMAND"), name);
 }

@@ -1,0 +1,243 @@
+//! The translation of variables, against what the images' own scripts did (`tests/data/images`).
+
+use std::collections::BTreeMap;
+
+use krabka_format_core::config::environment::{
+    Container, Image, Translation, Variable, run_script,
+};
+use krabka_format_core::config::{
+    Dialect, Place, Review, ServerProperties, Sources, Surroundings, parse_version,
+};
+use krabka_format_core::filesystem::{ErrorKind, Fault, Operation};
+use krabka_format_tests::storage::{Home, Ran};
+
+const CASES: &str = include_str!("../../data/images/cases.tsv");
+const ANSWERS: &str = include_str!("../../data/images/answers.tsv");
+
+/// The keys that the answers leave out begin with these.
+const SHIPPED: [&str; 7] = [
+    "num.",
+    "socket.",
+    "log.retention.",
+    "log.segment.",
+    "offsets.topic.",
+    "transaction.state.",
+    "share.coordinator.",
+];
+
+type Pairs = BTreeMap<&'static str, &'static str>;
+
+fn rows<const N: usize>(table: &'static str) -> impl Iterator<Item = [&'static str; N]> {
+    let lines = table.lines().filter(|line| !line.starts_with('#'));
+    lines.map(|line| line.split('\t').collect::<Vec<_>>().try_into().unwrap())
+}
+
+fn variables_of(case: &str) -> Pairs {
+    let [_, base, changes] = rows::<3>(CASES).find(|row| row[0] == case).unwrap();
+    let mut pairs = match base {
+        "-" => Pairs::new(),
+        _ => variables_of(base),
+    };
+    for change in changes.split(' ') {
+        match change.split_once('=') {
+            Some((name, value)) => pairs.insert(name, value),
+            None => pairs.remove(change.trim_start_matches('-')),
+        };
+    }
+    pairs
+}
+
+/// The files of the container in which the scripts ran.
+struct Secrets;
+
+impl Sources for Secrets {
+    fn variable(&self, _: &str) -> Option<String> {
+        None
+    }
+
+    fn file(&self, path: &str) -> Result<Vec<u8>, Fault> {
+        match path {
+            "/etc/kafka/secrets/password" => Ok("secret\n".into()),
+            _ => Err(Fault::new(Operation::Open, ErrorKind::NotFound)),
+        }
+    }
+}
+
+/// One run of a real script.
+struct Run {
+    name: String,
+    image: Image,
+    dialect: Dialect,
+    variables: Pairs,
+    answer: &'static str,
+    id: &'static str,
+    keys: Pairs,
+}
+
+fn runs() -> Vec<Run> {
+    let mut runs = Vec::new();
+    for [image, versions, case, answer, id, _, keys] in rows(ANSWERS) {
+        let pairs = keys.split('|').filter_map(|pair| pair.split_once('='));
+        runs.extend(versions.split(' ').map(|version| Run {
+            name: format!("{image} {version} {case}"),
+            image: *Image::ALL.iter().find(|one| one.name() == image).unwrap(),
+            dialect: parse_version(version, "the answers").unwrap(),
+            variables: variables_of(case),
+            answer,
+            id,
+            keys: pairs.clone().collect(),
+        }));
+    }
+    for image in Image::ALL {
+        assert!(runs.iter().any(|run| run.image == image), "{image:?}");
+    }
+    runs
+}
+
+impl Run {
+    /// Translates the variables, of which `hidden` has no known value.
+    fn translate(&self, files: Option<&dyn Sources>, hidden: &str) -> Translation {
+        let variable = |(line, (name, value)): (usize, (&&str, &&str))| {
+            let value = (*name != hidden).then(|| value.to_string().into());
+            Variable::at(Place::line("case", line), name.to_string(), value)
+        };
+        let variables: Vec<Variable> = (1..).zip(&self.variables).map(variable).collect();
+        let mut container = Container::at(&Place::Defaults, &variables);
+        container.files = files;
+        run_script(self.image, self.dialect, &container).unwrap()
+    }
+}
+
+fn keys_of(translation: &Translation) -> BTreeMap<&str, Option<&str>> {
+    let entries = translation.entries.iter();
+    entries
+        .filter(|entry| !SHIPPED.iter().any(|prefix| entry.key.starts_with(prefix)))
+        .map(|entry| (&*entry.key, entry.value.as_deref().map(String::as_str)))
+        .collect()
+}
+
+/// Fails with the differences of all runs.
+fn assert_each(difference: impl Fn(&Run) -> Option<String>) {
+    let named = |run: &Run| Some(format!("{}: {}", run.name, difference(run)?));
+    let differences: Vec<String> = runs().iter().filter_map(named).collect();
+    assert!(differences.is_empty(), "{}", differences.join("\n"));
+}
+
+#[test]
+fn finds_a_fault_exactly_where_no_node_starts() {
+    assert_each(|run| {
+        let ours = run.translate(None, "");
+        let ends = !ours.script_faults.is_empty();
+        let is_warned = |code| ours.script_notes.iter().any(|note| note.code() == code);
+        let may_end = is_warned(krabka_format_core::Code::StartScriptVaries);
+        let file = ServerProperties::of_keys(Place::Defaults, ours.entries, run.dialect, &Secrets);
+        let review = Review::of(file, &Surroundings::default());
+        let is_refused = review.findings.iter().any(|one| !one.code().is_note());
+        // Where the builds of a version differ, a note stands for the fault.
+        let agrees = match run.answer {
+            "starts" => !ends,
+            "ends" => ends || may_end,
+            _ => ends || may_end || is_refused,
+        };
+        (!agrees).then(|| format!("{}, but {:?}", run.answer, ours.script_faults))
+    });
+}
+
+#[test]
+fn writes_the_keys_of_each_node_that_starts() {
+    assert_each(|run| {
+        let ours = run.translate(Some(&Secrets), "");
+        let mut ours = keys_of(&ours);
+        // The output of a command is not known.
+        let has_command = run.variables.values().any(|value| *value == "seven");
+        for value in ours.values_mut().filter(|_| has_command) {
+            value.get_or_insert("7");
+        }
+        let real = run.keys.iter().map(|(key, value)| (*key, Some(*value)));
+        let mut real: BTreeMap<_, _> = real.collect();
+        // Confluent's scripts write these by accident, and they have no effect.
+        real.retain(|key, value| match *key {
+            "zookeeper.connect" | "advertised.listeners" => *value != Some(""),
+            _ => *key != "heap.opts",
+        });
+        let differs = |key: &&&str| ours.get(**key) != real.get(**key);
+        let keys: Vec<_> = ours.keys().chain(real.keys()).filter(differs).collect();
+        (run.answer == "starts" && !keys.is_empty()).then(|| format!("{keys:?}"))
+    });
+}
+
+#[test]
+fn knows_the_cluster_id_of_each_format() {
+    assert_each(|run| {
+        let id = run.translate(None, "").cluster_id.and_then(|id| id.value);
+        let ours = id.as_deref().map(String::as_str);
+        let real = Some(run.id).filter(|id| !["random", "empty"].contains(id));
+        (run.id != "-" && ours != real).then(|| format!("{ours:?}, not {real:?}"))
+    });
+}
+
+#[test]
+fn rests_no_fault_and_no_value_on_an_unknown_variable() {
+    assert_each(|run| {
+        let all = run.translate(None, "");
+        let all = keys_of(&all);
+        let misleads = |hidden: &&&str| {
+            let ours = run.translate(None, hidden);
+            let changed = keys_of(&ours).into_iter().any(|(key, value)| {
+                value.is_some() && all.get(key).is_some_and(|known| *known != value)
+            });
+            changed || !ours.script_faults.is_empty()
+        };
+        let names: Vec<_> = run.variables.keys().filter(misleads).collect();
+        (run.answer == "starts" && !names.is_empty()).then(|| format!("{names:?}"))
+    });
+}
+
+/// Checks a compose file with one service `k` that has the variables of a case.
+fn check(image: &str, case: &str) -> Ran {
+    let line = |(name, value)| format!("      {name}: '{value}'\n");
+    let lines: String = variables_of(case).into_iter().map(line).collect();
+    let home = Home::bare();
+    let head = format!("services:\n  k:\n    image: {image}\n    environment:\n");
+    home.write("compose.yaml", head + &lines);
+    home.bash("kafka-storage check compose.yaml")
+}
+
+#[test]
+fn names_the_cause_in_one_fault() {
+    for (image, case, cause) in [
+        ("apache/kafka:4.4.0", "cfg", "does not read KAFKA_CFG_*"),
+        ("confluentinc/cp-kafka:7.5.0", "cfg", "read KAFKA_CFG_*"),
+        ("confluentinc/cp-server:8.2.0", "cfg", "read KAFKA_CFG_*"),
+        ("bitnami/kafka:3.9", "plain", "read KAFKA_CONTROLLER_LIS"),
+        ("confluentinc/cp-kafka:8.1.0", "plain-broker", "their names"),
+        (
+            "confluentinc/cp-kafka:7.9.0",
+            "plain-service",
+            "Links: false",
+        ),
+        ("apache/kafka:4.4.0", "empty-service", "Links: false"),
+        ("bitnami/kafka:4.3", "cfg", "KAFKA_KRAFT_VERSION=0"),
+        ("bitnami/kafka:4.1.1-debian-12-r3", "cfg", "--standalone"),
+        ("bitnami/kafka:4.3", "cfg-servers", "INITIAL_CONTROLLERS"),
+        ("bitnami/kafka:4.3", "cfg-sasl", "KAFKA_CLIENT_USERS"),
+    ] {
+        let ran = check(image, case);
+        let lines = ran.stdout.lines().chain(ran.stderr.lines());
+        let codes = ["[start-script]", "[server-properties]"];
+        let is_fault = |line: &&str| codes.iter().any(|code| line.ends_with(code));
+        let faults: Vec<&str> = lines.filter(is_fault).collect();
+        let is_named = matches!(faults[..], [fault] if fault.contains(cause));
+        assert!(is_named, "{image} {case}: {ran:#?}");
+    }
+}
+
+#[test]
+fn only_notes_an_unread_variable_of_a_node_that_starts() {
+    for (image, case, name) in [
+        ("apache/kafka:4.4.0", "plain-names", "KAFKA_CFG_MIN_INSYNC"),
+        ("bitnami/kafka:3.9", "cfg-new-id", "KAFKA_CLUSTER_ID"),
+    ] {
+        check(image, case).says(0, &format!("this image does not read {name}"));
+    }
+}
