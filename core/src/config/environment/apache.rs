@@ -3,7 +3,7 @@
 use alloc::string::String;
 
 use super::configure::{self, CLUSTER_ID, JMX_PORT, NOT_KEYS};
-use super::shell::Shell;
+use super::shell::{Shell, known};
 use super::{links, misnamed, shipped};
 use crate::config::dialect::Dialect;
 use crate::config::keys;
@@ -82,13 +82,22 @@ fn write(shell: &mut Shell<'_>) -> Result<(), ConfigFinding> {
         return Ok(());
     }
     match variables.first() {
-        None => shipped::add(shell, &DEFAULT_NODE),
+        None => default_node(shell),
         Some(first) if variables.iter().all(|one| links::is_link(shell, &one.name)) => {
             shell.refuse(&first.name, problem::service_hides_defaults(&first.name));
         }
         Some(_) => {}
     }
     Ok(())
+}
+
+fn default_node(shell: &mut Shell<'_>) {
+    shipped::add(shell, &DEFAULT_NODE);
+    // Only the file of 3.9 advertises its controller.
+    if shell.dialect.release.name() == "3.9" {
+        let both = "PLAINTEXT://localhost:9092,CONTROLLER://localhost:9093";
+        shell.set(keys::ADVERTISED, known(both), "");
+    }
 }
 
 /// Returns the key of a variable (`KafkaDockerWrapper.getServerConfigsFromEnv`). Before 4.0, the
