@@ -416,6 +416,9 @@ codes! {
     NameNeedsReadiness "name-needs-readiness" Note;
     ServiceVariable "service-variable" Note;
     FormatMismatch "format-mismatch" Directory;
+    // The start script of an image
+    StartScriptVaries "start-script-varies" Note;
+    VariableNotRead "variable-not-read" Note;
 }
 
 impl Code {
