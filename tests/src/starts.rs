@@ -7,13 +7,14 @@
 //! | `> node N` | limits the next keys to one node. A new node begins as a copy of the first |
 //! | `> format FLAGS` | adds flags to the format |
 //! | `> jaas [TEXT]` | lets the Java options name a JAAS file, which is absent without a text |
+//! | `> property NAME=VALUE` | lets the Java options set a system property |
 //! | `> try WHAT` | lets a client work after the first start: see `tests/kafka/java/Trial.java` |
 //! | `> restart` | starts and stops the nodes, before the next keys apply |
 //! | `> kafka OUTCOME`, `> VERSION OUTCOME` | `starts`, `starts, but: LOGGED` or `fails: LOGGED` |
 //! | `> check CODES`, `> doctor CODES`, `> both CODES` | the findings; `VERSION:` limits a code |
 //!
-//! A value may have `$HERE` for the folder of the case, `$IP` for the loopback address, `$PLAIN` for
-//! Kafka's login module, and `$KEY` and `$CERTIFICATE` in PEM.
+//! A value may have `$HERE` for the folder of the case, `$IP` for the loopback address, `$PLAIN` and
+//! `$SCRAM` for Kafka's login modules, and `$KEY` and `$CERTIFICATE` in PEM.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write as _;
@@ -33,6 +34,7 @@ pub const SECRET: &str = "hunter2";
 
 const CASES: &str = include_str!("../data/starts/cases.txt");
 const PLAIN: &str = "org.apache.kafka.common.security.plain.PlainLoginModule";
+const SCRAM: &str = "org.apache.kafka.common.security.scram.ScramLoginModule";
 
 /// The keys of a node.
 pub type Keys = BTreeMap<String, String>;
@@ -61,6 +63,8 @@ pub struct Case {
     pub trial: Option<&'static str>,
     /// The text of the JAAS file, if the Java options name one.
     pub jaas: Option<&'static str>,
+    /// The name and the value of a system property that the Java options set.
+    pub property: Option<(&'static str, &'static str)>,
     format: &'static str,
     outcomes: BTreeMap<&'static str, Outcome>,
     check: &'static str,
@@ -119,6 +123,7 @@ impl Case {
         match word {
             "format" => self.format = rest,
             "jaas" => self.jaas = Some(rest),
+            "property" => self.property = rest.split_once('='),
             "try" => self.trial = Some(rest),
             "restart" => self.earlier = Some(self.nodes.clone()),
             "check" => self.check = rest,
@@ -161,6 +166,7 @@ impl<'a> Site<'a> {
         replaced.push(("$HERE".into(), home.path().display().to_string()));
         replaced.push(("$IP".into(), "127.0.0.1".into()));
         replaced.push(("$PLAIN".into(), PLAIN.into()));
+        replaced.push(("$SCRAM".into(), SCRAM.into()));
         let site = Self {
             home,
             case,
@@ -223,12 +229,14 @@ impl<'a> Site<'a> {
 
     /// Runs `doctor` on the first node, with the Java options of the case.
     pub fn doctor(&self) -> Ran {
-        let options = self.case.jaas.map_or(
-            "",
-            |_| "KAFKA_OPTS='-Xss1m -Djava.security.auth.login.config=jaas.conf'",
-        );
-        self.home
-            .bash(&format!("{options} kafka-storage doctor --json -c n1"))
+        let jaas = (self.case.jaas).map(|_| ("java.security.auth.login.config", "jaas.conf"));
+        let mut options = String::from("-Xss1m");
+        for (name, value) in jaas.into_iter().chain(self.case.property) {
+            write!(options, " -D{name}={}", self.filled(value)).expect("a text grows");
+        }
+        self.home.bash(&format!(
+            "KAFKA_OPTS='{options}' kafka-storage doctor --json -c n1"
+        ))
     }
 
     fn misjudged(&self, command: &str, ran: &Ran, expected: &str) -> Option<String> {
@@ -279,15 +287,22 @@ pub fn review_login(version: &str, line: &str) -> Review {
         ("sasl.mechanism.controller.protocol", "PLAIN"),
         ("listener.name.c.plain.sasl.jaas.config", line),
     ];
-    let entry = |(number, (key, value)): (usize, (&str, &str))| {
-        Entry::at(
-            Place::line("keys", number),
-            key.into(),
-            Some(String::from(value).into()),
-        )
+    let keys = keys.map(|(key, value)| (key, Some(value)));
+    review_keys(version, keys, &Surroundings::default())
+}
+
+/// Reviews keys, of which some may have no known value.
+pub fn review_keys<'a>(
+    version: &str,
+    keys: impl IntoIterator<Item = (&'a str, Option<&'a str>)>,
+    surroundings: &Surroundings,
+) -> Review {
+    let entry = |(number, (key, value)): (usize, (&str, Option<&str>))| {
+        let value = value.map(|value| String::from(value).into());
+        Entry::at(Place::line("keys", number), key.into(), value)
     };
     let entries = (1..).zip(keys).map(entry).collect();
     let dialect = parse_version(version, "test").expect(version);
     let file = ServerProperties::of_keys(Place::file("keys"), entries, dialect, &Nowhere);
-    Review::of(file, &Surroundings::default())
+    Review::of(file, surroundings)
 }

@@ -70,6 +70,7 @@ public final class Host {
             case "phase": return ended ? "ended" : nodes.stream().allMatch(node -> node.ready) ? "ready" : "starting";
             case "stop": return stop();
             case "jaas": return nameJaasFile(call.get("path").textValue());
+            case "property": return setProperty(call.get("name").textValue(), call.get("value").textValue());
             default: throw new IllegalArgumentException("no such call: " + call.get("call"));
         }
     }
@@ -85,6 +86,12 @@ public final class Host {
     private boolean nameJaasFile(String path) {
         System.getProperties().compute("java.security.auth.login.config", (key, earlier) -> path);
         javax.security.auth.login.Configuration.setConfiguration(null);
+        return true;
+    }
+
+    /** Sets a system property, or removes it if the value is null. */
+    private boolean setProperty(String name, String value) {
+        System.getProperties().compute(name, (key, earlier) -> value);
         return true;
     }
 

@@ -1,6 +1,7 @@
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
 import java.lang.reflect.Field;
+import java.lang.reflect.InvocationTargetException;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -157,13 +158,27 @@ public final class Values {
     }
 
     /** Repeats the calls with which a starting node reads the configuration. */
-    private static void start(KafkaConfig config) {
+    private static void start(KafkaConfig config) throws Exception {
         Sensor.RecordingLevel.forName(config.getString("metrics.recording.level"));
         config.valuesWithPrefixOverride("listener.name.plaintext.");
         if (config.getList("process.roles").contains("broker")) {
             Map<String, Object> defaults = config.extractLogConfigMap();
-            LogConfig.validateBrokerLogConfigValues(defaults, config.getBoolean("remote.log.storage.system.enable"));
+            validate(defaults, config.getBoolean("remote.log.storage.system.enable"));
             new LogConfig(defaults);
+        }
+    }
+
+    /** Calls what LogManager.apply calls. Kafka 3.5 has no rules about remote storage there. */
+    private static void validate(Map<String, Object> defaults, boolean isTiered) throws Exception {
+        try {
+            try {
+                LogConfig.class.getMethod("validateBrokerLogConfigValues", Map.class, boolean.class)
+                    .invoke(null, defaults, isTiered);
+            } catch (NoSuchMethodException beforeKafka36) {
+                LogConfig.class.getMethod("validateValues", Map.class).invoke(null, defaults);
+            }
+        } catch (InvocationTargetException refused) {
+            throw (Exception) refused.getCause();
         }
     }
 

@@ -7,12 +7,16 @@ use std::{env, fmt};
 /// A release of Apache Kafka, whose jars are in `target/kafka/<version>`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Release {
+    /// 3.5.2: the first release whose values are checked.
+    V3_5_2,
     /// 3.6.2: the last release without directory ids.
     V3_6_2,
     /// 3.7.2: the first release whose tool compares the ids of formatted directories.
     V3_7_2,
     /// 3.8.1: the first release with `--feature`.
     V3_8_1,
+    /// 3.9.0: the only version that advertises 0.0.0.0 for a controller, and so refuses it.
+    V3_9_0,
     /// 3.9.1: a patch release of 3.9. 3.9 is the last minor release that runs on Java 11, and the
     /// first with a dynamic quorum.
     V3_9_1,
@@ -38,7 +42,7 @@ impl Release {
     /// too.
     pub const ALL: [Self; 2] = [Self::V4_3_1, Self::V4_4_0];
 
-    /// Every release, the oldest first.
+    /// Every release that nodes are started with, the oldest first.
     pub const EVERY: [Self; 10] = [
         Self::V3_6_2,
         Self::V3_7_2,
@@ -55,9 +59,11 @@ impl Release {
     /// Returns the version, as in the names of Kafka's artifacts.
     pub const fn version(self) -> &'static str {
         match self {
+            Self::V3_5_2 => "3.5.2",
             Self::V3_6_2 => "3.6.2",
             Self::V3_7_2 => "3.7.2",
             Self::V3_8_1 => "3.8.1",
+            Self::V3_9_0 => "3.9.0",
             Self::V3_9_1 => "3.9.1",
             Self::V3_9_2 => "3.9.2",
             Self::V4_0_0 => "4.0.0",

@@ -64,6 +64,11 @@ impl Host {
         self.demand(&json!({"call": "jaas", "path": path}));
     }
 
+    /// Sets or removes a system property, for the next nodes.
+    pub fn set_property(&mut self, name: &str, value: Option<&str>) {
+        self.demand(&json!({"call": "property", "name": name, "value": value}));
+    }
+
     /// Makes a call that needs a JVM, and an answer.
     fn demand(&mut self, call: &Value) {
         let jvm = self.jvm.get_or_insert_with(|| {

@@ -63,6 +63,7 @@ impl Judge {
         site.home.write("key.p12", store);
         let pem = format!("{}\n{}\n", self.key, self.certificate);
         site.home.write("key.pem", pem);
+        site.home.write("jwks.json", r#"{"keys": []}"#);
         site
     }
 
@@ -120,6 +121,9 @@ impl Judge {
         let mut differences: Vec<String> = site.misjudged_by_doctor().into_iter().collect();
         let jaas = case.jaas.map(|_| site.home.path().join("jaas.conf"));
         self.host.name_jaas_file(jaas.as_deref());
+        if let Some((name, value)) = case.property {
+            self.host.set_property(name, Some(&site.filled(value)));
+        }
         let (of_node, of_client) = match recorded {
             Outcome::Starts => (PATIENT_MS, PATIENT_MS),
             Outcome::StartsBut(_) => (PATIENT_MS, IMPATIENT_MS),
@@ -129,6 +133,9 @@ impl Judge {
         let error = self.work(&site, trial.filter(|_| is_ready), of_client);
         let said = self.host.log() + error.as_deref().unwrap_or_default();
         self.host.stop();
+        if let Some((name, _)) = case.property {
+            self.host.set_property(name, None);
+        }
         let agrees = match recorded {
             Outcome::Starts => is_ready && error.is_none(),
             Outcome::StartsBut(text) => error.is_some() && said.contains(text),
