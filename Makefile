@@ -167,7 +167,7 @@ test-cluster: test-programs
 
 # CI compares three of these releases, and starts no node.
 test-keys: test-programs
-	scripts/kafka 3.9.1 4.0.0 4.1.1 4.2.0 4.3.1 4.4.0
+	scripts/kafka 3.5.2 3.6.2 3.7.2 3.8.1 3.9.0 3.9.1 4.0.0 4.1.1 4.2.0 4.3.1 4.4.0
 	$(CARGO) test $(TESTED) --test keys -- --include-ignored --nocapture --test-threads=1
 
 # Starts about 200 nodes, in some ten minutes. CI starts four of them.

@@ -404,6 +404,12 @@ codes! {
     FindingGone "finding-gone" Directory;
     MountNotConfirmed "mount-not-confirmed" USAGE;
     RepairRecord "repair-record" Directory;
+    // The keys of one node
+    ScramBetweenVoters "scram-between-voters" USAGE;
+    SystemProperty "system-property" USAGE;
+    SystemPropertyNotSeen "system-property-not-seen" Note;
+    RepeatedKey "repeated-key" Note;
+    ConflictMarkers "conflict-markers" Note;
 }
 
 impl Code {

@@ -67,6 +67,19 @@ impl Dialect {
             .is_some_and(|patch| COMPARED.contains(&&*version(patch)))
     }
 
+    /// Returns whether this is known to be Apache's own build of its release.
+    pub(super) const fn is_apaches(self) -> bool {
+        self.is_known && !self.is_of_vendor
+    }
+
+    /// Returns whether the version is 3.9.1 or a later one, unless that is not known.
+    pub(super) fn is_since_3_9_1(self) -> Option<bool> {
+        match self.release.name() {
+            "3.9" => self.patch.map(|patch| patch >= 1),
+            _ => Some(self.is_since("4.0")),
+        }
+    }
+
     /// Returns whether the quorum is dynamic exactly if `controller.quorum.voters` is empty. In
     /// earlier versions, it is dynamic exactly if a flag says so.
     pub(super) fn has_quorum_in_config(self) -> bool {

@@ -4,6 +4,7 @@ use alloc::collections::BTreeSet;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use super::properties::ServerProperties;
 use crate::rules::configuration::{ConfigFinding, Place, Suspicion};
 
 /// The findings about one node.
@@ -42,4 +43,15 @@ impl Findings {
     pub(super) fn leave_out(&mut self, what: impl Into<String>) {
         self.not_checked.insert(what.into());
     }
+}
+
+/// Returns what `read` makes of a key, unless the key is refused, is not known, or may be set in a
+/// place that was not read.
+pub(super) fn known<T>(
+    file: &ServerProperties<'_>,
+    key: &str,
+    read: impl FnOnce(&ServerProperties<'_>) -> Result<T, ConfigFinding>,
+    into: &mut Findings,
+) -> Option<T> {
+    file.is_settled(key).then(|| into.keep(read(file)))?
 }

@@ -17,6 +17,20 @@ pub(super) struct Roles {
 }
 
 impl Roles {
+    /// Stands for roles that are not known. No rule about one role applies to it.
+    pub(super) const NOT_KNOWN: Self = Self {
+        is_broker: false,
+        is_controller: false,
+    };
+
+    pub(super) const fn is_only_controller(self) -> bool {
+        self.is_controller && !self.is_broker
+    }
+
+    pub(super) const fn is_only_broker(self) -> bool {
+        self.is_broker && !self.is_controller
+    }
+
     /// Reads the roles (`KafkaConfig.parseProcessRoles`).
     pub(super) fn read(file: &ServerProperties<'_>) -> Result<Self, ConfigFinding> {
         let roles = file.list(ROLES)?.ok_or_else(|| file.missing(ROLES))?;
@@ -46,7 +60,7 @@ impl Roles {
 pub(super) fn is_legacy(file: &ServerProperties<'_>) -> bool {
     let has_roles = matches!(file.text(ROLES), Ok(Some(roles)) if !roles.is_empty());
     let may_be_legacy = !file.dialect.is_known || !file.dialect.is_since("4.0");
-    may_be_legacy && !has_roles && file.has(ZOOKEEPER)
+    may_be_legacy && !has_roles && !file.is_unknown(ROLES) && file.has(ZOOKEEPER)
 }
 
 /// Returns `broker.id`. Kafka copies a missing one from `node.id` (`KafkaConfig.populateSynonyms`),

@@ -20,6 +20,7 @@ mod format;
 mod identity;
 mod internal_topics;
 mod keys;
+mod known;
 mod lasting;
 mod listeners;
 mod node;
@@ -33,6 +34,7 @@ mod release;
 mod released;
 mod review;
 mod security;
+mod slips;
 mod storage;
 mod surroundings;
 #[cfg(test)]

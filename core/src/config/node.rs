@@ -39,6 +39,7 @@ pub struct NodeConfig {
 
 impl NodeConfig {
     /// Reads and checks the keys. Of several faults, the refusal names the one that Kafka names.
+    /// `known.rs` applies the same rules to a node whose keys are known only in part.
     pub(super) fn read(file: &ServerProperties<'_>) -> Result<Self, ConfigFinding> {
         if identity::is_legacy(file) {
             return Err(file.finding(ROLES, problem::legacy()));
@@ -71,12 +72,10 @@ impl NodeConfig {
         };
         let listeners = Listeners::read(file, controller_names)?;
         quorum.check_reachable(file)?;
-        if !roles.is_broker {
-            listeners.check_only_controller(file)?;
-        }
+        listeners.check(&listeners::BEFORE_THE_VOTERS, file, roles)?;
         quorum.check_membership(file, roles, node_id)?;
-        listeners.check_controller_names(file, roles)?;
-        listeners.check_advertised(file, roles)?;
+        quorum.check_joining(file, roles)?;
+        listeners.check(&listeners::AFTER_THE_VOTERS, file, roles)?;
         let inter_broker_listener = listeners.inter_broker(file)?;
         listeners.check_early_start(file)?;
         storage.check_cordoned(file)?;

@@ -12,6 +12,7 @@ use zeroize::Zeroizing;
 
 use super::dialect::Dialect;
 use super::providers::{Provider, Sources};
+use super::slips;
 use crate::java::properties::{load_with_lines, store_ascii};
 use crate::java::text::trim;
 use crate::mask::{Secret, has_secret};
@@ -87,6 +88,10 @@ pub struct ServerProperties<'a> {
     #[debug(skip)]
     pub(super) sources: &'a dyn Sources,
     notes: RefCell<Vec<ConfigFinding>>,
+    /// The notes on lines that an edit has left behind. A format does not print them.
+    pub(super) slips: Vec<ConfigFinding>,
+    /// False if more keys may come from a place that was not read.
+    pub(super) is_complete: bool,
     pub(super) places: Places,
     /// The Kafka that reads the file.
     pub(super) dialect: Dialect,
@@ -114,10 +119,11 @@ impl<'a> ServerProperties<'a> {
             notes.push(ConfigFinding::new(&whole, problem::byte_order_mark()));
         }
         let entry = |(line, key, value)| Entry::at(in_line(line), key, Some(Zeroizing::new(value)));
-        let entries = pairs.into_iter().map(entry).collect();
+        let entries: Vec<Entry> = pairs.into_iter().map(entry).collect();
         Ok(Self {
             bytes,
             notes: notes.into(),
+            slips: slips::find(&entries),
             ..Self::of_keys(whole, entries, dialect, sources)
         })
     }
@@ -135,6 +141,8 @@ impl<'a> ServerProperties<'a> {
             bytes: Zeroizing::default(),
             sources,
             notes: RefCell::default(),
+            slips: Vec::new(),
+            is_complete: true,
             places: Places {
                 whole,
                 of_keys: BTreeMap::new(),
@@ -183,6 +191,16 @@ impl<'a> ServerProperties<'a> {
 
     pub(super) fn has(&self, key: &str) -> bool {
         self.values.contains_key(key)
+    }
+
+    /// Returns whether the key is given, or certainly has its default.
+    pub(super) fn is_settled(&self, key: &str) -> bool {
+        self.is_complete || self.has(key)
+    }
+
+    /// Returns whether the key is given, but its value is not known before the node runs.
+    pub(super) fn is_unknown(&self, key: &str) -> bool {
+        matches!(self.values.get(key), Some(None))
     }
 
     /// Returns a fault or a note in the place of a key.
@@ -346,11 +364,16 @@ impl<'a> ServerProperties<'a> {
         let Some((name, reference)) = variable.split_once(':') else {
             return Ok(None);
         };
+        let class_key = format!("config.providers.{name}.class");
+        let is_open = |key| self.is_unknown(key) || !self.is_settled(key);
+        if is_open("config.providers") || is_open(&class_key) {
+            return Err(self.finding(key, problem::not_known_yet(key)));
+        }
         let providers = self.literal("config.providers").unwrap_or_default();
         if !providers.split(',').any(|listed| trim(listed) == name) {
             return Ok(None);
         }
-        let Some(class) = self.literal(&format!("config.providers.{name}.class")) else {
+        let Some(class) = self.literal(&class_key) else {
             return Ok(None);
         };
         let limits = ["allowlist.pattern", "allowed.paths"]

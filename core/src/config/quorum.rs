@@ -5,6 +5,7 @@ use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 
 use super::address::Address;
+use super::findings::{Findings, known};
 use super::identity::Roles;
 use super::keys::{AUTO_JOIN, BOOTSTRAP_SERVERS, VOTERS};
 use super::properties::ServerProperties;
@@ -27,8 +28,33 @@ impl QuorumConfig {
         Ok(Self {
             voters: voters(file)?,
             bootstrap_servers: bootstrap_servers(file)?,
-            joins_by_itself: file.dialect.is_since("4.2") && file.flag(AUTO_JOIN)?,
+            joins_by_itself: joins_by_itself(file)?,
         })
+    }
+
+    /// Applies the rules whose keys are known. Returns the quorum if its controllers are known.
+    pub(super) fn read_known(
+        file: &ServerProperties<'_>,
+        roles: Roles,
+        id: Option<NodeId>,
+        into: &mut Findings,
+    ) -> Option<Self> {
+        let voters = known(file, VOTERS, voters, into);
+        let servers = known(file, BOOTSTRAP_SERVERS, bootstrap_servers, into);
+        let is_known = (voters.as_ref()).is_some_and(|all| !all.is_empty() || servers.is_some());
+        let quorum = Self {
+            voters: voters.unwrap_or_default(),
+            bootstrap_servers: servers.unwrap_or_default(),
+            joins_by_itself: into.keep(joins_by_itself(file)).unwrap_or_default(),
+        };
+        if is_known {
+            into.keep(quorum.check_reachable(file));
+        }
+        if let Some(id) = id {
+            into.keep(quorum.check_membership(file, roles, id));
+        }
+        into.keep(quorum.check_joining(file, roles));
+        is_known.then_some(quorum)
     }
 
     /// Returns whether the file lists the voters.
@@ -39,6 +65,11 @@ impl QuorumConfig {
     /// Returns whether the file names more than one controller.
     pub(super) fn names_several(&self) -> bool {
         self.voters.len() > 1 || self.bootstrap_servers.len() > 1
+    }
+
+    /// Returns whether the list that counts has several controllers. The voters win.
+    pub(super) fn lists_several_voters(&self) -> bool {
+        self.voters.len() != 1 && self.names_several()
     }
 
     /// Checks that the node can find a controller. Bootstrap servers came with KIP-853, in 3.9.
@@ -68,11 +99,24 @@ impl QuorumConfig {
             let no_voter = || problem::controller_no_voter(id, class, &ids);
             return file.require(VOTERS, is_voter || !self.is_static(), no_voter);
         }
-        file.require(VOTERS, !is_voter, || {
+        file.require(VOTERS, !(roles.is_broker && is_voter), || {
             problem::broker_is_voter(id, class, &ids)
-        })?;
-        file.require(AUTO_JOIN, !self.joins_by_itself, problem::broker_joins)
+        })
     }
+
+    /// Checks that only a controller asks to become a voter.
+    pub(super) fn check_joining(
+        &self,
+        file: &ServerProperties<'_>,
+        roles: Roles,
+    ) -> Result<(), ConfigFinding> {
+        let is_refused = self.joins_by_itself && roles.is_only_broker();
+        file.require(AUTO_JOIN, !is_refused, problem::broker_joins)
+    }
+}
+
+fn joins_by_itself(file: &ServerProperties<'_>) -> Result<bool, ConfigFinding> {
+    Ok(file.dialect.is_since("4.2") && file.flag(AUTO_JOIN)?)
 }
 
 /// Reads the entries `ID@HOST:PORT` (`QuorumConfig.parseVoterConnections`).

@@ -4,14 +4,17 @@
 use alloc::collections::BTreeSet;
 use alloc::string::String;
 use alloc::vec::Vec;
+use core::mem;
 
 use super::dialect::Dialect;
 use super::findings::Findings;
+use super::known::{KnownParts, Outline};
 use super::node::NodeConfig;
 use super::properties::ServerProperties;
 use super::released::{self, RefusedLine};
 use super::surroundings::Surroundings;
 use super::{lasting, security, values};
+use crate::Code;
 use crate::rules::configuration::{ConfigFinding, Suspicion};
 
 /// What the rules say about one node.
@@ -32,25 +35,36 @@ pub struct Review {
 }
 
 impl Review {
-    /// Applies every rule.
-    pub fn of(file: ServerProperties<'_>, surroundings: &Surroundings) -> Self {
+    /// Applies every rule whose keys are known.
+    pub fn of(mut file: ServerProperties<'_>, surroundings: &Surroundings) -> Self {
         let (mut findings, dialect) = (Findings::default(), file.dialect);
         findings.leave_out("the network");
-        let config = if surroundings.is_complete {
-            findings.keep(NodeConfig::read(&file))
-        } else {
-            findings.leave_out("keys from places that were not read");
-            None
-        };
-        values::review(&file, config.as_ref(), surroundings, &mut findings);
-        security::review(&file, config.as_ref(), surroundings, &mut findings);
-        if let Some(config) = &config {
-            findings.keep(config.listeners.check_port_range(&file, config.roles));
-            lasting::review(&file, &config.storage, surroundings, &mut findings);
-            if config.roles.is_controller && !config.quorum.is_static() && !surroundings.reads_files
-            {
-                findings.leave_out("the voters with which a dynamic quorum is formatted");
+        file.is_complete = surroundings.is_complete;
+        let (mut config, mut parts) = (None, None);
+        match file.is_complete.then(|| NodeConfig::read(&file)) {
+            Some(Ok(whole)) => config = Some(whole),
+            Some(Err(fault)) if fault.code() != Code::NotChecked => {
+                findings.add(fault);
+                KnownParts::note_unknown(&file, &mut findings);
             }
+            Some(Err(note)) => {
+                findings.add(note);
+                parts = Some(KnownParts::read(&file, &mut findings));
+            }
+            None => {
+                findings.leave_out("keys from places that were not read");
+                parts = Some(KnownParts::read(&file, &mut findings));
+            }
+        }
+        let outline = config.as_ref().map(NodeConfig::outline);
+        let outline = outline.or_else(|| parts.as_ref().map(KnownParts::outline));
+        values::review(&file, outline, surroundings, &mut findings);
+        security::review(&file, outline, surroundings, &mut findings);
+        if let Some(node) = outline {
+            review_beyond_a_format(&file, node, surroundings, &mut findings);
+        }
+        for note in mem::take(&mut file.slips) {
+            findings.add(note);
         }
         for note in file.into_findings() {
             findings.add(note);
@@ -63,5 +77,23 @@ impl Review {
             not_checked: findings.not_checked,
             dialect,
         }
+    }
+}
+
+/// Applies the rules about listeners, directories and the quorum that do not stop a format.
+fn review_beyond_a_format(
+    file: &ServerProperties<'_>,
+    node: Outline<'_>,
+    surroundings: &Surroundings,
+    into: &mut Findings,
+) {
+    into.keep(node.listeners.check_port_range(file, node.roles));
+    into.extend(node.listeners.refusal_of_earlier_release(file, node.roles));
+    if let Some(storage) = node.storage {
+        lasting::review(file, storage, surroundings, into);
+    }
+    let is_dynamic = node.quorum.is_some_and(|quorum| !quorum.is_static());
+    if node.roles.is_controller && is_dynamic && !surroundings.reads_files {
+        into.leave_out("the voters with which a dynamic quorum is formatted");
     }
 }

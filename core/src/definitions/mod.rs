@@ -138,7 +138,7 @@ mod tests {
         );
         for definitions in Definitions::of_all_releases() {
             for scope in [Scope::Broker, Scope::Topic] {
-                assert!(definitions.keys(scope).count() > 30);
+                assert!(definitions.keys(scope).count() > 25);
                 for key in definitions.keys(scope) {
                     assert!(definitions.get(scope, key).is_some(), "{key}");
                 }
@@ -150,9 +150,9 @@ mod tests {
     }
 
     #[test]
-    fn has_the_latest_release_and_no_release_before_3_9() {
+    fn has_the_latest_release_and_no_release_before_3_5() {
         assert!(Definitions::of(KafkaRelease::LATEST).is_some());
-        assert!(Definitions::of(KafkaRelease::named("3.8").unwrap()).is_none());
+        assert!(Definitions::of(KafkaRelease::named("3.4").unwrap()).is_none());
     }
 
     /// A node of 4.3.1 does not start with such a topic of 3.9.1.

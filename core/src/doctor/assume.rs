@@ -69,7 +69,7 @@ pub(super) fn not_read(question: &Question, start: &Start<'_>) -> Vec<String> {
         ),
         (
             (question.kafka).is_some_and(|kafka| Definitions::of(kafka.release).is_none()),
-            "the stored settings, whose keys are known only from Kafka 3.9 on",
+            "the stored settings, whose keys are known only from Kafka 3.5 on",
         ),
         (
             has_partitions && question.kafka.is_some(),

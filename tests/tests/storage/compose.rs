@@ -133,7 +133,7 @@ fn does_not_check_what_it_cannot_resolve() {
         ),
         (
             &in_first("volumes: [/etc/keys:/mnt/shared/config]"),
-            &note(9),
+            "1 nodes, kafka.env:4 no-volume, compose.yaml:9 not-checked",
         ),
         (&in_first("image: other/kafka"), &note(9)),
         (&in_first("image: confluentinc/cp-kafka:4.1.0"), &note(9)),

@@ -1,5 +1,10 @@
 //! Keys and values in `format` and `check`. `tests/kafka/tests/keys` compares them with Kafka.
 
+use krabka_format_core::Code;
+use krabka_format_core::config::{ConfigFinding, Review, Surroundings};
+use krabka_format_tests::random::Random;
+use krabka_format_tests::starts::{Keys, Outcome, SECRET, VERSIONS, cases, review_keys};
+
 use super::{FORMAT, STATIC, node};
 
 /// Kafka 4.3.1 refuses each of these lines with this message.
@@ -53,4 +58,220 @@ fn an_ignored_key_is_a_note_of_check_only() {
         .says(0, "Did you mean num.partitions?")
         .says(0, "was removed in Kafka 4.0");
     assert_eq!(home.bash(FORMAT), node(&[STATIC]).bash(FORMAT));
+}
+
+#[test]
+fn check_refuses_a_value_from_kafka_3_5_on() {
+    let home = node(&[STATIC, REFUSED[1].0]);
+    for version in ["3.5.2", "3.8.1", "7.5.0", "7.7.0"] {
+        let check = format!("kafka-storage check --kafka-version {version} server.properties");
+        home.bash(&check).says(2, REFUSED[1].1);
+    }
+}
+
+#[test]
+fn a_controller_on_every_interface_is_a_fault_only_in_3_9_0() {
+    let home = node(&[
+        STATIC,
+        "listeners=PLAINTEXT://:9092,CONTROLLER://0.0.0.0:9093",
+    ]);
+    for (version, exit, is_said) in [
+        ("3.8.1", 0, false),
+        ("3.9.0", 2, true),
+        ("3.9.1", 0, false),
+        ("3.9", 0, true),
+        ("7.9.0", 0, true),
+    ] {
+        let check = format!("kafka-storage check --kafka-version {version} server.properties");
+        let ran = home.bash(&check);
+        let has_words = format!("{ran:?}").contains("nonroutable meta-address");
+        assert_eq!((ran.exit, has_words), (exit, is_said), "{version}: {ran:?}");
+    }
+}
+
+#[test]
+fn check_notes_what_an_edit_has_left_behind() {
+    let lines = format!(
+        "<<<<<<< HEAD\nnum.partitions=1\n=======\nnum.partitions=2\n>>>>>>> other\n\
+         num.io.threads=2\nnum.io.threads = 2\n\
+         ssl.key.password={SECRET}\nssl.key.password={SECRET}2\n{SECRET}=1\n{SECRET}=2\n"
+    );
+    let home = node(&[STATIC, &lines]);
+    let ran = home.bash("kafka-storage check --json server.properties");
+    ran.says(0, "num.partitions has another value in line 8");
+    assert!(!format!("{ran:?}").contains(SECRET), "{ran:?}");
+    let answer = ran.json();
+    let lines_of = |code: &str| -> Vec<u64> {
+        let all = answer["findings"].as_array().unwrap().iter();
+        let of_code = all.filter(|found| found["code"] == code);
+        of_code
+            .map(|found| found["line"].as_u64().unwrap())
+            .collect()
+    };
+    assert_eq!(lines_of("conflict-markers"), [7]);
+    assert_eq!(lines_of("repeated-key"), [10, 15, 17]);
+    assert_eq!(home.bash(FORMAT), node(&[STATIC]).bash(FORMAT));
+}
+
+/// Reviews a node without the values of `hidden`. The keys of `elsewhere` are not read at all.
+fn review_without(version: &str, keys: &Keys, hidden: &[&str], elsewhere: &[&str]) -> Review {
+    let mut surroundings = Surroundings::default();
+    surroundings.is_complete = elsewhere.is_empty();
+    let given = keys
+        .iter()
+        .map(|(key, value)| (key.as_str(), value.as_str()));
+    let given = given.filter(|(key, _)| !elsewhere.contains(key));
+    let given = given.map(|(key, value)| (key, (!hidden.contains(&key)).then_some(value)));
+    review_keys(version, given, &surroundings)
+}
+
+fn faults(review: &Review) -> Vec<&str> {
+    let faults = review.findings.iter().filter(|it| !it.code().is_note());
+    faults.map(ConfigFinding::text).collect()
+}
+
+/// Returns the keys of a node of the table of starts.
+fn filled(keys: &Keys) -> Keys {
+    let fill = |value: &str| value.replace("$IP", "127.0.0.1").replace("$HERE", "/here");
+    let keys = keys.iter().map(|(key, value)| (key.clone(), fill(value)));
+    keys.collect()
+}
+
+#[test]
+fn hiding_values_of_a_node_that_starts_gives_no_fault() {
+    let (mut random, mut nodes) = (Random::new(54), 0);
+    for (case, version) in cases()
+        .iter()
+        .flat_map(|case| VERSIONS.map(|it| (case, it)))
+    {
+        if case.outcome(version) != Outcome::Starts {
+            continue;
+        }
+        for keys in case.nodes.iter().map(filled) {
+            nodes += 1;
+            let assert_sound = |hidden: &[&str], elsewhere: &[&str]| {
+                let (name, review) = (case.name, review_without(version, &keys, hidden, elsewhere));
+                assert_eq!(
+                    faults(&review),
+                    [""; 0],
+                    "{name} {version} {hidden:?} {elsewhere:?}"
+                );
+            };
+            let names: Vec<&str> = keys.keys().map(String::as_str).collect();
+            for name in &names {
+                assert_sound(&[name], &[]);
+                assert_sound(&[], &[name]);
+            }
+            for _ in 0..10 {
+                let mut draw =
+                    || -> Vec<&str> { (0..random.below(6)).map(|_| random.pick(&names)).collect() };
+                assert_sound(&draw(), &draw());
+            }
+        }
+    }
+    assert!(nodes > 50);
+}
+
+/// A wrong line, a part of its fault, and the other keys that its rule needs.
+const NEEDS: [(&str, &str, &str); 12] = [
+    (
+        "node.id=2",
+        "must be included in the set of voters",
+        "process.roles controller.quorum.voters",
+    ),
+    ("broker.id=2", "same value", "node.id"),
+    ("process.roles=both", "must be one of", ""),
+    ("controller.quorum.voters=a:1", "should be in the form", ""),
+    ("log.dirs=${DATA}", "no provider has replaced", ""),
+    (
+        "early.start.listeners=OTHER",
+        "contains listener OTHER",
+        "listeners",
+    ),
+    (
+        "controller.listener.names=OTHER",
+        "controller.listener.names must",
+        "process.roles listeners",
+    ),
+    (
+        "listeners=PLAINTEXT://:1,CONTROLLER://:1",
+        "a different port",
+        "",
+    ),
+    (
+        "advertised.listeners=PLAINTEXT://0.0.0.0:1",
+        "nonroutable",
+        "",
+    ),
+    (
+        "advertised.listeners=PLAINTEXT://a:1,B://a:2",
+        "for listener B",
+        "listener.security.protocol.map",
+    ),
+    (
+        "inter.broker.listener.name=SSL",
+        "defined in advertised.listeners",
+        "process.roles advertised.listeners",
+    ),
+    (
+        "listener.name.plaintext.ssl.client.auth=yes",
+        "must be one of",
+        "listeners",
+    ),
+];
+
+#[test]
+fn an_unknown_key_hides_only_the_rules_that_need_it() {
+    let base = [
+        "process.roles=broker,controller",
+        "node.id=1",
+        "controller.quorum.voters=1@a:9093",
+        "listeners=PLAINTEXT://:9092,CONTROLLER://:9093",
+        "advertised.listeners=PLAINTEXT://a:9092",
+        "controller.listener.names=CONTROLLER",
+        "listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,SSL:SSL",
+        "inter.broker.listener.name=PLAINTEXT",
+        "log.dirs=/data",
+    ];
+    let pair = |line: &'static str| line.split_once('=').unwrap();
+    for (line, words, needed) in NEEDS {
+        let pairs = base.into_iter().chain([line]).map(pair);
+        let keys: Keys = pairs
+            .map(|(key, value)| (key.into(), value.into()))
+            .collect();
+        for (key, _) in base.map(pair).into_iter().filter(|it| it.0 != pair(line).0) {
+            let is_needed = needed.split(' ').any(|needed| needed == key);
+            let hidden = review_without("4.3.1", &keys, &[key], &[]);
+            for review in [&hidden, &review_without("4.3.1", &keys, &[], &[key])] {
+                let is_found = faults(review).iter().any(|fault| fault.contains(words));
+                assert_eq!(is_found, !is_needed, "{line} without {key}: {review:?}");
+            }
+            let mut notes = hidden
+                .findings
+                .iter()
+                .filter(|it| it.code() == Code::NotChecked);
+            assert!(
+                notes.any(|note| note.text().contains(key)),
+                "{line} without {key}"
+            );
+        }
+    }
+}
+
+#[test]
+fn an_unknown_provider_hides_the_values_that_it_gives() {
+    let mut keys = filled(&cases()[0].nodes[0]);
+    let (providers, class) = ("config.providers", "config.providers.e.class");
+    keys.extend([providers, class].map(|key| (key.into(), "e".into())));
+    keys.insert("node.id".into(), "${e:ID}".into());
+    for key in [providers, class] {
+        assert_eq!(
+            faults(&review_without("4.3.1", &keys, &[key], &[])),
+            [""; 0]
+        );
+        assert_eq!(
+            faults(&review_without("4.3.1", &keys, &[], &[key])),
+            [""; 0]
+        );
+    }
 }

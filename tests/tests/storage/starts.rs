@@ -221,3 +221,28 @@ fn doctor_cannot_see_whether_the_port_of_one_of_several_voters_is_forwarded() {
         "unknown: server.properties:3: the listener CONTROLLER has port 9093",
     );
 }
+
+#[test]
+fn the_voters_on_the_disk_decide_about_scram() {
+    let keys = [
+        "listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:SASL_PLAINTEXT\n",
+        "sasl.enabled.mechanisms=SCRAM-SHA-512\nsasl.mechanism.controller.protocol=SCRAM-SHA-512\n",
+        "listener.name.controller.scram-sha-512.sasl.jaas.config=",
+        "org.apache.kafka.common.security.scram.ScramLoginModule required username=a password=b;\n",
+    ]
+    .concat();
+    let pair = "-I 1@localhost:9093:K90IZ-0DRNazJ49kCZ1EMQ,2@b:9093:aUARLskQTCW4qCZDtS_cwA";
+    for (servers, voters, of_check, of_doctor) in [
+        ("localhost:9093", pair, 0, 3),
+        ("localhost:9093,b:9093", "--standalone", 2, 0),
+    ] {
+        let servers = format!("controller.quorum.bootstrap.servers={servers}\n");
+        let home = node(&[&servers, &keys]);
+        let user = "--add-scram 'SCRAM-SHA-512=[name=a,password=b]'";
+        home.bash(&format!("{FORMAT} {voters} {user}")).says(0, "");
+        home.bash("kafka-storage check server.properties")
+            .says(of_check, "");
+        home.bash("kafka-storage doctor --json -c server.properties")
+            .says(of_doctor, "elect no leader");
+    }
+}

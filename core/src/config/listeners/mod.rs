@@ -1,6 +1,8 @@
 //! The listeners of a node, and how they have to fit its roles (`KafkaConfig.validateValues`).
 
+mod known;
 mod parse;
+mod releases;
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -20,6 +22,26 @@ pub(super) use parse::{Listener, Protocol, controller_names};
 const DEFAULT_LISTENER: &str = "PLAINTEXT://:9092";
 const EVERY_INTERFACE: &str = "0.0.0.0";
 
+/// A rule about the listeners. It holds if a key that it needs is not known.
+type Rule = fn(&Listeners, &ServerProperties<'_>, Roles) -> Result<(), ConfigFinding>;
+
+/// The rules that Kafka applies before it looks for the node among the voters.
+pub(super) const BEFORE_THE_VOTERS: [Rule; 2] = [
+    Listeners::check_only_controller,
+    Listeners::check_apart_from_brokers,
+];
+
+/// The later rules, in Kafka's order.
+pub(super) const AFTER_THE_VOTERS: [Rule; 5] = [
+    Listeners::check_controller_names,
+    Listeners::check_any_advertised,
+    Listeners::check_inter_broker_advertised,
+    Listeners::check_advertised_bound,
+    Listeners::check_routable,
+];
+
+/// The listeners of a node. Those of a `NodeConfig` are all known. Otherwise, a list that is not
+/// known is empty.
 #[derive(Debug, Clone)]
 pub(super) struct Listeners {
     /// `listeners`.
@@ -28,7 +50,10 @@ pub(super) struct Listeners {
     pub(super) advertised: Option<Vec<Listener>>,
     /// `controller.listener.names`, as typed. The node connects to the quorum with the first.
     pub(super) controller_names: Vec<String>,
-    protocols: ProtocolMap,
+    protocols: Option<ProtocolMap>,
+    knows_bound: bool,
+    /// True if `advertised.listeners` is known, or is certainly not set.
+    knows_advertised: bool,
 }
 
 impl Listeners {
@@ -36,11 +61,11 @@ impl Listeners {
         file: &ServerProperties<'_>,
         controller_names: Vec<String>,
     ) -> Result<Self, ConfigFinding> {
-        let bound = file.filled_list(LISTENERS)?;
-        let bound = bound.unwrap_or_else(|| Vec::from([DEFAULT_LISTENER.into()]));
+        let bound = bound_entries(file)?;
         let advertised = file.filled_list(ADVERTISED)?;
-        let protocols = parse::protocol_map(file, &controller_names, &bound)?;
-        let parse = |key, entries: &[String]| parse::listeners(file, key, entries, &protocols);
+        let protocols = Some(parse::protocol_map(file, &controller_names, &bound)?);
+        let parse =
+            |key, entries: &[String]| parse::listeners(file, key, entries, protocols.as_ref());
         Ok(Self {
             bound: parse(LISTENERS, &bound)?,
             advertised: advertised
@@ -48,11 +73,37 @@ impl Listeners {
                 .transpose()?,
             controller_names,
             protocols,
+            knows_bound: true,
+            knows_advertised: true,
         })
     }
 
+    /// Returns the first refusal.
+    pub(super) fn check(
+        &self,
+        in_order: &[Rule],
+        file: &ServerProperties<'_>,
+        roles: Roles,
+    ) -> Result<(), ConfigFinding> {
+        in_order.iter().try_for_each(|rule| rule(self, file, roles))
+    }
+
     pub(super) fn protocol(&self, name: &str) -> Option<Protocol> {
-        self.protocols.get(name).copied()
+        self.protocols.as_ref()?.get(name).copied()
+    }
+
+    fn lacks_protocol(&self, name: &str) -> bool {
+        self.protocols.is_some() && self.protocol(name).is_none()
+    }
+
+    /// Returns whether it is known which listeners are bound, and which are the controller's.
+    const fn knows_own(&self) -> bool {
+        self.knows_bound && !self.controller_names.is_empty()
+    }
+
+    /// Returns whether [`Self::of_broker`] has all that the broker advertises.
+    const fn knows_those_of_broker(&self) -> bool {
+        self.knows_advertised && (self.advertised.is_some() || self.knows_own())
     }
 
     /// Returns the name of the listener with which the node connects to the controllers.
@@ -104,7 +155,7 @@ impl Listeners {
         let name = file.text(INTER_BROKER)?.map(|name| name.to_uppercase());
         match (name, file.text(INTER_BROKER_PROTOCOL)?) {
             (Some(_), Some(_)) => Err(file.finding(INTER_BROKER, problem::inter_broker_twice())),
-            (Some(name), None) if self.protocols.contains_key(&name) => Ok(name),
+            (Some(name), None) if !self.lacks_protocol(&name) => Ok(name),
             (Some(name), None) => {
                 Err(file.finding(INTER_BROKER, problem::inter_broker_without_protocol(&name)))
             }
@@ -118,13 +169,25 @@ impl Listeners {
     }
 
     /// Checks that a node that is only a controller has no listener of a broker.
-    pub(super) fn check_only_controller(
+    fn check_only_controller(
         &self,
         file: &ServerProperties<'_>,
+        roles: Roles,
     ) -> Result<(), ConfigFinding> {
-        let has_no_other = self.of_controller().len() == self.bound.len();
-        file.require(LISTENERS, has_no_other, problem::controller_has_others)?;
-        let is_apart = !file.dialect.is_since("4.0")
+        let has_others = roles.is_only_controller()
+            && self.knows_own()
+            && self.of_controller().len() != self.bound.len();
+        file.require(LISTENERS, !has_others, problem::controller_has_others)
+    }
+
+    /// Checks that such a node does not name one of its listeners as that between brokers.
+    fn check_apart_from_brokers(
+        &self,
+        file: &ServerProperties<'_>,
+        roles: Roles,
+    ) -> Result<(), ConfigFinding> {
+        let is_apart = !roles.is_only_controller()
+            || !file.dialect.is_since("4.0")
             || !file.has(INTER_BROKER)
             || !self.controller_names.contains(&self.inter_broker(file)?);
         file.require(INTER_BROKER, is_apart, problem::inter_broker_of_controller)
@@ -132,22 +195,22 @@ impl Listeners {
 
     /// Checks that a controller listens on each controller listener. A broker only connects to
     /// them, so it needs just their security protocols.
-    pub(super) fn check_controller_names(
+    fn check_controller_names(
         &self,
         file: &ServerProperties<'_>,
         roles: Roles,
     ) -> Result<(), ConfigFinding> {
         let mut are_bound = self.controller_names.iter().map(|name| self.is_bound(name));
-        if roles.is_controller {
+        if roles.is_controller && self.knows_own() {
             let has_one = !self.of_controller().is_empty();
             file.require(CONTROLLER_NAMES, has_one, problem::controller_has_none)?;
             let has_all = are_bound.all(|is_bound| is_bound);
             return file.require(CONTROLLER_NAMES, has_all, problem::controller_lacks_one);
         }
-        let has_none = !are_bound.any(|is_bound| is_bound);
-        file.require(LISTENERS, has_none, problem::broker_has_controllers)?;
+        let has_one = roles.is_only_broker() && are_bound.any(|is_bound| is_bound);
+        file.require(LISTENERS, !has_one, problem::broker_has_controllers)?;
         let mut names = self.controller_names.iter().map(|name| name.to_uppercase());
-        match names.find(|name| !self.protocols.contains_key(name)) {
+        match names.find(|name| self.lacks_protocol(name)) {
             Some(name) => {
                 Err(file.finding(PROTOCOL_MAP, problem::controller_without_protocol(&name)))
             }
@@ -155,33 +218,55 @@ impl Listeners {
         }
     }
 
-    /// Checks that others can connect to what the node advertises.
-    pub(super) fn check_advertised(
+    fn check_any_advertised(
         &self,
         file: &ServerProperties<'_>,
         roles: Roles,
     ) -> Result<(), ConfigFinding> {
-        if roles.is_broker {
-            self.check_advertised_names(file)?;
-        }
-        let of_controller = self.of_controller();
-        let mut advertised = self.of_broker().chain(&of_controller);
-        let is_routable = advertised.all(|listener| listener.host != EVERY_INTERFACE);
-        file.require(ADVERTISED, is_routable, problem::not_routable)
+        let has_none =
+            roles.is_broker && self.knows_those_of_broker() && self.of_broker().next().is_none();
+        file.require(ADVERTISED, !has_none, problem::none_advertised)
     }
 
-    /// Checks that a broker advertises the listener between brokers, and only listeners that it has.
-    fn check_advertised_names(&self, file: &ServerProperties<'_>) -> Result<(), ConfigFinding> {
+    /// Checks that a broker advertises the listener between brokers.
+    fn check_inter_broker_advertised(
+        &self,
+        file: &ServerProperties<'_>,
+        roles: Roles,
+    ) -> Result<(), ConfigFinding> {
+        if !roles.is_broker || !self.knows_those_of_broker() || !is_inter_broker_settled(file) {
+            return Ok(());
+        }
         let advertised = names(self.of_broker());
-        file.require(ADVERTISED, !advertised.is_empty(), problem::none_advertised)?;
-        let found = advertised.join(",");
         let is_advertised = advertised.contains(&self.inter_broker(file)?.as_str());
-        let not_advertised = || problem::inter_broker_not_advertised(&found);
-        file.require(INTER_BROKER, is_advertised, not_advertised)?;
+        let not_advertised = || problem::inter_broker_not_advertised(&advertised.join(","));
+        file.require(INTER_BROKER, is_advertised, not_advertised)
+    }
+
+    /// Checks that a broker advertises only listeners that it has.
+    fn check_advertised_bound(
+        &self,
+        file: &ServerProperties<'_>,
+        roles: Roles,
+    ) -> Result<(), ConfigFinding> {
+        if !roles.is_broker || !self.knows_own() {
+            return Ok(());
+        }
+        let advertised = names(self.of_broker());
         let are_bound = advertised.iter().all(|name| self.is_bound(name));
-        let not_bound =
-            || problem::advertised_not_bound(&found, &names(self.bound.iter()).join(","));
-        file.require(ADVERTISED, are_bound, not_bound)
+        file.require(ADVERTISED, are_bound, || {
+            let bound = names(self.bound.iter());
+            problem::advertised_not_bound(&advertised.join(","), &bound.join(","))
+        })
+    }
+
+    /// Checks that others can connect to what the node advertises.
+    fn check_routable(&self, file: &ServerProperties<'_>, _: Roles) -> Result<(), ConfigFinding> {
+        let of_controller = self.of_controller();
+        let mut advertised = self.of_broker().chain(&of_controller);
+        let is_routable = !self.knows_those_of_broker()
+            || advertised.all(|listener| listener.host != EVERY_INTERFACE);
+        file.require(ADVERTISED, is_routable, problem::not_routable)
     }
 
     /// Checks the ports, which `KafkaConfig` takes for any number. A node stops when it binds one that
@@ -200,7 +285,7 @@ impl Listeners {
         for listener in &self.bound {
             check(LISTENERS, listener)?;
         }
-        if roles.is_broker {
+        if roles.is_broker && !self.controller_names.is_empty() {
             for listener in self.of_broker() {
                 check(ADVERTISED, listener)?;
             }
@@ -214,11 +299,22 @@ impl Listeners {
         file: &ServerProperties<'_>,
     ) -> Result<(), ConfigFinding> {
         let mut names = file.list(EARLY_START)?.into_iter().flatten();
-        let Some(name) = names.find(|name| !name.is_empty() && !self.is_bound(name)) else {
+        let is_absent = |name: &String| self.knows_bound && !self.is_bound(name);
+        let Some(name) = names.find(|name| !name.is_empty() && is_absent(name)) else {
             return Ok(());
         };
         Err(file.finding(EARLY_START, problem::early_not_bound(&name)))
     }
+}
+
+fn bound_entries(file: &ServerProperties<'_>) -> Result<Vec<String>, ConfigFinding> {
+    let entries = file.filled_list(LISTENERS)?;
+    Ok(entries.unwrap_or_else(|| Vec::from([DEFAULT_LISTENER.into()])))
+}
+
+/// Returns whether the listener between brokers is certain. Kafka refuses both keys together.
+fn is_inter_broker_settled(file: &ServerProperties<'_>) -> bool {
+    file.is_settled(INTER_BROKER) || file.has(INTER_BROKER_PROTOCOL)
 }
 
 fn names<'a>(listeners: impl Iterator<Item = &'a Listener>) -> Vec<&'a str> {

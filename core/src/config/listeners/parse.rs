@@ -128,7 +128,7 @@ pub(super) fn listeners(
     file: &ServerProperties<'_>,
     key: &str,
     entries: &[String],
-    protocols: &ProtocolMap,
+    protocols: Option<&ProtocolMap>,
 ) -> Result<Vec<Listener>, ConfigFinding> {
     let all = entries.join(", ");
     let refuse = |problem| file.finding(key, problem);
@@ -136,7 +136,7 @@ pub(super) fn listeners(
     for entry in entries {
         let listener =
             Listener::parse(entry).ok_or_else(|| refuse(problem::malformed(&all, entry)))?;
-        if !protocols.contains_key(&listener.name) {
+        if protocols.is_some_and(|protocols| !protocols.contains_key(&listener.name)) {
             return Err(refuse(problem::without_protocol(&all, &listener.name)));
         }
         listeners.push(listener);

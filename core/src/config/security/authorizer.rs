@@ -8,7 +8,7 @@ use zeroize::Zeroizing;
 use super::sasl::own_user;
 use super::settings::{ListenerSettings, Unknown, text};
 use crate::config::findings::Findings;
-use crate::config::node::NodeConfig;
+use crate::config::known::Outline;
 use crate::java::text::trim;
 use crate::problems::configuration::{Words, security as problem};
 use crate::rules::configuration::Suspicion;
@@ -32,7 +32,7 @@ enum Principal {
 /// `listener` is the one with which the node connects to the controllers.
 pub(super) fn review(
     listener: &ListenerSettings<'_>,
-    config: &NodeConfig,
+    node: Outline<'_>,
     into: &mut Findings,
 ) -> Result<(), Unknown> {
     let file = listener.file;
@@ -48,7 +48,7 @@ pub(super) fn review(
         return Ok(());
     }
     // The controllers decide, and a broker does not have their keys.
-    if !config.roles.is_controller {
+    if !node.roles.is_controller {
         return Ok(());
     }
     let principal = principal(listener)?;
@@ -78,7 +78,7 @@ pub(super) fn review(
         AUTHORIZER
     };
     let lacking = |effect| problem::no_super_user(&listener.name, Words(who), effect);
-    match danger(config, is_open, hits_every_node) {
+    match danger(node, is_open, hits_every_node) {
         Danger::LockedOut(effect) => into.suspicions.push(Suspicion::LockedOut {
             place: file.places.of(key),
             problem: lacking(effect),
@@ -116,11 +116,19 @@ enum Danger {
 
 /// Until the authorizer has loaded the log, it refuses all but the super users. It loads the log only
 /// after an election (`StandardAuthorizerData.authorize`).
-fn danger(config: &NodeConfig, is_open: bool, hits_every_node: bool) -> Danger {
-    let has_peers = config.quorum.names_several();
-    if config.quorum.voters.len() > 1 && hits_every_node {
+fn danger(node: Outline<'_>, is_open: bool, hits_every_node: bool) -> Danger {
+    let refuses_own_broker = !is_open && node.roles.is_broker;
+    let Some(quorum) = node.quorum else {
+        return if refuses_own_broker && hits_every_node {
+            Danger::LockedOut(problem::NO_BROKER)
+        } else {
+            Danger::None
+        };
+    };
+    let has_peers = quorum.names_several();
+    if quorum.voters.len() > 1 && hits_every_node {
         Danger::LockedOut(problem::NO_ELECTION)
-    } else if !is_open && config.roles.is_broker && (hits_every_node || !has_peers) {
+    } else if refuses_own_broker && (hits_every_node || !has_peers) {
         Danger::LockedOut(problem::NO_BROKER)
     } else if has_peers {
         Danger::DependsOnPeers(problem::NO_ELECTION)

@@ -6,6 +6,7 @@ use alloc::string::{String, ToString as _};
 use zeroize::Zeroizing;
 
 use super::jaas::section_names;
+use super::java_options::Property;
 use super::settings::read;
 use crate::config::properties::ServerProperties;
 use crate::config::surroundings::Surroundings;
@@ -13,17 +14,7 @@ use crate::filesystem::ErrorKind;
 use crate::mask::masked;
 
 pub(super) const SERVICE_NAME: &str = "serviceName";
-const OPTION: &str = "-Djava.security.auth.login.config=";
-
-/// The beginnings of options that bring more options, or another source of login entries.
-const INDIRECT: [&str; 6] = [
-    "@",
-    "$",
-    "-XX:Flags=",
-    "-XX:VMOptionsFile=",
-    "-javaagent:",
-    "-Djava.security.properties=",
-];
+const PROPERTY: &str = "java.security.auth.login.config";
 
 /// What is known about the file.
 #[derive(Debug, PartialEq, Eq)]
@@ -46,24 +37,10 @@ pub(super) enum JaasFile {
 
 impl JaasFile {
     pub(super) fn find(file: &ServerProperties<'_>, surroundings: &Surroundings) -> Self {
-        let Some(options) = &surroundings.java_options else {
-            return Self::NotKnown;
-        };
-        let unquoted = |option| str::trim_start_matches(option, ['"', '\'']);
-        let mut options = options.split_ascii_whitespace().map(unquoted);
-        let mut named = options
-            .clone()
-            .filter_map(|option| option.strip_prefix(OPTION));
-        let Some(path) = named.next_back() else {
-            // The usual agent exports metrics, and sets no login.
-            let is_indirect = |option: &str| {
-                INDIRECT.iter().any(|start| option.starts_with(start)) && !option.contains("jmx")
-            };
-            return if options.any(is_indirect) {
-                Self::NotKnown
-            } else {
-                Self::NotNamed
-            };
+        let path = match Property::named(PROPERTY, surroundings) {
+            Property::NotKnown => return Self::NotKnown,
+            Property::NotSet => return Self::NotNamed,
+            Property::Set(path) => path,
         };
         // `ConfigFile` drops a second `=`, takes a URL too, and replaces `${PROPERTY}`.
         let path = path.strip_prefix('=').unwrap_or(path);

@@ -7,16 +7,20 @@ use alloc::vec::Vec;
 
 use zeroize::Zeroizing;
 
-use super::classes;
 use super::jaas::{self, LoginEntry};
 use super::jaas_file::{JaasFile, SERVICE_NAME};
-use super::settings::{ListenerSettings, Unknown, secret, text};
+use super::settings::{ListenerSettings, Unknown, secret, settle, text};
+use super::{allowed, classes, principals};
 use crate::config::findings::Findings;
+use crate::config::known::Outline;
+use crate::config::quorum::QuorumConfig;
+use crate::config::surroundings::Surroundings;
 use crate::java::text::trim;
 use crate::mask::Secret;
 use crate::problems::Problem;
 use crate::problems::configuration::security as problem;
-use crate::rules::configuration::ConfigFinding;
+use crate::records::ScramMechanism;
+use crate::rules::configuration::{ConfigFinding, ScramLogin, Suspicion};
 
 const ENABLED: &str = "sasl.enabled.mechanisms";
 const TO_QUORUM: &str = "sasl.mechanism.controller.protocol";
@@ -26,6 +30,7 @@ const SERVICE: &str = "sasl.kerberos.service.name";
 /// The default of each key that names mechanisms.
 const KERBEROS: &str = "GSSAPI";
 const PLAIN: &str = "PLAIN";
+const OAUTH: &str = "OAUTHBEARER";
 const PLAIN_MODULE: &str = "org.apache.kafka.common.security.plain.PlainLoginModule";
 
 /// The section of a JAAS file for all listeners.
@@ -34,6 +39,7 @@ const SECTION: &str = "KafkaServer";
 pub(super) fn review(
     listener: &ListenerSettings<'_>,
     jaas_file: &JaasFile,
+    surroundings: &Surroundings,
     into: &mut Findings,
 ) -> Result<(), Unknown> {
     into.leave_out("whether logins succeed");
@@ -60,7 +66,7 @@ pub(super) fn review(
         let key = login_key(listener, mechanism);
         match line(listener, &key) {
             Ok(None) => without_entry = without_entry.or(Some(mechanism)),
-            Ok(Some(line)) => review_line(listener, &key, line, into),
+            Ok(Some(line)) => review_line(listener, &key, line, surroundings, into),
             Err(Unknown(key)) => into.leave_out(format!("the value of {key}")),
         }
     }
@@ -68,15 +74,65 @@ pub(super) fn review(
         let found = entry_in_file(listener, mechanism, jaas_file, into);
         into.extend(found);
     }
+    if served.iter().any(|mechanism| mechanism == OAUTH) {
+        settle(allowed::review_urls(listener, surroundings, into), into);
+    }
     if served
         .iter()
         .chain(&own)
         .any(|mechanism| mechanism == KERBEROS)
     {
+        settle(principals::review_kerberos(listener, into), into);
         into.extend(kerberos_without_service(listener, jaas_file)?);
     }
     if own.as_deref() == Some(PLAIN) {
         into.extend(own_plain_login_refused(listener)?);
+    }
+    Ok(())
+}
+
+/// Judges the login entries that are certainly read, although more keys may come from elsewhere.
+pub(super) fn review_given(
+    listener: &ListenerSettings<'_>,
+    surroundings: &Surroundings,
+    into: &mut Findings,
+) -> Result<(), Unknown> {
+    let mut used = Vec::new();
+    if listener.is_bound && listener.is_settled(ENABLED) {
+        used = enabled_mechanisms(listener)?;
+    }
+    if own_mechanism_key(listener).is_some_and(|key| listener.file.has(key)) {
+        used.extend(own_mechanism(listener)?);
+    }
+    for key in used.iter().map(|mechanism| login_key(listener, mechanism)) {
+        if let Some(line) = line(listener, &key)? {
+            review_line(listener, &key, line, surroundings, into);
+        }
+    }
+    Ok(())
+}
+
+/// A controller takes the users of SCRAM from the metadata log (`ScramPublisher`). So the voters and
+/// the users on its disks decide whether it can log in.
+pub(super) fn review_scram(
+    listener: &ListenerSettings<'_>,
+    node: Outline<'_>,
+    into: &mut Findings,
+) -> Result<(), Unknown> {
+    if !listener.leads_to_quorum || !node.roles.is_controller || has_own_classes(listener) {
+        return Ok(());
+    }
+    let own = own_mechanism(listener)?;
+    let mut mechanisms = [ScramMechanism::Sha256, ScramMechanism::Sha512].into_iter();
+    if let Some(mechanism) = mechanisms.find(|scram| Some(scram.name()) == own.as_deref()) {
+        into.suspicions.push(Suspicion::Scram(ScramLogin {
+            place: listener.file.places.of(TO_QUORUM),
+            listener: listener.name.clone(),
+            mechanism,
+            user: own_user(listener),
+            lists_several_voters: node.quorum.is_some_and(QuorumConfig::lists_several_voters),
+            is_broker: node.roles.is_broker,
+        }));
     }
     Ok(())
 }
@@ -132,9 +188,23 @@ fn line<'a>(listener: &ListenerSettings<'a>, key: &str) -> Result<Option<&'a Sec
     }
 }
 
-fn review_line(listener: &ListenerSettings<'_>, key: &str, line: &Secret, into: &mut Findings) {
+fn review_line(
+    listener: &ListenerSettings<'_>,
+    key: &str,
+    line: &Secret,
+    surroundings: &Surroundings,
+    into: &mut Findings,
+) {
     match LoginEntry::parse(trim(line.reveal())) {
-        Ok(entry) => classes::review_login_module(listener.file, key, &entry.module, into),
+        Ok(LoginEntry { module, .. }) => {
+            classes::review_login_module(listener.file, key, &module, into);
+            into.extend(allowed::review_module(
+                listener.file,
+                key,
+                &module,
+                surroundings,
+            ));
+        }
         Err(why) => into.add(
             listener
                 .file

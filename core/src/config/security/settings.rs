@@ -8,8 +8,8 @@ use alloc::vec::Vec;
 use crate::config::findings::Findings;
 use crate::config::identity::Roles;
 use crate::config::keys::{LISTENERS, PROTOCOL_MAP};
+use crate::config::known::Outline;
 use crate::config::listeners::Protocol;
-use crate::config::node::NodeConfig;
 use crate::config::properties::ServerProperties;
 use crate::filesystem::Fault;
 use crate::mask::Secret;
@@ -78,20 +78,20 @@ pub(super) struct ListenerSettings<'a> {
 
 impl<'a> ListenerSettings<'a> {
     /// Returns the listeners that the node opens, and the one with which it reaches the controllers.
-    pub(super) fn all(file: &'a ServerProperties<'a>, config: &NodeConfig) -> Vec<Self> {
-        let bound = config.listeners.bound.iter();
+    pub(super) fn all(file: &'a ServerProperties<'a>, node: Outline<'_>) -> Vec<Self> {
+        let bound = node.listeners.bound.iter();
         let mut names: BTreeSet<String> = bound.map(|listener| listener.name.clone()).collect();
-        names.extend(config.listeners.of_quorum());
-        let settings = |name: String| Self::named(&name, file, config);
+        names.extend(node.listeners.of_quorum());
+        let settings = |name: String| Self::named(&name, file, node);
         names.into_iter().filter_map(settings).collect()
     }
 
     pub(super) fn named(
         name: &str,
         file: &'a ServerProperties<'a>,
-        config: &NodeConfig,
+        node: Outline<'_>,
     ) -> Option<Self> {
-        let (listeners, roles) = (&config.listeners, config.roles);
+        let (listeners, roles) = (node.listeners, node.roles);
         Some(Self {
             file,
             name: name.into(),
@@ -100,7 +100,7 @@ impl<'a> ListenerSettings<'a> {
             roles,
             is_bound: listeners.is_bound(name),
             leads_to_quorum: listeners.of_quorum().as_deref() == Some(name),
-            leads_to_brokers: roles.is_broker && name == config.inter_broker_listener,
+            leads_to_brokers: roles.is_broker && Some(name) == node.inter_broker_listener,
         })
     }
 
@@ -112,6 +112,11 @@ impl<'a> ListenerSettings<'a> {
         } else {
             general.into()
         }
+    }
+
+    /// Returns whether no key from a place that was not read can count in place of [`Self::key`].
+    pub(super) fn is_settled(&self, general: &str) -> bool {
+        self.file.is_settled(&format!("{}{general}", self.prefix))
     }
 
     pub(super) fn has(&self, general: &str) -> bool {

@@ -24,7 +24,7 @@ pub(super) fn check(rules: &mut Rules<'_>) {
     check_replica_fetch(rules);
     check_sockets(rules);
     check_connections_per_address(rules);
-    // Kafka 3.9 has these keys for `ZooKeeper` mode, in which a file has no roles.
+    // Kafka 3.x has these keys for `ZooKeeper` mode, in which a file has no roles.
     if rules.given(ROLES).is_some_and(|roles| !roles.is_empty()) {
         check_keys_of_zookeeper_mode(rules);
     }

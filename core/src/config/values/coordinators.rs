@@ -108,7 +108,7 @@ fn check_codecs(rules: &mut Rules<'_>) {
     }
 }
 
-/// Only Kafka 3.9 has this key.
+/// Kafka has this key only before 4.0.
 fn check_commit_acks(rules: &mut Rules<'_>) {
     let keys = [
         "offsets.commit.required.acks",

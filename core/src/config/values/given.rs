@@ -4,7 +4,7 @@ use alloc::collections::BTreeMap;
 use alloc::string::String;
 
 use crate::config::findings::Findings;
-use crate::config::node::NodeConfig;
+use crate::config::known::Outline;
 use crate::config::properties::ServerProperties;
 use crate::config::surroundings::Surroundings;
 use crate::definitions::{Key, Scope};
@@ -34,13 +34,13 @@ impl<'a> Given<'a> {
     /// Reads the values. Those that cannot be resolved are added to `into`, if a rule needs them.
     pub(super) fn read(
         file: &'a ServerProperties<'a>,
-        config: Option<&NodeConfig>,
+        node: Option<Outline<'_>>,
         surroundings: &Surroundings,
         into: &mut Findings,
     ) -> Self {
         let mut settings = BTreeMap::new();
         for name in file.keys() {
-            let key = Key::find(Scope::Broker, name).or_else(|| of_listener(name, config?));
+            let key = Key::find(Scope::Broker, name).or_else(|| of_listener(name, node?));
             let Some(key) = key.filter(|key| !key.is_secret()) else {
                 continue;
             };
@@ -62,9 +62,9 @@ impl<'a> Given<'a> {
 
 /// Returns the key in `listener.name.LISTENER.[MECHANISM.]KEY`. Kafka parses it when it opens that
 /// listener, and ignores it otherwise (`AbstractConfig.valuesWithPrefixOverride`).
-fn of_listener(name: &str, config: &NodeConfig) -> Option<Key> {
+fn of_listener(name: &str, node: Outline<'_>) -> Option<Key> {
     let (listener, rest) = name.strip_prefix(LISTENER_PREFIX)?.split_once('.')?;
-    let mut bound = config.listeners.bound.iter();
+    let mut bound = node.listeners.bound.iter();
     bound.find(|bound| bound.name.to_lowercase() == listener)?;
     Key::find(Scope::Broker, rest).or_else(|| Key::find(Scope::Broker, rest.split_once('.')?.1))
 }

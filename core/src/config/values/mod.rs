@@ -15,6 +15,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::findings::Findings;
+use super::known::Outline;
 use super::node::NodeConfig;
 use super::properties::ServerProperties;
 use super::surroundings::Surroundings;
@@ -25,10 +26,13 @@ use crate::rules::configuration::{ConfigFinding, Place};
 use given::Given;
 use rules::{KeyFault, Rules};
 
+/// The earliest release whose rules a node may have, unless it is known to be older.
+const FIRST_ASSUMED: &str = "3.9";
+
 /// Applies the rules. A line that `into` has refused already gets no second fault.
 pub(super) fn review(
     file: &ServerProperties<'_>,
-    config: Option<&NodeConfig>,
+    node: Option<Outline<'_>>,
     surroundings: &Surroundings,
     into: &mut Findings,
 ) {
@@ -38,7 +42,7 @@ pub(super) fn review(
     };
     let refused_lines = into.found.iter().map(|found| found.place().without_key());
     let refused_lines: BTreeSet<Place> = refused_lines.collect();
-    let given = Given::read(file, config, surroundings, into);
+    let given = Given::read(file, node, surroundings, into);
     for verdict in verdicts(&given, definitions) {
         if !refused_lines.contains(&file.places.of(&verdict.key).without_key()) {
             into.add(file.finding(&verdict.key, verdict.fault_or_note()));
@@ -54,7 +58,7 @@ pub(super) fn notes(file: &ServerProperties<'_>, config: &NodeConfig) -> Vec<Con
     };
     let given = Given::read(
         file,
-        Some(config),
+        Some(config.outline()),
         &Surroundings::default(),
         &mut Findings::default(),
     );
@@ -95,10 +99,14 @@ impl Verdict {
 /// release refuses is certain.
 fn verdicts(given: &Given<'_>, own: Definitions) -> Vec<Verdict> {
     let dialect = given.file.dialect;
-    let releases: Vec<Definitions> = if dialect.is_known && !dialect.is_of_vendor {
+    let releases: Vec<Definitions> = if dialect.is_apaches() {
         [own].into()
     } else {
-        Definitions::of_all_releases().collect()
+        let is_near = |other: &Definitions| {
+            let other = other.release();
+            other.is_since(FIRST_ASSUMED) || other.is_since(own.release().name())
+        };
+        Definitions::of_all_releases().filter(is_near).collect()
     };
     let mut verdicts = BTreeMap::<String, Verdict>::new();
     for definitions in &releases {

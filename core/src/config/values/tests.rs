@@ -21,7 +21,8 @@ const PROVIDER: [&str; 2] = [
 fn reviewed(file: &ServerProperties<'_>, surroundings: &Surroundings) -> Findings {
     let mut findings = Findings::default();
     let config = findings.keep(NodeConfig::read(file));
-    super::review(file, config.as_ref(), surroundings, &mut findings);
+    let outline = config.as_ref().map(NodeConfig::outline);
+    super::review(file, outline, surroundings, &mut findings);
     findings
 }
 
@@ -90,7 +91,7 @@ fn a_vendors_build_may_accept_what_another_release_does() {
 #[test]
 fn says_that_it_lacks_the_keys_of_an_earlier_release() {
     let findings = reviewed(
-        &file("3.7.2", &["num.partitions=0"]),
+        &file("3.4.1", &["num.partitions=0"]),
         &Surroundings::default(),
     );
     assert!(findings.found.is_empty());

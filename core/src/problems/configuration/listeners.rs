@@ -1,6 +1,8 @@
 //! The listeners of one node. Most texts are those of `KafkaConfig` and `CoreUtils`. `all` is a list of
 //! listeners, with commas between them.
 
+use crate::problems::Problem;
+
 rows! {
     // The grammar
     pair_malformed(pair: &str) => ServerProperties,
@@ -66,6 +68,16 @@ rows! {
     not_routable() => ServerProperties,
         "requirement failed: advertised.listeners cannot use the nonroutable meta-address 0.0.0.0. \
          Use a routable IP address.";
+    controller_not_routable(refusal: &Problem, name: &str) => ServerProperties,
+        "{refusal} Kafka 3.9.0 advertises {name} as it is bound: leave its host empty in listeners, \
+         or add it to advertised.listeners.";
+    controller_advertised() => ServerProperties,
+        "requirement failed: The advertised.listeners config must not contain KRaft controller \
+         listeners from controller.listener.names when process.roles contains the broker role. \
+         Remove them there: Kafka allows them from 3.9 on.";
+    controller_advertises() => ServerProperties,
+        "requirement failed: The advertised.listeners config must be empty when \
+         process.roles=controller. Remove the key: Kafka allows it from 3.9 on.";
     none_advertised() => ServerProperties,
         "requirement failed: There must be at least one broker advertised listener. Perhaps all \
          listeners appear in controller.listener.names?";

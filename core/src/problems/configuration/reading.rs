@@ -12,6 +12,12 @@ rows! {
     byte_order_mark() => ValueAsTyped,
         "the file begins with a byte order mark, so Kafka does not see a key in its first line. Save \
          it without the mark.";
+    key_repeated(key: &str, earlier: usize) => RepeatedKey,
+        "{key} has another value in line {earlier}, which Kafka ignores. Remove the line that is not \
+         meant.";
+    conflict_markers() => ConflictMarkers,
+        "the file has the markers of a merge conflict, and Kafka reads the lines of both sides. Finish \
+         the merge.";
 
     // The type of a value
     missing(key: &str) => ServerProperties,

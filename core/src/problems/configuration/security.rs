@@ -24,6 +24,36 @@ rows! {
     own_login_not_accepted(listener: &str) => ListenerUnusable,
         "the listener {listener} refuses the login of this node itself. Add user_NAME=\"PASSWORD\" to \
          the login entry, with the values of its username and password.";
+    scram_user_missing(listener: &str, mechanism: &str) => ListenerUnusable,
+        "the listener {listener} refuses the login of this node itself, since the cluster has no \
+         {mechanism} credential for the username of its login entry. A new cluster gets one from \
+         format --add-scram. Otherwise, use PLAIN on this listener until kafka-configs has added it.";
+    scram_between_voters(listener: &str, mechanism: &str) => ScramBetweenVoters,
+        "the voters log in to each other with {mechanism} on the listener {listener}, but a \
+         controller knows the users of SCRAM only after an election, even those of --add-scram. So \
+         voters that start together elect no leader. Use PLAIN in \
+         sasl.mechanism.controller.protocol, or certificates.";
+    once_voters_are_added(fault: &Problem) => ListenerUnusable,
+        "this quorum works only while it has one voter. With more, {fault}";
+
+    // What only a system property allows
+    url_not_allowed(key: &str, property: Words) => SystemProperty,
+        "Kafka opens the URL of {key} only if the system property {property} lists it. Add \
+         -D{property}=URL to KAFKA_OPTS, with commas between several.";
+    module_not_allowed(key: &str, property: Words) => SystemProperty,
+        "Kafka refuses the login module of {key}, which the system property {property} lacks. Add it \
+         there, or use another module.";
+    module_disallowed(key: &str, property: Words) => SystemProperty,
+        "Kafka refuses the login module of {key}, unless the system property {property} is set and \
+         lacks it. Use another module, or set that property in KAFKA_OPTS.";
+    unless_in_java_options(refusal: &Problem) => SystemPropertyNotSeen, "{refusal}";
+
+    // The names of principals
+    invalid_rule(key: &str, rule: &str, form: Words) => ServerProperties,
+        "{key}: Invalid rule: `{rule}`. Write DEFAULT or {form}, with commas between the rules.";
+    invalid_pattern(key: &str, rule: &str) => ServerProperties,
+        "{key}: the pattern in `{rule}` has a bracket without its partner. In a file of properties, \
+         write each \\ twice.";
 
     // Login entries
     login_malformed(key: &str, why: Detail<'_>) => LoginMalformed, "{key}: {why}";

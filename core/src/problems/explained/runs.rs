@@ -306,6 +306,16 @@ pub(super) const KAFKA_STORAGE: Section = Section {
             help: "Remove them, or write `/`.",
         },
         Row {
+            codes: &[Code::RepeatedKey],
+            meaning: "Two lines of a file give one key different values. The later one counts.",
+            help: "Remove the line that is not meant.",
+        },
+        Row {
+            codes: &[Code::ConflictMarkers],
+            meaning: "The file has the markers of a merge conflict. Kafka reads both sides.",
+            help: "Finish the merge.",
+        },
+        Row {
             codes: &[Code::UnknownKey, Code::RemovedKey],
             meaning: "Kafka ignores the key. It is misspelt, or belongs to topics or to another \
                       release.",

@@ -23,7 +23,20 @@ pub(super) const SECURITY_AND_SEVERAL_NODES: Section = Section {
         Row {
             codes: &[Code::LoginRefused],
             meaning: "The node cannot log in at its own controller.",
-            help: "Enable its mechanism on the listener, and give the login entry its user.",
+            help: "Enable its mechanism on the listener, and give the login entry its user. A \
+                   user of SCRAM has to be in the metadata log.",
+        },
+        Row {
+            codes: &[Code::ScramBetweenVoters],
+            meaning: "Several voters log in to each other with SCRAM. A controller knows the \
+                      users only after an election, so voters that start together elect no leader.",
+            help: "Use PLAIN or certificates between the controllers.",
+        },
+        Row {
+            codes: &[Code::SystemProperty, Code::SystemPropertyNotSeen],
+            meaning: "Kafka uses this OAuth URL or login module only if a system property allows \
+                      it. The second code is a note: the Java options or the release are not known.",
+            help: "Add the option that the message names to `KAFKA_OPTS`.",
         },
         Row {
             codes: &[Code::TlsStore],

@@ -7,4 +7,4 @@ mod suspicion;
 
 pub use finding::ConfigFinding;
 pub use place::{FileLine, Place};
-pub(crate) use suspicion::{History, Suspicion};
+pub(crate) use suspicion::{History, ScramLogin, Suspicion};

@@ -1,27 +1,55 @@
 //! The rules whose answer depends on the past of a cluster. `check` judges its first start, and
 //! `doctor` has the disks of a node.
 
+use alloc::string::String;
+
+use zeroize::Zeroizing;
+
 use super::finding::ConfigFinding;
 use super::place::Place;
+use crate::image::Metadata;
 use crate::node::LoadedLog;
 use crate::problems::Problem;
 use crate::problems::configuration::security;
-use crate::records::MetadataRecord;
+use crate::records::{MetadataRecord, ScramMechanism};
 use crate::rules::Consequence;
 use crate::rules::start::Start;
 
 /// What the disks of a node show of its cluster. The default is a first start, which no disk shows.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, Default)]
 #[expect(clippy::struct_excessive_bools, reason = "the facts are independent")]
-pub(crate) struct History {
+pub(crate) struct History<'a> {
     has_run: bool,
     has_other_voters: bool,
     has_other_brokers: bool,
     has_access_control_entries: bool,
+    is_sole_voter: bool,
+    users: Option<Users<'a>>,
 }
 
-impl History {
-    pub(crate) fn of(start: &Start<'_>) -> Self {
+/// The place of the users of SCRAM that a sole voter will have.
+#[derive(Debug, Clone, Copy)]
+enum Users<'a> {
+    InLog(&'a Metadata),
+    Seeded(&'a [MetadataRecord]),
+}
+
+impl Users<'_> {
+    fn has(self, user: &str, mechanism: ScramMechanism) -> bool {
+        match self {
+            Self::InLog(metadata) => {
+                (metadata.users.get(user)).is_some_and(|own| own.contains_key(mechanism.name()))
+            }
+            Self::Seeded(records) => records.iter().any(|record| {
+                matches!(record, MetadataRecord::ScramCredential(seeded)
+                    if seeded.user == user && seeded.mechanism == mechanism)
+            }),
+        }
+    }
+}
+
+impl<'a> History<'a> {
+    pub(crate) fn of(start: &Start<'a>) -> Self {
         let has_run = start.log.is_some_and(LoadedLog::has_had_records);
         let metadata = start.image().map(|image| &image.metadata);
         Self {
@@ -31,17 +59,21 @@ impl History {
             has_access_control_entries: if has_run {
                 metadata.is_some_and(|metadata| !metadata.access_control.is_empty())
             } else {
-                seeds_access_control_entries(start)
+                let mut seeded = seed(start).into_iter().flatten();
+                seeded.any(|record| matches!(record, MetadataRecord::AccessControlEntry(_)))
+            },
+            is_sole_voter: start.node_id.is_some_and(|id| start.voters == [id]),
+            users: if start.log.is_some_and(LoadedLog::has_begun) {
+                metadata.map(Users::InLog)
+            } else {
+                seed(start).map(Users::Seeded)
             },
         }
     }
 }
 
-fn seeds_access_control_entries(start: &Start<'_>) -> bool {
-    let first = start.node.directories.first();
-    let seeded = first.and_then(|first| first.bootstrap.records().ok());
-    let mut seeded = seeded.into_iter().flatten();
-    seeded.any(|record| matches!(record, MetadataRecord::AccessControlEntry(_)))
+fn seed<'a>(start: &Start<'a>) -> Option<&'a [MetadataRecord]> {
+    start.node.directories.first()?.bootstrap.records().ok()
 }
 
 /// What a configuration shows, but cannot decide. It is no finding until it is judged.
@@ -57,10 +89,58 @@ pub(crate) enum Suspicion {
     },
     /// An internal topic needs more brokers than were seen.
     TooFewBrokers { place: Place, problem: Problem },
+    /// A controller logs in at the voters with SCRAM.
+    Scram(ScramLogin),
+}
+
+/// The login of a controller at the voters.
+#[derive(derive_more::Debug, Clone, PartialEq, Eq)]
+pub(crate) struct ScramLogin {
+    pub(crate) place: Place,
+    pub(crate) listener: String,
+    pub(crate) mechanism: ScramMechanism,
+    /// The user, if a key shows it. No message has a part of a login entry.
+    #[debug(skip)]
+    pub(crate) user: Option<Zeroizing<String>>,
+    pub(crate) lists_several_voters: bool,
+    pub(crate) is_broker: bool,
+}
+
+impl ScramLogin {
+    fn judge(&self, history: History<'_>) -> Option<ConfigFinding> {
+        let between_voters = security::scram_between_voters(&self.listener, self.mechanism.name());
+        if history.is_sole_voter {
+            let warning = || security::once_voters_are_added(&between_voters);
+            let problem = self.user_missing(history);
+            let problem = problem.or_else(|| self.lists_several_voters.then(warning))?;
+            return Some(ConfigFinding::new(&self.place, problem));
+        }
+        // The other voters may have a leader already, which knows the users.
+        let consequence = if history.has_run {
+            Consequence::MayNotStart
+        } else {
+            Consequence::Fails
+        };
+        (self.lists_several_voters || history.has_other_voters)
+            .then(|| ConfigFinding::with_consequence(&self.place, between_voters, consequence))
+    }
+
+    /// Without a broker, the node comes up, and other nodes may have other users.
+    fn user_missing(&self, history: History<'_>) -> Option<Problem> {
+        if history.users?.has(self.user.as_ref()?, self.mechanism) {
+            return None;
+        }
+        let refusal = security::scram_user_missing(&self.listener, self.mechanism.name());
+        Some(if self.is_broker {
+            security::stops_the_broker(&refusal)
+        } else {
+            refusal
+        })
+    }
 }
 
 impl Suspicion {
-    pub(crate) fn judge(self, history: History) -> Option<ConfigFinding> {
+    pub(crate) fn judge(self, history: History<'_>) -> Option<ConfigFinding> {
         match self {
             Self::LockedOut { place, problem } => Some(locked_out(&place, problem, history)),
             Self::VoterPort {
@@ -71,11 +151,12 @@ impl Suspicion {
             // The configuration of one node cannot show the other brokers, but its log does.
             Self::TooFewBrokers { .. } if history.has_other_brokers => None,
             Self::TooFewBrokers { place, problem } => Some(ConfigFinding::new(&place, problem)),
+            Self::Scram(login) => login.judge(history),
         }
     }
 }
 
-fn locked_out(place: &Place, no_super_user: Problem, history: History) -> ConfigFinding {
+fn locked_out(place: &Place, no_super_user: Problem, history: History<'_>) -> ConfigFinding {
     if !history.has_other_voters && history.has_access_control_entries {
         // A sole voter needs no vote, and an entry may let its broker in.
         return ConfigFinding::new(place, no_super_user);
@@ -89,7 +170,7 @@ fn locked_out(place: &Place, no_super_user: Problem, history: History) -> Config
     ConfigFinding::with_consequence(place, security::locked_out(&no_super_user), consequence)
 }
 
-fn voter_port(place: &Place, problem: Problem, history: History) -> ConfigFinding {
+fn voter_port(place: &Place, problem: Problem, history: History<'_>) -> ConfigFinding {
     // The other voters may reach this one through a forwarded port.
     let consequence = if history.has_other_voters {
         Consequence::Unknown

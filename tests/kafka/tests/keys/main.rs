@@ -17,3 +17,11 @@ const USUAL: [Release; 3] = [Release::V3_9_1, Release::V4_3_1, Release::V4_4_0];
 
 /// The other releases of the table.
 const OTHERS: [Release; 3] = [Release::V4_0_0, Release::V4_1_1, Release::V4_2_0];
+
+/// The releases of the table before 3.9.
+const EARLY: [Release; 4] = [
+    Release::V3_5_2,
+    Release::V3_6_2,
+    Release::V3_7_2,
+    Release::V3_8_1,
+];

@@ -5,9 +5,9 @@ use std::process::Command;
 
 use krabka_format_kafka_tests::release::{Release, repository};
 
-use super::{OTHERS, USUAL};
+use super::{EARLY, OTHERS, USUAL};
 
-fn assert_current(releases: [Release; 3]) {
+fn assert_current<const N: usize>(releases: [Release; N]) {
     let mut script = Command::new(repository().join("scripts/definitions"));
     script.arg("--print").args(releases.map(Release::version));
     let output = script.output().expect("Python starts");
@@ -29,4 +29,5 @@ fn has_the_keys_of_the_usual_releases() {
 #[ignore = "needs the releases of make test-keys"]
 fn has_the_keys_of_the_other_releases() {
     assert_current(OTHERS);
+    assert_current(EARLY);
 }

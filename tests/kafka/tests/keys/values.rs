@@ -12,7 +12,7 @@ use krabka_format_core::definitions::{Definitions, Scope};
 use krabka_format_core::filesystem::{ErrorKind, Fault, Operation};
 use krabka_format_kafka_tests::release::{Release, repository};
 
-use super::{OTHERS, USUAL};
+use super::{EARLY, OTHERS, USUAL};
 
 const BASE: [&str; 7] = [
     "process.roles=broker,controller",
@@ -126,9 +126,11 @@ fn kafkas_answers(release: Release) -> String {
     String::from_utf8(output.stdout).unwrap()
 }
 
-/// Returns whether one of our messages has Kafka's. Kafka 3.9 has a slip of grammar.
+/// Returns whether one of our messages has Kafka's. Kafka 3.9 has a slip of grammar, and earlier
+/// releases have Scala's prefix in more messages.
 fn has_kafkas_words(faults: &[String], refusal: &str) -> bool {
     let words = refusal.replace("or equals to", "or equal to");
+    let words = words.trim_start_matches("requirement failed: ");
     faults
         .iter()
         .any(|fault| fault.contains(words.trim_end_matches('.')))
@@ -181,6 +183,8 @@ fn assert_agrees(release: Release) {
          {worded} of them in the same words."
     );
     unexplained.retain(|key| !DIFFERENT.contains(key));
+    // Only this release compares a topic's two retentions as it parses them. They are no node's keys.
+    unexplained.retain(|key| release != Release::V3_5_2 || !key.starts_with("local.retention."));
     assert!(unexplained.is_empty(), "{unexplained:?}");
     assert!(agreed * 100 >= count * 99 && worded * 100 >= refused * 95);
 }
@@ -196,6 +200,14 @@ fn agrees_with_the_usual_releases() {
 #[ignore = "needs the releases of make test-keys"]
 fn agrees_with_the_other_releases() {
     for release in OTHERS {
+        assert_agrees(release);
+    }
+}
+
+#[test]
+#[ignore = "needs the releases of make test-keys"]
+fn agrees_with_the_versions_before_3_9_1() {
+    for release in EARLY.into_iter().chain([Release::V3_9_0]) {
         assert_agrees(release);
     }
 }

@@ -1,0 +1,126 @@
+//! A node whose keys are known only in part: a value is missing until it runs, or more keys may come
+//! from a place that was not read. Each rule of [`NodeConfig`] applies if its own keys are known.
+
+use alloc::string::String;
+
+use super::findings::{Findings, known};
+use super::identity::{self, Roles};
+use super::keys::{BROKER_ID, LOG_DIRS, METADATA_LOG_DIR, NODE_ID, ROLES};
+use super::listeners::Listeners;
+use super::node::NodeConfig;
+use super::properties::ServerProperties;
+use super::quorum::QuorumConfig;
+use super::storage::{self, Storage};
+use crate::Code;
+use crate::ids::NodeId;
+
+/// What the further rules about one node need to know of it. `None` is not known.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct Outline<'a> {
+    pub(super) roles: Roles,
+    pub(super) listeners: &'a Listeners,
+    pub(super) inter_broker_listener: Option<&'a str>,
+    pub(super) quorum: Option<&'a QuorumConfig>,
+    pub(super) storage: Option<&'a Storage>,
+}
+
+impl NodeConfig {
+    pub(super) fn outline(&self) -> Outline<'_> {
+        Outline {
+            roles: self.roles,
+            listeners: &self.listeners,
+            inter_broker_listener: Some(&self.inter_broker_listener),
+            quorum: Some(&self.quorum),
+            storage: Some(&self.storage),
+        }
+    }
+}
+
+/// The parts of a [`NodeConfig`] that are known.
+#[derive(Debug)]
+pub(super) struct KnownParts {
+    roles: Roles,
+    listeners: Listeners,
+    inter_broker_listener: Option<String>,
+    quorum: Option<QuorumConfig>,
+    storage: Option<Storage>,
+}
+
+impl KnownParts {
+    /// Adds each refusal, and a note for each value that a rule lacks.
+    pub(super) fn read(file: &ServerProperties<'_>, into: &mut Findings) -> Self {
+        let roles = known(file, ROLES, Roles::read, into).unwrap_or(Roles::NOT_KNOWN);
+        let node_id = node_id(file, into);
+        let listeners = Listeners::read_known(file, roles, into);
+        Self {
+            roles,
+            inter_broker_listener: listeners.known_inter_broker(file, into),
+            listeners,
+            quorum: QuorumConfig::read_known(file, roles, node_id, into),
+            storage: directories(file, roles, node_id, into),
+        }
+    }
+
+    /// Adds only the notes. After a refusal, further ones may be its consequences.
+    pub(super) fn note_unknown(file: &ServerProperties<'_>, into: &mut Findings) {
+        if file.unresolved().is_none() {
+            return;
+        }
+        let mut all = Findings::default();
+        Self::read(file, &mut all);
+        for found in all.found {
+            if found.code() == Code::NotChecked {
+                into.add(found);
+            }
+        }
+    }
+
+    pub(super) fn outline(&self) -> Outline<'_> {
+        Outline {
+            roles: self.roles,
+            listeners: &self.listeners,
+            inter_broker_listener: self.inter_broker_listener.as_deref(),
+            quorum: self.quorum.as_ref(),
+            storage: self.storage.as_ref(),
+        }
+    }
+}
+
+/// Either key gives the id, since Kafka refuses two that differ.
+fn node_id(file: &ServerProperties<'_>, into: &mut Findings) -> Option<NodeId> {
+    let broker_id = into.keep(identity::broker_id(file));
+    let is_read = match broker_id {
+        Some(id) => id.is_some() || file.is_settled(NODE_ID),
+        None => file.has(BROKER_ID) && file.has(NODE_ID),
+    };
+    if !is_read {
+        return None;
+    }
+    let id = into.keep(identity::node_id(file, broker_id.flatten()))?;
+    into.keep(identity::check_same_ids(file, id, broker_id.flatten()))?;
+    Some(id)
+}
+
+/// Returns the directories that are known.
+fn directories(
+    file: &ServerProperties<'_>,
+    roles: Roles,
+    node_id: Option<NodeId>,
+    into: &mut Findings,
+) -> Option<Storage> {
+    let log_dirs = known(file, LOG_DIRS, storage::log_dirs, into).unwrap_or_default();
+    let own = into.keep(file.text(METADATA_LOG_DIR)).flatten();
+    let storage = Storage {
+        is_legacy: false,
+        metadata_log_dir: own.or_else(|| log_dirs.first().cloned())?,
+        log_dirs,
+        log_dirs_key: storage::log_dirs_key(file),
+        node_id,
+        is_broker: roles.is_broker,
+    };
+    if !storage.log_dirs.is_empty() {
+        into.keep(storage.check_cordoned(file));
+    }
+    into.keep(storage.refuse_accidents(file))?;
+    Some(storage)
+}

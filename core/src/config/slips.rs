@@ -1,0 +1,50 @@
+//! The lines that an edit has left behind in a file of properties. Java reads them without a word.
+
+use alloc::collections::BTreeMap;
+use alloc::vec::Vec;
+
+use super::properties::Entry;
+use crate::definitions::{Key, Scope};
+use crate::java::text::trim;
+use crate::problems::configuration::reading as problem;
+use crate::rules::configuration::ConfigFinding;
+
+/// The beginnings of the lines around a conflict. Java takes them for keys.
+const MARKERS: [&str; 2] = ["<<<<<<<", ">>>>>>>"];
+
+/// Returns the notes on the entries of one file.
+pub(super) fn find(entries: &[Entry]) -> Vec<ConfigFinding> {
+    let marker = entries.iter().find(|entry| is_marker(entry));
+    let marker = marker.map(|entry| ConfigFinding::new(&entry.place, problem::conflict_markers()));
+    marker.into_iter().chain(repeated(entries)).collect()
+}
+
+fn is_marker(entry: &Entry) -> bool {
+    MARKERS.iter().any(|marker| entry.key.starts_with(marker))
+}
+
+/// Returns a note for each key whose last line has another value than an earlier one.
+fn repeated(entries: &[Entry]) -> impl Iterator<Item = ConfigFinding> {
+    let (mut last_lines, mut notes) = (BTreeMap::new(), BTreeMap::new());
+    // A row of equals signs has an empty key.
+    let is_setting = |entry: &&Entry| !entry.key.is_empty() && !is_marker(entry);
+    for entry in entries.iter().rev().filter(is_setting) {
+        let last = *last_lines.entry(&entry.key).or_insert(entry);
+        if value(entry) != value(last) {
+            notes.entry(&entry.key).or_insert_with(|| note(entry, last));
+        }
+    }
+    notes.into_values()
+}
+
+fn value(entry: &Entry) -> Option<&str> {
+    entry.value.as_deref().map(|value| trim(value))
+}
+
+fn note(earlier: &Entry, last: &Entry) -> ConfigFinding {
+    // After a forgotten backslash, a part of a secret may stand in the place of a key.
+    let is_kafkas = Key::find(Scope::Broker, &last.key).is_some();
+    let key = if is_kafkas { &last.key } else { "this key" };
+    let problem = problem::key_repeated(key, earlier.place.number());
+    ConfigFinding::new(&last.place, problem)
+}
