@@ -419,6 +419,12 @@ codes! {
     // The start script of an image
     StartScriptVaries "start-script-varies" Note;
     VariableNotRead "variable-not-read" Note;
+    // The keys of one node
+    ScramBetweenVoters "scram-between-voters" USAGE;
+    SystemProperty "system-property" USAGE;
+    SystemPropertyNotSeen "system-property-not-seen" Note;
+    RepeatedKey "repeated-key" Note;
+    ConflictMarkers "conflict-markers" Note;
 }
 
 impl Code {

@@ -21,6 +21,7 @@ mod format;
 mod identity;
 mod internal_topics;
 mod keys;
+mod known;
 mod kubernetes;
 mod lasting;
 mod listeners;
@@ -35,6 +36,7 @@ mod release;
 mod released;
 mod review;
 mod security;
+mod slips;
 mod storage;
 mod surroundings;
 #[cfg(test)]
