@@ -17,6 +17,9 @@ use super::{lasting, security, values};
 use crate::Code;
 use crate::rules::configuration::{ConfigFinding, Suspicion};
 
+/// What the keys of a controller do not show.
+pub(super) const FIRST_VOTERS: &str = "the voters with which a dynamic quorum is formatted";
+
 /// What the rules say about one node.
 #[derive(Debug)]
 #[non_exhaustive]
@@ -94,6 +97,6 @@ fn review_beyond_a_format(
     }
     let is_dynamic = node.quorum.is_some_and(|quorum| !quorum.is_static());
     if node.roles.is_controller && is_dynamic && !surroundings.reads_files {
-        into.leave_out("the voters with which a dynamic quorum is formatted");
+        into.leave_out(FIRST_VOTERS);
     }
 }

@@ -27,9 +27,14 @@ pub fn masked_lines(bytes: &[u8]) -> Vec<String> {
     let Ok(file) = TextFile::decode(bytes) else {
         return Vec::new();
     };
-    let (mut lines, mut open) = (Vec::new(), None);
+    let (mut lines, mut open, mut follows_name) = (Vec::new(), None, false);
     for (_, line) in file.lines() {
         let line = Zeroizing::new(String::from_utf8_lossy(line).into_owned());
+        // Only the name in the line before shows that a value is no secret.
+        if is_value(&line) && !follows_name {
+            open.get_or_insert_with(|| OpenSecret::new(indentation(&line), ""));
+        }
+        follows_name = line.trim_start_matches([' ', '-']).starts_with("name:");
         lines.push(masked_line(&line, &mut open));
     }
     lines
@@ -72,7 +77,12 @@ impl OpenSecret {
         if is_command(line) {
             return false;
         }
-        self.is_continued || indentation(line) > self.indentation || !begins_statement(line)
+        // In a manifest, the value of a variable follows its name.
+        let is_value = line.trim_start().starts_with("value:");
+        is_value
+            || self.is_continued
+            || indentation(line) > self.indentation
+            || !begins_statement(line)
     }
 }
 
@@ -150,6 +160,11 @@ fn split_before_flags(line: &str) -> Vec<&str> {
     }
     parts.extend(line.get(start..));
     parts
+}
+
+/// Returns whether a line has the value of a variable of a manifest.
+fn is_value(line: &str) -> bool {
+    line.trim_start_matches([' ', '-']).starts_with("value:")
 }
 
 fn indentation(line: &str) -> usize {

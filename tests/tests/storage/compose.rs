@@ -298,7 +298,9 @@ fn accepts_other_ways_to_reach_a_controller() {
             "2 nodes",
         ),
         (
-            "sed -i s,apache/kafka:.*,bitnami/kafka, compose.yaml; sed -i s/KAFKA_/KAFKA_CFG_/ *.yaml *.env",
+            "sed -i s,apache/kafka:.*,bitnami/kafka, compose.yaml; sed -i s/KAFKA_/KAFKA_CFG_/ *.yaml *.env; \
+             sed -i s,/var/lib/kafka/data,/bitnami/kafka, *.yaml *.env; \
+             echo KAFKA_KRAFT_CLUSTER_ID=q1Sh-9_ISia_zwGINzRvyQ >>kafka.env",
             "2 nodes",
         ),
     ]);

@@ -53,7 +53,10 @@ fn names_the_line_of_a_fault() {
             "42s/=.*/=0/",
             "3 nodes, k.yaml:16 voter-without-node, k.yaml:16 voter-without-node, k.yaml:42 node-id-repeated",
         ),
-        ("29s/3/2/", "2 nodes, k.yaml:16 voter-without-node"),
+        (
+            "29s/3/2/",
+            "2 nodes, k.yaml:16 voter-without-node, k.yaml:36 too-few-brokers, k.yaml:36 too-few-brokers",
+        ),
         (
             "16s/0@kafka-0/0@kafka-1/; 16s/1@kafka-1/1@kafka-0/",
             "3 nodes, k.yaml:16 host-unknown",
@@ -206,7 +209,7 @@ fn compares_the_init_container_with_its_node() {
         ),
         (
             WITH_FORMAT,
-            "s/node.id=$(/node.id=1$(/",
+            "s/node\\.id=$(/node.id=1$(/",
             3,
             "formats for node 1, but the node has the id 11",
         ),

@@ -68,7 +68,7 @@ fn answer(home: &Home, lines: &str) -> String {
         "metadata": {"name": "my-kafka-12"},
         "spec": {"containers": [container]},
     });
-    home.write("pod.json", pod.to_string());
+    home.write("pod.json", format!("{pod:#}"));
     home.bash("krabka-format check pod.json").stderr
 }
 

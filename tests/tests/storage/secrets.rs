@@ -101,10 +101,9 @@ spec:
           export KAFKA_NODE_ID=1
           exec /etc/kafka/docker/run
       env:
-        - name: KAFKA_SSL_KEYSTORE_PASSWORD
-          value: "%"
-        - name: KAFKA_PROCESS_ROLES
-          value: broker
+        - value: "%"
+          name: KAFKA_SSL_KEYSTORE_PASSWORD
+        - {name: KAFKA_PROCESS_ROLES, value: broker}
         - {value: "%", name: API_TOKEN}
         - {name: KAFKA_SASL_JAAS_CONFIG, value: 'M required password="%";'}
         - {name: KAFKA_NUM_PARTITIONS, value: "3"}
@@ -215,6 +214,13 @@ fn no_damage_brings_a_secret_into_any_output() {
     }
     // The damage does move secrets into values that messages repeat.
     assert!(with_a_mask > 30, "{with_a_mask}");
+}
+
+#[test]
+fn shows_the_value_of_a_variable_only_below_a_harmless_name() {
+    let text = "- name: A_PASSWORD\n  value: a\n- name: B\n  value: b\n- value: c\n  name: C";
+    let lines = masked_lines(text.as_bytes());
+    assert_eq!([&lines[1], &lines[3], &lines[4]], ["  ***", "  value: b", "***"]);
 }
 
 #[test]

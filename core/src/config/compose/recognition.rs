@@ -10,7 +10,7 @@ use crate::config::deployment::files::Files;
 use crate::config::deployment::instance::{Instance, are_of_a_node};
 use crate::config::deployment::reference::Reference;
 use crate::config::deployment::script::{Argument, Host};
-use crate::config::deployment::text::has;
+use crate::config::deployment::text::{Variables, has};
 use crate::mask::is_name_of_secret;
 use crate::problems::configuration::compose as problem;
 use crate::rules::configuration::{ConfigFinding, Place};
@@ -59,7 +59,7 @@ pub(super) fn instance(
         seems_a_server: reference.is_some() && service.last("ports").is_some(),
         runs_as_root: user.is_some_and(|user| is_root(&user)),
         is_in_pod: false,
-        service_variable: None,
+        service_variables: Variables::new(),
         draft: None,
         gaps,
         findings,

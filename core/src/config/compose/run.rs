@@ -60,7 +60,10 @@ fn check(
         deployment: Deployment::default(),
         has_candidate: false,
     };
-    reading.networks.has_other_names = project.has_external_network || !project.notes.is_empty();
+    let mut notes = project.notes.iter().chain(&project.findings);
+    // Another file may add services and networks.
+    let is_part = reading.is_fragment || notes.any(|found| found.code().is_note());
+    reading.networks.has_other_names = project.has_external_network || is_part;
     for note in &project.notes {
         reading.deployment.add_unread(note);
     }

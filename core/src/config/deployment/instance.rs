@@ -22,6 +22,7 @@ use crate::config::keys::ROLES;
 use crate::config::properties::{Entry, ServerProperties};
 use crate::config::providers::Sources;
 use crate::config::review::Review;
+use crate::config::slips;
 use crate::config::surroundings::{InContainer, JAVA_OPTIONS, Surroundings};
 use crate::filesystem::{ErrorKind, Fault, Operation};
 use crate::problems::configuration::{compose as problem, deployment, kubernetes};
@@ -32,9 +33,6 @@ const APACHES_FILE: &str = "/mnt/shared/config/server.properties";
 
 /// The file that takes the place of the variables in Bitnami's image.
 const BITNAMIS_FILE: &str = "/bitnami/kafka/config/server.properties";
-
-/// The variable that Kubernetes sets for a Service named `kafka`.
-const SERVICE_VARIABLE: &str = "KAFKA_PORT";
 
 /// The variables that only a node has, whatever its image is.
 const OF_A_NODE: [&str; 9] = [
@@ -79,8 +77,8 @@ pub(in crate::config) struct Instance {
     pub(in crate::config) seems_a_server: bool,
     pub(in crate::config) runs_as_root: bool,
     pub(in crate::config) is_in_pod: bool,
-    /// [`SERVICE_VARIABLE`], if the platform sets it.
-    pub(in crate::config) service_variable: Option<Assigned>,
+    /// The variables that the platform adds for Services, unless the container sets them.
+    pub(in crate::config) service_variables: Variables,
     /// The file that an init container completes, and gives to the node in place of its variables.
     pub(in crate::config) draft: Option<MountedText>,
     /// The notes on places that may set more variables.
@@ -98,13 +96,11 @@ impl Instance {
         dialect: Dialect,
         files: &mut Files<'_>,
     ) -> Result<Option<Reviewed>, ConfigFinding> {
-        // Only Confluent's scripts mind it, and Kafka ignores the key that others make of it.
-        let is_of_confluent = |it: Reference| !matches!(it.image, Image::Apache | Image::Bitnami);
-        if let Some(assigned) = self.service_variable.clone()
-            && self.reference.is_some_and(is_of_confluent)
-        {
-            let entry = self.variables.entry(SERVICE_VARIABLE.into());
-            entry.or_insert(assigned);
+        // Without other variables, these would take the defaults of an image away.
+        if are_of_a_node(&self.variables) || !self.command.is_empty() {
+            for (name, assigned) in self.service_variables.clone() {
+                self.variables.entry(name).or_insert(assigned);
+            }
         }
         let followed = self.follow(files)?;
         let is_node = match (&followed.start, self.reference) {
@@ -269,12 +265,12 @@ impl Instance {
             keys.script_faults.clear();
             keys.generates_cluster_id = false;
         }
-        if let Some(Assigned { place, .. }) = &self.service_variable {
-            let place = place.clone().of_key(SERVICE_VARIABLE);
+        for (name, assigned) in &self.service_variables {
+            let place = assigned.place.clone().of_key(name);
             keys.entries.retain(|entry| entry.place != place);
             // The Service may be created after the pod, which then lacks the variable.
             let refused = keys.script_faults.extract_if(.., |it| *it.place() == place);
-            let note = |_| ConfigFinding::new(&place, kubernetes::service_variable());
+            let note = |_| ConfigFinding::new(&place, kubernetes::service_variable(name));
             keys.script_notes.extend(refused.map(note));
         }
         if followed.names_cluster_id {
@@ -308,13 +304,14 @@ impl Instance {
 
     /// Returns the keys of a mounted file that no script changes.
     fn read_as_it_is(
-        &self,
+        &mut self,
         path: &str,
         files: &mut Files<'_>,
     ) -> Result<Translation, ConfigFinding> {
         let entries = mounted::entries(&self.mounts, path, &self.command_place, files)?;
         let entries = entries
             .ok_or_else(|| ConfigFinding::new(&self.command_place, deployment::file_not_given()))?;
+        self.findings.extend(slips::find(&entries));
         let option = |name: &&str| match self.variables.get(*name) {
             Some(assigned) => assigned.value.known(),
             None => self.gaps.is_empty().then_some(""),
@@ -368,6 +365,8 @@ impl Instance {
             Err(note) if note.code() == Code::NotChecked => None,
             other => other?,
         };
+        self.findings
+            .extend(slips::find(mounted.as_deref().unwrap_or_default()));
         let mounts = self.mounts.targets();
         let container = Container {
             has_all_variables,

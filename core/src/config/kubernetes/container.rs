@@ -3,13 +3,14 @@
 use alloc::vec::Vec;
 
 use super::mounts;
+use super::names::is_headless;
 use super::objects::{Kind, Lookup};
 use super::variables::{Environment, InPod};
 use crate::config::deployment::instance::{Instance, are_of_a_node};
 use crate::config::deployment::mounts::{MountedText, Mounts};
 use crate::config::deployment::reference::Reference;
 use crate::config::deployment::script::{Argument, file_name};
-use crate::config::deployment::text::{Assigned, Text};
+use crate::config::deployment::text::{Assigned, Text, Variables};
 use crate::config::deployment::yaml::Yaml;
 use crate::rules::configuration::{ConfigFinding, Place};
 
@@ -89,7 +90,7 @@ impl<'a> Container<'a> {
             mounts: self.mounts,
             runs_as_root: false,
             is_in_pod: true,
-            service_variable: service_variable(pod),
+            service_variables: service_variables(pod),
             draft: draft(pod)?,
             gaps: self.environment.gaps,
             findings: Vec::new(),
@@ -109,16 +110,25 @@ fn draft(pod: InPod<'_>) -> Result<Option<MountedText>, ConfigFinding> {
     Ok(mounts.text_of("/configmaps/server.properties"))
 }
 
-/// Returns `KAFKA_PORT`, which a pod gets from a Service named `kafka` that has an address. The
-/// platform adds more, but no start script minds them.
-fn service_variable(pod: InPod<'_>) -> Option<Assigned> {
-    let Lookup::Found(service) = pod.find(Kind::Service, "kafka") else {
-        return None;
+/// Returns the variables that a pod gets from those Services with an address whose names a start
+/// script takes for its own. The platform adds more, which only become keys that Kafka ignores.
+fn service_variables(pod: InPod<'_>) -> Variables {
+    const NAMES: [[&str; 2]; 3] = [
+        ["kafka", "KAFKA_PORT"],
+        ["kafka-jmx", "KAFKA_JMX_PORT"],
+        ["kafka-rest", "KAFKA_REST_PORT"],
+    ];
+    if pod.pod.workload.spec.text_at(&["enableServiceLinks"]) == Some("false") {
+        return Variables::new();
+    }
+    let variable = |[service, variable]: [&str; 2]| {
+        let Lookup::Found(service) = pod.find(Kind::Service, service) else {
+            return None;
+        };
+        let is_alias = service.yaml.text_at(&["spec", "type"]) == Some("ExternalName");
+        let place = service.yaml.at(&["metadata", "name"])?.place.clone();
+        let value = Text::of("tcp://ADDRESS:PORT");
+        (!is_headless(service) && !is_alias).then(|| (variable.into(), Assigned { place, value }))
     };
-    let has_address = service.yaml.text_at(&["spec", "clusterIP"]) != Some("None")
-        && service.yaml.text_at(&["spec", "type"]) != Some("ExternalName");
-    let has_links = pod.pod.workload.spec.text_at(&["enableServiceLinks"]) != Some("false");
-    let place = service.yaml.at(&["metadata", "name"])?.place.clone();
-    let value = Text::of("tcp://ADDRESS:PORT");
-    (has_address && has_links).then_some(Assigned { place, value })
+    NAMES.into_iter().filter_map(variable).collect()
 }

@@ -22,6 +22,7 @@ use crate::config::deployment::yaml::Yaml;
 use crate::config::dialect::Dialect;
 use crate::config::environment::Variable;
 use crate::config::node::NodeConfig;
+use crate::config::review::FIRST_VOTERS;
 use crate::format::{Quorum, Request};
 use crate::layout::Layout;
 use crate::problems::Problem;
@@ -156,6 +157,7 @@ impl<'a> Format<'a> {
             reviewed.cluster_id = Some(variable);
         }
         reviewed.generates_cluster_id = false;
+        reviewed.review.not_checked.remove(FIRST_VOTERS);
         self.findings(problems)
     }
 

@@ -57,8 +57,8 @@ rows! {
     started_in_order() => NameNeedsReadiness,
         "the next voter is created only once this pod is ready, but its probe waits for a broker, \
          which waits for a majority. Set podManagementPolicy: Parallel.";
-    service_variable() => ServiceVariable,
-        "Kubernetes gives the pod KAFKA_PORT for this Service, and the image's start script ends on \
+    service_variable(name: &str) => ServiceVariable,
+        "Kubernetes gives the pod {name} for this Service, and the image's start script ends on \
          it. Set enableServiceLinks: false in the pod.";
 
     // The format and its node

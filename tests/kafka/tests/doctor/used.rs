@@ -167,11 +167,10 @@ impl Trials {
         if !foretold.is_empty() && !foretold.iter().any(|line| log::has(&log, line)) {
             faults.push(format!("the log has none of {foretold:?}"));
         }
-        // A copy is all that helps against a cut.
         let mends = report
             .commands()
             .iter()
-            .any(|command| command.contains(" mv "));
+            .any(|command| command.contains(" repair "));
         if mends {
             let remedied = disk(state);
             let report = remedy::apply(&remedied).unwrap();

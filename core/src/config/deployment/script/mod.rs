@@ -364,6 +364,9 @@ impl Run<'_> {
         } else {
             self.leave_out("a program");
         }
+        if matches!(program.text(), "." | "source" | "eval") {
+            self.scope.forget_own_values();
+        }
         // A script that it changes or sources may set the variables that it names.
         for word in arguments {
             self.scope.forget_named_in(word.text());

@@ -81,6 +81,13 @@ impl<'a> Scope<'a> {
         self.exported.remove(name);
     }
 
+    /// Forgets the variables that differ from node to node, which is what a sourced file is there to set.
+    pub(super) fn forget_own_values(&mut self) {
+        const ENDS: [&str; 4] = ["_ID", "LISTENERS", "VOTERS", "ROLES"];
+        self.exported
+            .retain(|name, _| !ENDS.iter().any(|end| name.ends_with(end)));
+    }
+
     /// Forgets the values of the variables that a text may assign. `$NAME` only reads one.
     pub(super) fn forget_named_in(&mut self, text: &str) {
         for name in text.split(|next: char| !super::is_of_name(next) && next != '$') {
