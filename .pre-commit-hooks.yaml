@@ -1,6 +1,9 @@
-# The hook runs the kafka-storage that is in PATH. docs/CONFIGURATION.md has one that installs it.
+# The hook runs the kafka-storage that is in PATH. docs/CHECK.md has one that installs it.
 - id: kafka-storage-check
   name: check Kafka configurations
   entry: kafka-storage check --each
   language: system
-  files: (^|/)((server|broker|controller)[^/]*\.properties|(docker-)?compose[^/]*\.ya?ml)$
+  files: ((^|/)(server|broker|controller)[^/]*\.properties|\.ya?ml)$
+  exclude: (log4j|logging)[^/]*$
+  # A manifest needs the ConfigMaps among the other files.
+  require_serial: true

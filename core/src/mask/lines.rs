@@ -77,9 +77,7 @@ impl OpenSecret {
         if is_command(line) {
             return false;
         }
-        // In a manifest, the value of a variable follows its name.
-        let is_value = line.trim_start().starts_with("value:");
-        is_value
+        is_value(line)
             || self.is_continued
             || indentation(line) > self.indentation
             || !begins_statement(line)

@@ -164,7 +164,12 @@ fn in_manifest(line: &str) -> Option<&str> {
     let first = names(line)
         .find(|named| is_of_values(named) && named.rest.trim_start_matches('"').starts_with(':'))?;
     let rest = behind_sign(first.rest.trim_start_matches('"'));
-    (names(line).any(is_telling) && !rest.is_empty()).then_some(rest)
+    // A value that has been joined to the line before it may have its name in the next one.
+    let mut others = names(line).map(|named| named.name);
+    let is_apart = first.name == "value"
+        && !line.trim_start().starts_with("value")
+        && others.all(|name| name != "name");
+    ((is_apart || names(line).any(is_telling)) && !rest.is_empty()).then_some(rest)
 }
 
 /// Finds the value in a key whose `=` is missing, such as `ssl.key.passwordVALUE`.

@@ -19,9 +19,10 @@ use krabka_format_tests::suite::{Context, Suite};
 const REPOSITORY: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/..");
 
 /// The pages in `docs/`. [`prepare`] has the disks with which each begins.
-const PAGES: [&str; 8] = [
+const PAGES: [&str; 9] = [
     "ONE-NODE",
     "THREE-NODES",
+    "CHECK",
     "DOCTOR",
     "RESTORE",
     "UPGRADE-KAFKA",
@@ -98,6 +99,12 @@ fn prepare(context: &Context, page: &str) -> &'static str {
     context.create(HERE);
     let here = context.dir().join(HERE);
     match page {
+        "CHECK" => {
+            return r#"
+                for name in compose.yaml kafka.env; do cp "$REPOSITORY/tests/data/compose/$name" .; done
+                cp -r "$REPOSITORY/tests/data/manifests" k8s
+            "#;
+        }
         "DOCTOR" => {
             node_state("partition-metadata-missing", &here);
             unpack("quorums/three-leader-killed.tar.gz", &here);

@@ -119,7 +119,10 @@ fn names_what_it_does_not_follow() {
             "/opt/ids.sh before the start script",
         ),
         ("43s,exec.*,start-my-kafka,", "has start-my-kafka"),
-        ("37s,confluentinc/cp-,mine/,", "its image is not known"),
+        (
+            "37s,confluentinc/cp-,mine/,",
+            "its image mine/kafka:8.0.0 is not known",
+        ),
         (
             "25s/StatefulSet/Kafka/",
             "an operator makes the nodes of the Kafka kafka",

@@ -4,7 +4,8 @@ use krabka_format_tests::storage::Home;
 use serde_json::json;
 
 /// Each sets `ID`.
-const FOLLOWED: [&str; 36] = [
+const FOLLOWED: [&str; 37] = [
+    "A=${POD##*-} ID=1${POD##*-}",
     "ID=${HOSTNAME##*-}",
     "ID=${POD##*-}",
     "ID=\"${HOSTNAME#my-kafka-}\"",
@@ -44,7 +45,8 @@ const FOLLOWED: [&str; 36] = [
 ];
 
 /// The result depends on what the files do not show, or on what is not followed.
-const NOT_FOLLOWED: [&str; 7] = [
+const NOT_FOLLOWED: [&str; 8] = [
+    "A=1; A=2 ID=$A",
     "ID=$(cat /id)",
     "ID=x; if [ -f /a ]; then ID=2; fi",
     "ID=x; [ -f /a ] || ID=2",

@@ -220,7 +220,10 @@ fn no_damage_brings_a_secret_into_any_output() {
 fn shows_the_value_of_a_variable_only_below_a_harmless_name() {
     let text = "- name: A_PASSWORD\n  value: a\n- name: B\n  value: b\n- value: c\n  name: C";
     let lines = masked_lines(text.as_bytes());
-    assert_eq!([&lines[1], &lines[3], &lines[4]], ["  ***", "  value: b", "***"]);
+    assert_eq!(
+        [&lines[1], &lines[3], &lines[4]],
+        ["  ***", "  value: b", "***"]
+    );
 }
 
 #[test]

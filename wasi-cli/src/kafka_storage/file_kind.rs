@@ -101,11 +101,14 @@ fn begins_map(line: &[u8]) -> bool {
     !key.is_empty() && key != b"listeners" && key.iter().all(u8::is_ascii_alphabetic)
 }
 
-/// Returns whether a line has `{{…}}`, `{%…%}` or `<%…%>`.
+/// Returns whether a line has `{{…}}`, `{%…%}` or `<%…%>`, or a value such as `{0}`.
 fn has_placeholder(line: &[u8]) -> bool {
     let has = |sign: &[u8; 2]| line.windows(2).any(|pair| pair == sign);
-    (line.contains(&b'{') || line.contains(&b'<'))
-        && [[b"{{", b"}}"], [b"{%", b"%}"], [b"<%", b"%>"]]
+    if !line.contains(&b'{') && !line.contains(&b'<') {
+        return false;
+    }
+    matches!(line.trim_ascii_end(), [.., b'=', b'{', b'0'..=b'9', b'}'])
+        || [[b"{{", b"}}"], [b"{%", b"%}"], [b"<%", b"%>"]]
             .into_iter()
             .any(|signs| signs.into_iter().all(has))
 }
@@ -176,6 +179,7 @@ mod tests {
             ("-", "#!/bin/sh\nkrabka-format -g", Some(FileKind::Flags)),
             ("-", "! a\r\nnode.id : 1\r\n", Some(FileKind::Properties)),
             ("-", "\u{feff}listeners=A://:1", Some(FileKind::Properties)),
+            ("-", "node.id={0}", Some(FileKind::Unread(Unread::Template))),
             ("-", "node-id 1 --log-dir d", None),
             ("-", "", None),
         ] {

@@ -1,5 +1,6 @@
 //! The container that a service runs, and whether its keys can be known.
 
+use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::interpolation::Text;
@@ -50,6 +51,7 @@ pub(super) fn instance(
     let user = user.transpose()?;
     Ok(Some(Instance {
         place: service.place.clone(),
+        image: image_name(service),
         reference,
         command: command.arguments,
         command_place: command.place,
@@ -64,6 +66,15 @@ pub(super) fn instance(
         gaps,
         findings,
     }))
+}
+
+fn image_name(service: &Service) -> String {
+    match service.last("image") {
+        Some(image) if service.last("build").is_none() => {
+            image.yaml.text().unwrap_or_default().into()
+        }
+        _ => "from build".into(),
+    }
 }
 
 fn is_root(user: &Text) -> bool {
@@ -124,7 +135,7 @@ fn of_other_image(service: &Service, files: &mut Files<'_>) -> Option<ConfigFind
     let image = service.last("image").map(|image| image.text(files));
     let why = match image.and_then(|image| image.ok()?.needed_variable("image")) {
         Some(name) => problem::image_needs(&name),
-        None if has_image => problem::image_unknown(),
+        None if has_image => problem::image_unknown(&image_name(service)),
         None => problem::no_image(),
     };
     let is_node = Environment::of(service, files)

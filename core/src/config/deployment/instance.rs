@@ -65,6 +65,8 @@ pub(in crate::config) struct Reviewed {
 /// A container that may run a node.
 pub(in crate::config) struct Instance {
     pub(in crate::config) place: Place,
+    /// The name of its image, as it is written.
+    pub(in crate::config) image: String,
     /// The image, if its start script is known.
     pub(in crate::config) reference: Option<Reference>,
     /// The words that replace the command of the image, and their line.
@@ -259,7 +261,12 @@ impl Instance {
                 keys
             }
             (Start::Nothing, Some(_)) => return Err(replaced),
-            (_, None) => return Err(ConfigFinding::new(&self.place, problem::image_unknown())),
+            (_, None) => {
+                return Err(ConfigFinding::new(
+                    &self.place,
+                    problem::image_unknown(&self.image),
+                ));
+            }
         };
         if unfollowed.is_some() || followed.formats {
             keys.script_faults.clear();

@@ -81,6 +81,7 @@ impl<'a> Container<'a> {
         let reference = reference(self.yaml);
         Ok(Instance {
             place: self.yaml.place.clone(),
+            image: self.yaml.text_at(&["image"]).unwrap_or_default().into(),
             reference,
             seems_a_server: has_ports && (reference.is_some() || self.may_have_all_keys()),
             command: self.arguments,

@@ -93,7 +93,8 @@ rows! {
     no_image() => NotChecked,
         "not checked: it has no image. Check what `docker compose config` makes of all files.";
     image_needs(variable: &str) => NotChecked, "not checked: its image needs the variable {variable}.";
-    image_unknown() => NotChecked, "not checked: the start script of its image is not known.";
+    image_unknown(image: &str) => NotChecked,
+        "not checked: the start script of its image {image} is not known.";
     release_unknown() => NotChecked,
         "not checked: the release of its image is older or newer than the known ones.";
     needs_zookeeper() => NotChecked,

@@ -106,7 +106,7 @@ pub(in crate::config) fn follow(
     };
     let word = |argument: &Argument| Word {
         value: argument.value.clone(),
-        is_literal: true,
+        written: None,
     };
     let words: Vec<Word> = arguments.iter().map(word).collect();
     if words.iter().all(|word| WRAPPERS.contains(&word.text())) {
@@ -193,7 +193,7 @@ impl Run<'_> {
         self.scope.charge(0)?;
         let mut words = command.words.as_slice();
         while let [first, rest @ ..] = words
-            && first.is_literal
+            && first.is_literal()
             && branches.follow(first.text())
         {
             words = rest;
@@ -235,20 +235,19 @@ impl Run<'_> {
     /// Runs a program or a builtin, and returns whether it succeeds.
     fn program(&mut self, mut words: &[Word], runs: Truth) -> Result<Truth, Stop> {
         let is_only_assignments = words.iter().all(|word| assignment(word).is_some());
-        let mut is_first = true;
+        let mut earlier = Vec::new();
         while let [first, rest @ ..] = words {
             if let Some((name, value)) = assignment(first) {
                 // A later word was read before the earlier one took effect.
-                let runs = if is_first || first.is_literal {
-                    runs
-                } else {
-                    None
-                };
+                let written = first.written.as_deref().and_then(|it| it.split_once('='));
+                let reads = |name: &&str| written.is_some_and(|(_, value)| value.contains(name));
+                let is_stale = earlier.len() > MOST_DEPTH || earlier.iter().any(reads);
+                let runs = if is_stale { None } else { runs };
                 self.assign(name, value, runs);
                 if !is_only_assignments {
                     self.scope.export(name);
                 }
-                is_first = false;
+                earlier.push(name);
             } else if !WRAPPERS.contains(&first.text()) && file_name(first.text()) != "env" {
                 break;
             }
@@ -299,7 +298,7 @@ impl Run<'_> {
                     self.assign(name, value, runs);
                     self.scope.export(name);
                 }
-                None if word.is_literal => self.scope.export(word.text()),
+                None if word.is_literal() => self.scope.export(word.text()),
                 None => self.leave_out("export"),
             }
         }
@@ -359,7 +358,7 @@ impl Run<'_> {
             return Ok(Some(true));
         }
         let is_plain = |next: char| is_of_name(next) || "./-".contains(next);
-        if program.is_literal && program.text().chars().all(is_plain) {
+        if program.is_literal() && program.text().chars().all(is_plain) {
             self.leave_out(program.text());
         } else {
             self.leave_out("a program");

@@ -4,6 +4,8 @@ use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 use core::mem;
 
+use zeroize::Zeroizing;
+
 use super::pattern::MOST_STEPS;
 use super::scope::Scope;
 use super::{Stop, arithmetic, file_name, filters, is_of_name, parameters};
@@ -25,11 +27,16 @@ pub(super) enum Ending {
 
 pub(super) struct Word {
     pub(super) value: Text,
-    /// True if it stands in the script as it is, so that a note may name it.
-    pub(super) is_literal: bool,
+    /// The word as it is written, if that has quotes or expansions.
+    pub(super) written: Option<Zeroizing<String>>,
 }
 
 impl Word {
+    /// Returns whether it stands in the script as it is, so that a note may name it.
+    pub(super) const fn is_literal(&self) -> bool {
+        self.written.is_none()
+    }
+
     pub(super) fn text(&self) -> &str {
         &self.value.text
     }
@@ -207,6 +214,7 @@ impl<'a> Reader<'a> {
     /// Reads a word, up to one of the `ends` that is not quoted.
     fn word(&mut self, ends: &[char], scope: &Scope<'_>) -> Result<Word, Stop> {
         let (mut value, mut is_literal, mut is_quoted) = (Text::default(), true, false);
+        let from_start = self.rest;
         while is_quoted || !self.rest.starts_with(ends) {
             let Some(next) = self.take_character() else {
                 break;
@@ -234,7 +242,16 @@ impl<'a> Reader<'a> {
         if is_quoted {
             return Err(Stop::Syntax);
         }
-        Ok(Word { value, is_literal })
+        if is_literal {
+            return Ok(Word {
+                value,
+                written: None,
+            });
+        }
+        let written = from_start.strip_suffix(self.rest).unwrap_or_default();
+        scope.charge(written.len())?;
+        let written = Some(Zeroizing::new(written.into()));
+        Ok(Word { value, written })
     }
 
     /// Reads what follows a `$`.
