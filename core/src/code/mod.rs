@@ -416,6 +416,7 @@ codes! {
     NameNeedsReadiness "name-needs-readiness" Note;
     ServiceVariable "service-variable" Note;
     FormatMismatch "format-mismatch" Directory;
+    FormatDiffers "format-differs" Note;
     // The start script of an image
     StartScriptVaries "start-script-varies" Note;
     VariableNotRead "variable-not-read" Note;

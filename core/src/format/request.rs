@@ -444,6 +444,11 @@ impl Request {
         self.layout
     }
 
+    /// Returns whether the first records have more than the defaults.
+    pub(crate) fn has_chosen_records(&self) -> bool {
+        !self.seed.is_empty() || !self.asked_features.is_empty()
+    }
+
     /// Sets the records that seed the metadata log besides the feature levels. A second call
     /// replaces the records of the first call.
     ///

@@ -3,7 +3,7 @@
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
-use super::member::{Member, NamedController};
+use super::member::{FirstVoters, Member, NamedController};
 use super::network::{Found, Network};
 use crate::config::keys::{ADVERTISED, BOOTSTRAP_SERVERS, LISTENERS};
 use crate::config::listeners::Listener;
@@ -44,12 +44,11 @@ impl<'a> Reach<'a> {
     pub(super) fn findings(&self) -> Vec<ConfigFinding> {
         let is_broker = |member: &&Member| member.config().roles.is_broker;
         let brokers: Vec<&Member> = self.members.iter().filter(is_broker).take(2).collect();
-        let mut found = Vec::new();
+        let mut found = self.first_ports();
         for member in self.members {
             // One is enough: the addresses of a list are alike.
             found.extend(member.controllers().find_map(|it| self.voter(member, it)));
             found.extend(self.bootstrap_servers(member));
-            found.extend(self.first_port(member));
             let mut bound = member.config().listeners.bound.iter();
             found.extend(bound.find_map(|listener| self.bound(member, listener)));
             let mut others = brokers.iter();
@@ -87,16 +86,31 @@ impl<'a> Reach<'a> {
         Some(ConfigFinding::new(&member.place(key), problem))
     }
 
-    /// The other nodes connect to the port with which a voter was formatted, until it is the leader.
-    fn first_port(&self, member: &Member) -> Option<ConfigFinding> {
-        let (first, config) = (member.first_voters.as_ref()?, member.config());
+    /// A candidate asks a voter at the port with which it was formatted. A voter with a wrong one can
+    /// still win the first election, and the leader then records the right port.
+    fn first_ports(&self) -> Vec<ConfigFinding> {
+        let wrong = self.members.iter().filter_map(|member| {
+            let first = member.first_voters.as_ref()?;
+            Some((first, self.first_port(member, first)?))
+        });
+        let wrong: Vec<(&FirstVoters, Problem)> = wrong.collect();
+        let finding = |(first, problem): &(&FirstVoters, Problem)| {
+            if wrong.len() > 1 && wrong.len() >= first.voters.len() {
+                return ConfigFinding::new(&first.place, problem::all_first_ports_differ(problem));
+            }
+            ConfigFinding::new(&first.place, problem.clone())
+        };
+        wrong.iter().map(finding).collect()
+    }
+
+    fn first_port(&self, member: &Member, first: &FirstVoters) -> Option<Problem> {
+        let config = member.config();
         let listed = first.voters.get(&config.node_id.get())?.port;
         let name = config.listeners.of_quorum()?;
         let mut bound = config.listeners.bound.iter();
         let port = bound.find(|listener| listener.name == name)?.port;
-        let problem = || problem::first_port_differs(listed, &name, port);
         (port != i32::from(listed) && self.is_reached_directly(member))
-            .then(|| ConfigFinding::new(&first.place, problem()))
+            .then(|| problem::first_port_differs(listed, &name, port))
     }
 
     /// A broker finds a dynamic quorum only through a bootstrap server (`RequestManager`).

@@ -32,8 +32,18 @@ use crate::voters::Endpoint;
 
 const PROGRAM: &str = "krabka-format";
 
-/// The flags whose values no rule needs.
-const NOT_NEEDED: [&str; 3] = ["--found-until", "--add-scram", "--add-scram-file"];
+/// The flags whose values no rule needs, each with an argument that stands in for it.
+const NOT_NEEDED: [[&str; 2]; 4] = [
+    ["--found-until", "--found-until=2000-01-01T00:00:00Z"],
+    ["--replaced-nodes", "--replaced-nodes="],
+    ["--add-scram", "--add-scram-file=users"],
+    ["--add-scram-file", "--add-scram-file=users"],
+];
+
+fn stand_in(flag: &str) -> Option<&'static str> {
+    let mut all = NOT_NEEDED.into_iter();
+    all.find_map(|[name, stand_in]| (name == flag).then_some(stand_in))
+}
 
 /// The parser of the command line of `krabka-format`, which the caller has.
 pub trait Formatter {
@@ -73,17 +83,18 @@ impl<'a> Format<'a> {
         let has_command = container.yaml.at(&["command"]).is_some();
         let mut arguments = Zeroizing::new(Vec::<String>::new());
         for argument in container.arguments.iter().skip(has_command.into()) {
+            if let Some(known) = argument.value.known() {
+                arguments.push(known.into());
+                continue;
+            }
             let flag = argument.value.text.split('=').next().unwrap_or_default();
-            match argument.value.known() {
-                Some(known) => arguments.push(known.into()),
-                None if NOT_NEEDED.contains(&flag) => {}
-                None if arguments
-                    .pop_if(|last| NOT_NEEDED.contains(&&**last))
-                    .is_some() => {}
-                None => {
-                    let needed = argument.value.needed_variable(flag).unwrap_or_default();
-                    return Err(ConfigFinding::new(&place, problem::format_needs(&needed)));
-                }
+            let before = arguments.pop_if(|last| stand_in(last).is_some());
+            let Some(stand_in) = stand_in(before.as_deref().unwrap_or(flag)) else {
+                let needed = argument.value.needed_variable(flag).unwrap_or_default();
+                return Err(ConfigFinding::new(&place, problem::format_needs(&needed)));
+            };
+            if !arguments.iter().any(|earlier| earlier == stand_in) {
+                arguments.push(stand_in.into());
             }
         }
         let parsed = formatter.parse(&arguments).transpose();
@@ -133,12 +144,12 @@ impl<'a> Format<'a> {
     /// Compares the format with a node of Apache Kafka, which then has the cluster id of the format.
     pub(super) fn against_kafka(&self, reviewed: &mut Reviewed) -> Vec<ConfigFinding> {
         let request = self.request();
-        if request.layout() != Layout::Kafka {
-            return self.findings(Vec::from([problem::layout_of_krabka()]));
-        }
         let (review, mut problems) = (&reviewed.review, Vec::new());
+        problems.extend(self.other_layout(review.dialect));
         let is_unstable = review.config.as_ref().is_none_or(|it| it.is_unstable);
-        problems.extend(self.later_release(review.dialect, is_unstable));
+        if request.layout() == Layout::Kafka {
+            problems.extend(self.later_release(review.dialect, is_unstable));
+        }
         if let Some(config) = &review.config {
             problems.extend(self.other_node_id(config.node_id.get()));
             problems.extend(self.other_directories(&config.storage.paths(), &reviewed.mounts));
@@ -185,6 +196,21 @@ impl<'a> Format<'a> {
             problems.push(problem::other_cluster_id(&given.text, &other));
         }
         self.findings(problems)
+    }
+
+    /// Kafka starts on krabka's layout, but with its own first records. Only a dynamic quorum of 4.4
+    /// takes the seeded ones.
+    fn other_layout(&self, dialect: Dialect) -> Option<Problem> {
+        let request = self.request();
+        if request.layout() == Layout::Kafka {
+            return None;
+        }
+        let may_keep_seed = dialect.is_since("4.4") && !self.voters().is_empty();
+        let is_seeded = self.node.has_scram_file || request.has_chosen_records();
+        if is_seeded && !may_keep_seed {
+            return Some(problem::seed_for_krabka());
+        }
+        Some(problem::layout_of_krabka())
     }
 
     /// A node stops on a `metadata.version` that it does not know (`BootstrapMetadata`).

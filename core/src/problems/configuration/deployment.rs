@@ -1,5 +1,7 @@
 //! Nodes in containers, of Compose or of Kubernetes.
 
+use crate::problems::Problem;
+
 rows! {
     // A file that is not read
     template() => NotChecked,
@@ -43,9 +45,11 @@ rows! {
     no_common_network(key: &str, host: &str) => NoCommonNetwork,
         "{key} has the host {host}, but the nodes have no common network with this name in it. Put \
          them into one network.";
-    first_port_differs(listed: u16, name: &str, port: i32) => ListenerMismatch,
+    first_port_differs(listed: u16, name: &str, port: i32) => FormatDiffers,
         "the init container records port {listed} for this voter, but its listener {name} has port \
          {port}. Give both the same port.";
+    all_first_ports_differ(first: &Problem) => ListenerMismatch,
+        "no voter reaches another one: {first}";
 
     // Ids and directories
     replicas_share_id(id: i32) => NodeIdRepeated,

@@ -62,9 +62,12 @@ rows! {
          it. Set enableServiceLinks: false in the pod.";
 
     // The format and its node
-    layout_of_krabka() => FormatMismatch,
+    layout_of_krabka() => FormatDiffers,
         "the init container formats for krabka, but the node is Apache Kafka. Add --kafka-layout and \
          --release-version.";
+    seed_for_krabka() => FormatMismatch,
+        "the init container formats for krabka, so Apache Kafka starts without its release, features \
+         and users. Add --kafka-layout and --release-version.";
     layout_of_kafka() => FormatMismatch,
         "the init container formats for Apache Kafka, but the node is krabka. Remove --kafka-layout.";
     release_too_late(version: &str, release: &str) => FormatMismatch,

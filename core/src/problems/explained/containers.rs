@@ -63,5 +63,10 @@ pub(super) const CONTAINERS: Section = Section {
                       quorum than the node after it has.",
             help: "Correct the arguments of the init container.",
         },
+        Row {
+            codes: &[Code::FormatDiffers],
+            meaning: "A note: the same, but the node starts, and loses nothing that is seeded.",
+            help: "Correct them nevertheless.",
+        },
     ],
 };

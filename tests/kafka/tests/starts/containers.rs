@@ -31,32 +31,37 @@ type Edit = [&'static str; 2];
 struct Case {
     is_static: bool,
     edit: Edit,
-    /// The code of `check`, and a text in the log of the nodes, which then do not start.
-    failure: Option<[&'static str; 2]>,
+    /// The code of `check`, or nothing.
+    code: &'static str,
+    starts: bool,
+    /// A text in the log of the nodes.
+    logged: &'static str,
 }
 
 const fn fails(is_static: bool, edit: Edit, code: &'static str, logged: &'static str) -> Case {
     Case {
         is_static,
         edit,
-        failure: Some([code, logged]),
+        code,
+        starts: false,
+        logged,
     }
 }
 
-const fn sound(is_static: bool) -> Case {
+const fn starts(is_static: bool, edit: Edit, code: &'static str, logged: &'static str) -> Case {
     Case {
-        is_static,
-        edit: ["$ID", "$ID"],
-        failure: None,
+        starts: true,
+        ..fails(is_static, edit, code, logged)
     }
 }
 
 const NO_LEADER: &str = "unable to register with the controller quorum";
 const MISMATCH: &str = "format-mismatch";
+const FOR_KAFKA: &str = "--kafka-layout --release-version=4.3";
 
-const CASES: [Case; 15] = [
-    sound(false),
-    sound(true),
+const CASES: [Case; 17] = [
+    starts(false, ["$ID", "$ID"], "", ""),
+    starts(true, ["$ID", "$ID"], "", ""),
     fails(
         true,
         ["2@$2", "2@k2.other:9093"],
@@ -82,14 +87,13 @@ const CASES: [Case; 15] = [
         "cluster-id-mismatch",
         "INCONSISTENT_CLUSTER_ID",
     ),
-    fails(
+    starts(true, [FOR_KAFKA, "--quiet"], "format-differs", ""),
+    // The nodes take their own release in place of the one that was asked for.
+    starts(
         true,
-        [
-            "--kafka-layout --release-version=4.3",
-            "--release-version=4.3",
-        ],
+        [FOR_KAFKA, "--release-version=4.1"],
         MISMATCH,
-        "Exception",
+        "metadata.version 4.3-IV0",
     ),
     fails(
         true,
@@ -117,17 +121,21 @@ const CASES: [Case; 15] = [
             "log.dirs=$DATA/a metadata.log.dir=$DATA/b",
         ],
         MISMATCH,
-        "meta.properties",
+        "unexpected metadata location",
     ),
     fails(
         false,
         ["--ignore-formatted", "--controller-listener-name=OTHER"],
         MISMATCH,
-        "Exception",
+        "Unknown endpoint for voter",
     ),
+    starts(false, ["2@$2:Mv", "2@$H2:1:Mv"], "format-differs", ""),
     fails(
         false,
-        ["2@$2:Mv", "2@$H2:1:Mv"],
+        [
+            "$1:4znU-ou9Taa06bmEJxsjnw,2@$2:",
+            "$H1:1:4znU-ou9Taa06bmEJxsjnw,2@$H2:2:",
+        ],
         "listener-mismatch",
         NO_LEADER,
     ),
@@ -150,6 +158,7 @@ impl Case {
                 ("$ID", id.to_string()),
                 ("$1", "k1.k:9093".into()),
                 ("$2", "k2.k:9093".into()),
+                ("$H1", "k1.k".into()),
                 ("$H2", "k2.k".into()),
                 ("$HOST", format!("k{id}.k")),
                 ("$OWN", "9093".into()),
@@ -191,16 +200,13 @@ impl Case {
     /// Formats and starts both nodes. Returns whether they become ready.
     fn start(&self, home: &Home, host: &mut Host) -> bool {
         let (own, root) = ([ports::free(), ports::free()], home.path().display());
-        let patience_ms = if self.failure.is_some() {
-            15_000
-        } else {
-            90_000
-        };
+        let patience_ms = if self.starts { 90_000 } else { 15_000 };
         for (id, port) in [1, 2].into_iter().zip(own) {
             let values = [
                 ("$ID", id.to_string()),
                 ("$1", format!("127.0.0.1:{}", own[0])),
                 ("$2", format!("127.0.0.1:{}", own[1])),
+                ("$H1", "127.0.0.1".into()),
                 ("$H2", "127.0.0.1".into()),
                 ("$HOST", "127.0.0.1".into()),
                 ("$OWN", port.to_string()),
@@ -238,26 +244,22 @@ fn check_gives_each_case_its_code() {
         let home = Home::bare();
         home.write("k.yaml", case.manifest());
         let ran = home.bash("krabka-format check --strict k.yaml");
-        match case.failure {
-            None => drop(ran.says(0, "2 nodes checked")),
-            Some([code, _]) => assert!(ran.stderr.contains(code), "{:?}: {ran:?}", case.edit),
-        }
+        let is_sound = case.code.is_empty();
+        assert!(ran.stderr.contains(case.code), "{:?}: {ran:?}", case.edit);
+        assert!(!is_sound || ran.exit == 0, "{ran:?}");
     }
 }
 
 #[test]
-#[ignore = "starts thirty nodes: make test-starts"]
-fn real_nodes_start_only_in_the_sound_cases() {
+#[ignore = "starts 34 nodes: make test-starts"]
+fn real_nodes_do_what_each_case_says() {
     let (logs, mut differences) = (tempfile::tempdir().unwrap(), 0);
     let mut host = Host::new(Release::V4_3_1, &logs.path().join("host.log"));
     for case in CASES {
         let home = Home::bare();
         let (is_ready, log) = (case.start(&home, &mut host), host.log());
         host.stop();
-        let agrees = match case.failure {
-            None => is_ready,
-            Some([_, logged]) => !is_ready && log.contains(logged),
-        };
+        let agrees = is_ready == case.starts && log.contains(case.logged);
         let is_trouble = |line: &&str| line.contains("Exception") || line.contains("ERROR");
         let trouble: Vec<&str> = log.lines().filter(is_trouble).take(3).collect();
         println!(
