@@ -83,6 +83,8 @@ spec:
       initContainers:
         - name: format
           image: krabka-format:latest
+          # `kubectl describe pod` then shows why a format was refused.
+          terminationMessagePolicy: FallbackToLogsOnError
           args:
             - --kafka-layout
             - --release-version=4.3
@@ -94,11 +96,16 @@ spec:
             - --initial-controllers=0@kafka-0.kafka:9093:4znU-ou9Taa06bmEJxsjnw,1@kafka-1.kafka:9093:MvDxzVmcRsaTz33bUuRU6A,2@kafka-2.kafka:9093:07R5amHmR32VDA6jHkGbTA
             # Later, an empty volume only joins. Two lost volumes would otherwise found a new cluster.
             - --found-until=$(FOUND_UNTIL)
+            # It also waits until you name its node: see "Lost volumes" in docs/KUBERNETES.md.
+            - --replaced-nodes=$(REPLACED)
             - --add-scram-file=/run/secrets/first-users/scram
           env:
             - name: FOUND_UNTIL
               valueFrom:
                 configMapKeyRef: {name: kafka-founding, key: until}
+            - name: REPLACED
+              valueFrom:
+                configMapKeyRef: {name: kafka-founding, key: replaced, optional: true}
             - name: ORDINAL
               valueFrom:
                 fieldRef:
@@ -116,6 +123,7 @@ spec:
         # data. `kubectl logs POD -c doctor` then has the remedy. `--ignore CODE` accepts a loss.
         # - name: doctor
         #   image: krabka-format:latest
+        #   terminationMessagePolicy: FallbackToLogsOnError
         #   args: [doctor, "--roles=broker,controller", /data/node]
         #   securityContext:
         #     allowPrivilegeEscalation: false

@@ -53,6 +53,8 @@ spec:
       initContainers:
         - name: format
           image: krabka-format:latest
+          # `kubectl describe pod` then shows why a format was refused.
+          terminationMessagePolicy: FallbackToLogsOnError
           args:
             - --ignore-formatted
             - --node-id=$(ORDINAL)
@@ -62,11 +64,16 @@ spec:
             - --initial-controllers=0@controller-0.controller:9093:4znU-ou9Taa06bmEJxsjnw,1@controller-1.controller:9093:MvDxzVmcRsaTz33bUuRU6A,2@controller-2.controller:9093:07R5amHmR32VDA6jHkGbTA
             # Later, an empty volume only joins. Two lost volumes would otherwise found a new cluster.
             - --found-until=$(FOUND_UNTIL)
+            # It also waits until you name its node: see "Lost volumes" in docs/KUBERNETES.md.
+            - --replaced-nodes=$(REPLACED)
             - --add-scram-file=/run/secrets/first-users/scram
           env:
             - name: FOUND_UNTIL
               valueFrom:
                 configMapKeyRef: {name: controller-founding, key: until}
+            - name: REPLACED
+              valueFrom:
+                configMapKeyRef: {name: controller-founding, key: replaced, optional: true}
             - name: ORDINAL
               valueFrom:
                 fieldRef:

@@ -93,6 +93,8 @@ spec:
         - name: format
           # Only this image is for crun. With the one named -wasm, the pod starts after a refusal.
           image: krabka-format-init:latest
+          # `kubectl describe pod` then shows why a format was refused.
+          terminationMessagePolicy: FallbackToLogsOnError
           args:
             - --kafka-layout
             - --release-version=4.3
@@ -105,11 +107,16 @@ spec:
             - --initial-controllers=0@kafka-0.kafka:9093:4znU-ou9Taa06bmEJxsjnw
             # Later, an empty volume does not start. It would otherwise serve clients an empty cluster.
             - --found-until=$(FOUND_UNTIL)
+            # It also waits until you name its node: see "Lost volumes" in docs/KUBERNETES.md.
+            - --replaced-nodes=$(REPLACED)
             - --add-scram-file=/run/secrets/first-users/scram
           env:
             - name: FOUND_UNTIL
               valueFrom:
                 configMapKeyRef: {name: kafka-founding, key: until}
+            - name: REPLACED
+              valueFrom:
+                configMapKeyRef: {name: kafka-founding, key: replaced, optional: true}
             - name: ORDINAL
               valueFrom:
                 fieldRef:

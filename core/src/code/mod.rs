@@ -200,7 +200,7 @@ codes! {
         "until this user may change the directory above: see its mode, its owner and its \
          attributes (lsattr -d)",
     );
-    ReadOnly "read-only" never("until the file system is mounted for writing");
+    ReadOnly "read-only" never("until the file system is mounted for writing. In a systemd unit, add it to ReadWritePaths=");
     FileSystemDamaged "file-system-damaged" never("until the file system is repaired");
     FileTooLarge "file-too-large" never("until larger files are allowed (ulimit -f)");
     TooManyDirectories "too-many-directories" never("until there are fewer directories beside it");
@@ -426,6 +426,8 @@ codes! {
     SystemPropertyNotSeen "system-property-not-seen" Note;
     RepeatedKey "repeated-key" Note;
     ConflictMarkers "conflict-markers" Note;
+    // An empty volume
+    NodeNotReplaced "node-not-replaced" Directory;
 }
 
 impl Code {

@@ -54,7 +54,7 @@ const FAULTS: [(Operation, &str, ErrorKind, &str, &str); 12] = [
         "/a/d",
         ErrorKind::ReadOnly,
         "cannot create /a/d: the file system is read-only",
-        "A retry cannot help until the file system is mounted for writing.",
+        "A retry cannot help until the file system is mounted for writing. In a systemd unit, add it to ReadWritePaths=.",
     ),
     (
         Operation::Create,

@@ -171,6 +171,20 @@ pub enum FormatError {
         /// The directory, as it was given.
         path: String,
     },
+    /// A directory is empty after the time for founding, and the operator has not named the node.
+    #[error(
+        "Log directory {} is empty, the time of --found-until has passed, and --replaced-nodes lacks \
+         node {node_id}. If the node is new, or is the only one that has lost a volume and the others \
+         have run since, add {node_id} to that list until it is in sync. Otherwise keep it down, \
+         since it can erase the other replicas: see \"Lost volumes\" in docs/KUBERNETES.md.",
+        Shown(path)
+    )]
+    NodeNotReplaced {
+        /// The directory, as it was given.
+        path: String,
+        /// The id of the node.
+        node_id: NodeId,
+    },
     /// A data directory holds a metadata log, but the run would format another directory as the
     /// metadata log directory.
     #[error(transparent)]
@@ -267,6 +281,7 @@ impl FormatError {
             Self::DirectoryId { .. } => Code::DirectoryIdMismatch,
             Self::DirectoryIdTaken { .. } => Code::DirectoryIdTaken,
             Self::AlreadyFormatted { .. } => Code::AlreadyFormatted,
+            Self::NodeNotReplaced { .. } => Code::NodeNotReplaced,
             Self::MisplacedLog(_) => Code::MisplacedMetadataLog,
             Self::OtherFeatureLevel { .. }
             | Self::PartitionWithoutTopic { .. }
@@ -291,6 +306,7 @@ impl FormatError {
             Self::MetadataLogDirectory { path }
             | Self::DirectoryId { path, .. }
             | Self::DirectoryIdTaken { path, .. }
+            | Self::NodeNotReplaced { path, .. }
             | Self::AlreadyFormatted { path } => Some(path),
             Self::Step(error) => Some(error.path()),
             _ => None,

@@ -5,6 +5,8 @@
 //! node then drops its metadata and its topics. No disk shows that it replaces a lost one, so only
 //! the time can tell the first start from a later one.
 
+use super::error::FormatError;
+use super::plan::Plan;
 use super::request::{Quorum, Request};
 use super::run::{Platform, RunOptions};
 
@@ -29,5 +31,30 @@ impl Request {
             is_late_founder: true,
             ..self.clone()
         })
+    }
+
+    /// Refuses to format an empty directory after that time, unless the operator has named the node.
+    ///
+    /// If all nodes were down, the controller still takes the empty node for in sync. It may then lead
+    /// its partitions, and the other replicas cut their logs to its length.
+    pub(super) fn require_named(
+        &self,
+        plan: &Plan,
+        options: &RunOptions,
+        platform: &dyn Platform,
+    ) -> Result<(), FormatError> {
+        let (Some(until_ms), Some(replaced)) = (options.found_until_ms, &options.replaced_nodes)
+        else {
+            return Ok(());
+        };
+        match plan.directories.first() {
+            Some(first) if platform.now_ms() > until_ms && !replaced.contains(&self.node_id) => {
+                Err(FormatError::NodeNotReplaced {
+                    path: first.path.clone(),
+                    node_id: self.node_id,
+                })
+            }
+            _ => Ok(()),
+        }
     }
 }

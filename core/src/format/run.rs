@@ -11,7 +11,7 @@ use super::report::{FailedRun, Report, RunResult};
 use super::request::Request;
 use super::restoration::Restoration;
 use crate::filesystem::{Durability, Filesystem};
-use crate::ids::Entropy;
+use crate::ids::{Entropy, NodeId};
 use crate::layout::Layout;
 use crate::log_directories::{
     Adoption, EnsembleError, Journal, Outer, Progress, Survey, SurveyError, Unreadable, Walk,
@@ -36,6 +36,8 @@ pub struct RunOptions {
     /// The last time at which the run records first voters, in milliseconds since the epoch. Later,
     /// it formats a node that joins, with a new directory id. The platform's clock decides.
     pub found_until_ms: Option<i64>,
+    /// If this is set, the only nodes whose empty directories are formatted after that time.
+    pub replaced_nodes: Option<Vec<NodeId>>,
 }
 
 /// The system that a run uses: entropy, a clock and a file system.
@@ -283,6 +285,10 @@ impl<'a> Run<'a> {
         }
         let restoration = self.restoration.as_deref_mut();
         let planned = plan_with(self.request, survey, platform, now_ms, restoration);
+        let planned = planned.and_then(|plan| {
+            self.request.require_named(&plan, self.options, platform)?;
+            Ok(plan)
+        });
         if let Ok(plan) = &planned {
             self.report.add_plan(self.request, plan);
             for mut note in notes_on_plan(self.request, survey, plan) {

@@ -15,6 +15,7 @@ pub(crate) fn cases(suite: Suite) -> Suite {
             in_time,
         )
         .case("a_late_founder_writes_what_a_joiner_does", late)
+        .case("an_empty_volume_waits_until_its_node_is_named", waiting)
         .case("a_limit_that_cannot_protect_is_refused", refused)
 }
 
@@ -83,11 +84,45 @@ fn late(context: &Context) {
     }
 }
 
+fn waiting(context: &Context) {
+    let late = format!("{} {PAST}", founder());
+    format(
+        context,
+        "early",
+        &format!("{} {FUTURE} --replaced-nodes=", founder()),
+    );
+    let before = context.tree();
+    for flags in [
+        format!("{late} --log-dir=@/d --replaced-nodes="),
+        format!("{late} --log-dir=@/d --replaced-nodes=$(REPLACED) --kafka-layout"),
+        format!("{late} --log-dir=@/d --replaced-nodes=2,11 --dry-run"),
+        format!("-N {PAST} --log-dir=@/d --replaced-nodes=2"),
+        format!("{late} --log-dir=@/early,@/d --replaced-nodes="),
+    ] {
+        let run = typed(
+            context,
+            &format!("-g --node-id=1 -r4.3 -t {CLUSTER} {flags}"),
+        );
+        run.assert_code(3)
+            .assert_stderr_contains("add 1 to that list");
+        assert_eq!(codes(&run), ["node-not-replaced"]);
+    }
+    assert!(format(context, "early", &format!("{late} --replaced-nodes=")).is_empty());
+    context.assert_unchanged(&before);
+
+    format(context, "joiner", "-N");
+    let notes = format(context, "named", &format!("{late} --replaced-nodes=2,1"));
+    assert_eq!(notes, ["founding-over"]);
+    assert_same_records(context, "named", "joiner");
+}
+
 fn refused(context: &Context) {
     let before = context.tree();
     for (flags, why) in [
         (PAST.to_owned(), "needs a dynamic quorum"),
         ("-N --found-until=2020-01-01T00:00".into(), "with its zone"),
+        ("-N --replaced-nodes=1".into(), "--found-until"),
+        (format!("-N {PAST} --replaced-nodes=kafka-1"), "node ids"),
         ("-N --found-until=1577836800".into(), "with its zone"),
         (
             format!("-N {PAST} --directory-id={LISTED}"),

@@ -63,7 +63,7 @@ fn assert_refused(context: &Context, operation: &str, name: &str) {
         ),
         _ => (
             "the file system is read-only",
-            "A retry cannot help until the file system is mounted for writing.",
+            "A retry cannot help until the file system is mounted for writing. In a systemd unit, add it to ReadWritePaths=.",
         ),
     };
     let run = dry_then_real(context, &format(context, "disk/d"));

@@ -242,7 +242,7 @@ fn compares_the_init_container_with_its_node() {
         ),
         (
             WITH_FORMAT,
-            "s/0.kafka:9093:/0.kafka:9099:/",
+            "s/:9093:/:9099:/g",
             3,
             "records port 9099",
         ),

@@ -20,13 +20,14 @@ const LEAST_SHOWN_BYTES: u64 = 8 << 20;
 
 /// The flags that do not go with a restore: the source has the features and the first records, and
 /// all nodes need the same voters.
-const CONFLICTS: [&str; 9] = [
+const CONFLICTS: [&str; 10] = [
     "release_version",
     "feature",
     "unstable_feature_versions_enable",
     "standalone",
     "no_initial_controllers",
     "found_until",
+    "replaced_nodes",
     "add_scram",
     "add_scram_file",
     "add_acl",

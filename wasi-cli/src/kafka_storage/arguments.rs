@@ -39,6 +39,7 @@ pub(crate) enum Flag {
     // Kafka lacks the flags from here on.
     AddScramFile,
     FoundUntil,
+    ReplacedNodes,
     FromEnvironment,
     Image,
     Override,
@@ -111,6 +112,7 @@ impl Command {
                     Override,
                     Flag::AddScramFile,
                     Flag::FoundUntil,
+                    Flag::ReplacedNodes,
                     Flag::DryRun,
                     Json,
                     KafkaVersion,
@@ -176,6 +178,7 @@ impl Flag {
             Self::InitialControllers => ("--initial-controllers", "-I", "INITIAL_CONTROLLERS"),
             Self::AddScramFile => ("--add-scram-file", "", "FILE"),
             Self::FoundUntil => ("--found-until", "", "TIME"),
+            Self::ReplacedNodes => ("--replaced-nodes", "", "IDS"),
             Self::FromEnvironment => ("--from-environment", "", ""),
             Self::Image => ("--image", "", "NAME"),
             Self::Override => ("--override", "", "KEY=VALUE"),

@@ -57,13 +57,10 @@ fn accept(
     let scram_file = call.arguments.get(Flag::AddScramFile);
     let mut invocation = FormatInvocation::of(settings, scram, scram_file, call.inputs)
         .map_err(|usage| Refusal::new(Code::Usage, usage.text).only_ours())?;
-    if let Some(time) = call.arguments.get(Flag::FoundUntil) {
-        let usage = |why: String| Refusal::new(Code::Usage, why).only_ours();
+    if call.arguments.has(Flag::FoundUntil) {
         found_until::check(&invocation.settings.quorum).map_err(|why| usage(why.into()))?;
-        let parsed =
-            found_until::parse(time).map_err(|why| usage(format!("argument --found-until: {why}")));
-        invocation.options.found_until_ms = Some(parsed?);
     }
+    limit(&call.arguments, &mut invocation.options)?;
     let prepared =
         prepare(&invocation, Vec::new(), call.form).map_err(|error| command.refusal(&error))?;
     command.check_levels(config, prepared.request.features())?;
@@ -72,6 +69,27 @@ fn accept(
         has_levels,
         waived: None,
     })
+}
+
+fn usage(why: String) -> Refusal {
+    Refusal::new(Code::Usage, why).only_ours()
+}
+
+/// Sets the limits on empty directories.
+fn limit(arguments: &Arguments, options: &mut RunOptions) -> Result<(), Refusal> {
+    if let Some(time) = arguments.get(Flag::FoundUntil) {
+        let parsed = found_until::parse(time);
+        let parsed = parsed.map_err(|why| usage(format!("argument --found-until: {why}")));
+        options.found_until_ms = Some(parsed?);
+    }
+    if let Some(ids) = arguments.get(Flag::ReplacedNodes) {
+        let refuse = |why| usage(format!("argument --replaced-nodes: {why}"));
+        if options.found_until_ms.is_none() {
+            return Err(refuse("it needs --found-until"));
+        }
+        options.replaced_nodes = Some(found_until::parse_replaced(ids).map_err(refuse)?.0);
+    }
+    Ok(())
 }
 
 /// Accepts a restart, if the refusal does not hold for it.
@@ -109,6 +127,10 @@ pub(super) fn run(call: &mut Call<'_>) -> Result<ExitCode, Refusal> {
         mut options,
         ..
     } = prepared;
+    // A restart whose refusal is waived may still format a data directory.
+    if waived.is_some() && call.arguments.has(Flag::ReplacedNodes) {
+        limit(&call.arguments, &mut options)?;
+    }
     options.dry_run = call.arguments.has(Flag::DryRun);
     let (mut report, error) = match format::run(&request, &options, call.form, &mut |_| ()) {
         Ok(report) => (report, None),

@@ -37,6 +37,7 @@ const fn effect(flag: Flag) -> &'static str {
         Flag::InitialControllers => "The first voters: ID@HOST:PORT:DIRECTORY_ID,…",
         Flag::AddScramFile => "A file of credentials, one per line; - for standard input",
         Flag::FoundUntil => "After this time, an empty directory joins instead of founding",
+        Flag::ReplacedNodes => "After that time, format an empty directory only on these nodes",
         Flag::FromEnvironment => {
             "Take the keys and the cluster id from variables, not from --config"
         }

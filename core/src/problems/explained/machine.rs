@@ -97,7 +97,7 @@ pub(super) const THE_OPERATING_SYSTEM: Section = Section {
         Row {
             codes: &[Code::ReadOnly],
             meaning: "The file system is mounted read-only.",
-            help: "Mount it for writing.",
+            help: "Mount it for writing. In a systemd unit, add its mount point to `ReadWritePaths=`.",
         },
         Row {
             codes: &[Code::FileSystemDamaged],

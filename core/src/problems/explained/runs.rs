@@ -180,6 +180,12 @@ pub(super) const LOG_DIRECTORIES: Section = Section {
             help: "Add `--ignore-formatted` to leave it as it is.",
         },
         Row {
+            codes: &[Code::NodeNotReplaced],
+            meaning: "A log directory is empty after the time of `--found-until`, and \
+                      `--replaced-nodes` lacks this node. Nothing was written.",
+            help: "See [lost volumes](KUBERNETES.md#lost-volumes) before you name the node.",
+        },
+        Row {
             codes: &[Code::MisplacedMetadataLog],
             meaning: "A data directory holds a metadata log, but another directory is to become \
                       the metadata log directory. No broker starts with these directories.",

@@ -4,6 +4,7 @@
 //! becomes a directory, and each port of a pod a free port of 127.0.0.1. An address or a path that
 //! the manifest does not provide causes a panic, so no process gets it.
 
+use std::cell::Cell;
 use std::collections::BTreeMap;
 use std::fs::{self, Permissions};
 use std::os::unix::fs::PermissionsExt as _;
@@ -41,6 +42,8 @@ pub struct StatefulSet {
     ports: Vec<BTreeMap<String, u16>>,
     /// The time in the `ConfigMap` that the manifest's first comment creates.
     found_until: String,
+    /// The optional key of that `ConfigMap`.
+    replaced: Cell<Option<usize>>,
 }
 
 impl StatefulSet {
@@ -56,6 +59,7 @@ impl StatefulSet {
             directory: directory.to_owned(),
             ports: Vec::new(),
             found_until: String::new(),
+            replaced: Cell::default(),
         };
         set.found_until = set.create_founding(file);
         set.assert_pods_find_each_other();
@@ -95,6 +99,11 @@ impl StatefulSet {
     /// Acts as if the time for founding had passed.
     pub fn end_founding(&mut self) {
         self.found_until = "2020-01-01T00:00:00Z".into();
+    }
+
+    /// Names the pod whose volume is new, or none.
+    pub fn name_replaced(&self, pod: Option<usize>) {
+        self.replaced.set(pod);
     }
 
     /// Returns the number of pods.
@@ -235,7 +244,14 @@ impl StatefulSet {
     fn expand(&self, pod: usize, container: &Value, argument: &str) -> String {
         let mut argument = argument.to_owned();
         for variable in list(&container["env"]) {
+            let is_optional = variable["valueFrom"]["configMapKeyRef"]["optional"] == true;
             let value = match variable["valueFrom"]["fieldRef"]["fieldPath"].as_str() {
+                None if is_optional => match self.replaced.get() {
+                    Some(pod) => pod.to_string(),
+                    // Kubernetes leaves the reference to a variable that is not set.
+                    None if argument.contains("$(REPLACED)") => return argument,
+                    None => continue,
+                },
                 None if variable["valueFrom"].is_object() => self.found_until.clone(),
                 None => text(&variable["value"]).to_owned(),
                 Some("metadata.name") => self.pod_name(pod),

@@ -113,9 +113,14 @@ fn assert_no_leader(nodes: &[Node]) {
 fn replace_volume(context: &Context, set: &StatefulSet, pod: usize) -> String {
     let directory = set.volume(pod, "data").join("node");
     fs::remove_dir_all(&directory).expect("the pod has run");
+    let refused = context.run(&set.arguments(pod, set.init()));
+    refused.assert_code(3);
+    assert!(!directory.exists());
+    set.name_replaced(Some(pod));
     let run = context.run(&set.arguments(pod, set.init()));
     run.assert_code(0)
         .assert_stderr_contains("--found-until has passed");
+    set.name_replaced(None);
     assert_rerun_changes_nothing(context, set, pod);
     let written = context.meta_properties(directory.to_str().expect("it is UTF-8"));
     assert_ne!(directory_ids(set)[pod.to_string()], written["directory.id"]);

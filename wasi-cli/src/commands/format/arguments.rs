@@ -110,6 +110,11 @@ pub(crate) struct Arguments {
     #[arg(long, value_name = "TIME", value_parser = found_until::parse, conflicts_with = "directory_id", help_heading = "Quorum")]
     pub(crate) found_until: Option<i64>,
 
+    /// After that time, format an empty directory only on these nodes, and otherwise exit with 3.
+    /// The list may be empty
+    #[arg(long, value_name = "IDS", value_parser = found_until::parse_replaced, requires = "found_until", help_heading = "Quorum")]
+    pub(crate) replaced_nodes: Option<found_until::ReplacedNodes>,
+
     /// The address of this node's controller listener, as HOST:PORT or [IPv6]:PORT; recorded by
     /// --standalone
     #[arg(long, value_name = "HOST:PORT", value_parser = ControllerListener::parse, help_heading = "Quorum")]

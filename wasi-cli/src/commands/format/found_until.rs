@@ -1,7 +1,8 @@
-//! The value of `--found-until`, which both programs take.
+//! The values of `--found-until` and `--replaced-nodes`, which both programs take.
 
 use krabka_format_core::dump::parse_zoned_time;
 use krabka_format_core::format::QuorumSettings;
+use krabka_format_core::ids::NodeId;
 
 /// Parses the time. Without a zone, it could be off by more hours than a first start takes.
 pub(crate) fn parse(text: &str) -> Result<i64, &'static str> {
@@ -20,4 +21,20 @@ pub(crate) fn check(quorum: &QuorumSettings) -> Result<(), &'static str> {
         ),
         _ => Ok(()),
     }
+}
+
+/// The value of `--replaced-nodes`.
+#[derive(Debug, Clone)]
+pub(crate) struct ReplacedNodes(pub(crate) Vec<NodeId>);
+
+/// Parses the ids. Kubernetes leaves `$(NAME)` as it is if an optional key is missing.
+pub(crate) fn parse_replaced(text: &str) -> Result<ReplacedNodes, &'static str> {
+    let is_unset = text.starts_with("$(") && text.ends_with(')');
+    if is_unset || text.trim().is_empty() {
+        return Ok(ReplacedNodes(Vec::new()));
+    }
+    let id = |item: &str| NodeId::new(item.trim().parse().ok()?).ok();
+    let ids: Option<Vec<NodeId>> = text.split(',').map(id).collect();
+    ids.map(ReplacedNodes)
+        .ok_or("it must be empty, or node ids that are separated by commas")
 }

@@ -79,6 +79,7 @@ impl FormatInvocation {
         let mut options = options(inputs)?;
         options.dry_run = arguments.dry_run;
         options.found_until_ms = arguments.found_until;
+        options.replaced_nodes = arguments.replaced_nodes.take().map(|nodes| nodes.0);
         if arguments.found_until.is_some() {
             found_until::check(&quorum(&arguments)).map_err(Usage::new)?;
         }

@@ -23,7 +23,7 @@ fn lose_volume(project: &mut Project, node: usize) {
     fs::remove_dir_all(&directory).unwrap();
     let refused = project.run(node);
     assert_eq!(refused.status.code(), Some(1), "{refused:?}");
-    assert!(String::from_utf8_lossy(&refused.stderr).contains("REPLACED_NODE"));
+    assert!(String::from_utf8_lossy(&refused.stderr).contains("--replaced-nodes"));
     assert!(!directory.exists());
     project
         .variables
