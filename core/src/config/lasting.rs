@@ -96,10 +96,9 @@ fn is_missing_in(image: Image, directory: &str) -> bool {
 /// Others have secrets, configurations, scripts, or the logs of the JVM.
 fn seems_meant_for_data(volume: &str) -> bool {
     match components(volume)[..] {
-        ["etc" | "opt" | "usr", ..] | ["var", "log", ..] => false,
+        [] | ["etc" | "opt" | "usr", ..] | ["var", "log", ..] => false,
         ["bitnami"] => true,
         [.., last] => last == "kafka" || last.ends_with("data") || last.ends_with("-logs"),
-        [] => false,
     }
 }
 

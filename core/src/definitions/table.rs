@@ -103,6 +103,7 @@ const fn count_lines() -> usize {
 #[expect(
     clippy::indexing_slicing,
     clippy::arithmetic_side_effects,
+    clippy::as_conversions,
     reason = "it runs in the compiler, so a table that is too long fails the build"
 )]
 const fn line_starts<const LINES: usize>() -> [u16; LINES] {

@@ -31,6 +31,7 @@ pub(crate) fn cases(suite: Suite) -> Suite {
             same,
         )
         .case("door_reads_configurations_outside_the_sandbox", configured)
+        .case("door_reads_a_directory_of_manifests", manifests)
         .case("door_repeats_no_secret_in_its_advice", discreet)
         .case("door_begins_with_the_tasks", first_screen)
         .case("door_takes_a_list_of_directories", lists)
@@ -59,6 +60,17 @@ fn advised(run: &Run) -> String {
     let tip = tips.next_back().unwrap_or_else(|| panic!("{}", run.stderr));
     let (_, words) = tip.split_once("krabka-format ").unwrap();
     words.trim_start_matches("--sandbox ").into()
+}
+
+fn manifests(context: &Context) {
+    context.create("k8s/kafka");
+    context.write("k8s/kafka/all.yaml", golden::bytes("manifests/kafka.yaml"));
+    let checked = run(context, "check --strict k8s");
+    if context.form() == Form::Sandboxed {
+        checked.assert_code(4);
+        return;
+    }
+    assert!(checked.assert_code(0).stdout.starts_with("3 nodes checked"));
 }
 
 fn same(context: &Context) {

@@ -198,92 +198,70 @@ fn refuses_more_replicas_than_the_limit() {
     folder().bash(script).says(2, "more than 1000 replicas");
 }
 
+#[track_caller]
+fn assert_says(manifest: &str, edit: &str, exit: i64, text: &str) {
+    let home = Home::bare();
+    home.write("k.yaml", manifest);
+    home.write("edit", edit);
+    home.bash("sed -i -f edit k.yaml; krabka-format check --strict k.yaml")
+        .says(exit, text);
+}
+
 /// `tests/kafka/tests/starts/containers.rs` starts real nodes after such formats.
 #[test]
 fn compares_the_init_container_with_its_node() {
-    for (manifest, edit, exit, text) in [
-        (WITH_FORMAT, "", 0, "3 nodes checked"),
-        (WITH_FORMAT, "/--kafka-layout/d", 3, "formats for krabka"),
+    assert_says(WITH_FORMAT, "", 0, "3 nodes checked");
+    assert_says(
+        WITH_FORMAT,
+        "s/--ignore-formatted/--ignore/",
+        2,
+        "unexpected argument",
+    );
+    for (edit, text) in [
+        ("/--kafka-layout/d", "formats for krabka"),
+        ("s/version=4.3/version=4.4/", "Give --release-version 4.3"),
         (
-            WITH_FORMAT,
-            "s/version=4.3/version=4.4/",
-            3,
-            "Give --release-version 4.3",
-        ),
-        (
-            WITH_FORMAT,
-            "s/node\\.id=$(/node.id=1$(/",
-            3,
+            r"s/node\.id=$(/node.id=1$(/",
             "formats for node 1, but the node has the id 11",
         ),
         (
-            WITH_FORMAT,
             "s,log.dirs=/data/node,log.dirs=/data,",
-            3,
             "does not format the node's log directory /data.",
         ),
         (
-            WITH_FORMAT,
             "0,/name: data, mountPath/s//name: tmp, mountPath/",
-            3,
             "does not format",
         ),
         (
-            WITH_FORMAT,
             "s/replicas: 3/replicas: 2/",
-            3,
             "names node 2, which has no pod",
         ),
         (
-            WITH_FORMAT,
             "s/1@kafka-1/1@kafka-2/; s/2@kafka-2/2@kafka-1/",
-            3,
             "but that is a name of kafka-2",
         ),
+        ("s/:9093:/:9099:/g", "records port 9099"),
         (
-            WITH_FORMAT,
-            "s/:9093:/:9099:/g",
-            3,
-            "records port 9099",
-        ),
-        (
-            WITH_FORMAT,
-            "s/--initial-controllers=.*/--standalone\\n            - --controller-listener=k:9093/",
-            3,
+            r"s/--initial-controllers=.*/-s\n            - --controller-listener=k:9093/",
             "kafka-0 has --standalone too",
         ),
-        (
-            WITH_FORMAT,
-            "/--cluster-id/d",
-            3,
-            "there is no --cluster-id",
-        ),
-        (
-            WITH_FORMAT,
-            "s/--ignore-formatted/--ignore/",
-            2,
-            "unexpected argument",
-        ),
-        (OF_KRABKA, "", 0, "3 nodes checked"),
-        (
-            OF_KRABKA,
-            "s/- --ignore-formatted/- --kafka-layout\\n            - -r4.3/",
-            3,
-            "the node is krabka",
-        ),
-        (
-            OF_KRABKA,
-            "s/broker-id=$(ORDINAL)/broker-id=1/",
-            3,
-            "formats for node 0",
-        ),
+        ("/--cluster-id/d", "there is no --cluster-id"),
     ] {
-        let home = Home::bare();
-        home.write("k.yaml", manifest);
-        home.write("edit", edit);
-        home.bash("sed -i -f edit k.yaml; krabka-format check --strict k.yaml")
-            .says(exit, text);
+        assert_says(WITH_FORMAT, edit, 3, text);
     }
+}
+
+#[test]
+fn compares_the_init_container_with_krabka() {
+    assert_says(OF_KRABKA, "", 0, "3 nodes checked");
+    let for_kafka = r"s/- --ignore-formatted/- --kafka-layout\n            - -r4.3/";
+    assert_says(OF_KRABKA, for_kafka, 3, "the node is krabka");
+    assert_says(
+        OF_KRABKA,
+        "s/broker-id=$(ORDINAL)/broker-id=1/",
+        3,
+        "formats for node 0",
+    );
 }
 
 #[test]

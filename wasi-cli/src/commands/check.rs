@@ -31,6 +31,7 @@ use crate::usage::Usage;
     after_long_help = LONG_END,
     disable_version_flag = true,
 )]
+#[expect(clippy::struct_excessive_bools, reason = "each is a flag")]
 pub struct CheckInvocation {
     /// A server.properties, a compose file, Kubernetes manifests or their directory, a file with the
     /// flags of one node per line, or - for standard input
@@ -162,7 +163,8 @@ pub(crate) fn refuse_unread(
     }
     if fault.kind == ErrorKind::IsADirectory {
         console.print(&render::tip(
-            "check found no manifest and no compose file there. For log directories, run krabka-format doctor DIR...",
+            "check takes files, or outside the sandbox a directory with manifests. For log \
+             directories, run krabka-format doctor DIR...",
         ));
     }
     let error: FsError = fault.at(path);

@@ -56,6 +56,27 @@ pub(crate) enum Flag {
     Version,
 }
 
+/// The flags that `format` does not require.
+const OF_FORMAT: &[Flag] = &[
+    Flag::Help,
+    Flag::AddScram,
+    Flag::IgnoreFormatted,
+    Flag::Release,
+    Flag::Feature,
+    Flag::Standalone,
+    Flag::NoInitialControllers,
+    Flag::InitialControllers,
+    Flag::FromEnvironment,
+    Flag::Image,
+    Flag::Override,
+    Flag::AddScramFile,
+    Flag::FoundUntil,
+    Flag::ReplacedNodes,
+    Flag::DryRun,
+    Flag::Json,
+    Flag::KafkaVersion,
+];
+
 impl Command {
     pub(super) const ALL: [Self; 8] = [
         Self::Info,
@@ -96,28 +117,7 @@ impl Command {
                 &[Config],
                 &[Help, FromEnvironment, Image, Override, Json, KafkaVersion],
             ),
-            Some(Self::Format) => (
-                &[Config, Flag::ClusterId],
-                &[
-                    Help,
-                    Flag::AddScram,
-                    Flag::IgnoreFormatted,
-                    Release,
-                    Feature,
-                    Flag::Standalone,
-                    Flag::NoInitialControllers,
-                    Flag::InitialControllers,
-                    FromEnvironment,
-                    Image,
-                    Override,
-                    Flag::AddScramFile,
-                    Flag::FoundUntil,
-                    Flag::ReplacedNodes,
-                    Flag::DryRun,
-                    Json,
-                    KafkaVersion,
-                ],
-            ),
+            Some(Self::Format) => (&[Config, Flag::ClusterId], OF_FORMAT),
             Some(Self::VersionMapping) => (&[], &[Help, Release, KafkaVersion]),
             Some(Self::FeatureDependencies) => (&[Feature], &[Help, KafkaVersion]),
             Some(Self::RandomUuid) => (&[], &[Help, KafkaVersion]),

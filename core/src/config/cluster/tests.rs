@@ -160,12 +160,11 @@ fn codes_on_machines(brokers: &[[&str; 3]]) -> Vec<&'static str> {
             "advertised.listeners",
         ];
         Node {
-            service: None,
-            config: accepted(&[&shared[..], lines].concat()),
             surroundings: Surroundings {
                 machine: Some(machine.into()),
                 ..Surroundings::default()
             },
+            ..Node::alone(accepted(&[&shared[..], lines].concat()))
         }
     };
     let controller = [

@@ -24,6 +24,7 @@ use crate::config::environment::Variable;
 use crate::config::node::NodeConfig;
 use crate::config::review::FIRST_VOTERS;
 use crate::format::{Quorum, Request};
+use crate::ids::GivenClusterId;
 use crate::layout::Layout;
 use crate::problems::Problem;
 use crate::problems::configuration::kubernetes as problem;
@@ -155,7 +156,7 @@ impl<'a> Format<'a> {
             problems.extend(self.other_directories(&config.storage.paths(), &reviewed.mounts));
             problems.extend(self.other_quorum(config));
         }
-        if let Some(id) = request.cluster_id().map(|given| given.kafka_text()) {
+        if let Some(id) = request.cluster_id().map(GivenClusterId::kafka_text) {
             // The start script formats again, and refuses a directory of another cluster.
             let of_script = reviewed
                 .cluster_id
@@ -191,7 +192,7 @@ impl<'a> Format<'a> {
         let directory = Vec::from_iter(value("--log-dir"));
         problems.extend(self.other_directories(&directory, &broker.mounts));
         if let Some((given, other)) = request.cluster_id().zip(value("--cluster-id"))
-            && crate::ids::GivenClusterId::parse(&other).is_ok_and(|other| other.id != given.id)
+            && GivenClusterId::parse(&other).is_ok_and(|other| other.id != given.id)
         {
             problems.push(problem::other_cluster_id(&given.text, &other));
         }

@@ -9,7 +9,7 @@ use super::format::{self, Format, Formatter, is_this_program};
 use super::names::Names;
 use super::objects::{Kind, Object, Objects};
 use super::variables::InPod;
-use super::workload::{Pod, Workload, is_patch};
+use super::workload::{Pod, Workload, is_patch, names_kafka};
 use crate::Code;
 use crate::check::Checked;
 use crate::config::deployment::files::Files;
@@ -136,11 +136,10 @@ impl Manifests {
         let place = &document.get("kind").unwrap_or(document).place;
         let note = |problem| ConfigFinding::new(place, problem);
         match Kind::of(kind) {
-            Some(Kind::Workload) if is_patch(document) => {
-                if name.contains("kafka") {
-                    self.add_unread(&note(problem::patch(name)));
-                }
+            Some(Kind::Workload) if is_patch(document) && names_kafka(document) => {
+                self.add_unread(&note(problem::patch(name)));
             }
+            Some(Kind::Workload) if is_patch(document) => {}
             Some(kind) => self.objects.push(Object::new(kind, document, path)),
             None if kind.ends_with("List") => {
                 for item in document.items_at(&["items"]) {

@@ -58,6 +58,15 @@ pub(super) fn is_patch(yaml: &Yaml) -> bool {
         || containers.any(|container| container.at(&["image"]).is_none())
 }
 
+/// Returns whether a workload, or one of its containers or images, is named after Kafka.
+pub(super) fn names_kafka(yaml: &Yaml) -> bool {
+    let containers = template_of(yaml).map(|pod| pod.items_at(&["spec", "containers"]));
+    let containers = containers.unwrap_or_default().iter();
+    let names = containers.flat_map(|it| [it.text_at(&["name"]), it.text_at(&["image"])]);
+    let mut names = names.chain([yaml.text_at(&["metadata", "name"])]).flatten();
+    names.any(|name| name.contains("kafka") || name.contains("confluentinc/"))
+}
+
 impl<'a> Workload<'a> {
     pub(super) fn of(object: &'a Object, default_namespace: &'a str) -> Option<Self> {
         let (yaml, template) = (&object.yaml, template_of(&object.yaml)?);

@@ -19,7 +19,7 @@ rows! {
     yaml_cut() => ComposeFile, "the YAML ends too early.";
     value_missing() => ComposeFile, "this is not YAML: a value is missing.";
     alias_in_anchor() => ComposeFile, "the alias is inside its anchor.";
-    key_not_text() => ComposeFile, "Compose takes only text as a key.";
+    key_not_text() => ComposeFile, "a key has to be a text, not a list or a map.";
     key_repeated(key: &str) => ComposeFile, "Compose refuses the repeated key {key}. Keep only one.";
     merge_not_map() => ComposeFile, "<< takes only maps. Write <<: *ANCHOR or <<: [*ONE, *OTHER].";
 
