@@ -2,6 +2,8 @@
 
 use alloc::vec::Vec;
 
+use memchr::{memchr, memchr_iter};
+
 pub(super) const TEXT: &str = include_str!("table.tsv");
 
 /// The first two numbers of a version.
@@ -13,6 +15,11 @@ pub(super) struct Numbers {
 
 impl Numbers {
     pub(super) fn parse(version: &str) -> Option<Self> {
+        // Each row has two versions, and almost all are this short.
+        if let [major @ b'0'..=b'9', b'.', minor @ b'0'..=b'9'] = *version.as_bytes() {
+            let [major, minor] = [major, minor].map(|digit| u16::from(digit & 0xf));
+            return Some(Self { major, minor });
+        }
         let mut numbers = version.split('.').map(str::parse);
         Some(Self {
             major: numbers.next()?.ok()?,
@@ -36,8 +43,15 @@ pub(super) struct Row {
 }
 
 impl Row {
-    fn parse(line: &'static str) -> Option<Self> {
-        let mut columns = line.split('\t');
+    /// Parses the first line of a text.
+    fn parse(text: &'static str) -> Option<Self> {
+        let line = text.get(..memchr(b'\n', text.as_bytes()).unwrap_or(text.len()))?;
+        let (ends, mut start) = (memchr_iter(b'\t', line.as_bytes()), 0);
+        let mut columns = ends.chain([line.len()]).filter_map(|end| {
+            let column = line.get(start..end);
+            start = end.saturating_add(1);
+            column
+        });
         Some(Self {
             scope: columns.next()?,
             key: columns.next()?,
@@ -82,7 +96,7 @@ pub(super) fn rows_of(scope: &str, key: &str) -> Vec<Row> {
     let rests = LINE_STARTS.iter().skip(first).map(text_from);
     let rows = rests
         .take_while(|rest| rest.starts_with(&wanted))
-        .filter_map(|rest| Row::parse(rest.lines().next()?));
+        .filter_map(Row::parse);
     rows.filter(|row| row.key == key).collect()
 }
 

@@ -41,6 +41,10 @@ impl KafkaRelease {
 
     /// Returns whether this is the release with the name `first`, or a later one.
     pub fn is_since(self, first: &str) -> bool {
+        // The rules ask this for each node, and names of one digit each sort as their releases do.
+        if let [b'3', b'.', b'3'..=b'9'] | [b'4', b'.', b'0'..=b'9'] = first.as_bytes() {
+            return first <= self.stable.name();
+        }
         self.stable.find_release(first).is_some()
     }
 
@@ -109,5 +113,25 @@ impl KafkaRelease {
             (Feature::TransactionVersion, "3.9") if version > self.stable => highest,
             _ => feature.default_level(version).min(highest),
         })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn orders_the_releases_as_the_table_does() {
+        let all = || {
+            KafkaRelease::LATEST
+                .stable
+                .up_to()
+                .map(MetadataVersion::release)
+        };
+        for (own, first) in all().flat_map(|own| all().map(move |first| (own, first))) {
+            let own = KafkaRelease::named(own).unwrap();
+            let is_in_table = own.stable.find_release(first).is_some();
+            assert_eq!(own.is_since(first), is_in_table, "{own:?} {first}");
+        }
     }
 }

@@ -1,7 +1,5 @@
 //! The names of keys, variables, flags and JAAS options whose values are secrets.
 
-use alloc::vec::Vec;
-
 /// The ends of the names of passwords, with the usual slips of the keyboard.
 const PASSWORDS: [&str; 10] = [
     "password",
@@ -70,9 +68,9 @@ pub(super) enum Secrecy {
 impl Secrecy {
     pub(super) fn of(name: &str) -> Self {
         let name = name.to_ascii_lowercase();
-        let words: Vec<&str> = name.split(is_between_words).collect();
-        let last = words.last().copied().unwrap_or_default();
-        if is_password(last) || OF_KAFKA.iter().any(|end| words.ends_with(end)) {
+        let mut words = name.rsplit(is_between_words);
+        let [last, before] = [words.next(), words.next()].map(Option::unwrap_or_default);
+        if is_password(last) || OF_KAFKA.contains(&[before, last]) {
             return Self::Certain;
         }
         if LAST_WORDS.contains(&last) {
@@ -80,8 +78,9 @@ impl Secrecy {
         }
         // The option `user_NAME` of a PLAIN login has the password of that user.
         let is_of_user = name.starts_with("user_");
-        let is_telling = |word: &&str| is_password(word) || matches!(*word, "secret" | "jaas");
-        if is_of_user || (words.iter().any(is_telling) && !ABOUT_SECRETS.contains(&last)) {
+        let is_telling = |word: &str| is_password(word) || matches!(word, "secret" | "jaas");
+        let has_telling = is_telling(before) || words.any(is_telling);
+        if is_of_user || (has_telling && !ABOUT_SECRETS.contains(&last)) {
             return Self::Possible;
         }
         Self::None
@@ -90,7 +89,8 @@ impl Secrecy {
 
 /// A word may have more before it, as `keyStorePassword` and `saltedpassword` have.
 fn is_password(word: &str) -> bool {
-    PASSWORDS.iter().any(|end| word.ends_with(end))
+    // Few words have a `p`, and the search for it is quicker.
+    word.bytes().any(|byte| byte == b'p') && PASSWORDS.iter().any(|end| word.ends_with(end))
 }
 
 pub(super) const fn is_between_words(character: char) -> bool {
