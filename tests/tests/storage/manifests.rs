@@ -46,6 +46,18 @@ fn reads_manifests_however_they_are_given() {
 #[test]
 fn names_the_line_of_a_fault() {
     assert_after(&[
+        (
+            "14s,//:9093,//localhost:9093,; 49s/$/,CONTROLLER:\\/\\/$(POD).nodes:9093/",
+            "3 nodes, k.yaml:14 localhost-among-hosts",
+        ),
+        (
+            "14s,//:9093,//localhost:9093,",
+            "3 nodes, k.yaml:14 localhost-among-hosts",
+        ),
+        (
+            "14s,//:9092,//127.0.0.1:9092,",
+            "3 nodes, k.yaml:14 localhost-among-hosts",
+        ),
         ("14s/9092/x/", "0 nodes, k.yaml:14 server-properties"),
         ("49s/(POD)/{POD}/", "0 nodes, k.yaml:49 server-properties"),
         ("49s/(POD)/(LATER)/", "0 nodes, k.yaml:49 server-properties"),
@@ -103,6 +115,8 @@ fn an_unknown_value_hides_only_what_depends_on_it() {
             "0 nodes, k.yaml:49 server-properties",
         ),
         ("19,23d", "3 nodes"),
+        ("51s/key: cluster/key: x/", "3 nodes, k.yaml:51 not-checked"),
+        ("53s/name: data/name: x/", "3 nodes, k.yaml:53 not-checked"),
         (
             "44s/}}]/}}, {secretRef: {name: gone, optional: true}}]/",
             "3 nodes",

@@ -193,7 +193,8 @@ impl Instance {
         ];
         review.findings.extend(found.into_iter().flatten());
         let variables = self.variables.iter();
-        let of_kafka = variables.filter(|(name, _)| name.starts_with("KAFKA_"));
+        let of_kafka =
+            variables.filter(|(name, _)| name.starts_with("KAFKA_") || *name == "CLUSTER_ID");
         let unset = of_kafka.filter_map(|(name, assigned)| assigned.value.needed_variable(name));
         review
             .not_checked

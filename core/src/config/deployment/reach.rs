@@ -51,6 +51,7 @@ impl<'a> Reach<'a> {
             found.extend(self.bootstrap_servers(member));
             let mut bound = member.config().listeners.bound.iter();
             found.extend(bound.find_map(|listener| self.bound(member, listener)));
+            found.extend(self.bound_to_loopback(member, &brokers));
             let mut others = brokers.iter();
             if let Some(other) = others.find(|other| !core::ptr::eq(**other, member)) {
                 found.extend(self.advertised(member, other));
@@ -147,6 +148,36 @@ impl<'a> Reach<'a> {
         Some(member.node.finding(LISTENERS, problem))
     }
 
+    /// No other container reaches a listener on the loopback interface.
+    fn bound_to_loopback(&self, member: &Member, brokers: &[&Member]) -> Option<ConfigFinding> {
+        let (config, machine) = (member.config(), &member.placement.machine);
+        let is_elsewhere = |other: &&Member| other.placement.machine != *machine;
+        let of_quorum = config.listeners.of_quorum();
+        let is_needed = |listener: &&Listener| {
+            if config.roles.is_controller && of_quorum.as_ref() == Some(&listener.name) {
+                return self.by_machine.len() > 1 && self.is_reached_directly(member);
+            }
+            listener.name == config.inter_broker_listener && brokers.iter().any(is_elsewhere)
+        };
+        let mut bound = config.listeners.bound.iter();
+        let listener = bound.find(|it| is_loopback(&it.host) && is_needed(it))?;
+        // A list with `localhost` in it has a finding of its own.
+        let mut controllers = member
+            .controllers()
+            .map(|named| named.address.host.as_str());
+        let advertised = config
+            .listeners
+            .advertised
+            .as_ref()
+            .unwrap_or(&config.listeners.bound);
+        let mut advertised = advertised.iter().filter(|it| it.name == listener.name);
+        if controllers.any(is_own_machine) || advertised.any(|it| is_own_machine(&it.host)) {
+            return None;
+        }
+        let problem = problem::listener_on_loopback(&listener.name, &listener.host);
+        Some(member.node.finding(LISTENERS, problem))
+    }
+
     /// A follower fetches from the address that the leader advertises (`ReplicaFetcherManager`).
     fn advertised(&self, member: &Member, follower: &Member) -> Option<ConfigFinding> {
         let config = member.config();
@@ -177,6 +208,10 @@ impl<'a> Reach<'a> {
             is_own_machine(&address.host) || found == Found::Direct(voter.placement.machine.clone())
         })
     }
+}
+
+fn is_loopback(host: &str) -> bool {
+    is_own_machine(host) && !matches!(host, "0.0.0.0" | "::")
 }
 
 fn advertises(member: &Member, listener: &Listener) -> bool {

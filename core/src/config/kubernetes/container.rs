@@ -54,7 +54,7 @@ impl<'a> Container<'a> {
         }
         Ok(Self {
             yaml,
-            mounts: mounts::of(yaml, &environment, pod)?,
+            mounts: mounts::of(yaml, &mut environment, pod)?,
             environment,
             arguments,
             command_place,
@@ -107,7 +107,7 @@ fn draft(pod: InPod<'_>) -> Result<Option<MountedText>, ConfigFinding> {
     let Some(container) = all.find(is_of_chart) else {
         return Ok(None);
     };
-    let mounts = mounts::of(container, &Environment::default(), pod)?;
+    let mounts = mounts::of(container, &mut Environment::default(), pod)?;
     Ok(mounts.text_of("/configmaps/server.properties"))
 }
 

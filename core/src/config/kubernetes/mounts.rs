@@ -11,6 +11,7 @@ use crate::config::deployment::mounts::{Mount, MountedText, Mounts, Source};
 use crate::config::deployment::text::Text;
 use crate::config::deployment::yaml::Yaml;
 use crate::filesystem::{clean, join};
+use crate::problems::configuration::kubernetes as problem;
 use crate::rules::configuration::ConfigFinding;
 
 /// The kinds of volumes whose content goes with the pod.
@@ -25,7 +26,7 @@ const EPHEMERAL: [&str; 6] = [
 
 pub(super) fn of(
     container: &Yaml,
-    environment: &Environment,
+    environment: &mut Environment,
     pod: InPod<'_>,
 ) -> Result<Mounts, ConfigFinding> {
     let mut mounts = Mounts::default();
@@ -41,7 +42,11 @@ pub(super) fn of(
             volume(name, pod)?,
         ) {
             (Some(target), Some(below), Some(mount)) => mounts.add(target, part(mount, below)),
-            _ => mounts.has_others = true,
+            (.., mount) => {
+                mounts.has_others = true;
+                let note = || ConfigFinding::new(&item.place, problem::volume_missing(name));
+                environment.findings.extend(mount.is_none().then(note));
+            }
         }
     }
     Ok(mounts)

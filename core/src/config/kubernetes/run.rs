@@ -243,7 +243,7 @@ impl<'a> Reading<'_, 'a> {
         for yaml in spec.items_at(&["initContainers"]) {
             if format.is_none() && is_this_program(yaml) {
                 let container = self.container(yaml, pod)?;
-                self.add_found(&container.environment.faults, &name);
+                self.add_found(&container.environment.findings, &name);
                 match Format::of(container, pod, &name, self.formatter) {
                     Ok(found) => format = found,
                     Err(found) => self.manifests.add_unread(&found),
@@ -291,14 +291,14 @@ impl<'a> Reading<'_, 'a> {
     ) -> Result<bool, ConfigFinding> {
         let (workload, machine) = (pod.workload, pod.machine());
         let (name, place) = (shown_name(&pod.shown_name()), &container.yaml.place);
-        let faults = core::mem::take(&mut container.environment.faults);
+        let refused = core::mem::take(&mut container.environment.findings);
         let instance = container.into_instance(self.in_pod(pod))?;
         let reviewed = instance.review(&machine, self.dialect, &mut self.manifests.files);
         self.manifests.files.expansion.add(0, place)?;
         let Some(mut reviewed) = reviewed.transpose() else {
             return Ok(false);
         };
-        self.add_found(&faults, &name);
+        self.add_found(&refused, &name);
         if let (Some(format), Ok(reviewed)) = (format, &mut reviewed) {
             self.add_found(&format.against_kafka(reviewed), &name);
         }

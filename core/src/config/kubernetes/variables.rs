@@ -116,8 +116,8 @@ pub(super) struct Environment {
     pub(super) variables: Variables,
     /// The notes on the objects of `envFrom` that are not among the files.
     pub(super) gaps: Vec<ConfigFinding>,
-    /// What Kubernetes refuses.
-    pub(super) faults: Vec<ConfigFinding>,
+    /// What Kubernetes refuses in the container, or may refuse.
+    pub(super) findings: Vec<ConfigFinding>,
 }
 
 impl Environment {
@@ -128,7 +128,7 @@ impl Environment {
         }
         if let Some(list) = container.at(&["env"]).filter(|list| list.is_map()) {
             let fault = ConfigFinding::new(&list.place, problem::env_is_no_list());
-            environment.faults.push(fault);
+            environment.findings.push(fault);
         }
         for item in container.items_at(&["env"]) {
             pod.expansion.add(item.bytes(), &item.place)?;
@@ -182,14 +182,14 @@ impl Environment {
         let is_switch = value.is_plain && value.text().is_some_and(|text| SWITCHES.contains(&text));
         if value.is_typed || is_switch || value.is_map() || value.is_list() {
             let fault = ConfigFinding::new(place, problem::value_needs_quotes(name));
-            self.faults.push(fault);
+            self.findings.push(fault);
         }
     }
 
     fn add(&mut self, item: &Yaml, container: &Yaml, pod: InPod<'_>) -> Result<(), ConfigFinding> {
         let Some(named) = item.at(&["name"]) else {
             let fault = ConfigFinding::new(&item.place, problem::env_is_no_list());
-            self.faults.push(fault);
+            self.findings.push(fault);
             return Ok(());
         };
         let name = named.text().unwrap_or_default();
@@ -231,11 +231,15 @@ impl Environment {
         let Lookup::Found(object) = pod.find(kind, name) else {
             return Some(Assigned { place, value });
         };
-        Some(match datum(object, key) {
-            Some(datum) => self.assigned(&datum, object, &place),
-            // A pipeline often fills in the keys of an object that the files have as a sample.
-            None => Assigned { place, value },
-        })
+        if let Some(datum) = datum(object, key) {
+            return Some(self.assigned(&datum, object, &place));
+        }
+        // A pipeline may fill in the keys of an object that the files have as a sample.
+        if named.text_at(&["optional"]) != Some("true") {
+            let problem = problem::key_missing(Words(kind.name()), name, key);
+            self.findings.push(ConfigFinding::new(&place, problem));
+        }
+        Some(Assigned { place, value })
     }
 
     /// Replaces each `$(NAME)` of a variable that is set so far. Kubernetes leaves the others as they

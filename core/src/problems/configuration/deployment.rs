@@ -42,6 +42,9 @@ rows! {
     listener_host_foreign(name: &str, host: &str) => HostUnknown,
         "the listener {name} has the host {host}, which is no name of this container, so the node \
          cannot open it. Leave the host out.";
+    listener_on_loopback(name: &str, host: &str) => LocalhostAmongHosts,
+        "the listener {name} has the host {host}, so the other nodes cannot connect to it. Leave the \
+         host out.";
     no_common_network(key: &str, host: &str) => NoCommonNetwork,
         "{key} has the host {host}, but the nodes have no common network with this name in it. Put \
          them into one network.";

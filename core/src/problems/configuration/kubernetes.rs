@@ -26,6 +26,12 @@ rows! {
          check -";
     object_not_given(kind: Words, name: &str) => NotChecked,
         "not checked: the variables of the {kind} {name}. Give exactly one file that has it.";
+    key_missing(kind: Words, name: &str, key: &str) => NotChecked,
+        "not checked: the {kind} {name} lacks the key {key} in these files. Without it, the container \
+         does not start.";
+    volume_missing(name: &str) => NotChecked,
+        "not checked: the pod lacks the volume {name} in these files. Without it, Kubernetes refuses \
+         the pod.";
     format_needs(variable: &str) => NotChecked, "not checked: the format, which needs {variable}.";
     node_after_format_unknown() => NotChecked,
         "not checked: the node that starts after the format, since its image is not known.";

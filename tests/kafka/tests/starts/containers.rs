@@ -59,7 +59,7 @@ const NO_LEADER: &str = "unable to register with the controller quorum";
 const MISMATCH: &str = "format-mismatch";
 const FOR_KAFKA: &str = "--kafka-layout --release-version=4.3";
 
-const CASES: [Case; 17] = [
+const CASES: [Case; 18] = [
     starts(false, ["$ID", "$ID"], "", ""),
     starts(true, ["$ID", "$ID"], "", ""),
     fails(
@@ -86,6 +86,12 @@ const CASES: [Case; 17] = [
         ["zwGINzRvyQ", "zwGINzRv$IDQ"],
         "cluster-id-mismatch",
         "INCONSISTENT_CLUSTER_ID",
+    ),
+    fails(
+        true,
+        ["CONTROLLER://$HOST", "CONTROLLER://127.0.0.3"],
+        "localhost-among-hosts",
+        NO_LEADER,
     ),
     starts(true, [FOR_KAFKA, "--quiet"], "format-differs", ""),
     // The nodes take their own release in place of the one that was asked for.
@@ -251,7 +257,7 @@ fn check_gives_each_case_its_code() {
 }
 
 #[test]
-#[ignore = "starts 34 nodes: make test-starts"]
+#[ignore = "starts 36 nodes: make test-starts"]
 fn real_nodes_do_what_each_case_says() {
     let (logs, mut differences) = (tempfile::tempdir().unwrap(), 0);
     let mut host = Host::new(Release::V4_3_1, &logs.path().join("host.log"));
