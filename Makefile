@@ -3,7 +3,7 @@
 .PHONY: help run build wasm wasm-programs wasm-target clean
 .PHONY: test test-slow test-programs test-release test-component test-containers test-runtimes test-krabka
 .PHONY: test-kafka test-kafka-releases test-doctor test-recovery test-cluster test-keys test-upgrades
-.PHONY: test-starts
+.PHONY: test-starts test-platforms
 .PHONY: lint lint-format lint-clippy lint-guest lint-docs lint-scripts lint-packages advisories
 .PHONY: check-compatible check-consumers check-semver
 .PHONY: check-release dist dist-here check-dist check-packages check-reproducible
@@ -37,6 +37,7 @@ help:
 	@echo "make test-release   run some of the test suites on the release build"
 	@echo "make test-component run the suites that depend on the runtime on the component in dist/"
 	@echo "make test-containers      run the images in dist/ in crun, and Kafka on the volume; needs root"
+	@echo "make test-platforms run deploy/ under systemd, Kubernetes and Compose, in qemu; needs root"
 	@echo "make test-runtimes  run the .wasm in a dozen WASI runtimes"
 	@echo "make test-kafka     compare krabka-format with Apache Kafka; needs a JDK and Maven"
 	@echo "make test-kafka-releases  compare with the nodes and the tools of many Kafka releases"
@@ -128,6 +129,10 @@ test-component:
 
 test-containers:
 	scripts/test-containers $(OPTIMISED)
+
+# Takes the files in dist/. PLATFORM and SCENARIO choose a part: see docs/TESTED.md.
+test-platforms:
+	tests/platforms/run
 
 # Builds dist/ for this machine only, with the guest of `make build`.
 dist-here: build
@@ -247,9 +252,9 @@ lint-docs:
 	KRABKA_FORMAT_SKIP_GUEST=1 RUSTDOCFLAGS="-D warnings" $(CARGO) doc $(SHARED) --no-deps --keep-going
 
 # The Python scripts that commit 7f3c32c had have no type annotations. All later ones are checked.
-TYPED_PYTHON = scripts/big_broker.py $$(git diff --name-only --diff-filter=A 7f3c32c -- scripts | xargs grep -l '^.!/.*python')
+TYPED_PYTHON = scripts/big_broker.py tests/platforms/*.py $$(git diff --name-only --diff-filter=A 7f3c32c -- scripts | xargs grep -l '^.!/.*python')
 lint-scripts:
-	shellcheck .ci/run $$(grep -rl '^.!/.*bash' scripts)
+	shellcheck .ci/run $$(grep -rl '^.!/.*bash' scripts tests/platforms)
 	"$$(scripts/tool ruff)" check --no-cache --extend-select B,I,UP $(TYPED_PYTHON)
 	"$$(scripts/tool ruff)" format --no-cache --check $(TYPED_PYTHON)
 	"$$(scripts/tool mypy)" --strict --scripts-are-modules --cache-dir $(TARGET)/mypy $(TYPED_PYTHON)

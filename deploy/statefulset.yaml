@@ -52,7 +52,7 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       initContainers:
         - name: format
-          image: krabka-format:latest
+          image: krabka-format:0.3.0
           # `kubectl describe pod` then shows why a format was refused.
           terminationMessagePolicy: FallbackToLogsOnError
           args:
@@ -89,7 +89,7 @@ spec:
             - {name: first-users, mountPath: /run/secrets/first-users, readOnly: true}
       containers:
         - name: controller
-          image: krabka:latest
+          image: krabka:VERSION
           args:
             # The ids and the directory have to be those of the init container.
             - --broker-id=$(ORDINAL)

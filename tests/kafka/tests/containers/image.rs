@@ -18,12 +18,12 @@ pub(crate) struct Image {
 
 impl Image {
     /// Unpacks the image that a manifest calls `name`, below `directory`. For example,
-    /// `krabka-format-init:latest` is `krabka-format-X-init-image.tar`.
+    /// `krabka-format-init:X` is `krabka-format-X-init-image.tar`.
     pub(crate) fn unpack(name: &str, directory: &Path) -> Self {
-        let kind = name.strip_prefix("krabka-format");
-        let kind = kind.and_then(|rest| rest.strip_suffix(":latest"));
-        let kind = kind.expect("it is an image of this project");
         let version = env!("CARGO_PKG_VERSION");
+        let kind = name.strip_prefix("krabka-format");
+        let kind = kind.and_then(|rest| rest.strip_suffix(&format!(":{version}")));
+        let kind = kind.expect("it is an image of this project, in this version");
         let archive = repository().join(format!("dist/krabka-format-{version}{kind}-image.tar"));
         let blobs = directory.join("blobs");
         succeed(

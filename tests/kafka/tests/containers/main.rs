@@ -78,7 +78,8 @@ fn kafka_starts_on_the_volume_of_the_init_image() {
 #[test]
 #[ignore = "make test-containers runs it"]
 fn kafka_starts_on_the_volume_of_the_native_image() {
-    start_kafka(&Pod::new(WASM_POD, Some("krabka-format:latest")));
+    let image = concat!("krabka-format:", env!("CARGO_PKG_VERSION"));
+    start_kafka(&Pod::new(WASM_POD, Some(image)));
 }
 
 /// Runs the init container on an empty volume, and once more. Returns the first run.

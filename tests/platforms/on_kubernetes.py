@@ -1,0 +1,264 @@
+"""The manifests for Apache Kafka, under Pod Security `restricted`."""
+
+import json
+import re
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
+from functools import cache
+
+import control_plane
+import guest
+import pages
+from cluster import PARTITIONS, TOPIC, Cluster
+from control_plane import get, is_ready, run
+from guest import REPOSITORY, expect, expect_in, say, wait
+
+NODES = {0, 1, 2}
+CLUSTER_ID = "4L6g3nShT-eMCtK--X86sw"
+
+
+@contextmanager
+def platform() -> Iterator[None]:
+    with control_plane.started():
+        prepare()
+        yield
+
+
+def prepare() -> None:
+    for archive in sorted((REPOSITORY / "dist").glob("*-image.tar")):
+        guest.run("ctr -n k8s.io images import -", archive.read_bytes())
+    archive = guest.released("*-x86_64-linux.tar.gz")
+    run(f"""cp {REPOSITORY}/deploy/*.yaml .
+        tar -xzf {archive} --strip-components=1 --wildcards '*/krabka-format'""")
+
+
+def follow(commands: str) -> str:
+    """Runs commands of a page, and shows them with their output."""
+    say(f"  running\n{commands}")
+    output = run(commands)
+    print(output)
+    return output
+
+
+def tool(command: str) -> str:
+    name, flags = command.split(" ", 1)
+    server = "--bootstrap-server localhost:9094"
+    return run(
+        f"kubectl exec kafka-0 -c kafka -- /opt/kafka/bin/{name} {server} {flags}"
+    )
+
+
+def wait_ready(nodes: set[int]) -> None:
+    wait(f"the pods {nodes}", lambda: all(is_ready(f"pod kafka-{n}") for n in nodes))
+
+
+def deploy(manifest: str, namespace: str, nodes: set[int]) -> Cluster:
+    """Starts a cluster, and then lets the time for founding pass."""
+    control_plane.enter(namespace)
+    run(f"{pages.first_comment(manifest)}kubectl apply -f {manifest}")
+    wait_ready(nodes)
+    servers = ",".join(f"kafka-{node}.kafka.{namespace}.svc:9092" for node in nodes)
+    cluster = Cluster(servers, "change me", tool)
+    cluster.begin(nodes)
+    past = json.dumps({"data": {"until": "2020-01-01T00:00:00Z"}})
+    run(f"kubectl patch configmap kafka-founding -p '{past}'")
+    return cluster
+
+
+@cache
+def running() -> Cluster:
+    return deploy("kafka-statefulset.yaml", "three", NODES)
+
+
+def on_volume(node: int, script: str) -> str:
+    volume = get(f"pvc data-kafka-{node}")["spec"]["volumeName"]
+    return guest.run(f"cd {get(f'pv {volume}')['spec']['local']['path']}; {script}")
+
+
+def lose_volumes(*nodes: int) -> None:
+    """Kills the nodes, if they run, and takes their claims. The StatefulSet makes new ones."""
+    names = " ".join(f"kafka-{node}" for node in nodes)
+    claims = names.replace("kafka", "data-kafka")
+    run(f"""kubectl delete pvc --wait=false {claims}
+        kubectl delete pod --ignore-not-found --grace-period=1 {names}""")
+
+
+def expect_refusal(node: int, reason: str) -> None:
+    """Waits for a second failure of the init container, before which Kafka must not have run."""
+    pod = f"pod kafka-{node}"
+
+    def has_failed_again() -> bool:
+        status = get(pod).get("status", {})
+        for container in status.get("containerStatuses", []):
+            expect("containerID" not in container, f"Kafka has started in {pod}")
+        return any(
+            one["restartCount"] > 0 for one in status.get("initContainerStatuses", [])
+        )
+
+    wait(f"the refusals of {pod}", has_failed_again)
+    described = run(f"kubectl describe {pod}")
+    messages = re.findall(r"Message: (.*?)Exit Code: +\d+", described, re.DOTALL)
+    expect(
+        any(reason in one for one in messages), f"no message has {reason}:\n{described}"
+    )
+
+
+def expect_waiting(node: int) -> None:
+    expect_refusal(node, f"--replaced-nodes lacks node {node}")
+    files = on_volume(node, "ls -A").split()
+    expect(files == ["lost+found"], f"the waiting node has written: {files}")
+
+
+def replace_node_1(cluster: Cluster, voters: dict[int, str]) -> None:
+    name, forget = pages.blocks("KUBERNETES.md", "Lost volumes")
+    follow(name)
+    cluster.wait_in_sync(NODES)
+    cluster.wait_for_new_voter(1, voters)
+    follow(forget)
+    cluster.check()
+
+
+def image_names() -> None:
+    listed = guest.run("ctr -n k8s.io images list --quiet").split()
+    for archive in (REPOSITORY / "dist").glob("*-image.tar"):
+        ((version, kind),) = re.findall(r"format-([\d.]+)(.*)-image", archive.name)
+        name = f"docker.io/library/krabka-format{kind}:{version}"
+        expect(name in listed, f"{name} is not among {listed}")
+
+
+def first_start() -> None:
+    expect(running().voters().keys() == NODES, "not all nodes are voters")
+
+
+def deleted_pod() -> None:
+    cluster = running()
+    marker = "stat -c '%i %y %a' node/meta.properties node/bootstrap.checkpoint"
+    before = on_volume(1, marker)
+    run("kubectl delete pod kafka-1")
+    cluster.write()
+    wait_ready(NODES)
+    cluster.wait_in_sync(NODES)
+    cluster.check()
+    expect(on_volume(1, marker) == before, "the init container has changed the volume")
+
+
+def lost_volume() -> None:
+    cluster = running()
+    voters = cluster.voters()
+    lose_volumes(1)
+    expect_waiting(1)
+    cluster.wait_in_sync(NODES - {1})
+    cluster.check()
+    replace_node_1(cluster, voters)
+
+
+def lost_while_down() -> None:
+    cluster = running()
+    voters = cluster.voters()
+    # All nodes die at once, so the metadata still has node 1 as a leader, and in sync.
+    run("kubectl scale statefulset kafka --replicas 0")
+    guest.run("kill -KILL $(pidof java)")
+    run("kubectl wait --for=delete pod -l app=kafka --timeout 30m")
+    lose_volumes(1)
+    run(
+        "kubectl wait --for=delete pvc/data-kafka-1; kubectl scale statefulset kafka --replicas 3"
+    )
+    expect_waiting(1)
+    wait_ready(NODES - {1})
+    cluster.wait_in_sync(NODES - {1})
+    cluster.check()
+    replace_node_1(cluster, voters)
+
+
+def restore() -> None:
+    cluster = running()
+    cluster.wait_in_sync(NODES)
+    lose_volumes(0, 1)
+    expect_waiting(0)
+    expect_waiting(1)
+    *steps, compare, start = pages.blocks("RESTORE.md", "On Kubernetes")
+    for step in steps:
+        follow(step)
+    expect_in("can elect a leader. They are those of 3 of 3 voters", follow(compare))
+    follow(start)
+    wait_ready(NODES)
+    cluster.wait_in_sync(NODES)
+    cluster.check()
+    expect(cluster.voters().keys() == NODES, "not all nodes are voters")
+
+
+def move_replicas(cluster: Cluster, nodes: list[int]) -> None:
+    moves = [
+        {"topic": TOPIC, "partition": n, "replicas": nodes} for n in range(PARTITIONS)
+    ]
+    plan = json.dumps({"version": 1, "partitions": moves})
+    run("kubectl exec -i kafka-0 -c kafka -- tee /tmp/moves.json", plan)
+    tool(
+        "kafka-reassign-partitions.sh --execute --reassignment-json-file /tmp/moves.json"
+    )
+    cluster.wait_for_partitions(
+        f"the replicas {nodes}", lambda one: one.replicas == one.in_sync == set(nodes)
+    )
+    cluster.check()
+
+
+def fourth_node() -> None:
+    cluster = running()
+    voters = cluster.voters()
+    add, remove = pages.blocks("KUBERNETES.md", "Add or remove a node")
+    follow(add)
+    cluster.wait_for_new_voter(3, voters)
+    move_replicas(cluster, [3, 0, 1])
+    move_replicas(cluster, [2, 0, 1])
+    follow(remove)
+    expect(cluster.voters() == voters, "the voters are not the first three again")
+    cluster.check()
+
+
+def repair() -> None:
+    cluster = running()
+    voters = cluster.voters()
+    on_volume(1, "rm node/meta.properties")
+    run("kubectl delete pod kafka-1")
+    expect_refusal(1, "/data/node")
+    start, end = pages.blocks("KUBERNETES.md", "A pod that is stuck in Init")
+    follow(start)
+    shell = "kubectl exec -i repair-kafka-1 -- env PATH=/tmp /bin/sh"
+    doctor = f"krabka-format doctor --cluster-id {CLUSTER_ID} /data/node"
+    verdict = control_plane.attempt(shell, doctor).output
+    commands = re.findall(r"^ +(krabka-format repair .*)", verdict, re.MULTILINE)
+    expect(len(commands) == 1, f"doctor has not printed one command:\n{verdict}")
+    run(shell, commands[0])
+    follow(end)
+    wait_ready(NODES)
+    cluster.wait_in_sync(NODES)
+    cluster.check()
+    expect(cluster.voters() == voters, "node 1 has lost its vote")
+
+
+def wasm() -> None:
+    cluster = deploy("wasm-pod.yaml", "wasm", {0})
+    again = "kubectl apply -f -; kubectl delete pod kafka-0"
+    manifest = (REPOSITORY / "deploy/wasm-pod.yaml").read_text()
+    run(again, manifest.replace(CLUSTER_ID, "5L6g3nShT-eMCtK--X86sw"))
+    expect_refusal(0, CLUSTER_ID)
+    run(again, manifest)
+    wait_ready({0})
+    cluster.wait_in_sync({0})
+    cluster.check()
+    lose_volumes(0)
+    expect_waiting(0)
+    run("kubectl delete statefulset kafka")
+
+
+SCENARIOS: dict[str, Callable[[], None]] = {
+    "image-names": image_names,
+    "wasm": wasm,
+    "first-start": first_start,
+    "deleted-pod": deleted_pod,
+    "lost-volume": lost_volume,
+    "lost-while-down": lost_while_down,
+    "restore": restore,
+    "fourth-node": fourth_node,
+    "repair": repair,
+}

@@ -1,0 +1,100 @@
+"""The Debian package, and the unit in front of a node of Kafka."""
+
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
+
+import guest
+import pages
+from cluster import Cluster
+from guest import REPOSITORY, expect, expect_in, wait
+
+ARGUMENTS = (
+    "--kafka-layout -r 4.3 --log-dir /var/lib/krabka/data --node-id 1"
+    " --cluster-id 5L6g3nShT-eMCtK--X86sw --standalone --controller-listener localhost:9093"
+    " --add-scram SCRAM-SHA-512=[name=admin,password=secret]"
+)
+BROKER = """[Service]
+User=krabka
+RootDirectory=/kafka
+MountAPIVFS=yes
+BindPaths=/var/lib/krabka
+BindReadOnlyPaths=/etc/hosts
+Environment=PATH=/bin
+ExecStart=/opt/kafka/bin/kafka-server-start.sh /server.properties
+SuccessExitStatus=143
+"""
+PROPERTIES = """process.roles=broker,controller
+node.id=1
+log.dirs=/var/lib/krabka/data
+controller.quorum.bootstrap.servers=localhost:9093
+listeners=CLIENT://localhost:9092,CONTROLLER://localhost:9093,INTERNAL://localhost:9094
+listener.security.protocol.map=CLIENT:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT,INTERNAL:PLAINTEXT
+controller.listener.names=CONTROLLER
+inter.broker.listener.name=INTERNAL
+sasl.enabled.mechanisms=SCRAM-SHA-512
+listener.name.client.scram-sha-512.sasl.jaas.config=\
+org.apache.kafka.common.security.scram.ScramLoginModule required;
+"""
+
+
+@contextmanager
+def platform() -> Iterator[None]:
+    guest.run(
+        "mkdir /kafka /etc/krabka; tar -xOf /images/kafka.tar layer.tar | tar -xC /kafka"
+    )
+    guest.run("cat >/kafka/server.properties", PROPERTIES.encode())
+    guest.run("cat >/etc/systemd/system/krabka.service", BROKER.encode())
+    yield
+
+
+def tool(command: str) -> str:
+    name, flags = command.split(" ", 1)
+    return guest.run(
+        "systemd-run --quiet --pipe -p RootDirectory=/kafka -p MountAPIVFS=yes -E PATH=/bin"
+        f" -p BindReadOnlyPaths=/etc/hosts /opt/kafka/bin/{name}"
+        f" --bootstrap-server localhost:9094 {flags}"
+    )
+
+
+def set_arguments(arguments: str) -> None:
+    guest.run("cat >/etc/krabka/format.args", f"ARGS={arguments}\n".encode())
+
+
+def expect_refusal(arguments: str, reason: str) -> None:
+    guest.run("systemctl stop krabka")
+    set_arguments(arguments)
+    expect(guest.attempt("systemctl start krabka").code != 0, "the node has started")
+    expect_in("inactive", guest.attempt("systemctl is-active krabka").output)
+    expect_in(reason, guest.run("journalctl --sync; journalctl -I -u krabka-format"))
+
+
+def package() -> None:
+    guest.put(guest.released("*_amd64.deb"), "/tmp/krabka-format_X_amd64.deb")
+    guest.put(REPOSITORY / "deploy/krabka-format.service", "/tmp/krabka-format.service")
+    set_arguments(ARGUMENTS)
+    (install,) = pages.blocks("KUBERNETES.md", "systemd")
+    # The second time is an upgrade, which finds the user.
+    guest.run(f"cd /tmp\n{install}{install}systemctl start krabka")
+    wait(
+        "the node",
+        lambda: guest.attempt("journalctl -u krabka -g 'Kafka Server started'").code
+        == 0,
+    )
+    cluster = Cluster("localhost:9092", "secret", tool)
+    cluster.begin({1})
+    marker = "stat -c '%U %i %y' /var/lib/krabka/data/meta.properties"
+    before = guest.run(marker)
+    expect(before.startswith("krabka "), f"the owner is wrong: {before}")
+
+    expect_refusal(ARGUMENTS.replace("5L6g", "6L6g"), "5L6g3nShT-eMCtK--X86sw")
+    guest.run("install -d -o krabka /srv/disk")
+    expect_refusal(ARGUMENTS.replace("/var/lib/krabka", "/srv/disk"), "ReadWritePaths=")
+
+    set_arguments(ARGUMENTS)
+    guest.run("systemctl start krabka")
+    cluster.wait_in_sync({1})
+    cluster.check()
+    expect(guest.run(marker) == before, "a later start has written meta.properties")
+
+
+SCENARIOS: dict[str, Callable[[], None]] = {"package": package}

@@ -1,0 +1,138 @@
+"""The traps of Kubernetes that `check` reports. Each is started beside its sound twin."""
+
+from collections.abc import Callable
+from functools import partial
+
+import control_plane
+from control_plane import get, is_ready, run
+from guest import REPOSITORY, expect, expect_in, say, wait
+
+platform = control_plane.started
+
+# One node. Its Service gives it a name only once its broker listens.
+DEADLOCK = (
+    (REPOSITORY / "tests/data/check/manifest-ready-deadlock/kafka.yaml")
+    .read_text()
+    .replace("apache/kafka:4.1.1", "apache/kafka:4.3.1")
+)
+
+
+def changed(manifest: str, old: str, new: str) -> str:
+    expect_in(old, manifest)
+    return manifest.replace(old, new)
+
+
+SOUND = changed(
+    DEADLOCK, "clusterIP: None", "clusterIP: None\n  publishNotReadyAddresses: true"
+)
+# Two voters, with the ordinal as their id.
+IN_ORDER = changed(
+    changed(
+        changed(SOUND, "replicas: 1", "replicas: 2"),
+        "1@kafka-0.kafka:9093",
+        "0@kafka-0.kafka:9093,1@kafka-1.kafka:9093",
+    ),
+    'KAFKA_NODE_ID, value: "1"',
+    "KAFKA_NODE_ID, valueFrom: {fieldRef: {fieldPath: "
+    "\"metadata.labels['apps.kubernetes.io/pod-index']\"}}",
+)
+
+
+def starts(namespace: str, manifest: str) -> bool:
+    """Returns whether the first pod becomes ready before its node gives up."""
+    control_plane.enter(namespace, "baseline")
+    run("kubectl apply -f -", manifest)
+
+    def has_ended() -> bool:
+        containers = get("pod kafka-0").get("status", {}).get("containerStatuses", [])
+        return any(
+            "terminated" in one["state"] | one["lastState"] for one in containers
+        )
+
+    wait("a ready pod, or its end", lambda: has_ended() or is_ready("pod kafka-0"))
+    return not has_ended()
+
+
+def remove() -> None:
+    run("kubectl delete statefulset kafka; kubectl delete pod --all --grace-period=1")
+
+
+def expect_start(namespace: str, manifest: str) -> None:
+    expect(starts(namespace, manifest), "the node has ended")
+    remove()
+
+
+def expect_no_start(namespace: str, manifest: str) -> None:
+    expect(not starts(namespace, manifest), "the node has started")
+    log = run("kubectl logs kafka-0; kubectl logs kafka-0 --previous || true")
+    expect_in("UnknownHostException", log)
+    expect_in("unable to register with the controller quorum", log)
+    remove()
+
+
+def service_variable() -> None:
+    with_address = "apiVersion: v1\nkind: Service\nmetadata: {name: kafka}\nspec: {ports: [{port: 9092}]}"
+    pod = (
+        "kubectl run {} --image apache/kafka:4.3.1 --restart Never {} --command -- env"
+    )
+    control_plane.enter("variable", "baseline")
+    run("kubectl apply -f -", with_address)
+    run(pod.format("linked", ""))
+    run(
+        pod.format(
+            "unlinked", """--overrides '{"spec": {"enableServiceLinks": false}}'"""
+        )
+    )
+    run("kubectl wait --for=jsonpath={.status.phase}=Succeeded pod --all --timeout 30m")
+    expect_in("\nKAFKA_PORT=tcp:", run("kubectl logs linked"))
+    expect(
+        "KAFKA_PORT" not in run("kubectl logs unlinked"), "the remedy has not helped"
+    )
+
+
+def no_volume() -> None:
+    expect(starts("no-volume", SOUND), "the node has ended")
+    marker = (
+        "kubectl exec kafka-0 -- grep directory.id /var/lib/kafka/data/meta.properties"
+    )
+    before = run(marker)
+    run("kubectl delete pod kafka-0")
+    wait("the new pod", lambda: is_ready("pod kafka-0"))
+    expect(run(marker) != before, "the log directory has outlived its pod")
+    say("  the node has begun again, empty")
+    remove()
+
+
+STARTING = {
+    "sound": SOUND,
+    # The pod's /etc/hosts has its own full name.
+    "own-full-name": changed(
+        DEADLOCK, "kafka-0.kafka:", "kafka-0.kafka.own-full-name.svc.cluster.local:"
+    ),
+    "parallel": changed(
+        IN_ORDER, "replicas: 2", "replicas: 2\n  podManagementPolicy: Parallel"
+    ),
+    # A headless Service only gives names.
+    "port-not-listed": changed(SOUND, ", {name: controller, port: 9093}", ""),
+}
+FAILING = {
+    "not-published": DEADLOCK,
+    "in-order": IN_ORDER,
+    "no-service": changed(
+        SOUND, "Service\nmetadata: {name: kafka}", "Service\nmetadata: {name: other}"
+    ),
+    "other-selector": changed(
+        SOUND, "selector: {app: kafka}", "selector: {app: other}"
+    ),
+    "bare-pod-name": changed(
+        changed(IN_ORDER, ".kafka:9093", ":9093"),
+        "replicas: 2",
+        "replicas: 2\n  podManagementPolicy: Parallel",
+    ),
+}
+SCENARIOS: dict[str, Callable[[], None]] = {
+    **{name: partial(expect_start, name, text) for name, text in STARTING.items()},
+    **{name: partial(expect_no_start, name, text) for name, text in FAILING.items()},
+    "service-variable": service_variable,
+    "no-volume": no_volume,
+}
