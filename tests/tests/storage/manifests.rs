@@ -213,10 +213,10 @@ fn refuses_more_replicas_than_the_limit() {
 }
 
 #[track_caller]
-fn assert_says(manifest: &str, edit: &str, exit: i64, text: &str) {
+fn assert_says(manifest: &str, change: &str, exit: i64, text: &str) {
     let home = Home::bare();
     home.write("k.yaml", manifest);
-    home.write("edit", edit);
+    home.write("edit", change);
     home.bash("sed -i -f edit k.yaml; krabka-format check --strict k.yaml")
         .says(exit, text);
 }
