@@ -71,7 +71,7 @@ const CASES: [Case; 18] = [
     fails(true, ["1@$1,2@$2", "1@$2,2@$1"], "host-unknown", NO_LEADER),
     fails(
         true,
-        ["PLAINTEXT://$HOST", "PLAINTEXT://k1.other"],
+        ["$HOST:$PORT", "k1.other:$PORT"],
         "service-mismatch",
         "Unresolved address",
     ),
@@ -89,7 +89,7 @@ const CASES: [Case; 18] = [
     ),
     fails(
         true,
-        ["CONTROLLER://$HOST", "CONTROLLER://127.0.0.3"],
+        ["$HOST:$OWN", "127.0.0.3:$OWN"],
         "localhost-among-hosts",
         NO_LEADER,
     ),
