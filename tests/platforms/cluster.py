@@ -6,6 +6,7 @@ from collections.abc import Callable
 from typing import NamedTuple
 
 import guest
+import quorum
 from guest import expect, expect_in, say, wait
 
 TOPIC = "ledger"
@@ -20,8 +21,16 @@ class Partition(NamedTuple):
 
 
 class Cluster:
-    def __init__(self, servers: str, password: str, tool: Callable[[str], str]) -> None:
-        """`tool` runs a tool of Kafka in a node, with the flag for the server added."""
+    def __init__(
+        self,
+        servers: str,
+        password: str,
+        tool: Callable[[str], str],
+        internal: Callable[[], str],
+    ) -> None:
+        """`tool` runs a tool of Kafka in a node, with the flag for the server added.
+        `internal` returns the address of a listener that asks for no login."""
+        self.internal = internal
         self.servers = servers
         self.password = password
         self.tool = tool
@@ -40,6 +49,7 @@ class Cluster:
         flags = f"--partitions {PARTITIONS} --replication-factor {len(nodes)}"
         self.tool(f"kafka-topics.sh --create --topic {TOPIC} {flags}")
         self.wait_in_sync(nodes)
+        expect(self.voters().keys() == nodes, "not all nodes are voters")
         refused = guest.attempt(self.client("-L", password="wrong"))
         expect(refused.code != 0, "a wrong password has logged in")
         expect_in("Authentication failed", refused.output)
@@ -71,12 +81,8 @@ class Cluster:
         )
 
     def voters(self) -> dict[int, str]:
-        """Returns the directory id of each voter."""
-        table = self.tool("kafka-metadata-quorum.sh describe --replication")
-        rows = [line.split() for line in table.splitlines() if line.strip()]
-        return {
-            int(row[0]): row[1] for row in rows if row[-1] in ("Leader", "Follower")
-        }
+        """Returns the directory id of each voter, or none without a leader."""
+        return quorum.voters(self.internal())
 
     def wait_for_new_voter(self, node: int, before: dict[int, str]) -> None:
         def has_joined() -> bool:

@@ -51,7 +51,7 @@ def wait(what: str, is_there: Callable[[], object]) -> None:
     end = time.monotonic() + PATIENCE_SECONDS
     while not is_there():
         expect(time.monotonic() < end, f"waited in vain for {what}")
-        time.sleep(3)
+        time.sleep(5)
 
 
 def released(pattern: str) -> Path:

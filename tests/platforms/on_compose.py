@@ -32,6 +32,11 @@ def tool(command: str) -> str:
     return run(f"docker exec example-kafka-1-1 /opt/kafka/bin/{name} {server} {flags}")
 
 
+def internal() -> str:
+    address = "{{range .NetworkSettings.Networks}}{{.IPAddress}}{{end}}:9094"
+    return run(f"docker inspect -f '{address}' example-kafka-1-1").strip()
+
+
 def wait_for_line(node: int, line: str) -> None:
     wait(
         f"{line!r} of node {node}",
@@ -46,7 +51,7 @@ def running() -> Cluster:
     for node in NODES:
         wait_for_line(node, "Kafka Server started")
     (password,) = re.findall(r"password=(.*)]", run("cat .env"))
-    cluster = Cluster("localhost:19091", password, tool)
+    cluster = Cluster("localhost:19091", password, tool, internal)
     cluster.begin(NODES)
     return cluster
 

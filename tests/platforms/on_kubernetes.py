@@ -58,7 +58,9 @@ def deploy(manifest: str, namespace: str, nodes: set[int]) -> Cluster:
     run(f"{pages.first_comment(manifest)}kubectl apply -f {manifest}")
     wait_ready(nodes)
     servers = ",".join(f"kafka-{node}.kafka.{namespace}.svc:9092" for node in nodes)
-    cluster = Cluster(servers, "change me", tool)
+    cluster = Cluster(
+        servers, "change me", tool, lambda: f"kafka-0.kafka.{namespace}.svc:9094"
+    )
     cluster.begin(nodes)
     past = json.dumps({"data": {"until": "2020-01-01T00:00:00Z"}})
     run(f"kubectl patch configmap kafka-founding -p '{past}'")

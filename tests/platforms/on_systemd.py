@@ -80,7 +80,7 @@ def package() -> None:
         lambda: guest.attempt("journalctl -u krabka -g 'Kafka Server started'").code
         == 0,
     )
-    cluster = Cluster("localhost:9092", "secret", tool)
+    cluster = Cluster("localhost:9092", "secret", tool, lambda: "localhost:9094")
     cluster.begin({1})
     marker = "stat -c '%U %i %y' /var/lib/krabka/data/meta.properties"
     before = guest.run(marker)
