@@ -117,8 +117,9 @@ impl fmt::Display for Thrown {
 /// Returns the oracle of a release. The first question starts it, and all tests
 /// of the process share it.
 fn oracle(release: Release) -> &'static Mutex<Oracle> {
-    static ORACLES: [OnceLock<Mutex<Oracle>>; Release::EVERY.len()] =
-        [const { OnceLock::new() }; Release::EVERY.len()];
+    // The latest release is the last variant. `EVERY` lacks those that only answer questions.
+    const RELEASES: usize = Release::EVERY[Release::EVERY.len() - 1] as usize + 1;
+    static ORACLES: [OnceLock<Mutex<Oracle>>; RELEASES] = [const { OnceLock::new() }; RELEASES];
     ORACLES[release as usize].get_or_init(|| Mutex::new(Oracle::start(release)))
 }
 
