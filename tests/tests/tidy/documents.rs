@@ -14,16 +14,8 @@ const README_LINES: usize = 150;
 
 /// The hosts that the web addresses in the repository may name. The servers
 /// that packages are fetched from depend on the machine, so no file may name
-/// them. `0.0.0.0` and `127.0.0.1` name no machine, and `10.0.0.1` stands for the
-/// address of a Service in the recorded answers of start scripts.
-const HOSTS: [&str; 6] = [
-    "0.0.0.0",
-    "10.0.0.1",
-    "127.0.0.1",
-    "github.com",
-    "json-schema.org",
-    "semver.org",
-];
+/// them. `0.0.0.0` is no host: it stands for every interface of a listener.
+const HOSTS: [&str; 4] = ["0.0.0.0", "github.com", "json-schema.org", "semver.org"];
 
 /// The folder of the suites that compare with Apache Kafka.
 const OF_KAFKA: &str = "tests/kafka/tests";

@@ -6,7 +6,7 @@ use alloc::format;
 use super::shell::Shell;
 use crate::problems::configuration::images as problem;
 
-/// Returns whether a variable is the `NAME_PORT` of a Service, such as `tcp://10.0.0.1:9092`.
+/// Returns whether a variable is the `NAME_PORT` of a Service, such as `tcp://ADDRESS:9092`.
 pub(super) fn is_address(shell: &Shell<'_>, name: &str) -> bool {
     let (Some(service), Some(_)) = (name.strip_suffix("_PORT"), shell.get(name)) else {
         return false;

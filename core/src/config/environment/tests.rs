@@ -375,7 +375,7 @@ fn hides_no_other_key_behind_unknown_listeners() {
 fn refuses_the_address_of_a_service_as_the_port_for_jmx() {
     for image in [Image::Apache, Image::Confluent] {
         let with = |more: &[&str]| run(image, "3.9.1", &[&BROKER[..], more].concat());
-        assert_refused(&with(&["KAFKA_JMX_PORT=tcp://10.0.0.1:1"]), &["JMX_PORT"]);
+        assert_refused(&with(&["KAFKA_JMX_PORT=tcp://ADDRESS:1"]), &["JMX_PORT"]);
         let unknown = ["KAFKA_JMX_PORT", "KAFKA_JMX_SERVICE_HOST"];
         assert_refused(&with(&unknown), &["JMX_PORT"]);
         assert_refused(&with(&unknown[..1]), &[]);
