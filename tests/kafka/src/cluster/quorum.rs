@@ -21,14 +21,7 @@ pub struct Replica {
 
 /// Returns the replicas that `describe --replication` prints, sorted by node
 /// id. `controllers` has the host and port of each controller to ask.
-#[track_caller]
-pub fn replication(release: Release, directory: &Path, controllers: &[String]) -> Vec<Replica> {
-    let output = describe(release, directory, controllers, "--replication");
-    assert_eq!(output.code, Some(0), "{output}");
-    replicas(&output.stdout)
-}
-
-/// Does what [`replication`] does, but returns no replicas while no leader answers.
+/// Returns none while no leader answers.
 pub fn replication_if_any(
     release: Release,
     directory: &Path,

@@ -4,7 +4,7 @@ use std::path::Path;
 use std::{fmt, fs};
 
 use super::java;
-use super::wait::{PATIENCE, ended};
+use super::wait::{PATIENCE, ended, until};
 use crate::release::Release;
 
 /// `kafka-metadata-quorum`.
@@ -22,6 +22,10 @@ pub const METADATA_SHELL: &str = "org.apache.kafka.shell.MetadataShell";
 /// `kafka-storage`.
 pub const STORAGE: &str = "kafka.tools.StorageTool";
 
+/// A controller opens its port before it has read the metadata log. Until then, it refuses a tool's
+/// first request with this text, so the tool has changed nothing.
+const IS_STARTING: &str = "There is no finalized MetadataVersion";
+
 /// The result of a run of a tool.
 #[derive(Debug, Clone)]
 pub struct Output {
@@ -34,12 +38,20 @@ pub struct Output {
 }
 
 /// Runs the tool with the main class `main` to its end, in the working
-/// directory `directory`.
+/// directory `directory`. Waits for a controller that is still starting.
 ///
 /// # Panics
 /// If the tool hangs. Kafka's clients give up by themselves, after a minute.
 #[track_caller]
 pub fn run(release: Release, directory: &Path, main: &str, arguments: &[&str]) -> Output {
+    until("a controller that has read its metadata.version", || {
+        let output = run_once(release, directory, main, arguments);
+        let is_early = output.code != Some(0) && output.stderr.contains(IS_STARTING);
+        (!is_early).then_some(output)
+    })
+}
+
+fn run_once(release: Release, directory: &Path, main: &str, arguments: &[&str]) -> Output {
     let scratch = tempfile::tempdir_in(directory).expect("a directory for the output is created");
     let (stdout, stderr) = (scratch.path().join("out"), scratch.path().join("err"));
     let file = fs::File::create(&stdout).expect("a file is made");

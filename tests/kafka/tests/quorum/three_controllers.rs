@@ -1,7 +1,7 @@
 //! Three controllers that were formatted with `--initial-controllers`, and a
 //! fourth controller and a broker that were formatted with `--no-initial-controllers`.
 
-use krabka_format_kafka_tests::cluster::quorum::{Replica, replication, status};
+use krabka_format_kafka_tests::cluster::quorum::{Replica, replication_if_any, status};
 use krabka_format_kafka_tests::cluster::{Node, Settings, tool, until};
 use krabka_format_kafka_tests::release::Release;
 use krabka_format_tests::forms::Form;
@@ -148,15 +148,14 @@ impl Cluster {
 
     fn until_replicas(&self, what: &str, holds: impl Fn(&[Replica]) -> bool) -> Vec<Replica> {
         until(what, || {
-            let replicas = replication(self.release, self.context.dir(), &self.addresses());
+            let replicas = replication_if_any(self.release, self.context.dir(), &self.addresses());
             holds(&replicas).then_some(replicas)
         })
     }
 
     /// Returns the leader and its epoch.
     fn leader(&self) -> (u32, u32) {
-        self.leader_by(&self.addresses())
-            .expect("there is a leader")
+        until("a leader", || self.leader_by(&self.addresses()))
     }
 
     /// Returns the leader and its epoch, if a controller other than `node`
