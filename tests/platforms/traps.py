@@ -1,11 +1,12 @@
 """The traps of Kubernetes that `check` reports. Each is started beside its sound twin."""
 
 from collections.abc import Callable
-from functools import partial
+from functools import cache, partial
 
 import control_plane
+import guest
 from control_plane import get, is_ready, run
-from guest import REPOSITORY, expect, expect_in, say, wait
+from guest import BUILT, REPOSITORY, expect, expect_in, say, wait
 
 platform = control_plane.started
 
@@ -37,6 +38,21 @@ IN_ORDER = changed(
     "\"metadata.labels['apps.kubernetes.io/pod-index']\"}}",
 )
 
+# A second Service, which has an address, leads to the controller.
+FORWARDED = (
+    changed(SOUND, "1@kafka-0.kafka:9093", "1@front:9093")
+    + """---
+apiVersion: v1
+kind: Service
+metadata: {name: front}
+spec:
+  selector: {app: kafka}
+  publishNotReadyAddresses: true
+  ports: [{port: 9093}]
+"""
+)
+UNREGISTERED = "unable to register with the controller quorum"
+
 
 def starts(namespace: str, manifest: str) -> bool:
     """Returns whether the first pod becomes ready before its node gives up."""
@@ -62,12 +78,39 @@ def expect_start(namespace: str, manifest: str) -> None:
     remove()
 
 
-def expect_no_start(namespace: str, manifest: str) -> None:
+def expect_no_start(namespace: str, manifest: str, *reasons: str) -> None:
     expect(not starts(namespace, manifest), "the node has started")
     log = run("kubectl logs kafka-0; kubectl logs kafka-0 --previous || true")
-    expect_in("UnknownHostException", log)
-    expect_in("unable to register with the controller quorum", log)
+    for reason in reasons:
+        expect_in(reason, log)
     remove()
+
+
+@cache
+def forward_services() -> None:
+    """Only a Service with an address needs kube-proxy."""
+    guest.put(BUILT / "kubernetes/bin/kube-proxy", "/usr/local/bin/kube-proxy")
+    guest.run("""chmod +x /usr/local/bin/kube-proxy
+        systemd-run kube-proxy --kubeconfig /etc/kubernetes/kubeconfig \\
+            --masquerade-all --conntrack-max-per-core 0""")
+    rules = "iptables -t nat -S KUBE-SERVICES"
+    wait("kube-proxy", lambda: "10.96.0.1/" in guest.attempt(rules).output)
+
+
+def forwarded() -> None:
+    forward_services()
+    expect_start("forwarded", FORWARDED)
+
+
+def not_forwarded(namespace: str, port: str) -> None:
+    forward_services()
+    manifest = changed(FORWARDED, "[{port: 9093}]", f"[{port}]")
+    expect_no_start(namespace, manifest, UNREGISTERED)
+
+
+def listener_on_service() -> None:
+    manifest = changed(FORWARDED, "CONTROLLER://:9093", "CONTROLLER://front:9093")
+    expect_no_start("listener", manifest, "Socket server failed to bind to front:9093")
 
 
 def service_variable() -> None:
@@ -132,7 +175,16 @@ FAILING = {
 }
 SCENARIOS: dict[str, Callable[[], None]] = {
     **{name: partial(expect_start, name, text) for name, text in STARTING.items()},
-    **{name: partial(expect_no_start, name, text) for name, text in FAILING.items()},
+    **{
+        name: partial(expect_no_start, name, text, "UnknownHostException", UNREGISTERED)
+        for name, text in FAILING.items()
+    },
+    "listener-on-service": listener_on_service,
+    "forwarded": forwarded,
+    "port-not-forwarded": partial(not_forwarded, "no-port", "{port: 9092}"),
+    "other-target-port": partial(
+        not_forwarded, "other-port", "{port: 9093, targetPort: 9092}"
+    ),
     "service-variable": service_variable,
     "no-volume": no_volume,
 }
