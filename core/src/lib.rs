@@ -9,6 +9,9 @@
 //! ```text
 //! Settings --check--> Request --observe(fs)--> Survey --plan--> Plan --apply(fs)--> Report
 //! ```
+//!
+//! Items that this documentation hides are internal. They are public only for the project's other
+//! crates, and a program should not use them.
 #![no_std]
 #![forbid(unsafe_code)]
 #![warn(
@@ -36,48 +39,75 @@ extern crate alloc;
 #[cfg(test)]
 extern crate std;
 
-mod append;
-pub mod boot;
-pub mod check;
-mod code;
+// The layers of docs/ARCHITECTURE.md. A module imports only from its own layer and those after it.
+
+// callers
+mod error;
+
+// configurations
 #[doc(hidden)]
 pub mod config;
-#[doc(hidden)]
-pub mod definitions;
-pub mod doctor;
-pub mod dump;
-mod error;
-mod exit_code;
-pub mod features;
-pub mod filesystem;
-pub mod format;
-pub mod ids;
-mod image;
-pub mod info;
-pub mod java;
-mod json;
-pub mod layout;
-mod log;
-pub mod log_directories;
-mod mask;
-pub mod meta_properties;
-mod node;
-mod ordered;
-pub mod partition_name;
-mod problems;
-pub mod quorum;
-pub mod records;
-mod remedy;
+
+// repairs
 #[doc(hidden)]
 pub mod repair;
+
+// answers
+pub mod check;
+pub mod doctor;
+pub mod info;
+pub mod quorum;
+
+// runs
+pub mod boot;
+pub mod dump;
+pub mod format;
 #[doc(hidden)]
 pub mod restore;
-mod retry;
+
+// judging
 mod rules;
+
+// reading
+mod node;
+
+// words
+mod problems;
+mod remedy;
+
+// logs
+mod image;
+mod log;
+
+// the disk
+pub mod log_directories;
+
+// formats
+pub mod layout;
+pub mod meta_properties;
+pub mod records;
 pub mod seed;
+
+// values
+#[doc(hidden)]
+pub mod definitions;
+pub mod features;
+pub mod filesystem;
+pub mod ids;
+pub mod partition_name;
+pub mod voters;
+
+// shared
+mod append;
+mod code;
+mod exit_code;
+pub mod java;
+mod json;
+mod mask;
+mod ordered;
+mod retry;
 pub mod shown;
 pub mod text_file;
-pub mod voters;
 
 pub use code::Code;
 pub use error::Error;
