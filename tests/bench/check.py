@@ -1,34 +1,11 @@
-#!/usr/bin/env -S python3 -B
-"""Measures `kafka-storage check` on clusters of 100 and 1,000 nodes, against one run of the tool of
-Kafka 4.3.1 on one node, in elapsed time. Fails if an aim of docs/PERFORMANCE.md is missed.
-
-  bench-check PROGRAM
-
-Needs GNU time and `scripts/kafka 4.3.1`.
-"""
+"""`check` on clusters of 100 and 1,000 nodes, against one run of Kafka's tool on one node."""
 
 import re
-import statistics
-import subprocess
-import sys
-import tempfile
-import time
-from dataclasses import dataclass
 from pathlib import Path
+from statistics import median
 
-ROOT = Path(__file__).resolve().parent.parent
-RUNS = 7
-LEAST_RATIO = 25
-# Ten times the nodes may take this many times the time and the memory.
-MOST_GROWTH = 12
-# Manifests may take this many times the time of the compose file.
-MOST_OF_COMPOSE = 2
-
-
-@dataclass
-class Cost:
-    ms: float
-    mib: float
+from inputs import KAFKAS_RERUN, kafkas_format
+from timing import Aim, in_turn, ratio
 
 
 def keys(node: int) -> dict[str, str]:
@@ -104,48 +81,22 @@ def manifests(folder: Path, nodes: int) -> list[str]:
     return paths
 
 
-def cost(command: list[str]) -> Cost:
-    """Returns the median of the runs after a first one, which measures the memory."""
-    done = subprocess.run(["time", "-f%M", *command], capture_output=True, text=True)
-    if done.returncode != 0:
-        sys.exit(f"bench-check: {command[0]} failed:\n{done.stdout}{done.stderr}")
-    times = []
-    for _ in range(RUNS):
-        begin = time.perf_counter()
-        subprocess.run(command, capture_output=True, check=True)
-        times.append((time.perf_counter() - begin) * 1000)
-    return Cost(statistics.median(times), int(done.stderr.split()[-1]) / 1024)
-
-
-def main(program: str, folder: Path) -> None:
+def run(binary: str, folder: Path) -> list[Aim]:
+    program = str(Path(binary).with_name("kafka-storage"))
     check = [program, "check", "--kafka-version=4.3.1"]
-    one = Path(properties(folder, 1)[0])
-    one.write_text(one.read_text() + f"log.dirs={folder}/data\n")
-    java = ["java", "-cp", f"{ROOT}/target/kafka/4.3.1/*", "kafka.tools.StorageTool"]
-    kafka = cost([*java, "format", "-g", "-t", "cluster", "-c", str(one)])
-    print("| run | elapsed ms | times as fast | MiB |\n|---|---|---|---|")
-    print(f"| Kafka's tool, one node | {kafka.ms:,.0f} | 1 | {kafka.mib:.0f} |")
-    missed = []
-    largest = {}
+    commands = {KAFKAS_RERUN: [*kafkas_format(folder / "node"), "-g"]}
     kinds = {"files": properties, "services": compose, "pods": manifests}
-    for name, files in kinds.items():
-        small, large = (cost(check + files(folder, nodes)) for nodes in (100, 1000))
-        largest[name] = large
-        for nodes, measured in ((100, small), (1000, large)):
-            figures = f"{measured.ms:,.0f} | {kafka.ms / measured.ms:.0f}"
-            print(f"| `check`, {nodes:,} {name} | {figures} | {measured.mib:.0f} |")
-        if kafka.ms / small.ms < LEAST_RATIO:
-            missed.append(f"100 {name} are not {LEAST_RATIO} times as fast")
-        if max(large.ms / small.ms, large.mib / small.mib) > MOST_GROWTH:
-            missed.append(f"1,000 {name} cost over {MOST_GROWTH} times as much as 100")
-    if largest["pods"].ms > MOST_OF_COMPOSE * largest["services"].ms:
-        missed.append(f"pods take over {MOST_OF_COMPOSE} times as long as services")
-    if missed:
-        sys.exit("bench-check: " + "; ".join(missed))
-
-
-if __name__ == "__main__":
-    if len(sys.argv) != 2:
-        sys.exit(__doc__)
-    with tempfile.TemporaryDirectory() as work:
-        main(sys.argv[1], Path(work))
+    for kind, files in kinds.items():
+        for nodes in (100, 1000):
+            commands[f"{nodes:,} {kind}"] = check + files(folder, nodes)
+    costs = in_turn(commands, 7, median)
+    aims = [ratio(costs, "1,000 pods", "1,000 services", "<=", 2)]
+    for kind in kinds:
+        small, large = f"100 {kind}", f"1,000 {kind}"
+        memory = costs[large].mib / costs[small].mib
+        aims += [
+            ratio(costs, KAFKAS_RERUN, small, ">=", 25),
+            ratio(costs, large, small, "<=", 12),
+            Aim(f"memory of {large} / {small}", memory, "<=", 12),
+        ]
+    return aims

@@ -1,0 +1,51 @@
+"""The processor instructions of typical runs, which valgrind counts. They vary far less than times.
+If a change justifies an increase, record the new numbers."""
+
+import re
+import shutil
+from pathlib import Path
+
+from inputs import ROOT, ZERO, long_log
+from timing import Aim, call
+
+RECORDED = ROOT / "tests/data/instructions.tsv"
+TOLERANCE = 1.05
+# The additional instructions that a run may need on another system, such as for longer paths.
+SLACK = 50_000
+
+
+def count(command: list[str]) -> int:
+    tool = ["valgrind", "--tool=cachegrind", "--cache-sim=no"]
+    said = call(command, [*tool, "--cachegrind-out-file=/dev/null"])
+    (number,) = re.findall(r"I\s+refs:\s+([\d,]+)", said)
+    return int(number.replace(",", ""))
+
+
+def counts(binary: str, folder: Path) -> dict[str, int]:
+    node, log = folder / "node", folder / f"{ZERO}.log"
+    long_log(log, 1_000_000)
+    ours = [binary, "--log-dir", str(node), "--node-id", "1"]
+    ours += ["-t", "AQIDBAUGBwgJCgsMDQ4PEA"]
+    found = {"format": count(ours), "run again": count([*ours, "--ignore-formatted"])}
+    shutil.rmtree(node)
+    scram = "--add-scram=SCRAM-SHA-256=[name=a,password=p,salt=c2FsdA==]"
+    found["format, one credential"] = count([*ours, scram])
+    found["dump of 1 MB"] = count([binary, "dump", str(log)])
+    found["dump --verify of 1 MB"] = count([binary, "dump", "--verify", str(log)])
+    # The instructions that start the program depend on the system.
+    start = count([binary, "--version"])
+    return {name: number - start for name, number in found.items()}
+
+
+def compare(binary: str, folder: Path) -> list[Aim]:
+    recorded = dict(line.split("\t") for line in RECORDED.read_text().splitlines())
+    return [
+        Aim(name, number, "<=", round(int(recorded[name]) * TOLERANCE) + SLACK)
+        for name, number in counts(binary, folder).items()
+    ]
+
+
+def record(binary: str, folder: Path) -> list[Aim]:
+    found = counts(binary, folder)
+    RECORDED.write_text("".join(f"{name}\t{found[name]}\n" for name in found))
+    return []
