@@ -37,9 +37,11 @@ pub enum Release {
 }
 
 impl Release {
-    /// The releases that every test may use, the oldest first. `scripts/kafka`
-    /// fetches them by default. `make test-kafka-releases` fetches the others
-    /// too.
+    /// The releases that `scripts/kafka` fetches by default, and so all that a test may use unless
+    /// it is ignored. That script reads this line, and the variants above.
+    pub const FETCHED: [Self; 3] = [Self::V3_9_1, Self::V4_3_1, Self::V4_4_0];
+
+    /// The releases whose classes the tests of single answers ask, the oldest first.
     pub const ALL: [Self; 2] = [Self::V4_3_1, Self::V4_4_0];
 
     /// Every release that nodes are started with, the oldest first.

@@ -24,12 +24,17 @@ const OPTIONS: [&str; 7] = [
 /// program must end when its standard input ends. Java unpacks native libraries
 /// in `directory`, and does not remove them.
 pub(super) fn program(release: Release, directory: &Path, name: &str) -> Command {
-    let command = release.java_with(&[compiled(release, name)]);
+    let mut command = release.java_with(&[compiled(release, name)]);
+    // `scripts/kafka` makes the archive. Another Java starts without it, and would say so on
+    // standard output.
+    let archive = release.jars().join("classes.jsa");
+    command.arg(format!("-XX:SharedArchiveFile={}", archive.display()));
+    command.arg("-Xlog:disable");
     with_options(command, directory, name)
 }
 
-/// Like [`program`], with an archive of the classes that an earlier run has loaded. This halves
-/// the time of a start. If there is no archive yet, the JVM writes the file `draft` when it ends,
+/// Like [`program`], with an archive of the very classes that an earlier run has loaded.
+/// If there is no archive yet, the JVM writes the file `draft` when it ends,
 /// and the path to which the caller must move that file is returned too.
 pub(super) fn archived_program(
     release: Release,
