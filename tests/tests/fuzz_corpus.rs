@@ -5,9 +5,9 @@
 )]
 
 use std::collections::BTreeSet;
-use std::fs;
 use std::panic::catch_unwind;
 use std::path::{Path, PathBuf};
+use std::{fs, thread};
 
 use base64::prelude::{BASE64_STANDARD, Engine as _};
 use krabka_format_tests::fuzz::{TARGETS, Target};
@@ -71,16 +71,18 @@ fn replays_the_corpus_of_every_target() {
 
 #[test]
 fn slow_replays_changed_copies_of_the_corpus() {
-    for target in TARGETS {
-        for (path, bytes) in corpus(target) {
-            for seed in 0..NEAR {
-                let near = changed(&bytes, seed);
-                check(
-                    target,
-                    &near,
-                    &format!("{} changed by {seed}", path.display()),
-                );
-            }
+    thread::scope(|scope| {
+        for target in TARGETS {
+            scope.spawn(move || replay_changed_copies(target));
+        }
+    });
+}
+
+fn replay_changed_copies(target: Target) {
+    for (path, bytes) in corpus(target) {
+        for seed in 0..NEAR {
+            let name = format!("{} changed by {seed}", path.display());
+            check(target, &changed(&bytes, seed), &name);
         }
     }
 }
