@@ -2,7 +2,6 @@ name: advisories
 on:
   push:
     branches: [main]
-  pull_request:
   schedule:
     - cron: '17 5 * * *'
 permissions:

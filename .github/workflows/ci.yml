@@ -3,6 +3,8 @@ on:
   push:
     branches: [main]
   pull_request:
+permissions:
+  contents: read
 jobs:
   ci:
     runs-on: ubuntu-latest
@@ -13,8 +15,18 @@ jobs:
           # The checks compare with the latest release.
           fetch-depth: 0
       - uses: mamba-org/setup-micromamba@v2
+      - uses: actions/cache@v5
+        with:
+          path: |
+            ~/.cargo/registry
+            ~/.cache/krabka-format
+            target
+          key: ci-${{ hashFiles('rust-toolchain.toml', 'Cargo.toml', '**/Cargo.lock', 'scripts/tool', 'tests/kafka/pom.xml') }}
       - run: sudo --preserve-env=PATH,HOME .ci/run
+      - name: Let the cache read what root has written
+        run: sudo chown -R "$USER" ~/.cargo/registry ~/.cache/krabka-format target
   check-release:
+    if: github.event_name == 'push'
     runs-on: ubuntu-latest
     timeout-minutes: 90
     steps:
@@ -22,6 +34,7 @@ jobs:
       - uses: mamba-org/setup-micromamba@v2
       - run: sudo --preserve-env=PATH,HOME make check-release
   dist:
+    if: github.event_name == 'push'
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     steps:
@@ -29,4 +42,4 @@ jobs:
       - run: sudo apt-get update && sudo apt-get install --yes gcc-aarch64-linux-gnu libc6-dev-arm64-cross qemu-user skopeo
       - run: make dist
       - run: sudo --preserve-env=PATH make check-dist
-      - run: make check-reproducible
+      - run: packaging/check-reproducible

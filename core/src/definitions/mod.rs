@@ -1,6 +1,6 @@
 //! The keys of brokers and topics in each release of Kafka, and the values that each key accepts.
 //!
-//! `scripts/definitions` asks Kafka's own `ConfigDef` for them, and writes `table.tsv`.
+//! `tests/kafka/definitions` asks Kafka's own `ConfigDef` for them, and writes `table.tsv`.
 
 mod check;
 mod definition;

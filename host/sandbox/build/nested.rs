@@ -29,7 +29,7 @@ const COMPACT_HASHES: &str = "--cfg=sha2_backend_soft=\"compact\"";
 pub(crate) fn build_guest(out: &Path) -> Result<PathBuf> {
     let workspace = Path::new(&variable("CARGO_MANIFEST_DIR")?).join("../..");
     if !workspace.join("wasi-cli").exists() {
-        return Err("this package has no guest.wasm: scripts/check-packages adds it".into());
+        return Err("this package has no guest.wasm: packaging/check-packages adds it".into());
     }
     require_target()?;
     let target = guest_target_directory(out)?;
@@ -103,7 +103,7 @@ fn require_target() -> Result<()> {
     }
     Err(format!(
         "the standard library for {GUEST_TARGET} is not installed, and the sandboxed form is built with it\n\
-         install it with: scripts/wasm-target\n\
+         install it with: scripts/rust-target wasm32-wasip1\n\
          or set KRABKA_FORMAT_GUEST to a guest that was built before"
     )
     .into())

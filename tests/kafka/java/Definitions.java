@@ -10,7 +10,7 @@ import org.apache.kafka.common.config.ConfigException;
 
 /**
  * Prints a line for each key of a broker and of a topic: scope, name, type, default, the name of
- * its check, and the check's arguments. scripts/definitions joins the lines of several releases.
+ * its check, and the check's arguments. tests/kafka/definitions joins the lines of several releases.
  *
  * <p>An unknown kind of validator is an error, so that no release loses a check unnoticed.
  */

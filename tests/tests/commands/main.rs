@@ -41,7 +41,7 @@ const CLUSTER: &str = "AQIDBAUGBwgJCgsMDQ4PEA";
 /// The tables with hundreds of states, or with large disks.
 const SLOW_TABLES: [&str; 4] = ["more", "random", "used-states", "used-more"];
 
-/// Returns the name of a case that goes through a table of recorded states. `make test-slow` runs
+/// Returns the name of a case that goes through a table of recorded states. `make test SLOW=yes` runs
 /// the cases whose names begin with `slow_`.
 fn name_of_table(case: &str, table: &str) -> String {
     let name = format!("{case}_{}", table.replace('-', "_"));

@@ -86,7 +86,7 @@ pub(crate) fn guest_layers() {
 /// packages of the binary and those of the .wasm.
 pub(crate) fn shipped() {
     let printed = |list: &str| {
-        let script = repository().join("scripts/packages");
+        let script = repository().join("packaging/packages");
         let output = Command::new(script)
             .arg(list)
             .output()

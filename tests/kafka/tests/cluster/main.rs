@@ -5,8 +5,8 @@
 //! ledger. Who leads after a cold start depends on the node ids, so each trial runs for every choice
 //! of the node.
 //!
-//! Each trial runs once. `make test-cluster` runs the table of one damaged node, and
-//! `make test-recovery` that of restored quorums. `DAMAGE=NodeLost` chooses a part.
+//! Each trial runs once. `make test-nodes SUITE=cluster` runs the table of one damaged node, and
+//! `make test-nodes SUITE=recovery` that of restored quorums. `DAMAGE=NodeLost` chooses a part.
 //! `FAILED_DISKS=FOLDER` keeps the disks and the logs of each trial that fails.
 #![allow(
     clippy::disallowed_methods,

@@ -95,7 +95,7 @@ fn neither_a_restore_nor_a_node_without_its_partitions_erases_anything() {
 /// Shows that the judge sees a loss: merely starting the sound nodes first is not enough. On 3.9.1,
 /// this order has lost nothing in the same trials.
 #[test]
-#[ignore = "make test-cluster"]
+#[ignore = "make test-nodes SUITE=cluster"]
 fn the_order_of_starts_alone_loses_records() {
     let mut base = Base::new(
         Release::V4_4_0,
@@ -169,13 +169,13 @@ macro_rules! on_both_releases {
     ($($base:ident),*) => {$(
         mod $base {
             #[test]
-            #[ignore = "make test-cluster"]
+            #[ignore = "make test-nodes SUITE=cluster"]
             fn on_3_9_1() {
                 super::$base(super::Release::V3_9_1);
             }
 
             #[test]
-            #[ignore = "make test-cluster"]
+            #[ignore = "make test-nodes SUITE=cluster"]
             fn on_4_4_0() {
                 super::$base(super::Release::V4_4_0);
             }

@@ -1,6 +1,6 @@
 //! The images in `dist/`, as the init containers of the manifests in `deploy/`, in real crun.
 //!
-//! The tests need root and the files of a release. `make test-containers` runs them.
+//! The tests need root and the files of a release. `make check-release PART=containers` runs them.
 #![expect(
     clippy::disallowed_methods,
     reason = "the tests build bundles, and change volumes"
@@ -24,7 +24,7 @@ const RELEASE: Release = Release::V4_3_1;
 const NO_MODES: &str = "Note: file modes cannot be set here";
 
 #[test]
-#[ignore = "make test-containers runs it"]
+#[ignore = "make check-release PART=containers runs it"]
 fn the_native_image_formats_once_and_fails_on_the_disk_of_another_node() {
     for file in ["kafka-statefulset.yaml", "statefulset.yaml"] {
         let pod = Pod::new(file, None);
@@ -35,7 +35,7 @@ fn the_native_image_formats_once_and_fails_on_the_disk_of_another_node() {
 }
 
 #[test]
-#[ignore = "make test-containers runs it"]
+#[ignore = "make check-release PART=containers runs it"]
 fn the_init_image_formats_once_and_fails_on_the_disk_of_another_node() {
     let mut pod = Pod::new(WASM_POD, None);
     let first = format_twice(&pod);
@@ -51,7 +51,7 @@ fn the_init_image_formats_once_and_fails_on_the_disk_of_another_node() {
 }
 
 #[test]
-#[ignore = "make test-containers runs it"]
+#[ignore = "make check-release PART=containers runs it"]
 fn the_init_image_founds_no_second_cluster() {
     let mut pod = Pod::new(WASM_POD, None);
     pod.set.end_founding();
@@ -70,13 +70,13 @@ fn the_init_image_founds_no_second_cluster() {
 }
 
 #[test]
-#[ignore = "make test-containers runs it"]
+#[ignore = "make check-release PART=containers runs it"]
 fn kafka_starts_on_the_volume_of_the_init_image() {
     start_kafka(&Pod::new(WASM_POD, None));
 }
 
 #[test]
-#[ignore = "make test-containers runs it"]
+#[ignore = "make check-release PART=containers runs it"]
 fn kafka_starts_on_the_volume_of_the_native_image() {
     let image = concat!("krabka-format:", env!("CARGO_PKG_VERSION"));
     start_kafka(&Pod::new(WASM_POD, Some(image)));

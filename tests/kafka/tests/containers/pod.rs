@@ -69,7 +69,7 @@ impl Pod {
         let output = Command::new("time")
             .args(["--quiet", "--format=%M", "--output"])
             .arg(&peak)
-            .arg(repository().join("scripts/crun"))
+            .arg(repository().join("packaging/crun"))
             .arg(bundle)
             .output()
             .expect("GNU time is installed");

@@ -83,13 +83,13 @@ fn every_state(release: Release) {
 }
 
 #[test]
-#[ignore = "make test-doctor runs it"]
+#[ignore = "make test-nodes SUITE=doctor runs it"]
 fn every_state_on_4_3_1() {
     every_state(Release::V4_3_1);
 }
 
 #[test]
-#[ignore = "make test-doctor runs it"]
+#[ignore = "make test-nodes SUITE=doctor runs it"]
 fn every_state_on_4_4_0() {
     every_state(Release::V4_4_0);
 }

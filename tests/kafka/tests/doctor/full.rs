@@ -10,7 +10,7 @@ use crate::report::Report;
 use crate::table::Verdict;
 
 #[test]
-#[ignore = "make test-doctor runs it"]
+#[ignore = "make test-nodes SUITE=doctor runs it"]
 fn only_a_full_metadata_disk_is_sure_to_stop_a_node() {
     let mut judge = Judge::new(Release::V4_3_1);
     let blocks = "cat /dev/zero > filler";

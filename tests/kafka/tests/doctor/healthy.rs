@@ -89,25 +89,25 @@ fn no_alarm_under_load(release: Release) {
 }
 
 #[test]
-#[ignore = "make test-doctor runs it"]
+#[ignore = "make test-nodes SUITE=doctor runs it"]
 fn under_load_on_3_9_1() {
     no_alarm_under_load(Release::V3_9_1);
 }
 
 #[test]
-#[ignore = "make test-doctor runs it"]
+#[ignore = "make test-nodes SUITE=doctor runs it"]
 fn under_load_on_4_1_1() {
     no_alarm_under_load(Release::V4_1_1);
 }
 
 #[test]
-#[ignore = "make test-doctor runs it"]
+#[ignore = "make test-nodes SUITE=doctor runs it"]
 fn under_load_on_4_3_1() {
     no_alarm_under_load(Release::V4_3_1);
 }
 
 #[test]
-#[ignore = "make test-doctor runs it"]
+#[ignore = "make test-nodes SUITE=doctor runs it"]
 fn under_load_on_4_4_0() {
     no_alarm_under_load(Release::V4_4_0);
 }

@@ -2,7 +2,7 @@
 //!
 //! `tests/data/node-states` has disks, and tables of shell commands that change them. Each row
 //! says what Kafka 4.3.1 then did. `make test-kafka` compares one state of each kind, and
-//! `make test-doctor` compares all. These variables change a run:
+//! `make test-nodes SUITE=doctor` compares all. These variables change a run:
 //!
 //! | variable | meaning |
 //! |---|---|

@@ -265,7 +265,7 @@ fn a_small_segment_stops_the_upgrade_until_it_is_raised() {
 macro_rules! trials {
     ($($name:ident: $trial:expr;)+) => {$(
         #[test]
-        #[ignore = "needs many releases of Kafka: make test-upgrades"]
+        #[ignore = "needs many releases of Kafka: make test-nodes SUITE=upgrades"]
         fn $name() {
             run(&const { $trial });
         }

@@ -219,13 +219,13 @@ fn chosen() -> Vec<UsedState> {
 }
 
 #[test]
-#[ignore = "make test-doctor runs it"]
+#[ignore = "make test-nodes SUITE=doctor runs it"]
 fn every_state_on_4_3_1() {
     assert_agreement(Release::V4_3_1, &chosen());
 }
 
 #[test]
-#[ignore = "make test-doctor runs it"]
+#[ignore = "make test-nodes SUITE=doctor runs it"]
 fn every_state_on_4_4_0() {
     assert_agreement(Release::V4_4_0, &chosen());
 }

@@ -1,5 +1,5 @@
 //! Compares the check of keys and values with Kafka's own classes, and with real starts.
-//! `make test-keys` also runs the ignored tests.
+//! `make test-nodes SUITE=keys` also runs the ignored tests.
 #![allow(
     clippy::disallowed_methods,
     reason = "the tests look at the real file system, beside the program under test"

@@ -40,7 +40,7 @@ fn try_node(release: Release, trial: &str, host: &mut Host) -> (i64, Phase) {
 }
 
 #[test]
-#[ignore = "starts sixteen nodes: make test-keys"]
+#[ignore = "starts sixteen nodes: make test-nodes SUITE=keys"]
 fn check_refuses_exactly_what_stops_a_node() {
     let folder = tempfile::tempdir().unwrap();
     for release in [Release::V3_9_1, Release::V4_4_0] {

@@ -8,7 +8,7 @@ use krabka_format_kafka_tests::release::{Release, repository};
 use super::{EARLY, OTHERS, USUAL};
 
 fn assert_current<const N: usize>(releases: [Release; N]) {
-    let mut script = Command::new(repository().join("scripts/definitions"));
+    let mut script = Command::new(repository().join("tests/kafka/definitions"));
     script.arg("--print").args(releases.map(Release::version));
     let output = script.output().expect("Python starts");
     assert!(
@@ -17,7 +17,7 @@ fn assert_current<const N: usize>(releases: [Release; N]) {
         String::from_utf8_lossy(&output.stderr)
     );
     let committed = fs::read(repository().join("core/src/definitions/table.tsv")).unwrap();
-    assert!(output.stdout == committed, "run scripts/definitions");
+    assert!(output.stdout == committed, "run tests/kafka/definitions");
 }
 
 #[test]
@@ -26,7 +26,7 @@ fn has_the_keys_of_the_usual_releases() {
 }
 
 #[test]
-#[ignore = "needs the releases of make test-keys"]
+#[ignore = "needs the releases of make test-nodes SUITE=keys"]
 fn has_the_keys_of_the_other_releases() {
     assert_current(OTHERS);
     assert_current(EARLY);

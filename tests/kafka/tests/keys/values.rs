@@ -197,7 +197,7 @@ fn agrees_with_the_usual_releases() {
 }
 
 #[test]
-#[ignore = "needs the releases of make test-keys"]
+#[ignore = "needs the releases of make test-nodes SUITE=keys"]
 fn agrees_with_the_other_releases() {
     for release in OTHERS {
         assert_agrees(release);
@@ -205,7 +205,7 @@ fn agrees_with_the_other_releases() {
 }
 
 #[test]
-#[ignore = "needs the releases of make test-keys"]
+#[ignore = "needs the releases of make test-nodes SUITE=keys"]
 fn agrees_with_the_versions_before_3_9_1() {
     for release in EARLY.into_iter().chain([Release::V3_9_0]) {
         assert_agrees(release);

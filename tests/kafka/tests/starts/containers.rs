@@ -257,7 +257,7 @@ fn check_gives_each_case_its_code() {
 }
 
 #[test]
-#[ignore = "starts 36 nodes: make test-starts"]
+#[ignore = "starts 36 nodes: make test-nodes SUITE=starts"]
 fn real_nodes_do_what_each_case_says() {
     let (logs, mut differences) = (tempfile::tempdir().unwrap(), 0);
     let mut host = Host::new(Release::V4_3_1, &logs.path().join("host.log"));

@@ -100,7 +100,7 @@ fn the_latest_release_refuses_the_same_lines() {
 }
 
 #[test]
-#[ignore = "needs ten releases: make test-starts"]
+#[ignore = "needs ten releases: make test-nodes SUITE=starts"]
 fn every_release_refuses_the_same_lines() {
     Release::EVERY.into_iter().for_each(assert_agreement);
 }

@@ -182,19 +182,19 @@ fn a_sample_does_what_is_recorded() {
 }
 
 #[test]
-#[ignore = "starts about a hundred nodes: make test-starts"]
+#[ignore = "starts about a hundred nodes: make test-nodes SUITE=starts"]
 fn all_do_what_is_recorded_on_3_9() {
     assert_as_recorded(Release::V3_9_1, is_asked_for);
 }
 
 #[test]
-#[ignore = "starts about a hundred nodes: make test-starts"]
+#[ignore = "starts about a hundred nodes: make test-nodes SUITE=starts"]
 fn all_do_what_is_recorded_on_4_4() {
     assert_as_recorded(Release::V4_4_0, is_asked_for);
 }
 
 #[test]
-#[ignore = "needs older releases: make test-starts"]
+#[ignore = "needs older releases: make test-nodes SUITE=starts"]
 fn only_releases_before_3_7_demand_more_in_sync_replicas_than_there_are() {
     for release in [Release::V3_6_2, Release::V3_7_2] {
         assert_as_recorded(release, |name| name == "transactions-two-in-sync");

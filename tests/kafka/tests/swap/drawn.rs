@@ -173,7 +173,7 @@ fn answers_as_kafka_on_random_configurations() {
 }
 
 #[test]
-#[ignore = "make test-kafka-releases"]
+#[ignore = "make test-nodes SUITE=releases"]
 fn answers_as_earlier_releases_on_random_configurations() {
     assert_conform_at_random(&EARLIER);
 }

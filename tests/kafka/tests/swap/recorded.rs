@@ -60,7 +60,7 @@ fn kafka_3_9_1_answers_as_recorded() {
 }
 
 #[test]
-#[ignore = "make test-kafka-releases"]
+#[ignore = "make test-nodes SUITE=releases"]
 fn every_release_answers_as_recorded() {
     if env::var_os("KRABKA_FORMAT_RECORD").is_some() {
         record();

@@ -100,7 +100,7 @@ fn a_node_of_3_9_1_restarts() {
 }
 
 #[test]
-#[ignore = "make test-kafka-releases"]
+#[ignore = "make test-nodes SUITE=releases"]
 fn a_node_of_4_0_0_restarts() {
     of_old_habits(Release::V4_0_0).assert_serves_its_records();
 }
@@ -119,7 +119,7 @@ fn a_node_of_4_4_0_restarts() {
 
 /// These are the two nested layouts that a first format accepts.
 #[test]
-#[ignore = "make test-kafka-releases"]
+#[ignore = "make test-nodes SUITE=releases"]
 fn nodes_start_on_the_nested_directories_that_we_format() {
     let both = "process.roles=broker,controller\nlisteners=PLAINTEXT://localhost:0,CONTROLLER://localhost:PORT";
     let controller = "process.roles=controller\nlisteners=CONTROLLER://localhost:PORT";

@@ -168,7 +168,7 @@ fn takes_and_refuses_the_same_flags() {
 }
 
 #[test]
-#[ignore = "make test-kafka-releases"]
+#[ignore = "make test-nodes SUITE=releases"]
 fn answers_as_earlier_releases() {
     let mut cases = shipped_configurations();
     cases.extend(disks().into_iter().chain(command_lines()));

@@ -144,25 +144,25 @@ fn old_disks(release: Release) {
 }
 
 #[test]
-#[ignore = "make test-recovery"]
+#[ignore = "make test-nodes SUITE=recovery"]
 fn on_3_9_1() {
     backups(Release::V3_9_1, Quorum::Static);
 }
 
 #[test]
-#[ignore = "make test-recovery"]
+#[ignore = "make test-nodes SUITE=recovery"]
 fn on_4_4_0() {
     backups(Release::V4_4_0, Quorum::Dynamic);
 }
 
 #[test]
-#[ignore = "make test-recovery"]
+#[ignore = "make test-nodes SUITE=recovery"]
 fn old_disks_on_3_9_1() {
     old_disks(Release::V3_9_1);
 }
 
 #[test]
-#[ignore = "make test-recovery"]
+#[ignore = "make test-nodes SUITE=recovery"]
 fn old_disks_on_4_4_0() {
     old_disks(Release::V4_4_0);
 }

@@ -34,13 +34,13 @@ fn run(release: Release, quorum: Quorum) {
 }
 
 #[test]
-#[ignore = "make test-recovery"]
+#[ignore = "make test-nodes SUITE=recovery"]
 fn on_3_9_1() {
     run(Release::V3_9_1, Quorum::Dynamic);
 }
 
 #[test]
-#[ignore = "make test-recovery"]
+#[ignore = "make test-nodes SUITE=recovery"]
 fn on_4_4_0() {
     run(Release::V4_4_0, Quorum::Static);
 }

@@ -163,19 +163,19 @@ fn unclean_in_the_file(release: Release, quorum: Quorum) {
 }
 
 #[test]
-#[ignore = "make test-recovery"]
+#[ignore = "make test-nodes SUITE=recovery"]
 fn unclean_elections_in_the_file_of_3_9_1_take_no_empty_replica() {
     unclean_in_the_file(Release::V3_9_1, Quorum::Static);
 }
 
 #[test]
-#[ignore = "make test-recovery"]
+#[ignore = "make test-nodes SUITE=recovery"]
 fn unclean_elections_in_the_file_of_4_4_0_take_no_empty_replica() {
     unclean_in_the_file(Release::V4_4_0, Quorum::Dynamic);
 }
 
 #[test]
-#[ignore = "make test-recovery"]
+#[ignore = "make test-nodes SUITE=recovery"]
 fn unclean_elections_of_a_topic_take_no_empty_replica() {
     let cluster = eager_to_elect(Release::V4_4_0, Quorum::Static);
     let mut base = Base::filling(cluster, History::Killed, |cluster, ledger| {
@@ -187,7 +187,7 @@ fn unclean_elections_of_a_topic_take_no_empty_replica() {
 }
 
 #[test]
-#[ignore = "make test-recovery"]
+#[ignore = "make test-nodes SUITE=recovery"]
 fn restores_from_rare_sources_and_from_reports_and_goes_back() {
     let mut cluster = Cluster::new(Release::V4_4_0, Roles::Combined, Quorum::Dynamic);
     cluster.set_all("metadata.log.max.record.bytes.between.snapshots", "1");

@@ -73,13 +73,13 @@ fn each_survivor(release: Release, quorum: Quorum) {
 }
 
 #[test]
-#[ignore = "make test-recovery"]
+#[ignore = "make test-nodes SUITE=recovery"]
 fn on_3_9_1() {
     each_survivor(Release::V3_9_1, Quorum::Dynamic);
 }
 
 #[test]
-#[ignore = "make test-recovery"]
+#[ignore = "make test-nodes SUITE=recovery"]
 fn on_4_4_0() {
     each_survivor(Release::V4_4_0, Quorum::Static);
 }

@@ -76,7 +76,7 @@ fn dedicated(release: Release, quorum: Quorum) {
 
 /// The brokers have stopped one after another, so their logs end at different offsets.
 #[test]
-#[ignore = "make test-recovery"]
+#[ignore = "make test-nodes SUITE=recovery"]
 fn dedicated_stopped() {
     base(
         Release::V4_4_0,
@@ -100,7 +100,7 @@ macro_rules! on_all_kinds {
     )*};
     ($trials:ident: $name:ident, $release:ident, $quorum:ident) => {
         #[test]
-        #[ignore = "make test-recovery"]
+        #[ignore = "make test-nodes SUITE=recovery"]
         fn $name() {
             super::$trials(super::Release::$release, super::Quorum::$quorum);
         }

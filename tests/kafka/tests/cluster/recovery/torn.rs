@@ -33,13 +33,13 @@ fn each_broker(release: Release, quorum: Quorum) {
 }
 
 #[test]
-#[ignore = "make test-recovery"]
+#[ignore = "make test-nodes SUITE=recovery"]
 fn on_3_9_1() {
     each_broker(Release::V3_9_1, Quorum::Static);
 }
 
 #[test]
-#[ignore = "make test-recovery"]
+#[ignore = "make test-nodes SUITE=recovery"]
 fn on_4_4_0() {
     each_broker(Release::V4_4_0, Quorum::Dynamic);
 }

@@ -174,14 +174,14 @@ fn tells_changed_voters_and_two_founders_in_4_4_0() {
 }
 
 #[test]
-#[ignore = "make test-doctor"]
+#[ignore = "make test-nodes SUITE=doctor"]
 fn tells_changed_voters_and_two_founders_in_4_3_1() {
     voters_change(Release::V4_3_1);
 }
 
 /// This shows that [`elect_by_themselves`] sees an election, and that `empty-majority` is true.
 #[test]
-#[ignore = "make test-doctor"]
+#[ignore = "make test-nodes SUITE=doctor"]
 fn empty_static_voters_elect_one_of_themselves() {
     let mut site = running(Release::V4_4_0, Founding::Static);
     stop_and_compare(&mut site, "static-idle");

@@ -3,7 +3,7 @@
 //! Kafka's own formatter. The nodes must enforce the seeded credentials and
 //! access control entries.
 //!
-//! `make test-kafka` runs some of the cases. `make test-kafka-releases` runs
+//! `make test-kafka` runs some of the cases. `make test-nodes SUITE=releases` runs
 //! every release in every quorum mode.
 
 mod cluster;
@@ -37,25 +37,25 @@ fn a_cluster_of_4_4_0_replaces_its_leader_and_lets_nodes_join() {
 }
 
 #[test]
-#[ignore = "make test-kafka-releases runs it"]
+#[ignore = "make test-nodes SUITE=releases runs it"]
 fn nodes_of_3_9_1_start_in_every_quorum_mode() {
     assert_every_mode(Release::V3_9_1, &["3.9"]);
 }
 
 #[test]
-#[ignore = "make test-kafka-releases runs it"]
+#[ignore = "make test-nodes SUITE=releases runs it"]
 fn nodes_of_4_1_1_start_in_every_quorum_mode() {
     assert_every_mode(Release::V4_1_1, &["3.9", "4.1"]);
 }
 
 #[test]
-#[ignore = "make test-kafka-releases runs it"]
+#[ignore = "make test-nodes SUITE=releases runs it"]
 fn nodes_of_4_3_1_start_in_every_quorum_mode() {
     assert_every_mode(Release::V4_3_1, &["3.9", "4.3"]);
 }
 
 #[test]
-#[ignore = "make test-kafka-releases runs it"]
+#[ignore = "make test-nodes SUITE=releases runs it"]
 fn nodes_of_4_4_0_start_in_every_quorum_mode() {
     assert_every_mode(Release::V4_4_0, &["3.9", "4.4"]);
 }

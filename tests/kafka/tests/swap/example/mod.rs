@@ -79,7 +79,7 @@ fn a_restart_changes_nothing_and_a_lost_volume_founds_nothing() {
 }
 
 #[test]
-#[ignore = "starts seven nodes: make test-kafka-releases"]
+#[ignore = "starts seven nodes: make test-nodes SUITE=releases"]
 fn records_outlast_a_restart_of_all_nodes_and_a_lost_volume() {
     let mut project = Project::create();
     let nodes = NODES.map(|node| project.start(node)).map(Node::ready);

@@ -1,0 +1,28 @@
+name: nodes
+on:
+  schedule:
+    - cron: '41 2 * * 6'
+  workflow_dispatch:
+permissions:
+  contents: read
+jobs:
+  suites:
+    runs-on: ubuntu-latest
+    outputs:
+      names: ${{ steps.list.outputs.names }}
+    steps:
+      - uses: actions/checkout@v7
+      - id: list
+        run: echo "names=$(tests/kafka/nodes --list | jq --raw-input --null-input --compact-output '[inputs]')" >>"$GITHUB_OUTPUT"
+  nodes:
+    needs: suites
+    runs-on: ubuntu-latest
+    timeout-minutes: 360
+    strategy:
+      fail-fast: false
+      matrix:
+        suite: ${{ fromJSON(needs.suites.outputs.names) }}
+    steps:
+      - uses: actions/checkout@v7
+      - run: sudo scripts/require javac=default-jdk-headless mvn=maven
+      - run: sudo --preserve-env=PATH,HOME make test-nodes SUITE=${{ matrix.suite }}
