@@ -12,6 +12,19 @@ use crate::java::text::is_blank;
 #[derive(Debug, Clone, Copy)]
 pub struct Shown<'a>(pub &'a str);
 
+impl Shown<'_> {
+    /// Appends the same text that `Display` writes, in less time.
+    pub(crate) fn append_to(self, out: &mut String) {
+        for character in self.0.chars() {
+            if is_harmful(character) {
+                out.extend(character.escape_default());
+            } else {
+                out.push(character);
+            }
+        }
+    }
+}
+
 impl fmt::Display for Shown<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         for character in self.0.chars() {

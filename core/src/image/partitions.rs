@@ -53,6 +53,10 @@ impl Partitions {
         true
     }
 
+    pub(super) fn shrink_to_fit(&mut self) {
+        self.first.shrink_to_fit();
+    }
+
     /// Returns each partition with its index, by rising index.
     pub(crate) fn iter(&self) -> impl Iterator<Item = (i32, &Partition)> {
         let [below, above] = [self.others.range(..0), self.others.range(0..)]

@@ -1,5 +1,6 @@
 //! The topics of an image, and what records do to them (`TopicsDelta`, `TopicDelta`).
 
+use alloc::boxed::Box;
 use alloc::collections::BTreeMap;
 use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
@@ -23,8 +24,12 @@ pub(crate) struct Topic {
 
 #[derive(Debug, Default)]
 pub(crate) struct Topics {
-    /// The key is the id as a number, which is faster to compare.
-    by_id: BTreeMap<u128, Topic>,
+    #[expect(clippy::vec_box, reason = "`Replay::has_room` needs small steps")]
+    all: Vec<Box<Topic>>,
+    /// The place in `all` of the last record's topic. Records of one topic mostly follow each other.
+    latest: usize,
+    /// The places in `all`. The key is the id as a number, which is faster to compare.
+    by_id: BTreeMap<u128, usize>,
     by_name: BTreeMap<String, u128>,
     packer: Packer,
     /// The number of partitions.
@@ -42,15 +47,19 @@ fn absent(id: Uuid) -> Conflict {
 impl Topics {
     /// Returns the topics in the order of their names.
     pub(crate) fn iter(&self) -> impl Iterator<Item = &Topic> {
-        self.by_name.values().filter_map(|id| self.by_id.get(id))
+        self.by_name.values().filter_map(|id| self.with_key(*id))
     }
 
     pub(crate) fn named(&self, name: &str) -> Option<&Topic> {
-        self.by_id.get(self.by_name.get(name)?)
+        self.with_key(*self.by_name.get(name)?)
     }
 
     pub(crate) fn with_id(&self, id: Uuid) -> Option<&Topic> {
-        self.by_id.get(&key(id))
+        self.with_key(key(id))
+    }
+
+    fn with_key(&self, key: u128) -> Option<&Topic> {
+        Some(self.all.get(*self.by_id.get(&key)?)?)
     }
 
     /// Returns the id of each replica's directory. If no record named one, each is the zero id,
@@ -78,27 +87,36 @@ impl Topics {
     /// Returns the most bytes that the topics may soon allocate in one piece.
     pub(super) fn largest_step(&self) -> usize {
         let Packer { ids, scratch, .. } = &self.packer;
-        ids.capacity().max(scratch.capacity()).saturating_mul(64)
+        let longest = ids.capacity().max(scratch.capacity());
+        longest.max(self.all.capacity() / 4).saturating_mul(64)
     }
 
     pub(super) fn create(&mut self, name: String, id: Uuid, is_held: bool) {
-        self.remove(id).ok();
+        if self.by_id.contains_key(&key(id)) {
+            self.remove(id).ok();
+        }
         self.by_name.insert(name.clone(), key(id));
-        let partitions = Partitions::default();
-        self.by_id.insert(
-            key(id),
-            Topic {
-                name,
-                id,
-                partitions,
-                is_held,
-            },
-        );
+        // A topic's partitions follow its record, so the topic before has all of its own.
+        if let Some(before) = self.all.last_mut() {
+            before.partitions.shrink_to_fit();
+        }
+        self.latest = self.all.len();
+        self.by_id.insert(key(id), self.latest);
+        self.all.push(Box::new(Topic {
+            name,
+            id,
+            partitions: Partitions::default(),
+            is_held,
+        }));
     }
 
     /// Removes a topic, and returns its name.
     pub(super) fn remove(&mut self, id: Uuid) -> Result<String, Conflict> {
-        let topic = self.by_id.remove(&key(id)).ok_or_else(|| absent(id))?;
+        let place = self.by_id.remove(&key(id)).ok_or_else(|| absent(id))?;
+        let topic = self.all.swap_remove(place);
+        if let Some(moved) = self.all.get(place) {
+            self.by_id.insert(key(moved.id), place);
+        }
         self.by_name.remove(&topic.name);
         self.count = self.count.saturating_sub(topic.partitions.len());
         Ok(topic.name)
@@ -107,7 +125,10 @@ impl Topics {
     /// Adds, replaces or changes a partition.
     pub(super) fn update(&mut self, update: &Update<'_>, is_krabka: bool) -> Result<(), Conflict> {
         let (id, index) = (update.topic, update.index);
-        let topic = self.by_id.get_mut(&key(id)).ok_or_else(|| absent(id))?;
+        if self.all.get(self.latest).is_none_or(|topic| topic.id != id) {
+            self.latest = *self.by_id.get(&key(id)).ok_or_else(|| absent(id))?;
+        }
+        let topic = self.all.get_mut(self.latest).ok_or_else(|| absent(id))?;
         if !topic.is_held {
             return Ok(());
         }
@@ -140,7 +161,10 @@ impl Topics {
         };
         let cleared = [None, None, None, Some(&[][..]), Some(&[]), None, None];
         let lists = [List::Eligible, List::LastKnownEligible];
-        for (_, topic) in self.by_id.range_mut(ids) {
+        for (_, place) in self.by_id.range(ids) {
+            let Some(topic) = self.all.get_mut(*place) else {
+                continue;
+            };
             for partition in topic.partitions.values_mut() {
                 if lists.iter().any(|list| !partition.list(*list).is_empty()) {
                     self.packer.merge(partition, &cleared);
@@ -176,15 +200,23 @@ fn check_directories(
 }
 
 fn are_zero(ids: &[u8]) -> bool {
-    ids.iter().all(|byte| *byte == 0)
+    ids.as_chunks().0.iter().all(|id| *id == [0; 16])
 }
 
 /// Packs the lists of partitions. A cluster has few directories, so it numbers them.
 #[derive(Debug, Default)]
 struct Packer {
     numbers: BTreeMap<u128, i32>,
+    /// A cache of `numbers`. The last byte of an id chooses its place.
+    recent: Vec<Option<Numbered>>,
     ids: Vec<String>,
     scratch: Vec<i32>,
+}
+
+#[derive(Debug, Clone, Copy)]
+struct Numbered {
+    id: [u8; 16],
+    number: i32,
 }
 
 impl Packer {
@@ -198,15 +230,26 @@ impl Packer {
             let old = present.next().unwrap_or_default();
             let begin = packed.len();
             packed.push(0);
+            // The lists are so short that `extend` takes longer than these loops.
             match new {
                 Some([]) => continue,
                 None if old.is_empty() => continue,
-                None => packed.extend(old),
+                None => {
+                    for id in old {
+                        packed.push(*id);
+                    }
+                }
                 Some(ids) if at != List::Directories.index() => {
-                    packed.extend(ids.as_chunks().0.iter().copied().map(i32::from_be_bytes));
+                    for id in ids.as_chunks().0 {
+                        packed.push(i32::from_be_bytes(*id));
+                    }
                 }
                 Some(ids) if are_zero(ids) => {}
-                Some(ids) => packed.extend(ids.as_chunks().0.iter().map(|id| self.number(*id))),
+                Some(ids) => {
+                    for id in ids.as_chunks().0 {
+                        packed.push(self.number(*id));
+                    }
+                }
             }
             if let Some([length, elements @ ..]) = packed.get_mut(begin..)
                 && let Ok(count @ 1..) = i32::try_from(elements.len())
@@ -227,12 +270,27 @@ impl Packer {
         self.scratch = packed;
     }
 
+    #[inline]
     fn number(&mut self, id: [u8; 16]) -> i32 {
-        let id = Uuid::from_bytes(id);
-        *self.numbers.entry(key(id)).or_insert_with(|| {
+        let [.., last] = id;
+        match self.recent.get(usize::from(last)) {
+            Some(Some(recent)) if recent.id == id => recent.number,
+            _ => self.look_up(id, last),
+        }
+    }
+
+    #[inline(never)]
+    fn look_up(&mut self, id: [u8; 16], place: u8) -> i32 {
+        let uuid = Uuid::from_bytes(id);
+        let number = *self.numbers.entry(key(uuid)).or_insert_with(|| {
             let number = i32::try_from(self.ids.len()).unwrap_or(i32::MAX);
-            self.ids.push(id.to_string());
+            self.ids.push(uuid.to_string());
             number
-        })
+        });
+        self.recent.resize(256, None);
+        if let Some(recent) = self.recent.get_mut(usize::from(place)) {
+            *recent = Some(Numbered { id, number });
+        }
+        number
     }
 }

@@ -138,6 +138,7 @@ fn coordinator_epoch(value: Option<&[u8]>) -> Result<i32, ControlError> {
 }
 
 /// Returns a metadata record of a known type and version, without decoding or checking its fields.
+#[inline]
 pub(crate) fn undecoded<'a>(
     batch: &Batch,
     record: &Record<'a>,

@@ -13,6 +13,7 @@ pub(crate) fn cases(suite: Suite) -> Suite {
         .case("a_record_that_kafka_rejects_is_a_fault", rejected)
         .case("the_state_skips_what_krabka_skips", skipped)
         .case("a_long_state_has_its_partitions_in_order", long)
+        .case("partitions_find_their_topic_after_a_removal", many_topics)
         .case("the_state_of_one_topic_has_only_that_topic", one_topic)
         .case("records_count_when_their_transaction_ends", transactions)
         .case("the_state_keeps_an_unknown_operation", unknown_operation)
@@ -99,6 +100,37 @@ fn skipped(context: &Context) {
     assert_eq!(state["brokers"]["0"]["epoch"], 0);
     assert_eq!(state.get("configurations"), None);
     assert_eq!(state["log"]["skippedRecords"], 6);
+}
+
+/// The removal of the first topic moves the last one.
+fn many_topics(context: &Context) {
+    let count = |id: u8| i32::from(id % 7) + 1;
+    let mut records: Vec<_> = (1..=200)
+        .map(|id| topic(&format!("t{id:03}"), id))
+        .collect();
+    records.push(payload(9, 0, &[&[1; 16]]));
+    for id in (2..=200).rev() {
+        records.extend((0..count(id)).map(|index| partition(id, index)));
+    }
+    context.write(SEGMENT, batch_of(&records));
+    let names = |id| [format!("t{id:03}")].into_iter();
+    let due = (2..=200).flat_map(|id| names(id).chain((0..count(id)).map(|at| at.to_string())));
+    let run = context.run(&["dump", "--state", SEGMENT]);
+    let (_, topics) = run.assert_code(0).stdout.split_once("topics:\n").unwrap();
+    let listed = topics
+        .lines()
+        .map(|line| line.trim().split_once(':').unwrap().0);
+    assert!(
+        listed
+            .filter(|name| !["id", "partitions"].contains(name))
+            .eq(due)
+    );
+    let state = state(context, &[SEGMENT]);
+    assert_eq!(state["topics"].as_object().unwrap().len(), 199);
+    for id in 2..=200 {
+        let partitions = &state["topics"][format!("t{id:03}")]["partitions"];
+        assert_eq!(partitions[(count(id) - 1).to_string()]["leader"], 7);
+    }
 }
 
 /// The JSON is longer than one write.

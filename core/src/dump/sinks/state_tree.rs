@@ -2,7 +2,6 @@
 
 use alloc::format;
 use alloc::string::{String, ToString};
-use core::fmt::Write as _;
 use core::mem;
 
 use serde::Serialize;
@@ -231,10 +230,13 @@ impl Tree<'_> {
             write_string(out, name);
             out.push(':');
         } else if self.is_inline {
-            write!(out, " {}=", Shown(name)).ok();
+            out.push(' ');
+            Shown(name).append_to(out);
+            out.push('=');
         } else {
             (0..self.depth).for_each(|_| out.push_str("  "));
-            write!(out, "{}:", Shown(name)).ok();
+            Shown(name).append_to(out);
+            out.push(':');
         }
     }
 
