@@ -5,7 +5,7 @@ use std::io::{self, IsTerminal as _, Write};
 use krabka_format_core::filesystem::{ErrorKind, Operation};
 
 use crate::errno::fault;
-use crate::render::{Line, Stream};
+use crate::render::{self, Line, Stream};
 
 /// The output of the lines of a run.
 pub trait Console {
@@ -18,6 +18,12 @@ pub trait Console {
         for line in lines {
             self.print(line);
         }
+    }
+
+    /// Prints text of a dump to standard output, as it is.
+    #[doc(hidden)]
+    fn print_dumped(&mut self, text: &str) {
+        self.print(&render::dumped(text.into()));
     }
 
     /// Returns whether [`print`](Self::print) may get a very long line in several parts.
@@ -79,15 +85,17 @@ impl Console for ProcessStreams {
             Stream::Stderr => {
                 write_error(line).ok();
             }
-            Stream::Stdout => {
-                #[cfg(all(target_os = "wasi", target_env = "p2"))]
-                let stdout = crate::component_stdout::ComponentStdout;
-                #[cfg(not(all(target_os = "wasi", target_env = "p2")))]
-                let stdout = io::stdout().lock();
-                if let Err(error) = write(stdout, line) {
-                    self.note(&error);
-                }
-            }
+            Stream::Stdout => self.print_dumped(&line.with_end()),
+        }
+    }
+
+    fn print_dumped(&mut self, text: &str) {
+        #[cfg(all(target_os = "wasi", target_env = "p2"))]
+        let stdout = crate::component_stdout::ComponentStdout;
+        #[cfg(not(all(target_os = "wasi", target_env = "p2")))]
+        let stdout = io::stdout().lock();
+        if let Err(error) = write(stdout, text) {
+            self.note(&error);
         }
     }
 
@@ -142,8 +150,8 @@ impl ProcessStreams {
     }
 }
 
-fn write(mut stream: impl Write, line: &Line) -> io::Result<()> {
-    stream.write_all(line.with_end().as_bytes())?;
+fn write(mut stream: impl Write, text: &str) -> io::Result<()> {
+    stream.write_all(text.as_bytes())?;
     stream.flush()
 }
 
@@ -160,7 +168,7 @@ fn write_error(line: &Line) -> io::Result<()> {
         stderr.write_all(line.coloured().as_bytes())?;
         stderr.flush()
     } else {
-        write(stderr, line)
+        write(stderr, &line.with_end())
     }
 }
 
@@ -217,6 +225,12 @@ impl Console for Styled<'_> {
             self.console.print(&line.clone().with_code_shown());
         } else {
             self.console.print(line);
+        }
+    }
+
+    fn print_dumped(&mut self, text: &str) {
+        if !self.quiet {
+            self.console.print_dumped(text);
         }
     }
 

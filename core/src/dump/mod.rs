@@ -27,7 +27,7 @@ use crate::node::DirectoryFacts;
 pub use crate::log::content::CONTROL_TYPES;
 pub use crate::log::left_out::LeftOut;
 pub use crate::log::order::{reads_file, sort_paths};
-pub use crate::log::output::{Diagnosis, Output};
+pub use crate::log::output::{Both, Diagnosis, Output};
 pub use crate::log::scan::Wait;
 pub use crate::log::verdict::{Contents, Extent, Findings, NotRead, State, Verdict};
 pub use crate::records::kafka::log::{Log, Unread};

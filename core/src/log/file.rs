@@ -2,6 +2,7 @@
 
 use alloc::format;
 
+use super::ahead::{self, Copying, Printed};
 use super::content::{Content, of_later_version, undecoded};
 use super::damage::Damage;
 use super::file_name::{FileKind, file_name, is_without_records, java_path};
@@ -84,6 +85,7 @@ impl Scan<'_> {
                     report: &mut report,
                     begins_with_header: false,
                     ends_with_footer: false,
+                    printed: Printed::default(),
                 };
                 reading.read(window, kind)?;
                 None
@@ -133,6 +135,7 @@ struct Reading<'a, 'r> {
     begins_with_header: bool,
     /// True if the last record was the footer of a snapshot.
     ends_with_footer: bool,
+    printed: Printed,
 }
 
 impl Reading<'_, '_> {
@@ -146,7 +149,15 @@ impl Reading<'_, '_> {
             is_snapshot: kind.is_snapshot(),
             ..Expected::new(first_offset, self.report.tally.log)
         };
-        read(window, expected, &mut self)?;
+        if expected.log == Log::Metadata
+            && ahead::pays_for(window)
+            && let Some(twin) = self.sink.twin()
+            && let Some(both) = self.report.output.second_core()
+        {
+            ahead::read(window, expected, &mut self, twin, both)?;
+        } else {
+            read(window, expected, &mut self)?;
+        }
         let report = self.report;
         if window.is_cut() {
             self.sink.event(Event::Cut(window.end()), report);
@@ -193,6 +204,12 @@ impl Reading<'_, '_> {
     }
 }
 
+impl Copying for Reading<'_, '_> {
+    fn printed(&mut self) -> &mut Printed {
+        &mut self.printed
+    }
+}
+
 impl Visitor for Reading<'_, '_> {
     fn batch(&mut self, batch: &Batch) {
         let (first, last) = (batch.header.base_offset, batch.header.last_offset());
@@ -200,8 +217,14 @@ impl Visitor for Reading<'_, '_> {
         self.sink.event(Event::Batch(batch), self.report);
     }
 
-    fn skips_records(&self, batch: &Batch) -> bool {
-        self.sink.skips_records(batch)
+    fn skips_records(&mut self, batch: &Batch) -> bool {
+        if !self.printed.copy(batch, self.report.output) {
+            return self.sink.skips_records(batch);
+        }
+        let records = &mut self.report.tally.records;
+        *records = records.saturating_add(batch.header.count.unsigned_abs().into());
+        self.ends_with_footer = false;
+        true
     }
 
     fn record(&mut self, batch: &Batch, record: &Record<'_>) {

@@ -8,6 +8,7 @@
 //! A log is read from the beginning, one batch at a time. So the memory of a scan is bounded,
 //! whatever the length of the file is, and whatever lengths the batches claim.
 
+mod ahead;
 mod bootstrap;
 pub(crate) mod content;
 pub(crate) mod continuity;

@@ -22,6 +22,11 @@ impl Diagnosis {
     }
 }
 
+/// A function that calls two functions, perhaps at the same time, and returns when both have ended.
+/// Only the first may run on another thread.
+#[doc(hidden)]
+pub type Both = fn(&mut (dyn FnMut() + Send), &mut dyn FnMut());
+
 /// The destination of a dump.
 pub trait Output {
     /// Returns the text to which the next line is appended. It may contain earlier lines.
@@ -54,5 +59,18 @@ pub trait Output {
     /// Receives the position in a file, in bytes, before each batch is read.
     fn progress(&mut self, path: &str, position: u64, size: u64) {
         let _: (&str, u64, u64) = (path, position, size);
+    }
+
+    /// Prints lines with their ends, which a second core has printed into memory.
+    #[doc(hidden)]
+    fn printed(&mut self, text: &str) {
+        self.text().push_str(text);
+        self.end_part();
+    }
+
+    /// Returns a way to work on two cores.
+    #[doc(hidden)]
+    fn second_core(&self) -> Option<Both> {
+        None
     }
 }

@@ -28,7 +28,19 @@ pub(crate) struct Report<'a> {
     pub(crate) is_stopped: bool,
 }
 
-impl Report<'_> {
+impl<'a> Report<'a> {
+    /// Creates a report that only passes lines on.
+    pub(super) fn unseen(output: &'a mut dyn Output) -> Self {
+        Self {
+            output,
+            path: "",
+            tally: Tally::default(),
+            end: 0,
+            names_faults: false,
+            is_stopped: false,
+        }
+    }
+
     /// Ends the report on a file that was read up to `end`, and returns the result. `contents`
     /// is `None` for a log.
     pub(crate) fn finish(mut self, contents: Option<Contents>, end: End) -> State {

@@ -1,5 +1,7 @@
 //! The receiver of what a scan reads.
 
+use alloc::boxed::Box;
+
 use super::file_name::FileKind;
 use super::output::Output;
 use super::report::Report;
@@ -22,6 +24,12 @@ pub(crate) trait Sink {
     /// Receives a record of the last batch. Its key and its value are not decoded.
     fn record(&mut self, _: &Batch, _: &Record<'_>, _: &mut Report<'_>) -> Payload {
         Payload::Unchecked
+    }
+
+    /// Returns a sink that prints the same lines for the records of any batch of this file, if those
+    /// lines depend on no other batch.
+    fn twin(&self) -> Option<Box<dyn Sink + Send>> {
+        None
     }
 
     /// Receives the result for a file or a directory.

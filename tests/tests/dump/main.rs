@@ -25,6 +25,7 @@ mod search;
 mod sound;
 mod state;
 mod support;
+mod two_cores;
 mod unreadable;
 
 use std::process::ExitCode;
@@ -53,6 +54,7 @@ fn main() -> ExitCode {
         restored::cases,
         search::cases,
         sound::cases,
+        two_cores::cases,
         unreadable::cases,
     ]
     .into_iter()

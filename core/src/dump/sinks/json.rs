@@ -1,5 +1,6 @@
 //! One JSON object per record, for `jq`.
 
+use alloc::boxed::Box;
 use alloc::format;
 use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
@@ -16,6 +17,7 @@ use crate::log::{Event, Payload, Report, Sink};
 use crate::records::kafka::log::{Batch, Record};
 use crate::records::kafka::metadata;
 
+#[derive(Clone)]
 pub(super) struct Json {
     options: Options,
     /// The path of the file, as a JSON string.
@@ -86,6 +88,10 @@ impl Sink for Json {
         }
         report.output.end_line();
         decoded.map_or(Payload::Sound, |_| Payload::Unchecked)
+    }
+
+    fn twin(&self) -> Option<Box<dyn Sink + Send>> {
+        Some(Box::new(self.clone()))
     }
 }
 

@@ -88,6 +88,14 @@ impl Sink for Selection {
         payload
     }
 
+    /// A filter and a summary remember earlier records.
+    fn twin(&self) -> Option<Box<dyn Sink + Send>> {
+        match (&self.filter, self.sinks.as_slice()) {
+            (None, [only]) => only.twin(),
+            _ => None,
+        }
+    }
+
     fn finish(&mut self, totals: &mut Totals, output: &mut dyn Output) {
         if let Some(topic) = self.topic().filter(|_| self.ids.is_empty()) {
             output.diagnosis(&topic_not_found(topic));

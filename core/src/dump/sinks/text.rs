@@ -1,6 +1,7 @@
 //! The lines of `kafka-dump-log --cluster-metadata-decoder`
 //! (`org.apache.kafka.tools.DumpLogSegments` of Kafka 4.4).
 
+use alloc::boxed::Box;
 use alloc::format;
 use alloc::string::String;
 use core::fmt::{self, Write as _};
@@ -113,6 +114,10 @@ impl Sink for Text {
         }
         report.output.end_line();
         decoded.map_or(Payload::Sound, |_| Payload::Unchecked)
+    }
+
+    fn twin(&self) -> Option<Box<dyn Sink + Send>> {
+        Some(Box::new(Self::new(self.options.clone())))
     }
 }
 

@@ -5,6 +5,8 @@ mod arguments;
 mod help;
 mod invocation;
 mod print;
+#[cfg(not(target_os = "wasi"))]
+mod second_core;
 
 use krabka_format_core::ExitCode;
 use krabka_format_core::dump::{Dump, Form as OutputForm, Verified};

@@ -124,6 +124,22 @@ impl Output for Printer<'_> {
         self.console.stdout() == Stdout::Open
     }
 
+    /// A long text is not copied, since it is in the cache of the other core.
+    fn printed(&mut self, text: &str) {
+        if text.len() < BLOCK_BYTES {
+            self.block.push_str(text);
+            return self.end_part();
+        }
+        self.flush();
+        self.clear_progress();
+        self.console.print_dumped(text);
+    }
+
+    #[cfg(not(target_os = "wasi"))]
+    fn second_core(&self) -> Option<krabka_format_core::dump::Both> {
+        self.console.takes_parts().then(super::second_core::find)?
+    }
+
     fn progress(&mut self, path: &str, position: u64, size: u64) {
         let Some(at_ms) = self.progress_at_ms else {
             return;

@@ -22,7 +22,7 @@ pub use record::RecordError;
 
 pub(crate) use batch::{Batch, LENGTH_TO_MAGIC, Prefix};
 pub(crate) use expected::Expected;
-pub(crate) use read::read;
+pub(crate) use read::{read, read_until};
 pub(crate) use record::Record;
 pub(crate) use records::Records;
 pub(crate) use visitor::Visitor;

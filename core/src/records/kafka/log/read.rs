@@ -25,15 +25,28 @@ pub(crate) fn read(
     mut expected: Expected,
     visitor: &mut impl Visitor,
 ) -> Result<(), Fault> {
-    while visitor.goes_on(window.position()) {
+    read_until(window, &mut expected, visitor, u64::MAX).map(drop)
+}
+
+/// Reads the batches that begin before the position `limit`. Returns whether there is more to read.
+pub(crate) fn read_until(
+    window: &mut Window<'_>,
+    expected: &mut Expected,
+    visitor: &mut impl Visitor,
+    limit: u64,
+) -> Result<bool, Fault> {
+    while window.position() < limit {
         let position = window.position();
+        if !visitor.goes_on(position) {
+            return Ok(false);
+        }
         let offset = expected.next_offset();
         // The size of a growing file is unknown until a read reaches its end. So the loop reads one
         // byte beyond the magic, and then the whole batch, before it checks how much is left.
         let prefix = Prefix::read(window.peek(LENGTH_TO_MAGIC.saturating_add(1))?).ok();
         let Some(prefix) = prefix.filter(|_| window.left() > to_u64(LENGTH_TO_MAGIC)) else {
             end(window, offset, visitor);
-            return Ok(());
+            return Ok(false);
         };
         let size = prefix.size().and_then(|size| usize::try_from(size).ok());
         let held = size.filter(|size| expected.may_hold(*size, window));
@@ -42,25 +55,25 @@ pub(crate) fn read(
         let reads_on = match prefix.size() {
             None => {
                 visitor.damage(position, offset, LogDamage::Length(prefix.length));
-                search_on(window, &mut expected, visitor)?
+                search_on(window, expected, visitor)?
             }
             Some(size) if size > left => {
                 if window.has_shrunk() {
-                    return Ok(());
+                    return Ok(false);
                 }
                 visitor.trailing(left);
                 if window.is_cut() {
-                    return Ok(());
+                    return Ok(false);
                 }
                 // If another batch follows, this batch is not torn: its length is wrong.
-                let found = search::next_batch(window, &mut expected, visitor)?;
+                let found = search::next_batch(window, expected, visitor)?;
                 if let Found::Nothing | Found::Zeros = found {
                     visitor.damage(position, offset, LogDamage::Torn { size, left });
                 }
                 found == Found::Batch
             }
             Some(size) if prefix.magic < MAGIC => {
-                match unread::old_message(window, &prefix, &mut expected, visitor)? {
+                match unread::old_message(window, &prefix, expected, visitor)? {
                     None => {
                         window.skip(size)?;
                         true
@@ -69,23 +82,23 @@ pub(crate) fn read(
                         visitor.damage(position, prefix.base_offset, damage);
                         visitor.hidden();
                         expected.offset = None;
-                        let found = search::batch_within(window, size, &mut expected, visitor)?;
+                        let found = search::batch_within(window, size, expected, visitor)?;
                         found != Found::TooMuch
                     }
                 }
             }
-            Some(size) => read_batch(window, size, held, &mut expected, visitor)?,
+            Some(size) => read_batch(window, size, held, expected, visitor)?,
         };
         // The next batch can begin inside a damaged one. Some bytes are then read again.
         let read = held.map(to_u64).filter(|size| *size <= left).unwrap_or(0);
         let again = position
             .saturating_add(read)
             .saturating_sub(window.position());
-        if !reads_on || !search::may_try(again, window, &mut expected, visitor) {
-            return Ok(());
+        if !reads_on || !search::may_try(again, window, expected, visitor) {
+            return Ok(false);
         }
     }
-    Ok(())
+    Ok(true)
 }
 
 /// If bytes are left at the end of the file, but too few for a batch, reports them.

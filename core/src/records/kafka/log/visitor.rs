@@ -15,7 +15,7 @@ pub(crate) trait Visitor {
 
     /// Returns whether the records of `batch` are to be left unread. Its checksum is checked in any
     /// case.
-    fn skips_records(&self, _batch: &Batch) -> bool {
+    fn skips_records(&mut self, _batch: &Batch) -> bool {
         false
     }
 

@@ -70,6 +70,11 @@ impl<'a> Window<'a> {
         self.end
     }
 
+    /// Returns false for a file that is read as it grows.
+    pub(crate) const fn has_known_size(&self) -> bool {
+        self.size != u64::MAX
+    }
+
     /// Returns whether a limit stops the reading before the end of the file.
     pub(crate) fn is_cut(&self) -> bool {
         self.is_cut
@@ -188,7 +193,7 @@ impl<'a> Window<'a> {
         read?;
         if length == 0 {
             self.end = read_to;
-            self.has_shrunk = self.size != u64::MAX;
+            self.has_shrunk = self.has_known_size();
         }
         Ok(length > 0)
     }
