@@ -73,6 +73,7 @@ pub(crate) fn cases(mut suite: Suite) -> Suite {
             "doctor_prints_commands_that_work_one_after_another",
             in_turn,
         )
+        .case("doctor_calls_nothing_stray_without_a_node_id", no_node_id)
         .case("doctor_keeps_names_as_text_in_commands", names)
         .case(
             "doctor_prints_no_command_that_depends_on_other_nodes",
@@ -287,6 +288,15 @@ fn restores(context: &Context) {
         assert_eq!(lines(changed, file), lines(context, file), "{state}");
         doctor(changed, &["d1", "d2"]).assert_code(0);
     }
+}
+
+/// Each of the partitions is a replica of this node, as it serves them in the state `clean`.
+fn no_node_id(context: &Context) {
+    node_state("clean", context.dir());
+    shell("rm d1/meta.properties d2/meta.properties", context.dir());
+    let run = doctor(context, &["d1", "d2"]);
+    run.assert_code(3).assert_stdout_contains("is missing");
+    assert!(!run.stdout.contains("-stray"), "{}", run.stdout);
 }
 
 fn names(context: &Context) {

@@ -42,6 +42,8 @@ pub(super) fn judge(
                 .with(peers::copy_topic_id()),
         );
     }
+    // Without the node's id, the metadata does not show which replicas it has.
+    start.node_id?;
     // The copy of any other node may be behind.
     if !start.is_only_voter() {
         return log.map(|_| Note.at(path, problem::perhaps_no_replica()));
