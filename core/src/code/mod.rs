@@ -412,9 +412,10 @@ codes! {
     DirectoryShared "directory-shared" Directory;
     VolumeOfRoot "volume-of-root" Note;
     ManifestFile "manifest-file" USAGE;
-    ServiceMismatch "service-mismatch" Note;
-    NameNeedsReadiness "name-needs-readiness" Note;
-    ServiceVariable "service-variable" Note;
+    ServiceMismatch "service-mismatch" Directory;
+    ServiceUnclear "service-unclear" Note;
+    NameNeedsReadiness "name-needs-readiness" Directory;
+    ServiceVariable "service-variable" USAGE;
     FormatMismatch "format-mismatch" Directory;
     FormatDiffers "format-differs" Note;
     // The start script of an image

@@ -148,39 +148,48 @@ fn names_what_it_does_not_follow() {
     }
 }
 
+/// `tests/platforms/traps.py` starts each of these faults in Kubernetes.
 #[test]
-fn notes_the_traps_of_kubernetes() {
+fn finds_the_traps_of_kubernetes() {
     let with_address = "3s/nodes/kafka/; 5d; 28s/nodes/kafka/; s/\\.nodes/.kafka/g";
     let sole = "5s/clusterIP: None/ports: [{port: 9092}]/; 16s/0@.*/0@nodes:9093/; 29s/3/1/";
-    let is_noted = |edit: &str, text: &str| {
+    let says = |exit, edit: &str, text: &str| {
         let home = folder();
         home.write("edit", edit);
         home.bash("sed -i -f edit k.yaml; krabka-format check k.yaml")
-            .says(0, text);
+            .says(exit, text);
     };
-    is_noted(
-        "6d",
-        "publishNotReadyAddresses: true. [name-needs-readiness]",
-    );
-    is_noted(
-        "30d",
-        "podManagementPolicy: Parallel. [name-needs-readiness]",
-    );
-    is_noted(
-        "3s/nodes/other/",
-        "the Service nodes, which these files lack",
-    );
-    is_noted("7s/kafka/other/", "the selector of the Service nodes");
-    is_noted("16s/.nodes//g", "which no Service in these files gives");
-    is_noted(sole, "the Service nodes lacks port 9093");
-    is_noted(
-        with_address,
-        "enableServiceLinks: false in the pod. [service-variable]",
-    );
+    for (edit, text) in [
+        (
+            "6d",
+            "publishNotReadyAddresses: true. [name-needs-readiness]",
+        ),
+        (
+            "30d",
+            "podManagementPolicy: Parallel. [name-needs-readiness]",
+        ),
+        ("3s/nodes/other/", "but their headless Service is other"),
+        ("7s/kafka/other/", "the selector of the Service nodes"),
+        ("16s/.nodes//g", "That pod is kafka-1.nodes."),
+        (sole, "the Service nodes lacks port 9093"),
+    ] {
+        says(3, edit, text);
+    }
+    says(2, with_address, "false in the pod. [service-variable]");
+    let is_noted = |edit: &str, text: &str| says(0, edit, text);
+    // Another file may have the Service, and no old broker was tried.
+    is_noted("3s/nodes/other/; 7s/kafka/other/", "which these files lack");
+    is_noted("16s/kafka-1.nodes/far/", "gives. A pod of a StatefulSet");
+    is_noted("6d; s/8.0.0/7.4.0/", "may be too late for an election");
     is_noted(
         "54s/.*/      volumes: [{name: data, emptyDir: {}}]/",
         "on no persistent volume",
     );
+    // `/etc/hosts` has these names.
+    let alias = "34a\\      hostAliases: [{ip: 127.0.0.1, hostnames: [nodes]}]";
+    says(0, &format!("{sole}; {alias}"), "no fault found");
+    let own = "6d; 16s/0@.*/0@kafka-0.nodes.prod.svc.cluster.local:9093/; 29s/3/1/";
+    says(0, own, "no fault found");
     is_noted("17s,/data/node,/tmp/k,", "the volume at /data stays empty");
     assert_after(&[
         ("6d; 30d; 52s/9092/9093/", "3 nodes"),

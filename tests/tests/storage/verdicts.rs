@@ -11,9 +11,6 @@ use krabka_format_tests::schema::assert_valid;
 use krabka_format_tests::storage::Home;
 use serde_json::Value;
 
-/// The traps of Kubernetes are notes until a real cluster has judged them.
-const ONLY_NOTED: [&str; 1] = ["manifest-ready-deadlock"];
-
 /// The notes that sound cases have too.
 const USUAL_NOTES: [&str; 2] = ["too-few-brokers", "listener-unusable"];
 
@@ -50,11 +47,6 @@ fn gives_each_case_its_right_answer() {
         let codes = codes(&checked);
         let has_fault = (codes.iter()).any(|code| !Code::from_name(code).unwrap().is_note());
         let has_note = codes.iter().any(|code| !USUAL_NOTES.contains(code));
-        let right = if ONLY_NOTED.contains(&case) {
-            "note"
-        } else {
-            right
-        };
         let is_right = match right {
             "fault" => has_fault && ran.exit > 0,
             "note" => has_note && ran.exit == 0,

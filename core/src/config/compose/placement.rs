@@ -203,7 +203,7 @@ impl Network for Networks {
         }
     }
 
-    fn unlikely(&self, key: &str, host: &str) -> Problem {
+    fn unlikely(&self, _: &Placement, key: &str, host: &str) -> Problem {
         problem::host_maybe_outside(key, host)
     }
 }

@@ -276,10 +276,12 @@ impl Instance {
         for (name, assigned) in &self.service_variables {
             let place = assigned.place.clone().of_key(name);
             keys.entries.retain(|entry| entry.place != place);
-            // The Service may be created after the pod, which then lacks the variable.
-            let refused = keys.script_faults.extract_if(.., |it| *it.place() == place);
-            let note = |_| ConfigFinding::new(&place, kubernetes::service_variable(name));
-            keys.script_notes.extend(refused.map(note));
+            // A pod that is older than the Service lacks the variable, but only until it is replaced.
+            for refused in &mut keys.script_faults {
+                if *refused.place() == place {
+                    *refused = ConfigFinding::new(&place, kubernetes::service_variable(name));
+                }
+            }
         }
         if followed.names_cluster_id {
             keys.cluster_id = None;

@@ -63,6 +63,7 @@ impl Deployment {
             Err(found) => return self.add_unread(&found.in_service(name.as_ref())),
         };
         let (review, surroundings) = (reviewed.review, reviewed.surroundings);
+        let dialect = review.dialect;
         let Some(mut node) = self.cluster.add_review(name, review, surroundings) else {
             self.has_unknown_nodes = true;
             return;
@@ -71,6 +72,7 @@ impl Deployment {
         self.members.push(Member {
             directories: volumes::stored_directories(&node.config.storage, &reviewed.mounts),
             node,
+            dialect,
             placement: candidate.placement,
             cluster_id: reviewed.cluster_id,
             generates_cluster_id: reviewed.generates_cluster_id,

@@ -7,6 +7,7 @@ use alloc::vec::Vec;
 use super::network::{Found, Network, Placement};
 use crate::config::address::{Address, is_unknown_host};
 use crate::config::cluster::Node;
+use crate::config::dialect::Dialect;
 use crate::config::environment::Variable;
 use crate::config::keys::{BOOTSTRAP_SERVERS, VOTERS};
 use crate::config::node::NodeConfig;
@@ -32,6 +33,7 @@ pub(super) struct StoredDirectory {
 #[derive(Clone)]
 pub(in crate::config) struct Member {
     pub(in crate::config) node: Node,
+    pub(in crate::config) dialect: Dialect,
     pub(in crate::config) placement: Placement,
     pub(super) cluster_id: Option<Variable>,
     pub(super) generates_cluster_id: bool,

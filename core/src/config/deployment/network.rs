@@ -77,8 +77,8 @@ pub(in crate::config) trait Network {
     /// Returns a name for the containers that take an unresolved host for the same one.
     fn realm(&self, of: &Placement) -> &str;
 
-    /// Returns the note on a host that is [`Found::Unlikely`].
-    fn unlikely(&self, key: &str, host: &str) -> Problem;
+    /// Returns the problem of a host that is [`Found::Unlikely`], and that should lead to `meant`.
+    fn unlikely(&self, meant: &Placement, key: &str, host: &str) -> Problem;
 
     /// Adds what only this platform does to the nodes of a cluster.
     fn add_own_findings(&self, _members: &[Member], _into: &mut dyn FnMut(ConfigFinding)) {}

@@ -64,7 +64,7 @@ impl<'a> Reach<'a> {
     fn misleads(&self, key: &str, host: &str, found: &Found, meant: &Member) -> Option<Problem> {
         match found {
             Found::Nothing => Some(problem::host_unknown(key, host, meant.node.name())),
-            Found::Unlikely => Some(self.network.unlikely(key, host)),
+            Found::Unlikely => Some(self.network.unlikely(&meant.placement, key, host)),
             Found::OtherNetwork(_) => Some(problem::no_common_network(key, host)),
             Found::Direct(machine) | Found::Forwarded(machine) => {
                 // Another container than a node may be a proxy.
@@ -142,7 +142,9 @@ impl<'a> Reach<'a> {
             Found::Direct(_) | Found::OtherNetwork(_) | Found::Nothing => {
                 problem::listener_host_foreign(name, host)
             }
-            Found::Unlikely | Found::NoSuchReplica => self.network.unlikely(LISTENERS, host),
+            Found::Unlikely | Found::NoSuchReplica => {
+                self.network.unlikely(&member.placement, LISTENERS, host)
+            }
             Found::Forwarded(_) | Found::Several | Found::Outside => return None,
         };
         Some(member.node.finding(LISTENERS, problem))

@@ -1,6 +1,8 @@
 //! The names that the DNS of a cluster gives to Services and pods.
 
 use alloc::collections::BTreeMap;
+use alloc::format;
+use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::objects::{Kind, Lookup, MOST_WITH_NAME, Object, Objects};
@@ -89,6 +91,12 @@ impl<'a> Names<'a> {
         {
             return Name::Own;
         }
+        // The pod's `/etc/hosts` comes before the DNS.
+        let aliases = from.workload.spec.items_at(&["hostAliases"]).iter();
+        let mut aliases = aliases.flat_map(|alias| alias.items_at(&["hostnames"]));
+        if aliases.any(|alias| alias.text() == Some(host)) {
+            return Name::Outside;
+        }
         let labels = host.trim_end_matches('.').split('.');
         let labels: Vec<&str> = labels.take_while(|label| *label != "svc").collect();
         let namespace = from.workload.object.namespace.as_deref();
@@ -158,6 +166,38 @@ impl<'a> Names<'a> {
         })
     }
 
+    /// Returns a headless Service that selects a pod. If the files have it, they are taken to have
+    /// all Services that give the pod a name.
+    pub(super) fn headless_of(&self, pod: Pod<'_>) -> Option<&'a Object> {
+        let workload = pod.workload;
+        self.objects.of_kind(Kind::Service).find(|service| {
+            let selector = service.yaml.at(&["spec", "selector"]);
+            is_headless(service)
+                && workload.object.may_be_in(service.namespace.as_deref())
+                && workload.object.profiles.go_with(&service.profiles)
+                && selector.is_some_and(|it| workload.selected_by(it).contains(&pod.ordinal))
+        })
+    }
+
+    /// Returns the right name of a pod, if `host` has it without its Service, or under another one.
+    fn right_name(&self, meant: Pod<'a>, host: &str) -> Option<String> {
+        let (mut labels, user) = (host.split('.'), meant.workload.object);
+        let first = labels.next()?;
+        let Name::Pod(pod) = self.pod(first, None, None, user)? else {
+            return None;
+        };
+        let subdomain = pod.workload.subdomain()?;
+        self.headless_of(pod)?;
+        let is_wrong = labels.next().is_none_or(|second| {
+            let service = self.objects.find(Kind::Service, second, None, user);
+            // Outside DNS may know any other domain, and a tool may yet change the namespace.
+            let is_inside =
+                host.contains(".svc") || second == user.name || matches!(service, Lookup::Found(_));
+            is_inside && second != subdomain
+        });
+        is_wrong.then(|| format!("{first}.{subdomain}"))
+    }
+
     pub(super) fn selected(&self, service: &'a Object, user: &Object) -> Selected<'a> {
         let Some(selector) = service.yaml.at(&["spec", "selector"]) else {
             return Selected::Outside;
@@ -213,8 +253,14 @@ impl Network for Names<'_> {
         self.pod_of(of).map_or("", |pod| pod.workload.namespace)
     }
 
-    fn unlikely(&self, key: &str, host: &str) -> Problem {
-        problem::name_not_given(key, host)
+    fn unlikely(&self, meant: &Placement, key: &str, host: &str) -> Problem {
+        match self
+            .pod_of(meant)
+            .and_then(|pod| self.right_name(pod, host))
+        {
+            Some(name) => problem::name_of_no_pod(key, host, &name),
+            None => problem::name_not_given(key, host),
+        }
     }
 
     fn add_own_findings(&self, members: &[Member], into: &mut dyn FnMut(ConfigFinding)) {

@@ -1,7 +1,8 @@
-//! What Kubernetes does to the addresses of controllers. These are notes, since a cluster may have
-//! objects that the files lack.
+//! What Kubernetes does to the addresses of controllers. A trap is a fault if a real cluster
+//! fails on it (`tests/platforms/traps.py`), and if no object that the files lack can mend it.
 
 use alloc::collections::BTreeMap;
+use alloc::vec::Vec;
 
 use super::names::{Name, Names, Selected, is_headless};
 use super::objects::{Kind, Lookup, Object};
@@ -23,18 +24,19 @@ pub(super) fn find(names: &Names<'_>, members: &[Member], into: &mut dyn FnMut(C
         let Some(pod) = names.pod_of(&member.placement) else {
             continue;
         };
-        // One is enough: the addresses of a list are alike.
-        let found = member.controllers().find_map(|named| {
-            let problem = traps.on_the_way(pod, named)?;
-            Some(ConfigFinding::new(&member.place(named.key), problem))
-        });
-        let found = found
-            .into_iter()
-            .chain(bound_to_service(names, member, pod));
+        let found = traps.of_controllers(member, pod).into_iter();
         found
+            .chain(bound_to_service(names, member, pod))
             .chain(started_in_order(member, pod))
             .for_each(&mut *into);
     }
+}
+
+/// What keeps a pod from a controller.
+enum Obstacle<'a> {
+    Always(Problem),
+    /// This Service leads to the controller only once the broker beside it has found a leader.
+    UntilReady(&'a Object),
 }
 
 struct Traps<'a> {
@@ -44,26 +46,53 @@ struct Traps<'a> {
 }
 
 impl<'a> Traps<'a> {
-    /// Returns what keeps a pod from a controller.
-    fn on_the_way(&self, from: Pod<'a>, named: NamedController<'_>) -> Option<Problem> {
+    /// Returns one finding, since the addresses of a list are alike.
+    fn of_controllers(&self, member: &Member, pod: Pod<'a>) -> Option<ConfigFinding> {
+        let with_obstacle = |named| (named, self.on_the_way(pod, named));
+        let ways = member.controllers().map(with_obstacle);
+        let (voters, servers): (Vec<_>, Vec<_>) = ways.partition(|(named, _)| named.id.is_some());
+        let hidden = voters.iter();
+        let hidden =
+            hidden.filter(|(_, obstacle)| matches!(obstacle, Some(Obstacle::UntilReady(_))));
+        let is_deadlock = lacks_majority(voters.len(), hidden.count()) && opens_late(member);
+        // One bootstrap server is enough, and a controller may be the leader itself.
+        let needs_servers = !member.config().roles.is_controller
+            && servers.iter().all(|(_, obstacle)| obstacle.is_some());
+        let mut ways = voters.into_iter().chain(servers);
+        ways.find_map(|(named, obstacle)| {
+            let problem = match obstacle? {
+                Obstacle::Always(_) if named.id.is_none() && !needs_servers => return None,
+                Obstacle::Always(problem) => problem,
+                Obstacle::UntilReady(service) if is_deadlock => {
+                    problem::name_needs_readiness(&service.name)
+                }
+                Obstacle::UntilReady(service) => problem::name_may_need_readiness(&service.name),
+            };
+            Some(ConfigFinding::new(&member.place(named.key), problem))
+        })
+    }
+
+    fn on_the_way(&self, from: Pod<'a>, named: NamedController<'_>) -> Option<Obstacle<'a>> {
         let NamedController { id, address, key } = named;
         let (host, user) = (address.host.as_str(), from.workload.object);
+        let always = |problem| Some(Obstacle::Always(problem));
         let (service, target) = match self.names.resolve(from, &host.to_lowercase()) {
+            // `/etc/hosts` has the pod's full name, whatever its namespace and domain turn out to be.
+            Name::Pod(pod) if host.contains(".svc.") && pod.machine() == from.machine() => {
+                return None;
+            }
             Name::Pod(pod) => match self.service_of(pod, user) {
                 Ok(service) => (service?, pod),
-                Err(problem) => return Some(problem),
+                Err(problem) => return always(problem),
             },
             Name::Service(service) => match self.names.selected(service, user) {
-                Selected::One(pod) => {
-                    let mismatch = self.port_mismatch(service, pod, address.port);
-                    if mismatch.is_some() {
-                        return mismatch;
-                    }
-                    (service, pod)
-                }
-                Selected::None => return Some(problem::selects_nothing(&service.name)),
+                Selected::One(pod) => match self.port_mismatch(service, pod, address.port) {
+                    Some(problem) => return always(problem),
+                    None => (service, pod),
+                },
+                Selected::None => return always(problem::selects_no_given_pod(&service.name)),
                 Selected::Several if id.is_some() => {
-                    return Some(problem::voter_among_pods(key, host));
+                    return always(problem::voter_among_pods(key, host));
                 }
                 Selected::Several | Selected::Outside => return None,
             },
@@ -72,7 +101,7 @@ impl<'a> Traps<'a> {
         let controller = self.controllers.get(&*target.machine())?;
         let is_hidden =
             waits_for_quorum(controller, target.workload) && !publishes_unready(service);
-        is_hidden.then(|| problem::name_needs_readiness(&service.name))
+        is_hidden.then_some(Obstacle::UntilReady(service))
     }
 
     /// A pod has a name in the DNS only under a Service that selects it.
@@ -91,7 +120,10 @@ impl<'a> Traps<'a> {
                 }
                 Ok(Some(service))
             }
-            Lookup::Missing if self.names.has_services => Err(problem::service_missing(name)),
+            Lookup::Missing if self.names.has_services => Err(match self.names.headless_of(pod) {
+                Some(other) => problem::service_of_other_name(name, &other.name),
+                None => problem::service_missing(name),
+            }),
             Lookup::Missing | Lookup::Ambiguous => Ok(None),
         }
     }
@@ -139,6 +171,15 @@ fn is_of_controller(member: &Member, port: i32) -> bool {
     bound.any(|it| it.port == port && listeners.controller_names.contains(&it.name))
 }
 
+const fn lacks_majority(voters: usize, absent: usize) -> bool {
+    absent > 0 && voters.saturating_sub(absent) <= voters / 2
+}
+
+/// Brokers of 3.5, 3.9 and 4.3 open their port only once they are registered. Older ones were not tried.
+fn opens_late(member: &Member) -> bool {
+    member.dialect.is_since("3.5")
+}
+
 fn publishes_unready(service: &Object) -> bool {
     service.yaml.text_at(&["spec", "publishNotReadyAddresses"]) == Some("true")
 }
@@ -150,6 +191,8 @@ fn waits_for_quorum(member: &Member, workload: &Workload<'_>) -> bool {
     let probes = containers(workload).flat_map(|container| {
         ["readinessProbe", "startupProbe"].map(|probe| container.at(&[probe]))
     });
+    // A script with an alternative may succeed without a broker.
+    let needs_broker = |word: &str| word.contains("--bootstrap-server") && !word.contains("||");
     let asks_broker = |probe: &Yaml| {
         let port = probe.at(&["tcpSocket", "port"]);
         let port = port.and_then(|port| port_of(port, workload));
@@ -159,7 +202,7 @@ fn waits_for_quorum(member: &Member, workload: &Workload<'_>) -> bool {
             let mut bound = config.listeners.bound.iter();
             bound.any(|it| it.port == port) && !is_of_controller(member, port)
         };
-        port.is_some_and(is_of_broker) || words.any(|word| word.contains("--bootstrap-server"))
+        port.is_some_and(is_of_broker) || words.any(needs_broker)
     };
     config.roles.is_broker && probes.flatten().any(asks_broker)
 }
@@ -172,12 +215,13 @@ fn started_in_order(member: &Member, pod: Pod<'_>) -> Option<ConfigFinding> {
         .yaml
         .text_at(&["spec", "podManagementPolicy"]);
     let voters = member.controllers().filter(|named| named.id.is_some());
+    let (voters, later_pods) = (voters.count(), workload.ordinals().len().saturating_sub(1));
     let is_stuck = workload.is_stateful
-        && workload.ordinals().len() > 1
         && pod.ordinal == workload.ordinals().start
         && policy != Some("Parallel")
         && member.config().roles.is_controller
-        && voters.count() > 1
+        && lacks_majority(voters, later_pods.min(voters.saturating_sub(1)))
+        && opens_late(member)
         && waits_for_quorum(member, workload);
     let place = workload.object.yaml.at(&["spec"])?.place.clone();
     let place = place.in_service(member.node.service.as_ref());

@@ -37,16 +37,24 @@ rows! {
         "not checked: the node that starts after the format, since its image is not known.";
 
     // Services and names
-    name_not_given(key: &str, host: &str) => ServiceMismatch,
+    name_not_given(key: &str, host: &str) => ServiceUnclear,
         "{key} has the host {host}, which no Service in these files gives. A pod of a StatefulSet is \
          POD.SERVICE, where SERVICE is its serviceName.";
-    service_missing(name: &str) => ServiceMismatch,
+    name_of_no_pod(key: &str, host: &str, name: &str) => ServiceMismatch,
+        "{key} has the host {host}, which no Service in these files gives. That pod is {name}.";
+    service_missing(name: &str) => ServiceUnclear,
         "the controllers have names under the Service {name}, which these files lack. Add it, with \
          clusterIP: None.";
+    service_of_other_name(name: &str, other: &str) => ServiceMismatch,
+        "the controllers have names under the Service {name}, but their headless Service is {other}. \
+         Give both the same name.";
+    selects_no_given_pod(name: &str) => ServiceUnclear,
+        "the selector of the Service {name} fits no pod in these files. Give it the labels of the \
+         controller.";
     selects_nothing(name: &str) => ServiceMismatch,
         "the selector of the Service {name} does not fit the labels of the controller that is named \
          under it. Give both the same labels.";
-    voter_among_pods(key: &str, host: &str) => ServiceMismatch,
+    voter_among_pods(key: &str, host: &str) => ServiceUnclear,
         "{key} has the host {host} for one voter, but that Service leads to several pods. Write \
          POD.SERVICE.";
     port_not_given(name: &str, port: u16) => ServiceMismatch,
@@ -60,6 +68,9 @@ rows! {
     name_needs_readiness(name: &str) => NameNeedsReadiness,
         "the Service {name} leads to a controller only once its pod is ready, but the probe waits for \
          a broker, which waits for the controller. Set publishNotReadyAddresses: true.";
+    name_may_need_readiness(name: &str) => ServiceUnclear,
+        "the Service {name} leads to a controller only once its pod is ready, which may be too late \
+         for an election. Set publishNotReadyAddresses: true.";
     started_in_order() => NameNeedsReadiness,
         "the next voter is created only once this pod is ready, but its probe waits for a broker, \
          which waits for a majority. Set podManagementPolicy: Parallel.";

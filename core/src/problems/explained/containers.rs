@@ -42,18 +42,24 @@ pub(super) const CONTAINERS: Section = Section {
         },
         Row {
             codes: &[Code::ServiceMismatch],
-            meaning: "A note: no Service in the files leads from this host and port to the node.",
-            help: "Correct the Service, or give `check` its manifest too.",
+            meaning: "The Service of these pods does not lead from this host and port to the node.",
+            help: "Correct the Service, or the host.",
+        },
+        Row {
+            codes: &[Code::ServiceUnclear],
+            meaning: "A note: the files do not show that this host leads to the node when it is \
+                      needed.",
+            help: "Give `check` the manifests of all Services. Then do what the note says.",
         },
         Row {
             codes: &[Code::NameNeedsReadiness],
-            meaning: "A note: a controller cannot be reached until its pod is ready, and the pod \
-                      is not ready until the controller is reached.",
-            help: "Set what the note names.",
+            meaning: "A majority of the voters cannot be reached until their pods are ready, and no \
+                      pod is ready until there is a leader.",
+            help: "Set what the message names.",
         },
         Row {
             codes: &[Code::ServiceVariable],
-            meaning: "A note: a Service named `kafka` gives each pod `KAFKA_PORT`, on which \
+            meaning: "A Service named `kafka` gives each pod `KAFKA_PORT`, on which \
                       Confluent's start script ends.",
             help: "Set `enableServiceLinks: false`, or rename the Service.",
         },

@@ -65,14 +65,14 @@ const CASES: [Case; 18] = [
     fails(
         true,
         ["2@$2", "2@k2.other:9093"],
-        "service-mismatch",
+        "service-unclear",
         "UnknownHostException",
     ),
     fails(true, ["1@$1,2@$2", "1@$2,2@$1"], "host-unknown", NO_LEADER),
     fails(
         true,
         ["$HOST:$PORT", "k1.other:$PORT"],
-        "service-mismatch",
+        "service-unclear",
         "Unresolved address",
     ),
     fails(
