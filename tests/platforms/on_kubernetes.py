@@ -15,22 +15,6 @@ from guest import REPOSITORY, expect, expect_in, say, wait
 
 NODES = {0, 1, 2}
 CLUSTER_ID = "4L6g3nShT-eMCtK--X86sw"
-ADD_NODE = """
-kubectl patch configmap kafka-founding -p '{"data": {"replaced": "3"}}'
-kubectl scale statefulset kafka --replicas 4
-kubectl rollout status statefulset kafka --timeout 20m
-kubectl patch configmap kafka-founding -p '{"data": {"replaced": null}}'
-"""
-# The node stops before it loses its vote, or it would join again.
-REMOVE_NODE = """
-tool() { name=$1; shift; kubectl exec kafka-0 -c kafka -- "/opt/kafka/bin/kafka-$name.sh" "$@"; }
-server=--bootstrap-server=localhost:9094
-id=$(tool metadata-quorum $server describe --replication | awk '$1 == 3 {print $2}')
-kubectl scale statefulset kafka --replicas 3
-kubectl wait --for=delete pod/kafka-3 --timeout 10m
-tool metadata-quorum $server remove-controller --controller-id 3 --controller-directory-id="$id"
-tool cluster unregister $server --id 3
-"""
 
 
 @contextmanager
@@ -223,11 +207,12 @@ def move_replicas(cluster: Cluster, nodes: list[int]) -> None:
 def fourth_node() -> None:
     cluster = running()
     voters = cluster.voters()
-    follow(ADD_NODE)
+    add, remove = pages.blocks("KUBERNETES.md", "Add or remove a node")
+    follow(add)
     cluster.wait_for_new_voter(3, voters)
     move_replicas(cluster, [3, 0, 1])
     move_replicas(cluster, [2, 0, 1])
-    follow(REMOVE_NODE)
+    follow(remove)
     expect(cluster.voters() == voters, "the voters are not the first three again")
     cluster.check()
 
@@ -241,7 +226,7 @@ def repair() -> None:
     start, end = pages.blocks("KUBERNETES.md", "A pod that is stuck in Init")
     follow(start)
     shell = "kubectl exec -i repair-kafka-1 -- env PATH=/tmp /bin/sh"
-    doctor = f"krabka-format doctor --cluster-id {CLUSTER_ID} /data/node"
+    doctor = f"krabka-format doctor --node-id 1 --cluster-id {CLUSTER_ID} /data/node"
     verdict = control_plane.attempt(shell, doctor).output
     commands = re.findall(r"^ +(krabka-format repair .*)", verdict, re.MULTILINE)
     expect(len(commands) == 1, f"doctor has not printed one command:\n{verdict}")
