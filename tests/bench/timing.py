@@ -68,12 +68,10 @@ def in_turn(
 ) -> dict[str, Cost]:
     """Runs the commands in turn, so that a slow minute of the machine hits them all, and prints
     their costs. `pick` is `min` or `median`. `before` gets the name of the next command."""
-    peaks = {}
-    # The first round fills the caches. GNU time measures its memory, since a child of Python
-    # begins with the peak memory of Python.
+    # The first round fills the caches.
     for name, command in commands.items():
         before(name)
-        peaks[name] = int(call(command, ["time", "-f%M"]).split()[-1]) / 1024
+        call(command)
     elapsed: dict[str, list[float]] = {name: [] for name in commands}
     used: dict[str, list[float]] = {name: [] for name in commands}
     for _ in range(runs):
@@ -83,6 +81,11 @@ def in_turn(
             call(command)
             elapsed[name].append(time.perf_counter() - begin)
             used[name].append(processor_seconds() - processor)
+    peaks = {}
+    # GNU time measures the memory, since a child of Python begins with the peak memory of Python.
+    for name, command in commands.items():
+        before(name)
+        peaks[name] = int(call(command, ["time", "-f%M"]).split()[-1]) / 1024
     costs = {
         name: Cost(pick(elapsed[name]), pick(used[name]), peaks[name])
         for name in commands
