@@ -90,18 +90,12 @@ fn steps(sentences: &[&str]) -> Remedy {
     Remedy::say(sentences.join(" "))
 }
 
-/// Returns the last steps for a node that lacks records.
-const fn find_leaders(peers: Peers) -> [&'static str; 2] {
-    match peers {
-        Peers::None | Peers::InSync => [ELECT, LAST],
-        Peers::Mixed | Peers::Behind => [COPY_PARTITION, LAST_WITH_COPIES],
-    }
-}
-
 /// For a replica that lacks its last records, or all of them.
 pub(crate) fn refill(peers: Peers) -> Remedy {
-    let [find, start] = find_leaders(peers);
-    steps(&[OTHERS_FIRST, find, start])
+    match peers {
+        Peers::None | Peers::InSync => steps(&[OTHERS_FIRST, ELECT, LAST]),
+        Peers::Mixed | Peers::Behind => steps(&[OTHERS_FIRST, COPY_PARTITION, LAST_WITH_COPIES]),
+    }
 }
 
 /// For a replica with damage that Kafka does not mend.
@@ -119,11 +113,14 @@ pub(crate) fn copy_topic_id() -> Remedy {
     Remedy::say("Before the start, copy the file from another replica of the topic.")
 }
 
-/// For brokers that have lost all their disks.
+/// For brokers that have lost all their disks. Copies of partitions are safe only beside a metadata log.
 pub(crate) fn replace_brokers(peers: Peers) -> Remedy {
     let lost = "For each such node that has lost its disks, go on as follows.";
-    let [find, start] = find_leaders(peers);
-    steps(&[lost, OTHERS_FIRST, SAME_CLUSTER, FORMAT, find, start])
+    let last: &[&str] = match peers {
+        Peers::None | Peers::InSync => &[ELECT, LAST],
+        Peers::Mixed | Peers::Behind => &[COPY_PARTITION, COPY_LOG, LAST_WITH_COPIES],
+    };
+    steps(&[&[lost, OTHERS_FIRST, SAME_CLUSTER, FORMAT], last].concat())
 }
 
 /// For a node that has lost the disk with its metadata log. Nothing on the other disks says which

@@ -4,12 +4,21 @@ use std::env;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::time::Instant;
 
+use krabka_format_kafka_tests::cluster::until;
 use krabka_format_kafka_tests::release::Release;
 use krabka_format_tests::schema::assert_valid;
 use serde_json::Value;
 
 use crate::cluster::{Cluster, Quorum, Roles};
 use crate::ledger::{History, Ledger};
+use crate::segments::{self, LOG};
+
+/// Settings with which a small metadata log has snapshots and several segments, and loses the old.
+const SHORT_LOG: [(&str, &str); 3] = [
+    ("metadata.log.max.record.bytes.between.snapshots", "1500"),
+    ("metadata.log.segment.ms", "500"),
+    ("metadata.max.retention.bytes", "1"),
+];
 
 /// A stopped cluster, from whose disks each trial begins.
 pub(crate) struct Base {
@@ -29,6 +38,35 @@ pub(crate) fn ask_quorum(cluster: &Cluster, arguments: &str) -> Value {
 impl Base {
     pub(crate) fn new(release: Release, roles: Roles, quorum: Quorum, history: History) -> Self {
         Self::filling(Cluster::new(release, roles, quorum), history, |_, _| {})
+    }
+
+    /// Like `new`, with a snapshot in every metadata log. After a kill, the beginning is deleted too.
+    pub(crate) fn with_short_log(
+        release: Release,
+        roles: Roles,
+        quorum: Quorum,
+        history: History,
+    ) -> Self {
+        let mut cluster = Cluster::new(release, roles, quorum);
+        for (key, value) in SHORT_LOG {
+            cluster.set_all(key, value);
+        }
+        Self::filling(cluster, history, |cluster, _| {
+            for id in cluster.nodes() {
+                let log = format!("{}/{LOG}", cluster.directory(id));
+                until("a snapshot", || {
+                    let has_snapshot = segments::snapshot_end(&log) > 0;
+                    has_snapshot.then_some(())
+                });
+                // A node first cleans its log after a minute (`KafkaRaftClient`).
+                if history == History::Killed {
+                    until("a log without its beginning", || {
+                        let first = segments::files(&log, "log").into_iter().next()?;
+                        (!first.ends_with("00000000000000000000.log")).then_some(())
+                    });
+                }
+            }
+        })
     }
 
     /// Fills a cluster and stops it. `before_stop` runs in between.

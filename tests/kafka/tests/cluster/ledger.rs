@@ -121,7 +121,7 @@ impl Ledger {
     }
 
     /// Kills a broker, and waits until it is in no ISR that has others.
-    fn leave_behind(&mut self, cluster: &mut Cluster, broker: u32) {
+    pub(crate) fn leave_behind(&mut self, cluster: &mut Cluster, broker: u32) {
         cluster.kill(&[broker]);
         until("a broker to leave the ISR", || {
             let mut all = self.describe(cluster).into_values();

@@ -1,7 +1,10 @@
 //! The trials in which one node is damaged.
 
+use std::collections::BTreeSet;
+
+use krabka_format_kafka_tests::cluster::until;
 use krabka_format_kafka_tests::release::Release;
-use serde_json::Value;
+use serde_json::{Value, json};
 
 use crate::advice::{Advice, Operator};
 use crate::base::{Base, ask_quorum};
@@ -63,6 +66,36 @@ impl Base {
         done.dedup();
         let kept = self.assert_all_kept((is_there.exit != 0).then_some(&solo));
         format!("{kept} {done:?}")
+    }
+
+    /// Makes the worst day for a node that is about to lose its disks. It has a topic that no
+    /// snapshot has, and one other replica lacks records. All nodes are killed, and the others have
+    /// run again, as pods do, before anybody asks.
+    fn restart_without(&mut self, node: u32) {
+        let (cluster, ledger) = (&mut self.cluster, &mut self.ledger);
+        cluster.set_all(
+            "metadata.log.max.record.bytes.between.snapshots",
+            "20971520",
+        );
+        cluster.start(&VOTERS);
+        // The node leads a partition, so Kafka would elect it again.
+        let others: Vec<u32> = VOTERS.into_iter().filter(|id| *id != node).collect();
+        let assignment = [[node, others[0], others[1]], [others[1], others[0], node]];
+        let topic = json!({"topic": "late", "assignment": assignment});
+        ledger.call(cluster, "createTopic", &topic);
+        ledger.wait_until_in_sync(cluster, &|_| true);
+        ledger.write(cluster, "late", 10);
+        ledger.leave_behind(cluster, others[0]);
+        ledger.write(cluster, "late", 10);
+        ledger.write(cluster, "ledger", 12);
+        ledger.add(cluster, BTreeSet::new());
+        cluster.kill(&[node, others[1]]);
+        cluster.start(&others);
+        until("the node to lead nothing", || {
+            let mut all = ledger.describe(cluster).into_values();
+            all.all(|row| row.leader() != Some(node)).then_some(())
+        });
+        cluster.stop(&others);
     }
 
     fn advice(mut self, damages: &[Damage], nodes: &[u32]) -> Self {
@@ -159,6 +192,17 @@ fn uneven(release: Release) {
         .assert_passed();
 }
 
+fn restarted(release: Release) {
+    let mut base = Base::with_short_log(release, Roles::Combined, Quorum::Dynamic, History::Killed);
+    for node in VOTERS {
+        base.trial(&format!("NodeLost after a restart, node {node}"), |base| {
+            base.restart_without(node);
+            base.follow(Damage::NodeLost, node)
+        });
+    }
+    base.assert_passed();
+}
+
 fn dedicated_killed(release: Release) {
     Base::new(release, Roles::Dedicated, Quorum::Dynamic, History::Killed)
         .advice(&[Damage::MetadataLogDamaged], &[4, 5, 6])
@@ -183,4 +227,4 @@ macro_rules! on_both_releases {
     )*};
 }
 
-on_both_releases!(killed, stopped, uneven, dedicated_killed);
+on_both_releases!(killed, stopped, uneven, restarted, dedicated_killed);
