@@ -174,9 +174,9 @@ pub enum FormatError {
     /// A directory is empty after the time for founding, and the operator has not named the node.
     #[error(
         "Log directory {} is empty, the time of --found-until has passed, and --replaced-nodes lacks \
-         node {node_id}. If the node is new, or is the only one that has lost a volume and the others \
-         have run since, add {node_id} to that list until it is in sync. Otherwise keep it down, \
-         since it can erase the other replicas: see \"Lost volumes\" in docs/KUBERNETES.md.",
+         node {node_id}. If the node is new, or other running nodes lead all its partitions, add \
+         {node_id} to that list until it is in sync. Otherwise keep it down, since it can erase \
+         the other replicas: see \"Lost volumes\" in docs/KUBERNETES.md.",
         Shown(path)
     )]
     NodeNotReplaced {
