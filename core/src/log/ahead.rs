@@ -24,6 +24,9 @@ use crate::records::kafka::log::{Batch, Expected, Records, Visitor, Window, read
 const OWN_BYTES: usize = 400 << 10;
 /// The most bytes of a round that the twin prints. The scan prints a longer batch.
 const TWIN_BYTES: usize = 600 << 10;
+/// The fewest records of an average batch in the twin's share. The scan prints the line of each batch,
+/// so with fewer the twin only costs processor time.
+const FEWEST_RECORDS: i64 = 8;
 /// The most text of a round. A crafted log has lines that are hundreds of times its size.
 const MOST_TEXT_BYTES: usize = 6 << 20;
 
@@ -82,7 +85,7 @@ impl Part {
     }
 
     /// Takes the batches that follow the position `taken` and the scan's own share. It takes none if
-    /// their lengths are not plausible.
+    /// their lengths are not plausible, or if they are small.
     fn choose(&mut self, window: &mut Window<'_>, taken: u64) {
         let position = window.position();
         let taken = usize::try_from(taken.saturating_sub(position)).unwrap_or_default();
@@ -90,13 +93,16 @@ impl Part {
         // The scan meets an error again when it needs these bytes, and reports it in its place.
         let held = window.peek(least.saturating_add(TWIN_BYTES));
         let held = held.unwrap_or_default();
-        let (mut begin, mut end) = (None, 0_usize);
-        while let Some((_, bytes)) = first_batch(held.get(end..).unwrap_or_default()) {
+        let (mut begin, mut end, mut spare_records) = (None, 0_usize, 0_i64);
+        while let Some((header, bytes)) = first_batch(held.get(end..).unwrap_or_default()) {
             if end >= least {
                 begin.get_or_insert(end);
+                let spare = i64::from(header.count).saturating_sub(FEWEST_RECORDS);
+                spare_records = spare_records.saturating_add(spare);
             }
             end = end.saturating_add(bytes.len());
         }
+        let begin = begin.filter(|_| spare_records >= 0);
         let begin = begin.unwrap_or(end.max(least));
         self.position = position.saturating_add(to_u64(begin));
         self.bytes.clear();
