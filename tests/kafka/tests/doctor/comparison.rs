@@ -101,7 +101,9 @@ fn remedied(judge: &mut Judge, state: &State, before: &Outcome) -> Result<Verdic
             "the node {after}, which is worse: before, it {before}"
         ));
     }
-    if report.verdict() != Some(after.verdict) {
+    // A trial shows one thing that the other replicas can do, and the disk cannot say which.
+    let depends_on_peers = state.table == "replicated" && report.has_only_a_cut_replica();
+    if report.verdict() != Some(after.verdict) && !depends_on_peers {
         return Err(format!("doctor says {report}, the node {after}"));
     }
     Ok(after.verdict)

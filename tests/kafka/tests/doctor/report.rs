@@ -55,6 +55,12 @@ impl Report {
         Verdict::parse(&self.verdict)
     }
 
+    /// Returns whether the verdict is `unknown` only because the start will cut a replica, as
+    /// docs/RECOVERY.md has it for a replica with others in sync.
+    pub(crate) fn has_only_a_cut_replica(&self) -> bool {
+        self.verdict == "unknown" && self.alarms().all(|finding| finding.code == "cut-at-start")
+    }
+
     /// Returns the commands of all findings that are not notes.
     pub(crate) fn commands(&self) -> Vec<&str> {
         self.alarms()
