@@ -72,7 +72,11 @@ class Cluster:
     def wait_for_partitions(
         self, what: str, holds: Callable[[Partition], bool]
     ) -> None:
-        wait(what, lambda: sum(map(holds, self.partitions())) == PARTITIONS)
+        try:
+            wait(what, lambda: sum(map(holds, self.partitions())) == PARTITIONS)
+        except guest.Failure:
+            say(f"  the partitions are {self.partitions()}")
+            raise
 
     def wait_in_sync(self, nodes: set[int]) -> None:
         self.wait_for_partitions(

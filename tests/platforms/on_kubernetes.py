@@ -28,7 +28,7 @@ def prepare() -> None:
     for archive in sorted((REPOSITORY / "dist").glob("*-image.tar")):
         guest.run("ctr -n k8s.io images import -", archive.read_bytes())
     archive = guest.released("*-x86_64-linux.tar.gz")
-    run(f"""cp {REPOSITORY}/deploy/*.yaml .
+    run(f"""cp {REPOSITORY}/deploy/* .
         tar -xzf {archive} --strip-components=1 --wildcards '*/krabka-format'""")
 
 
@@ -111,13 +111,13 @@ def expect_waiting(node: int) -> None:
     expect(files == ["lost+found"], f"the waiting node has written: {files}")
 
 
-def replace_node_1(cluster: Cluster, voters: dict[int, str]) -> None:
-    name, forget = pages.blocks("KUBERNETES.md", "Lost volumes")
-    follow(name)
-    cluster.wait_in_sync(NODES)
-    cluster.wait_for_new_voter(1, voters)
-    follow(forget)
-    cluster.check()
+def leaders_without_node_1(cluster: Cluster) -> set[str]:
+    """Asks as the page says, once the controller has fenced node 1."""
+    cluster.wait_for_partitions("node 1 to lead nothing", lambda one: one.leader != 1)
+    count = pages.blocks("KUBERNETES.md", "Lost volumes")[0]
+    leaders = set(re.findall(r"Leader: (\w+)", follow(count)))
+    print(run("cat topics"))
+    return leaders
 
 
 def image_names() -> None:
@@ -151,13 +151,26 @@ def lost_volume() -> None:
     expect_waiting(1)
     cluster.wait_in_sync(NODES - {1})
     cluster.check()
-    replace_node_1(cluster, voters)
+    leaders = leaders_without_node_1(cluster)
+    expect(leaders and leaders <= {"0", "2"}, f"the leaders are {leaders}")
+    _, _, name, forget = pages.blocks("KUBERNETES.md", "Lost volumes")
+    follow(name)
+    cluster.wait_in_sync(NODES)
+    cluster.wait_for_new_voter(1, voters)
+    follow(forget)
+    cluster.check()
 
 
 def lost_while_down() -> None:
     cluster = running()
     voters = cluster.voters()
-    # All nodes die at once, so the metadata still has node 1 as a leader, and in sync.
+    # Node 2 falls behind, so only nodes 0 and 1 are eligible leaders. Node 0 loses that with the
+    # kill. Otherwise the order in which the controller fences the nodes would decide who may lead.
+    run("kubectl scale statefulset kafka --replicas 2")
+    cluster.wait_in_sync({0, 1})
+    run("kubectl wait --for=delete pod/kafka-2 --timeout 30m")
+    cluster.write()
+    guest.run("kill -STOP $(pidof java)")
     run("kubectl scale statefulset kafka --replicas 0")
     guest.run("kill -KILL $(pidof java)")
     run("kubectl wait --for=delete pod -l app=kafka --timeout 30m")
@@ -167,9 +180,14 @@ def lost_while_down() -> None:
     )
     expect_waiting(1)
     wait_ready(NODES - {1})
-    cluster.wait_in_sync(NODES - {1})
+    leaders = leaders_without_node_1(cluster)
+    expect(leaders == {"none"}, f"the leaders are {leaders}")
+    said = follow(pages.blocks("KUBERNETES.md", "Lost volumes")[1])
+    for partition in range(PARTITIONS):
+        expect_in(f"Copied {TOPIC}-{partition} from node 0,", said)
+    cluster.wait_in_sync(NODES)
+    cluster.wait_for_new_voter(1, voters)
     cluster.check()
-    replace_node_1(cluster, voters)
 
 
 def restore() -> None:
