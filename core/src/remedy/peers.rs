@@ -116,11 +116,11 @@ pub(crate) fn copy_topic_id() -> Remedy {
 /// For brokers that have lost all their disks. Copies of partitions are safe only beside a metadata log.
 pub(crate) fn replace_brokers(peers: Peers) -> Remedy {
     let lost = "For each such node that has lost its disks, go on as follows.";
-    let last: &[&str] = match peers {
+    let ending: &[&str] = match peers {
         Peers::None | Peers::InSync => &[ELECT, LAST],
         Peers::Mixed | Peers::Behind => &[COPY_PARTITION, COPY_LOG, LAST_WITH_COPIES],
     };
-    steps(&[&[lost, OTHERS_FIRST, SAME_CLUSTER, FORMAT], last].concat())
+    steps(&[&[lost, OTHERS_FIRST, SAME_CLUSTER, FORMAT], ending].concat())
 }
 
 /// For a node that has lost the disk with its metadata log. Nothing on the other disks says which
