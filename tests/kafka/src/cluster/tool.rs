@@ -16,9 +16,6 @@ pub const ACLS: &str = "org.apache.kafka.tools.AclCommand";
 /// `kafka-dump-log`.
 pub const DUMP_LOG: &str = "org.apache.kafka.tools.DumpLogSegments";
 
-/// `kafka-metadata-shell`.
-pub const METADATA_SHELL: &str = "org.apache.kafka.shell.MetadataShell";
-
 /// `kafka-storage`.
 pub const STORAGE: &str = "kafka.tools.StorageTool";
 

@@ -21,8 +21,7 @@ const FOLDERS: [&str; 6] = [
     "features/finalized_",
 ];
 
-/// Returns the paths that the shell finds below `image`. The shell may answer before it has read
-/// the snapshot, so the function runs the shell again until the answer has topics.
+/// Returns the paths that the shell finds below `image`.
 fn found(snapshot: &str) -> BTreeSet<String> {
     let folder = Path::new(snapshot)
         .parent()
@@ -30,22 +29,14 @@ fn found(snapshot: &str) -> BTreeSet<String> {
     // The shell's `find` fails on some quotas, so the folder of quotas is left out.
     let folders = ["topics", "cluster", "scram", "acls", "features"];
     let folders = folders.map(|folder| format!("/image/{folder}"));
-    let folders = folders.iter().map(String::as_str);
-    let arguments: Vec<&str> = ["--snapshot", snapshot, "find"]
+    let arguments: Vec<String> = [snapshot.to_owned(), "find".to_owned()]
         .into_iter()
         .chain(folders)
         .collect();
-    let mut last = String::new();
-    for _ in 0..8 {
-        let run = tool::run(Release::V4_4_0, folder, tool::METADATA_SHELL, &arguments);
-        if run.code == Some(0) && run.stdout.contains("/topics/byName/") {
-            let paths = run.stdout.lines();
-            let paths = paths.filter_map(|path| Some(path.split_once("image/")?.1));
-            return paths.map(str::to_owned).collect();
-        }
-        last = run.to_string();
-    }
-    panic!("the shell finds no topic in {snapshot}: {last}");
+    let answer = tool::program(Release::V4_4_0, folder, "Shell", &arguments);
+    let paths = answer.lines();
+    let paths = paths.filter_map(|path| Some(path.split_once("image/")?.1));
+    paths.map(str::to_owned).collect()
 }
 
 fn keys(value: &Value) -> impl Iterator<Item = &String> {
