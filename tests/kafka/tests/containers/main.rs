@@ -55,6 +55,12 @@ fn the_init_image_formats_once_and_fails_on_the_disk_of_another_node() {
 fn the_init_image_founds_no_second_cluster() {
     let mut pod = Pod::new(WASM_POD, None);
     pod.set.end_founding();
+    let waiting = pod.init();
+    assert_ne!(waiting.code, 0, "{waiting:?}");
+    assert!(waiting.log.contains("The exit code is 3."), "{waiting:?}");
+    assert!(!pod.log_directory().exists());
+
+    pod.set.name_replaced(Some(FIRST));
     let late = pod.init();
     assert_eq!(late.code, 0, "{late:?}");
     assert!(late.log.contains("--found-until has passed"), "{late:?}");
