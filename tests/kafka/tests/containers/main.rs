@@ -58,6 +58,7 @@ fn the_init_image_founds_no_second_cluster() {
     let waiting = pod.init();
     assert_ne!(waiting.code, 0, "{waiting:?}");
     assert!(waiting.log.contains("The exit code is 3."), "{waiting:?}");
+    assert!(waiting.log.contains("lacks node 0"), "{waiting:?}");
     assert!(!pod.log_directory().exists());
 
     pod.set.name_replaced(Some(FIRST));
