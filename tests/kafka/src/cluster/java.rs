@@ -123,7 +123,9 @@ pub(crate) fn compiled(release: Release, name: &str) -> PathBuf {
         let output = release
             .java()
             .env_remove("CLASSPATH")
-            .args(["-m", "jdk.compiler/com.sun.tools.javac.Main", "-d"])
+            .args(["-m", "jdk.compiler/com.sun.tools.javac.Main"])
+            // Java 17 would take the encoding from the locale.
+            .args(["-encoding", "UTF-8", "-d"])
             .args([made.path(), source.as_path()])
             .output()
             .expect("java starts");
