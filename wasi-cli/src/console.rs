@@ -1,11 +1,14 @@
 //! The output of all lines that the program prints.
 
-use std::io::{self, IsTerminal as _, Write};
+use std::io::{self, IsTerminal, Write};
 
 use krabka_format_core::filesystem::{ErrorKind, Operation};
 
 use crate::errno::fault;
 use crate::render::{self, Line, Stream};
+
+/// The variable by which the sandbox's host says that it tells a terminal from a pipe.
+const HOST_KNOWS_TERMINALS: &str = "KRABKA_FORMAT_HOST_KNOWS_TERMINALS";
 
 /// The output of the lines of a run.
 pub trait Console {
@@ -108,11 +111,11 @@ impl Console for ProcessStreams {
     }
 
     fn is_terminal(&self) -> bool {
-        io::stderr().is_terminal()
+        is_known_terminal(&io::stderr())
     }
 
     fn screen(&self) -> Option<Screen> {
-        if !io::stdout().is_terminal() || !io::stderr().is_terminal() {
+        if !is_known_terminal(&io::stdout()) || !is_known_terminal(&io::stderr()) {
             return None;
         }
         let columns = terminal_size::terminal_size().map_or(80, |(width, _)| width.0);
@@ -153,6 +156,15 @@ impl ProcessStreams {
 fn write(mut stream: impl Write, text: &str) -> io::Result<()> {
     stream.write_all(text.as_bytes())?;
     stream.flush()
+}
+
+/// Returns whether a terminal shows the stream. Bun, Deno and other WASI runtimes call a pipe a
+/// terminal, and a script has to get the plain layout. So a guest believes only the sandbox's host.
+pub(crate) fn is_known_terminal(stream: &impl IsTerminal) -> bool {
+    if cfg!(target_os = "wasi") && std::env::var_os(HOST_KNOWS_TERMINALS).is_none() {
+        return false;
+    }
+    stream.is_terminal()
 }
 
 /// A guest may not control a terminal.

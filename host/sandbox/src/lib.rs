@@ -324,6 +324,8 @@ fn services(
     }
     // Without this, the guest notes that it cannot protect credentials.
     wasi.push_env("KRABKA_FORMAT_HOST_SETS_MODES", "1")?;
+    // Without this, the guest takes every stream for a pipe.
+    wasi.push_env("KRABKA_FORMAT_HOST_KNOWS_TERMINALS", "1")?;
     give_handles(&wasi, opened, &allowances).map_err(|error| SandboxError::Setup(error.into()))?;
     let [stdout, stderr] = GuestStream::each([streams.stdout, streams.stderr], &allowances);
     wasi.set_stdout(Box::new(stdout));

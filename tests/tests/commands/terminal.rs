@@ -21,6 +21,18 @@ pub(crate) fn cases(suite: Suite) -> Suite {
         .case_in(&native, why, "terminal_ends_with_the_release", summaries)
         .case_in(&native, why, "terminal_shows_what_the_readme_shows", readme)
         .case_in(&native, why, "terminal_lets_faults_stand_out", colours)
+        .case_in(
+            &Form::FOREIGN,
+            "our own forms know their terminal",
+            "terminal_of_a_runtime_gets_what_a_pipe_gets",
+            not_believed,
+        )
+        .case_in(
+            &[Form::Native, Form::Sandboxed],
+            "the guest does not believe a foreign runtime",
+            "terminal_gets_a_layout_of_its_own",
+            believed,
+        )
 }
 
 fn shown_with(context: &Context, no_color: &str, line: &str, exit: i32) -> String {
@@ -164,5 +176,54 @@ fn colours(context: &Context) {
     let text = shown_with(context, "", "--log-dir d --node-id 1 -r 4.4", 5);
     for line in text.lines() {
         assert_eq!(line.starts_with(BOLD), !line.contains("Note:"), "{text:?}");
+    }
+}
+
+/// The output of one command, on a terminal and through pipes.
+struct Layouts {
+    on_terminal: String,
+    piped: String,
+}
+
+/// Runs a command twice. `@` stands for a new path in each run.
+fn layouts(context: &Context, line: &str) -> Layouts {
+    let run = |script: &str| {
+        shell("rm -rf new", context.dir());
+        let line = line.replace('@', &context.path("new"));
+        let invocation = context.invocation(&line.split(' ').collect::<Vec<_>>());
+        let run = invocation.under(["sh", "-c", script, "sh"]).run();
+        run.stdout.replace('\r', "")
+    };
+    Layouts {
+        on_terminal: run(r#"script -qec "stty cols 100 rows 24; $*" /dev/null"#),
+        piped: run(r#""$@" 2>&1"#),
+    }
+}
+
+/// Lists commands that print something else on a terminal.
+fn lines_with_two_layouts(context: &Context) -> [String; 4] {
+    context.write("a", format!("{NODE}num.io.threads=x\n"));
+    let file = context.path("a");
+    [
+        format!("check {file}"),
+        format!("doctor -c {file}"),
+        format!("--log-dir @ --node-id 1 -t {CLUSTER} --directory-id ERITFBUWFxgZGhscHR4fIA"),
+        "--help".into(),
+    ]
+}
+
+/// A runtime that calls a pipe a terminal gives the guest the same answers as one on a terminal.
+fn not_believed(context: &Context) {
+    for line in lines_with_two_layouts(context) {
+        let layouts = layouts(context, &line);
+        assert!(!layouts.piped.is_empty(), "{line}");
+        assert_eq!(layouts.on_terminal, layouts.piped, "{line}");
+    }
+}
+
+fn believed(context: &Context) {
+    for line in lines_with_two_layouts(context) {
+        let layouts = layouts(context, &line);
+        assert_ne!(layouts.on_terminal, layouts.piped, "{line}");
     }
 }

@@ -1,7 +1,6 @@
 //! The flags of `format`, which are at the top level of the command line.
 
 use std::ffi::OsString;
-use std::io::IsTerminal as _;
 
 use clap::{Arg, ArgAction, ArgGroup, ArgMatches, Command, CommandFactory as _, Parser};
 use krabka_format_core::features::{KrabkaRelease, parse_feature_argument};
@@ -10,6 +9,7 @@ use krabka_format_core::voters::{ControllerListener, ListenerName};
 
 use super::secret::SecretText;
 use super::{found_until, help};
+use crate::console::is_known_terminal;
 use crate::form::Inputs;
 use crate::habits::FORMAT;
 use crate::usage::Usage;
@@ -205,7 +205,7 @@ const OTHER_COMMANDS: [&str; 11] = [
 pub(crate) fn command() -> Command {
     // Without `term_width`, clap uses the width of the terminal, up to the maximum.
     let mut command = Arguments::command().max_term_width(100);
-    if !std::io::stdout().is_terminal() {
+    if !is_known_terminal(&std::io::stdout()) {
         command = command.term_width(80);
     }
     command
