@@ -108,6 +108,7 @@ struct Explored {
 fn explore(pair: &Pair, locks: bool) -> Explored {
     let mut explored = Explored::default();
     let alone = alone(pair);
+    let settings = pair.commands.map(|command| invocation(command).settings);
     let mut orders: Vec<Vec<usize>> = vec![Vec::new()];
     while let Some(order) = orders.pop() {
         let disk = (pair.build)();
@@ -119,8 +120,8 @@ fn explore(pair: &Pair, locks: bool) -> Explored {
         let planned = [Planned::new(), Planned::new()];
         let mut runs = [0, 1].map(|index| {
             let process = u8::try_from(index + 1).unwrap();
-            let settings = invocation(pair.commands[index]).settings;
-            Formatter::new(&disk, process, settings.check().unwrap(), &planned[index])
+            let request = settings[index].clone().check().unwrap();
+            Formatter::new(&disk, process, request, &planned[index])
         });
         for index in &order {
             runs[*index].go_on();
