@@ -5,6 +5,7 @@
 )]
 
 use std::collections::BTreeSet;
+use std::ops::Range;
 use std::panic::catch_unwind;
 use std::path::{Path, PathBuf};
 use std::{fs, thread};
@@ -12,8 +13,9 @@ use std::{fs, thread};
 use base64::prelude::{BASE64_STANDARD, Engine as _};
 use krabka_format_tests::fuzz::{TARGETS, Target};
 
-/// The number of changed copies that are tried for each file of the corpus.
-const NEAR: u64 = 40;
+/// The seeds of the changed copies that are tried for each file of the corpus.
+const FIRST_SEEDS: Range<u64> = 0..8;
+const MORE_SEEDS: Range<u64> = 8..40;
 
 /// The file with the inputs that the fuzzer found, one per line.
 const PACKED: &str = "found.base64";
@@ -71,16 +73,26 @@ fn replays_the_corpus_of_every_target() {
 
 #[test]
 fn slow_replays_changed_copies_of_the_corpus() {
+    replay_in_every_target(&FIRST_SEEDS);
+}
+
+#[test]
+#[ignore = "make check-release PART=cases runs it"]
+fn slow_replays_more_changed_copies_of_the_corpus() {
+    replay_in_every_target(&MORE_SEEDS);
+}
+
+fn replay_in_every_target(seeds: &Range<u64>) {
     thread::scope(|scope| {
         for target in TARGETS {
-            scope.spawn(move || replay_changed_copies(target));
+            scope.spawn(move || replay_changed_copies(target, seeds));
         }
     });
 }
 
-fn replay_changed_copies(target: Target) {
+fn replay_changed_copies(target: Target, seeds: &Range<u64>) {
     for (path, bytes) in corpus(target) {
-        for seed in 0..NEAR {
+        for seed in seeds.clone() {
             let name = format!("{} changed by {seed}", path.display());
             check(target, &changed(&bytes, seed), &name);
         }

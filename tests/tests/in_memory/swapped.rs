@@ -139,6 +139,7 @@ fn role(expected: &Expected, plan: &Plan, step: &Step) -> &'static str {
 }
 
 #[test]
+#[ignore = "make check-release PART=cases runs it"]
 fn slow_notices_every_swap_of_two_dependent_steps() {
     let mut noticed: BTreeMap<String, usize> = BTreeMap::new();
     let mut unnoticed: BTreeMap<String, BTreeSet<&str>> = BTreeMap::new();

@@ -66,6 +66,7 @@ fn row(release: Release, name: &str, all: &[Comparison]) -> String {
 }
 
 #[test]
+#[ignore = "make test-nodes SUITE=doctor runs it"]
 fn one_state_of_each_kind() {
     let all = compare(Release::V4_3_1, &SAMPLE.map(table::named));
     assert!(all.iter().all(|one| one.is_equal() && one.is_sound()));

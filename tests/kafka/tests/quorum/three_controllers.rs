@@ -23,6 +23,7 @@ fn a_leader_is_replaced_and_a_fourth_controller_joins_in_4_4_0() {
 
 /// 4.3.1 reads only the voters of a zero checkpoint.
 #[test]
+#[ignore = "make test-nodes SUITE=releases runs it"]
 fn a_leader_is_replaced_and_a_fourth_controller_joins_in_4_3_1() {
     replace_and_join(Release::V4_3_1);
 }
