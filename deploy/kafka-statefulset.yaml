@@ -82,7 +82,7 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       initContainers:
         - name: format
-          image: krabka-format:0.3.0
+          image: krabka-format:0.4.0
           # `kubectl describe pod` then shows why a format was refused.
           terminationMessagePolicy: FallbackToLogsOnError
           args:
@@ -122,7 +122,7 @@ spec:
         # An optional gate: the pod does not start on a disk on which the node would fail, or lose
         # data. `kubectl logs POD -c doctor` then has the remedy. `--ignore CODE` accepts a loss.
         # - name: doctor
-        #   image: krabka-format:0.3.0
+        #   image: krabka-format:0.4.0
         #   terminationMessagePolicy: FallbackToLogsOnError
         #   args: [doctor, "--roles=broker,controller", /data/node]
         #   securityContext:
