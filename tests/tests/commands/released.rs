@@ -1,6 +1,7 @@
 //! The log directories that released commits wrote, with the command lines that wrote them.
 
-use krabka_format_tests::golden::unpack;
+use krabka_format_tests::forms::Form;
+use krabka_format_tests::golden::{shell, unpack};
 use krabka_format_tests::schema::assert_valid;
 use krabka_format_tests::suite::{Context, Suite};
 use serde_json::{Value, json};
@@ -18,6 +19,48 @@ pub(crate) fn cases(suite: Suite) -> Suite {
         .case("released_directories_of_e6c78285_open_whole", |context| {
             all_open_whole(context, "released/e6c78285.tar.gz", 8);
         })
+        .case("released_directories_of_c13163f3_open_whole", |context| {
+            all_open_whole(context, "released/c13163f3.tar.gz", 8);
+        })
+        .case_in(
+            &[Form::Native],
+            "only this form repairs",
+            "released_repair_of_c13163f3_is_finished",
+            |context| repeat_repair(context, "interrupted", &["repaired", "done-before"]),
+        )
+        .case_in(
+            &[Form::Native],
+            "only this form repairs",
+            "released_repair_of_c13163f3_was_done_before",
+            |context| repeat_repair(context, "finished", &["done-before"]),
+        )
+}
+
+/// Runs the saved command once for each result. It moves a folder `notes` out of two log directories.
+fn repeat_repair(context: &Context, state: &str, results: &[&str]) {
+    unpack("released/c13163f3.tar.gz", context.dir());
+    shell(&format!("mv c13163f3-repair/{state}/* ."), context.dir());
+    let read = |path: &str| std::fs::read_to_string(context.path(path)).expect(path);
+    let command = read("command");
+    let words: Vec<&str> = command
+        .split_whitespace()
+        .skip(1)
+        .chain(["--json"])
+        .collect();
+    for result in results {
+        let run = context
+            .invocation(&words)
+            .preopened(context.dir(), ".")
+            .run();
+        let report: Value = serde_json::from_str(&run.assert_code(0).stdout).expect("JSON");
+        assert_valid("repair", &report);
+        assert_eq!(report["result"], *result);
+        for (directory, file) in [("d1", "a"), ("d2", "b")] {
+            let moved = format!("{directory}/__cluster_metadata-0.aside-stray/a6351aa3/moved");
+            assert_eq!(read(&format!("{moved}/notes/{file}")), format!("{file}\n"));
+            assert!(!context.dir().join(directory).join("notes").exists());
+        }
+    }
 }
 
 fn all_open_whole(context: &Context, archive: &str, run_count: usize) {

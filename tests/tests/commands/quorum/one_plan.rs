@@ -21,6 +21,7 @@ pub(super) fn cases(suite: Suite) -> Suite {
         .case("quorum_finds_the_logs_of_two_plans", two_plans)
         .case("quorum_takes_brokers_beside_all_new_voters", new_voters)
         .case("released_restore_of_e6c78285_goes_on", released)
+        .case("released_restore_of_c13163f3_goes_on", released_with_plan)
 }
 
 #[track_caller]
@@ -197,4 +198,24 @@ fn released(context: &Context) {
     let notes: Vec<&Value> = followed.plan["notes"].as_array().unwrap().iter().collect();
     assert!(notes[0].to_string().contains("this plan names no losses"));
     assert!(notes[1].to_string().contains("brokers were read: 3."));
+}
+
+/// The same disaster. These commands name their plan, so they must write the released log.
+fn released_with_plan(context: &Context) {
+    unpack("released/c13163f3.tar.gz", context.dir());
+    empty_the_preallocated(context);
+    let script = "mv c13163f3-restore/* .; rm -r c13163f3-*; cp -r survivor from";
+    shell(script, context.dir());
+    let commands = fs::read_to_string(context.path("commands")).unwrap();
+    let [first, second] = commands.lines().collect::<Vec<_>>()[..] else {
+        panic!("{commands}");
+    };
+    run(context, &format!("{first} -g"), "restored", "").assert_code(0);
+    run(context, second, "interrupted", "").assert_code(0);
+    let script = "cd restored; for log in */*.log; do cmp $log ../interrupted/$log || exit; done";
+    shell(script, context.dir());
+    ask(context, &["restored", "interrupted", "survivor"], 0);
+
+    shell("mv reports/3.json survivor.json", context.dir());
+    assert_eq!(follow(context, &["survivor.json"]).restored, [1, 2]);
 }
