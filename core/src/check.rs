@@ -639,8 +639,11 @@ fn first_records(nodes: &[CheckedNode]) -> Vec<Finding> {
     for node in nodes.iter().filter(|node| node.line != first.line) {
         if node.request.layout() != first.request.layout() {
             let (found, expected) = match node.request.layout() {
-                Layout::Kafka => ("--kafka-layout is given", "does not have it"),
-                Layout::Krabka => ("there is no --kafka-layout", "has it"),
+                Layout::Kafka => (
+                    "--kafka-version or --kafka-layout is given",
+                    "does not have it",
+                ),
+                Layout::Krabka => ("there is no --kafka-layout or --kafka-version", "has it"),
             };
             let text = format!(
                 "{found}, but {} {expected}. Give the flag to all nodes if they run \

@@ -110,6 +110,26 @@ impl Case {
             .any(|listed| listed == version || listed == "*")
     }
 
+    /// Returns the flags of `krabka-format` that stand for the case, if flags can say the same.
+    pub fn as_flags(&self) -> Option<String> {
+        let has_quorum = ["-s", "-I", "-N"]
+            .iter()
+            .any(|flag| self.flags.starts_with(flag));
+        let for_keys = match (&*self.keys, has_quorum) {
+            ("", false) => "",
+            ("unstable.feature.versions.enable=true", false) => {
+                "--unstable-feature-versions-enable"
+            }
+            ("log.dirs=~/a,~/b", false) => "--log-dir ~/b",
+            (keys, true) if keys.contains("bootstrap.servers") => {
+                "--controller-listener localhost:9093"
+            }
+            _ => return None,
+        };
+        let flags = format!("--node-id 1 --log-dir ~/a {for_keys} {}", self.flags);
+        (self.roles == "combined").then_some(flags)
+    }
+
     fn properties(&self) -> String {
         let (client, controller) = ("PLAINTEXT://localhost:9092", "CONTROLLER://localhost:9093");
         let (roles, voter, listeners) = match &*self.roles {

@@ -91,6 +91,9 @@ const INDEXES: &str = "indexes are not read, and a broker rebuilds them: --verif
 const VOTERS: &str = "give --initial-controllers ID@HOST:PORT:DIRECTORY_ID,… for a dynamic quorum; \
     the broker's configuration has the voters of a static quorum";
 
+const WHICH_KAFKA: &str = "for Apache Kafka, give --kafka-version with the version that the nodes \
+    run; --release-version and --feature choose other levels";
+
 const FLAG_AS_VALUE: &str = "the next flag was taken for the value: is a shell variable empty?";
 
 const VERB_FIRST: &str = "write 'format' before the flags, or leave it out";
@@ -143,6 +146,7 @@ pub(crate) fn command_line<'a>(words: impl Iterator<Item = &'a OsString>) -> Str
 
 fn fixed_advice(error: &clap::Error, arguments: &[OsString]) -> Option<&'static str> {
     match error.kind() {
+        ErrorKind::UnknownArgument if misleads_to_krabka(error) => Some(WHICH_KAFKA),
         ErrorKind::UnknownArgument => on_unknown(typed(error, ContextKind::InvalidArg)?, arguments),
         ErrorKind::InvalidSubcommand => match typed(error, ContextKind::InvalidSubcommand)? {
             FORMAT => Some(VERB_FIRST),
@@ -154,6 +158,13 @@ fn fixed_advice(error: &clap::Error, arguments: &[OsString]) -> Option<&'static 
         }
         _ => None,
     }
+}
+
+/// Returns whether clap suggests krabka's flag to a user who has not named krabka. Many names
+/// resemble that flag, and Kafka cannot use the files that it writes.
+fn misleads_to_krabka(error: &clap::Error) -> bool {
+    typed(error, ContextKind::SuggestedArg) == Some("--krabka-version")
+        && typed(error, ContextKind::InvalidArg).is_some_and(|flag| !flag.starts_with("--krab"))
 }
 
 fn typed(error: &clap::Error, kind: ContextKind) -> Option<&str> {

@@ -47,7 +47,7 @@ mod values;
 pub use cluster::Cluster;
 pub use compose::{check_compose_file, is_compose_file};
 pub use dialect::Dialect;
-pub use format::{Chosen, Disks, FormatCommand, FormatFlags, QuorumFlag, StoredIds};
+pub use format::{Chosen, Disks, FormatCommand, FormatFlags, NamedKafka, QuorumFlag, StoredIds};
 pub use kubernetes::{Formatter, Manifests, is_manifest};
 pub use node::NodeConfig;
 pub use properties::{Entry, ServerProperties};

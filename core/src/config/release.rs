@@ -59,7 +59,7 @@ pub fn parse_version(version: &str, source: &str) -> Result<Dialect, Refusal> {
     })
 }
 
-fn dialect_of(version: &str) -> Option<Dialect> {
+pub(super) fn dialect_of(version: &str) -> Option<Dialect> {
     // Bitnami's tags, such as `4.1.0-debian-12-r3`, have Apache's own build.
     let version = version
         .split_once("-debian-")

@@ -55,8 +55,8 @@ pub enum FormatError {
     ScramUnsupported,
     /// `--kafka-layout` is given without a release.
     #[error(
-        "--kafka-layout needs --release-version: a broker of Apache Kafka does not start with a \
-         release that it does not know. Give the lowest release that the brokers run."
+        "--kafka-layout needs --release-version or --kafka-version: a broker of Apache Kafka does not \
+         start with a release that it does not know. Give the lowest release that the brokers run."
     )]
     ReleaseRequired,
     /// A SCRAM credential is malformed.

@@ -81,7 +81,7 @@ pub enum QuorumSettings {
 }
 
 impl QuorumSettings {
-    pub(super) const fn kind(&self) -> QuorumKind {
+    pub(crate) const fn kind(&self) -> QuorumKind {
         match self {
             Self::Static => QuorumKind::Static,
             Self::Standalone(_) | Self::InitialControllers(_) | Self::NoInitialControllers => {
@@ -156,7 +156,8 @@ impl Settings {
         }
         match features::resolve_for_kafka(&self.features, self.quorum.kind()) {
             Err(error @ FeatureError::UnknownRelease { .. }) => {
-                self.features.release = Some(KafkaRelease::LATEST.name().into());
+                let known = self.features.kafka.unwrap_or(KafkaRelease::LATEST);
+                self.features.release = Some(known.name().into());
                 Some(error)
             }
             _ => None,
@@ -240,7 +241,7 @@ fn resolve_features(
         Layout::Kafka => features::resolve_for_kafka(settings, quorum)?,
     };
     if layout == Layout::Kafka {
-        check_for_kafka(&features, &settings.asked())?;
+        check_for_kafka(&features, settings)?;
     }
     Ok(features)
 }
@@ -288,9 +289,9 @@ fn take_levels(
 /// features. A broker does not start with a release or a feature that it does not know.
 fn check_for_kafka(
     features: &FinalizedFeatures,
-    asked: &BTreeSet<Feature>,
+    settings: &FeatureSettings,
 ) -> Result<(), FormatError> {
-    if !asked.contains(&Feature::MetadataVersion) {
+    if settings.default_version.is_none() && !settings.asked().contains(&Feature::MetadataVersion) {
         return Err(FormatError::ReleaseRequired);
     }
     if features.level(Feature::KrabkaVersion) > 0 {

@@ -139,7 +139,7 @@ fn terminal(context: &Context) {
     assert_eq!(notes("@/a", &["--dry-run"]), [""; 0]);
     says(
         notes("@/a", &[]),
-        "for krabka. Apache Kafka needs --kafka-layout",
+        "for krabka. Apache Kafka needs --kafka-version",
     );
     assert_eq!(notes("@/a", &[]), [""; 0]);
     assert_eq!(notes("@/a,@/added", &[]), [""; 0]);

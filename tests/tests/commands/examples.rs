@@ -30,14 +30,11 @@ pub(crate) fn cases(suite: Suite) -> Suite {
 
 fn first_command(context: &Context) {
     let readme = include_str!("../../../README.md");
-    let blocks = blocks(readme).into_iter();
-    let blocks: Vec<String> = blocks
-        .skip_while(|block| !block.starts_with("make "))
-        .collect();
+    let blocks = blocks(readme);
     let arguments = blocks[0]
         .strip_prefix("make run ARGS='")
         .and_then(|rest| rest.strip_suffix("'\n"))
-        .expect("`make run` comes before `make test`");
+        .expect("a fresh clone has no program, so `make run` comes first");
     context.create("clone");
     let output = Command::new(binary())
         .args(arguments.split(' '))

@@ -107,6 +107,7 @@ fn variable(context: &Context) {
         ("c", "1.1.6", "--krabka-version=1.0.5", [30, 1]),
         ("d", "latest", "--quiet", [30, 1]),
         ("e", "1.1.6", "--kafka-layout -r 4.3", [30, 1]),
+        ("f", "1.1.6", "--kafka-version=4.3.1", [30, 1]),
     ] {
         with(value, &format!("{front} --log-dir @/{name} --node-id 1"));
         assert_eq!(written(context, name), json!(levels), "{value} {front}");

@@ -17,6 +17,7 @@ mod info;
 mod joiners;
 mod kafka_disks;
 mod kafka_layout;
+mod kafka_version;
 mod krabka_version;
 mod net;
 mod one_answer;
@@ -85,6 +86,7 @@ fn main() -> ExitCode {
         joiners::cases,
         kafka_disks::cases,
         kafka_layout::cases,
+        kafka_version::cases,
         krabka_version::cases,
         net::cases,
         one_answer::cases,

@@ -20,7 +20,8 @@ const LEAST_SHOWN_BYTES: u64 = 8 << 20;
 
 /// The flags that do not go with a restore: the source has the features and the first records, and
 /// all nodes need the same voters.
-const CONFLICTS: [&str; 10] = [
+const CONFLICTS: [&str; 11] = [
+    "kafka_version",
     "release_version",
     "feature",
     "unstable_feature_versions_enable",

@@ -19,19 +19,18 @@ const DIRECTORY_IDS: &str = "3.7-IV2";
 /// The level of 3.9-IV0, the first version with a dynamic quorum (KIP-853).
 const DYNAMIC_QUORUM: i16 = 21;
 
-impl FormatCommand<'_> {
-    /// Applies the checks of the levels that only earlier releases have.
-    pub fn check_levels(
-        &self,
-        config: &NodeConfig,
+impl Dialect {
+    /// Applies the checks of the levels that only earlier releases have. `data_directories` is the
+    /// number of directories that hold partitions.
+    pub(super) fn check_levels(
+        self,
         features: &FinalizedFeatures,
+        data_directories: usize,
     ) -> Result<(), Refusal> {
-        let dialect = self.kafka.dialect;
         let version = features.metadata_version();
         // `KRaftVersion.dependencies` became empty when the quorum moved into the configuration.
         let level = features.kraft_version();
-        if level > 0 && !dialect.has_quorum_in_config() && version.feature_level() < DYNAMIC_QUORUM
-        {
+        if level > 0 && !self.has_quorum_in_config() && version.feature_level() < DYNAMIC_QUORUM {
             let error = FeatureError::UnmetDependency {
                 feature: Feature::KRaftVersion,
                 level,
@@ -41,12 +40,28 @@ impl FormatCommand<'_> {
             return Err(Refusal::new(error.code(), error));
         }
         // Only these tools call `KafkaConfig.validateWithMetadataVersion`.
-        let checks_directories = matches!(dialect.release.name(), "3.7" | "3.8");
-        let has_several = config.roles.is_broker && config.storage.log_dirs.len() > 1;
+        let checks_directories = matches!(self.release.name(), "3.7" | "3.8");
+        let has_several = data_directories > 1;
         if checks_directories && has_several && version.find_release(DIRECTORY_IDS).is_none() {
             return Err(problem::several_directories(&version, Words(DIRECTORY_IDS)).into());
         }
         Ok(())
+    }
+}
+
+impl FormatCommand<'_> {
+    /// Applies the checks of the levels that only earlier releases have.
+    pub fn check_levels(
+        &self,
+        config: &NodeConfig,
+        features: &FinalizedFeatures,
+    ) -> Result<(), Refusal> {
+        let data_directories = if config.roles.is_broker {
+            config.storage.log_dirs.len()
+        } else {
+            0
+        };
+        self.kafka.dialect.check_levels(features, data_directories)
     }
 
     /// Returns the refusal of the chosen settings, in the words of the release.

@@ -2,10 +2,12 @@
 
 mod command;
 mod levels;
+mod named;
 mod restart;
 mod settings;
 
 pub use command::{Disks, FormatCommand, FormatFlags, QuorumFlag, StoredIds};
+pub use named::NamedKafka;
 pub use settings::Chosen;
 
 #[cfg(test)]

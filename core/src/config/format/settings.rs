@@ -7,6 +7,7 @@ use core::fmt::Display;
 
 use super::command::{FormatCommand, QuorumFlag};
 use crate::Code;
+use crate::config::dialect::Dialect;
 use crate::config::node::NodeConfig;
 use crate::config::refusal::Refusal;
 use crate::config::release::for_later_kafka;
@@ -31,13 +32,26 @@ fn usage(text: impl Display) -> Refusal {
     Refusal::new(Code::Usage, text)
 }
 
+impl Dialect {
+    /// Returns the cluster id as the release stores it: as typed, or before 3.7 as a parsed UUID.
+    pub(super) fn cluster_id(self, text: &str) -> Result<GivenClusterId, Refusal> {
+        if self.compares_ids() {
+            return Ok(GivenClusterId::as_typed(text));
+        }
+        match Uuid::parse(text) {
+            Ok(id) => Ok(GivenClusterId::as_typed(&id.to_string())),
+            Err(cause) => Err(problem::cluster_id_malformed(&Refused(text), &cause).into()),
+        }
+    }
+}
+
 impl FormatCommand<'_> {
     /// Returns the settings of a run. The checks have the order of `StorageTool.runFormatCommand`.
     pub fn choose(&self, config: &NodeConfig) -> Result<Chosen, Refusal> {
         self.refuse_later_flags()?;
         let mut settings = config.settings();
         settings.ignore_formatted = self.flags.ignore_formatted;
-        settings.cluster_id = Some(self.cluster_id()?);
+        settings.cluster_id = Some(self.kafka.dialect.cluster_id(self.flags.cluster_id)?);
         let release = self.given_release(config)?;
         let features = self.given_features()?;
         self.choose_quorum(config, &mut settings)?;
@@ -87,18 +101,6 @@ impl FormatCommand<'_> {
             return Err(problem::release_and_feature().into());
         }
         Ok(())
-    }
-
-    /// Returns the cluster id as the release stores it: as typed, or before 3.7 as a parsed UUID.
-    fn cluster_id(&self) -> Result<GivenClusterId, Refusal> {
-        let text = self.flags.cluster_id;
-        if self.kafka.dialect.compares_ids() {
-            return Ok(GivenClusterId::as_typed(text));
-        }
-        match Uuid::parse(text) {
-            Ok(id) => Ok(GivenClusterId::as_typed(&id.to_string())),
-            Err(cause) => Err(problem::cluster_id_malformed(&Refused(text), &cause).into()),
-        }
     }
 
     /// Returns the version of `--release-version`, or else that of the configuration.

@@ -35,6 +35,10 @@ pub struct FeatureSettings {
     /// The lowest krabka that the nodes run, in krabka's layout. From 1.1.6 on, release 4.4 is
     /// stable, and the default.
     pub krabka: Option<KrabkaRelease>,
+    /// The default of the Kafka that `--kafka-version` names. Unlike a release, it is not compared
+    /// with formatted directories, since it changes with each upgrade.
+    #[doc(hidden)]
+    pub default_version: Option<MetadataVersion>,
 }
 
 impl FeatureSettings {
@@ -182,7 +186,7 @@ fn metadata_version(
             })
     });
     let release = release.transpose()?;
-    let mut version = release.unwrap_or(latest);
+    let mut version = release.or(settings.default_version).unwrap_or(latest);
     for (name, level) in &settings.features {
         if name == Feature::MetadataVersion.name() {
             if release.is_some() {

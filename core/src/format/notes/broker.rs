@@ -16,9 +16,12 @@ pub fn note_on_broker(layout: Layout, report: &Report) -> Option<Note> {
 pub(super) const fn text(layout: Layout) -> &'static str {
     match layout {
         Layout::Krabka => {
-            "this format is for krabka. Apache Kafka needs --kafka-layout, or it may lose the users \
+            "this format is for krabka. Apache Kafka needs --kafka-version, or it may lose the users \
              and features."
         }
-        Layout::Kafka => "this format is for Apache Kafka. For krabka, leave out --kafka-layout.",
+        Layout::Kafka => {
+            "this format is for Apache Kafka. For krabka, leave out --kafka-layout and \
+             --kafka-version."
+        }
     }
 }

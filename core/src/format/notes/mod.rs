@@ -195,8 +195,9 @@ pub enum Note {
     FormattedFor(Layout),
     /// A later krabka accepts the refused release or feature level.
     #[display(
-        "krabka {} and later have release 4.4 as stable. If all nodes run such a krabka, name it \
-         with --krabka-version or KRABKA_VERSION.",
+        "this format is for krabka: for Apache Kafka, give --kafka-version. krabka {} and later have \
+         release 4.4 as stable. If all nodes run such a krabka, name it with --krabka-version or \
+         KRABKA_VERSION.",
         KrabkaRelease::FIRST_WITH_4_4
     )]
     StableInLaterKrabka,

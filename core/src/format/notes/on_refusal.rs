@@ -9,7 +9,7 @@ use derive_more::Display;
 
 use super::Note;
 use crate::Code;
-use crate::features::{self, Feature, FeatureError, KrabkaRelease, MetadataVersion};
+use crate::features::{self, Feature, FeatureError, KafkaRelease, KrabkaRelease, MetadataVersion};
 use crate::format::error::FormatError;
 use crate::format::request::{QuorumSettings, Settings};
 use crate::layout::Layout;
@@ -57,12 +57,26 @@ pub enum RefusedValue {
         /// The first release that supports the value.
         release: MetadataVersion,
     },
+    /// A value that the Kafka of `--kafka-version` does not have.
+    #[display(
+        "--kafka-version names Kafka {release}, which does not run with {flag} {}.",
+        Refused(value)
+    )]
+    #[non_exhaustive]
+    NotOfKafka {
+        /// The flag.
+        flag: &'static str,
+        /// The value of the flag.
+        value: String,
+        /// The release of that Kafka.
+        release: &'static str,
+    },
 }
 
 impl RefusedValue {
     pub(super) const fn code(&self) -> Code {
         match self {
-            Self::Of { .. } | Self::Nth { .. } => Code::RefusedValue,
+            Self::Of { .. } | Self::Nth { .. } | Self::NotOfKafka { .. } => Code::RefusedValue,
             Self::Unstable { .. } => Code::RefusedUnstableValue,
             Self::NeedsRelease { .. } => Code::RefusedForTheRelease,
         }
@@ -154,11 +168,29 @@ fn on_feature(settings: &Settings, error: &FeatureError) -> Option<RefusedValue>
         }
         _ => return None,
     };
+    if let Some(kafka) = refusing_kafka(settings) {
+        let release = kafka.name();
+        return Some(RefusedValue::NotOfKafka {
+            flag,
+            value,
+            release,
+        });
+    }
     Some(if is_unstable && !settings.features.unstable {
         RefusedValue::Unstable { flag, value }
     } else {
         RefusedValue::Of { flag, value }
     })
+}
+
+/// Returns the named Kafka, if it lacks levels that another one has, even as unstable ones.
+fn refusing_kafka(settings: &Settings) -> Option<KafkaRelease> {
+    let mut wider = settings.features.clone();
+    wider.unstable = true;
+    features::resolve_for_kafka(&wider, settings.quorum.kind()).err()?;
+    let kafka = wider.default_version.take().and(wider.kafka.take());
+    features::resolve_for_kafka(&wider, settings.quorum.kind()).ok()?;
+    kafka
 }
 
 /// Returns the voter that cannot be parsed, or the whole list if each voter can be parsed. A list

@@ -8,6 +8,8 @@ rows! {
     // The release
     version_unknown(source: &str, version: &str, latest: &str, advice: Detail<'_>) => UnknownRelease,
         "{source} has the version '{version}', but this program knows Kafka 3.3 to {latest}. {advice}";
+    version_later(advice: Detail<'_>) => Usage,
+        "--kafka-version names a release whose levels this program does not know. {advice}";
     release_refused(error: Detail<'_>) => UnknownRelease, "{error}";
     release_of_key_refused(error: Detail<'_>) => UnknownRelease,
         "{error}. It is the value of inter.broker.protocol.version.";
@@ -47,6 +49,9 @@ rows! {
          {cluster_id}.";
 
     // The quorum
+    only_static_quorum(release: Words) => Usage,
+        "Kafka {release} has no dynamic quorum. Leave out --standalone, --initial-controllers and \
+         --no-initial-controllers, and set controller.quorum.voters on the node.";
     quorum_flag_missing() => Usage,
         "Because controller.quorum.voters is not set on this controller, you must specify one of the \
          following: --standalone, --initial-controllers, or --no-initial-controllers.";

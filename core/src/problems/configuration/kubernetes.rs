@@ -80,13 +80,13 @@ rows! {
 
     // The format and its node
     layout_of_krabka() => FormatDiffers,
-        "the init container formats for krabka, but the node is Apache Kafka. Add --kafka-layout and \
-         --release-version.";
+        "the init container formats for krabka, but the node is Apache Kafka. Add --kafka-version.";
     seed_for_krabka() => FormatMismatch,
         "the init container formats for krabka, so Apache Kafka starts without its release, features \
-         and users. Add --kafka-layout and --release-version.";
+         and users. Add --kafka-version.";
     layout_of_kafka() => FormatMismatch,
-        "the init container formats for Apache Kafka, but the node is krabka. Remove --kafka-layout.";
+        "the init container formats for Apache Kafka, but the node is krabka. Remove --kafka-layout \
+         and --kafka-version.";
     release_too_late(version: &str, release: &str) => FormatMismatch,
         "the init container writes metadata.version {version}, on which the image's Kafka {release} \
          stops. Give --release-version {release}.";

@@ -10,21 +10,35 @@ use serde_json::json;
 
 const README: &str = include_str!("../../../../README.md");
 
-/// Returns the first command that formats for Kafka.
+/// Returns the first command, with the program in place of `make run`.
 fn example() -> String {
-    let mut code = README.lines().filter_map(|line| line.strip_prefix("    "));
-    let command = code.find(|line| line.starts_with("krabka-format --kafka-layout "));
-    command.unwrap().into()
+    let command = README.lines().find_map(|line| line.strip_prefix("    "));
+    let arguments = command.unwrap().strip_prefix("make run ARGS=").unwrap();
+    format!("krabka-format {}", arguments.trim_matches('\''))
+}
+
+/// Returns the roles, the id, the quorum and the listeners of `config/server.properties` in Kafka 4.
+/// Tests run side by side, so each node has ports of its own.
+fn stock_settings(context: &Context) -> Settings {
+    let mut settings = Settings::combined(1, context.dir());
+    let [client, controller] = [settings.client_address(), settings.controller_address()]
+        .map(|address| address.replace("127.0.0.1", "localhost"));
+    let advertised = format!("PLAINTEXT://{client},CONTROLLER://{controller}");
+    settings
+        .set("advertised.listeners", &advertised)
+        .set("inter.broker.listener.name", "PLAINTEXT")
+        .bootstrap(&[controller])
+        .log_directories(&[&context.path("target/node-1")]);
+    settings
 }
 
 #[test]
 fn a_node_starts_from_the_example_with_its_release() {
     for release in Release::ALL {
         let context = Context::new(Form::Native);
-        let mut settings = Settings::combined(1, context.dir());
-        settings.log_directories(&[&context.path("node-1")]);
-        // Tests run side by side, so each node needs a port of its own.
-        let script = example().replace("localhost:9093", &settings.controller_address());
+        let settings = stock_settings(&context);
+        let controller = &settings.properties()["controller.quorum.bootstrap.servers"];
+        let script = example().replace("localhost:9093", controller);
         let programs = binary().parent().unwrap().display().to_string();
         let output = Command::new("/bin/sh")
             .args(["-euc", &script])
@@ -37,9 +51,9 @@ fn a_node_starts_from_the_example_with_its_release() {
         let node = Node::start(release, &settings).served();
         let mut client = Client::start(release, context.dir());
         let config = json!({"bootstrap.servers": settings.client_address()});
-        // These are levels of 4.1. Kafka's defaults are a later version, and no other feature.
+        // These are levels of 4.3. Without our files, Kafka has no feature but metadata.version.
         let features = client.succeed(&config, "describeFeatures", json!({}));
-        assert_eq!(features["metadata.version"], 27, "{features}");
+        assert_eq!(features["metadata.version"], 30, "{features}");
         assert_eq!(features["group.version"], 1, "{features}");
         client.succeed(
             &config,

@@ -3,6 +3,7 @@
 use std::ffi::OsString;
 
 use clap::{Arg, ArgAction, ArgGroup, ArgMatches, Command, CommandFactory as _, Parser};
+use krabka_format_core::config::NamedKafka;
 use krabka_format_core::features::{KrabkaRelease, parse_feature_argument};
 use krabka_format_core::ids::{DirectoryId, GivenClusterId, NodeId};
 use krabka_format_core::voters::{ControllerListener, ListenerName};
@@ -53,6 +54,11 @@ pub(crate) struct Arguments {
     #[arg(long, value_name = "ID", allow_hyphen_values = true, value_parser = DirectoryId::parse_given, help_heading = "Identity")]
     pub(crate) directory_id: Option<DirectoryId>,
 
+    /// Format for this version of Apache Kafka, such as 4.3.1: the lowest that the nodes run. It
+    /// sets the layout and the default release, and refuses what that Kafka cannot run
+    #[arg(long, value_name = "VERSION", value_parser = str::parse::<NamedKafka>, conflicts_with = "krabka_version", help_heading = "Features")]
+    pub(crate) kafka_version: Option<NamedKafka>,
+
     /// The release whose metadata.version and feature levels the cluster starts
     /// with, such as 4.3 or 4.3-IV0
     #[arg(
@@ -76,8 +82,8 @@ pub(crate) struct Arguments {
     #[arg(long, help_heading = "Features")]
     pub(crate) unstable_feature_versions_enable: bool,
 
-    /// The lowest version of krabka that the nodes run; from 1.1.6 on, release 4.4 is stable and the
-    /// default [default: the variable `KRABKA_VERSION`]
+    /// Not for Apache Kafka: the lowest version of krabka that the nodes run; from 1.1.6 on, release
+    /// 4.4 is stable and the default [default: the variable `KRABKA_VERSION`]
     #[arg(long, value_name = "VERSION", value_parser = str::parse::<KrabkaRelease>, conflicts_with = "kafka_layout", help_heading = "Features")]
     pub(crate) krabka_version: Option<KrabkaRelease>,
 
@@ -149,7 +155,7 @@ pub(crate) struct Arguments {
     pub(crate) add_acl: Vec<String>,
 
     /// Format for Apache Kafka 3.9 and newer instead of krabka; needs --release-version or
-    /// metadata.version
+    /// metadata.version. --kafka-version implies it
     #[arg(long, help_heading = "Behaviour")]
     pub(crate) kafka_layout: bool,
 
@@ -233,7 +239,7 @@ pub(crate) fn matches(
         Some(flags) => (more_flags(Arguments::command()), flags.collect()),
         None => (command, inputs.arguments.iter().collect()),
     };
-    if inputs.has("--kafka-layout") {
+    if inputs.names_kafka() {
         // Kafka takes any text as a cluster id.
         command = command.mut_arg("cluster_id", |flag| {
             flag.value_parser(GivenClusterId::parse_for_kafka)

@@ -22,10 +22,12 @@ In the metadata log directory also:
   bootstrap.json           the same records, for operators
   __cluster_metadata-0/00000000000000000000-0000000000.checkpoint
                            the first snapshot, with a dynamic quorum's voters
-With --kafka-layout instead:
+With --kafka-version or --kafka-layout instead:
   bootstrap.checkpoint     the first records, for Apache Kafka 3.9 to 4.4
 
 Examples:
+  A node of Apache Kafka. Without --kafka-version, the files are for krabka:
+    krabka-format --kafka-version 4.3.1 --log-dir /data --node-id 1
   A static quorum, whose voters are in the configuration of the broker:
     krabka-format --log-dir /data/1,/data/2 --node-id 1
   A node that is the only voter:
@@ -39,8 +41,6 @@ Examples:
       --no-initial-controllers
   An init container, where a second run must change nothing:
     krabka-format --ignore-formatted --log-dir /data/node --node-id 1
-  Log directories for Apache Kafka 4.1 and newer:
-    krabka-format --kafka-layout -r 4.1 --log-dir /data --node-id 1
 
 Exit codes:
   0  the log directories are formatted

@@ -125,6 +125,10 @@ fn settings(arguments: Arguments) -> Result<Settings, Usage> {
     if arguments.kafka_layout {
         settings.layout = Layout::Kafka;
     }
+    if let Some(kafka) = arguments.kafka_version {
+        let applied = kafka.apply(&mut settings);
+        applied.map_err(|refusal| Usage::new(refusal.text))?;
+    }
     Ok(settings)
 }
 

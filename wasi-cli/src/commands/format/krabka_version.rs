@@ -28,8 +28,18 @@ impl Inputs {
     }
 
     fn names_broker(&self) -> bool {
-        let is_flag = |word: &OsString| word.as_encoded_bytes().starts_with(FLAG.as_bytes());
-        self.has("--kafka-layout") || self.arguments.iter().any(is_flag)
+        self.names_kafka() || self.has_flag(FLAG)
+    }
+
+    /// Returns whether a flag asks for Kafka's layout.
+    pub(super) fn names_kafka(&self) -> bool {
+        self.has("--kafka-layout") || self.has_flag("--kafka-version")
+    }
+
+    /// Returns whether a flag is given. Its value may be joined to it.
+    fn has_flag(&self, flag: &str) -> bool {
+        let is_flag = |word: &OsString| word.as_encoded_bytes().starts_with(flag.as_bytes());
+        self.arguments.iter().any(is_flag)
     }
 
     /// Returns the place of the first flag of a format, unless the arguments name another command.

@@ -33,7 +33,7 @@ pub enum Difference {
         "for {}, but this run is for {}: {} --kafka-layout as in the first run.{}",
         found.owner(),
         asked.owner(),
-        if *found == Layout::Kafka { "add" } else { "leave out" },
+        if *found == Layout::Kafka { "add" } else { "leave out --kafka-version and" },
         if *found == Layout::Kafka { "" } else { MAY_LOSE }
     )]
     Layout {

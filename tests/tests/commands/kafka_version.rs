@@ -1,0 +1,146 @@
+//! `--kafka-version` of a format, against the recorded answers of each release's own tool.
+
+use krabka_format_tests::forms::{Form, Run};
+use krabka_format_tests::releases::{Recorded, recorded};
+use krabka_format_tests::suite::{Context, Suite};
+use serde_json::Value;
+
+use crate::{CLUSTER, codes, typed};
+
+pub(crate) fn cases(suite: Suite) -> Suite {
+    suite
+        .case(
+            "kafka_version_has_the_defaults_of_each_release",
+            |context| {
+                let mut rows = recorded();
+                rows.retain(|row| row.case.name == "plain-combined");
+                assert_eq!(compare(context, &rows), 10);
+            },
+        )
+        .case_in(
+            &[Form::Native],
+            "the table has hundreds of runs",
+            "slow_kafka_version_writes_and_refuses_as_each_release",
+            |context| assert!(compare(context, &recorded()) > 400),
+        )
+        .case("kafka_version_says_why_it_refuses", refusals)
+        .case("kafka_version_may_change_between_restarts", upgrade)
+        .case(
+            "kafka_version_is_suggested_in_place_of_krabkas",
+            suggestions,
+        )
+}
+
+/// Returns whether docs/KAFKA.md names this difference from the tool of a version.
+fn is_documented(case: &str, version: &str) -> bool {
+    let is_of_feature = case.contains(".version-") || case.contains("kraft-");
+    is_of_feature && version < "3.9" || (case, version) == ("unstable-4.2", "4.1.1")
+}
+
+/// Asserts that each format has the recorded levels or is refused too. Returns their number.
+fn compare(context: &Context, rows: &[Recorded]) -> usize {
+    let (mut count, mut differences) = (0, Vec::new());
+    for Recorded {
+        case,
+        versions,
+        answer,
+    } in rows
+    {
+        let Some(flags) = case.as_flags() else {
+            continue;
+        };
+        let mut kafkas: Vec<&str> = answer.first.split(' ').collect();
+        kafkas.retain(|word| *word == "refused" || word.contains(".version="));
+        for version in versions {
+            if case.differs_from(version) || is_documented(&case.name, version) {
+                continue;
+            }
+            count += 1;
+            let flags = flags.replace("~/", &format!("@/{count}"));
+            let run = typed(context, &format!("--kafka-version {version} {flags}"));
+            let ours = levels(context, &format!("{count}a"));
+            if ours != kafkas {
+                differences.push(format!(
+                    "{version} {flags}: {ours:?}, not {kafkas:?} {}",
+                    run.stderr
+                ));
+            }
+        }
+    }
+    assert!(differences.is_empty(), "{}", differences.join("\n"));
+    count
+}
+
+fn levels(context: &Context, directory: &str) -> Vec<String> {
+    if !context.dir().join(directory).exists() {
+        return vec!["refused".into()];
+    }
+    assert!(
+        context
+            .dir()
+            .join(directory)
+            .join("bootstrap.checkpoint")
+            .exists()
+    );
+    let run = typed(context, &format!("info --json @/{directory}"));
+    let info: Value = serde_json::from_str(&run.stdout).expect("JSON");
+    let levels = info["metadata"]["features"].as_object().expect("levels");
+    levels
+        .iter()
+        .map(|(name, level)| format!("{name}={level}"))
+        .collect()
+}
+
+fn format(context: &Context, flags: &str) -> Run {
+    typed(
+        context,
+        &format!("--log-dir @/d --node-id 1 -t {CLUSTER} {flags}"),
+    )
+}
+
+fn refusals(context: &Context) {
+    let before = context.tree();
+    for (flags, exit, words) in [
+        ("4.3.1 --krabka-version 1.1.6", 2, "cannot be used with"),
+        ("4.3.1 --restore-from @/e", 2, "cannot be used with"),
+        ("latest", 2, "such as 4.3.1"),
+        ("2.8.2", 2, "from 3.3 on"),
+        ("5.0.0", 2, "--release-version 4.4"),
+        ("5.0.0 -g", 5, "[unknown-release]"),
+        ("3.8.1 -N", 2, "no dynamic quorum"),
+        ("3.8.1 -f group.version=1", 5, "names Kafka 3.8"),
+        ("4.1.1 -r 4.3", 5, "names Kafka 4.1"),
+        ("4.1.1 -r 4.2-IV1", 5, "--unstable-feature-versions-enable"),
+    ] {
+        format(context, &format!("--kafka-version {flags}"))
+            .assert_code(exit)
+            .assert_stderr_contains(words);
+    }
+    context.assert_unchanged(&before);
+}
+
+fn upgrade(context: &Context) {
+    format(context, "--kafka-version 5.0.0 -r 4.1").assert_code(0);
+    let before = context.tree();
+    for version in ["4.1.1 --kafka-layout", "8.1.0", "4.3.1", "4.5.0", "5.0.0"] {
+        let run = format(context, &format!("-g --kafka-version={version}"));
+        assert_eq!(codes(run.assert_code(0)), [""; 0], "{version}");
+    }
+    context.assert_unchanged(&before);
+}
+
+fn suggestions(context: &Context) {
+    for flag in [
+        "kafka-verison",
+        "kafkaversion",
+        "kraft-version",
+        "broker-version",
+        "krafka-version",
+    ] {
+        let run = format(context, &format!("--{flag} 4.3.1"));
+        run.assert_code(2);
+        assert!(!run.stderr.contains("--krabka-version"), "{run}");
+    }
+    format(context, "-r 4.4").assert_stderr_contains("for Apache Kafka, give --kafka-version");
+    format(context, "--krabka-verison 1.1.6").assert_stderr_contains("--krabka-version");
+}
