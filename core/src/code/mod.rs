@@ -429,6 +429,8 @@ codes! {
     ConflictMarkers "conflict-markers" Note;
     // An empty volume
     NodeNotReplaced "node-not-replaced" Directory;
+    // The `VOLUME` of an image
+    VolumeHidden "volume-hidden" Directory;
 }
 
 impl Code {

@@ -24,3 +24,18 @@ pub(super) const CONTROLLER_NAMES: &str = "controller.listener.names";
 pub(super) const PROTOCOL_MAP: &str = "listener.security.protocol.map";
 pub(super) const INTER_BROKER: &str = "inter.broker.listener.name";
 pub(super) const INTER_BROKER_PROTOCOL: &str = "security.inter.broker.protocol";
+
+/// Returns what happens to a node that has run if this key takes another value. Returns `None` for a
+/// key that its disks do not depend on.
+pub(super) fn harm_of_a_change(key: &str) -> Option<&'static str> {
+    match key {
+        // The images have these two for the format.
+        "cluster.id" | "kraft.cluster.id" => Some("stops with another cluster id"),
+        NODE_ID | BROKER_ID => Some("stops with another node id"),
+        LOG_DIR | LOG_DIRS | METADATA_LOG_DIR => {
+            Some("leaves its data behind in the old directory")
+        }
+        VOTERS => Some("can lose its topics with other voters"),
+        _ => None,
+    }
+}

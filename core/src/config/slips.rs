@@ -3,6 +3,7 @@
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
+use super::keys::harm_of_a_change;
 use super::properties::Entry;
 use crate::definitions::{Key, Scope};
 use crate::java::text::trim;
@@ -45,6 +46,9 @@ fn note(earlier: &Entry, last: &Entry) -> ConfigFinding {
     // After a forgotten backslash, a part of a secret may stand in the place of a key.
     let is_kafkas = Key::find(Scope::Broker, &last.key).is_some();
     let key = if is_kafkas { &last.key } else { "this key" };
-    let problem = problem::key_repeated(key, earlier.place.number());
+    let problem = match harm_of_a_change(key) {
+        Some(_) => problem::key_repeated_for_disks(key, earlier.place.number()),
+        None => problem::key_repeated(key, earlier.place.number()),
+    };
     ConfigFinding::new(&last.place, problem)
 }

@@ -40,12 +40,33 @@ pub struct Surroundings {
     pub(super) container: Option<InContainer>,
 }
 
+/// What creates a container.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub(super) enum Runner {
+    #[default]
+    Compose,
+    StatefulSet,
+    /// A `Deployment` or a bare `Pod`, which has no templates of claims.
+    OtherWorkload,
+}
+
+impl Runner {
+    pub(super) const fn has_pods(self) -> bool {
+        !matches!(self, Self::Compose)
+    }
+}
+
 /// What the advice on the volumes of a container depends on.
 #[derive(Debug, Clone, Default)]
 pub(super) struct InContainer {
     pub(super) image: Option<Image>,
-    pub(super) is_in_pod: bool,
-    /// The paths of the volumes of Docker, unless the node runs as root.
+    /// True for `apache/kafka-native`.
+    pub(super) is_native: bool,
+    pub(super) runner: Runner,
+    pub(super) runs_as_root: bool,
+    /// The paths of the mounts whose content goes with the container, or the pod.
+    pub(super) ephemeral: Vec<String>,
+    /// The paths of the volumes of Docker.
     pub(super) volumes_of_docker: Vec<String>,
 }
 

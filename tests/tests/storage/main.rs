@@ -5,6 +5,7 @@
 )]
 
 mod adoption;
+mod advice;
 mod callers;
 mod check;
 mod compose;

@@ -90,7 +90,7 @@ fn advertised_twice(nodes: &[Node]) -> Vec<ConfigFinding> {
             let may_be_local = is_own_machine(&listener.host) && !is_one_machine;
             // A Service leads each connection to one of its pods, and a client tries again.
             let may_be_balanced =
-                (node.surroundings.container.as_ref()).is_some_and(|it| it.is_in_pod);
+                (node.surroundings.container.as_ref()).is_some_and(|it| it.runner.has_pods());
             let Listener { name, host, port } = &listener;
             let problem = if (may_be_local || may_be_balanced) && !is_between_nodes {
                 problem::local_address_twice(name, host, *port, &other)

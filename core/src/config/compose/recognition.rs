@@ -12,6 +12,7 @@ use crate::config::deployment::instance::{Instance, are_of_a_node};
 use crate::config::deployment::reference::Reference;
 use crate::config::deployment::script::{Argument, Host};
 use crate::config::deployment::text::{Variables, has};
+use crate::config::surroundings::Runner;
 use crate::mask::is_name_of_secret;
 use crate::problems::configuration::compose as problem;
 use crate::rules::configuration::{ConfigFinding, Place};
@@ -60,7 +61,7 @@ pub(super) fn instance(
         mounts: mounts::of(service, files)?,
         seems_a_server: reference.is_some() && service.last("ports").is_some(),
         runs_as_root: user.is_some_and(|user| is_root(&user)),
-        is_in_pod: false,
+        runner: Runner::Compose,
         service_variables: Variables::new(),
         draft: None,
         gaps,

@@ -23,7 +23,7 @@ use crate::config::properties::{Entry, ServerProperties};
 use crate::config::providers::Sources;
 use crate::config::review::Review;
 use crate::config::slips;
-use crate::config::surroundings::{InContainer, JAVA_OPTIONS, Surroundings};
+use crate::config::surroundings::{InContainer, JAVA_OPTIONS, Runner, Surroundings};
 use crate::filesystem::{ErrorKind, Fault, Operation};
 use crate::problems::configuration::{compose as problem, deployment, kubernetes};
 use crate::rules::configuration::{ConfigFinding, Place};
@@ -78,7 +78,7 @@ pub(in crate::config) struct Instance {
     /// True if it has an image of Kafka, and a port for others. A client needs none.
     pub(in crate::config) seems_a_server: bool,
     pub(in crate::config) runs_as_root: bool,
-    pub(in crate::config) is_in_pod: bool,
+    pub(in crate::config) runner: Runner,
     /// The variables that the platform adds for Services, unless the container sets them.
     pub(in crate::config) service_variables: Variables,
     /// The file that an init container completes, and gives to the node in place of its variables.
@@ -216,12 +216,11 @@ impl Instance {
         let of_docker = self.mounts.targets_of(|mount| mount.is_volume_of_docker);
         InContainer {
             image: self.reference.map(|reference| reference.image),
-            is_in_pod: self.is_in_pod,
-            volumes_of_docker: if self.runs_as_root {
-                Vec::new()
-            } else {
-                of_docker
-            },
+            is_native: self.reference.is_some_and(|reference| reference.is_native),
+            runner: self.runner,
+            runs_as_root: self.runs_as_root,
+            ephemeral: self.mounts.targets_of(|mount| !mount.lasts),
+            volumes_of_docker: of_docker,
         }
     }
 

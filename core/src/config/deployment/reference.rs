@@ -5,10 +5,12 @@ use crate::config::dialect::Dialect;
 use crate::config::environment::Image;
 use crate::config::release::parse_version;
 
+const NATIVE: &str = "apache/kafka-native";
+
 /// The ends of the names. Only Confluent's are known without their owner.
 const REPOSITORIES: [(&str, Image); 9] = [
     ("apache/kafka", Image::Apache),
-    ("apache/kafka-native", Image::Apache),
+    (NATIVE, Image::Apache),
     ("bitnami/kafka", Image::Bitnami),
     ("bitnamilegacy/kafka", Image::Bitnami),
     ("bitnamisecure/kafka", Image::Bitnami),
@@ -33,6 +35,8 @@ pub(in crate::config) enum Release {
 pub(in crate::config) struct Reference {
     pub(in crate::config) image: Image,
     pub(in crate::config) release: Release,
+    /// True for `apache/kafka-native`, which has the same script but other directories.
+    pub(in crate::config) is_native: bool,
 }
 
 impl Reference {
@@ -41,7 +45,7 @@ impl Reference {
         let name = text.split_once('@').map_or(text, |(name, _)| name);
         let tagged = name.rsplit_once(':').filter(|(_, tag)| !tag.contains('/'));
         let (repository, tag) = tagged.unwrap_or((name, ""));
-        let (_, image) = REPOSITORIES.into_iter().find(|(known, _)| {
+        let (known, image) = REPOSITORIES.into_iter().find(|(known, _)| {
             let registry = repository.strip_suffix(known);
             registry.is_some_and(|before| before.is_empty() || before.ends_with(['/', UNKNOWN]))
         })?;
@@ -56,6 +60,10 @@ impl Reference {
             _ if has_version => Release::Other,
             _ => Release::NotNamed,
         };
-        Some(Self { image, release })
+        Some(Self {
+            image,
+            release,
+            is_native: known == NATIVE,
+        })
     }
 }

@@ -7,7 +7,7 @@ use super::bitnami;
 use super::configure::CLUSTER_ID;
 use super::shell::Shell;
 use crate::config::keys;
-use crate::problems::configuration::images as problem;
+use crate::problems::configuration::{Words, images as problem};
 use crate::rules::configuration::ConfigFinding;
 
 /// A variable without effect.
@@ -51,7 +51,13 @@ pub(super) fn report(shell: &mut Shell<'_>, mut found: Vec<Misnamed>) {
         shell.refuse(&cause.given, problem);
     }
     for Misnamed { given, meant } in found {
-        let note = ConfigFinding::new(shell.place(&given), problem::not_read(&given, &meant));
+        let name = meant.trim_start_matches(bitnami::PREFIX);
+        let key = name.trim_start_matches("KAFKA_").replace('_', ".");
+        let problem = match keys::harm_of_a_change(&key.to_ascii_lowercase()) {
+            Some(harm) => problem::not_read_for_disks(&given, &meant, Words(harm)),
+            None => problem::not_read(&given, &meant),
+        };
+        let note = ConfigFinding::new(shell.place(&given), problem);
         shell.result.script_notes.push(note);
     }
 }

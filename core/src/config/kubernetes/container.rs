@@ -12,6 +12,7 @@ use crate::config::deployment::reference::Reference;
 use crate::config::deployment::script::{Argument, file_name};
 use crate::config::deployment::text::{Assigned, Text, Variables};
 use crate::config::deployment::yaml::Yaml;
+use crate::config::surroundings::Runner;
 use crate::rules::configuration::{ConfigFinding, Place};
 
 pub(super) struct Container<'a> {
@@ -90,7 +91,11 @@ impl<'a> Container<'a> {
             host: pod.pod.host(),
             mounts: self.mounts,
             runs_as_root: false,
-            is_in_pod: true,
+            runner: if pod.pod.workload.is_stateful {
+                Runner::StatefulSet
+            } else {
+                Runner::OtherWorkload
+            },
             service_variables: service_variables(pod),
             draft: draft(pod)?,
             gaps: self.environment.gaps,

@@ -6,10 +6,11 @@ use alloc::string::String;
 use super::given::LISTENER_PREFIX;
 use crate::config::dialect::Dialect;
 use crate::config::findings::Findings;
+use crate::config::keys::harm_of_a_change;
 use crate::config::properties::ServerProperties;
 use crate::definitions::{Definitions, Key, Scope};
 use crate::problems::Problem;
-use crate::problems::configuration::values as problem;
+use crate::problems::configuration::{Words, values as problem};
 
 /// The beginnings of keys that others than `KafkaConfig` define.
 const OTHERS: [&str; 5] = [
@@ -63,7 +64,10 @@ fn of_no_release(name: &str, definitions: Definitions) -> Option<Problem> {
     }
     if Key::find(Scope::Topic, name).is_none() {
         let meant = definitions.nearest(Scope::Broker, name)?;
-        return Some(problem::misspelled(name, meant));
+        return Some(match harm_of_a_change(meant) {
+            Some(harm) => problem::misspelled_for_disks(name, meant, Words(harm)),
+            None => problem::misspelled(name, meant),
+        });
     }
     Some(match default_of_topics(name, definitions) {
         Some(meant) => problem::of_topics_with_default(name, &meant),

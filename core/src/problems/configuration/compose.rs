@@ -64,7 +64,8 @@ rows! {
         "Compose refuses a ${{…}} of this value. Write ${{NAME}} or ${{NAME:-default}}, or $$ for a $ \
          that the container gets.";
     dollar_in_secret(name: &str) => ValueAsTyped,
-        "{name} has a $, so Compose takes what follows for a variable, which is not set. Write $$.";
+        "{name} has a $, so Compose takes what follows for a variable, which is not set. Set that \
+         variable. If the $ is a part of the secret, write $$.";
     value_not_text(name: &str) => ComposeFile,
         "Compose refuses a list or map for {name}. Quote the value.";
     item_is_map() => ComposeFile,

@@ -1,5 +1,6 @@
 //! Nodes in containers, of Compose or of Kubernetes.
 
+use super::Words;
 use crate::problems::Problem;
 
 rows! {
@@ -81,15 +82,40 @@ rows! {
          container. Set {setting}. If the node has data, stop it and copy {path} there first.";
     volume_elsewhere(volume: &str, path: &str, data: &str, setting: &str) => NoVolume,
         "the volume at {volume} stays empty: Kafka writes to {path}, whose data goes with the \
-         container. Mount the volume at {data}, and set {setting}. If the node has data, stop it and \
-         copy {path} there first.";
+         container. Mount a new volume at {data}, and set {setting}. If the node has data, stop it \
+         and copy {path} there first.";
+    directory_unused(volume: &str, path: &str, setting: &str) => NoVolume,
+        "the volume at {volume} stays empty: Kafka writes to {path}, whose data goes with the \
+         container. Let the image's user write to the mounted directory, and set {setting}. If the \
+         node has data, stop it and copy {path} there first.";
     volume_of_root(volume: &str, data: &str, setting: &str) => VolumeOfRoot,
         "the image lacks {volume}, so a new volume there belongs to root, and the node cannot write \
-         to it. Mount the volume at {data}, and set {setting}.";
-    no_persistent_volume(path: &str) => NoVolume,
-        "{path} is on no persistent volume, so its data goes with the pod. For a new node, put it on \
-         a volume of volumeClaimTemplates.";
+         to it. For a new node, mount a volume at {data}, and set {setting}.";
+    owner_not_known() => NotChecked,
+        "not checked: whether something gives that volume to the image's user.";
+    no_persistent_volume(path: &str, source: Words, target: &str) => NoVolume,
+        "{path} is on no persistent volume, so its data goes with the pod. For a new node, mount \
+         {source} at {target} with a subPath. The pod needs an fsGroup to write there.";
     persistent_volume_unused(volume: &str, path: &str, setting: &str) => NoVolume,
         "the volume at {volume} stays empty: Kafka writes to {path}, whose data goes with the pod. \
-         For a new node, set {setting}.";
+         For a new node, set {setting}. The pod needs an fsGroup to write there.";
+
+    // The image's `VOLUME`. Its mount point stays in the volume around it, and would stop a broker
+    // there. So the advice names a new volume.
+    volume_hidden(volume: &str, path: &str, inner: &str) => VolumeHidden,
+        "the image's VOLUME {inner} hides the volume at {volume}, so the data in {path} goes with \
+         the container. Mount a new volume at {inner}. If the node has data, stop it and copy the \
+         content of {inner} there first.";
+    persistent_volume_hidden(volume: &str, path: &str, inner: &str, below: &str) => VolumeHidden,
+        "the image's VOLUME {inner} hides the volume at {volume}, so the data in {path} goes with \
+         the container. Mount the volume at {inner}, with {below} at the end of its subPath. If the \
+         node has data, copy it out before the container ends.";
+    unused_and_hidden(volume: &str, path: &str, data: &str, setting: &str) => VolumeHidden,
+        "Kafka writes to {path}, whose data goes with the container, and the image's VOLUME {data} \
+         hides that part of the volume at {volume}. Mount a new volume at {data}, and set {setting}. \
+         If the node has data, stop it and copy {path} there first.";
+    image_volume_inside(inner: &str, path: &str, data: &str, setting: &str) => VolumeHidden,
+        "the image's VOLUME {inner} is a folder in the log directory {path}, on which a broker \
+         stops. Mount a new volume at {data}, and set {setting}. If the node has data, copy all but \
+         that folder there first.";
 }

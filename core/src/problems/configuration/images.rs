@@ -60,11 +60,15 @@ rows! {
     // The names of another image
     prefix_not_read(name: &str, meant: &str) => StartScript,
         "the image's start script ends: this image does not read KAFKA_CFG_*, which are Bitnami's \
-         names. Rename {name} to {meant}, and the others likewise.";
+         names. Rename {name} to {meant}, and the others likewise. A node that has run must keep its \
+         ids and its log directories.";
     needed_not_read(name: &str, meant: &str) => StartScript,
         "the image's start script ends: this image does not read {name}. Rename it to {meant}.";
     not_read(name: &str, meant: &str) => VariableNotRead,
         "this image does not read {name}. Rename it to {meant}, or remove it.";
+    not_read_for_disks(name: &str, meant: &str, harm: Words) => VariableNotRead,
+        "this image does not read {name}. Remove it. Rename it to {meant} only for a node that has \
+         never run: one that has run {harm}.";
 
     // No file can result
     file_missing(name: &str, path: &str) => NotFound, "{name} needs the file {path}, which is missing";

@@ -37,7 +37,8 @@ rows! {
         "{key} has the path {path}, in which no provider has replaced the variable. Set the variable, \
          and list its provider in config.providers.";
     temporary(key: &str, path: &str) => TemporaryLogDirectory,
-        "{path} is in a directory that the system empties. Set {key} to a path that lasts.";
+        "{path} is in a directory that the system empties. Set {key} to a path that lasts. If the node \
+         has data, stop it and move {path} there first.";
 
     // The quorum
     no_voters() => ServerProperties,

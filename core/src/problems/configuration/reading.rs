@@ -15,6 +15,9 @@ rows! {
     key_repeated(key: &str, earlier: usize) => RepeatedKey,
         "{key} has another value in line {earlier}, which Kafka ignores. Remove the line that is not \
          meant.";
+    key_repeated_for_disks(key: &str, earlier: usize) => RepeatedKey,
+        "{key} has another value in line {earlier}, which Kafka ignores. Remove one of the lines. A \
+         node that has run must keep the value with which it has run.";
     conflict_markers() => ConflictMarkers,
         "the file has the markers of a merge conflict, and Kafka reads the lines of both sides. Finish \
          the merge.";

@@ -99,6 +99,9 @@ rows! {
     of_topics(key: &str) => UnknownKey, "{key} is a key of topics, which a node ignores.";
     of_topics_with_default(key: &str, meant: &str) => UnknownKey,
         "{key} is a key of topics, which a node ignores. Did you mean {meant}?";
+    misspelled_for_disks(key: &str, meant: &str, harm: Words) => UnknownKey,
+        "Kafka ignores the unknown key {key}. Did you mean {meant}? A node that has run without it \
+         {harm}, so remove the key there.";
     misspelled(key: &str, meant: &str) => UnknownKey,
         "Kafka ignores the unknown key {key}. Did you mean {meant}?";
 }

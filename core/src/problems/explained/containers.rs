@@ -32,7 +32,15 @@ pub(super) const CONTAINERS: Section = Section {
         Row {
             codes: &[Code::VolumeOfRoot],
             meaning: "A note: Docker creates a volume for root if the image lacks its path.",
-            help: "Mount it at the image's directory for data.",
+            help: "For a new node, mount it where the note says. Otherwise, give it to the image's \
+                   user.",
+        },
+        Row {
+            codes: &[Code::VolumeHidden],
+            meaning: "The image declares a `VOLUME` below the mounted volume. Each container gets an \
+                      empty volume there, so the data does not reach the mounted one.",
+            help: "Save the data before the container is removed. Then mount a volume at exactly \
+                   the path of the `VOLUME`.",
         },
         Row {
             codes: &[Code::ManifestFile],

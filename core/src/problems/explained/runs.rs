@@ -325,7 +325,8 @@ pub(super) const KAFKA_STORAGE: Section = Section {
             codes: &[Code::UnknownKey, Code::RemovedKey],
             meaning: "Kafka ignores the key. It is misspelt, or belongs to topics or to another \
                       release.",
-            help: "Correct the key, or remove it. If a plugin reads it, no action is needed.",
+            help: "Correct the key, or remove it. If a plugin reads it, no action is needed. A node \
+                   that has run must keep its id, its log directories and its voters.",
         },
         Row {
             codes: &[Code::StartScriptVaries],
@@ -336,7 +337,8 @@ pub(super) const KAFKA_STORAGE: Section = Section {
         Row {
             codes: &[Code::VariableNotRead],
             meaning: "The variable has the name that another image reads, so it has no effect.",
-            help: "Rename it, or remove it. Keep the cluster id with which a node was formatted.",
+            help: "Remove it, or rename it. A node that has run must keep its ids, its log \
+                   directories and its voters.",
         },
         Row {
             codes: &[Code::DefaultPassword, Code::PasswordMissing],

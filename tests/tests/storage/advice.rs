@@ -1,0 +1,122 @@
+//! The advice of `check` on volumes and on names. `tests/data/deployments/cases.tsv` has the right
+//! answers, which are model-labelled, and their sources.
+
+use krabka_format_tests::golden;
+use krabka_format_tests::storage::{Home, Ran};
+
+const DATA: &str = "/var/lib/kafka/data";
+
+/// Each image, its `VOLUME` for data, and the paths at which its user can write to a new volume. They
+/// are from the Dockerfiles.
+const IMAGES: [(&str, Option<&str>, &[&str]); 3] = [
+    (
+        "apache/kafka:4.3.1",
+        Some(DATA),
+        &[DATA, "/var/lib/kafka", "/tmp"],
+    ),
+    (
+        "confluentinc/cp-kafka:8.0.0",
+        Some(DATA),
+        &[DATA, "/var/lib/kafka", "/tmp"],
+    ),
+    ("apache/kafka-native:4.3.1", None, &["/tmp"]),
+];
+
+fn check(file: &str, text: &str) -> Ran {
+    let home = Home::bare();
+    home.write(file, text);
+    home.bash(&format!("krabka-format check --strict {file}"))
+}
+
+fn service(image: &str, volume: &str, log_dirs: &str) -> Ran {
+    let text = golden::text("deployments/compose-image-volume-advice-followed/compose.yaml")
+        .replace("apache/kafka:4.3.1", image)
+        .replace(DATA, log_dirs)
+        .replace("data:/var/lib/kafka", &format!("data:{volume}"));
+    check("compose.yaml", &text)
+}
+
+#[test]
+fn gives_each_case_its_right_answer() {
+    for row in golden::text("deployments/cases.tsv").lines().skip(1) {
+        let [case, file, right, why, _] = row.split('\t').collect::<Vec<_>>()[..] else {
+            panic!("{row}");
+        };
+        let (exit, words) = match case {
+            _ if why.starts_with("fault: the image's VOLUME") => (3, "[volume-hidden]"),
+            _ if right == "not-green" => (4, "belongs to root"),
+            "advice-1-cluster-id" => (0, "only for a node that has never run"),
+            "advice-2-log-dirs" => (0, "KAFKA_CFG_LOG_DIRS. Remove it."),
+            "advice-3-dollar" => (0, "not set. Set that variable."),
+            "advice-4-deployment" => (0, "mount a PersistentVolumeClaim"),
+            "compose-native-advice" => (0, "mount a volume at /tmp."),
+            _ => panic!("{row}"),
+        };
+        check(file, &golden::text(&format!("deployments/{case}/{file}"))).says(exit, words);
+    }
+}
+
+/// Returns the path after the last of these words.
+fn path_after<'a>(text: &'a str, words: &str) -> Option<&'a str> {
+    text.rsplit_once(words)?.1.split([',', '.', ' ']).next()
+}
+
+#[test]
+fn advises_only_a_volume_that_the_node_reaches_and_can_write() {
+    for (image, of_image, writable) in IMAGES {
+        for volume in [
+            DATA,
+            "/var/lib/kafka",
+            "/data",
+            "/bitnami/kafka",
+            "/srv/other",
+        ] {
+            for path in [
+                DATA,
+                "/var/lib/kafka/data/a",
+                "/var/lib/kafka",
+                "/data/a",
+                "/tmp/a",
+            ] {
+                let advice = service(image, volume, path).stderr;
+                let volume = path_after(&advice, "a new volume at ")
+                    .or_else(|| path_after(&advice, "a volume at "))
+                    .unwrap_or(volume);
+                let path = path_after(&advice, "KAFKA_LOG_DIRS=").unwrap_or(path);
+                let meets = |inner: &str| path.starts_with(inner) || inner.starts_with(path);
+                let is_hidden = of_image.is_some_and(|inner| meets(inner) && inner != volume);
+                assert!(
+                    path.starts_with(volume) && writable.contains(&volume) && !is_hidden,
+                    "{image} {volume} {path}: {advice}"
+                );
+                assert_eq!(service(image, volume, path).stderr, "");
+            }
+        }
+    }
+}
+
+#[test]
+fn finds_each_hidden_directory_and_no_other() {
+    for (volume, log_dirs, exit) in [
+        ("/var/lib", DATA, 3),
+        ("/var/lib/kafka/", "/tmp/a,/var/lib/kafka/data/b", 3),
+        ("/var/lib/kafka", "/var/lib/kafka/data-1", 0),
+        ("/var/lib/kafka/data/", DATA, 0),
+    ] {
+        let ran = service("apache/kafka:4.3.1", volume, log_dirs);
+        assert_eq!(ran.exit, exit, "{volume} {log_dirs}: {ran:?}");
+    }
+}
+
+#[test]
+fn warns_of_each_new_name_that_takes_a_node_from_its_disks() {
+    let text = golden::text("deployments/advice-2-log-dirs/compose.yaml");
+    for name in [
+        "CFG_LOG_DIR",
+        "CFG_METADATA_LOG_DIR",
+        "CFG_BROKER_ID",
+        "LOGS_DIRS",
+    ] {
+        check("compose.yaml", &text.replace("CFG_LOG_DIRS", name)).says(0, "that has run");
+    }
+}
