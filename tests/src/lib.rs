@@ -18,6 +18,7 @@
 //! - [`tree`] compares real directory trees, time stamps included.
 //! - [`random`] draws reproducible random values.
 //! - [`schema`] checks JSON against the schemas in docs/schema.
+//! - [`accidents`] counts the records of a disk, before and after the remedies of `doctor`.
 //! - [`golden`] reads `tests/data`.
 #![allow(
     clippy::disallowed_methods,
@@ -33,6 +34,7 @@
     reason = "builders are chained in tests, where a lost value shows at once"
 )]
 
+pub mod accidents;
 pub mod dumped;
 pub mod formatter;
 pub mod forms;

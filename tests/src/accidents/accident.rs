@@ -1,0 +1,53 @@
+//! A change to the disk of a real node.
+
+use std::fmt;
+use std::path::Path;
+
+use super::Ledger;
+use crate::golden;
+
+/// A disk, and what happens to it. It prints as a script for a shell.
+#[derive(Debug, Clone)]
+pub struct Accident {
+    /// The name for reports.
+    pub name: String,
+    /// The archive of the disk, below `tests/data`.
+    pub archive: String,
+    /// The shell commands that change the unpacked disk.
+    pub command: String,
+}
+
+impl Accident {
+    /// Unpacks the disk into a directory, and changes it.
+    pub fn unpack(&self, into: &Path) {
+        golden::unpack(&self.archive, into);
+        golden::shell(&self.script(), into);
+    }
+
+    /// Returns the commands, with the variable that they may need.
+    pub fn script(&self) -> String {
+        if !self.command.contains("$ARCHIVES") {
+            return self.command.clone();
+        }
+        let archives = golden::path("used-disks");
+        format!("ARCHIVES='{}'\n{}", archives.display(), self.command)
+    }
+
+    /// Returns the ledger of the disk as it was before any accident.
+    pub fn ledger(&self) -> &'static Ledger {
+        if self.archive.ends_with("-after-start.tar.gz") {
+            Ledger::of("used-disks/rich.tar.gz")
+        } else {
+            Ledger::of(&self.archive)
+        }
+    }
+}
+
+impl fmt::Display for Accident {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let archive = golden::path(&self.archive);
+        writeln!(f, "# {}", self.name)?;
+        writeln!(f, "cd \"$(mktemp -d)\" && tar xzf '{}'", archive.display())?;
+        writeln!(f, "{}\nkrabka-format doctor --deep d1 d2", self.script())
+    }
+}

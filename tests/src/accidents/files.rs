@@ -1,0 +1,147 @@
+//! The files of a disk, as a node finds them: links are followed.
+
+use std::collections::BTreeMap;
+use std::fs::{self, File};
+use std::io::Read as _;
+use std::path::Path;
+use std::process::Command;
+
+/// Kafka preallocates hundreds of megabytes. On these small disks, no data follows so many zeros.
+static ZEROS: [u8; 8192] = [0; 8192];
+
+/// The depth at which a cycle of links ends.
+const DEPTH: usize = 12;
+
+/// The bytes of a file.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct Content {
+    length: u64,
+    /// All but the preallocated end.
+    pub(super) bytes: Vec<u8>,
+}
+
+/// A directory, with all that is below it.
+#[derive(Debug, Default)]
+pub(super) struct Folder {
+    pub(super) path: String,
+    pub(super) files: BTreeMap<String, Content>,
+    pub(super) folders: BTreeMap<String, Folder>,
+}
+
+impl Folder {
+    /// Reads `path` below `root`. A missing directory is empty.
+    pub(super) fn read(root: &Path, path: &str) -> Self {
+        let mut folder = Self {
+            path: path.to_owned(),
+            ..Self::default()
+        };
+        for entry in fs::read_dir(root.join(path)).into_iter().flatten() {
+            let entry = entry.expect("an entry is read");
+            let name = entry.file_name().to_string_lossy().into_owned();
+            match fs::metadata(entry.path()) {
+                Ok(kind) if kind.is_file() => {
+                    folder
+                        .files
+                        .insert(name, content(&entry.path(), kind.len()));
+                }
+                Ok(kind) if kind.is_dir() && path.matches('/').count() < DEPTH => {
+                    let inner = Self::read(root, &folder.join(&name));
+                    folder.folders.insert(name, inner);
+                }
+                _ => {}
+            }
+        }
+        folder
+    }
+
+    pub(super) fn join(&self, name: &str) -> String {
+        format!("{}/{name}", self.path)
+    }
+
+    /// Returns the files at any depth, with their paths.
+    pub(super) fn all(&self) -> Vec<(String, &Content)> {
+        let own = self
+            .files
+            .iter()
+            .map(|(name, file)| (self.join(name), file));
+        own.chain(self.folders.values().flat_map(Self::all))
+            .collect()
+    }
+
+    fn text(&self, name: &str) -> Option<String> {
+        Some(String::from_utf8_lossy(&self.files.get(name)?.bytes).into_owned())
+    }
+
+    /// Returns the rest of the line of a file that begins with `key`.
+    pub(super) fn value(&self, name: &str, key: &str) -> Option<String> {
+        let text = self.text(name)?;
+        Some(text.lines().find_map(|line| line.strip_prefix(key))?.into())
+    }
+
+    pub(super) fn topic_id(&self) -> Option<String> {
+        self.value("partition.metadata", "topic_id: ")
+    }
+
+    /// Returns the offsets in a checkpoint by partition, unless the file is malformed.
+    pub(super) fn checkpoint(&self, kind: &str) -> Option<BTreeMap<String, u64>> {
+        let text = self
+            .text(&format!("{kind}-offset-checkpoint"))
+            .unwrap_or_default();
+        let entry = |line: &&str| {
+            let (partition, offset) = line.rsplit_once(' ')?;
+            Some((partition.replace(' ', "-"), offset.parse().ok()?))
+        };
+        match &text.lines().collect::<Vec<_>>()[..] {
+            [] | ["0"] => Some(BTreeMap::new()),
+            ["0", count, entries @ ..] if count.parse() == Ok(entries.len()) => {
+                entries.iter().map(entry).collect()
+            }
+            _ => None,
+        }
+    }
+
+    /// Returns a partition's offset in a checkpoint, or else 0.
+    pub(super) fn offset(&self, kind: &str, partition: &str) -> u64 {
+        self.checkpoint(kind)
+            .and_then(|mut offsets| offsets.remove(partition))
+            .unwrap_or(0)
+    }
+
+    /// Returns the files that are named as segments, with their base offsets, in order.
+    pub(super) fn segments(&self) -> Vec<(u64, &[u8])> {
+        let files = self.files.iter();
+        files
+            .filter_map(|(name, file)| Some((base_offset(name)?, &file.bytes[..])))
+            .collect()
+    }
+}
+
+/// Returns the offset in the name of a segment.
+pub(super) fn base_offset(name: &str) -> Option<u64> {
+    let digits = name
+        .strip_suffix(".log")
+        .filter(|digits| digits.len() == 20)?;
+    digits.parse().ok()
+}
+
+fn content(path: &Path, length: u64) -> Content {
+    let file = File::open(path).unwrap_or_else(|error| panic!("{}: {error}", path.display()));
+    let mut bytes = Vec::new();
+    while (bytes.len() as u64) < length && !bytes.ends_with(&ZEROS) {
+        bytes.reserve(ZEROS.len());
+        let read = (&file).take(ZEROS.len() as u64).read_to_end(&mut bytes);
+        assert_ne!(read.expect("a file is read"), 0, "the file is at rest");
+    }
+    Content { length, bytes }
+}
+
+/// Returns as much of a gzipped file as can be unpacked.
+pub(super) fn gunzipped(path: &Path) -> Vec<u8> {
+    let file = File::open(path).expect("a file opens");
+    Command::new("gzip")
+        .arg("-dc")
+        .stdin(file)
+        .output()
+        .expect("gzip starts")
+        .stdout
+}

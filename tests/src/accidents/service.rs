@@ -1,0 +1,197 @@
+//! What a sole node of Kafka 4.3.1 would serve from a disk.
+//!
+//! The model knows names, ids, checkpoints and batches. It knows no owners, no free space, and no
+//! contents of indexes or of `quorum-state`. Real nodes check it, in `tests/kafka`.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use super::batches::{self, Batch, Rest};
+use super::files::Folder;
+use super::{Ledger, METADATA};
+
+/// The fate of the ledger's batches at the next start.
+#[derive(Debug, Default)]
+pub struct Service {
+    /// The batches that a consumer gets if it reads each partition from its start.
+    pub served: BTreeSet<Batch>,
+    /// An entry that stops the node.
+    pub stop: Option<String>,
+    /// The batches in a segment of their own partition, whether or not a consumer gets that far.
+    pub(super) placed: BTreeSet<Batch>,
+    /// The batches in a segment of another partition.
+    pub(super) foreign: BTreeSet<Batch>,
+    /// By log, the entry that keeps placed batches from being served.
+    pub(super) obstacles: BTreeMap<String, String>,
+}
+
+impl Service {
+    pub(super) fn of(ledger: &Ledger, directories: &[Folder]) -> Self {
+        let mut service = Self {
+            stop: stop(directories),
+            ..Self::default()
+        };
+        let metadata = directories[0].folders.get(METADATA);
+        let replayed = metadata.map_or(0, |folder| service.replay(ledger, folder));
+        let mut loaded = BTreeSet::new();
+        for directory in directories {
+            for (name, folder) in &directory.folders {
+                let Some(log) = ledger.logs.get(name) else {
+                    continue;
+                };
+                service.place(ledger, name, folder);
+                let obstacle = if name == METADATA || log.created >= replayed {
+                    Some(directories[0].join(METADATA))
+                } else if folder.topic_id() != log.topic_id {
+                    Some(folder.join("partition.metadata"))
+                } else {
+                    if !loaded.insert(name) {
+                        service.stop = Some(folder.path.clone());
+                    }
+                    malformed_checkpoint(directory).or_else(|| service.consume(directory, name))
+                };
+                service
+                    .obstacles
+                    .extend(obstacle.map(|path| (name.clone(), path)));
+            }
+        }
+        let runs = service.stop.is_none();
+        service
+            .served
+            .retain(|batch| runs && service.placed.contains(batch));
+        service
+    }
+
+    fn place(&mut self, ledger: &Ledger, name: &str, folder: &Folder) {
+        for (base, bytes) in folder.segments() {
+            for batch in batches::anywhere(bytes) {
+                match ledger.owners.get(&batch) {
+                    Some(owner) if owner != name => self.foreign.insert(batch),
+                    Some(_) if batch.first >= base => self.placed.insert(batch),
+                    _ => false,
+                };
+            }
+        }
+    }
+
+    /// Loads the latest snapshot and the log behind it. Returns the offset that this reaches.
+    fn replay(&mut self, ledger: &Ledger, folder: &Folder) -> u64 {
+        let snapshot = folder.files.iter().rev().find_map(|(name, file)| {
+            let (end, _epoch) = name.strip_suffix(".checkpoint")?.split_once('-')?;
+            Some((end.parse::<u64>().ok()?, batches::in_order(&file.bytes).1))
+        });
+        let (mut end, rest) = snapshot.unwrap_or((0, Rest::Nothing));
+        if rest != Rest::Nothing {
+            self.stop = Some(folder.path.clone());
+            return 0;
+        }
+        // A snapshot stands for the batches before it.
+        for batch in ledger.logs[METADATA]
+            .batches
+            .iter()
+            .filter(|batch| batch.last < end)
+        {
+            self.placed.insert(*batch);
+            self.served.insert(*batch);
+        }
+        for (base, bytes) in folder.segments() {
+            let (batches, rest) = batches::in_order(bytes);
+            if base > end && (end == 0 || batches.is_empty()) {
+                self.stop = Some(folder.path.clone());
+            }
+            for (batch, _) in batches {
+                self.served.insert(batch);
+                end = end.max(batch.last + 1);
+            }
+            // Each start recovers the whole metadata log, and cuts it at the first damage.
+            if rest != Rest::Nothing {
+                break;
+            }
+        }
+        end
+    }
+
+    /// Reads a partition as a consumer does. Returns the first damaged segment.
+    fn consume(&mut self, directory: &Folder, name: &str) -> Option<String> {
+        let folder = &directory.folders[name];
+        let is_clean = directory.files.contains_key(".kafka_cleanshutdown");
+        let flushed = directory.offset("recovery-point", name);
+        let (mut position, mut damaged) = (directory.offset("log-start", name), None);
+        let segments = folder.segments();
+        for (index, (base, bytes)) in segments.iter().enumerate() {
+            let next = segments.get(index + 1).map_or(u64::MAX, |next| next.0);
+            // A fetch begins in the last segment that starts at or before it, even an empty one.
+            if next <= position {
+                continue;
+            }
+            let (batches, rest) = batches::in_order(bytes);
+            for (batch, _) in batches {
+                if batch.last >= position {
+                    self.served.insert(batch);
+                    position = batch.last + 1;
+                }
+            }
+            if rest != Rest::Nothing {
+                damaged.get_or_insert(folder.join(&format!("{base:020}.log")));
+                // Recovery drops all later segments. Rebuilding an index cuts only this one.
+                let has_index = folder.files.contains_key(&format!("{base:020}.index"));
+                if has_index && (rest == Rest::Damaged || !is_clean && next > flushed) {
+                    break;
+                }
+            }
+        }
+        damaged
+    }
+}
+
+/// Returns the checkpoint that takes a log directory offline.
+fn malformed_checkpoint(directory: &Folder) -> Option<String> {
+    let mut kinds = ["recovery-point", "log-start", "replication", "cleaner"].into_iter();
+    let kind = kinds.find(|kind| directory.checkpoint(kind).is_none())?;
+    Some(directory.join(&format!("{kind}-offset-checkpoint")))
+}
+
+/// Returns an entry whose name or id stops the node.
+fn stop(directories: &[Folder]) -> Option<String> {
+    let mut ids = BTreeSet::new();
+    for (index, directory) in directories.iter().enumerate() {
+        let value = |key| directory.value("meta.properties", key);
+        let is_twin = value("directory.id=").is_some_and(|id| !ids.insert(id));
+        if value("cluster.id=").is_none() || is_twin {
+            return Some(directory.join("meta.properties"));
+        }
+        for (name, folder) in &directory.folders {
+            let stops = match topic(name) {
+                None => true,
+                Some(_) if name == METADATA && index > 0 => true,
+                Some("__cluster_metadata") if name != METADATA => false,
+                Some(_) => folder.files.keys().any(|name| lacks_an_offset(name)),
+            };
+            if stops {
+                return Some(folder.path.clone());
+            }
+        }
+    }
+    malformed_checkpoint(&directories[0])
+}
+
+/// Returns the topic that Kafka reads in the name of a directory.
+fn topic(name: &str) -> Option<&str> {
+    let is_marked = ["-delete", "-future", "-stray"]
+        .iter()
+        .any(|mark| name.ends_with(mark));
+    let name = if is_marked {
+        name.rsplit_once('.')?.0
+    } else {
+        name
+    };
+    let (topic, number) = name.rsplit_once('-')?;
+    (!topic.is_empty() && number.parse::<i32>().is_ok()).then_some(topic)
+}
+
+fn lacks_an_offset(name: &str) -> bool {
+    let kinds = [".log", ".index", ".timeindex", ".txnindex", ".snapshot"];
+    kinds.iter().any(|kind| name.ends_with(kind))
+        && name
+            .split_once('.')
+            .is_some_and(|(offset, _)| offset.parse::<u64>().is_err())
+}

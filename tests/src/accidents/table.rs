@@ -1,0 +1,161 @@
+//! The tables in `tests/data/accidents`, and what is demanded for their rows.
+
+use std::env;
+
+use super::{Accident, DIRECTORIES, Fault, Judgement, Operator, Property};
+use crate::golden;
+
+/// A step that only a person can take, since the disks do not show that it is right.
+struct Step {
+    row: &'static str,
+    /// The words with which the answer has to ask for it.
+    words: &'static str,
+    command: &'static str,
+    directories: [&'static str; 2],
+    flags: &'static [&'static str],
+}
+
+const STEPS: [Step; 4] = [
+    Step {
+        row: "cp-into-existing-nested",
+        words: "log.dirs",
+        command: "sed -i 's|^log.dirs=.*|log.dirs=d1,d2/d2|' server.properties",
+        directories: ["d1", "d2/d2"],
+        flags: &[],
+    },
+    Step {
+        row: "data-one-level-down-parent-formatted",
+        words: "log.dirs",
+        command: "sed -i 's|^log.dirs=.*|log.dirs=d1/data,d2/data|' server.properties",
+        directories: ["d1/data", "d2/data"],
+        flags: &[],
+    },
+    Step {
+        row: "tmpfiles-removed-write-once-files",
+        words: "--cluster-id",
+        command: "true",
+        directories: DIRECTORIES,
+        flags: &["--cluster-id", "4L6g3nShT-eMCtK--X86sw"],
+    },
+    Step {
+        row: "cloned-vm-node-id-edited",
+        words: "node id",
+        command: "sed -i 's/^node.id=2/node.id=1/; s/voters=2@/voters=1@/' d?/meta.properties *.properties",
+        directories: DIRECTORIES,
+        flags: &[],
+    },
+];
+
+/// Rows that no command can cure: a person has to make room, or to mount the disk for writing.
+const UNWRITABLE: [&str; 7] = [
+    "root-data-disk-full",
+    "root-metadata-disk-full",
+    "root-data-disk-no-inodes",
+    "root-metadata-disk-16k-free",
+    "root-ext4-data-disk-full",
+    "root-data-disk-read-only",
+    "root-metadata-disk-read-only",
+];
+
+/// Disks on which a node has started after the accident, and the records that it has served.
+const AFTER_A_START: [(&str, usize); 2] = [("stray-after-start", 383), ("gzip-after-start", 191)];
+
+/// An accident with a name.
+#[derive(Debug, Clone)]
+pub struct Row {
+    /// What has happened.
+    pub accident: Accident,
+    /// The records that a real node has served without a remedy, if that was measured.
+    pub records: Option<usize>,
+}
+
+impl Row {
+    /// Returns the rows of the table `states` or `unseen`.
+    pub fn all(table: &str) -> Vec<Self> {
+        let text = golden::text(&format!("accidents/{table}.tsv"));
+        let row = |line: &str| {
+            let columns: Vec<&str> = line.split('\t').collect();
+            let count = |word: &&str| word.replace('-', "0").parse().expect("a count");
+            Self {
+                accident: Accident {
+                    name: columns[0].into(),
+                    archive: format!("used-disks/{}", columns[1]),
+                    command: columns[3].into(),
+                },
+                records: columns.get(6).map(count),
+            }
+        };
+        text.lines().skip(1).map(row).collect()
+    }
+
+    /// Returns the rows of `states`, and the disks after a start.
+    pub fn measured() -> Vec<Self> {
+        let mut rows = Self::all("states");
+        rows.extend(AFTER_A_START.map(|(name, records)| Self {
+            accident: Accident {
+                name: name.into(),
+                archive: format!("accidents/{name}.tar.gz"),
+                command: "true".into(),
+            },
+            records: Some(records),
+        }));
+        rows
+    }
+
+    /// Keeps the rows whose names begin with a word of the variable `ACCIDENTS`, if it is set.
+    pub fn chosen(mut rows: Vec<Self>) -> Vec<Self> {
+        if let Ok(words) = env::var("ACCIDENTS") {
+            rows.retain(|row| {
+                words
+                    .split_whitespace()
+                    .any(|word| row.accident.name.starts_with(word))
+            });
+            assert!(!rows.is_empty(), "ACCIDENTS names no row of this test");
+        }
+        rows
+    }
+
+    /// Returns whether root runs the command, on the disk of another user.
+    pub fn needs_root(&self) -> bool {
+        self.accident.name.starts_with("root-")
+    }
+
+    /// Returns whether the node has to serve all records in the end.
+    pub fn demands_a_cure(&self, judgement: &Judgement) -> bool {
+        judgement.before.has_all() && !UNWRITABLE.contains(&self.accident.name.as_str())
+    }
+
+    /// Follows the remedies, takes the row's step if they leave one, and demands the cure.
+    pub fn judge(&self, mut operator: Operator) -> Judgement {
+        let uncured = |detail| Fault {
+            property: Property::Cured,
+            detail,
+        };
+        let ledger = self.accident.ledger();
+        let mut judgement = Judgement::of(ledger, &operator);
+        let step = STEPS.iter().find(|step| step.row == self.accident.name);
+        let is_well = judgement.is_cured() && judgement.followed.last.verdict() == "starts";
+        if let Some(step) = step.filter(|_| !is_well) {
+            if !judgement.followed.last.says(step.words) {
+                judgement
+                    .faults
+                    .push(uncured(format!("no finding says {:?}", step.words)));
+            }
+            golden::shell(step.command, &operator.root);
+            operator.directories = step.directories.into();
+            operator.flags.extend(step.flags);
+            let next = Judgement::of(ledger, &operator);
+            judgement.after = next.after;
+            judgement.faults.extend(next.faults);
+            judgement.followed.last = next.followed.last;
+            judgement.followed.rounds += next.followed.rounds;
+        }
+        if self.demands_a_cure(&judgement) && !judgement.is_cured() {
+            let (served, all) = (judgement.after.service.served.len(), ledger.owners.len());
+            judgement.faults.push(uncured(format!(
+                "the model serves {served} of {all} batches"
+            )));
+        }
+        judgement
+    }
+}

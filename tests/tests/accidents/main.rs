@@ -1,0 +1,52 @@
+//! The remedies of `doctor` bring records back, and take none out of service.
+//!
+//! | variable | meaning |
+//! |---|---|
+//! | `KRABKA_FORMAT_SEED=7` | the seed of the first random accident; each further one has the next |
+//! | `KRABKA_FORMAT_ACCIDENTS=1000` | the number of random accidents |
+//! | `ACCIDENTS='cron- dup-'` | only the rows of the table whose names begin so |
+//! | `KRABKA_FORMAT_BIN=PATH` | the program under test |
+#![allow(clippy::print_stdout, reason = "the results are reports")]
+
+mod reader;
+mod tally;
+
+use std::env;
+
+use krabka_format_tests::accidents::{Accident, Judgement, Operator, Row};
+
+use crate::tally::Tally;
+
+fn number(variable: &str, default: u64) -> u64 {
+    env::var(variable).map_or(default, |value| value.parse().expect(variable))
+}
+
+#[test]
+fn random_accidents_lose_no_record() {
+    let seed = number("KRABKA_FORMAT_SEED", 1);
+    let mut tally = Tally::default();
+    for index in 0..number("KRABKA_FORMAT_ACCIDENTS", 100) {
+        let disk = tempfile::tempdir().unwrap();
+        let accident = Accident::drawn(seed.wrapping_add(index), disk.path());
+        let judgement = Judgement::of(accident.ledger(), &Operator::new(disk.path()));
+        tally.add(&accident, &judgement);
+    }
+    tally.finish("random accidents");
+}
+
+#[test]
+fn measured_accidents_are_cured_if_their_records_are_there() {
+    let rows = Row::chosen(Row::measured()).into_iter();
+    let (of_root, rows): (Vec<Row>, Vec<Row>) = rows.partition(Row::needs_root);
+    println!(
+        "{} rows of root are left to `make test-nodes SUITE=doctor`",
+        of_root.len()
+    );
+    let mut tally = Tally::default();
+    for row in rows {
+        let disk = tempfile::tempdir().unwrap();
+        row.accident.unpack(disk.path());
+        tally.add(&row.accident, &row.judge(Operator::new(disk.path())));
+    }
+    tally.finish("measured accidents");
+}

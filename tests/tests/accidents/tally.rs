@@ -1,0 +1,74 @@
+//! The counts of a run, and the report of each failure.
+
+use std::collections::BTreeMap;
+
+use krabka_format_tests::accidents::{Accident, Judgement, Property};
+
+#[derive(Debug, Default)]
+pub(crate) struct Tally {
+    all: usize,
+    /// The accidents that take batches out of service, and leave all of them on the disks.
+    curable: usize,
+    cured: usize,
+    harmed: usize,
+    /// The number of accidents, by the rounds of commands that they took.
+    rounds: BTreeMap<usize, usize>,
+    faults: BTreeMap<Property, usize>,
+    failed: Vec<String>,
+}
+
+impl Tally {
+    /// Prints a failure at once. All but its commands are comments, so that it can be pasted.
+    pub(crate) fn add(&mut self, accident: &Accident, judgement: &Judgement) {
+        let Judgement {
+            before,
+            after,
+            followed,
+            faults,
+        } = judgement;
+        let is_curable = before.has_all() && !before.serves_all();
+        self.all += 1;
+        self.curable += usize::from(is_curable);
+        self.cured += usize::from(is_curable && judgement.is_cured());
+        self.harmed += usize::from(faults.iter().any(|fault| fault.property.is_about_harm()));
+        *self.rounds.entry(followed.rounds).or_default() += 1;
+        if faults.is_empty() {
+            return;
+        }
+        let mut lines = vec![
+            format!("at first: {}", followed.first),
+            format!("after {} rounds: {}", followed.rounds, followed.last),
+        ];
+        lines.extend(
+            after
+                .service
+                .stop
+                .iter()
+                .map(|path| format!("{path} stops the node")),
+        );
+        for fault in faults {
+            *self.faults.entry(fault.property).or_default() += 1;
+            lines.push(fault.to_string());
+        }
+        println!("\n{accident}# {}", lines.join("\n# "));
+        self.failed.push(accident.name.clone());
+    }
+
+    pub(crate) fn finish(self, title: &str) {
+        let Self {
+            all,
+            curable,
+            cured,
+            harmed,
+            rounds,
+            faults,
+            failed,
+        } = self;
+        println!(
+            "\n{all} {title}: {} failed, {harmed} harmed; fully cured: {cured} of the {curable} \
+             sick disks that have all records; by rounds: {rounds:?}; violations: {faults:?}",
+            failed.len()
+        );
+        assert!(failed.is_empty(), "{}", failed.join(" "));
+    }
+}
