@@ -135,13 +135,21 @@ fn content(path: &Path, length: u64) -> Content {
     Content { length, bytes }
 }
 
-/// Returns as much of a gzipped file as can be unpacked.
-pub(super) fn gunzipped(path: &Path) -> Vec<u8> {
+/// Returns as much of a file as can be unpacked, if it is compressed.
+pub(super) fn unpacked(path: &Path, content: &Content) -> Option<Vec<u8>> {
+    let program = match content.bytes[..] {
+        [0x1f, 0x8b, ..] => "gzip",
+        [0xfd, b'7', b'z', ..] => "xz",
+        [0x28, 0xb5, 0x2f, 0xfd, ..] => "zstd",
+        _ => return None,
+    };
     let file = File::open(path).expect("a file opens");
-    Command::new("gzip")
-        .arg("-dc")
-        .stdin(file)
-        .output()
-        .expect("gzip starts")
-        .stdout
+    Some(
+        Command::new(program)
+            .arg("-dc")
+            .stdin(file)
+            .output()
+            .expect(program)
+            .stdout,
+    )
 }

@@ -4,10 +4,8 @@ use std::collections::BTreeMap;
 use std::path::Path;
 
 use super::batches::{self, Batch};
-use super::files::{Content, Folder, gunzipped};
+use super::files::{Content, Folder, unpacked};
 use super::{DIRECTORIES, Ledger, Service};
-
-const GZIP: [u8; 2] = [0x1f, 0x8b];
 
 /// A disk at one moment.
 #[derive(Debug)]
@@ -30,10 +28,7 @@ impl Survey {
         let directories: Vec<Folder> = names.iter().map(|name| Folder::read(root, name)).collect();
         let mut places = BTreeMap::<Batch, Vec<String>>::new();
         for (path, file) in directories.iter().flat_map(Folder::all) {
-            let unpacked = file
-                .bytes
-                .starts_with(&GZIP)
-                .then(|| gunzipped(&root.join(&path)));
+            let unpacked = unpacked(&root.join(&path), file);
             for batch in batches::anywhere(unpacked.as_ref().unwrap_or(&file.bytes)) {
                 if ledger.owners.contains_key(&batch) {
                     places.entry(batch).or_default().push(path.clone());

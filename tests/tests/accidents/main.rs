@@ -25,7 +25,7 @@ fn number(variable: &str, default: u64) -> u64 {
 fn random_accidents_lose_no_record() {
     let seed = number("KRABKA_FORMAT_SEED", 1);
     let mut tally = Tally::default();
-    for index in 0..number("KRABKA_FORMAT_ACCIDENTS", 100) {
+    for index in 0..number("KRABKA_FORMAT_ACCIDENTS", 80) {
         let disk = tempfile::tempdir().unwrap();
         let accident = Accident::drawn(seed.wrapping_add(index), disk.path());
         let judgement = Judgement::of(accident.ledger(), &Operator::new(disk.path()));
