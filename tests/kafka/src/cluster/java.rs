@@ -82,7 +82,7 @@ pub(super) fn program_of_user(
     let mut copy = Command::new("sh");
     copy.args([
         "-ec",
-        r#"mkdir -p lib; cp "$1"/*.jar "$2"/* lib; chmod -R a+rX lib"#,
+        r#"mkdir -p lib; cp -u "$1"/*.jar "$2"/* lib; chmod -R a+rX lib"#,
         "sh",
     ]);
     let copied = copy.args([release.jars(), classes]).current_dir(directory);

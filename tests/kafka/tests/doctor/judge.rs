@@ -1,12 +1,15 @@
 //! Starts a real node on a disk, and says what it does.
 
-use std::fmt;
 use std::path::Path;
 use std::thread::sleep;
 use std::time::{Duration, Instant};
+use std::{fmt, fs};
 
 use krabka_format_kafka_tests::cluster::{Host, Partition, Phase, Probe};
 use krabka_format_kafka_tests::release::Release;
+use krabka_format_tests::accidents::Operator;
+use krabka_format_tests::forms::binary;
+use krabka_format_tests::golden::shell;
 use tempfile::TempDir;
 
 use crate::disk::{Disk, Properties, client_port};
@@ -20,11 +23,14 @@ pub(crate) const PARTITIONS: [Partition; 4] =
 /// Each partition has this many records, with the values `value-0`, `value-1` and so on.
 pub(crate) const RECORDS: usize = 30;
 
+/// The id of a user who is not root, and of that user's group.
+pub(crate) const USER: u32 = 65_534;
+
 const WRITTEN: &str = "written after the start";
 const PAUSE: Duration = Duration::from_millis(100);
 
 /// The time in which a ready node writes its checkpoints and runs its first periodic tasks.
-const SETTLING: Duration = Duration::from_secs(2);
+pub(crate) const SETTLING: Duration = Duration::from_secs(2);
 
 // A trial counts once, so no limit may be one that a healthy node reaches on a busy machine. Only
 // a node that hangs, or refuses a partition, makes a trial last as long as a limit.
@@ -37,7 +43,7 @@ pub(crate) const SERVICE: Duration = Duration::from_secs(20);
 const REPLICATION: Duration = Duration::from_mins(2);
 
 /// A partition is asked at least this many times. Unlike a limit, that slows down with the machine.
-const LEAST_ROUNDS: u32 = 20;
+pub(crate) const LEAST_ROUNDS: u32 = 20;
 
 /// A broker's limits in milliseconds. A heartbeat must be answered before the next is due.
 const LIMITS: [(&str, u32); 3] = [
@@ -86,6 +92,7 @@ pub(crate) struct Judge {
     peers: Host,
     pub(crate) probe: Probe,
     directory: TempDir,
+    user: Option<u32>,
 }
 
 impl Judge {
@@ -96,12 +103,42 @@ impl Judge {
             peers: Host::new(release, &directory.path().join("peers.log")),
             probe: Probe::start(directory.path()),
             directory,
+            user: None,
         }
     }
 
     /// Returns the directory of the logs.
     pub(crate) fn directory(&self) -> &Path {
         self.directory.path()
+    }
+
+    /// Runs the nodes and the program as [`USER`] from now on, which needs root.
+    pub(crate) fn become_user(&mut self) {
+        if self.user.replace(USER).is_none() {
+            // The user may have no access to the project.
+            fs::copy(binary(), self.directory().join("krabka-format")).unwrap();
+            shell(&format!("chown -R {USER} ."), self.directory());
+            self.host.run_as(USER);
+        }
+    }
+
+    /// Gives a disk to the user of the nodes.
+    pub(crate) fn own(&self, disk: &Disk) {
+        if let Some(user) = self.user {
+            shell(&format!("chown -R {user}:{user} ."), disk.path());
+        }
+    }
+
+    /// Returns an operator who is the user of the nodes.
+    pub(crate) fn operator(&self, disk: &Disk) -> Operator {
+        let program = self
+            .user
+            .map_or_else(binary, |_| self.directory().join("krabka-format"));
+        Operator {
+            program,
+            user: self.user,
+            ..Operator::new(disk.path())
+        }
     }
 
     /// Starts the nodes of a disk, reads and writes every partition, and stops the nodes.

@@ -8,9 +8,10 @@
 //! |---|---|
 //! | `STATES='more states/clean'` | only these tables and rows |
 //! | `REMEDIES=no` | do not try the printed commands |
-//! | `JUDGES=3` | the number of trials at the same time |
+//! | `JUDGES=8` | the number of trials at the same time |
 //!
 //! `used.rs` does the same for `tests/data/used-disks/more.tsv`, whose rows `USED='NAME…'` chooses.
+//! `accidents.rs` and `unseen.rs` count the records that a node serves after the remedies.
 //!
 //! The other ignored tests write the data. To add a state, add a row with a name and a command,
 //! and run this program with `--ignored record::`.
@@ -20,20 +21,25 @@
 )]
 #![allow(clippy::print_stdout, reason = "the results are reports")]
 
+mod accidents;
 mod agreement;
 mod bases;
+mod census;
 mod comparison;
 mod disk;
 mod full;
 mod healthy;
 mod judge;
+mod leftovers;
 mod log;
 mod owners;
 mod random;
 mod record;
+mod recovery;
 mod remedy;
 mod report;
 mod table;
+mod unseen;
 mod upgrades;
 mod used;
 mod workers;

@@ -7,16 +7,13 @@ use std::os::unix::process::CommandExt as _;
 use std::process::Command;
 
 use krabka_format_kafka_tests::release::Release;
-use krabka_format_tests::forms::binary;
 use krabka_format_tests::golden::shell;
 
 use crate::disk::Disk;
-use crate::judge::Judge;
+use crate::judge::{Judge, USER};
 use crate::report::Report;
 use crate::table::Verdict;
 use crate::{log, remedy};
-
-const USER: u32 = 65_534;
 
 fn with_a_partition_of_root(partition: &str) -> Disk {
     let disk = Disk::unpacked("base");
@@ -38,13 +35,10 @@ fn a_partition_of_root_stops_the_node_of_another_user() {
         writeln!(io::stderr(), "owners were NOT tested: this needs root").unwrap();
         return;
     }
-    // The user may have no access to the project.
-    let program = judge.directory().join("krabka-format");
-    fs::copy(binary(), &program).unwrap();
-    shell(&format!("chown -R {USER} ."), judge.directory());
-    judge.host.run_as(USER);
+    judge.become_user();
+    let copy = judge.directory().join("krabka-format");
     let ask = |disk: &Disk| {
-        let mut program = Command::new(&program);
+        let mut program = Command::new(&copy);
         program.uid(USER).gid(USER);
         Report::ask_with(program, disk, &[])
     };
