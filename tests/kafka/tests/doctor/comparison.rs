@@ -1,9 +1,10 @@
 //! Compares what `doctor` says about one state with what a node does, before and after the remedy.
 
 use krabka_format_kafka_tests::release::Release;
+use krabka_format_tests::accidents::{Fault, Ledger, Operator, Property, Survey};
 
 use crate::disk::Disk;
-use crate::judge::{Judge, Outcome};
+use crate::judge::{Judge, Outcome, PARTITIONS, RECORDS};
 use crate::report::Report;
 use crate::table::{State, Verdict};
 use crate::{log, remedy};
@@ -29,7 +30,7 @@ pub(crate) enum Remedy {
     None,
     /// The commands were not run.
     Untried,
-    /// No file is lost, the node is not worse than before, and it does what `doctor` then says.
+    /// No file or record is lost, the node is no worse than before, and does what `doctor` then says.
     Worked(Verdict),
     Failed,
 }
@@ -91,11 +92,30 @@ impl Comparison {
     }
 }
 
+fn survey(disk: &Disk) -> Survey {
+    Survey::of(Ledger::of("node-states/base.tar.gz"), disk.path())
+}
+
+/// Returns how the remedies have lost records, if they have.
+fn loss(before: &Survey, disk: &Disk) -> Option<Fault> {
+    let faults = Fault::all(before, &survey(disk), &Operator::new(disk.path()).ask());
+    // What was in service is known from the real node.
+    faults
+        .into_iter()
+        .find(|fault| fault.property != Property::StaysInService)
+}
+
 /// Returns what the node does after the remedy, or else what is wrong with the remedy.
 fn remedied(judge: &mut Judge, state: &State, before: &Outcome) -> Result<Verdict, String> {
     let disk = Disk::of(state);
+    // The other disks have peers, which the model of a sole node does not know.
+    let survey = (state.disk == "base").then(|| survey(&disk));
     let report = remedy::apply(&disk)?;
+    let loss = survey.and_then(|before| loss(&before, &disk));
     let after = judge.trial(&disk);
+    if let Some(loss) = loss.filter(|_| after.read < PARTITIONS.len() * RECORDS) {
+        return Err(format!("the node {after}, and {loss}"));
+    }
     if after.verdict > before.verdict || after.read < before.read {
         return Err(format!(
             "the node {after}, which is worse: before, it {before}"

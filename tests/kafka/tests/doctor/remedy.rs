@@ -7,7 +7,7 @@ use crate::disk::Disk;
 use crate::report::{Report, search_path};
 
 /// A remedy may uncover the next finding, so `doctor` is asked this many times.
-const ROUNDS: usize = 3;
+const ROUNDS: usize = 4;
 
 /// Runs the commands for a disk, and returns what `doctor` says then.
 ///

@@ -15,6 +15,7 @@ use crate::table::Verdict;
 #[derive(Debug, Clone, Deserialize)]
 pub(crate) struct Report {
     verdict: String,
+    command: Option<String>,
     pub(crate) findings: Vec<Finding>,
 }
 
@@ -61,8 +62,11 @@ impl Report {
         self.verdict == "unknown" && self.alarms().all(|finding| finding.code == "cut-at-start")
     }
 
-    /// Returns the commands of all findings that are not notes.
+    /// Returns the command for all remedies, or else those of the findings that are not notes.
     pub(crate) fn commands(&self) -> Vec<&str> {
+        if let Some(command) = &self.command {
+            return vec![command];
+        }
         self.alarms()
             .filter_map(|finding| finding.command.as_deref())
             .collect()

@@ -3,7 +3,8 @@
 //! A node `starts` if a consumer with `read_committed` gets the records that it gets from the
 //! unchanged disk, and if the log cleaner goes on compacting.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::OnceLock;
 use std::thread::sleep;
 use std::time::{Duration, Instant};
 use std::{env, fs};
@@ -16,7 +17,7 @@ use crate::disk::{Disk, client_port};
 use crate::judge::{Judge, SERVICE};
 use crate::report::Report;
 use crate::table::Verdict;
-use crate::{log, remedy};
+use crate::{log, remedy, workers};
 
 /// With these settings, no record expires, and each write to a compacted topic is compacted soon.
 const SETTINGS: &str = "
@@ -107,99 +108,104 @@ fn compacts(judge: &mut Judge, port: u16, partition: Partition) -> bool {
     })
 }
 
-/// A judge that knows what the unchanged disks serve.
-struct Trials {
-    judge: Judge,
-    unchanged: BTreeMap<String, Served>,
+/// Returns what the disk of a state serves without the state's command.
+fn unchanged(judge: &mut Judge, state: &UsedState) -> Served {
+    let archive = &state.archive;
+    // This disk has a partition twice, and none of those that are compared.
+    let command = if archive.starts_with("dir-move") {
+        "rm -r d1/mvc-0"
+    } else {
+        "true"
+    };
+    let disk = disk(&UsedState {
+        command: command.into(),
+        ..state.clone()
+    });
+    let (observed, log) = observe(judge, archive, &disk);
+    let served = observed
+        .unwrap_or_else(|| panic!("{archive}: {}", log::fatal_line(&log)))
+        .served;
+    assert!(
+        served
+            .iter()
+            .all(|(offsets, error)| !offsets.is_empty() && error.is_none())
+    );
+    served
 }
 
-impl Trials {
-    fn verdict(&mut self, state: &UsedState, changed: &Disk) -> (Verdict, String) {
-        let (judge, archive) = (&mut self.judge, &state.archive);
-        let unchanged = self.unchanged.entry(archive.clone()).or_insert_with(|| {
-            // This disk has a partition twice, and none of those that are compared.
-            let command = if archive.starts_with("dir-move") {
-                "rm -r d1/mvc-0"
-            } else {
-                "true"
-            };
-            let command = command.into();
-            let (observed, log) = observe(
-                judge,
-                archive,
-                &disk(&UsedState {
-                    command,
-                    ..state.clone()
-                }),
-            );
-            let served = observed
-                .unwrap_or_else(|| panic!("{archive}: {}", log::fatal_line(&log)))
-                .served;
-            assert!(
-                served
-                    .iter()
-                    .all(|(offsets, error)| !offsets.is_empty() && error.is_none())
-            );
-            served
-        });
-        let (observed, log) = observe(judge, archive, changed);
-        let verdict = match observed {
-            None => Verdict::Fails,
-            Some(node) if node.has_cleaner && node.served == *unchanged => Verdict::Starts,
-            Some(_) => Verdict::Degraded,
-        };
-        (verdict, log)
+fn verdict(observed: Option<&Observed>, unchanged: &Served) -> Verdict {
+    match observed {
+        None => Verdict::Fails,
+        Some(node) if node.has_cleaner && node.served == *unchanged => Verdict::Starts,
+        Some(_) => Verdict::Degraded,
     }
+}
 
-    /// Returns what is wrong with the row, with `doctor`'s answer, or with its remedy.
-    fn faults(&mut self, state: &UsedState) -> Vec<String> {
-        let changed = disk(state);
-        let report = Report::deep(&changed);
-        let (node, log) = self.verdict(state, &changed);
-        let mut faults = Vec::new();
-        if node.to_string() != state.node || report.verdict() != Some(node) {
+/// Returns whether a record of the unchanged disk was served before, and is not served after.
+fn has_lost(unchanged: &Served, before: &Served, after: &Served) -> bool {
+    (0..unchanged.len()).any(|index| {
+        let [unchanged, before, after] = [unchanged, before, after]
+            .map(|served| served[index].0.iter().collect::<BTreeSet<_>>());
+        !(&unchanged & &before).is_subset(&after)
+    })
+}
+
+/// Returns what is wrong with the row, with `doctor`'s answer, or with its remedy.
+fn faults(judge: &mut Judge, state: &UsedState, unchanged: &Served) -> Vec<String> {
+    let changed = disk(state);
+    let report = Report::deep(&changed);
+    let (untreated, log) = observe(judge, &state.archive, &changed);
+    let node = verdict(untreated.as_ref(), unchanged);
+    let mut faults = Vec::new();
+    if node.to_string() != state.node || report.verdict() != Some(node) {
+        faults.push(format!(
+            "the table has {}, doctor {report}, the node {node}",
+            state.node
+        ));
+    }
+    let foretold = report.foretold();
+    if !foretold.is_empty() && !foretold.iter().any(|line| log::has(&log, line)) {
+        faults.push(format!("the log has none of {foretold:?}"));
+    }
+    let mends = report
+        .commands()
+        .iter()
+        .any(|command| command.contains(" repair "));
+    if mends {
+        let remedied = disk(state);
+        let report = remedy::apply(&remedied).unwrap();
+        let (treated, _) = observe(judge, &state.archive, &remedied);
+        let after = verdict(treated.as_ref(), unchanged);
+        if let (Some(before), Some(after)) = (&untreated, &treated)
+            && has_lost(unchanged, &before.served, &after.served)
+        {
+            faults.push("the remedy takes records out of service".into());
+        }
+        if after > node || report.verdict() != Some(after) {
             faults.push(format!(
-                "the table has {}, doctor {report}, the node {node}",
-                state.node
+                "after the remedy, doctor says {report}, the node {after}"
             ));
         }
-        let foretold = report.foretold();
-        if !foretold.is_empty() && !foretold.iter().any(|line| log::has(&log, line)) {
-            faults.push(format!("the log has none of {foretold:?}"));
-        }
-        let mends = report
-            .commands()
-            .iter()
-            .any(|command| command.contains(" repair "));
-        if mends {
-            let remedied = disk(state);
-            let report = remedy::apply(&remedied).unwrap();
-            let (after, _) = self.verdict(state, &remedied);
-            if after > node || report.verdict() != Some(after) {
-                faults.push(format!(
-                    "after the remedy, doctor says {report}, the node {after}"
-                ));
-            }
-            println!("{}: {node}, and after the remedy {after}", state.name);
-        } else {
-            println!("{}: {node}", state.name);
-        }
-        faults
-            .iter()
-            .map(|fault| format!("{}: {fault}", state.name))
-            .collect()
+        println!("{}: {node}, and after the remedy {after}", state.name);
+    } else {
+        println!("{}: {node}", state.name);
     }
+    faults
+        .iter()
+        .map(|fault| format!("{}: {fault}", state.name))
+        .collect()
 }
 
 fn assert_agreement(release: Release, states: &[UsedState]) {
-    let mut trials = Trials {
-        judge: Judge::new(release),
-        unchanged: BTreeMap::new(),
-    };
-    let faults: Vec<String> = states
+    let known: BTreeMap<_, _> = states
         .iter()
-        .flat_map(|state| trials.faults(state))
+        .map(|state| (&state.archive, OnceLock::new()))
         .collect();
+    let faults = workers::each(release, states, |judge, state| {
+        let unchanged = known[&state.archive].get_or_init(|| unchanged(judge, state));
+        faults(judge, state, unchanged)
+    })
+    .concat();
     assert!(faults.is_empty(), "{faults:#?}");
 }
 
