@@ -7,7 +7,7 @@ use krabka_format_kafka_tests::release::Release;
 use crate::comparison::{Comparison, Remedy};
 use crate::table::Verdict::{Fails, Starts};
 use crate::table::{self, State};
-use crate::workers;
+use crate::{log, workers};
 
 /// One state of each kind, none of which depends on a race in the node.
 const SAMPLE: [&str; 13] = [
@@ -31,11 +31,21 @@ const HEADER: &str = "\
 | `fails` where it starts | foretold lines logged | remedies that worked | of these, it starts |
 |---|---|---|---|---|---|---|---|---|---|";
 
+fn waits_for_a_limit(state: &State) -> bool {
+    [log::NEVER_READY, log::UNREGISTERED]
+        .iter()
+        .any(|line| state.fatal_line.contains(line))
+}
+
 fn compare(release: Release, states: &[State]) -> Vec<Comparison> {
     let remedies = env::var("REMEDIES").as_deref() != Ok("no");
-    let all = workers::each(release, states, |judge, state| {
+    // The other judges work while these rows wait. At the end, they would be idle.
+    let mut states = states.to_vec();
+    states.sort_by_key(|state| !waits_for_a_limit(state));
+    let mut all = workers::each(release, &states, |judge, state| {
         Comparison::of(judge, release, state, remedies)
     });
+    all.sort_by_key(|one| one.table);
     println!("{HEADER}");
     for table in all.chunk_by(|one, next| one.table == next.table) {
         println!("{}", row(release, table[0].table, table));

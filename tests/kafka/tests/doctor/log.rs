@@ -3,7 +3,7 @@
 /// The maximum number of characters that a table has of one line.
 const WIDTH: usize = 200;
 
-const UNREGISTERED: &str = "unable to register with the controller quorum";
+pub(crate) const UNREGISTERED: &str = "unable to register with the controller quorum";
 
 /// The fatal line of a node that neither exits nor becomes ready.
 pub(crate) const NEVER_READY: &str = "never ready";

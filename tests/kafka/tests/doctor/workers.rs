@@ -7,6 +7,9 @@ use krabka_format_kafka_tests::release::Release;
 
 use crate::judge::Judge;
 
+/// A trial computes for about a fifth of its time, so this many keep two cores busy.
+const JUDGES: usize = 8;
+
 /// Does `work` for each item, and returns the results in the same order. The variable `JUDGES`
 /// sets the number of judges.
 pub(crate) fn each<T: Sync, R: Send>(
@@ -14,7 +17,7 @@ pub(crate) fn each<T: Sync, R: Send>(
     items: &[T],
     work: impl Fn(&mut Judge, &T) -> R + Sync,
 ) -> Vec<R> {
-    let judges = env::var("JUDGES").map_or(3, |number| number.parse().expect("JUDGES"));
+    let judges = env::var("JUDGES").map_or(JUDGES, |number| number.parse().expect("JUDGES"));
     let next = AtomicUsize::new(0);
     let worker = || {
         let (mut judge, mut results) = (Judge::new(release), Vec::new());
