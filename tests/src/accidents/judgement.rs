@@ -130,9 +130,11 @@ fn places<'a>(batch: &Batch, survey: &'a Survey) -> &'a [String] {
     survey.places.get(batch).map_or(&[], Vec::as_slice)
 }
 
+/// A copy leaves its original where it was.
 fn is_aside(batch: &Batch, survey: &Survey) -> bool {
     places(batch, survey)
         .iter()
+        .filter(|path| !path.contains("/copied/"))
         .any(|path| ASIDE.iter().any(|name| path.contains(name)))
 }
 

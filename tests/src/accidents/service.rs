@@ -42,7 +42,8 @@ impl Service {
                 let obstacle = if name == METADATA || log.created >= replayed {
                     Some(directories[0].join(METADATA))
                 } else if folder.topic_id() != log.topic_id {
-                    Some(folder.join("partition.metadata"))
+                    // Beside the directory that is loaded, this one hides nothing.
+                    (!loaded.contains(name)).then(|| folder.join("partition.metadata"))
                 } else {
                     if !loaded.insert(name) {
                         service.stop = Some(folder.path.clone());

@@ -5,6 +5,7 @@
 //! | `KRABKA_FORMAT_SEED=7` | the seed of the first random accident; each further one has the next |
 //! | `KRABKA_FORMAT_ACCIDENTS=1000` | the number of random accidents |
 //! | `ACCIDENTS='cron- dup-'` | only the rows of the table whose names begin so |
+//! | `UNCURED=1` | also print the accidents whose records are only named |
 //! | `KRABKA_FORMAT_BIN=PATH` | the program under test |
 #![allow(clippy::print_stdout, reason = "the results are reports")]
 

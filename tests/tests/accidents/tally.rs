@@ -33,6 +33,9 @@ impl Tally {
         self.harmed += usize::from(faults.iter().any(|fault| fault.property.is_about_harm()));
         *self.rounds.entry(followed.rounds).or_default() += 1;
         if faults.is_empty() {
+            if is_curable && !judgement.is_cured() && std::env::var_os("UNCURED").is_some() {
+                println!("\n{accident}# only named: {}", followed.last);
+            }
             return;
         }
         let mut lines = vec![
