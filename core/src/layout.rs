@@ -56,7 +56,13 @@ pub(crate) const METADATA_TOPIC: &str = "__cluster_metadata";
 /// The directory into which a remedy moves what it takes away. It is inside the log directory, since
 /// only that is certain to be on the same volume. A broker stops on most names there, but leaves out
 /// each partition of this topic (`LogManager.loadLogs`).
-pub(crate) const ASIDE: &str = "__cluster_metadata-0.aside-stray";
+pub(crate) const ASIDE: &str = "__cluster_metadata-999";
+/// Its name in version 0.3.0, on which Kafka 3.5 stops.
+pub(crate) const OLD_ASIDE: &str = "__cluster_metadata-0.aside-stray";
+/// The record of a repair in that directory, until the repair is finished.
+pub(crate) const REPAIR_BEGUN: &str = "begun.json";
+/// The partitions of that topic whose names a directory gets if it is set aside by a rename alone.
+const FURTHER_ASIDES: core::ops::Range<u16> = 1000..2000;
 /// The directory of tiered storage. A broker takes every other directory for a partition.
 pub(crate) const REMOTE_INDEX_CACHE: &str = "remote-log-index-cache";
 
@@ -90,6 +96,18 @@ const UNFINISHED_FILES_OF_EITHER: [&str; 4] = [
     BOOTSTRAP_RECORDS,
     TEMPORARY_MARKER,
 ];
+
+pub(crate) fn further_asides() -> impl Iterator<Item = alloc::string::String> {
+    FURTHER_ASIDES.map(|number| alloc::format!("{METADATA_TOPIC}-{number}"))
+}
+
+/// Returns whether a directory with this name has what a repair has set aside.
+pub(crate) fn is_aside(name: &str) -> bool {
+    let number = name
+        .strip_prefix(METADATA_TOPIC)
+        .and_then(|rest| rest.strip_prefix('-')?.parse().ok());
+    [ASIDE, OLD_ASIDE].contains(&name) || number.is_some_and(|it| FURTHER_ASIDES.contains(&it))
+}
 
 /// Returns whether a killed run of Kafka's formatter can have left a file with this name in the
 /// directory of the metadata log. A node writes no such file: it never makes a snapshot at offset 0

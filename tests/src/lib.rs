@@ -41,6 +41,7 @@ pub mod forms;
 pub mod fuzz;
 pub mod golden;
 pub mod memory;
+pub mod not_shown;
 pub mod platform;
 pub mod random;
 pub mod releases;

@@ -56,8 +56,12 @@ pub fn understood<'a>(inputs: &'a Inputs, form: &dyn Form) -> Result<Cow<'a, Inp
         return Ok(inputs);
     }
     let (mut meant, mut first_fault) = (inputs.arguments.clone(), None);
+    // Beside a log directory, a path is meant as one too, and `doctor` says what is below it.
+    let is_formatted =
+        |path: &String| open(path, form).is_some_and(|it| has(it.as_ref(), FILE_NAME));
+    let looks_below = name == "quorum" || name == "doctor" && !paths.iter().any(is_formatted);
     for path in &paths {
-        if let Some(guess) = guess(name, path, form) {
+        if let Some(guess) = guess(name, path, looks_below, form) {
             replace(&mut meant, path, &guess.meant);
             first_fault.get_or_insert(format!("{} is {}", Shown(path), guess.what));
         }
@@ -126,7 +130,7 @@ fn has(directory: &dyn Directory, name: &str) -> bool {
     matches!(directory.lookup(name), Ok(Some(_)))
 }
 
-fn guess(command: &str, path: &str, form: &dyn Form) -> Option<Guess> {
+fn guess(command: &str, path: &str, looks_below: bool, form: &dyn Form) -> Option<Guess> {
     let (parent, name) = match path.trim_end_matches('/').rsplit_once('/') {
         Some(("", name)) => ("/", name),
         Some((parent, name)) => (parent, name),
@@ -154,11 +158,11 @@ fn guess(command: &str, path: &str, form: &dyn Form) -> Option<Guess> {
         in_parent("the metadata log, which lies in a log directory")
     } else if is_partition {
         in_parent("a partition, which lies in a log directory")
-    } else if command == "info" {
+    } else if looks_below {
+        log_directories_in(path, directory, command == "doctor", form)
+    } else {
         // A script asks `info` whether it may format a directory.
         None
-    } else {
-        log_directories_in(path, directory, command == "doctor", form)
     }
 }
 
@@ -204,7 +208,8 @@ fn log_directories_in(
     let mut inner: Vec<Inner> = inner.collect();
     inner.sort();
     let first_node = inner.first()?.node_id;
-    let mut what = "no log directory, but has some in it";
+    let mut what =
+        "no log directory, but has some in it. A node finds them only if its log.dirs names them";
     if is_for_one_node && inner.iter().any(|inner| inner.node_id != first_node) {
         inner.retain(|inner| inner.node_id == first_node);
         what = "no log directory, but has those of several nodes in it. Ask about each node";

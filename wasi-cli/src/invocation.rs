@@ -166,10 +166,14 @@ fn invocation(matches: &ArgMatches, inputs: &Inputs) -> Result<Invocation, Usage
             Some(delegated) => Invocation::Delegated(delegated),
             None => Invocation::Doctor(DoctorInvocation::new(arguments)?),
         },
-        Other::Repair(arguments) => Invocation::Repair(RepairInvocation::new(
-            arguments,
-            matches.get_flag("sandbox"),
-        )?),
+        Other::Repair(arguments) => {
+            let configured = arguments.configured();
+            let repair = RepairInvocation::new(arguments, matches.get_flag("sandbox"))?;
+            match configured {
+                Some(node) => Invocation::Delegated(Delegated::new(inputs, node).repairing(repair)),
+                None => Invocation::Repair(repair),
+            }
+        }
         Other::Quorum(quorum) => Invocation::Quorum(quorum.checked()?),
         Other::Check(check) => Invocation::Check(check.typed_to(inputs)),
         Other::RandomUuid(arguments) => Invocation::RandomUuid(arguments.count),

@@ -3,7 +3,7 @@
 use std::fs::File;
 use std::io::{self, Read as _};
 
-use krabka_format_core::filesystem::{ErrorKind, Fault, Operation, ReadFile};
+use krabka_format_core::filesystem::{ErrorKind, Fault, Identity, Operation, ReadFile};
 
 use crate::errno::fault;
 
@@ -37,6 +37,20 @@ impl OpenFile {
 impl ReadFile for OpenFile {
     fn size(&self) -> u64 {
         self.size
+    }
+
+    fn linked_identity(&self) -> Option<Identity> {
+        let status = rustix::fs::fstat(&self.file).ok()?;
+        #[allow(
+            clippy::useless_conversion,
+            reason = "the types differ between systems"
+        )]
+        let identity = Identity {
+            device: status.st_dev.try_into().ok()?,
+            inode: status.st_ino.into(),
+        };
+        // Some WASI runtimes number no file.
+        (status.st_nlink > 1 && identity.inode != 0).then_some(identity)
     }
 
     fn read(&mut self, buffer: &mut [u8]) -> Result<usize, Fault> {

@@ -431,6 +431,15 @@ codes! {
     NodeNotReplaced "node-not-replaced" Directory;
     // The `VOLUME` of an image
     VolumeHidden "volume-hidden" Directory;
+    // What the search for records finds
+    RecordsElsewhere "records-elsewhere" Finding;
+    LogDirectoryBelow "log-directory-below" Finding;
+    NotSearched "not-searched" Finding;
+    OutdatedCopy "outdated-copy" Note;
+    SetAside "set-aside" Note;
+    AsideName "aside-name" Finding;
+    SharedSegment "shared-segment" Finding;
+    ClonedDirectory "cloned-directory" Finding;
 }
 
 impl Code {

@@ -30,6 +30,9 @@ pub struct Examination {
     pub assumed: Option<Assumed>,
     /// The findings, the worst first.
     pub findings: Vec<Entry>,
+    /// One call of `repair` for all remedies that need no statement and accept no loss.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub command: Option<String>,
     /// What the verdict does not cover.
     pub not_read: Vec<String>,
 }
@@ -97,6 +100,9 @@ pub struct Assumed {
     pub kafka_version: Option<String>,
     /// Whether a node runs on the directories, if the platform shows it.
     pub running: Option<bool>,
+    /// The user whose permissions count, if root has asked.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub user: Option<u32>,
     /// The fields that the user gave. The others were inferred.
     pub given: Vec<String>,
 }
@@ -124,6 +130,9 @@ pub struct Entry {
     pub remedy: Option<String>,
     /// The remedy for `sh`: one call of `repair`, or one line for each path.
     pub command: Option<String>,
+    /// The call of `repair` that sets records aside which the node lacks. No script should run it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub loss_command: Option<String>,
     /// True if the user accepts these findings, so that they do not count for the exit code.
     #[serde(skip_serializing_if = "core::ops::Not::not")]
     pub ignored: bool,
@@ -193,10 +202,17 @@ impl Entry {
             kafka_logs: None,
             remedy: None,
             command: None,
+            loss_command: None,
             ignored: false,
             needs_only_a_format: false,
             source: None,
         }
+    }
+
+    /// A node that stops is no loss to accept.
+    pub(super) fn is_accepted(&self, ignored: &[Code]) -> bool {
+        matches!(self.consequence, Effect::Degraded | Effect::Unknown)
+            && ignored.contains(&self.code)
     }
 
     /// Adds a line to the command, unless it has that one.
@@ -221,6 +237,7 @@ impl Entry {
             kafka_logs: finding.problem().log_line().map(Into::into),
             remedy: remedy.map(|remedy| remedy.advice().into()),
             command: remedy.and_then(|remedy| command(remedy.actions())),
+            loss_command: None,
             ignored: false,
             needs_only_a_format: finding.consequence() == Consequence::NeedsFormat,
             source: None,

@@ -8,7 +8,7 @@ use super::answer::Assumed;
 use crate::definitions::Definitions;
 use crate::features::KafkaVersion;
 use crate::layout::Layout;
-use crate::rules::start::{Given, Roles, Start};
+use crate::rules::start::{Given, Roles, Sight, Start};
 
 pub(super) fn given(question: &Question) -> Given<'_> {
     Given {
@@ -21,6 +21,8 @@ pub(super) fn given(question: &Question) -> Given<'_> {
         voters: &question.voters,
         metadata_holds_partitions: question.metadata_holds_partitions,
         kafka: question.kafka,
+        owner: None,
+        sight: Sight::OneNode,
     }
 }
 
@@ -46,6 +48,7 @@ pub(super) fn told(question: &Question, start: &Start<'_>) -> Assumed {
         dedicated_metadata_directory: !start.metadata_holds_partitions,
         kafka_version: question.kafka.map(KafkaVersion::name),
         running: shows_locks.then_some(start.is_running),
+        user: start.owner,
         given: given.map(|(name, _)| name.into()).collect(),
     }
 }
@@ -82,6 +85,10 @@ pub(super) fn not_read(question: &Question, start: &Start<'_>) -> Vec<String> {
         (
             has_partitions && is_krabka,
             "the small files and indexes of partitions, and which are missing",
+        ),
+        (
+            has_partitions && is_krabka,
+            "records outside the segments of partitions",
         ),
         (
             has_partitions && !question.is_deep,

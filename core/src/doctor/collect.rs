@@ -8,23 +8,25 @@ use super::repairs::Patient;
 use super::{Assumed, Effect, Entry, Examination, Verdict};
 use crate::filesystem::Filesystem;
 use crate::format::SCHEMA;
-use crate::remedy::{Action, Offer};
-use crate::rules::Finding;
+use crate::remedy::{Offer, Remedy};
+use crate::rules::start::elsewhere::Guarded;
 use crate::{Code, ExitCode};
 
 /// The maximum number of paths and lines in an entry. Its repair covers all paths.
-pub(super) const MOST_LISTED: usize = 1000;
+const MOST_LISTED: usize = 1000;
 
 /// The entries so far, in the order in which a node meets their causes.
 #[derive(Default)]
 pub(super) struct Collector {
     groups: Vec<Group>,
+    /// The line for all safe remedies.
+    command: Option<String>,
 }
 
-/// An entry, and the actions of each of its findings.
+/// An entry, and those remedies of its findings that have actions.
 pub(super) struct Group {
     pub(super) entry: Entry,
-    pub(super) remedies: Vec<Vec<Action>>,
+    pub(super) remedies: Vec<Remedy>,
 }
 
 impl Group {
@@ -35,27 +37,18 @@ impl Group {
 }
 
 impl Collector {
-    pub(super) fn add_all(&mut self, findings: &[Finding]) {
-        for finding in findings {
-            self.add(finding);
-        }
-    }
-
-    pub(super) fn put_first(&mut self, findings: &[Finding]) {
-        let later = core::mem::take(&mut self.groups);
-        self.add_all(findings);
-        self.groups.extend(later);
-    }
-
     /// Adds what is wrong with the configuration, which a node reads before its disks.
     pub(super) fn put_entries_first(&mut self, entries: Vec<Entry>) {
         self.groups.splice(..0, entries.into_iter().map(Group::of));
     }
 
-    pub(super) fn add(&mut self, finding: &Finding) {
+    pub(super) fn add(&mut self, guarded: &Guarded) {
+        let finding = guarded.finding();
         let new = Entry::of(finding);
-        let actions = finding.remedy().map(|remedy| remedy.actions().to_vec());
-        let actions = actions.filter(|actions| !actions.is_empty());
+        let actions = finding
+            .remedy()
+            .filter(|remedy| !remedy.actions().is_empty())
+            .cloned();
         let is_same = |Group { entry, .. }: &&mut Group| {
             entry.code == new.code
                 && entry.consequence == new.consequence
@@ -86,7 +79,9 @@ impl Collector {
         filesystem: &dyn Filesystem,
     ) -> Vec<Offer> {
         self.groups.sort_by_key(|group| group.entry.consequence);
-        patient.prescribe(&mut self.groups, filesystem)
+        let prescription = patient.prescribe(&mut self.groups, filesystem);
+        self.command = prescription.command;
+        prescription.offers
     }
 
     /// `ignored` has the codes that the user accepts.
@@ -106,8 +101,7 @@ impl Collector {
                 .filter(|line| seen.insert(String::from(*line)))
                 .collect();
             entry.command = (!new.is_empty()).then(|| new.join("\n"));
-            entry.ignored = matches!(entry.consequence, Effect::Degraded | Effect::Unknown)
-                && ignored.contains(&entry.code);
+            entry.ignored = entry.is_accepted(ignored);
         }
         let verdict = match findings.first().map(|entry| entry.consequence) {
             None | Some(Effect::Note) => Verdict::Starts,
@@ -131,6 +125,7 @@ impl Collector {
             exit_code,
             assumed,
             findings,
+            command: self.command,
             not_read,
         }
     }

@@ -7,10 +7,10 @@ use alloc::vec::Vec;
 use super::collect::Group;
 use super::{Question, assume, nesting};
 use crate::features::KafkaVersion;
-use crate::layout::{BOOTSTRAP_CHECKPOINT, Layout};
+use crate::layout::{BOOTSTRAP_CHECKPOINT, Layout, OLD_ASIDE};
 use crate::log_directories::Outer;
 use crate::node::NodeOnDisk;
-use crate::remedy::{FindingId, Flag, RepairLine, Work};
+use crate::remedy::{Flag, Offer, RepairLine, Work};
 use crate::rules::start::{Given, Roles, Start};
 
 /// What was given to `doctor`, and differs from what it would have inferred.
@@ -57,7 +57,8 @@ impl<'a> Needed<'a> {
     }
 
     /// Returns the line for one repair. `accepted` has the value of `--ignore`.
-    pub(super) fn line(&self, id: FindingId, work: &Work, accepted: &[String]) -> Option<String> {
+    pub(super) fn line(&self, offer: &Offer, accepted: &[String]) -> Option<String> {
+        let work = &offer.work;
         let paths = self.question.paths.as_slice();
         let first = paths.first().map(String::as_str);
         let (metadata_directory, directories) = match self.given.metadata_holds_partitions {
@@ -67,7 +68,8 @@ impl<'a> Needed<'a> {
         };
         let line = RepairLine {
             program: self.question.program.as_deref().unwrap_or("krabka-format"),
-            id,
+            id: offer.id,
+            is_loss: offer.is_loss,
             flags: &self.flags(work, accepted),
             needs_mount: work.needs_mount,
             metadata_directory,
@@ -92,7 +94,10 @@ impl<'a> Needed<'a> {
         };
         add("broker", 'b', self.broker.map(broker_name));
         // No other file is moved for the sake of a release.
-        if work.spots().any(|spot| spot.entry == BOOTSTRAP_CHECKPOINT) {
+        if work
+            .spots()
+            .any(|spot| [BOOTSTRAP_CHECKPOINT, OLD_ASIDE].contains(&spot.name()))
+        {
             add("kafka-version", 'k', given.kafka.map(KafkaVersion::name));
         }
         add("roles", 'r', given.roles.and_then(role_names));

@@ -7,6 +7,7 @@ mod collect;
 mod configuration;
 mod flags;
 mod repairs;
+mod shares;
 mod unlocked;
 pub(crate) mod walk;
 
@@ -22,12 +23,14 @@ use crate::filesystem::Filesystem;
 use crate::layout::{BROKER_FILES, CLEAN_SHUTDOWN, Layout, PARTITION_FILES, TEMPORARY_MARKER};
 use crate::log::{Output, order};
 use crate::log_directories::{Nesting, Outer, observe_nested};
+use crate::node::search::Search;
 use crate::node::{Depth, Files, NodeFacts, OpenNode, Scope, SegmentReader};
 use crate::remedy::Offers;
-use crate::rules::start::Start;
+use crate::rules::start::elsewhere::Guarded;
+use crate::rules::start::{Given, Start};
 use crate::rules::{Finding, identity};
 
-pub use crate::node::OpenLinked;
+pub use crate::node::{OpenLinked, node_user};
 pub use answer::{Assumed, Effect, Entry, Examination, Source, SourceLine, Verdict};
 pub(crate) use configuration::Configuration;
 pub(crate) use unlocked::may_run_unlocked;
@@ -63,7 +66,7 @@ pub struct Question {
     pub(crate) configuration: Option<Configuration>,
 }
 
-/// Returns whether [`examine`] may read a file with this name.
+/// Returns whether the rules of a start read a file with this name. [`examine`] also searches others.
 #[doc(hidden)]
 pub fn reads_file(name: &str) -> bool {
     let is_checkpoint = BROKER_FILES.contains(&name) && name.ends_with("-checkpoint");
@@ -78,7 +81,7 @@ pub fn reads_file(name: &str) -> bool {
         || name == TEMPORARY_MARKER
 }
 
-/// Returns whether [`examine`] may enter a directory with this name, although it is no partition.
+/// Returns whether those rules enter a directory with this name, although it is no partition.
 #[doc(hidden)]
 pub fn enters_other(name: &str) -> bool {
     name == CLEAN_SHUTDOWN
@@ -120,11 +123,22 @@ pub(crate) fn examine_for_repair(
         return ended(question, &finding);
     }
     let mut directories = NodeFacts::observe(&survey, Depth::Copies).directories;
+    let opened = survey
+        .directories
+        .iter()
+        .filter_map(|it| it.opened.as_ref());
+    let existing = opened.filter(|(_, it)| it.missing.is_empty());
+    let node_user = node_user(
+        &existing
+            .map(|(_, it)| it.directory.as_ref())
+            .collect::<Vec<_>>(),
+    );
     drop(survey);
     let files = Files {
         filesystem,
         open_linked,
         checks_access: true,
+        node_user,
     };
     let open = OpenNode::open(files, &mut directories);
     let inferred = open.broker_despite_layout();
@@ -134,15 +148,28 @@ pub(crate) fn examine_for_repair(
         Scope::All,
         output,
     );
-    let start = &Start::assume(&node, assume::given(question));
+    let owner = node_user.map(|user| user.owner.user);
+    let start = &Start::assume(
+        &node,
+        Given {
+            owner,
+            ..assume::given(question)
+        },
+    );
     let mut found = Collector::default();
     let reader = &mut SegmentReader::new(question.is_deep, output);
-    match node.facts.broker {
-        Layout::Kafka => walk::kafka(start, &question.ignored, &open, reader, &mut found),
-        Layout::Krabka => walk::krabka(start, &open, reader, &mut found),
+    let search = &Search::new(&open, files, question.is_deep);
+    let findings = match node.facts.broker {
+        Layout::Kafka => walk::kafka(start, &question.ignored, &open, reader, search),
+        Layout::Krabka => walk::krabka(start, &open, reader),
+    };
+    for finding in findings {
+        found.add(&finding);
     }
     if let Some(configuration) = &question.configuration {
-        found.add_all(configuration.quorum.judge(start).as_slice());
+        if let Some(finding) = configuration.quorum.judge(start) {
+            found.add(&Guarded::without_actions(finding));
+        }
         found.put_entries_first(configuration.entries(Some(start)));
     }
     let patient = Patient::of(question, start, Needed::of(question, &node, inferred));
@@ -158,7 +185,7 @@ pub(crate) fn examine_for_repair(
 /// Returns the answer if a finding ends the examination before the directories are read.
 fn ended(question: &Question, finding: &Finding) -> Examined {
     let mut found = Collector::default();
-    found.add(finding);
+    found.add(&Guarded::without_actions(finding.clone()));
     let mut not_read = Vec::from(["the content of the log directories".into()]);
     if let Some(configuration) = &question.configuration {
         found.put_entries_first(configuration.entries(None));

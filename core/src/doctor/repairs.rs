@@ -1,25 +1,24 @@
-//! Turns the remedies of an answer into the repairs that it offers: one for each entry.
+//! Turns the remedies of an answer into the repairs that it offers: one for each entry, and one for all.
 
-use alloc::collections::BTreeMap;
-use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 use core::cell::LazyCell;
 
-use super::collect::{Group, MOST_LISTED};
+use super::collect::Group;
 use super::flags::{self, Needed};
+use super::shares::Workplace;
 use super::{Entry, Question, may_run_unlocked};
 use crate::filesystem::{Filesystem, join};
 use crate::meta_properties::{FILE_NAME, MetaProperties};
-use crate::node::Listing;
-use crate::remedy::{
-    Action, Change, Edit, Identified, LastSegment, Offer, Offers, OwnerLine, Spot, Target, Work,
-};
+use crate::node::names::is_auxiliary;
+use crate::remedy::{Action, Identified, LastSegment, Offer, Offers, OwnerLine, Work};
 use crate::rules::start::Start;
 
 /// The command does not have the flag, since only the operator can say it.
 const STOP_FIRST: &str = "krabka may run here, and takes no lock: make sure that the node is \
                           stopped, and add --stopped=yes.";
+
+const COVERED: &str = "The command of another finding covers this too.";
 
 /// A stopped node whose id is known. No other gets a command that changes it.
 pub(super) struct Patient<'a> {
@@ -29,12 +28,10 @@ pub(super) struct Patient<'a> {
     flags: Needed<'a>,
 }
 
-/// The work of one entry.
-#[derive(Clone, Default)]
-struct Share {
-    work: Work,
-    /// True if the command of an earlier entry does some of it.
-    is_helped: bool,
+pub(super) struct Prescription {
+    pub(super) offers: Vec<Offer>,
+    /// The line for all safe remedies.
+    pub(super) command: Option<String>,
 }
 
 impl<'a> Patient<'a> {
@@ -59,72 +56,108 @@ impl<'a> Patient<'a> {
         &self,
         groups: &mut [Group],
         filesystem: &dyn Filesystem,
-    ) -> Vec<Offer> {
+    ) -> Prescription {
+        let paths = &self.question.paths;
         let accepted = flags::accepted(self.question, groups);
-        let last_segment = last_segment(self.start);
-        let node_id = self.as_stored(self.node_id, MetaProperties::node_id);
-        let cluster_id = self.as_stored(self.start.cluster_id(), |it| Some(it.cluster_id_text()));
-        let is_unlocked = LazyCell::new(|| may_run_unlocked(filesystem, &self.question.paths));
-        let (shares, mut offers) = (self.share_out(groups), Vec::new());
-        for (group, share) in groups.iter_mut().zip(shares) {
-            let (entry, mut work) = (&mut group.entry, share.work);
-            let listed = group.remedies.iter().take(MOST_LISTED);
-            let lines: Vec<String> = listed.filter_map(|all| self.owner_command(all)).collect();
-            if !lines.is_empty() {
-                add_sentence(
-                    entry,
-                    "On another node, the command fails and changes nothing.",
-                );
-            }
-            for line in lines {
-                entry.add_command(line);
-            }
+        let is_unlocked = LazyCell::new(|| may_run_unlocked(filesystem, paths));
+        self.prescribe_owner(groups);
+        let (start, node_id) = (self.start, self.node_id);
+        let shares = Workplace {
+            paths,
+            start,
+            node_id,
+        }
+        .share_out(groups);
+        let (mut offers, mut safe) = (Vec::new(), Vec::new());
+        for (Group { entry, .. }, share) in groups.iter_mut().zip(shares) {
             if share.is_helped {
-                add_sentence(entry, "An earlier command covers this too.");
+                add_sentence(entry, COVERED);
             }
-            if work.is_empty() {
+            if share.work.is_empty() {
                 continue;
             }
-            work.drop_repetitions();
-            let identified = |last_segment| Identified {
-                is_of_restore: false,
-                work: &work,
-                node_id,
-                cluster_id,
-                last_segment,
-            };
-            let id = identified(last_segment.as_ref()).id();
-            // An earlier repair of the same answer may have given the node its log back.
-            let earlier_id = Some(identified(None).id());
-            if let Some(line) = self.flags.line(id, &work, &accepted) {
-                add_sentence(entry, &work.sentence(&self.question.paths));
+            let offer = self.offer(share.work, &share.losses);
+            if let Some(line) = self.flags.line(&offer, &accepted) {
+                if offer.is_loss {
+                    entry.loss_command = Some(line);
+                } else {
+                    add_sentence(entry, &offer.work.sentence(paths));
+                    entry.add_command(line);
+                }
                 if *is_unlocked {
                     add_sentence(entry, STOP_FIRST);
                 }
-                entry.add_command(line);
             }
-            offers.push(Offer {
-                id,
-                earlier_id,
-                work,
-            });
+            if !offer.is_loss
+                && !offer.work.needs_mount
+                && !entry.is_accepted(&self.question.ignored)
+            {
+                safe.push(offer.work.clone());
+            }
+            offers.push(offer);
         }
-        offers
+        let all = together(safe).map(|work| self.offer(work, &[]));
+        let command = all.as_ref().and_then(|all| self.flags.line(all, &accepted));
+        offers.extend(all);
+        Prescription { offers, command }
     }
 
-    /// The witness is in the log directory of the path, unless that one has no `meta.properties`.
-    fn owner_command(&self, actions: &[Action]) -> Option<String> {
-        let [Action::GiveTo { user, path, opens }] = actions else {
-            return None;
+    fn offer(&self, mut work: Work, losses: &[String]) -> Offer {
+        work.drop_repetitions();
+        let last_segment = last_segment(self.start);
+        let identified = |last_segment| Identified {
+            is_of_restore: false,
+            work: &work,
+            node_id: self.as_stored(self.node_id, MetaProperties::node_id),
+            cluster_id: self.as_stored(self.start.cluster_id(), |it| Some(it.cluster_id_text())),
+            last_segment,
+            losses,
         };
+        Offer {
+            id: identified(last_segment.as_ref()).id(),
+            // An earlier repair of the same answer may have given the node its log back.
+            earlier_id: Some(identified(None).id()),
+            is_loss: !losses.is_empty(),
+            work,
+        }
+    }
+
+    /// Gives the first entry about permissions one line for all log directories with such a finding.
+    fn prescribe_owner(&self, groups: &mut [Group]) {
+        let (mut owner, mut paths, mut entries) = (None, Vec::new(), Vec::new());
+        for Group { entry, remedies } in groups {
+            let before = paths.len();
+            for remedy in &*remedies {
+                if let [Action::GiveTo { user, path }] = remedy.actions() {
+                    owner = Some(*user);
+                    paths.push(path.as_str());
+                }
+            }
+            entries.extend((paths.len() > before).then_some(entry));
+        }
+        paths.sort_unstable();
+        paths.dedup();
+        let mut entries = entries.into_iter();
+        if let Some(line) = owner.and_then(|user| self.owner_command(user, &paths))
+            && let Some(first) = entries.next()
+        {
+            add_sentence(
+                first,
+                "On another node, the command fails and changes nothing.",
+            );
+            first.add_command(line);
+            entries.for_each(|entry| add_sentence(entry, COVERED));
+        }
+    }
+
+    /// The witness is in one of these log directories, unless none has a `meta.properties`.
+    fn owner_command(&self, user: u32, paths: &[&str]) -> Option<String> {
         let formatted = || self.start.node.formatted();
-        let inside = |path: &str| format!("{}/", path.trim_end_matches('/'));
-        let own = formatted().find(|(directory, _)| inside(path).starts_with(&inside(directory)));
+        let own = formatted().find(|(directory, _)| paths.contains(directory));
         let (directory, marker) = own.or_else(|| formatted().next())?;
         let line = OwnerLine {
-            user: *user,
-            path,
-            opens: *opens,
+            user,
+            paths,
             witness: &join(directory, FILE_NAME),
             node_id: marker.node_id(),
             cluster_id: marker.cluster_id_text(),
@@ -141,111 +174,19 @@ impl<'a> Patient<'a> {
         }
         stored().next().unwrap_or(assumed)
     }
+}
 
-    /// Returns the work of each entry. A finding about what an earlier entry changes goes to that
-    /// one: afterwards, it would not be found again.
-    fn share_out(&self, groups: &[Group]) -> Vec<Share> {
-        let mut shares = alloc::vec![Share::default(); groups.len()];
-        let mut changed_by: BTreeMap<Spot, usize> = BTreeMap::new();
-        for (own, group) in groups.iter().enumerate() {
-            for work in group.remedies.iter().filter_map(|all| self.work(all)) {
-                let changer = |spot: &Spot| {
-                    let of_holder = || changed_by.get(&spot.holder()?);
-                    changed_by.get(spot).or_else(of_holder).copied()
-                };
-                let taker = work.spots().filter_map(changer).min().unwrap_or(own);
-                for change in work.changes() {
-                    changed_by.entry(change.spot.clone()).or_insert(taker);
-                }
-                if let Some(share) = shares.get_mut(own) {
-                    share.is_helped |= taker != own;
-                }
-                if let Some(share) = shares.get_mut(taker) {
-                    share.work.add(work);
-                }
-            }
-        }
-        shares
-    }
-
-    /// Returns the work for one finding, if `repair` can do all of it.
-    fn work(&self, actions: &[Action]) -> Option<Work> {
-        let (mut work, mut part) = (Work::default(), Vec::new());
-        for action in actions {
-            let (spot, edit) = match action {
-                Action::CopyAside(target) if self.is_linked(target) => return None,
-                Action::CopyAside(target) => {
-                    work.copies.push(self.spot(target)?);
-                    continue;
-                }
-                Action::MoveAsideIfThere(target) if !self.listing(target)?.has(&target.entry) => {
-                    continue;
-                }
-                Action::MoveAside(target) | Action::MoveAsideIfThere(target) => {
-                    (self.spot(target)?, Edit::MoveAside)
-                }
-                Action::Write { target, lines } => {
-                    let text = format!("{}\n", lines.join("\n"));
-                    (self.spot(target)?, Edit::Write(text))
-                }
-                Action::Rename { target, name } => {
-                    (self.spot(target)?, Edit::Rename((*name).into()))
-                }
-                Action::AddDirectory {
-                    directory,
-                    may_be_unmounted,
-                } => {
-                    work.needs_mount |= may_be_unmounted;
-                    let marker = Target::new(directory, FILE_NAME);
-                    (self.spot(&marker)?, self.add_directory()?)
-                }
-                Action::GiveTo { .. }
-                | Action::Restore { .. }
-                | Action::AskCluster(_)
-                | Action::Show { .. } => return None,
-            };
-            part.push(Change { spot, edit });
-        }
-        work.parts.push(part);
-        Some(work)
-    }
-
-    /// A directory is added only to those that agree on their node (INV-6).
-    fn add_directory(&self) -> Option<Edit> {
-        let (node_id, cluster_id) = (self.node_id, self.start.cluster_id()?);
-        let mut formatted = self.start.node.formatted();
-        let agree = formatted
-            .all(|(_, one)| one.node_id() == node_id && one.cluster_id_text() == cluster_id);
-        agree.then(|| Edit::AddDirectory {
-            node_id,
-            cluster_id: cluster_id.into(),
-        })
-    }
-
-    /// Returns `None` for an entry that `repair` cannot reach: it follows no link in a log
-    /// directory, and a name that is not UTF-8 is not known.
-    fn spot(&self, target: &Target) -> Option<Spot> {
-        let mut paths = self.question.paths.iter();
-        let spot = Spot {
-            disk: paths.position(|path| *path == target.directory)?,
-            entry: target.entry.clone(),
-        };
-        let holder = spot.holder();
-        let is_behind_link =
-            holder.is_some_and(|it| self.is_linked(&Target::new(&target.directory, &it.entry)));
-        let is_known = !spot.entry.contains(char::REPLACEMENT_CHARACTER);
-        (is_known && !is_behind_link).then_some(spot)
-    }
-
-    fn listing(&self, target: &Target) -> Option<&Listing> {
-        let mut listed = self.start.listed();
-        Some(&listed.find(|on| on.path == target.directory)?.disk.listing)
-    }
-
-    fn is_linked(&self, target: &Target) -> bool {
-        self.listing(target)
-            .is_some_and(|listing| listing.is_linked(&target.entry))
-    }
+/// Joins the work of several entries. Its order does not depend on theirs, which a release can change.
+/// Small files go last: while one is half replaced, a second run could not judge the rest again.
+fn together(mut all: Vec<Work>) -> Option<Work> {
+    all.sort_by_cached_key(|work| {
+        let has_only_small_files = work.changes().all(|it| is_auxiliary(it.spot.name()));
+        (has_only_small_files, work.spots().next().cloned())
+    });
+    all.into_iter().reduce(|mut work, next| {
+        work.add(next);
+        work
+    })
 }
 
 /// Returns the repairs together with the state of the node.
@@ -254,8 +195,8 @@ pub(super) fn offers(start: &Start<'_>, all: Vec<Offer>) -> Offers {
     Offers { all, last_segment }
 }
 
-/// A segment without records does not count, since a repair may move it away. None moves any other
-/// last segment, so the commands of one answer leave each other's ids valid.
+/// A segment without records does not count, since a repair may move it away. So the commands of
+/// one answer leave each other's ids valid, unless one puts the end of this log back.
 fn last_segment(start: &Start<'_>) -> Option<LastSegment> {
     let log = start.log?;
     let (last, base) = (

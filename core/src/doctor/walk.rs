@@ -3,23 +3,42 @@
 
 use alloc::vec::Vec;
 
-use super::collect::Collector;
 use crate::Code;
+use crate::node::search::Search;
 use crate::node::{OpenNode, PartitionFacts, SegmentReader};
 use crate::rules::Finding;
+use crate::rules::start::elsewhere::{self, Guarded, Leads};
 use crate::rules::start::kafka::Judge;
 use crate::rules::start::{PartitionDirectory, Reach, Start, Tell, krabka};
 
+/// Returns the findings in the order in which the node meets their causes.
 pub(super) fn kafka(
     start: &Start<'_>,
     accepted: &[Code],
     open: &OpenNode<'_>,
     reader: &mut SegmentReader<'_>,
-    found: &mut Collector,
-) {
-    let tell = &mut |finding| found.add(&finding);
-    let markers = partitions(start, accepted, open, reader, tell, None);
-    found.put_first(&markers);
+    search: &Search<'_>,
+) -> Vec<Guarded> {
+    let (mut later, mut leads) = (Vec::new(), Leads::default());
+    let tell = &mut |finding| later.push(finding);
+    let purpose = Purpose::Repair {
+        search,
+        leads: &mut leads,
+    };
+    let mut findings = partitions(start, accepted, open, reader, tell, purpose);
+    findings.append(&mut later);
+    elsewhere::judge(start, search, leads, findings)
+}
+
+/// What a walk gathers besides the findings.
+pub(crate) enum Purpose<'a> {
+    /// The entries in which records may be out of place.
+    Repair {
+        search: &'a Search<'a>,
+        leads: &'a mut Leads,
+    },
+    /// The ends of the logs.
+    Compare(Collect<'a>),
 }
 
 /// The receiver of each partition that was read, with its end unless some of it is hidden.
@@ -34,9 +53,13 @@ pub(crate) fn partitions(
     open: &OpenNode<'_>,
     reader: &mut SegmentReader<'_>,
     tell: Tell<'_>,
-    mut collect: Option<Collect<'_>>,
+    mut purpose: Purpose<'_>,
 ) -> Vec<Finding> {
-    let mut judge = Judge::begin(start, accepted, tell);
+    let search = match purpose {
+        Purpose::Repair { search, .. } => Some(search),
+        Purpose::Compare(_) => None,
+    };
+    let mut judge = Judge::begin(start, accepted, search, tell);
     for on in judge.disks() {
         judge.disk(on, tell);
         for (name, parsed) in on.disk.directories() {
@@ -46,15 +69,16 @@ pub(crate) fn partitions(
             };
             let directory = PartitionDirectory { on, name, parsed };
             reader.recovery_point = None;
-            if collect.is_some() && !on.disk.is_clean {
+            if matches!(purpose, Purpose::Compare(_)) && !on.disk.is_clean {
                 reader.recovery_point = Some(judge.recovery_point(directory));
             }
             let facts = open.partition(on.number, name, reader, &|files| {
                 judge.gaps_from(directory, files)
             });
             let reach = judge.partition(directory, &facts, tell);
-            if let Some(collect) = &mut collect {
-                collect(directory, &facts, reach);
+            match &mut purpose {
+                Purpose::Repair { leads, .. } => leads.add(start, directory, &facts),
+                Purpose::Compare(collect) => collect(directory, &facts, reach),
             }
         }
     }
@@ -66,13 +90,13 @@ pub(super) fn krabka(
     start: &Start<'_>,
     open: &OpenNode<'_>,
     reader: &mut SegmentReader<'_>,
-    found: &mut Collector,
-) {
-    found.add_all(&krabka::judge(start));
+) -> Vec<Guarded> {
+    let mut findings = krabka::judge(start);
     for on in start.listed() {
         for name in krabka::served(on) {
             let facts = open.partition(on.number, name, reader, &|_| None);
-            found.add_all(&krabka::partition(on, name, &facts));
+            findings.extend(krabka::partition(on, name, &facts));
         }
     }
+    findings.into_iter().map(Guarded::without_actions).collect()
 }

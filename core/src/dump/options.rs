@@ -1,7 +1,7 @@
 //! The options of a dump.
 
 use super::filter::Filter;
-use crate::layout::{ASIDE, METADATA_PARTITION, OBSERVER};
+use crate::layout::{METADATA_PARTITION, OBSERVER, is_aside};
 use crate::partition_name::PartitionName;
 use crate::records::kafka::log::Log;
 
@@ -51,7 +51,7 @@ pub enum Form {
 pub fn reads_directory(name: &str, form: Form) -> bool {
     match form {
         _ if name == METADATA_PARTITION => true,
-        Form::Verdict => name != ASIDE && PartitionName::parse(name).is_some(),
+        Form::Verdict => !is_aside(name) && PartitionName::parse(name).is_some(),
         Form::State => name == OBSERVER,
         Form::Text | Form::Json => false,
     }

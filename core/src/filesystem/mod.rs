@@ -24,7 +24,7 @@ use alloc::vec::Vec;
 
 use serde::{Deserialize, Serialize};
 
-pub use access::Access;
+pub use access::{Access, NodeUser};
 pub use fault::{ErrorKind, Fault, FsError, Operation};
 pub use holder::Holder;
 pub use nearest::{Nearest, nearest};

@@ -12,6 +12,12 @@ pub trait ReadFile: core::fmt::Debug {
     /// size is not known before the file ends.
     fn size(&self) -> u64;
 
+    /// Returns the identity of the file, if it is known to have several names.
+    #[doc(hidden)]
+    fn linked_identity(&self) -> Option<super::Identity> {
+        None
+    }
+
     /// Reads the next bytes into the front of `buffer`, and returns their number. The number 0
     /// means that the file has ended, or that `buffer` is empty.
     ///

@@ -68,4 +68,17 @@ pub trait Repairable {
     /// # After a crash
     /// The change may be lost until the file is synced.
     fn set_readers(&self, name: &str, readers: Readers) -> Result<(), Fault>;
+
+    /// Adds the rights that the group and others have in this directory to the entry `name`. If the
+    /// group may write, the entry also gets that group. A node may write only through its group. An
+    /// entry that this user may not change stays as it is, and so does a lock on it.
+    ///
+    /// # Errors
+    /// Those of [`open_file`](super::Directory::open_file).
+    ///
+    /// # After a crash
+    /// The change may be lost until the entry is synced.
+    fn share(&self, _name: &str) -> Result<(), Fault> {
+        Ok(())
+    }
 }

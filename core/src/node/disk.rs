@@ -11,8 +11,8 @@ use super::small_files::{self, partition_key};
 use super::{Depth, DirectoryFacts};
 use crate::filesystem::{Access, EntryKind, Fault, Holder, Room, fill, join};
 use crate::layout::{
-    BROKER_LOCK, CLEAN_SHUTDOWN, CLEANER_OFFSETS, HIGH_WATERMARKS, LOG_START_OFFSETS,
-    METADATA_TOPIC, RECOVERY_POINTS, REMOTE_INDEX_CACHE,
+    BOOTSTRAP_CHECKPOINT, BROKER_LOCK, CLEAN_SHUTDOWN, CLEANER_OFFSETS, HIGH_WATERMARKS,
+    LOG_START_OFFSETS, METADATA_TOPIC, RECOVERY_POINTS, REMOTE_INDEX_CACHE,
 };
 use crate::log_directories::restoring::COMMENT;
 use crate::log_directories::{State, Unreadable};
@@ -131,7 +131,17 @@ impl Disk {
             offsets: BTreeMap::new(),
             refused: Vec::new(),
         };
+        for name in [FILE_NAME, BOOTSTRAP_CHECKPOINT] {
+            if folder.kind(name) == Some(EntryKind::File) {
+                folder.check_access(Some(name), false);
+            }
+        }
         for name in CHECKPOINTS {
+            // A broker writes each checkpoint through this file, and opens one that is left over.
+            let temporary = alloc::format!("{name}.tmp");
+            if folder.kind(&temporary) == Some(EntryKind::File) {
+                folder.check_access(Some(&temporary), true);
+            }
             let read = folder.checkpoint(name, |bytes| {
                 for (topic, partition, offset) in small_files::offsets(bytes)? {
                     let key = partition_key(topic, partition);

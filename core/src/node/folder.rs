@@ -11,9 +11,12 @@ use core::ops::Deref;
 use super::listing::Listing;
 use crate::filesystem::ErrorKind::{DanglingLink, NotADirectory, NotFound, TooManyLinks};
 use crate::filesystem::{
-    Directory, EntryKind, ErrorKind, Fault, Filesystem, FsError, Operation, ReadFile, fill, join,
+    Access, Directory, EntryKind, ErrorKind, Fault, Filesystem, FsError, NodeUser, Operation,
+    ReadFile, fill, join,
 };
+use crate::layout::{HIGH_WATERMARKS, METADATA_PARTITION};
 use crate::log::order::{list_at_most, no_directory};
+use crate::meta_properties::FILE_NAME;
 use crate::problems::ParserException;
 
 /// The maximum number of entries in a log directory or a partition.
@@ -32,6 +35,26 @@ pub(crate) struct Files<'a> {
     pub(crate) open_linked: OpenLinked<'a>,
     /// True if this user stands for the node's, and so has to be able to read and write its files.
     pub(crate) checks_access: bool,
+    /// The user who has to, if this one is root.
+    pub(crate) node_user: Option<NodeUser>,
+}
+
+/// Returns the owner of a node's disks, if root asks. A node seldom runs as root, and a mount point
+/// often belongs to root. The file that a broker writes anew every few seconds shows its user best.
+#[doc(hidden)]
+pub fn node_user(log_directories: &[&dyn Directory]) -> Option<NodeUser> {
+    let names = [
+        Some(HIGH_WATERMARKS),
+        Some(FILE_NAME),
+        Some(METADATA_PARTITION),
+        None,
+    ];
+    let owner = |name| {
+        log_directories
+            .iter()
+            .find_map(|it| NodeUser::of(*it, name))
+    };
+    names.into_iter().find_map(owner)
 }
 
 /// What kept a directory from being read, or would keep a node from using it.
@@ -41,8 +64,8 @@ pub(crate) struct Obstacles {
     pub(crate) fault: Option<FsError>,
     /// The first path that this user may not use.
     pub(crate) denied: Option<String>,
-    /// The first path that belongs to root, if root runs this process.
-    pub(crate) of_root: Option<String>,
+    /// The first path that root has read, but the node's user may not use.
+    pub(crate) denied_to_owner: Option<String>,
 }
 
 impl Obstacles {
@@ -175,6 +198,10 @@ impl<'a> Folder<'a> {
         if self.kind(name)? == EntryKind::Directory {
             return Some(Err(ParserException::DIRECTORY));
         }
+        // Any other user than root learns this by reading.
+        if self.files.node_user.is_some() {
+            self.check_access(Some(name), false);
+        }
         self.with(name, whole).map(|bytes| parse(&bytes))
     }
 
@@ -203,10 +230,11 @@ impl<'a> Folder<'a> {
         };
         let path = || name.map_or_else(|| self.path.clone(), |name| join(&self.path, name));
         let mut obstacles = self.obstacles.borrow_mut();
-        if !access.may_read || is_written && !access.may_write {
+        let lacks = |access: Access| !access.may_read || is_written && !access.may_write;
+        if lacks(access) {
             obstacles.denied.get_or_insert_with(path);
-        } else if is_written && access.owner == Some(0) {
-            obstacles.of_root.get_or_insert_with(path);
+        } else if lacks(access.of(self.files.node_user)) {
+            obstacles.denied_to_owner.get_or_insert_with(path);
         }
         true
     }

@@ -31,11 +31,24 @@ impl Listing {
         self.kind(name).is_some() || self.is_linked(name)
     }
 
-    pub(crate) fn kind(&self, name: &str) -> Option<EntryKind> {
+    pub(crate) const fn len(&self) -> usize {
+        self.entries.len()
+    }
+
+    fn entry(&self, name: &str) -> Option<&Entry> {
         let found = self
             .entries
             .binary_search_by(|entry| (*entry.name).cmp(name));
-        Some(self.entries.get(found.ok()?)?.kind)
+        self.entries.get(found.ok()?)
+    }
+
+    pub(crate) fn kind(&self, name: &str) -> Option<EntryKind> {
+        Some(self.entry(name)?.kind)
+    }
+
+    /// Returns the listing's own copy of a name.
+    pub(crate) fn name(&self, name: &str) -> Option<&str> {
+        Some(&self.entry(name)?.name)
     }
 
     /// Lists the names of the entries of one kind.

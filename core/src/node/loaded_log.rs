@@ -145,6 +145,11 @@ impl LoadedLog {
         self.snapshots.last().map_or(0, |file| file.end.offset)
     }
 
+    pub(crate) fn has_sound_snapshot(&self) -> bool {
+        let state = self.snapshot.as_ref().map(|file| &file.state);
+        matches!(state, Some(crate::log::verdict::State::Sound(_)))
+    }
+
     pub(crate) fn has_had_records(&self) -> bool {
         self.records.end > 0 || self.start() > 0
     }

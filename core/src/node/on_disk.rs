@@ -89,6 +89,10 @@ impl<'a> OpenNode<'a> {
         self.folders.get(disk)?.as_ref()
     }
 
+    pub(super) fn folder_at(&self, path: &str) -> Option<&Folder<'a>> {
+        self.folders.iter().flatten().find(|it| it.path == path)
+    }
+
     pub(crate) fn read(
         &self,
         facts: NodeFacts,

@@ -6,6 +6,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::folder::Folder;
+use super::names::is_kafkas;
 use super::small_files;
 use crate::filesystem::EntryKind;
 use crate::ids::Uuid;
@@ -31,6 +32,7 @@ pub(crate) const NEW_EPOCHS: &str = "leader-epoch-checkpoint.tmp";
 
 /// The directory of a partition or of the metadata log.
 #[derive(Debug, Default)]
+#[expect(clippy::struct_excessive_bools, reason = "they are independent facts")]
 pub(crate) struct PartitionFiles {
     pub(crate) topic_id: Option<Result<Uuid, ParserException>>,
     /// True if anything has the name of the file with the topic id.
@@ -55,6 +57,8 @@ pub(crate) struct PartitionFiles {
     pub(crate) retired: Option<i64>,
     /// True if a compaction or a deletion has left files with a further suffix.
     pub(crate) has_leftovers: bool,
+    /// True if it has a directory, or a file with a name that Kafka does not write.
+    pub(crate) has_strangers: bool,
     /// The offset from which on a compaction has not finished its files.
     unfinished: Option<i64>,
 }
@@ -76,6 +80,7 @@ impl PartitionFiles {
                 let is_written = WRITTEN.contains(&suffix) || name == NEW_EPOCHS;
                 folder.check_access(Some(name), is_written);
             }
+            files.has_strangers |= !is_kafkas(name);
             files.has_leftovers |= ["cleaned", "swap", "deleted"].contains(&suffix);
             if !NUMBERED.contains(&suffix) {
                 files.retired = files.retired.into_iter().chain(retired(folder, name)).min();
@@ -100,6 +105,7 @@ impl PartitionFiles {
             }
         }
         for name in folder.names(EntryKind::Directory) {
+            files.has_strangers = true;
             let offset = name
                 .split('.')
                 .next()

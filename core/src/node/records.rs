@@ -76,6 +76,8 @@ pub(crate) struct Cut {
     pub(crate) offset: i64,
     /// The number of records behind it that no node writes again, and that no snapshot has.
     pub(crate) lost: u64,
+    /// The offset after the last sound batch behind it.
+    pub(crate) read_to: i64,
     /// True if no whole batch follows in the segment.
     pub(crate) is_torn: bool,
 }
@@ -145,6 +147,8 @@ pub(crate) struct Records {
     pub(crate) demands: Demands,
     /// The offset after the last batch that Kafka keeps.
     pub(crate) end: i64,
+    /// True if it keeps any.
+    pub(crate) has_batches: bool,
     pub(crate) scope: Scope,
     /// The size of all files that were read.
     pub(crate) bytes: u64,
@@ -300,6 +304,7 @@ impl Records {
                 segment,
                 offset: self.end,
                 lost: 0,
+                read_to: self.end,
                 is_torn,
             });
         }
@@ -342,6 +347,7 @@ impl Records {
         // The first batch may begin before the offset in the name of its segment.
         self.gaps.pop_if(|gap| header.base_offset <= gap.start);
         self.history.add_batch(header, path);
+        self.has_batches = true;
         self.end = header.last_offset().saturating_add(1);
         if self.end > snapshot.offset {
             self.add_to_fingerprint(batch);
@@ -380,6 +386,9 @@ impl Sink for Records {
             let lasts = kind.is_some_and(|kind| !PASSING.contains(&kind)) && is_read();
             let is_lost = lasts && record.offset >= self.history.snapshot.offset;
             cut.lost = cut.lost.saturating_add(is_lost.into());
+            if batch.is_valid {
+                cut.read_to = cut.read_to.max(record.offset.saturating_add(1));
+            }
             return Payload::Sound;
         }
         let is_loaded = self.segment.is_none() || record.offset >= self.history.snapshot.offset;

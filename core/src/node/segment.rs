@@ -10,7 +10,7 @@ use super::indexes::{
 };
 use super::partition::{PartitionFiles, segment_file};
 use super::transactions::{Audit, Check, Open, TransactionIndex};
-use crate::filesystem::join;
+use crate::filesystem::{Identity, join};
 use crate::log::Output;
 use crate::records::kafka::log::{Visited, Walk, walk};
 
@@ -23,6 +23,8 @@ pub(crate) struct Segment {
     pub(crate) name: String,
     pub(crate) base: i64,
     pub(crate) size: u64,
+    /// The identity of an empty file with several names.
+    pub(crate) linked: Option<Identity>,
     /// False if Kafka has to read the whole segment, to build its index.
     pub(crate) has_index: bool,
     /// What Kafka finds from the last entry of the index on (`LogSegment.readNextOffset`). `None`
@@ -250,6 +252,9 @@ impl<'a> SegmentReader<'a> {
         let read = folder.with(&segment.name, |file| {
             let size = file.size();
             segment.size = size;
+            if size == 0 {
+                segment.linked = file.linked_identity();
+            }
             let from = match part {
                 Part::UpToAHole => 0,
                 Part::Tail(_) if size <= SHORT_BYTES => 0,

@@ -52,6 +52,10 @@ problems! {
         "has {found}, but the metadata has {former} for partitions in this directory. Those without \
          another replica may have no leader until the second start";
 
+    cloned(other: i32, own: i32) => ClonedDirectory,
+        "has the directory id with which broker {other} has registered. The controller refuses it for \
+         broker {own}, so the node never serves";
+
     // The place of the metadata log
     log_elsewhere(misplaced: Detail<'_>) => MetadataLogElsewhere, "{misplaced}",
         logs "Found unexpected metadata location";
@@ -144,6 +148,8 @@ problems! {
         "is a directory whose name is not TOPIC-PARTITION, so a broker stops";
     shutdown_mark_stays() => IsADirectory, "cannot be removed";
     offsets_damaged() => OffsetCheckpoint, "is damaged";
+    start_offsets_missing() => OffsetCheckpoint,
+        "is missing, so Kafka may serve records again that clients have deleted";
     offsets_not_needed() => OffsetCheckpoint, "is damaged, but no partition needs it";
     offsets_left_out() => OffsetCheckpoint, "is damaged, so Kafka leaves it out";
     watermarks_damaged() => OffsetCheckpoint,
@@ -158,14 +164,15 @@ problems! {
     read_only() => ReadOnly,
         "is on a file system that is mounted read-only here. If it is so for the node too, Kafka \
          cannot use the directory";
+    read_only_alone() => ReadOnly, "is mounted read-only, unlike another log directory of the node",
+        logs "Read-only file system";
     full() => NoSpace,
         "is on a full file system, so the node cannot write its metadata log, and stops",
         logs "No space left on device";
     nearly_full() => NoSpace,
         "is on a file system with no or little room. Kafka takes the directory offline at the first \
          write that does not fit";
-    denied() => NoAccess, "cannot be read or written by this user";
-    owned_by_root(owner: u32) => OwnedByRoot,
-        "belongs to root, but meta.properties to user {owner}. A node that runs as that user may be \
-         unable to write it";
+    denied() => NoAccess, "cannot be read or written by the user of the node";
+    denied_to_the_owner(owner: u32) => OwnedByRoot,
+        "cannot be read or written by user {owner}, who owns the node's disk";
 }

@@ -39,6 +39,7 @@ pub fn troubleshooting() -> String {
         partitions::LOGGED,
         quorum::LOGGED,
         super::release::LOGGED,
+        super::elsewhere::LOGGED,
     ];
     for logged in tables.into_iter().flatten() {
         causes.entry(logged.line).or_default().insert(logged.code);

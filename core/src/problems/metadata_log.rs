@@ -77,6 +77,8 @@ problems! {
     // Records that the log has had
     end_lost(first: i64, last: i64) => MetadataLogCut,
         "has lost its records from offset {first} to {last}";
+    segments_lost(first: i64) => MetadataLogCut,
+        "has lost its last segment, and with it any records from offset {first} on";
     cut(offset: i64) => MetadataLogCut,
         "is damaged at offset {offset}. Kafka drops all later records of the log",
         logs "Corruption found in segment";

@@ -6,6 +6,7 @@
 //! | `directories` | identity, bootstrap files, and the top level of a log directory |
 //! | `metadata_log` | `__cluster_metadata-0` |
 //! | `partitions` | partitions, their segments and their indexes |
+//! | `elsewhere` | records that are not where Kafka looks for them |
 //! | `quorum` | several nodes side by side |
 //! | `release` | sound disks that a release of Kafka refuses |
 //! | `configuration` | configurations, in a table of their own |
@@ -43,6 +44,7 @@ pub(crate) mod configuration;
 pub(crate) mod directories;
 mod document;
 pub(crate) mod effects;
+pub(crate) mod elsewhere;
 mod explained;
 pub(crate) mod metadata_log;
 mod parser_exception;

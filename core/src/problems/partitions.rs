@@ -62,6 +62,9 @@ problems! {
         "has {content} of the topic {topic}. Kafka has set it aside, and neither serves nor deletes \
          it. {reason}";
 
+    shared_segment(other: Shown<'_>) => SharedSegment,
+        "is a hard link to {other}. The two partitions would overwrite each other's new records";
+
     // Damaged batches
     batch_damaged(offset: i64, fault: Detail<'_>) => DamagedBatch,
         "is damaged at offset {offset}: {fault}";

@@ -51,6 +51,7 @@ pub fn describe_in(
         filesystem,
         open_linked,
         checks_access: false,
+        node_user: None,
     };
     let output = &mut Silent::default();
     let nodes = nodes::group(paths, circumstances.is_one_node, files);

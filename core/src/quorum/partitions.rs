@@ -85,7 +85,14 @@ fn read(
     let collect = &mut |directory: PartitionDirectory<'_>, facts: &PartitionFacts, reach| {
         census.add(directory, facts, reach);
     };
-    let markers = walk::partitions(start, &[], open, reader, &mut tell, Some(collect));
+    let markers = walk::partitions(
+        start,
+        &[],
+        open,
+        reader,
+        &mut tell,
+        walk::Purpose::Compare(collect),
+    );
     markers.into_iter().for_each(tell);
     partitions.holdings = census.finish();
     partitions

@@ -5,9 +5,7 @@ use alloc::vec::Vec;
 
 use super::{Action, Remedy, Target};
 use crate::ids::Uuid;
-use crate::layout::{
-    CLEANER_OFFSETS, HIGH_WATERMARKS, LOG_START_OFFSETS, LOST_AND_FOUND, METADATA_PARTITION,
-};
+use crate::layout::{CLEANER_OFFSETS, HIGH_WATERMARKS, LOG_START_OFFSETS, LOST_AND_FOUND};
 use crate::meta_properties::FILE_NAME;
 use crate::shown::Shown;
 
@@ -43,6 +41,20 @@ pub(crate) fn give_the_ids() -> Remedy {
     Remedy::say(
         "Keep the directory. To get the command that writes its meta.properties, give --node-id, and \
          --cluster-id as any other node of the cluster has it.",
+    )
+}
+
+pub(crate) fn give_the_metadata_directory() -> Remedy {
+    Remedy::say(
+        "Give doctor all log directories, the metadata log directory first: only that log has the former \
+         directory id. If it is lost, add --roles.",
+    )
+}
+
+pub(crate) fn undo_the_clone() -> Remedy {
+    Remedy::say(
+        "If this is that broker, give it its node.id back, in meta.properties too. If it is a new one, \
+         give it new, empty directories, and keep these.",
     )
 }
 
@@ -90,8 +102,8 @@ pub(crate) fn format_it() -> Remedy {
 /// another volume.
 pub(crate) fn empty_it() -> Remedy {
     Remedy::say(
-        "Check the mount. Then move its entries away, or use a directory below it, and run doctor \
-         again.",
+        "Check the mount. Then use a directory below it, or move its entries away and keep them, and run \
+         doctor again.",
     )
 }
 
@@ -165,18 +177,9 @@ pub(crate) fn move_foreign(entry: Target) -> Remedy {
         "Move it away. A check of the file system creates it again: a log directory below the mount \
          point avoids that."
     } else {
-        "Move it away. The node does not use it."
+        "Move it away. It has no record that the node lacks."
     })
     .by_moving(entry)
-}
-
-pub(crate) fn name_the_metadata_log(target: Target) -> Remedy {
-    let name = METADATA_PARTITION;
-    Remedy::say(
-        "It looks like the missing metadata log. Give it its name back. If you put it aside on \
-         purpose, move it out of the log directory instead.",
-    )
-    .by([Action::Rename { target, name }])
 }
 
 pub(crate) fn drop_checkpoint(checkpoint: Target) -> Remedy {
@@ -214,7 +217,6 @@ pub(crate) fn give_access(user: Option<u32>, within: &str) -> Remedy {
     let action = |user| Action::GiveTo {
         user,
         path: within.into(),
-        opens: true,
     };
     Remedy::say(
         "If the node runs as another user, run doctor as that user. Otherwise, as root, give the files \
@@ -224,11 +226,11 @@ pub(crate) fn give_access(user: Option<u32>, within: &str) -> Remedy {
 }
 
 pub(crate) fn give_back(owner: u32, within: &str) -> Remedy {
-    Remedy::say("Run doctor as the user of the node, or give the files to that user.").by([
-        Action::GiveTo {
-            user: owner,
-            path: within.into(),
-            opens: false,
-        },
-    ])
+    Remedy::say(
+        "Give the files to that user. If the node runs as a third user, run doctor as that one.",
+    )
+    .by([Action::GiveTo {
+        user: owner,
+        path: within.into(),
+    }])
 }

@@ -41,6 +41,9 @@ pub(crate) struct Identified<'a> {
     pub(crate) node_id: i32,
     pub(crate) cluster_id: Option<&'a str>,
     pub(crate) last_segment: Option<&'a LastSegment>,
+    /// What the user accepts with it, so that the id covers no other loss (INV-11).
+    #[serde(skip_serializing_if = "<[_]>::is_empty")]
+    pub(crate) losses: &'a [String],
 }
 
 impl Identified<'_> {

@@ -6,6 +6,7 @@
 //! | file | job |
 //! |---|---|
 //! | `directories`, `metadata_log`, `partitions` | the remedies for one node |
+//! | `elsewhere` | those for records in the wrong place, and what INV-11 refuses |
 //! | `peers` | all other advice that involves other nodes |
 //! | `restore` | the steps of a restore |
 //! | `release` | what to do before an upgrade, or before going back |
@@ -14,6 +15,7 @@
 //! | `quoting` | names as words of `sh` |
 
 pub(crate) mod directories;
+pub(crate) mod elsewhere;
 mod id;
 pub(crate) mod metadata_log;
 mod offer;
@@ -23,18 +25,18 @@ mod quoting;
 pub(crate) mod release;
 pub(crate) mod restore;
 mod shell;
+mod target;
 mod work;
 
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use crate::filesystem::join;
-
 pub use id::{FindingId, InvalidFindingId};
 pub(crate) use id::{Identified, LastSegment};
 pub(crate) use offer::{Offer, Offers};
 pub(crate) use shell::{Flag, OwnerLine, RepairLine, command, move_command, old_log_command};
-pub(crate) use work::{Change, Edit, Spot, Work};
+pub(crate) use target::Target;
+pub(crate) use work::{Change, Edit, Spot, Transfer, Work};
 
 /// What helps against a problem.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -43,15 +45,19 @@ pub(crate) struct Remedy {
     advice: String,
     /// Empty if a person has to decide, or if safety depends on other nodes.
     actions: Vec<Action>,
+    condition: Condition,
 }
 
-/// An entry of a log directory, or of a directory in it.
+/// When the actions of a remedy keep INV-11.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) struct Target {
-    /// The log directory, as it was given.
-    pub(crate) directory: String,
-    /// The path below it.
-    pub(crate) entry: String,
+pub(crate) enum Condition {
+    Always,
+    /// Always, and others may rely on them.
+    PutsBack,
+    /// In one run with those that put records back, and after them.
+    AfterReturns,
+    /// If the user accepts these losses.
+    Accepted(Vec<String>),
 }
 
 /// A change of a disk.
@@ -66,10 +72,25 @@ pub(crate) enum Action {
         target: Target,
         lines: Vec<String>,
     },
-    /// Gives an entry a name that no entry has.
+    /// Sets an entry aside by giving it a name that Kafka leaves alone.
     Rename {
         target: Target,
-        name: &'static str,
+        name: String,
+    },
+    /// Gives a folder of things set aside another such name.
+    RenameAside {
+        target: Target,
+        name: String,
+    },
+    /// Sets an entry aside that is in the way of records, or has handed them on.
+    Replace(Target),
+    /// Brings a file or a directory into service, under a name that no entry has.
+    Return {
+        from: Target,
+        to: Target,
+        /// The bytes of a file's whole batches.
+        size: u64,
+        by: Transfer,
     },
     /// Makes an empty or absent directory one of the node.
     AddDirectory {
@@ -91,8 +112,6 @@ pub(crate) enum Action {
     GiveTo {
         user: u32,
         path: String,
-        /// True if the owner also needs the rights to read and write.
-        opens: bool,
     },
     /// Runs a tool of Kafka, the first word, against the cluster. It changes no disk by itself.
     AskCluster(Vec<String>),
@@ -103,29 +122,12 @@ pub(crate) enum Action {
     },
 }
 
-impl Target {
-    pub(crate) fn new(directory: &str, entry: &str) -> Self {
-        Self {
-            directory: directory.into(),
-            entry: entry.into(),
-        }
-    }
-
-    /// Returns an entry of this directory.
-    pub(crate) fn file(&self, name: &str) -> Self {
-        Self::new(&self.directory, &join(&self.entry, name))
-    }
-
-    pub(crate) fn path(&self) -> String {
-        join(&self.directory, &self.entry)
-    }
-}
-
 impl Remedy {
     fn say(advice: impl Into<String>) -> Self {
         Self {
             advice: advice.into(),
             actions: Vec::new(),
+            condition: Condition::Always,
         }
     }
 
@@ -142,6 +144,27 @@ impl Remedy {
     fn by_writing(self, target: Target, exists: bool, lines: Vec<String>) -> Self {
         let moved = exists.then(|| Action::MoveAside(target.clone()));
         self.by(moved).by([Action::Write { target, lines }])
+    }
+
+    /// Returns the advice without the actions.
+    pub(crate) fn in_words(&self) -> Self {
+        Self::say(&self.advice)
+    }
+
+    pub(crate) fn puts_back(&self) -> bool {
+        self.condition == Condition::PutsBack
+    }
+
+    pub(crate) fn after_returns(mut self, relies_on_them: bool) -> Self {
+        if relies_on_them && !self.puts_back() {
+            self.advice = "Once its records are back, move the rest away.".into();
+            self.condition = Condition::AfterReturns;
+        }
+        self
+    }
+
+    pub(crate) const fn condition(&self) -> &Condition {
+        &self.condition
     }
 
     pub(crate) fn advice(&self) -> &str {

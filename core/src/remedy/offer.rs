@@ -10,6 +10,8 @@ pub(crate) struct Offer {
     pub(crate) id: FindingId,
     /// The id that the same work had if the node's metadata log was not to be seen.
     pub(crate) earlier_id: Option<FindingId>,
+    /// True if it sets records aside, so that only `--accept-loss` names it.
+    pub(crate) is_loss: bool,
     pub(crate) work: Work,
 }
 

@@ -15,13 +15,20 @@ pub(crate) struct Rebuilt {
     pub(crate) indexes: Vec<Target>,
 }
 
+pub(crate) fn topic_id_file(partition: &Target, id: Uuid) -> Action {
+    Action::Write {
+        target: partition.file(PARTITION_METADATA),
+        lines: ["version: 0".into(), format!("topic_id: {id}")].into(),
+    }
+}
+
 pub(crate) fn write_topic_id(partition: &Target, exists: bool, id: Uuid) -> Remedy {
-    let lines = ["version: 0".into(), format!("topic_id: {id}")];
     Remedy::say(
         "Write the file with the id that the topic has in the metadata. If the records are those of an \
          earlier topic of this name, the node then serves them.",
     )
-    .by_writing(partition.file(PARTITION_METADATA), exists, lines.into())
+    .by(exists.then(|| Action::MoveAside(partition.file(PARTITION_METADATA))))
+.by([topic_id_file(partition, id)])
 }
 
 pub(crate) fn find_the_topic() -> Remedy {
@@ -45,14 +52,33 @@ pub(crate) fn make_way(entry: Target) -> Remedy {
     Remedy::say("Move it away, so that Kafka can create the file.").by_moving(entry)
 }
 
-/// `has_cleaner_entry` is true if the disk's checkpoint of the cleaner would be left with the partition.
-pub(crate) fn drop_copy(copy: Target, is_misnamed: bool, has_cleaner_entry: bool) -> Remedy {
-    let advice = if is_misnamed {
+pub(crate) fn unlink_segment(segment: Target) -> Remedy {
+    Remedy::say("Give the partition an empty segment of its own.").by_writing(
+        segment,
+        true,
+        Vec::new(),
+    )
+}
+
+/// What else goes with the second copy of a partition.
+#[derive(Clone, Copy)]
+pub(crate) struct Dropped {
+    pub(crate) is_misnamed: bool,
+    /// True if the disk's checkpoint of the cleaner would be left with the partition.
+    pub(crate) has_cleaner_entry: bool,
+    /// True if only this disk knows which records clients have deleted.
+    pub(crate) has_start_offset: bool,
+}
+
+pub(crate) fn drop_copy(copy: Target, dropped: Dropped) -> Remedy {
+    let advice = if dropped.is_misnamed {
         "Move this directory away. It has the id of another topic."
+    } else if dropped.has_start_offset {
+        "Move this copy away. The other has all its records, but may serve deleted ones again."
     } else {
-        "Move this copy away, which is not the longer one. The node serves the other."
+        "Move this copy away. The other has all its records."
     };
-    if !has_cleaner_entry {
+    if !dropped.has_cleaner_entry {
         return Remedy::say(advice).by_moving(copy);
     }
     let checkpoint = Target::new(&copy.directory, CLEANER_OFFSETS);
@@ -76,10 +102,7 @@ pub(crate) fn give_all_disks() -> Remedy {
 }
 
 pub(crate) fn bring_it_back() -> Remedy {
-    Remedy::say(
-        "Before the start, bring the directory back, from a backup or from a directory with the suffix \
-         -stray.",
-    )
+    Remedy::say("Before the start, bring the directory back, from another disk or a backup.")
 }
 
 pub(crate) fn restore_or_make_way(is_link: bool) -> Remedy {
@@ -152,7 +175,9 @@ pub(crate) fn drop_empty_segment() -> Remedy {
 }
 
 pub(crate) fn find_the_copy() -> Remedy {
-    Remedy::say("Find out which of the two files is a copy, and move it away.")
+    Remedy::say(
+        "Find out which of the two files is a copy. Add .old to its name, and run doctor again.",
+    )
 }
 
 pub(crate) fn drop_start_offsets(directory: &str) -> Remedy {

@@ -24,6 +24,7 @@ pub(crate) struct Flag {
 pub(crate) struct RepairLine<'a> {
     pub(crate) program: &'a str,
     pub(crate) id: FindingId,
+    pub(crate) is_loss: bool,
     pub(crate) flags: &'a [Flag],
     pub(crate) needs_mount: bool,
     /// The value of `--metadata-log-dir`.
@@ -56,7 +57,12 @@ impl RepairLine<'_> {
             Spelling::Short => format!("-{short}"),
         };
         let mut words = Vec::from([word(self.program), "repair".into()]);
-        words.extend([name("finding", 'f'), format!("{}", self.id)]);
+        let flag = if self.is_loss {
+            "--accept-loss".into()
+        } else {
+            name("finding", 'f')
+        };
+        words.extend([flag, format!("{}", self.id)]);
         for flag in self.flags {
             words.push(name(flag.long, flag.short));
             words.extend(flag.value.as_deref().map(word));
@@ -106,9 +112,7 @@ pub(crate) fn command(actions: &[Action]) -> Option<String> {
 /// nothing would record the former owners. So the line first looks for the ids of the judged node.
 pub(crate) struct OwnerLine<'a> {
     pub(crate) user: u32,
-    pub(crate) path: &'a str,
-    /// True if the owner also needs the rights to read and write.
-    pub(crate) opens: bool,
+    pub(crate) paths: &'a [&'a str],
     /// The path of a `meta.properties` that has the two ids.
     pub(crate) witness: &'a str,
     pub(crate) node_id: i32,
@@ -117,7 +121,15 @@ pub(crate) struct OwnerLine<'a> {
 
 impl OwnerLine<'_> {
     pub(crate) fn render(&self) -> Option<String> {
-        let (path, witness) = (quoting::path(self.path), quoting::path(self.witness));
+        // The slash makes `chown` follow a link to a log directory.
+        let paths = self
+            .paths
+            .iter()
+            .map(|path| quoting::path(&format!("{}/", path.trim_end_matches('/'))));
+        let (paths, witness) = (
+            paths.collect::<Vec<_>>().join(" "),
+            quoting::path(self.witness),
+        );
         let (user, node_id) = (self.user, self.node_id);
         let mut check = format!("grep -q '\\.id *[=:] *{node_id}[[:space:]]*$' {witness}");
         // The file may have any other id with escapes.
@@ -125,11 +137,9 @@ impl OwnerLine<'_> {
         if self.cluster_id.bytes().all(is_literal) {
             check.extend([" && grep -qFe ", &word(self.cluster_id), " ", &witness]);
         }
-        let mut line = format!("{check} && chown -R {user} {path}");
-        if self.opens {
-            line.extend([" && chmod -R u+rwX ", &path]);
-        }
-        quoting::finished(line)
+        quoting::finished(format!(
+            "{check} && chown -R {user} {paths} && chmod -R u+rwX {paths}"
+        ))
     }
 }
 
@@ -189,6 +199,7 @@ mod tests {
                 program: "krabka-format",
                 id: "99a00af3".parse().unwrap(),
                 flags,
+                is_loss: false,
                 needs_mount: false,
                 metadata_directory: None,
                 directories: &["d1".into(), "-d 2".into()],

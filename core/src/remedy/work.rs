@@ -41,6 +41,26 @@ pub(crate) enum Edit {
         node_id: i32,
         cluster_id: String,
     },
+    /// It is set aside apart from what is moved, since a directory around it may be moved later.
+    Replace,
+    /// It is created from another entry.
+    Return {
+        from: Spot,
+        /// The bytes of a file's whole batches.
+        size: u64,
+        by: Transfer,
+    },
+}
+
+/// How records reach their place, the cheapest way first.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub(crate) enum Transfer {
+    Rename,
+    /// From another log directory.
+    Copy,
+    /// From a file of `gzip`.
+    Unpack,
 }
 
 /// The remedies of the findings that share a command.
@@ -65,10 +85,25 @@ impl Spot {
         })
     }
 
+    pub(crate) fn name(&self) -> &str {
+        self.entry.rsplit('/').next().unwrap_or_default()
+    }
+
     /// Returns the path, given those of the log directories.
     pub(crate) fn path(&self, directories: &[String]) -> String {
         let directory = directories.get(self.disk).map_or("", String::as_str);
         join(directory, &self.entry)
+    }
+}
+
+impl Change {
+    /// Lists the entry that it changes, and the one that it takes records from.
+    pub(crate) fn spots(&self) -> impl Iterator<Item = &Spot> {
+        let source = match &self.edit {
+            Edit::Return { from, .. } => Some(from),
+            _ => None,
+        };
+        [&self.spot].into_iter().chain(source)
     }
 }
 
@@ -79,7 +114,7 @@ impl Work {
 
     /// Lists the entries that it copies or changes.
     pub(crate) fn spots(&self) -> impl Iterator<Item = &Spot> {
-        let changed = self.changes().map(|change| &change.spot);
+        let changed = self.changes().flat_map(Change::spots);
         self.copies.iter().chain(changed)
     }
 
@@ -110,6 +145,9 @@ impl Work {
         for part in &mut self.parts {
             part.retain(|Change { spot, edit }| {
                 let seen = match edit {
+                    // These come before the move of a directory around them.
+                    Edit::Replace => return gone.insert(spot.clone()),
+                    Edit::Return { .. } => return made.insert(spot.clone()),
                     Edit::MoveAside | Edit::Rename(_) => &mut gone,
                     Edit::Write(_) | Edit::AddDirectory { .. } => &mut made,
                 };
@@ -122,15 +160,18 @@ impl Work {
     /// Says what the command does, in one sentence.
     pub(crate) fn sentence(&self, directories: &[String]) -> String {
         let (mut moved, mut renamed, mut written) = (Vec::new(), Vec::new(), Vec::new());
+        let mut returned = Vec::new();
         for Change { spot, edit } in self.changes() {
             match edit {
-                Edit::MoveAside => moved.push(spot),
+                Edit::Return { .. } => returned.push(spot),
+                Edit::MoveAside | Edit::Replace => moved.push(spot),
                 Edit::Rename(_) => renamed.push(spot),
                 Edit::Write(_) | Edit::AddDirectory { .. } => written.push(spot),
             }
         }
         let copied: Vec<&Spot> = self.copies.iter().collect();
         let deeds = [
+            listed(&returned, directories).map(|what| format!("brings {what} back")),
             listed(&copied, directories).map(|what| format!("copies {what} aside")),
             listed(&moved, directories).map(|what| format!("moves {what} aside")),
             listed(&renamed, directories).map(|what| format!("renames {what}")),

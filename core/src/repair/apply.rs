@@ -3,6 +3,7 @@
 //! Each step ends with one rename that replaces nothing, and is synced before the next begins. A step
 //! that is done already is synced again, since a killed run may not have come to that.
 
+use alloc::boxed::Box;
 use alloc::collections::BTreeSet;
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -18,7 +19,8 @@ use crate::filesystem::{ErrorKind, FsError, Owner, join_all};
 use crate::ids::{DirectoryId, NodeId};
 use crate::json::encoded;
 use crate::meta_properties::MetaProperties;
-use crate::remedy::{Change, Edit, Spot};
+use crate::records::kafka::compression::GzipFile;
+use crate::remedy::{Change, Edit, Spot, Transfer};
 
 pub(super) fn apply(
     plan: &Plan,
@@ -43,7 +45,7 @@ pub(super) fn apply(
         if matches!(change.edit, Edit::AddDirectory { .. }) {
             disks.create(change.spot.disk)?;
         }
-        run.change(disks.folder(change.spot.disk)?, change, machine)?;
+        run.change(disks, change, machine)?;
     }
     let (home, done) = (disks.folder(record.home())?, &attempt.file(DONE));
     rename(home, begun, done)?;
@@ -60,20 +62,46 @@ struct Run<'a> {
 impl Run<'_> {
     fn change(
         &mut self,
-        disk: &Folder,
+        disks: &Disks,
         change: &Change,
         machine: &mut Machine<'_>,
     ) -> Result<(), RepairError> {
+        let disk = disks.folder(change.spot.disk)?;
         let (attempt, entry) = (self.attempt, &names(&change.spot));
         let is_due = !is_done(disk, attempt, change)?;
         match &change.edit {
-            Edit::MoveAside => {
-                let aside = &attempt.moved(&change.spot);
+            Edit::Return {
+                from,
+                by: Transfer::Rename,
+                ..
+            } => {
+                if is_due {
+                    rename(disk, &names(from), entry)?;
+                }
+                sync_parent(disk, entry)?;
+                return Ok(sync_former_parent(disk, &names(from))?);
+            }
+            Edit::Return { from, size, by } => {
+                if is_due {
+                    let source = disks.folder(from.disk)?;
+                    self.publish(disk, entry, &|partial, owner| {
+                        let mut file = source.open_below(&names(from))?;
+                        if *by == Transfer::Unpack {
+                            file = Box::new(GzipFile::new(file));
+                        }
+                        create::records(partial, file.as_mut(), *size, owner)
+                    })?;
+                }
+                self.sync_folder(disk)?;
+            }
+            Edit::MoveAside | Edit::Replace => {
+                let aside = &attempt.moved(change);
                 self.prepare(disk, parents(aside))?;
                 if is_due {
                     rename(disk, entry, aside)?;
                 }
                 sync_parent(disk, aside)?;
+                return Ok(sync_former_parent(disk, entry)?);
             }
             Edit::Rename(name) if is_due => rename(disk, entry, &[name])?,
             Edit::Rename(_) => {}
@@ -184,4 +212,12 @@ fn parents<'a>(path: &'a [&'a str]) -> &'a [&'a str] {
 
 fn sync_parent(disk: &Folder, entry: &[&str]) -> Result<(), FsError> {
     disk.within(parents(entry), Folder::sync)
+}
+
+/// An earlier run may have gone on, and moved that directory too. It has synced it before.
+fn sync_former_parent(disk: &Folder, entry: &[&str]) -> Result<(), FsError> {
+    if disk.kind_below(parents(entry))?.is_none() {
+        return Ok(());
+    }
+    sync_parent(disk, entry)
 }

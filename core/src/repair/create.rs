@@ -4,7 +4,9 @@ use alloc::format;
 use alloc::string::String;
 
 use super::folder::Folder;
-use crate::filesystem::{EntryKind, ErrorKind, Fault, FsError, Operation, Owner, Readers};
+use crate::filesystem::{
+    EntryKind, ErrorKind, Fault, FsError, Operation, Owner, ReadFile, Readers,
+};
 
 /// A partition has no directories, and a metadata log has one.
 const MOST_LEVELS: u8 = 16;
@@ -17,8 +19,9 @@ pub(super) fn folder(parent: &Folder, name: &str, owner: Option<Owner>) -> Resul
         created.map_err(parent.at(name))?;
     }
     let folder = parent.enter(name)?;
+    folder.give(None, owner)?;
+    parent.share(name)?;
     if owner.is_some() {
-        folder.give(None, owner)?;
         folder.sync()?;
     }
     parent.sync()?;
@@ -48,7 +51,27 @@ pub(super) fn file(
     let readers = Readers::Everybody;
     (folder.handle.create_file(name, bytes, readers)).map_err(folder.at(name))?;
     (folder.repairable()?.set_readers(name, readers)).map_err(folder.at(name))?;
+    hand_over(Named { folder, name }, owner)
+}
+
+/// Creates a segment or a snapshot from the first bytes of a file.
+pub(super) fn records(
+    to: Named<'_>,
+    source: &mut dyn ReadFile,
+    size: u64,
+    owner: Option<Owner>,
+) -> Result<(), FsError> {
+    let copied = to
+        .folder
+        .handle
+        .copy_file(to.name, source, size, Readers::Owner);
+    copied.map_err(to.folder.at(to.name))?;
+    hand_over(to, owner)
+}
+
+fn hand_over(Named { folder, name }: Named<'_>, owner: Option<Owner>) -> Result<(), FsError> {
     folder.give(Some(name), owner)?;
+    folder.share(name)?;
     folder.handle.sync_file(name).map_err(folder.at(name))
 }
 

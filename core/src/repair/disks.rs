@@ -7,11 +7,15 @@ use alloc::vec::Vec;
 use super::folder::Folder;
 use super::{RepairError, create};
 use crate::filesystem::{
-    EntryKind, ErrorKind, Fault, Filesystem, FsError, Holder, Operation, Owner, join,
+    EntryKind, ErrorKind, Fault, Filesystem, FsError, Holder, Operation, Owner, Room, join,
 };
-use crate::layout::{BROKER_LOCK, METADATA_PARTITION};
+use crate::layout::BROKER_LOCK;
 use crate::meta_properties::FILE_NAME;
-use crate::remedy::Work;
+use crate::node::node_user;
+use crate::remedy::{Edit, Transfer, Work};
+
+/// The blocks that stay free for the small files of a start.
+const SPARE_BLOCKS: u64 = 256;
 
 /// The given log directories, in their order.
 pub(super) struct Disks {
@@ -106,7 +110,8 @@ impl Disks {
             });
         }
         disks.require_stopped()?;
-        disks.owner = disks.node_owner()?;
+        let handles: Vec<_> = disks.folders().map(|it| it.handle.as_ref()).collect();
+        disks.owner = node_user(&handles).map(|user| user.owner);
         Ok(disks)
     }
 
@@ -116,21 +121,6 @@ impl Disks {
             Some(folder) => Err(running(folder)),
             None => Ok(()),
         }
-    }
-
-    /// Returns the first owner besides root, since a node seldom runs as root. A mount point often
-    /// belongs to root, so the files of the node come first.
-    fn node_owner(&self) -> Result<Option<Owner>, FsError> {
-        for name in [Some(FILE_NAME), Some(METADATA_PARTITION), None] {
-            for folder in self.folders() {
-                if let Some(owner) = folder.owner(name)?
-                    && owner.user != 0
-                {
-                    return Ok(Some(owner));
-                }
-            }
-        }
-        Ok(None)
     }
 
     /// Takes the locks that need no new file.
@@ -175,6 +165,7 @@ impl Disks {
                 if (folder.owner(Some(BROKER_LOCK))?).is_some_and(|owner| owner.user == 0) {
                     folder.give(Some(BROKER_LOCK), self.owner)?;
                 }
+                folder.share(BROKER_LOCK)?;
                 folder.sync()?;
             }
         }
@@ -204,6 +195,36 @@ impl Disks {
                 _ => self.folder(number)?,
             };
             folder.handle.room().map_err(|it| it.at(&folder.path))?;
+        }
+        Ok(())
+    }
+
+    /// Refuses new segments that would fill a disk, since a node stops on a full one.
+    pub(super) fn require_room(&self, work: &Work) -> Result<(), RepairError> {
+        for number in numbers(work) {
+            let mut needed = 0_u64;
+            for change in work.changes().filter(|it| it.spot.disk == number) {
+                if let Edit::Return {
+                    size,
+                    by: Transfer::Copy | Transfer::Unpack,
+                    ..
+                } = change.edit
+                {
+                    needed = needed.saturating_add(Room::blocks_of(size));
+                }
+            }
+            if needed == 0 {
+                continue;
+            }
+            let (folder, needed) = (self.folder(number)?, needed.saturating_add(SPARE_BLOCKS));
+            let room = folder.handle.room().map_err(|it| it.at(&folder.path))?;
+            if room.is_some_and(|room| room.blocks < needed) {
+                let (path, mebibytes) = (
+                    folder.path.clone(),
+                    needed.div_ceil(Room::blocks_of(1 << 20)),
+                );
+                return Err(RepairError::NoRoom { path, mebibytes });
+            }
         }
         Ok(())
     }

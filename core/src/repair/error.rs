@@ -53,6 +53,20 @@ pub(super) enum RepairError {
         Shown(.0)
     )]
     Record(String),
+    #[error(
+        "the node has started: it has written to {}, which a node with both roles does before it takes \
+         its lock. Stop it, keep it from restarting, and run doctor again",
+        Shown(.0)
+    )]
+    Started(String),
+    #[error(
+        "{} needs {mebibytes} MiB free for the records that come back. Nothing was repaired. Enlarge the \
+         volume, and run the command again",
+        Shown(path)
+    )]
+    NoRoom { path: String, mebibytes: u64 },
+    #[error("repair {0} sets records aside that the node lacks. Only --accept-loss carries it out")]
+    LossNotAccepted(FindingId),
     #[error(transparent)]
     File(#[from] FsError),
     #[error(transparent)]
@@ -62,8 +76,9 @@ pub(super) enum RepairError {
 impl RepairError {
     pub(super) const fn code(&self) -> Code {
         match self {
-            Self::NoLocks => Code::Usage,
-            Self::Running { .. } | Self::InUse { .. } => Code::Locked,
+            Self::NoLocks | Self::LossNotAccepted(_) => Code::Usage,
+            Self::NoRoom { .. } => Code::NoSpace,
+            Self::Running { .. } | Self::InUse { .. } | Self::Started(_) => Code::Locked,
             Self::NotFoundAgain(_) | Self::OtherLog(_) | Self::ChangedSince(_) => Code::FindingGone,
             Self::NotMounted(_) => Code::MountNotConfirmed,
             Self::MayRun => Code::StopNotConfirmed,
@@ -77,12 +92,15 @@ impl RepairError {
         match self {
             Self::Running { path, .. }
             | Self::InUse { path, .. }
+            | Self::NoRoom { path, .. }
+            | Self::Started(path)
             | Self::OtherLog(path)
             | Self::NotMounted(path)
             | Self::Record(path)
             | Self::File(FsError { path, .. }) => Some(path),
             Self::NoLocks
             | Self::MayRun
+            | Self::LossNotAccepted(_)
             | Self::NotFoundAgain(_)
             | Self::ChangedSince(_)
             | Self::Entropy(_) => None,

@@ -4,7 +4,7 @@ use alloc::boxed::Box;
 use alloc::string::String;
 
 use crate::filesystem::{
-    Directory, EntryKind, ErrorKind, Fault, FsError, Operation, Owner, Repairable, join,
+    Directory, EntryKind, ErrorKind, Fault, FsError, Operation, Owner, ReadFile, Repairable, join,
 };
 
 pub(super) struct Folder {
@@ -50,6 +50,24 @@ impl Folder {
             Err(error) if error.fault.kind == ErrorKind::NotFound => Ok(None),
             found => found,
         }
+    }
+
+    pub(super) fn open_below(&self, names: &[&str]) -> Result<Box<dyn ReadFile>, FsError> {
+        let (name, parents) = names.split_last().unwrap_or((&"", &[]));
+        self.within(parents, |it| it.handle.open_file(name).map_err(it.at(name)))
+    }
+
+    /// Returns the size of the entry at a path below this directory, if it is a regular file.
+    pub(super) fn size_below(&self, names: &[&str]) -> Result<Option<u64>, FsError> {
+        if self.kind_below(names)? != Some(EntryKind::File) {
+            return Ok(None);
+        }
+        Ok(Some(self.open_below(names)?.size()))
+    }
+
+    /// Lets all who may use this directory use an entry.
+    pub(super) fn share(&self, name: &str) -> Result<(), FsError> {
+        self.repairable()?.share(name).map_err(self.at(name))
     }
 
     pub(super) fn sync(&self) -> Result<(), FsError> {

@@ -18,6 +18,7 @@ pub(super) fn offers(request: &Request, machine: &mut Machine<'_>) -> Offers {
         filesystem,
         open_linked: machine.open_linked,
         checks_access: false,
+        node_user: None,
     };
     let mut offers = Offers::default();
     if let Some(path) = question.paths.first() {

@@ -1,4 +1,4 @@
-//! Carries out the remedy of one finding: `krabka-format repair` (INV-10).
+//! Carries out the remedies behind one id: `krabka-format repair` (INV-10).
 //!
 //! ```text
 //! Request --lock--> Disks --doctor--> Offers --decide--> Plan --apply--> Report
@@ -12,6 +12,7 @@
 //! | `progress` | which changes of a record are done |
 //! | `plan` | whether to begin, to go on, or to refuse |
 //! | `apply` | the renames, in an order that survives a crash |
+//! | `watch` | a node that starts in spite of the lock |
 //! | `create` | new files and folders, which appear whole and with the node's owner |
 //! | `report`, `error` | the result as a value |
 
@@ -25,14 +26,17 @@ mod plan;
 mod progress;
 mod record;
 mod report;
+mod watch;
 
 use self::disks::Disks;
 use self::error::RepairError;
 use self::plan::Decision;
+use self::watch::Watch;
 use crate::doctor::{OpenLinked, Question, may_run_unlocked};
 use crate::filesystem::Filesystem;
 use crate::ids::Entropy;
 use crate::log::Output;
+use crate::remedy::Work;
 
 pub use crate::remedy::{FindingId, InvalidFindingId};
 pub use report::{Deed, DeedKind, Outcome, Report};
@@ -52,6 +56,8 @@ pub struct Request {
     pub is_mounted: bool,
     /// True if the user says that the node is stopped. No lock shows that for krabka.
     pub is_stopped: bool,
+    /// True if the user accepts the loss that this id stands for (INV-11).
+    pub accepts_loss: bool,
     /// True if the run only reports what it would do. It then takes no lock.
     pub dry_run: bool,
 }
@@ -65,6 +71,7 @@ impl Request {
             is_of_old_log: false,
             is_mounted: false,
             is_stopped: false,
+            accepts_loss: false,
             dry_run: false,
         }
     }
@@ -103,6 +110,8 @@ fn repair(
     if !request.dry_run {
         disks.lock()?;
     }
+    let watch = Watch::begin(machine.filesystem, &disks);
+    let require_quiet = |done: &Work| watch.iter().try_for_each(|it| it.require_quiet(done));
     let mut decision = decide(request, &disks, machine)?;
     // A node removes its `.lock` when it stops. A refusal must change nothing (INV-4), so the file
     // is created only now. Until then the node could run, so the first judgement does not count.
@@ -117,9 +126,11 @@ fn repair(
         Decision::Do(plan) if request.dry_run => report.describe(Outcome::Planned, &plan, request),
         Decision::Do(plan) => {
             disks.confirm_locks()?;
+            require_quiet(&Work::default())?;
             report.changed = true;
             report.describe(Outcome::Repaired, &plan, request);
             apply::apply(&plan, &mut disks, machine)?;
+            require_quiet(&plan.record.work)?;
         }
     }
     Ok(())
@@ -136,6 +147,9 @@ fn decide(
     let decision = plan::decide(request, &offers, earlier)?;
     if let Decision::Do(plan) = &decision {
         disks.require_changeable(&plan.record.work)?;
+        if plan.is_new {
+            disks.require_room(&plan.record.work)?;
+        }
         // The id does not protect a running node: its metadata log may be idle, or not to be seen.
         let needs_statement = !request.dry_run && !request.is_stopped;
         if needs_statement && may_run_unlocked(machine.filesystem, &request.question.paths) {

@@ -6,8 +6,8 @@ use super::disks::Disks;
 use super::folder::Folder;
 use super::record::{Attempt, names};
 use crate::filesystem::{EntryKind, ErrorKind, FsError};
-use crate::layout::{ASIDE, OLD_MARKER};
-use crate::remedy::{Change, Edit, Spot, Work};
+use crate::layout::{OLD_MARKER, is_aside};
+use crate::remedy::{Change, Edit, Spot, Transfer, Work};
 
 /// The state of some work.
 pub(super) struct Progress {
@@ -20,7 +20,9 @@ pub(super) struct Progress {
 pub(super) enum Stage {
     Untouched,
     /// The node sees some of it, so its finding may no longer show.
-    Begun,
+    Begun {
+        done: usize,
+    },
     Done,
 }
 
@@ -53,7 +55,7 @@ fn stage(disks: &Disks, attempt: &Attempt, part: &[Change]) -> Result<Stage, FsE
         }
         let is_added = matches!(change.edit, Edit::AddDirectory { .. });
         if number > 0 || is_added && has_only_our_folder(disk)? {
-            return Ok(Stage::Begun);
+            return Ok(Stage::Begun { done: number });
         }
         return Ok(Stage::Untouched);
     }
@@ -66,9 +68,16 @@ pub(super) fn is_copied(disk: &Folder, attempt: &Attempt, spot: &Spot) -> Result
 
 /// Returns whether a change is done, given that those before it are.
 pub(super) fn is_done(disk: &Folder, attempt: &Attempt, change: &Change) -> Result<bool, FsError> {
-    let (spot, entry) = (&change.spot, &names(&change.spot));
+    let entry = &names(&change.spot);
     Ok(match &change.edit {
-        Edit::MoveAside => disk.kind_below(&attempt.moved(spot))?.is_some(),
+        Edit::MoveAside | Edit::Replace => disk.kind_below(&attempt.moved(change))?.is_some(),
+        // A node creates a missing partition or segment, so the name alone shows nothing.
+        Edit::Return {
+            from,
+            by: Transfer::Rename,
+            ..
+        } => disk.kind_below(&names(from))?.is_none() && disk.kind_below(entry)?.is_some(),
+        Edit::Return { size, .. } => disk.size_below(entry)? == Some(*size),
         Edit::Write(text) => has_text(disk, entry, text)?,
         Edit::Rename(name) => disk.kind_below(entry)?.is_none() && disk.kind(name)?.is_some(),
         Edit::AddDirectory { .. } => disk.kind_below(entry)?.is_some(),
@@ -94,5 +103,5 @@ fn has_text(disk: &Folder, entry: &[&str], text: &str) -> Result<bool, FsError> 
 fn has_only_our_folder(disk: &Folder) -> Result<bool, FsError> {
     let mut entries = disk.handle.list(3).map_err(|fault| fault.at(&disk.path))?;
     entries.retain(|entry| entry.name != OLD_MARKER);
-    Ok(matches!(entries.as_slice(), [only] if only.name == ASIDE))
+    Ok(matches!(entries.as_slice(), [only] if is_aside(&only.name)))
 }

@@ -2,9 +2,9 @@
 //! written before the first change, and a second run finishes the job by it.
 //!
 //! ```text
-//! __cluster_metadata-0.aside-stray/99a00af3/
+//! __cluster_metadata-999/99a00af3/
 //!     begun.json, then done.json    the record, in one of the log directories
-//!     moved/…, copied/…             the entries, under their former paths
+//!     moved/, replaced/, copied/    the entries, under their former paths
 //!     partial-1                     what an interrupted run was writing
 //! ```
 
@@ -19,16 +19,18 @@ use super::disks::Disks;
 use super::folder::Folder;
 use super::progress::Progress;
 use crate::filesystem::{FsError, join_all};
-use crate::layout::ASIDE;
-use crate::remedy::{Edit, FindingId, LastSegment, Spot, Work};
+use crate::layout::{ASIDE, OLD_ASIDE, REPAIR_BEGUN, is_aside};
+use crate::remedy::{Change, Edit, FindingId, LastSegment, Spot, Transfer, Work};
 
-pub(super) const BEGUN: &str = "begun.json";
+pub(super) const BEGUN: &str = REPAIR_BEGUN;
 pub(super) const DONE: &str = "done.json";
 const MOVED: &str = "moved";
+const REPLACED: &str = "replaced";
 const COPIED: &str = "copied";
 
 /// Enough for a change of each entry that `doctor` lists in a directory.
 const MOST_BYTES: usize = 512 << 20;
+const MOST_LEVELS: usize = 32;
 const MOST_FOLDERS: usize = 1_000_000;
 
 /// What a repair does, and the state of the node when it began.
@@ -43,6 +45,8 @@ pub(super) struct Record {
 /// finding can have several.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct Attempt {
+    /// The folder of all repairs. One that version 0.3.0 has begun is finished where it is.
+    pub(super) aside: &'static str,
     id: FindingId,
     number: u32,
     name: String,
@@ -63,30 +67,40 @@ pub(super) struct Recorded {
 }
 
 impl Attempt {
-    fn new(id: FindingId, number: u32) -> Self {
+    fn new(aside: &'static str, id: FindingId, number: u32) -> Self {
         let name = match number {
             1 => id.to_string(),
             _ => format!("{id}.{number}"),
         };
-        Self { id, number, name }
+        Self {
+            aside,
+            id,
+            number,
+            name,
+        }
     }
 
     pub(super) fn next(&self) -> Self {
-        Self::new(self.id, self.number.saturating_add(1))
+        Self::new(ASIDE, self.id, self.number.saturating_add(1))
     }
 
     /// Returns its path below a log directory.
     pub(super) fn folder(&self) -> [&str; 2] {
-        [ASIDE, &self.name]
+        [self.aside, &self.name]
     }
 
     pub(super) fn file<'a>(&'a self, name: &'a str) -> [&'a str; 3] {
-        [ASIDE, &self.name, name]
+        [self.aside, &self.name, name]
     }
 
     /// Returns the path to which an entry is moved.
-    pub(super) fn moved<'a>(&'a self, spot: &'a Spot) -> Vec<&'a str> {
-        [&self.file(MOVED)[..], &names(spot)].concat()
+    pub(super) fn moved<'a>(&'a self, change: &'a Change) -> Vec<&'a str> {
+        let folder = if change.edit == Edit::Replace {
+            REPLACED
+        } else {
+            MOVED
+        };
+        [&self.file(folder)[..], &names(&change.spot)].concat()
     }
 
     /// Returns the path of the copy of an entry.
@@ -112,15 +126,26 @@ impl Record {
 
     /// A record comes from a disk, so its names may be anything. The folder of the repairs would be
     /// moved or copied into itself.
-    fn stays_within(&self, disks: &Disks) -> bool {
-        let is_name = |name: &str| !matches!(name, "" | "." | ".." | ASIDE) && !name.contains('/');
+    fn stays_within(&self, disks: &Disks, attempt: &Attempt) -> bool {
+        let is_name = |name: &str| !matches!(name, "" | "." | "..") && !name.contains('/');
         let is_within = |spot: &Spot| {
             let names = names(spot);
-            spot.disk < disks.count() && names.len() <= 2 && names.into_iter().all(is_name)
+            let is_own = names
+                .iter()
+                .zip(attempt.folder())
+                .all(|(name, own)| *name == own);
+            spot.disk < disks.count()
+                && !is_own
+                && names.len() <= MOST_LEVELS
+                && names.into_iter().all(is_name)
         };
         self.work.spots().all(is_within)
             && self.work.changes().all(|change| match &change.edit {
-                Edit::Rename(name) => is_name(name),
+                Edit::Rename(name) => is_name(name) && name != attempt.aside,
+                Edit::Return { from, by, .. } => {
+                    let is_served = !names(&change.spot).into_iter().any(is_aside);
+                    is_served && (*by != Transfer::Rename || from.disk == change.spot.disk)
+                }
                 _ => true,
             })
     }
@@ -128,11 +153,22 @@ impl Record {
 
 /// Looks for the latest attempt at a repair.
 pub(super) fn latest(disks: &Disks, id: FindingId) -> Result<Earlier, RepairError> {
+    let present = latest_in(ASIDE, disks, id)?;
+    if matches!(present, Earlier::Nothing(_)) {
+        let old = latest_in(OLD_ASIDE, disks, id)?;
+        if !matches!(old, Earlier::Nothing(_)) {
+            return Ok(old);
+        }
+    }
+    Ok(present)
+}
+
+fn latest_in(aside: &'static str, disks: &Disks, id: FindingId) -> Result<Earlier, RepairError> {
     let mut number = 1;
     for folder in disks.folders() {
-        number = number.max(highest_number(folder, id)?);
+        number = number.max(highest_number(aside, folder, id)?);
     }
-    let attempt = Attempt::new(id, number);
+    let attempt = Attempt::new(aside, id, number);
     let mut is_used = false;
     for folder in disks.folders() {
         let has = |name| Ok::<_, FsError>(folder.kind_below(&attempt.file(name))?.is_some());
@@ -142,7 +178,7 @@ pub(super) fn latest(disks: &Disks, id: FindingId) -> Result<Earlier, RepairErro
         if has(BEGUN)? {
             return read(disks, folder, attempt, BEGUN).map(Earlier::Unfinished);
         }
-        is_used |= has(MOVED)? || has(COPIED)?;
+        is_used |= has(MOVED)? || has(REPLACED)? || has(COPIED)?;
     }
     // Somebody has removed the record, but not all that the repair had put aside.
     Ok(Earlier::Nothing(if is_used {
@@ -152,12 +188,12 @@ pub(super) fn latest(disks: &Disks, id: FindingId) -> Result<Earlier, RepairErro
     }))
 }
 
-fn highest_number(disk: &Folder, id: FindingId) -> Result<u32, FsError> {
-    if disk.kind(ASIDE)?.is_none() {
+fn highest_number(aside: &str, disk: &Folder, id: FindingId) -> Result<u32, FsError> {
+    if disk.kind(aside)?.is_none() {
         return Ok(1);
     }
-    let entries = disk.enter(ASIDE)?.handle.list(MOST_FOLDERS);
-    let (entries, prefix) = (entries.map_err(disk.at(ASIDE))?, format!("{id}."));
+    let entries = disk.enter(aside)?.handle.list(MOST_FOLDERS);
+    let (entries, prefix) = (entries.map_err(disk.at(aside))?, format!("{id}."));
     let numbers = entries
         .iter()
         .filter_map(|entry| entry.name.strip_prefix(&prefix)?.parse().ok());
@@ -174,7 +210,7 @@ fn read(
         (folder.handle.read(name, MOST_BYTES)).map_err(folder.at(name))
     })?;
     let record = match serde_json::from_slice::<Record>(&bytes) {
-        Ok(record) if record.stays_within(disks) => record,
+        Ok(record) if record.stays_within(disks, &attempt) => record,
         _ => {
             let path = join_all(&home.path, &attempt.file(name));
             return Err(RepairError::Record(path));

@@ -12,7 +12,7 @@ use crate::ExitCode;
 use crate::filesystem::{join, join_all};
 use crate::format::{Failure, SCHEMA};
 use crate::json::encoded;
-use crate::remedy::{Change, Edit, move_command};
+use crate::remedy::{Edit, Transfer, move_command};
 
 /// What a repair has done. As JSON, it is one object with the names of these fields in `camelCase`.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
@@ -70,7 +70,7 @@ pub struct Deed {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum DeedKind {
-    /// It copies a file or a directory.
+    /// It copies a file or a directory. A gzipped segment is unpacked.
     Copy,
     /// It renames an entry.
     Move,
@@ -117,29 +117,52 @@ impl Report {
                 to: Some(join_all(disk(spot.disk), &attempt.copied(spot))),
             });
         }
-        for (number, Change { spot, edit }) in work.changes().enumerate() {
-            let (disk, path) = (disk(spot.disk), spot.path(paths));
-            let to = match edit {
-                Edit::MoveAside => Some(join_all(disk, &attempt.moved(spot))),
-                Edit::Rename(name) => Some(join(disk, name)),
-                Edit::Write(_) | Edit::AddDirectory { .. } => None,
-            };
-            let (action, undo) = match &to {
+        for (number, change) in work.changes().enumerate() {
+            let (disk, path) = (disk(change.spot.disk), change.spot.path(paths));
+            let undone = join_all(disk, &attempt.file(&format!("undone-{number}")));
+            let step = |action, path, to| Deed { action, path, to };
+            let (undo, step) = match &change.edit {
                 // Into the directory: if the node has created the entry anew, `mv` would move the
                 // old one into that.
-                Some(to) if *edit == Edit::MoveAside => {
-                    let holder = spot.holder().map(|holder| holder.path(paths));
-                    let undo = move_command(to, holder.as_deref().unwrap_or(disk));
-                    (DeedKind::Move, undo)
+                Edit::MoveAside | Edit::Replace => {
+                    let to = join_all(disk, &attempt.moved(change));
+                    let holder = change
+                        .spot
+                        .entry
+                        .rsplit_once('/')
+                        .map(|(it, _)| join(disk, it));
+                    let undo = move_command(&to, holder.as_deref().unwrap_or(disk));
+                    (undo, step(DeedKind::Move, path, Some(to)))
                 }
-                Some(to) => (DeedKind::Move, move_command(to, &path)),
-                None => {
-                    let aside = join_all(disk, &attempt.file(&format!("undone-{number}")));
-                    (DeedKind::Write, move_command(&path, &aside))
+                Edit::Rename(name) => {
+                    let to = join(disk, name);
+                    (
+                        move_command(&to, &path),
+                        step(DeedKind::Move, path, Some(to)),
+                    )
                 }
+                Edit::Return {
+                    from,
+                    by: Transfer::Rename,
+                    ..
+                } => {
+                    let from = from.path(paths);
+                    (
+                        move_command(&path, &from),
+                        step(DeedKind::Move, from, Some(path)),
+                    )
+                }
+                Edit::Return { from, .. } => (
+                    move_command(&path, &undone),
+                    step(DeedKind::Copy, from.path(paths), Some(path)),
+                ),
+                Edit::Write(_) | Edit::AddDirectory { .. } => (
+                    move_command(&path, &undone),
+                    step(DeedKind::Write, path, None),
+                ),
             };
             self.undo.extend(undo);
-            self.steps.push(Deed { action, path, to });
+            self.steps.push(step);
         }
         self.undo.reverse();
     }

@@ -91,6 +91,7 @@ pub(super) fn files(filesystem: &dyn Filesystem) -> Files<'_> {
         filesystem,
         open_linked: &|_| Err(Fault::new(Operation::Open, ErrorKind::NotARegularFile)),
         checks_access: false,
+        node_user: None,
     }
 }
 

@@ -65,7 +65,7 @@ fn identity_of(metadata: &Metadata) -> Identity {
 /// any descriptor of the file. So nothing may open a file for which [`is_locked_here`] is true.
 #[derive(Debug)]
 pub(crate) struct RecordLock {
-    file: File,
+    pub(crate) file: File,
     identity: Identity,
 }
 

@@ -5,7 +5,9 @@ use std::sync::LazyLock;
 use cap_std::fs::{Dir, MetadataExt};
 use krabka_format_cli::fault;
 use krabka_format_core::filesystem::{self, Fault, Operation, Room};
-use rustix::fs::{Access, AtFlags, StatVfs, StatVfsMountFlags, accessat, fstatvfs, statat};
+use rustix::fs::{
+    Access, AtFlags, FileType, StatVfs, StatVfsMountFlags, accessat, fstatvfs, statat,
+};
 #[cfg(target_os = "linux")]
 use rustix::fs::{FsWord, PROC_SUPER_MAGIC, fstatfs};
 use rustix::io::Errno;
@@ -42,8 +44,18 @@ pub fn access_to(directory: &Dir, name: Option<&str>) -> Option<filesystem::Acce
     let mut found = filesystem::Access::new(true, true);
     found.user = Some(*USER);
     if *USER == 0 {
-        found.owner = Some(statat(directory, name, AtFlags::empty()).ok()?.st_uid);
-        return Some(found);
+        let status = statat(directory, name, AtFlags::empty()).ok()?;
+        let owner = filesystem::Owner::new(status.st_uid, status.st_gid);
+        let is_directory = FileType::from_raw_mode(status.st_mode).is_dir();
+        #[allow(
+            clippy::useless_conversion,
+            reason = "a mode has 16 bits on some systems"
+        )]
+        return Some(filesystem::Access::of_root(
+            owner,
+            status.st_mode.into(),
+            is_directory,
+        ));
     }
     match access(directory, name, Access::READ_OK | Access::WRITE_OK | enter) {
         Ok(()) => return Some(found),

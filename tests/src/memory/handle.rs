@@ -323,6 +323,7 @@ impl Repairable for Handle {
     }
 
     fn move_exclusively(&self, from: &[&str], to: &[&str]) -> Result<(), Fault> {
+        self.meanwhile(Operation::Rename);
         let ((source, from), (target, to)) = (self.parent_of(from)?, self.parent_of(to)?);
         let mut state = self.state.borrow_mut();
         if source == target {

@@ -99,7 +99,7 @@ impl MemoryFilesystem {
     }
 
     /// Runs `deed` right before the next call with this `operation`. Only calls that read or lock a
-    /// directory count. `deed` acts as another process.
+    /// directory count, and the moves of a repair. `deed` acts as another process.
     pub fn meanwhile(&self, operation: Operation, deed: fn(&Self)) {
         self.state.borrow_mut().meanwhile = Some((operation, deed));
     }

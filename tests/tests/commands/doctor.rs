@@ -6,6 +6,7 @@ use std::process::{Command, Stdio};
 
 use krabka_format_tests::forms::{Form, Run};
 use krabka_format_tests::golden::{self, node_state, shell, unpack};
+use krabka_format_tests::not_shown;
 use krabka_format_tests::schema::assert_valid;
 use krabka_format_tests::suite::{Context, Suite};
 use serde_json::Value;
@@ -14,31 +15,8 @@ use crate::pasted::paste;
 use crate::{CLUSTER, name_of_table, typed};
 
 pub(crate) const OURS: [Form; 2] = [Form::Native, Form::Sandboxed];
-pub(crate) const ASIDE: &str = "__cluster_metadata-0.aside-stray";
+pub(crate) const ASIDE: &str = "__cluster_metadata-999";
 const NO_PERMISSIONS: &str = "WASI shows neither permissions nor locks";
-
-/// The states whose verdict is not what the node did, because the disk does not show it.
-const NOT_SHOWN: [(&str, &str, &str); 14] = [
-    // Without a metadata log, nothing says whether the node is the only voter.
-    ("states", "metadata-log-removed", "unknown"),
-    ("more", "metadata-log-empty", "unknown"),
-    ("broker", "metadata-log-removed", "unknown"),
-    ("replicated", "metadata-log-removed", "unknown"),
-    ("random", "149-unclean-truncate-rename", "unknown"),
-    ("random", "181-unclean-foreign-remove", "unknown"),
-    ("more", "metadata-log-nested", "unknown"),
-    // These nodes started beside running replicas. After a cold start, such a node can erase those.
-    ("replicated", "partition-removed", "unknown"),
-    ("replicated", "partition-metadata-missing", "unknown"),
-    // The node creates the target of such a link if it can.
-    ("more", "lock-dangling-link", "unknown"),
-    ("more", "index-dangling-link", "unknown"),
-    // This is the disk of a new controller, byte for byte.
-    ("controller", "metadata-log-removed", "starts"),
-    // This is the disk of a node that has lost the records up to the checkpoint.
-    ("more", "recovery-point-beyond-end", "degraded"),
-    ("more", "high-watermark-beyond-end", "degraded"),
-];
 
 pub(crate) fn cases(mut suite: Suite) -> Suite {
     for table in [
@@ -168,14 +146,12 @@ fn recorded(context: &Context, table: &str) {
         if number % 5 == 0 {
             assert_valid("doctor", &answer);
         }
-        let known = NOT_SHOWN
-            .iter()
-            .find(|known| (known.0, known.1) == (table, name));
+        let known = not_shown::verdict(table, name);
         let is_linked = ["ln -s ../", " nowhere", "ln -s users-0"]
             .iter()
             .any(|link| command.contains(link));
         let expected = match known {
-            Some((.., verdict)) => verdict,
+            Some(verdict) => verdict,
             // Two metadata logs stop a node, whatever the link leads to.
             None if name == "metadata-log-link-on-d2" => node,
             // The sandbox follows no link.
@@ -255,7 +231,8 @@ fn flags(context: &Context) {
     let context = &Context::new(context.form());
     unpack("node-states/broker.tar.gz", context.dir());
     shell("rm -r d1/__cluster_metadata-0", context.dir());
-    doctor(context, &["--roles=broker", "d1", "d2"]).assert_code(0);
+    // Five of nine such starts renamed a partition to -stray.
+    doctor(context, &["--roles=broker", "d1", "d2"]).assert_code(4);
 }
 
 fn restores(context: &Context) {
@@ -476,7 +453,7 @@ fn running(context: &Context) {
         "truncate -s-9 d1/events-0/*.log d1/__*/*30.log",
         context.dir(),
     );
-    assert_eq!(json(context, &["d1", "d2"])["verdict"], "degraded");
+    assert_eq!(json(context, &["d1", "d2"])["verdict"], "unknown");
     let answer = while_running(context, || json(context, &["d1", "d2"]));
     let codes: Vec<&Value> = findings(&answer).iter().map(|one| &one["code"]).collect();
     assert_eq!(

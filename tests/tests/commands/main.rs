@@ -9,6 +9,7 @@ mod broker;
 mod check;
 mod doctor;
 mod doctor_findings;
+mod elsewhere;
 mod examples;
 mod features;
 mod founding;
@@ -93,6 +94,7 @@ fn main() -> ExitCode {
         pasted::cases,
         released::cases,
         repair::cases,
+        elsewhere::cases,
         restoring::cases,
         scripts::cases,
         tasks::cases,

@@ -92,7 +92,7 @@ fn net(context: &Context, table: &str) {
         let disk = Disk::unpack(context.form(), &state);
         let before = stamps(disk.context.dir(), "");
         let doctor = disk.doctor();
-        let mut faults = vec![disk.quorum(&doctor, &state.node)];
+        let mut faults = vec![disk.quorum(&doctor, &state.node), notes(&doctor)];
         let others = [disk.info(&doctor), disk.verify(&doctor)];
         // These two follow no link. With two metadata logs, `doctor` reads neither.
         if !state.command.contains("ln -s")
@@ -140,10 +140,36 @@ fn net(context: &Context, table: &str) {
     assert_eq!(found.lines().count(), recorded.lines().count());
 }
 
+/// Lists the notes under `starts` that are not known to cost nothing. A new one needs its reason here.
+fn notes(answer: &Value) -> Vec<String> {
+    const HARMLESS: [&str; 11] = [
+        // The node does not need the file, or makes it anew.
+        "bootstrap-records",
+        "data-directory",
+        "offset-checkpoint",
+        "snapshot-damaged",
+        "wrong-index",
+        // What is cut was never acknowledged, is written again, or is fetched again.
+        "cut-at-start",
+        "metadata-log-cut",
+        "segments-overlap",
+        // The search has found the same records in service, or they are other nodes'.
+        "damaged-batch",
+        "stray-directory",
+        "stray-partition",
+    ];
+    let found = codes(&answer["findings"]).into_iter();
+    let new = found.filter(|code| answer["verdict"] == "starts" && !HARMLESS.contains(code));
+    new.map(|code| format!("{code} is a note under starts"))
+        .collect()
+}
+
 /// Lists the alarms that only the second pass has. A log has one finding for its worst damage, and
 /// only the metadata log names the partitions. So records that the damage has taken may show late.
 fn caused<'a>(first: &'a Value, second: &'a Value) -> impl Iterator<Item = &'a str> {
-    const OF_THE_DAMAGE: [&str; 4] = [
+    const OF_THE_DAMAGE: [&str; 6] = [
+        "metadata-log-cut",
+        "records-elsewhere",
         "partition-missing",
         "cut-at-start",
         "partition-short",

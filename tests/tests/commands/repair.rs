@@ -94,6 +94,8 @@ fn undoes(context: &Context) {
         "rm d2/users-0/partition.metadata",
         "truncate -s -10 d2/users-0/*.log",
         "mv d1/__cluster_metadata-0 d1/__cluster_metadata-0.bak",
+        "gzip d2/orders-1/*.log",
+        "mkdir -p d2/a/b; mv d2/users-0 d2/a/b/c",
         "mkdir \"d2/it's\" d2/-rf; : > 'd1/events-0/$(x) y.log'",
     ] {
         let context = &Context::new(context.form());

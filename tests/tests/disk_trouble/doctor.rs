@@ -1,8 +1,8 @@
 //! `doctor` on full and read-only disks. `tests/kafka/tests/doctor/full.rs` starts real nodes on
 //! full ones.
 
-use krabka_format_tests::forms::Unavailable;
-use krabka_format_tests::golden::unpack;
+use krabka_format_tests::forms::{Form, Unavailable};
+use krabka_format_tests::golden::{shell, unpack};
 use krabka_format_tests::suite::{Context, Suite};
 
 use super::OWN_FORMS;
@@ -10,7 +10,22 @@ use super::mount::Disk;
 
 pub(crate) fn add(suite: Suite, mounts: &Result<(), Unavailable>) -> Suite {
     let reason = "WASI does not show the free space";
-    suite.case_where(mounts, &OWN_FORMS, reason, "doctor_sees_full_disks", full)
+    suite
+        .case_where(mounts, &OWN_FORMS, reason, "doctor_sees_full_disks", full)
+        .case_where(
+            mounts,
+            &OWN_FORMS,
+            "WASI shows no permissions",
+            "doctor_judges_for_the_owner_if_root_asks",
+            owners,
+        )
+        .case_where(
+            mounts,
+            &[Form::Native],
+            "only this form repairs",
+            "repair_fills_no_disk",
+            no_room,
+        )
 }
 
 fn full(context: &Context) {
@@ -43,8 +58,51 @@ fn full(context: &Context) {
         says(0, "starts\n\nAssumed");
     }
     disks[1].make_read_only();
+    says(3, "degraded\n\ndegraded: d2 is mounted read-only");
+    disks[0].make_read_only();
     says(
-        0,
-        "starts\n\nnote: d2 is on a file system that is mounted read-only",
+        4,
+        "unknown\n\nunknown: d1 is on a file system that is mounted read-only",
     );
+}
+
+/// The accidents `root-partition-copied-with-sudo` and `root-started-once-with-sudo`.
+fn owners(context: &Context) {
+    unpack("node-states/base.tar.gz", context.dir());
+    let verdict_after = |change: &str| {
+        shell(change, context.dir());
+        context.run(&["doctor", "d1", "d2"]).stdout
+    };
+    assert!(
+        verdict_after("chown -R 1001:1001 d?; chown 0:0 d?/meta.properties").starts_with("starts")
+    );
+    assert!(verdict_after("chown -R 0:0 d2/orders-1").starts_with("degraded"));
+    let printed = verdict_after("chown 0:0 d1/events-0/*.log d1/__*/*30.log");
+    assert!(printed.starts_with("fails"), "{printed}");
+    // The sandbox learns no id of a user.
+    if context.form() == Form::Native {
+        let lines: Vec<&str> = printed
+            .lines()
+            .filter(|line| line.contains("chown"))
+            .collect();
+        assert_eq!(lines.len(), 1, "{printed}");
+        assert!(verdict_after(lines[0]).starts_with("starts"));
+    }
+}
+
+fn no_room(context: &Context) {
+    context.create("d2");
+    let _disk = Disk::mount(context.dir().join("d2"), "size=1m");
+    unpack("node-states/base.tar.gz", context.dir());
+    shell("gzip d2/users-0/*.log", context.dir());
+    let printed = context.run(&["doctor", "d1", "d2"]).stdout;
+    let line = printed
+        .lines()
+        .find_map(|line| line.strip_prefix("    krabka-format "));
+    let before = context.tree();
+    context
+        .run(&line.unwrap().split(' ').collect::<Vec<_>>())
+        .assert_code(4)
+        .assert_stderr_contains("MiB free");
+    context.assert_unchanged(&before);
 }

@@ -9,7 +9,7 @@ use krabka_format_tests::platform::MemoryPlatform;
 use krabka_format_tests::tree::Tree;
 use serde_json::Value;
 
-const ASIDE: &str = "__cluster_metadata-0.aside-stray";
+const ASIDE: &str = "__cluster_metadata-999";
 
 /// A change of a clean node, and its log directories. Each kind of step has one.
 struct Damage {
@@ -28,7 +28,22 @@ const fn damage(script: &'static str) -> Damage {
 const TWO_DUPLICATES: Damage = damage("cp -a d1/orders-0 d2/; cp -a d2/users-0 d1/");
 const EMPTY_MARKER: Damage = damage(": > d2/meta.properties");
 
-const DAMAGES: [Damage; 8] = [
+/// A start has set the partition aside, without closing it, and has created an empty one.
+const STRAY: Damage = damage(
+    "cd d2; mv users-0 users-0.x-stray; mkdir users-0; mv *-stray/partition.metadata users-0
+     truncate -s 240 *-stray/*index; : > users-0/00000000000000000000.log",
+);
+
+const DAMAGES: [Damage; 15] = [
+    STRAY,
+    damage("cd d2/orders-1; gzip *13.log; : > 00000000000000000013.log"),
+    damage("mkdir d2/lost+found; mv d2/users-0 d2/lost+found/12"),
+    damage("mkdir d1/orders-1.old; mv d2/orders-1/*13.log d1/orders-1.old"),
+    damage("mv d2/users-0 x; mkdir d2/users-0; mv x d2/users-0/users-0"),
+    damage("for f in d1/__*/*[13]?.log; do mv $f $f.1; : > $f; done"),
+    damage(
+        ": > d1/meta.properties; : > d1/__cluster_metadata-0/quorum-state; mv d2/users-0 d2/users-0.old",
+    ),
     TWO_DUPLICATES,
     EMPTY_MARKER,
     damage("rm d2/users-0/partition.metadata; : > d1/.lock; : > d2/.lock"),
@@ -69,7 +84,9 @@ impl Case {
         let question = format!("doctor --json {}", damage.directories);
         doctor.run(&question.split(' ').collect::<Vec<_>>());
         let answer: Value = serde_json::from_str(&doctor.stdout[0]).unwrap();
-        let command = answer["findings"][0]["command"].as_str();
+        let command = answer["command"]
+            .as_str()
+            .or(answer["findings"][0]["command"].as_str());
         let command = command.unwrap_or_else(|| panic!("{answer:#}"));
         let command = command.replace("\"$MOUNTED\"", "yes");
         let mut case = Self {
@@ -109,13 +126,14 @@ impl Case {
     /// Checks that no file is lost, and that the node sees none that is not whole.
     fn check_left(&self, left: &Contents) -> Result<(), String> {
         for (path, content) in &self.before {
-            // Only a directory ever gets another name.
-            let is_aside = |(other, same): (&String, &Content)| {
+            let is_moved = |(other, same): (&String, &Content)| {
+                let is_new =
+                    self.after.get(other) == Some(same) && self.before.get(other) != Some(same);
+                // Equal bytes say nothing of an empty file, and none gets another name.
                 let is_named = other.rsplit('/').next() == path.rsplit('/').next();
-                let is_new = self.after.contains_key(other) && !self.before.contains_key(other);
-                same == content && is_new && (is_named || *content == Content::Directory)
+                same == content && is_new && (is_named || *content != Content::File(Vec::new()))
             };
-            if left.get(path) != Some(content) && !left.iter().any(is_aside) {
+            if left.get(path) != Some(content) && !left.iter().any(is_moved) {
                 return Err(format!("{path} is lost"));
             }
         }
@@ -270,6 +288,39 @@ fn refuses_a_node_that_starts_meanwhile() {
     });
     assert_eq!(case.run(&disk), 4);
     assert_eq!(disk.operations(), [""; 0]);
+}
+
+/// A node with both roles holds an election before it takes the lock.
+#[test]
+fn notices_a_node_that_starts_in_spite_of_the_lock() {
+    let case = Case::of(&TWO_DUPLICATES);
+    for (moment, is_moved) in [(Operation::Read, false), (Operation::Rename, true)] {
+        let disk = case.disk();
+        disk.meanwhile(moment, |disk| {
+            drop(
+                disk.clone()
+                    .file("/d1/__cluster_metadata-0/00000000000000000036.log", ""),
+            );
+        });
+        assert_ne!(case.run(&disk), 0);
+        assert_eq!(disk.contents().contains_key("/d2/orders-0"), !is_moved);
+    }
+}
+
+/// INV-11 holds for a second run too.
+#[test]
+fn keeps_a_partition_that_has_got_records_after_a_crash() {
+    let case = Case::of(&STRAY);
+    let moved = case
+        .steps
+        .iter()
+        .position(|step| step.starts_with("rename /d2/users-0 "));
+    let mut left = case.killed_at(moved.unwrap()).contents();
+    let records = left["/d1/events-0/00000000000000000000.log"].clone();
+    left.insert("/d2/users-0/00000000000000000000.log".into(), records);
+    let disk = disk_with(&left);
+    assert_eq!(case.run(&disk), 3);
+    assert_eq!(disk.contents(), left);
 }
 
 #[test]

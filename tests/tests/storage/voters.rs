@@ -9,13 +9,22 @@ fn doctor_warns_of_voters_that_the_disk_does_not_have() {
     let home = Home::of("3.9.1");
     unpack("quorums/grown-voters.tar.gz", home.path());
     let doctor = "cd before && kafka-storage doctor --json -c n1.properties";
-    let answer = home.bash(doctor).says(0, "voters 1,2,3").json();
+    let answer = home.bash(doctor).says(3, "voters 1,2,3").json();
     assert_eq!(answer["findings"][0]["code"], "voters-changed");
     home.bash("sed -i 's/,2@.*//' before/n1.properties")
         .says(0, "");
     home.bash("printf '%s.replication.factor=1\n' offsets.topic transaction.state.log >> before/n1.properties")
         .says(0, "");
     assert_eq!(home.bash(doctor).json()["findings"], serde_json::json!([]));
+}
+
+/// The topics of this sole voter were lost.
+#[test]
+fn a_quorum_that_has_grown_from_one_is_degraded() {
+    let home = Home::of("3.9.1");
+    unpack("accidents/voters-grown-3.9.1.tar.gz", home.path());
+    home.bash("kafka-storage doctor -c server.properties")
+        .says(3, "degraded: the configuration has the voters");
 }
 
 #[test]

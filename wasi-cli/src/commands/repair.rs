@@ -1,4 +1,4 @@
-//! `krabka-format repair`: carries out the remedy of one finding.
+//! `krabka-format repair`: carries out the remedies that `doctor` has printed.
 
 use std::ffi::OsString;
 
@@ -10,6 +10,7 @@ use krabka_format_core::layout::Layout;
 use krabka_format_core::repair::{self, FindingId, Machine, Request};
 use krabka_format_core::{Code, ExitCode};
 
+use super::configuration::ConfigurationArguments;
 use super::directories::DirectoryArguments;
 use super::doctor::{ignored_code, kafka_version};
 use super::dump::Printer;
@@ -17,6 +18,7 @@ use crate::console::Console;
 use crate::ending::{close, end_with, print_usage};
 use crate::form::{Form, Inputs};
 use crate::guesses::split_lists;
+use crate::kafka_storage::{Arguments, Command, Flag};
 use crate::process::SystemEntropy;
 use crate::render;
 use crate::usage::Usage;
@@ -28,7 +30,7 @@ const AS_DOCTOR: &str = "As given to doctor";
 #[command(
     name = "repair",
     bin_name = "krabka-format repair",
-    override_usage = "krabka-format repair --finding <ID> [OPTIONS] <DIR>...",
+    override_usage = "krabka-format repair --finding <ID> [OPTIONS] <DIR>...\n       krabka-format repair --finding <ID> [OPTIONS] -c <FILE>",
     about = "Carries out a remedy of doctor, if the stopped node still has that finding",
     long_about = None,
     after_long_help = LONG_END,
@@ -41,12 +43,19 @@ pub(crate) struct RepairArguments {
     #[arg(short = 'f', long, value_name = "ID", group = "id")]
     finding: Option<FindingId>,
 
+    /// Set records aside that the node lacks, as doctor has named them
+    #[arg(long, value_name = "ID", group = "id")]
+    accept_loss: Option<FindingId>,
+
     /// Move the metadata log aside, as the plan of a restore has printed it
     #[arg(long, value_name = "ID", group = "id")]
     old_log: Option<FindingId>,
 
     #[command(flatten)]
     directories: DirectoryArguments,
+
+    #[command(flatten)]
+    configuration: ConfigurationArguments,
 
     /// With yes: the empty directory is on the new disk, which is mounted
     #[arg(long, value_name = "yes")]
@@ -69,7 +78,7 @@ pub(crate) struct RepairArguments {
     deep: bool,
 
     /// The program that runs on the directories
-    #[arg(short = 'b', long, value_name = "NAME", help_heading = AS_DOCTOR,
+    #[arg(short = 'b', long, conflicts_with = "configuration", value_name = "NAME", help_heading = AS_DOCTOR,
         value_parser = PossibleValuesParser::new(["kafka", "krabka"])
         .map(|name| if name == "kafka" { Layout::Kafka } else { Layout::Krabka }))]
     broker: Option<Layout>,
@@ -79,12 +88,12 @@ pub(crate) struct RepairArguments {
     kafka_version: Option<KafkaVersion>,
 
     /// The roles of the node
-    #[arg(short = 'r', long, value_name = "ROLES", value_delimiter = ',',
+    #[arg(short = 'r', long, conflicts_with = "configuration", value_name = "ROLES", value_delimiter = ',',
         value_parser = ["broker", "controller"], help_heading = AS_DOCTOR)]
     roles: Vec<String>,
 
     /// The id of the node
-    #[arg(short = 'n', long, value_name = "ID", value_parser = value_parser!(i32).range(0..), help_heading = AS_DOCTOR)]
+    #[arg(short = 'n', long, conflicts_with = "configuration", value_name = "ID", value_parser = value_parser!(i32).range(0..), help_heading = AS_DOCTOR)]
     node_id: Option<i32>,
 
     /// The id of the cluster
@@ -92,7 +101,7 @@ pub(crate) struct RepairArguments {
     cluster_id: Option<String>,
 
     /// The ids in controller.quorum.voters
-    #[arg(short = 'v', long, value_name = "IDS", value_delimiter = ',', help_heading = AS_DOCTOR)]
+    #[arg(short = 'v', long, conflicts_with = "configuration", value_name = "IDS", value_delimiter = ',', help_heading = AS_DOCTOR)]
     voters: Vec<i32>,
 
     /// The codes of the accepted findings
@@ -105,8 +114,9 @@ doctor prints this command. It takes the node's lock, judges the disks again,
 and acts only if it finds the same finding. It renames or creates, and never
 deletes or overwrites. After a crash, the same command finishes the job.
 
-Example:
+Examples:
   krabka-format repair --finding 99a00af3 /data/1 /data/2
+  krabka-format repair --finding 99a00af3 -c server.properties
 
 Exit codes:
   0  repaired, now or by an earlier run
@@ -126,12 +136,39 @@ pub struct RepairInvocation {
     pub json: bool,
 }
 
+impl RepairArguments {
+    /// Returns the question to `doctor`, if a configuration describes the node.
+    pub(crate) fn configured(&self) -> Option<Arguments> {
+        let mut arguments = self.configuration.for_command(Command::Doctor)?;
+        arguments.set(Flag::Deep, self.deep);
+        arguments.add(
+            Flag::KafkaVersion,
+            self.kafka_version.map(KafkaVersion::name),
+        );
+        arguments.add(Flag::ClusterId, &self.cluster_id);
+        arguments.add(Flag::Ignore, self.ignore.iter().map(|code| code.name()));
+        arguments.set(Flag::Json, self.json);
+        Some(arguments)
+    }
+}
+
 impl RepairInvocation {
+    /// Returns the same repair of the node that a configuration describes.
+    pub(crate) fn of_node(&self, question: Question) -> Self {
+        let mut invocation = self.clone();
+        invocation.request.question = question;
+        invocation
+    }
+
     pub(crate) fn new(arguments: RepairArguments, is_sandboxed: bool) -> Result<Self, Usage> {
         if is_sandboxed || cfg!(target_family = "wasm") {
             return Err(Usage::new(NATIVE_ONLY));
         }
-        let Some(id) = arguments.finding.or(arguments.old_log) else {
+        let Some(id) = arguments
+            .finding
+            .or(arguments.accept_loss)
+            .or(arguments.old_log)
+        else {
             return Err(Usage::new(
                 "repair needs --finding: doctor prints the command",
             ));
@@ -153,6 +190,7 @@ impl RepairInvocation {
         request.is_of_old_log = arguments.old_log.is_some();
         request.is_mounted = arguments.mounted.as_deref() == Some("yes");
         request.is_stopped = arguments.stopped.as_deref() == Some("yes");
+        request.accepts_loss = arguments.accept_loss.is_some();
         request.dry_run = arguments.dry_run;
         let json = arguments.json;
         Ok(Self { request, json })
@@ -190,13 +228,12 @@ pub(crate) fn run(
     }
 }
 
-/// Runs the command for `kafka-storage`, or prints its help. Kafka's tool has no such
+/// Parses the command line of `kafka-storage`, if it is for `repair`. Kafka's tool has no such
 /// command, so the flags and the exit codes are those of `krabka-format`.
-pub(crate) fn run_for_kafka_storage(
+pub(crate) fn parse_for_kafka_storage(
     inputs: &Inputs,
     form: &dyn Form,
-    console: &mut dyn Console,
-) -> Option<ExitCode> {
+) -> Option<Result<RepairArguments, Usage>> {
     // The caller applies `--codes`.
     let words = inputs
         .arguments
@@ -215,13 +252,7 @@ pub(crate) fn run_for_kafka_storage(
     if let Ok(matches) = command.clone().try_get_matches_from(&words) {
         split_lists(&mut words, &matches, form);
     }
-    let invocation = command
-        .try_get_matches_from(words)
-        .and_then(|matches| RepairArguments::from_arg_matches(&matches))
-        .map_err(|error| Usage::of_clap(error, inputs))
-        .and_then(|arguments| RepairInvocation::new(arguments, false));
-    Some(match invocation {
-        Ok(invocation) => run(&invocation, form, console),
-        Err(usage) => print_usage(&usage.styled(inputs), console),
-    })
+    let matches = command.try_get_matches_from(words);
+    let arguments = matches.and_then(|matches| RepairArguments::from_arg_matches(&matches));
+    Some(arguments.map_err(|error| Usage::of_clap(error, inputs)))
 }

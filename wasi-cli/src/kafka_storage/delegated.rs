@@ -4,6 +4,7 @@ use krabka_format_core::ExitCode;
 
 use super::arguments::{Arguments, Flag};
 use super::{Call, NAME, run_with, variable};
+use crate::commands::repair::RepairInvocation;
 use crate::console::Console;
 use crate::form::{Form, Inputs};
 
@@ -15,6 +16,7 @@ pub struct Delegated {
     inputs: Inputs,
     /// `None` for the drop-in, which parses its words as Kafka's tool does.
     arguments: Option<Arguments>,
+    repair: Option<Box<RepairInvocation>>,
 }
 
 impl Delegated {
@@ -22,7 +24,14 @@ impl Delegated {
         Self {
             inputs: inputs.without_arguments(),
             arguments: Some(arguments),
+            repair: None,
         }
+    }
+
+    /// Makes a question to `doctor` the repair of its node.
+    pub(crate) fn repairing(mut self, repair: RepairInvocation) -> Self {
+        self.repair = Some(Box::new(repair));
+        self
     }
 
     /// Returns the invocation, if the command is `kafka-storage`.
@@ -36,6 +45,7 @@ impl Delegated {
         Some(Self {
             inputs,
             arguments: None,
+            repair: None,
         })
     }
 
@@ -66,6 +76,7 @@ impl Delegated {
         let call = Call {
             inputs: &self.inputs,
             arguments,
+            repair: self.repair.as_deref(),
             is_drop_in: false,
             program,
             variables,

@@ -1,4 +1,4 @@
-//! `doctor`, for the node of a configuration.
+//! `doctor` and `repair`, for the node of a configuration.
 
 use krabka_format_core::ExitCode;
 use krabka_format_core::config::{Refusal, Sources as _};
@@ -6,6 +6,7 @@ use krabka_format_core::config::{Refusal, Sources as _};
 use super::arguments::Flag;
 use super::{Call, environment, files, release};
 use crate::commands::doctor::{self, DoctorInvocation};
+use crate::commands::repair;
 use crate::render::SourceFiles;
 
 pub(super) fn run(call: &mut Call<'_>) -> Result<ExitCode, Refusal> {
@@ -19,6 +20,13 @@ pub(super) fn run(call: &mut Call<'_>) -> Result<ExitCode, Refusal> {
     question.is_deep = call.arguments.has(Flag::Deep);
     question.ignored = call.ignored_codes()?;
     question.program = Some(call.program.clone());
+    if let Some(invocation) = call.repair {
+        return Ok(repair::run(
+            &invocation.of_node(question),
+            call.form,
+            call.console,
+        ));
+    }
     let json = call.arguments.has(Flag::Json);
     let (invocation, sources) = (DoctorInvocation { question, json }, sources(call));
     Ok(doctor::run_with(

@@ -28,9 +28,10 @@ use krabka_format_core::shown::Shown;
 use krabka_format_core::{Code, ExitCode};
 
 use crate::commands::doctor::ignored_code;
-use crate::commands::{random_uuid, repair};
+use crate::commands::random_uuid;
+use crate::commands::repair::{self, RepairArguments, RepairInvocation};
 use crate::console::{Console, Styled};
-use crate::ending::close;
+use crate::ending::{close, print_usage};
 use crate::form::{Form, Inputs};
 use crate::render;
 use arguments::Parsed;
@@ -49,6 +50,8 @@ pub type Variables<'a> = &'a dyn Fn(&str) -> Option<String>;
 struct Call<'a> {
     inputs: &'a Inputs,
     arguments: Arguments,
+    /// The repair to carry out, in place of the answer of `doctor`.
+    repair: Option<&'a RepairInvocation>,
     /// True for a command line of `kafka-storage`, and false for one of `krabka-format`.
     is_drop_in: bool,
     /// The name of the program in the commands that it prints.
@@ -168,10 +171,22 @@ fn run_with(
     console: &mut dyn Console,
 ) -> u8 {
     let console = &mut Styled::new(console, inputs.has("--codes"));
-    if let Some(code) = repair::run_for_kafka_storage(inputs, form, console) {
-        return code.number();
-    }
-    let arguments = match arguments::parse(&inputs.arguments, form) {
+    let mut configured_repair = None;
+    let parsed = match repair::parse_for_kafka_storage(inputs, form) {
+        None => arguments::parse(&inputs.arguments, form),
+        Some(parsed) => {
+            let node = parsed.as_ref().ok().and_then(RepairArguments::configured);
+            match (parsed.and_then(|it| RepairInvocation::new(it, false)), node) {
+                (Err(usage), _) => return print_usage(&usage.styled(inputs), console).number(),
+                (Ok(invocation), None) => return repair::run(&invocation, form, console).number(),
+                (Ok(invocation), Some(node)) => {
+                    configured_repair = Some(invocation);
+                    Parsed::Command(node)
+                }
+            }
+        }
+    };
+    let arguments = match parsed {
         Parsed::Command(arguments) => arguments,
         Parsed::Help(command) => return answer(help::help(command), console),
         Parsed::Version => return answer(help::VERSION.into(), console),
@@ -188,6 +203,7 @@ fn run_with(
     let call = Call {
         inputs,
         arguments,
+        repair: configured_repair.as_ref(),
         is_drop_in: true,
         program,
         variables,

@@ -16,11 +16,31 @@ const MOST_COMMANDS: usize = 20;
 pub(crate) fn examination(answer: &Examination) -> Vec<Line> {
     let mut lines = vec![Line::stdout(answer.verdict.name()), Line::stdout("")];
     lines.extend(in_order(answer).into_iter().flat_map(entry));
+    lines.extend(all_remedies(answer).into_iter().map(Line::stdout));
     lines.extend(answer.assumed.iter().map(assumed).map(Line::stdout));
     lines.push(Line::stdout("Not read:"));
     let not_read = answer.not_read.iter();
     lines.extend(not_read.map(|what| Line::stdout(format!("  {what}"))));
     lines
+}
+
+/// Returns the line for all safe remedies, unless a finding has that very line.
+fn all_remedies(answer: &Examination) -> Vec<String> {
+    match &answer.command {
+        Some(line)
+            if answer
+                .findings
+                .iter()
+                .all(|it| it.command != answer.command) =>
+        {
+            vec![
+                "All safe remedies in one command:".into(),
+                format!("    {line}"),
+                String::new(),
+            ]
+        }
+        _ => Vec::new(),
+    }
 }
 
 /// No remedy may be read before the warning that the node runs.
@@ -49,6 +69,7 @@ pub(crate) fn examination_on_screen(
         lines.extend(commands(entry));
         lines.push(String::new());
     }
+    lines.extend(all_remedies(answer));
     lines.extend(
         answer
             .assumed
@@ -173,6 +194,11 @@ fn commands(entry: &Entry) -> Vec<String> {
     if commands.next().is_some() {
         lines.push("  --json has the commands for up to 1000 paths.".into());
     }
+    if let Some(line) = &entry.loss_command {
+        lines.push(format!(
+            "  Only if you can do without those records: {line}"
+        ));
+    }
     lines
 }
 
@@ -198,7 +224,10 @@ fn assumed(node: &Assumed) -> String {
             format!("voters {}", voters.join(","))
         }),
         (node.dedicated_metadata_directory).then(|| "metadata.log.dir not among log.dirs".into()),
-        node.running.map(|_| "run by this user".into()),
+        node.running.map(|_| match node.user {
+            Some(user) => format!("run by user {user}"),
+            None => "run by this user".into(),
+        }),
     ];
     let parts: Vec<String> = parts.into_iter().flatten().collect();
     format!("Assumed: {}.", parts.join(", "))

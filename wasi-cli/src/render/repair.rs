@@ -1,5 +1,6 @@
 //! The lines of `repair`.
 
+use krabka_format_core::Code;
 use krabka_format_core::format::Failure;
 use krabka_format_core::repair::{Deed, DeedKind, Outcome, Report};
 use krabka_format_core::shown::Shown;
@@ -32,7 +33,8 @@ pub(crate) fn repaired(report: &Report) -> Vec<Line> {
 /// Returns the text of the error that has ended a run.
 pub(crate) fn unrepaired(report: &Report, failure: &Failure) -> String {
     let message = &failure.message;
-    if report.result == Outcome::Failed {
+    // A node that has started needs a new judgement.
+    if report.result == Outcome::Failed && failure.code != Code::Locked {
         format!("{message}\nThe repair is not finished. The same command finishes it.")
     } else {
         message.clone()

@@ -8,7 +8,7 @@ use core::fmt;
 
 use crate::filesystem::{Entry, EntryKind};
 use crate::layout::{
-    ASIDE, BROKER_FILES, METADATA_PARTITION, PARTITION_FILES, ZERO_CHECKPOINT,
+    BROKER_FILES, METADATA_PARTITION, PARTITION_FILES, ZERO_CHECKPOINT, is_aside,
     is_unfinished_zero_checkpoint,
 };
 use crate::ordered;
@@ -43,7 +43,7 @@ impl BrokerData {
         };
         let directories = entries
             .iter()
-            .filter(|entry| entry.kind == EntryKind::Directory && entry.name != ASIDE);
+            .filter(|entry| entry.kind == EntryKind::Directory && !is_aside(&entry.name));
         let partitions: Vec<PartitionName<'_>> = directories
             .filter_map(|entry| PartitionName::parse(&entry.name))
             .collect();

@@ -221,8 +221,50 @@ pub(super) const WHAT_DOCTOR_FINDS: Section = Section {
             help: "",
         },
         Row {
+            codes: &[Code::RecordsElsewhere],
+            meaning: "An entry has [records that the node does not \
+                      serve](DOCTOR.md#records-in-the-wrong-place).",
+            help: "Keep it. If the records can come back, the finding has the command.",
+        },
+        Row {
+            codes: &[Code::LogDirectoryBelow],
+            meaning: "The node's log directory lies inside the given one.",
+            help: "Correct `log.dirs`, `metadata.log.dir` or the mount.",
+        },
+        Row {
+            codes: &[Code::NotSearched],
+            meaning: "An entry is unreadable, packed, or beyond the [limits of the \
+                      search](RECOVERY.md#the-search-for-records).",
+            help: "Add `--deep`, ask as root, or unpack it where it is.",
+        },
+        Row {
+            codes: &[Code::OutdatedCopy],
+            meaning: "A copy of a partition has records that retention or compaction has removed.",
+            help: "No action is needed.",
+        },
+        Row {
+            codes: &[Code::SetAside],
+            meaning: "Repairs have [set things aside](DOCTOR.md#the-folder-of-things-set-aside).",
+            help: "Remove the folder only if the note says that it can go.",
+        },
+        Row {
+            codes: &[Code::AsideName],
+            meaning: "Old releases of Kafka stop on the folder of a repair of version 0.3.0.",
+            help: "Run the command, which renames it.",
+        },
+        Row {
+            codes: &[Code::SharedSegment],
+            meaning: "The empty last segments of two partitions are hard links to one file.",
+            help: "Run the command, and keep tools that link equal files away from log directories.",
+        },
+        Row {
+            codes: &[Code::ClonedDirectory],
+            meaning: "Another broker has registered this directory id.",
+            help: "Give the node its former id, or give a new node new, empty directories.",
+        },
+        Row {
             codes: &[Code::NoAccess, Code::OwnedByRoot],
-            meaning: "The user of the node cannot, or may be unable to, use a file.",
+            meaning: "The user of the node cannot use a file.",
             help: "",
         },
         Row {
@@ -260,7 +302,7 @@ pub(super) const WHAT_DOCTOR_FINDS: Section = Section {
         },
         Row {
             codes: &[Code::VotersChanged],
-            meaning: "A note: `controller.quorum.voters` differs from the voters that the node \
+            meaning: "`controller.quorum.voters` differs from the voters that the node \
                       last ran with.",
             help: "",
         },

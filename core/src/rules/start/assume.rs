@@ -16,6 +16,16 @@ pub(crate) struct Given<'a> {
     pub(crate) voters: &'a [i32],
     pub(crate) metadata_holds_partitions: Option<bool>,
     pub(crate) kafka: Option<KafkaVersion>,
+    pub(crate) owner: Option<u32>,
+    pub(crate) sight: Sight,
+}
+
+/// What the verdict is about.
+#[derive(Debug, Clone, Copy, Default)]
+pub(crate) enum Sight {
+    OneNode,
+    #[default]
+    Cluster,
 }
 
 /// The value of `process.roles`.
@@ -40,6 +50,8 @@ impl<'a> Start<'a> {
             metadata_holds_partitions: true,
             is_running: node.is_running(),
             kafka: given.kafka,
+            owner: given.owner,
+            sight: given.sight,
         };
         start.voters = start.latest_voters(given.voters);
         start.node_id = given.node_id.or_else(|| start.likely_node_id());

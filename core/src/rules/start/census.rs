@@ -5,17 +5,19 @@ use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use super::elsewhere::has_all;
 use super::files::Place;
 use super::restored::Awaited;
 use super::{Listed, PartitionDirectory, Replica, Start, Tell, loss, strays};
 use crate::Code;
-use crate::filesystem::{EntryKind, join};
+use crate::filesystem::{EntryKind, Identity, join};
 use crate::ids::Uuid;
-use crate::node::{Checkpointed, partition_key};
+use crate::node::search::Search;
+use crate::node::{Checkpointed, PartitionFacts, partition_key};
 use crate::partition_name::{PartitionName, PartitionState};
 use crate::problems::partitions as problem;
 use crate::remedy::{Target, partitions as remedy};
-use crate::rules::Consequence::Fails;
+use crate::rules::Consequence::{Degraded, Fails};
 use crate::rules::Finding;
 use crate::shown::Shown;
 
@@ -55,8 +57,11 @@ pub(super) struct Assignment {
 pub(super) type Assigned = BTreeMap<Assignment, u64>;
 
 /// The partitions that were found so far.
-#[derive(Debug, Default)]
+#[derive(Default)]
 pub(super) struct Census<'a> {
+    search: Option<&'a Search<'a>>,
+    /// The empty last segments that have several names.
+    linked: BTreeMap<Identity, Target>,
     found: BTreeMap<Log<'a>, Found<'a>>,
     /// The partitions with a directory that a broker is deleting.
     deleted: BTreeSet<TopicPartition<'a>>,
@@ -85,13 +90,14 @@ impl<'a> From<PartitionName<'a>> for Log<'a> {
 }
 
 impl<'a> Census<'a> {
-    pub(super) fn new(start: &Start<'a>) -> Self {
+    pub(super) fn new(start: &Start<'a>, search: Option<&'a Search<'a>>) -> Self {
         let with = |state| {
             let names = start.listed().flat_map(|on| on.disk.directories());
             let names = names.filter_map(|(_, name)| name.filter(|name| name.state == state));
             names.map(TopicPartition::from).collect()
         };
         Self {
+            search,
             deleted: with(PartitionState::Deleted),
             strays: with(PartitionState::Stray),
             ..Self::default()
@@ -180,18 +186,25 @@ impl<'a> Census<'a> {
                 return self.duplicate(start, log, [other, this], directory_id);
             }
         }
+        // A directory that has lost its id still shows which disk this is.
+        if let Some(directory_id) =
+            directory_id.filter(|_| !log.is_future && (is_kept || id.is_none()))
+        {
+            let disk = place.disk;
+            let count = self
+                .assigned
+                .entry(Assignment { disk, directory_id })
+                .or_default();
+            *count = count.saturating_add(1);
+        }
         if is_kept {
-            if let Some(directory_id) = directory_id.filter(|_| !log.is_future) {
-                let disk = place.disk;
-                let count = self
-                    .assigned
-                    .entry(Assignment { disk, directory_id })
-                    .or_default();
-                *count = count.saturating_add(1);
-            }
             return None;
         }
-        if end == 0 {
+        // Kafka would begin an emptied log at offset 0 again.
+        let is_emptied = id.is_none()
+            && place.replica.is_some()
+            && place.files.segments.keys().any(|base| *base > 0);
+        if end == 0 && !is_emptied {
             return None;
         }
         if place.replica.is_some() {
@@ -205,8 +218,41 @@ impl<'a> Census<'a> {
         strays::judge(start, place, self.checkpointed(start, directory).is_some())
     }
 
+    /// A tool that links equal files takes all empty segments for one.
+    pub(super) fn shared_segment(
+        &mut self,
+        place: &Place<'_>,
+        facts: &PartitionFacts,
+    ) -> Option<Finding> {
+        let last = facts.segments.last()?;
+        let (identity, segment) = (last.linked?, place.file(&last.name));
+        let first = self
+            .linked
+            .entry(identity)
+            .or_insert_with(|| segment.clone());
+        if first.top() == segment.top() {
+            return None;
+        }
+        let finding = Degraded.at(
+            &segment.path(),
+            problem::shared_segment(Shown(&first.path())),
+        );
+        Some(finding.with(remedy::unlink_segment(segment)))
+    }
+
+    /// Returns whether one copy was seen to have all records of another.
+    fn has_all(&self, start: &Start<'_>, copy: Found<'_>, other: Found<'_>) -> Option<bool> {
+        let search = self.search?;
+        let list = |it: Found<'_>| {
+            search
+                .directory(&Target::new(start.path(it.disk), it.name))
+                .ok()
+        };
+        has_all(search, &list(copy)?, &list(other)?).ok()
+    }
+
     /// Judges two directories that a broker loads for one partition. The one to keep has the right
-    /// topic, then more records, and then the disk that the metadata names.
+    /// topic, then all records, and then the disk that the metadata names.
     fn duplicate(
         &mut self,
         start: &Start<'_>,
@@ -214,13 +260,25 @@ impl<'a> Census<'a> {
         [other, this]: [Found<'a>; 2],
         directory_id: Option<Uuid>,
     ) -> Option<Finding> {
-        let rank = |found: Found<'a>| {
+        let rank = |found: Found<'a>, rival: Found<'a>| {
+            let has_all = self.has_all(start, found, rival) == Some(true);
             let own_id = start.directory_id(found.disk);
             // A disk whose id is lost may be the named one, and is once its remedy has been run.
             let (is_assigned, may_be_assigned) = (own_id == directory_id, own_id.is_none());
-            (!found.is_misnamed, found.end, is_assigned, may_be_assigned)
+            // Of two disks with one id, one was copied over the other, which then has more.
+            let entries = start.disk(found.disk).map(|on| on.disk.listing.len());
+            let is_cloned = own_id == start.directory_id(rival.disk);
+            let is_source = core::cmp::Reverse(entries.filter(|_| is_cloned));
+            (
+                !found.is_misnamed,
+                has_all,
+                found.end,
+                is_assigned,
+                may_be_assigned,
+                is_source,
+            )
         };
-        let (kept, moved) = if rank(other) >= rank(this) {
+        let (kept, moved) = if rank(other, this) >= rank(this, other) {
             (other, this)
         } else {
             (this, other)
@@ -231,17 +289,20 @@ impl<'a> Census<'a> {
             on.target(moved.name),
             join(start.path(kept.disk), kept.name),
         );
-        let left = self
-            .entries(start, on, log.of)
-            .and_then(|entry| entry.cleaned_to);
-        let has_cleaner_entry = !log.is_future && moved.disk != kept.disk && left.is_some();
+        let left = self.entries(start, on, log.of).unwrap_or_default();
+        let beside_kept = self
+            .entries(start, start.disk(kept.disk)?, log.of)
+            .unwrap_or_default();
+        let dropped = remedy::Dropped {
+            is_misnamed: moved.is_misnamed,
+            has_cleaner_entry: !log.is_future
+                && moved.disk != kept.disk
+                && left.cleaned_to.is_some(),
+            has_start_offset: left.log_start > beside_kept.log_start,
+        };
         let problem = problem::duplicate(moved.end?, Shown(&kept_path), kept.end?);
         let finding = Fails.at(&copy.path(), problem);
-        Some(finding.with(remedy::drop_copy(
-            copy,
-            moved.is_misnamed,
-            has_cleaner_entry,
-        )))
+        Some(finding.with(remedy::drop_copy(copy, dropped)))
     }
 
     /// Judges each replica in the metadata that no disk has.

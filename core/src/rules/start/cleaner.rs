@@ -13,7 +13,7 @@ use crate::layout::CLEANER_OFFSETS;
 use crate::partition_name::{PartitionName, PartitionState};
 use crate::problems::directories::cleaner_dies;
 use crate::remedy::directories::reset_the_cleaner;
-use crate::rules::Consequence::{Degraded, Note};
+use crate::rules::Consequence::{Degraded, Note, Unknown};
 use crate::rules::Finding;
 use crate::shown::Shown;
 
@@ -75,11 +75,11 @@ fn homes(start: &Start<'_>, name: &str) -> Vec<usize> {
 }
 
 fn stale(start: &Start<'_>, disk: usize, name: &str, when: &str) -> Finding {
-    let features = start.image().map(|image| &image.metadata.features);
-    let level = features.and_then(|features| features.get("metadata.version"));
-    let (consequence, release) = match level {
-        Some(LEVEL_OF_4_1..) => (Degraded, "The"),
-        _ => (Note, "In Kafka 4.1 and later, the"),
+    let is_since_4_1 = start.kafka.map(|kafka| kafka.release.is_since("4.1"));
+    let (consequence, release) = match (start.metadata_level(), is_since_4_1) {
+        (Some(LEVEL_OF_4_1..), _) | (_, Some(true)) => (Degraded, "The"),
+        (_, Some(false)) => (Note, "In Kafka 4.1 and later, the"),
+        (_, None) => (start.for_a_start(Unknown), "In Kafka 4.1 and later, the"),
     };
     let directory = start.path(disk);
     consequence

@@ -122,10 +122,10 @@ fn orphans(start: &Start<'_>, facts: &DirectoryFacts) -> Option<Finding> {
     };
     let consequence = match orphans.cause {
         Cause::LogMissing if may_be_sole_voter => Unknown,
-        Cause::LogMissing if !start.is_only_voter() => Note,
+        Cause::LogMissing if !start.is_only_voter() => start.for_a_start(Unknown),
         Cause::LogMissing | Cause::NewCluster | Cause::NotMigrated => Degraded,
     };
-    let remedy = orphans.remedy(start.node, consequence == Unknown);
+    let remedy = orphans.remedy(start.node, may_be_sole_voter);
     let (log, holder) = (join(&facts.path, METADATA_PARTITION), orphans.holder);
     Some(
         consequence

@@ -3,7 +3,8 @@
 use super::{Listed, Start};
 use crate::filesystem::{ErrorKind, join};
 use crate::layout::{
-    CLEAN_SHUTDOWN, CLEANER_OFFSETS, HIGH_WATERMARKS, METADATA_PARTITION, TEMPORARY_MARKER,
+    CLEAN_SHUTDOWN, CLEANER_OFFSETS, HIGH_WATERMARKS, LOG_START_OFFSETS, METADATA_PARTITION,
+    TEMPORARY_MARKER,
 };
 use crate::meta_properties::FILE_NAME;
 use crate::node::{Obstacles, RefusedFile, ShutdownMark};
@@ -28,14 +29,14 @@ pub(super) fn foreign_name(start: &Start<'_>, on: Listed<'_>, name: &str) -> Opt
         // A broker removes it before it looks at the names.
         CLEAN_SHUTDOWN => match &on.disk.shutdown_mark {
             ShutdownMark::Removable => return None,
-            ShutdownMark::NotSeen(hidden) => return obstacles(start, on.number, path, hidden),
+            ShutdownMark::NotSeen(hidden) => return obstacles(start, on.number, hidden),
             ShutdownMark::FullDirectory => start
                 .offline(on.number, path, problem::shutdown_mark_stays())
                 .with(remedy::move_it(entry)),
         },
         _ if on.number == 0 && start.log.is_none() && name.starts_with(METADATA_PARTITION) => Fails
             .at(path, problem::renamed_metadata_log())
-            .with(remedy::name_the_metadata_log(entry)),
+            .with(remedy::move_foreign(entry)),
         // Before it looks at the names, a node writes a missing directory id through this file.
         TEMPORARY_MARKER if start.directory_id(on.number).is_none() => Fails
             .at(path, problem::directory_for_the_marker())
@@ -76,16 +77,32 @@ pub(super) fn checkpoints(start: &Start<'_>, on: Listed<'_>) -> impl Iterator<It
         })
 }
 
+/// Only this file says which records of a segment clients have deleted. A broker always creates it.
+pub(super) fn start_offsets(on: Listed<'_>) -> Option<Finding> {
+    let is_missing = on.disk.is_clean && !on.disk.listing.has(LOG_START_OFFSETS);
+    (is_missing && on.disk.has_partitions()).then(|| {
+        Note.at(
+            &join(on.path, LOG_START_OFFSETS),
+            problem::start_offsets_missing(),
+        )
+    })
+}
+
 /// Judges the file system of a log directory. Each start writes some small files.
-pub(super) fn room(on: Listed<'_>) -> Option<Finding> {
+pub(super) fn room(start: &Start<'_>, on: Listed<'_>) -> Option<Finding> {
     /// With fewer free blocks or entries, it depends on the node whether they suffice.
     const FEW: u64 = 64;
     let room = match &on.disk.room {
         Err(fault) if fault.kind == ErrorKind::ReadOnly => {
-            return Some(
-                Note.at(on.path, problem::read_only())
-                    .with(remedy::see_the_system_log()),
-            );
+            // Whoever mounts a node's disks only to look at them mounts them all so.
+            let is_alone = start.listed().any(|other| other.disk.room.is_ok());
+            let finding = match start.for_a_start(Unknown) {
+                Unknown if is_alone => {
+                    start.offline(on.number, on.path, problem::read_only_alone())
+                }
+                consequence => consequence.at(on.path, problem::read_only()),
+            };
+            return Some(finding.with(remedy::see_the_system_log()));
         }
         Ok(Some(room)) => room,
         Ok(None) | Err(_) => return None,
@@ -99,36 +116,33 @@ pub(super) fn room(on: Listed<'_>) -> Option<Finding> {
     Some(finding.with(remedy::make_room()))
 }
 
-/// Judges what could not be read, and the permissions. `within` is the directory that they are in.
-pub(super) fn obstacles(
-    start: &Start<'_>,
-    disk: usize,
-    within: &str,
-    obstacles: &Obstacles,
-) -> Option<Finding> {
+/// Judges what could not be read, and the permissions.
+pub(super) fn obstacles(start: &Start<'_>, disk: usize, obstacles: &Obstacles) -> Option<Finding> {
     if let Some(path) = &obstacles.denied {
-        return Some(denied(start, disk, within, path));
+        return Some(denied(start, disk, path));
     }
     if let Some(error) = &obstacles.fault {
         return Some(Finding::unread(error));
     }
-    let path = obstacles.of_root.as_ref()?;
-    let owner = start.disk(disk)?.disk.marker_access?.owner;
-    let owner = owner.filter(|owner| *owner != 0)?;
-    Some(
-        Note.at(path, problem::owned_by_root(owner))
-            .with(remedy::give_back(owner, within)),
-    )
+    let (path, owner) = (obstacles.denied_to_owner.as_ref()?, start.owner?);
+    let problem = problem::denied_to_the_owner(owner).logged_with_path(path);
+    // A node that runs shows that it is not that user's, or does not need the file yet.
+    let finding = if start.is_running {
+        Unknown.at(path, problem)
+    } else {
+        start.offline(disk, path, problem)
+    };
+    Some(finding.with(remedy::give_back(owner, start.path(disk))))
 }
 
 /// Judges a file that this user cannot use. A user who may write no `meta.properties` of the node is
 /// probably not its user: giving that user the files would take them from a healthy node.
-pub(super) fn denied(start: &Start<'_>, disk: usize, within: &str, path: &str) -> Finding {
+pub(super) fn denied(start: &Start<'_>, disk: usize, path: &str) -> Finding {
     let mut markers = start.listed().filter_map(|on| on.disk.marker_access);
     let user = markers
         .find(|access| access.may_write)
         .and_then(|access| access.user);
     start
         .offline(disk, path, problem::denied().logged_with_path(path))
-        .with(remedy::give_access(user, within))
+        .with(remedy::give_access(user, start.path(disk)))
 }

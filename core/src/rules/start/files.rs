@@ -16,7 +16,7 @@ use crate::rules::Consequence::Fails;
 use crate::rules::Finding;
 
 /// Kafka's `Uuid.METADATA_TOPIC_ID`.
-const METADATA_TOPIC_ID: Uuid = Uuid::from_bytes(1_u128.to_be_bytes());
+pub(super) const METADATA_TOPIC_ID: Uuid = Uuid::from_bytes(1_u128.to_be_bytes());
 
 /// The directory of a partition, or of the metadata log.
 pub(super) struct Place<'a> {

@@ -6,7 +6,9 @@ use super::segments::PartitionLog;
 use super::{Start, loss};
 use crate::layout::LOG_START_OFFSETS;
 use crate::node::{Checkpointed, Segment};
+use crate::problems::elsewhere::segment_after_the_end;
 use crate::problems::{Problem, partitions as problem};
+use crate::remedy::elsewhere::take_it_out;
 use crate::remedy::partitions as remedy;
 use crate::remedy::peers::Peers;
 use crate::rules::Consequence::Degraded;
@@ -74,6 +76,13 @@ impl PartitionLog<'_> {
         let is_cleaned_out = segment.size == 0 && self.start.compacts(self.topic());
         let is_indexed = self.has_indexed_gap(segment, next);
         let is_compacted = !is_indexed && (end < compacted_to || is_cleaned_out);
+        if is_after_all && end == self.reached() && next.batches.end.is_some() && !is_compacted {
+            let finding = Degraded.at(
+                &self.place.file(&next.name).path(),
+                segment_after_the_end(end),
+            );
+            return Some(finding.with(take_it_out()));
+        }
         if is_deleted || is_after_all || is_compacted {
             return None;
         }

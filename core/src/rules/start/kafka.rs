@@ -12,6 +12,7 @@ use super::{
 };
 use crate::Code;
 use crate::log_directories::State;
+use crate::node::search::Search;
 use crate::node::{PartitionFacts, PartitionFiles};
 use crate::partition_name::PartitionState;
 use crate::rules::Consequence::{Fails, Note};
@@ -30,8 +31,13 @@ pub(crate) struct Judge<'a> {
 }
 
 impl<'a> Judge<'a> {
-    /// Judges what comes before the partitions.
-    pub(crate) fn begin(start: &'a Start<'a>, accepted: &'a [Code], tell: Tell<'_>) -> Self {
+    /// Judges what comes before the partitions. With a `search`, two copies of one are compared.
+    pub(crate) fn begin(
+        start: &'a Start<'a>,
+        accepted: &'a [Code],
+        search: Option<&'a Search<'a>>,
+        tell: Tell<'_>,
+    ) -> Self {
         let mut findings: Vec<Finding> = directories::running(start).into_iter().collect();
         if placement::misplaced_log(start.node).is_some() {
             findings.extend(placement::judge(start.node));
@@ -48,7 +54,7 @@ impl<'a> Judge<'a> {
         Self {
             start,
             accepted,
-            census: Census::new(start),
+            census: Census::new(start, search),
             may_wait,
             of_copies: Vec::new(),
         }
@@ -69,7 +75,8 @@ impl<'a> Judge<'a> {
 
     /// Judges the checkpoints of a directory.
     pub(crate) fn disk(&self, on: Listed<'_>, tell: Tell<'_>) {
-        let findings = directories::checkpoints(self.start, on);
+        let findings =
+            directories::checkpoints(self.start, on).chain(directories::start_offsets(on));
         findings.for_each(|finding| tell(self.met_on(on, finding)));
     }
 
@@ -133,12 +140,7 @@ impl<'a> Judge<'a> {
         let place = Place::of(start, directory, &facts.files);
         findings.extend(files::judge(start, &place));
         let obstacles = &facts.obstacles;
-        findings.extend(directories::obstacles(
-            start,
-            place.disk,
-            &place.path(),
-            obstacles,
-        ));
+        findings.extend(directories::obstacles(start, place.disk, obstacles));
         if obstacles.hide_something() {
             self.census.add_unread(directory);
             return None;
@@ -168,6 +170,9 @@ impl<'a> Judge<'a> {
             checkpointed: checkpointed.filter(|_| is_live).unwrap_or_default(),
             is_clean: directory.on.disk.is_clean,
         };
+        if is_live {
+            findings.extend(self.census.shared_segment(&place, facts));
+        }
         // A broker loads the logs that it does not serve too, so they can stop it.
         let mut of_log = log.judge();
         let is_whole = of_log.iter().all(|finding| finding.consequence() == Note);
@@ -188,10 +193,10 @@ impl<'a> Judge<'a> {
             .filter(|on| on.number == 0 || start.loads(on.number))
         {
             is_all_seen &= !on.disk.obstacles.hide_something();
-            let obstacles = directories::obstacles(start, on.number, on.path, &on.disk.obstacles);
+            let obstacles = directories::obstacles(start, on.number, &on.disk.obstacles);
             obstacles
                 .into_iter()
-                .chain(directories::room(on))
+                .chain(directories::room(start, on))
                 .for_each(&mut *tell);
         }
         let mut all = start.disks.iter().zip(&start.node.directories);

@@ -24,7 +24,15 @@ pub(crate) fn judge(start: &Start<'_>) -> Vec<Finding> {
     let node = start.node;
     let mut findings = markers(start);
     findings.extend(placement::judge(node));
-    findings.extend(partitions::judge(node, None));
+    if let Some(orphans) = partitions::Orphans::of(node, None) {
+        let consequence = if orphans.cause == partitions::Cause::LogMissing {
+            Unknown
+        } else {
+            Degraded
+        };
+        let remedy = orphans.remedy(node, false);
+        findings.push(consequence.at(orphans.holder, orphans.problem).with(remedy));
+    }
     if let Some(facts) = node
         .directories
         .first()

@@ -14,7 +14,7 @@ use crate::node::DirectoryFacts;
 use crate::problems::{Problem, directories as problem};
 use crate::remedy::directories::{self as remedy, Marker};
 use crate::remedy::{Remedy, peers};
-use crate::rules::Consequence::{Fails, NeedsFormat, Note};
+use crate::rules::Consequence::{Fails, NeedsFormat, Note, Unknown};
 use crate::rules::{Finding, bootstrap, identity};
 
 /// Judges the identity of all directories.
@@ -33,6 +33,7 @@ pub(super) fn judge(start: &Start<'_>, assigned: &Assigned) -> Vec<Finding> {
     }
     if findings.is_empty() && !start.is_running {
         findings.extend((0..start.disks.len()).filter_map(|disk| markers.changed_id(disk)));
+        findings.extend(start.loaded().find_map(|on| markers.cloned(on.number)));
     }
     findings
 }
@@ -117,6 +118,11 @@ impl Markers<'_> {
         else {
             return remedy::give_the_ids();
         };
+        // With a new id, the first start leads none of the partitions on this disk.
+        let may_be_left_out = disk == 0 && start.log.is_none() && start.is_controller.is_none();
+        if directory_id.is_none() && may_be_left_out && start.has_partitions() {
+            return remedy::give_the_metadata_directory();
+        }
         remedy::write_marker(&Marker {
             directory: start.path(disk),
             exists: start
@@ -184,7 +190,7 @@ impl Markers<'_> {
             ErrorKind::NotARegularFile => start
                 .offline(disk, &join(path, FILE_NAME), problem::marker_is_no_file())
                 .with(self.write(disk, self.former_id(disk))),
-            ErrorKind::PermissionDenied => directories::denied(start, disk, path, &error.path),
+            ErrorKind::PermissionDenied => directories::denied(start, disk, &error.path),
             _ => Finding::unread(error),
         }
     }
@@ -264,6 +270,26 @@ impl Markers<'_> {
         })
     }
 
+    /// The controller registers a directory for one broker only (`ClusterControlManager.registerBroker`).
+    fn cloned(&self, disk: usize) -> Option<Finding> {
+        let start = self.start;
+        let (own, id) = (start.node_id?, start.directory_id(disk)?);
+        let mut brokers = start.image()?.metadata.brokers.iter();
+        let (other, _) =
+            brokers.find(|(other, it)| **other != own && it.directories.contains(&id))?;
+        // Any other node's copy of the metadata may lack the removal of that broker.
+        let consequence = start.for_a_start(if start.is_only_voter() {
+            Fails
+        } else {
+            Unknown
+        });
+        let finding = consequence.at(
+            &join(start.path(disk), FILE_NAME),
+            problem::cloned(*other, own),
+        );
+        (consequence != Note).then(|| finding.with(remedy::undo_the_clone()))
+    }
+
     /// Compares the id of a disk with the latest voter set, and with those of its partitions.
     fn changed_id(&self, disk: usize) -> Option<Finding> {
         let (start, own) = (self.start, self.start.directory_id(disk));
@@ -284,7 +310,9 @@ impl Markers<'_> {
         let mut assigned = self.assigned.keys();
         let has_own = assigned.any(|key| key.disk == disk && Some(key.directory_id) == own);
         Some(
-            Note.at(path, problem::id_changed(found, former))
+            start
+                .for_a_start(Unknown)
+                .at(path, problem::id_changed(found, former))
                 .with(if has_own {
                     remedy::start_twice()
                 } else {

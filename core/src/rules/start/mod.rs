@@ -8,6 +8,7 @@ mod census;
 mod cleaner;
 mod controller;
 mod directories;
+pub(crate) mod elsewhere;
 mod files;
 mod gaps;
 pub(crate) mod kafka;
@@ -31,11 +32,11 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::Consequence::{Degraded, Fails, Unknown};
+use super::Consequence::{self, Degraded, Fails, Note, Unknown};
 use super::Finding;
 use crate::features::KafkaVersion;
 use crate::ids::Uuid;
-use crate::image::{ClusterImage, Configured, List, Partition, Topic};
+use crate::image::{ClusterImage, Configured, List, Partition, Topic, Topics};
 use crate::layout::{Layout, METADATA_PARTITION};
 use crate::node::{Disk, LoadedLog, NodeFacts, NodeOnDisk, Replayed};
 use crate::partition_name::PartitionName;
@@ -44,7 +45,7 @@ use crate::problems::effects::Offline;
 use crate::remedy::peers::{self, Peers};
 use crate::remedy::{Remedy, Target, metadata_log};
 
-pub(crate) use assume::{Given, Roles};
+pub(crate) use assume::{Given, Roles, Sight};
 pub(crate) use reach::Reach;
 pub(crate) use stored_quorum::ConfiguredQuorum;
 
@@ -68,6 +69,9 @@ pub(crate) struct Start<'a> {
     pub(crate) is_running: bool,
     /// The Kafka that is to start, if it is known.
     kafka: Option<KafkaVersion>,
+    /// The user for whom root judges.
+    pub(crate) owner: Option<u32>,
+    sight: Sight,
 }
 
 /// A log directory that could be listed.
@@ -138,6 +142,39 @@ impl<'a> Start<'a> {
     fn path(&self, disk: usize) -> &'a str {
         let directory = self.node.directories.get(disk);
         directory.map_or("", |directory| &directory.path)
+    }
+
+    /// Returns the entry with a path that a finding has.
+    fn target_at(&self, path: &str) -> Option<Target> {
+        let each = self.listed().filter_map(|on| {
+            let rest = path.strip_prefix(on.path.trim_end_matches('/'))?;
+            (rest.is_empty() || rest.starts_with('/'))
+                .then(|| on.target(rest.trim_start_matches('/')))
+        });
+        each.min_by_key(|target| target.entry.len())
+    }
+
+    /// Returns the topics, if the metadata shows which replicas the node has.
+    fn known_topics(&self) -> Option<&'a Topics> {
+        let log = self.log.filter(|log| log.records.has_metadata_version());
+        self.node_id.and(Some(&log?.image()?.metadata.topics))
+    }
+
+    fn metadata_level(&self) -> Option<i16> {
+        self.image()?
+            .metadata
+            .features
+            .get("metadata.version")
+            .copied()
+    }
+
+    /// Returns what a fault means for one node's start. `quorum` and a restore ask which disk has the
+    /// most, and compare the logs themselves, so to them it is a note.
+    fn for_a_start(&self, consequence: Consequence) -> Consequence {
+        match self.sight {
+            Sight::OneNode => consequence,
+            Sight::Cluster => Note,
+        }
     }
 
     /// Returns a file of the metadata log.
@@ -228,7 +265,7 @@ impl<'a> Start<'a> {
                 let mut findings = markers::judge(self, &census::Assigned::new());
                 findings.extend(controller::files(self));
                 let obstacles =
-                    |on: Listed<'_>| directories::obstacles(self, 0, on.path, &on.disk.obstacles);
+                    |on: Listed<'_>| directories::obstacles(self, 0, &on.disk.obstacles);
                 findings.extend(self.disk(0).and_then(obstacles));
                 findings
             }

@@ -10,9 +10,10 @@ use crate::filesystem::join;
 use crate::layout::{METADATA_PARTITION, QUORUM_STATE};
 use crate::log::verdict::State;
 use crate::node::{Cut, LoadedLog, Misfit, segment_file};
+use crate::partition_name::PartitionState;
 use crate::problems::{Problem, metadata_log as problem};
 use crate::remedy::{Remedy, Target, metadata_log as remedy, peers};
-use crate::rules::Consequence::{Degraded, Fails, Note, Unknown};
+use crate::rules::Consequence::{self, Degraded, Fails, Note, Unknown};
 use crate::rules::Finding;
 
 pub(super) fn judge(start: &Start<'_>, log: &LoadedLog) -> Vec<Finding> {
@@ -25,7 +26,7 @@ pub(super) fn judge(start: &Start<'_>, log: &LoadedLog) -> Vec<Finding> {
             .at(&index.path(), problem::transaction_index_damaged())
             .with(remedy::drop_transaction_index(index))
     }));
-    findings.extend(directories::obstacles(start, 0, &log.path, &log.obstacles));
+    findings.extend(directories::obstacles(start, 0, &log.obstacles));
     if !log.obstacles.hide_something() {
         findings.extend(Loading { start, log }.first_fault());
     }
@@ -222,16 +223,52 @@ impl Loading<'_> {
         }
         let path = &self.path(segments.get(&cut.segment)?);
         let (finding, remedy) = if cut.lost == 0 {
-            (Note.at(path, problem::cut_without_loss(cut.offset)), None)
+            let problem = problem::cut_without_loss(cut.offset);
+            if self.drops_records(cut) {
+                (
+                    self.of_unseen_records().at(path, problem),
+                    self.after_the_others(),
+                )
+            } else {
+                (Note.at(path, problem), None)
+            }
         } else if start.is_only_voter() {
             let log = Target::new(start.path(0), METADATA_PARTITION);
             let finding = Degraded.at(path, problem::cut_with_loss(cut.offset, cut.lost));
             (finding, Some(remedy::save_the_log(log)))
         } else {
             let problem = problem::cut(cut.offset).fetched_from_the_leader();
-            (Note.at(path, problem), self.after_the_others())
+            (
+                self.of_unseen_records().at(path, problem),
+                self.after_the_others(),
+            )
         };
         Some(finding.with(self.without_covered_segments(cut).or(remedy)))
+    }
+
+    /// Returns whether the log has had records behind the cut that no snapshot has. The torn batch that
+    /// a kill leaves was never committed, and no snapshot of the producers lies behind it.
+    fn drops_records(&self, cut: &Cut) -> bool {
+        let end = cut.read_to.max(self.log.files.reached.unwrap_or(0));
+        end > cut.offset.max(self.log.snapshot_end())
+    }
+
+    /// Returns what lost records mean if their content, or who else has them, is not seen. A node
+    /// without a vote only had a copy, and fetches it again.
+    fn of_unseen_records(&self) -> Consequence {
+        let start = self.start;
+        if start.is_observer() {
+            return Note;
+        }
+        // The last few records may all be such as the node writes again. A whole log hardly is, and a
+        // partition that the rest does not know shows what was lost.
+        let names = start.loaded().flat_map(|on| on.disk.directories());
+        let mut live =
+            names.filter_map(|(_, name)| name.filter(|it| it.state == PartitionState::Live));
+        let is_loss = start.is_only_voter()
+            && (!self.log.records.has_batches
+                || live.any(|it| start.replica(it.topic, it.partition).is_none()));
+        start.for_a_start(if is_loss { Degraded } else { Unknown })
     }
 
     /// Returns the remedy for damage in a segment whose records the snapshot has.
@@ -244,20 +281,29 @@ impl Loading<'_> {
         Some(remedy::drop_covered_segments(covered))
     }
 
-    /// Judges a log that ends before its snapshot of the producers, and so has been longer.
+    /// Judges a log that has been longer: it ends before its snapshot of the producers, or only the
+    /// indexes are left of its last segment.
     fn lost_end(&self) -> Option<Finding> {
-        let end = self.log.records.end.max(self.log.snapshot_end());
-        let reached = self.log.files.reached.filter(|reached| *reached > end)?;
-        let problem = problem::end_lost(end, reached.saturating_sub(1));
-        let problem = if self.start.is_only_voter() {
-            problem.going_on_without_them()
-        } else {
-            problem.fetched_from_the_leader()
+        let (start, log, files) = (self.start, self.log, &self.log.files);
+        let end = log.records.end.max(log.snapshot_end());
+        let is_emptied = files.orphans.last() > files.segments.keys().last()
+            && (files.segments.is_empty() || files.orphans.last() >= Some(&log.records.end));
+        let problem = match files.reached {
+            _ if start.is_running => return None,
+            Some(reached) if reached > end => problem::end_lost(end, reached.saturating_sub(1)),
+            _ if is_emptied => problem::segments_lost(end),
+            _ => return None,
         };
-        (!self.start.is_running).then(|| {
-            Note.at(&self.log.path, problem)
-                .with(self.after_the_others())
-        })
+        if !start.is_only_voter() {
+            let finding = self
+                .of_unseen_records()
+                .at(&log.path, problem.fetched_from_the_leader());
+            return Some(finding.with(self.after_the_others()));
+        }
+        let finding = self
+            .of_unseen_records()
+            .at(&log.path, problem.going_on_without_them());
+        Some(finding.with(remedy::from_backup()))
     }
 
     /// With its shorter log, a voter could help to elect one that lacks committed records.
@@ -272,7 +318,6 @@ mod tests {
     use super::*;
     use crate::node::NodeOnDisk;
     use crate::remedy::Action;
-    use crate::rules::Consequence;
 
     fn judged(node: &NodeOnDisk, voters: &[i32]) -> (Code, Consequence, Vec<Action>) {
         let start = start(node, voters);
@@ -317,6 +362,7 @@ mod tests {
                 segment: 0,
                 offset: 5,
                 lost: 2,
+                read_to: 7,
                 is_torn: false,
             });
         });

@@ -8,12 +8,10 @@ use super::Start;
 use crate::node::{LoadedLog, QuorumState};
 use crate::problems::metadata_log::voters_changed;
 use crate::remedy::peers::undo_the_voters;
-use crate::rules::Consequence::Note;
+use crate::rules::Consequence::{Degraded, Unknown};
 use crate::rules::Finding;
 
-/// Warns of a changed `controller.quorum.voters`, which Kafka takes without a check (`QuorumState`).
-///
-/// This is a note: a gate that kept this node down would leave the election to the new voters.
+/// Judges a changed `controller.quorum.voters`, which Kafka takes without a check (`QuorumState`).
 pub(super) fn judge(start: &Start<'_>, log: &LoadedLog) -> Option<Finding> {
     let stored = last_voters(log);
     let configured: BTreeSet<i32> = start.voters.iter().copied().collect();
@@ -22,7 +20,18 @@ pub(super) fn judge(start: &Start<'_>, log: &LoadedLog) -> Option<Finding> {
         return None;
     }
     let problem = voters_changed(&listed(&configured), &listed(&stored));
-    Some(Note.about(&log.path, problem).with(undo_the_voters()))
+    let newcomers = configured.difference(&stored).count();
+    let consequence = if newcomers > configured.len() / 2 && !start.is_observer() {
+        Degraded
+    } else {
+        Unknown
+    };
+    Some(
+        start
+            .for_a_start(consequence)
+            .about(&log.path, problem)
+            .with(undo_the_voters()),
+    )
 }
 
 /// Returns the voters that the node last ran with.

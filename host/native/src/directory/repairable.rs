@@ -4,13 +4,13 @@ use std::collections::btree_map::Entry;
 use std::io;
 
 use cap_fs_ext::{DirExt as _, FollowSymlinks, OpenOptionsFollowExt as _, OpenOptionsSyncExt as _};
-use cap_std::fs::{Dir, File, MetadataExt as _, OpenOptions};
+use cap_std::fs::{Dir, File, MetadataExt as _, OpenOptions, Permissions, PermissionsExt as _};
 use krabka_format_cli::fault;
 use krabka_format_core::filesystem::{ErrorKind, Fault, Operation, Owner, Readers, Repairable};
-use rustix::fs::{AtFlags, Gid, Mode, Uid, chownat, fchmod};
+use rustix::fs::{AtFlags, Gid, Mode, Uid, chownat, fchmod, fchown};
 use rustix::process::geteuid;
 
-use super::{NativeDirectory, failed, move_exclusively, open_regular};
+use super::{NativeDirectory, failed, move_exclusively, open_for_reading, open_regular};
 use crate::lock::RecordLock;
 
 impl Repairable for NativeDirectory {
@@ -63,6 +63,39 @@ impl Repairable for NativeDirectory {
         };
         fchmod(&file, mode).map_err(|errno| fault(Operation::Write, &errno.into()))
     }
+
+    fn share(&self, name: &str) -> Result<(), Fault> {
+        let shared = if let Some(lock) = self.file_locks.borrow().get(name) {
+            // Closing another descriptor of the file would end the lock.
+            share(&self.directory, &lock.file)
+        } else {
+            open_for_reading(&self.directory, name).and_then(|it| share(&self.directory, &it))
+        };
+        match shared {
+            Err(error) if error.kind() == io::ErrorKind::PermissionDenied => Ok(()),
+            shared => shared.map_err(failed(Operation::Write)),
+        }
+    }
+}
+
+fn share(directory: &Dir, entry: &File) -> io::Result<()> {
+    const GROUP_WRITES: u32 = 0o020;
+    const STICKY: u32 = 0o1000;
+    let (around, own) = (directory.dir_metadata()?, entry.metadata()?);
+    // In a sticky directory, those who may write it may still not replace each other's files.
+    let offered = if around.mode() & STICKY == 0 {
+        around.mode()
+    } else {
+        around.mode() & !0o022
+    };
+    if offered & GROUP_WRITES != 0 && own.gid() != around.gid() {
+        fchown(entry, None, Some(Gid::from_raw(around.gid())))?;
+    }
+    let mode = own.mode() | offered & if own.is_dir() { 0o077 } else { 0o066 };
+    if mode != own.mode() {
+        entry.set_permissions(Permissions::from_mode(mode))?;
+    }
+    Ok(())
 }
 
 /// Opens a regular file for writing, which an exclusive record lock needs. Nothing is written.

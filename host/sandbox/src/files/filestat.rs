@@ -18,6 +18,11 @@ pub(crate) fn filestat(metadata: &Metadata) -> Filestat {
     Filestat {
         filetype: filetype_from(&metadata.file_type()),
         size: metadata.len(),
+        nlink: if metadata.is_file() {
+            metadata.nlink()
+        } else {
+            1
+        },
         ..filestat_of_directory(identity(metadata))
     }
 }

@@ -6,6 +6,7 @@ mod tables;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use krabka_format_core::filesystem::NodeUser;
 use krabka_format_core::layout::{SEEDED_FILES, is_snapshot_or_segment};
 
 pub(crate) use tables::{
@@ -214,6 +215,14 @@ impl Grant {
         allowed.is_some_and(|allowed| allowed.operations.contains(&operation))
             || self.by_rule(name).contains(&operation)
             || self.restored.contains(&operation) && is_snapshot_or_segment(name)
+    }
+
+    /// Returns the user whose permissions a probe shows, in place of root's.
+    pub(crate) const fn node_user(&self) -> Option<NodeUser> {
+        match self.to_dump {
+            Some(ToDump::Searched(user)) => user,
+            _ => None,
+        }
     }
 
     fn by_rule(&self, name: &str) -> &'static [Operation] {

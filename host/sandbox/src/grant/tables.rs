@@ -3,6 +3,7 @@
 
 use krabka_format_core::doctor;
 use krabka_format_core::dump::{Form, reads_directory, reads_file};
+use krabka_format_core::filesystem::NodeUser;
 use krabka_format_core::layout::{
     BOOTSTRAP_CHECKPOINT, BOOTSTRAP_MANIFEST, BOOTSTRAP_RECORDS, Layout, METADATA_PARTITION,
     ZERO_CHECKPOINT,
@@ -162,7 +163,9 @@ pub(crate) enum ToDump {
     Partition,
     /// The directory of the metadata log, for the state. krabka keeps snapshots below it.
     StateLog,
-    /// A log directory that `doctor` examines.
+    /// A directory that `doctor` searches, for this user if root asks. Records can have any name.
+    Searched(Option<NodeUser>),
+    /// A log directory that `quorum` examines.
     Node,
     /// The directory of a partition, in such a log directory.
     NodePartition,
@@ -174,6 +177,7 @@ impl ToDump {
     /// Returns the rule for a partition in this directory.
     pub(super) const fn below(self) -> Self {
         match self {
+            Self::Searched(_) => self,
             Self::Node | Self::Source => Self::NodePartition,
             Self::LogDirectory(Form::State) => Self::StateLog,
             _ => Self::Partition,
@@ -186,7 +190,8 @@ impl ToDump {
     pub(super) fn operations(self, name: &str) -> &'static [Operation] {
         match self {
             _ if name.contains('/') || name == ABOVE_ITSELF => &[],
-            Self::Node if name == ITSELF => &[List, Probe, Foresee],
+            Self::Searched(_) | Self::Node if name == ITSELF => &[List, Probe, Foresee],
+            Self::Searched(_) => &[Inspect, Enter, Read, Probe],
             Self::NodePartition | Self::Source if name == ITSELF => &[List, Probe],
             Self::Source if doctor::enters_other(name) => &[Inspect, Enter],
             Self::Node if reads_directory(name, Form::Verdict) || doctor::enters_other(name) => {

@@ -8,10 +8,13 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use krabka_format_cli::fault;
+use krabka_format_core::doctor::node_user;
 use krabka_format_core::dump::Form;
+use krabka_format_core::filesystem::Directory;
 use krabka_format_core::filesystem::{Fault, Identity, Operation};
 use krabka_format_core::layout::Layout;
 use krabka_format_core::meta_properties::FILE_NAME;
+use krabka_format_native::directory::NativeDirectory;
 use wasi_common::{Error, WasiDir};
 
 use crate::files::directory::GuestDirectory;
@@ -109,14 +112,26 @@ pub(crate) fn open_to_look(log_directories: &[String]) -> Opened {
     opened
 }
 
-/// Opens log directories for `doctor`, which reads what a start of the node reads.
+/// Opens log directories for `doctor`, which may read all below them.
 pub(crate) fn open_to_examine(log_directories: &[String]) -> Opened {
+    let found = log_directories
+        .iter()
+        .filter_map(|path| ambient::open(path).ok());
+    let existing = found.filter(|found| found.missing.is_empty());
+    let handles: Vec<_> = existing
+        .map(|found| NativeDirectory::new(found.directory))
+        .collect();
+    let handles: Vec<&dyn Directory> = handles.iter().map(|it| -> &dyn Directory { it }).collect();
+    open_nodes(log_directories, ToDump::Searched(node_user(&handles)))
+}
+
+fn open_nodes(log_directories: &[String], rule: ToDump) -> Opened {
     let mut opened = open(log_directories, true, Layout::Kafka);
     for preopened in opened.named.values_mut() {
         if let Preopened::Granted(found, grant) = preopened
             && found.missing.is_empty()
         {
-            *grant = Grant::to_dump(ToDump::Node);
+            *grant = Grant::to_dump(rule);
             let bytes = bytes_to_dump(&found.directory, Form::Verdict);
             opened.bytes_to_read = opened.bytes_to_read.saturating_add(bytes);
         }
@@ -128,7 +143,7 @@ pub(crate) fn open_to_examine(log_directories: &[String]) -> Opened {
 
 /// Opens log directories and the reports of nodes for `quorum`.
 pub(crate) fn open_to_compare(paths: &[String]) -> Opened {
-    let mut opened = open_to_examine(paths);
+    let mut opened = open_nodes(paths, ToDump::Node);
     for path in paths {
         let name = guest_name(path);
         if matches!(opened.named.get(&name), Some(Preopened::Refused(_)))

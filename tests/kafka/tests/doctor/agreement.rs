@@ -87,8 +87,12 @@ fn every_state(release: Release) {
     let all = compare(release, &table::chosen().unwrap_or_else(table::all));
     let is_opposite = |one: &Comparison| one.is(Starts, Fails) || one.is(Fails, Starts);
     assert!(!all.iter().any(is_opposite), "a verdict is the opposite");
-    let equal = all.iter().filter(|one| one.is_equal()).count();
-    assert!(equal * 100 >= all.len() * 95, "under 95 per cent are equal");
+    let shown = all.iter().filter(|one| one.is_shown);
+    let equal = shown.clone().filter(|one| one.is_equal()).count();
+    assert!(
+        equal * 100 >= shown.count() * 98,
+        "under 98 per cent are equal"
+    );
     let is_sound = all.iter().all(Comparison::is_sound);
     assert!(is_sound, "a foretold line or a remedy is wrong");
 }

@@ -2,6 +2,7 @@
 
 use krabka_format_kafka_tests::release::Release;
 use krabka_format_tests::accidents::{Fault, Ledger, Operator, Property, Survey};
+use krabka_format_tests::not_shown;
 
 use crate::disk::Disk;
 use crate::judge::{Judge, Outcome, PARTITIONS, RECORDS};
@@ -21,6 +22,8 @@ pub(crate) struct Comparison {
     /// Whether the node logged a foretold line, if the verdict is right and foretells one.
     pub(crate) logged: Option<bool>,
     pub(crate) remedy: Remedy,
+    /// False if the disk is known not to show what the node does.
+    pub(crate) is_shown: bool,
 }
 
 /// What the printed commands did.
@@ -73,6 +76,7 @@ impl Comparison {
             deep: report.verdict(),
             plain: plain.verdict(),
             logged,
+            is_shown: not_shown::verdict(state.table, &state.name).is_none(),
             remedy,
         }
     }
@@ -122,8 +126,11 @@ fn remedied(judge: &mut Judge, state: &State, before: &Outcome) -> Result<Verdic
         ));
     }
     // A trial shows one thing that the other replicas can do, and the disk cannot say which.
-    let depends_on_peers = state.table == "replicated" && report.has_only_a_cut_replica();
-    if report.verdict() != Some(after.verdict) && !depends_on_peers {
+    let depends_on_peers = state.table == "replicated" && report.is_unknown_for("cut-at-start");
+    // Nor can it say what the metadata records were that the damage has taken.
+    let is_not_shown =
+        report.is_unknown_for("metadata-log-cut") && after.verdict == Verdict::Starts;
+    if report.verdict() != Some(after.verdict) && !depends_on_peers && !is_not_shown {
         return Err(format!("doctor says {report}, the node {after}"));
     }
     Ok(after.verdict)

@@ -56,10 +56,9 @@ impl Report {
         Verdict::parse(&self.verdict)
     }
 
-    /// Returns whether the verdict is `unknown` only because the start will cut a replica, as
-    /// docs/RECOVERY.md has it for a replica with others in sync.
-    pub(crate) fn has_only_a_cut_replica(&self) -> bool {
-        self.verdict == "unknown" && self.alarms().all(|finding| finding.code == "cut-at-start")
+    /// Returns whether the verdict is `unknown` only because of findings with this code.
+    pub(crate) fn is_unknown_for(&self, code: &str) -> bool {
+        self.verdict == "unknown" && self.alarms().all(|finding| finding.code == code)
     }
 
     /// Returns the command for all remedies, or else those of the findings that are not notes.

@@ -13,7 +13,7 @@ use super::error::DecompressError;
 use crate::records::crc::CRC_32;
 use crate::records::kafka::message::{FieldError, Reader};
 
-const MAGIC: [u8; 2] = [0x1f, 0x8b];
+pub(super) const MAGIC: [u8; 2] = [0x1f, 0x8b];
 const DEFLATE: u8 = 8;
 
 /// The bits of the flags.
@@ -32,7 +32,7 @@ pub(super) struct Members<'a> {
     member: Option<Member>,
 }
 
-struct Member {
+pub(super) struct Member {
     state: Box<InflateState>,
     checksum: Digest<'static, u32>,
     length: u32,
@@ -62,7 +62,7 @@ impl Decode for Members<'_> {
 
 impl Member {
     /// Reads the header of a member.
-    fn begin(rest: &mut Reader<'_>) -> Result<Self, DecompressError> {
+    pub(super) fn begin(rest: &mut Reader<'_>) -> Result<Self, DecompressError> {
         let header = rest.rest();
         if rest.chunk().map_err(truncated)? != MAGIC {
             return Err(DecompressError::GzipMagic);
@@ -95,7 +95,7 @@ impl Member {
     }
 
     /// Appends the next part to `out`. Returns whether it was the last part of the member.
-    fn next_part(
+    pub(super) fn next_part(
         &mut self,
         rest: &mut Reader<'_>,
         out: &mut Vec<u8>,
@@ -119,7 +119,7 @@ impl Member {
     }
 
     /// Reads the trailer of a member.
-    fn end(&self, rest: &mut Reader<'_>) -> Result<(), DecompressError> {
+    pub(super) fn end(&self, rest: &mut Reader<'_>) -> Result<(), DecompressError> {
         let checksum = self.checksum.clone().finalize();
         for expected in [checksum, self.length] {
             if rest.chunk().map(u32::from_le_bytes).map_err(truncated)? != expected {

@@ -12,6 +12,7 @@ use super::batch::Compression;
 
 mod error;
 mod gzip;
+mod gzip_file;
 mod lz4;
 mod snappy;
 #[cfg(test)]
@@ -19,6 +20,7 @@ mod tests;
 mod zstd;
 
 pub use error::DecompressError;
+pub(crate) use gzip_file::GzipFile;
 
 /// The maximum number of bytes that a decompressor holds or yields at once: a
 /// window of Zstandard, or a block of Snappy. Kafka's producers use windows of

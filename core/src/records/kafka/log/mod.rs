@@ -26,7 +26,7 @@ pub(crate) use read::{read, read_until};
 pub(crate) use record::Record;
 pub(crate) use records::Records;
 pub(crate) use visitor::Visitor;
-pub(crate) use walk::{Steps, Visited, Walk, walk};
+pub(crate) use walk::{Steps, Visited, Walk, is_old_message, walk};
 pub(crate) use window::{End, Window, to_u64};
 
 /// The kind of a log.

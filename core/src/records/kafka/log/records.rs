@@ -38,7 +38,7 @@ impl<'a> Records<'a> {
     }
 
     /// Creates a reader of records that are not compressed.
-    pub(super) fn plain(header: &'a BatchHeader, bytes: &'a [u8]) -> Result<Self, RecordError> {
+    pub(crate) fn plain(header: &'a BatchHeader, bytes: &'a [u8]) -> Result<Self, RecordError> {
         Self::of(header, Bytes::Plain(Reader::new(bytes)))
     }
 

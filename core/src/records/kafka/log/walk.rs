@@ -147,6 +147,14 @@ pub(crate) fn walk(
     Ok(walk)
 }
 
+/// Returns whether the bytes begin with a whole message of a format before Kafka 0.11.
+pub(crate) fn is_old_message(bytes: &[u8]) -> bool {
+    let size = Prefix::read(bytes).ok().and_then(|prefix| prefix.size());
+    let message = size.and_then(|size| bytes.get(..usize::try_from(size).ok()?));
+    let parts = message.and_then(|message| message.split_at_checked(OLD_UNCHECKED_LENGTH));
+    parts.is_some_and(|(front, checked)| front.ends_with(&CRC_32.checksum(checked).to_be_bytes()))
+}
+
 /// A walk that its caller advances, so that several files can be walked side by side.
 pub(crate) struct Steps {
     file: Box<dyn ReadFile>,

@@ -154,10 +154,12 @@ pub(crate) fn old_log(node: &Replica) -> Offer {
         node_id: node.node_id(),
         cluster_id: node.cluster_id(),
         last_segment: last_segment.as_ref(),
+        losses: &[],
     };
     Offer {
         id: identified.id(),
         earlier_id: None,
+        is_loss: false,
         work,
     }
 }

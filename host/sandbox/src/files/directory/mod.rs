@@ -292,6 +292,7 @@ impl GuestDirectory {
         };
         let entry = self.directory.symlink_metadata(name);
         let access = access_to(&self.directory, Some(name).filter(|name| *name != ITSELF));
+        let access = access.map(|access| access.of(self.grant.node_user()));
         match access.filter(|_| !entry.is_ok_and(|entry| entry.is_symlink())) {
             None => Errno::Perm,
             Some(_) if name == ".lock" && is_locked() => Errno::Busy,

@@ -90,8 +90,7 @@ impl Base {
                 .all(|end| *end > Some(0) && *end == ends[0])
                 .then_some(())
         });
-        // A log that a step has moved aside has such a name on purpose.
-        let strays = "find n? -name '*-stray' ! -name '__cluster_metadata-0.aside-*'";
+        let strays = "find n? -name '*-stray'";
         assert_eq!(self.cluster.run(strays), "");
         kept
     }

@@ -1,0 +1,68 @@
+//! The names that Kafka gives its files. A file with any other name is known only by its content.
+
+use crate::layout::{
+    BROKER_FILES, PARTITION_FILES, SEEDED_FILES, ZERO_CHECKPOINT, is_snapshot_or_segment,
+};
+use crate::meta_properties::FILE_NAME;
+
+const OFFSET_DIGITS: usize = 20;
+
+const SNAPSHOT_NAME_LENGTH: usize = ZERO_CHECKPOINT.len();
+
+/// A name that begins with an offset as Kafka spells it.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct Numbered<'a> {
+    pub(crate) offset: i64,
+    /// The rest of the name, such as `.log.1`.
+    pub(crate) suffix: &'a str,
+}
+
+pub(crate) fn numbered(name: &str) -> Option<Numbered<'_>> {
+    let (digits, suffix) = name.split_at_checked(OFFSET_DIGITS)?;
+    let offset = digits.parse().ok()?;
+    (!digits.starts_with(['+', '-'])).then_some(Numbered { offset, suffix })
+}
+
+/// Returns the rest of a name from Kafka's spelling of an offset on, as in `copy of 00…22.log`.
+pub(crate) fn from_offset(name: &str) -> Option<&str> {
+    let starts = name.match_indices('0').filter_map(|(at, _)| name.get(at..));
+    starts.into_iter().find(|rest| numbered(rest).is_some())
+}
+
+/// Returns the name of a snapshot that is part of this name.
+pub(crate) fn snapshot_in(name: &str) -> Option<&str> {
+    let name = from_offset(name)?.get(..SNAPSHOT_NAME_LENGTH)?;
+    is_snapshot_or_segment(name).then_some(name)
+}
+
+/// Returns whether Kafka has given a file up, and was about to remove it.
+pub(crate) fn is_leftover(name: &str) -> bool {
+    let name = name.strip_suffix(".gz").unwrap_or(name);
+    let stems = [".deleted", ".cleaned", ".part"].map(|end| name.strip_suffix(end));
+    stems.into_iter().flatten().any(is_kafkas) || is_unfinished_snapshot(name)
+}
+
+fn is_unfinished_snapshot(name: &str) -> bool {
+    numbered(name).is_some_and(|file| file.suffix.ends_with(".checkpoint.part"))
+}
+
+/// Returns whether this is the name of an index or a small file, which has no records of a log.
+pub(crate) fn is_auxiliary(name: &str) -> bool {
+    let Some(file) = numbered(name) else {
+        let name = &name.strip_suffix(".tmp").unwrap_or(name);
+        return PARTITION_FILES.contains(name)
+            || BROKER_FILES.contains(name)
+            || SEEDED_FILES.contains(name)
+            || *name == FILE_NAME;
+    };
+    let suffix = file.suffix.strip_suffix(".swap").unwrap_or(file.suffix);
+    [".index", ".timeindex", ".txnindex", ".snapshot"].contains(&suffix)
+}
+
+/// Returns whether Kafka writes a file with this name.
+pub(crate) fn is_kafkas(name: &str) -> bool {
+    is_auxiliary(name)
+        || numbered(name).is_some_and(|file| [".log", ".log.swap"].contains(&file.suffix))
+        || snapshot_in(name) == Some(name)
+        || is_leftover(name)
+}

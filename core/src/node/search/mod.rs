@@ -1,0 +1,141 @@
+//! Looks into entries by their content, whatever their names are. It reads only on demand, so a node
+//! that has nothing but Kafka's own files costs nothing.
+//!
+//! | file | job |
+//! |---|---|
+//! | `tree` | the directories and files below an entry |
+//! | `batches` | the whole batches in any file |
+//! | `content` | what a file is, and which offsets it has |
+//! | `compare` | the batches of a file that a log lacks |
+
+mod batches;
+mod compare;
+mod content;
+mod tree;
+
+use alloc::boxed::Box;
+use core::cell::Cell;
+
+use super::{Files, OpenNode};
+use crate::filesystem::{Directory, ErrorKind, Fault, Operation, ReadFile};
+use crate::records::kafka::log::to_u64;
+use crate::remedy::Target;
+
+pub(crate) use compare::{Kept, Segments};
+pub(crate) use content::{Content, Extent, Fingerprint, Look};
+pub(crate) use tree::{FoundDirectory, Tree, UnreadEntry};
+
+/// The limits of one examination. The texts of [`NotRead`] and docs/RECOVERY.md state them.
+const MOST_ENTRIES: usize = 1_000_000;
+const MOST_LEVELS: usize = 16;
+const MOST_BYTES_UNLESS_DEEP: u64 = 4 << 30;
+
+/// Why an entry was not read. It then counts as holding records (INV-11).
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+pub(crate) enum NotRead {
+    #[error("the search has read 4 GiB, and only --deep reads more")]
+    TooManyBytes,
+    #[error("the search ends after a million entries, and 16 levels down")]
+    TooManyEntries,
+    #[error("it seems to have a batch of more than 64 MiB, or 256 MiB of damaged ones")]
+    TooLarge,
+    #[error("it is packed or encrypted, and not just with gzip")]
+    Packed,
+    #[error("it has messages of Kafka before 0.11")]
+    OldFormat,
+    #[error("it is a symbolic link")]
+    Link,
+    #[error("{0}")]
+    File(ErrorKind),
+}
+
+impl From<Fault> for NotRead {
+    fn from(fault: Fault) -> Self {
+        Self::File(fault.kind)
+    }
+}
+
+/// What is left of the limits.
+struct Budget {
+    entries: Cell<usize>,
+    bytes: Cell<u64>,
+}
+
+impl Budget {
+    fn take_bytes(&self, bytes: usize) -> Result<(), NotRead> {
+        let left = self.bytes.get().checked_sub(to_u64(bytes));
+        self.bytes.set(left.unwrap_or(0));
+        left.map(drop).ok_or(NotRead::TooManyBytes)
+    }
+}
+
+/// The disks of a node, open for a search.
+pub(crate) struct Search<'a> {
+    node: &'a OpenNode<'a>,
+    files: Files<'a>,
+    budget: Budget,
+}
+
+impl<'a> Search<'a> {
+    pub(crate) fn new(node: &'a OpenNode<'a>, files: Files<'a>, is_deep: bool) -> Self {
+        let bytes = if is_deep {
+            u64::MAX
+        } else {
+            MOST_BYTES_UNLESS_DEEP
+        };
+        Self {
+            node,
+            files,
+            budget: Budget {
+                entries: MOST_ENTRIES.into(),
+                bytes: bytes.into(),
+            },
+        }
+    }
+
+    /// Calls a function with a directory. The empty entry is the log directory itself.
+    fn within<T>(
+        &self,
+        directory: &Target,
+        call: impl FnOnce(&dyn Directory) -> Result<T, Fault>,
+    ) -> Result<T, Fault> {
+        let not_found = || Fault::new(Operation::Open, ErrorKind::NotFound);
+        let top = self.node.folder_at(&directory.directory);
+        let top = top.ok_or_else(not_found)?;
+        let mut names = directory.entry.split_terminator('/');
+        let Some(first) = names.next() else {
+            return call(top.handle.as_ref());
+        };
+        let mut reached = if top.is_linked(first) {
+            let path = Target::new(&top.path, first).path();
+            let opened = self.files.filesystem.open(&path)?;
+            if !opened.missing.is_empty() {
+                return Err(not_found());
+            }
+            opened.directory
+        } else {
+            top.handle.open_directory(first)?
+        };
+        for name in names {
+            reached = reached.open_directory(name)?;
+        }
+        call(reached.as_ref())
+    }
+
+    /// Opens a file. As Kafka does, it takes a symbolic link for its target.
+    fn open(&self, file: &Target) -> Result<Box<dyn ReadFile>, Fault> {
+        match self.within(&file.parent(), |parent| parent.open_file(file.name())) {
+            Err(fault) if fault.kind == ErrorKind::NotARegularFile => {
+                (self.files.open_linked)(&file.path())
+            }
+            opened => opened,
+        }
+    }
+
+    /// Returns false if the user of the node is known to be unable to write an entry.
+    pub(crate) fn may_write(&self, entry: &Target) -> bool {
+        let access = self.within(&entry.parent(), |it| Ok(it.access(Some(entry.name()))));
+        let access = access.ok().flatten();
+        access.is_none_or(|access| access.of(self.files.node_user).may_write)
+    }
+}

@@ -1,0 +1,29 @@
+//! Records that are not where Kafka looks for them, and the folders of things set aside.
+
+use super::Detail;
+use crate::shown::Shown;
+
+problems! {
+    files_of(log: Detail<'_>) => RecordsElsewhere,
+        "belongs to the log of {log}, but Kafka does not serve it from there";
+    records_of(first: i64, last: i64, log: Detail<'_>) => RecordsElsewhere,
+        "has records that {log} lacks, at offsets {first} to {last}. Kafka does not serve them from \
+         there";
+    records_of_no_log() => RecordsElsewhere,
+        "has records that match no replica of this node. Kafka does not serve them";
+    segment_after_the_end(end: i64) => RecordsElsewhere,
+        "lies beyond offset {end}, where the log ended at its last shutdown. It may be another \
+         partition's, but Kafka serves it as this one's";
+    log_directory_below() => LogDirectoryBelow,
+        "is a log directory with records, and the given one around it has none. Kafka does not look \
+         into it";
+    not_searched(why: Detail<'_>) => NotSearched, "was not searched for records: {why}";
+    outdated_copy(log: Detail<'_>) => OutdatedCopy,
+        "is an earlier copy of {log}, from before retention or compaction";
+
+    old_aside() => AsideName, "is the folder of an earlier repair. Kafka before 3.6.1 stops on its name",
+        logs "is not in the form of topic-partition";
+    aside_spare() => SetAside, "has what repairs have set aside. The node has every record in it";
+    aside_with_records(loss: Detail<'_>) => SetAside, "has what repairs have set aside. {loss}";
+    aside_unfinished(repair: Shown<'_>) => SetAside, "has the unfinished repair {repair}";
+}

@@ -1,0 +1,184 @@
+//! Remedies for records that are not where Kafka looks for them.
+
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+use core::fmt::Display;
+use core::ops::RangeInclusive;
+
+use super::{Action, Condition, Remedy, Target};
+use crate::layout::is_aside;
+use crate::shown::{Shown, counted};
+
+/// Why records are not put back.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Obstacle {
+    NewRecords,
+    OtherReplicas,
+    CopiesDiffer,
+    Damaged,
+    OpenTransaction,
+    MayBeCompacted,
+    OtherNode,
+    NoPlace,
+    OtherFault,
+}
+
+/// What would go out of reach with one file, as a sentence.
+#[derive(Debug, Clone, PartialEq, Eq, derive_more::Display)]
+#[display("{} {what}", Shown(&entry.path()))]
+pub(crate) struct Loss {
+    entry: Target,
+    what: String,
+}
+
+impl Loss {
+    fn new(entry: &Target, what: String) -> Self {
+        let entry = entry.clone();
+        Self { entry, what }
+    }
+
+    pub(crate) fn records(file: &Target, offsets: &RangeInclusive<i64>) -> Self {
+        let (first, last) = (offsets.start(), offsets.end());
+        Self::new(
+            file,
+            format!("has records that are nowhere else in service, at offsets {first} to {last}"),
+        )
+    }
+
+    pub(crate) fn snapshot(file: &Target) -> Self {
+        Self::new(file, "has metadata that the node's log lacks".into())
+    }
+
+    pub(crate) fn unread(entry: &Target, why: &dyn Display) -> Self {
+        Self::new(entry, format!("may have records, and was not read: {why}"))
+    }
+}
+
+pub(crate) fn put_back(actions: Vec<Action>, revives_deleted: bool) -> Remedy {
+    let remedy = Remedy::say(if revives_deleted {
+        "The records are on these disks: put them back. Deleted records among them may be served again."
+    } else {
+        "The records are on these disks: put them back."
+    });
+    Remedy {
+        condition: Condition::PutsBack,
+        ..remedy.by(actions)
+    }
+}
+
+pub(crate) fn put_metadata_back(actions: Vec<Action>) -> Remedy {
+    let mut remedy = put_back(actions, false);
+    remedy.advice.push_str(" If they are an old backup, or were set aside on purpose, move them out of the log directory instead.");
+    remedy
+}
+
+pub(crate) fn keep(obstacle: Obstacle) -> Remedy {
+    let why = match obstacle {
+        Obstacle::NewRecords => "the log has taken other records in their place",
+        Obstacle::OtherReplicas => "the other replicas decide what the log has",
+        Obstacle::CopiesDiffer => "no copy has all records of the others",
+        Obstacle::Damaged => "it is no sound segment, and Kafka would cut it",
+        Obstacle::OpenTransaction => {
+            "the end of a transaction is missing, so aborted records could be served"
+        }
+        Obstacle::MayBeCompacted => "compaction may have removed them on purpose",
+        Obstacle::OtherNode => "some are in a log directory of another node",
+        Obstacle::NoPlace => "the log has no place for them on this disk",
+        Obstacle::OtherFault => {
+            return Remedy::say("Keep it. Mend the other faults, and run doctor again.");
+        }
+    };
+    Remedy::say(format!(
+        "Keep it. No command puts the records back, since {why}. kafka-dump-log --print-data-log prints \
+         those of a segment."
+    ))
+}
+
+pub(crate) fn find_the_owner() -> Remedy {
+    Remedy::say(
+        "Keep it. Unpack an archive where it is. If you know the partition, move the files into a new \
+         folder TOPIC-PARTITION.found in the log directory. Then run doctor again.",
+    )
+}
+
+pub(crate) fn take_it_out() -> Remedy {
+    Remedy::say(
+        "If it was put there by mistake, move it up into the log directory, and run doctor again.",
+    )
+}
+
+pub(crate) fn make_it_readable() -> Remedy {
+    Remedy::say("If records are missing, unpack it or make it readable, and run doctor again.")
+}
+
+pub(crate) fn records_first() -> Remedy {
+    Remedy::say("First put the records back, and run doctor again.")
+}
+
+pub(crate) fn name_the_directory(inner: &Target) -> Remedy {
+    let (path, outer) = (inner.path(), Shown(&inner.directory));
+    let path = Shown(&path);
+    Remedy::say(if is_aside(inner.top()) {
+        format!(
+            "Do not remove it. Move {path} out of {outer}, and name its new path in log.dirs or \
+             metadata.log.dir, in place of {outer}."
+        )
+    } else {
+        format!(
+            "In log.dirs or metadata.log.dir, name {path} in place of {outer}, or mount the volume as \
+             before. Move and format nothing."
+        )
+    })
+}
+
+/// Takes the place of a remedy that would break INV-11. `acceptable` is that one, if the user may
+/// choose it.
+pub(crate) fn refused(losses: &[Loss], acceptable: Option<Remedy>) -> Remedy {
+    let what = match losses {
+        [] => String::new(),
+        [only] => format!("{only}"),
+        [first, more @ ..] => format!(
+            "{first}. Also at stake: {}",
+            counted(more.len(), "more file", "more files")
+        ),
+    };
+    let Some(proposed) = acceptable else {
+        return Remedy::say(format!(
+            "Keep it for now: {what}. Mend the other faults, and run doctor again."
+        ));
+    };
+    // Without the log directory, the id is the same wherever that is mounted.
+    let each = losses
+        .iter()
+        .map(|loss| format!("{} {}", loss.entry.entry, loss.what));
+    Remedy {
+        advice: format!("Do not remove it: {what}."),
+        actions: proposed.actions,
+        condition: Condition::Accepted(each.collect()),
+    }
+}
+
+pub(crate) fn hide(target: Target, name: String) -> Remedy {
+    Remedy::say("Give it a name that Kafka leaves alone. The user of the node cannot move it away.")
+        .by([Action::Rename { target, name }])
+}
+
+pub(crate) fn rename_old_aside(target: Target, name: String) -> Remedy {
+    Remedy::say("Give it a name that every release leaves alone.")
+        .by([Action::RenameAside { target, name }])
+}
+
+pub(crate) fn remove_aside() -> Remedy {
+    Remedy::say(
+        "Once the node has started, the folder can go. Look for files of your own in it first.",
+    )
+}
+
+pub(crate) fn keep_aside() -> Remedy {
+    Remedy::say("Keep the folder, unless you can do without those records.")
+}
+
+pub(crate) fn finish_the_repair() -> Remedy {
+    Remedy::say("Keep the folder, and run the command of that repair again.")
+}
