@@ -26,6 +26,7 @@ mod records;
 mod repair;
 mod run;
 mod script;
+mod search;
 mod storage;
 mod tree;
 mod values;
@@ -43,7 +44,7 @@ pub struct Target {
 }
 
 /// Every target.
-pub const TARGETS: [Target; 26] = [
+pub const TARGETS: [Target; 27] = [
     Target::new("at_once", at_once::check),
     Target::new("boots", boot::check),
     Target::new("command_line", command_line::check),
@@ -66,6 +67,7 @@ pub const TARGETS: [Target; 26] = [
     Target::new("repair_record", repair::check),
     Target::new("reports", answers::reports),
     Target::new("runs", run::check),
+    Target::new("search", search::check),
     Target::new("seeds", values::seeds),
     Target::new("snapshots", records::snapshots),
     Target::new("storage", storage::check),

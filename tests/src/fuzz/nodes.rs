@@ -12,7 +12,7 @@ use crate::memory::MemoryFilesystem;
 use crate::platform::MemoryPlatform;
 
 /// The files of the node by their paths, and a few that a node may have too.
-static FILES: LazyLock<Vec<(String, Vec<u8>)>> = LazyLock::new(|| {
+pub(super) static FILES: LazyLock<Vec<(String, Vec<u8>)>> = LazyLock::new(|| {
     let folder = tempfile::tempdir().expect("a temporary directory");
     unpack("node-states/base.tar.gz", folder.path());
     let mut files = Vec::new();

@@ -1,0 +1,50 @@
+//! A file with any bytes in a folder of a real node that lacks a segment, and the repair for it.
+
+use super::assert_shown;
+use super::dump::{mend, object};
+use super::nodes::FILES;
+use crate::memory::{Contents, MemoryFilesystem};
+use crate::platform::MemoryPlatform;
+
+const LOST: &str = "/d2/orders-1/00000000000000000013.log";
+
+const PLACES: [&str; 4] = [
+    "/d2/orders-1/00000000000000000013.log.1",
+    "/d2/lost+found/#12",
+    "/d1/orders-1.old/00000000000000000013.log",
+    "/d1/__cluster_metadata-0/00000000000000000036.log.gz",
+];
+
+/// Checks that the printed command succeeds, and loses no file.
+/// The first byte chooses the place, and whether checksums are corrected.
+pub(super) fn check(bytes: &[u8]) {
+    let Some((choice, content)) = bytes.split_first() else {
+        return;
+    };
+    let mut content = content.to_vec();
+    if choice & 4 != 0 {
+        mend(&mut content);
+    }
+    let kept = FILES.iter().filter(|(path, _)| !path.starts_with(LOST));
+    let disk = kept.fold(MemoryFilesystem::new(), |disk, (path, bytes)| {
+        disk.file(path, bytes.clone())
+    });
+    let disk = disk.file(PLACES[usize::from(choice % 4)], content);
+    let before = disk.contents();
+    let mut doctor = MemoryPlatform::new(&disk);
+    doctor.run(&["doctor", "--json", "/d1", "/d2"]);
+    assert_shown(&doctor.stdout[0]);
+    assert_eq!(disk.contents(), before);
+    let answer = object(&doctor.stdout[0]);
+    let Some(command) = answer.get("command").and_then(|line| line.as_str()) else {
+        return;
+    };
+    let mut repair = MemoryPlatform::new(&disk);
+    let code = repair.run(&command.split(' ').skip(1).collect::<Vec<_>>());
+    assert_eq!(code, 0, "{:?}", repair.stderr);
+    let after = disk.contents();
+    for (path, content) in &before {
+        let count = |all: &Contents| all.values().filter(|same| *same == content).count();
+        assert!(count(&after) >= count(&before), "{path} is lost");
+    }
+}
