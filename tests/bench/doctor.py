@@ -5,6 +5,7 @@ import struct
 import tempfile
 from pathlib import Path
 
+import released
 from inputs import ZERO, BigLog, uuid, write_broker
 from timing import Aim, in_turn, ratio
 
@@ -64,6 +65,7 @@ def commands(binary: str, folder: Path, big_log: BigLog) -> dict[str, list[str]]
         "10,000 partitions": [binary, "doctor", some],
         "cat of their files": ["find", some, "-type", "f", "-exec", "cat", "{}", "+"],
         "100,000 partitions": [binary, "doctor", many],
+        "the last release on them": [released.binary(), "doctor", many],
         "their node's answer": [binary, "quorum", "--json", "--log-dir", many],
         "their image": [binary, "dump", "--state", f"{many}/__cluster_metadata-0"],
         "--deep of 2 GB": [binary, "doctor", "--deep", one],
@@ -80,7 +82,10 @@ def run(binary: str, folder: Path) -> list[Aim]:
         costs = in_turn(commands(binary, Path(memory), BigLog(folder)), 3, min)
     more = costs["100,000 partitions"].mib - costs["their image"].mib
     growth = costs["quorum of three logs"].mib / costs["quorum, a tenth of them"].mib
+    since = costs["100,000 partitions"].mib / costs["the last release on them"].mib
     return [
+        ratio(costs, "100,000 partitions", "the last release on them", "<=", 1.1),
+        Aim("memory for them / that of the last release", since, "<=", 1.1),
         ratio(costs, "10,000 partitions", "cat of their files", "<=", 2),
         ratio(costs, "100,000 partitions", "10,000 partitions", "<=", 12),
         ratio(costs, "their node's answer", "100,000 partitions", "<=", 1.5),
