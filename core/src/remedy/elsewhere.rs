@@ -20,6 +20,7 @@ pub(crate) enum Obstacle {
     OpenTransaction,
     MayBeCompacted,
     OtherNode,
+    Link,
     NoPlace,
     OtherFault,
 }
@@ -84,6 +85,7 @@ pub(crate) fn keep(obstacle: Obstacle) -> Remedy {
         }
         Obstacle::MayBeCompacted => "compaction may have removed them on purpose",
         Obstacle::OtherNode => "some are in a log directory of another node",
+        Obstacle::Link => "some are behind a symbolic link",
         Obstacle::NoPlace => "the log has no place for them on this disk",
         Obstacle::OtherFault => {
             return Remedy::say("Keep it. Mend the other faults, and run doctor again.");

@@ -178,6 +178,9 @@ fn unread(context: &Context) {
     for damage in [
         "mkdir d2/x; printf 'PK\\3\\4' > d2/x/data",
         "mkdir -p d2/x/1/2/3/4/5/6/7/8/9/a/b/c/d/e/f/g/h",
+        // These only seem to be copies.
+        "mkdir d2/x; mv d2/users-0 d2/x; ln -s x/users-0 d2/users-0",
+        "mkdir d2/x; mv d2/users-0/*.log d2/x; cd d2/users-0; ln -s ../x/*.log .",
         "mkdir d2/x; ln -s ../../was d2/x/link",
         "mkdir d2/x; head -c 2000000 /dev/zero | cat - d2/users-0/*.log > d2/x/image; rm d2/users-0/0*",
     ] {

@@ -22,6 +22,8 @@ pub(crate) struct FoundDirectory {
     /// The regular files, and the links to such.
     pub(crate) files: BTreeSet<String>,
     pub(crate) directories: BTreeSet<String>,
+    /// Those of the files that are links, or are reached through one.
+    pub(crate) linked_files: BTreeSet<String>,
     /// The links that may lead to a directory.
     links: Vec<String>,
     pub(crate) topic_id: Option<Uuid>,
@@ -50,6 +52,7 @@ impl FoundDirectory {
             target,
             files: BTreeSet::new(),
             directories: BTreeSet::new(),
+            linked_files: BTreeSet::new(),
             links: Vec::new(),
             topic_id: None,
             marker: None,
@@ -95,6 +98,10 @@ impl Search<'_> {
         for entry in entries {
             self.add_entry(&mut found, entry.name, entry.kind);
         }
+        let top = self.node.folder_at(&target.directory);
+        if top.is_some_and(|top| top.is_linked(target.top())) {
+            found.linked_files.clone_from(&found.files);
+        }
         // A file that does not read says nothing about the owner.
         let read = |name: &str| {
             let mut file = self.open(&target.file(found.files.get(name)?)).ok()?;
@@ -119,7 +126,10 @@ impl Search<'_> {
             EntryKind::SymbolicLink => {
                 let opened = (self.files.open_linked)(&found.target.file(&name).path());
                 match opened.map_err(|fault| fault.kind) {
-                    Ok(_) => _ = found.files.insert(name),
+                    Ok(_) => {
+                        found.linked_files.insert(name.clone());
+                        found.files.insert(name);
+                    }
                     Err(NotFound | DanglingLink | TooManyLinks | NotADirectory) => {}
                     Err(_) => found.links.push(name),
                 }

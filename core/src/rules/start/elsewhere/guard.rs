@@ -234,7 +234,12 @@ impl<'a, 'b> Guard<'a, 'b> {
     }
 
     fn segments_after(&self, home: &FoundDirectory) -> Segments {
-        let is_gone = |file: &Target| self.leaving.contains(file) || self.sources.contains(file);
+        // A link may lead into the very entry that is to move.
+        let is_gone = |file: &Target| {
+            home.linked_files.contains(file.name())
+                || self.leaving.contains(file)
+                || self.sources.contains(file)
+        };
         let mut segments = home.segments_without(&is_gone);
         let arriving = self.arriving.range(home.target.file("0")..);
         for (to, from) in arriving.take_while(|(to, _)| to.is_within(&home.target)) {
@@ -253,7 +258,7 @@ pub(in crate::rules::start) fn has_all(
     other: &FoundDirectory,
 ) -> Result<bool, NotRead> {
     let kept = Kept {
-        segments: &directory.segments(),
+        segments: &directory.segments_without(&|file| directory.linked_files.contains(file.name())),
         from: 0,
         counts_unserved: false,
     };

@@ -160,14 +160,15 @@ fn judge_tree<'a>(logs: &Logs<'a>, tree: &Tree, answer: &mut Answer<'a, '_>) {
         // A restore sets the old metadata log aside on purpose.
         pieces.retain(|piece| log != METADATA || !piece.is_aside());
         let is_anothers = |file: &Target| of_other_nodes.iter().any(|outer| file.is_within(outer));
-        let obstacle =
-            (pieces.iter().any(|it| is_anothers(&it.file))).then_some(Obstacle::OtherNode);
-        match plan::judge(
-            logs,
-            log,
-            &pieces,
-            obstacle.or(is_unsettled.then_some(Obstacle::OtherFault)),
-        ) {
+        let is_linked = |it: &finds::Piece<'_>| it.directory.linked_files.contains(it.file.name());
+        let obstacle = if pieces.iter().any(|it| is_anothers(&it.file)) {
+            Some(Obstacle::OtherNode)
+        } else if pieces.iter().any(is_linked) {
+            Some(Obstacle::Link)
+        } else {
+            is_unsettled.then_some(Obstacle::OtherFault)
+        };
+        match plan::judge(logs, log, &pieces, obstacle) {
             Ok(outcome) => answer.of_log(log, outcome),
             Err(why) => {
                 let places: BTreeSet<&Target> = pieces.iter().map(finds::Piece::place).collect();
