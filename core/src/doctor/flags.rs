@@ -18,6 +18,8 @@ pub(super) struct Needed<'a> {
     question: &'a Question,
     given: Given<'a>,
     broker: Option<Layout>,
+    /// True if the release decides whether a folder is renamed.
+    has_old_aside: bool,
 }
 
 impl<'a> Needed<'a> {
@@ -52,6 +54,7 @@ impl<'a> Needed<'a> {
         Self {
             question,
             given,
+            has_old_aside: assumed.listed().any(|on| on.disk.listing.has(OLD_ASIDE)),
             broker: question.broker.filter(|named| *named != inferred),
         }
     }
@@ -94,10 +97,7 @@ impl<'a> Needed<'a> {
         };
         add("broker", 'b', self.broker.map(broker_name));
         // No other file is moved for the sake of a release.
-        if work
-            .spots()
-            .any(|spot| [BOOTSTRAP_CHECKPOINT, OLD_ASIDE].contains(&spot.name()))
-        {
+        if self.has_old_aside || work.spots().any(|spot| spot.name() == BOOTSTRAP_CHECKPOINT) {
             add("kafka-version", 'k', given.kafka.map(KafkaVersion::name));
         }
         add("roles", 'r', given.roles.and_then(role_names));

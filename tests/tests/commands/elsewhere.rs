@@ -232,6 +232,17 @@ fn can_go(context: &Context) {
 }
 
 fn old_folder(context: &Context) {
+    // This is what version 0.3.0 has made of a changed mount path.
+    let whole_node = format!(
+        "for d in d1 d2; do mv $d x; mkdir -p $d/{OLD_ASIDE}/5f46d6dc/moved; cp x/meta.* x/boot* $d
+         mv x $d/{OLD_ASIDE}/5f46d6dc/moved/data; done"
+    );
+    let answer = damaged(&Context::new(context.form()), &whole_node);
+    let below = findings(&answer)
+        .iter()
+        .filter(|it| it["code"] == "log-directory-below");
+    assert_eq!(below.count(), 2, "{answer:#}");
+
     let moved = format!("d2/{OLD_ASIDE}/99a00af3/moved");
     let harm = format!("mkdir -p {moved}; mv d2/orders-1 {moved}/orders-1.old");
     assert_cured(context, &damaged(context, &harm));

@@ -1,7 +1,10 @@
 //! A whole log directory that lies below the given one, as after a changed mount path.
 
+use alloc::string::String;
+
 use super::logs::Logs;
 use crate::layout::{METADATA_PARTITION, is_aside};
+use crate::node::LoadedLog;
 use crate::node::search::{Content, FoundDirectory, Look};
 use crate::partition_name::PartitionName;
 use crate::remedy::Target;
@@ -14,24 +17,27 @@ pub(super) fn is_the_log_directory(logs: &Logs<'_>, inner: &FoundDirectory) -> b
     };
     let has_metadata = has_records(logs, &inner.target.file(METADATA_PARTITION)) == Some(true);
     // A repair has set it aside, and the node still knows its partitions: they can come back.
-    if is_aside(inner.target.top()) && !has_metadata {
+    let is_known = |name: &String| {
+        let id = logs
+            .directory(&inner.target.file(name))
+            .ok()
+            .and_then(|it| it.topic_id);
+        logs.topics()
+            .zip(id)
+            .is_some_and(|(topics, id)| topics.with_id(id).is_some())
+    };
+    if is_aside(inner.target.top()) && inner.directories.iter().any(is_known) {
         return false;
     }
-    let is_partition = |name: &&alloc::string::String| {
-        PartitionName::parse(name).is_some() && *name != METADATA_PARTITION
-    };
+    let is_partition =
+        |name: &&String| PartitionName::parse(name).is_some() && *name != METADATA_PARTITION;
     let mut partitions = inner.directories.iter().filter(is_partition);
     if partitions.any(|name| has_records(logs, &inner.target.file(name)) == Some(true)) {
         // A node that fails on the inner directory has begun a new metadata log by then.
         let mut outer = on.disk.directories().filter(|(_, parsed)| parsed.is_some());
         return outer.all(|(name, _)| has_records(logs, &on.target(name)) == Some(false));
     }
-    has_metadata
-        && on.number == 0
-        && !logs
-            .start
-            .log
-            .is_some_and(crate::node::LoadedLog::has_had_records)
+    has_metadata && on.number == 0 && !logs.start.log.is_some_and(LoadedLog::has_had_records)
 }
 
 /// Returns `None` if the directory was not read.
