@@ -57,11 +57,14 @@ impl Loss {
 }
 
 pub(crate) fn put_back(actions: Vec<Action>, revives_deleted: bool) -> Remedy {
-    let remedy = Remedy::say(if revives_deleted {
-        "The records are on these disks: put them back. Deleted records among them may be served again."
-    } else {
-        "The records are on these disks: put them back."
-    });
+    let mut advice = String::from("The records are on these disks: put them back.");
+    if revives_deleted {
+        advice.push_str(" Deleted records among them may be served again.");
+    }
+    if actions.iter().any(|it| matches!(it, Action::Write { .. })) {
+        advice.push_str(" They have no topic id, so be sure that they are not of an earlier topic of this name.");
+    }
+    let remedy = Remedy::say(advice);
     Remedy {
         condition: Condition::PutsBack,
         ..remedy.by(actions)

@@ -25,7 +25,7 @@ pub(crate) use compare::{Kept, Segments};
 pub(crate) use content::{Content, Extent, Fingerprint, Look};
 pub(crate) use tree::{FoundDirectory, Tree, UnreadEntry};
 
-/// The limits of one examination. The texts of [`NotRead`] and docs/RECOVERY.md state them.
+/// The limits of one search. The texts of [`NotRead`] and docs/RECOVERY.md state them.
 const MOST_ENTRIES: usize = 1_000_000;
 const MOST_LEVELS: usize = 16;
 const MOST_BYTES_UNLESS_DEEP: u64 = 4 << 30;
@@ -45,13 +45,18 @@ pub(crate) enum NotRead {
     OldFormat,
     #[error("it is a symbolic link")]
     Link,
+    #[error("permission denied, so ask as root")]
+    Denied,
     #[error("{0}")]
     File(ErrorKind),
 }
 
 impl From<Fault> for NotRead {
     fn from(fault: Fault) -> Self {
-        Self::File(fault.kind)
+        match fault.kind {
+            ErrorKind::PermissionDenied => Self::Denied,
+            kind => Self::File(kind),
+        }
     }
 }
 
@@ -74,6 +79,7 @@ pub(crate) struct Search<'a> {
     node: &'a OpenNode<'a>,
     files: Files<'a>,
     budget: Budget,
+    most_bytes: u64,
 }
 
 impl<'a> Search<'a> {
@@ -90,7 +96,14 @@ impl<'a> Search<'a> {
                 entries: MOST_ENTRIES.into(),
                 bytes: bytes.into(),
             },
+            most_bytes: bytes,
         }
+    }
+
+    /// Begins with the whole limits again.
+    pub(crate) fn renew(&self) {
+        self.budget.entries.set(MOST_ENTRIES);
+        self.budget.bytes.set(self.most_bytes);
     }
 
     /// Calls a function with a directory. The empty entry is the log directory itself.

@@ -170,8 +170,8 @@ impl<'a, 'b> Answer<'a, 'b> {
         let is_named =
             from_offset(entry.name()).is_some() || self.logs.owner_by_name(entry) != Owner::Unknown;
         // What is in that folder has passed INV-11, and a directory in service has its own finding.
-        let is_partition =
-            PartitionName::parse(&entry.entry).is_some() && matches!(why, NotRead::File(_));
+        let is_partition = PartitionName::parse(&entry.entry).is_some()
+            && matches!(why, NotRead::Denied | NotRead::File(_));
         if entry.top() == ASIDE && !self.logs.has_losses()
             || is_partition && entry.top() == entry.entry
         {

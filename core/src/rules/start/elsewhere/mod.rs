@@ -122,6 +122,8 @@ pub(crate) fn judge(
     judge_tree(logs, &tree, &mut answer);
     let mut findings = answer.finish();
     aside::judge(logs, &mut findings);
+    // A large stray must not cost a small file its remedy.
+    search.renew();
     Guard::new(logs).pass(findings)
 }
 
