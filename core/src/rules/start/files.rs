@@ -111,7 +111,9 @@ pub(super) fn judge(start: &Start<'_>, place: &Place<'_>) -> Vec<Finding> {
 
 /// Kafka parses the offset of every file with one of its suffixes (`LogFileUtils`, `Snapshots`).
 fn unparsed(place: &Place<'_>, name: &str) -> Finding {
-    let problem = if name.contains(".checkpoint") {
+    // It cuts the offset and the epoch out of a snapshot's name, which fails otherwise on a short one.
+    let is_short = name.chars().count() < "00000000000000000000-0000000000".len();
+    let problem = if name.contains(".checkpoint") && is_short {
         problem::snapshot_name_without_offset()
     } else {
         problem::name_without_offset()
