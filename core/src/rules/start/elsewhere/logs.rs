@@ -172,10 +172,9 @@ impl<'a> Logs<'a> {
         let homes: Result<Vec<_>, _> = named.map(|target| self.directory(target)).collect();
         let mut homes = homes?;
         let Some(topics) = self.topics().filter(|_| log != METADATA) else {
-            homes.retain(|home| log == METADATA || home.topic_id != Some(METADATA_TOPIC_ID));
-            if homes.len() > 1 {
-                homes.retain(|home| home.topic_id.is_some());
-            }
+            // Kafka serves no partition without a topic id, and only the metadata could tell it.
+            let has_topic = |id: Option<Uuid>| id.is_some_and(|id| id != METADATA_TOPIC_ID);
+            homes.retain(|home| log == METADATA || has_topic(home.topic_id));
             return Ok(homes);
         };
         let Some(id) = self.topic_id(log) else {
