@@ -165,7 +165,7 @@ impl Both {
             _ => said,
         };
         let mut message = said;
-        for addition in ["A retry ", "Note: krabka 1.1.6 and later "] {
+        for addition in ["A retry ", "Note: this format is for krabka: "] {
             if let Some((before, last)) = message.rsplit_once('\n')
                 && last.starts_with(addition)
             {
