@@ -50,6 +50,8 @@ pub mod config;
 
 // repairs
 #[doc(hidden)]
+pub mod kit;
+#[doc(hidden)]
 pub mod repair;
 
 // answers

@@ -40,7 +40,7 @@ const HABITS: [(&str, &str); 17] = [
 ];
 
 /// Commands that krabka-format does not have, and what to type instead.
-const COMMANDS: [(&str, &str); 10] = [
+const COMMANDS: [(&str, &str); 9] = [
     ("topics", TOPICS),
     ("list", TOPICS),
     (
@@ -48,7 +48,6 @@ const COMMANDS: [(&str, &str); 10] = [
         "krabka-format dump --state DIR prints the metadata of a stopped node",
     ),
     ("properties", "run krabka-format kafka-storage properties"),
-    ("restore", RESTORE),
     ("recover", RESTORE),
     (
         "fix",
@@ -61,7 +60,7 @@ const COMMANDS: [(&str, &str); 10] = [
 
 const TOPICS: &str = "krabka-format dump --topics DIR lists the topics of a stopped node";
 
-const RESTORE: &str = "krabka-format quorum DIR... prints the steps of a restore";
+const RESTORE: &str = "krabka-format restore brings back a stopped cluster";
 
 const CHECK: &str = "krabka-format check FILE... checks configurations";
 

@@ -12,12 +12,13 @@ use crate::commands::features::{
 };
 use crate::commands::format::{self, FormatInvocation};
 use crate::commands::info::{InfoArguments, InfoInvocation};
+use crate::commands::kit::{KitArguments, KitInvocation};
 use crate::commands::quorum::QuorumInvocation;
 use crate::commands::random_uuid::RandomUuidArguments;
 use crate::commands::repair::{RepairArguments, RepairInvocation};
 use crate::commands::restore;
 use crate::form::Inputs;
-use crate::kafka_storage::{self, Delegated};
+use crate::kafka_storage::{self, Delegated, Task};
 use crate::overview;
 use crate::usage::Usage;
 
@@ -28,6 +29,7 @@ enum Other {
     Doctor(DoctorArguments),
     Repair(RepairArguments),
     Quorum(QuorumInvocation),
+    Restore(KitArguments),
     Check(CheckInvocation),
     Dump(DumpArguments),
     RandomUuid(RandomUuidArguments),
@@ -76,6 +78,9 @@ pub enum Invocation {
     /// Do what `kafka-storage` does, or answer about the node of a configuration.
     #[doc(hidden)]
     Delegated(Delegated),
+    /// Do a step of a restore.
+    #[doc(hidden)]
+    Restore(KitInvocation),
 }
 
 /// The parsed command line: the command, and whether the sandbox executes it.
@@ -104,6 +109,7 @@ impl Invocation {
             Self::Info(invocation) => invocation.json,
             Self::Doctor(invocation) => invocation.json,
             Self::Repair(invocation) => invocation.json,
+            Self::Restore(invocation) => invocation.json,
             Self::Quorum(invocation) => invocation.json,
             Self::Check(invocation) => invocation.json,
             Self::Delegated(invocation) => invocation.is_json(),
@@ -170,8 +176,20 @@ fn invocation(matches: &ArgMatches, inputs: &Inputs) -> Result<Invocation, Usage
             let configured = arguments.configured();
             let repair = RepairInvocation::new(arguments, matches.get_flag("sandbox"))?;
             match configured {
-                Some(node) => Invocation::Delegated(Delegated::new(inputs, node).repairing(repair)),
+                Some(node) => Invocation::Delegated(
+                    Delegated::new(inputs, node).with_task(Task::Repair(repair)),
+                ),
                 None => Invocation::Repair(repair),
+            }
+        }
+        Other::Restore(arguments) => {
+            let configured = arguments.configured();
+            let step = KitInvocation::new(arguments, matches.get_flag("sandbox"))?;
+            match configured {
+                Some(node) => Invocation::Delegated(
+                    Delegated::new(inputs, node).with_task(Task::Restore(step)),
+                ),
+                None => Invocation::Restore(step),
             }
         }
         Other::Quorum(quorum) => Invocation::Quorum(quorum.checked()?),

@@ -19,8 +19,8 @@ Check a cluster before it starts, from server.properties, compose or flags
 
 Find out why a node is dead
   one node           krabka-format doctor DIR...   or   doctor -c FILE
-  no leader          krabka-format quorum DIR...
   to mend it         krabka-format repair ..., as doctor prints it
+  the whole cluster  krabka-format quorum DIR...   then   restore
 
 Look into a stopped node
   ids and formats    krabka-format info DIR...     or   info -c FILE

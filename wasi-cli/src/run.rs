@@ -6,7 +6,7 @@ use krabka_format_core::ExitCode;
 use krabka_format_core::records::MetadataRecord;
 
 use crate::commands::{
-    check, doctor, dump, features, format, info, quorum, random_uuid, repair, restore,
+    check, doctor, dump, features, format, info, kit, quorum, random_uuid, repair, restore,
 };
 use crate::console::{Console, Styled};
 use crate::ending::{Ended, print_usage};
@@ -71,6 +71,7 @@ pub fn execute(
         Invocation::Info(invocation) => info::run(invocation, form, console).into(),
         Invocation::Doctor(invocation) => doctor::run(invocation, form, console).into(),
         Invocation::Repair(invocation) => repair::run(invocation, form, console).into(),
+        Invocation::Restore(invocation) => kit::run(invocation, form, console).into(),
         Invocation::Quorum(invocation) => quorum::run(invocation, form, console).into(),
         Invocation::Check(invocation) => check::run(invocation, form, console).into(),
         Invocation::RandomUuid(count) => random_uuid::run(*count, form, console).into(),

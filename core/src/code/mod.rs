@@ -440,6 +440,21 @@ codes! {
     AsideName "aside-name" Finding;
     SharedSegment "shared-segment" Finding;
     ClonedDirectory "cloned-directory" Finding;
+    // The replicas of a stopped cluster
+    LeaderLacksRecords "leader-lacks-records" Finding;
+    ReplicasDiffer "replicas-differ" Note;
+    UncleanStop "unclean-stop" Note;
+    // The kit of a restore
+    KitUnusable "kit-unusable" Directory;
+    StepMissing "step-missing" Directory;
+    NoPlan "no-plan" Directory;
+    LossNotAccepted "loss-not-accepted" Directory;
+    NodeUnfit "node-unfit" Directory;
+    NodeChanged "node-changed" Directory;
+    RestorePending "restore-pending" Directory;
+    ReplicaSetAside "replica-set-aside" Note;
+    OpenTransaction "open-transaction" Note;
+    CleanupHeld "cleanup-held" Note;
 }
 
 impl Code {

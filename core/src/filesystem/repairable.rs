@@ -69,6 +69,15 @@ pub trait Repairable {
     /// The change may be lost until the file is synced.
     fn set_readers(&self, name: &str, readers: Readers) -> Result<(), Fault>;
 
+    /// Takes all rights on this directory from those who may not write it (`fchmod`). A directory that
+    /// this user may not change stays as it is.
+    ///
+    /// # Errors
+    /// [`ReadOnly`](super::ErrorKind::ReadOnly).
+    fn make_private(&self) -> Result<(), Fault> {
+        Ok(())
+    }
+
     /// Adds the rights that the group and others have in this directory to the entry `name`. If the
     /// group may write, the entry also gets that group. A node may write only through its group. An
     /// entry that this user may not change stays as it is, and so does a lock on it.

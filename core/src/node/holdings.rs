@@ -34,6 +34,16 @@ pub(crate) struct HeldTopic {
     /// True if the broker's own metadata log has the topic, or deletes it.
     pub(crate) is_in_own_log: bool,
     pub(crate) replicas: Vec<HeldReplica>,
+    /// The checkpoint of each replica. A report before version 3 has none.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub(crate) high_watermarks: Vec<i64>,
+}
+
+impl HeldTopic {
+    /// Returns the offset before which the replica at this place shows all records to be committed.
+    pub(crate) fn high_watermark(&self, place: usize) -> i64 {
+        self.high_watermarks.get(place).copied().unwrap_or(0)
+    }
 }
 
 /// The log of one partition, as Kafka will have it after its start.
@@ -88,11 +98,13 @@ impl HeldReplica {
 }
 
 impl Holdings {
-    /// A parser leaves room in each list, which a run would hold beside the image.
+    /// A parser leaves room in each list, which a run would hold beside the image. It needs no
+    /// high watermarks.
     pub(crate) fn shrink_to_fit(&mut self) {
         self.topics.shrink_to_fit();
         for topic in &mut self.topics {
             topic.replicas.shrink_to_fit();
+            topic.high_watermarks = Vec::new();
         }
     }
 

@@ -49,7 +49,7 @@ pub(crate) use partition::{NEW_EPOCHS, PartitionFiles, segment_file};
 pub(crate) use records::{Beginning, Cut, Misfit, Replayed, Scope};
 pub(crate) use replicas::{Replica, Replicas, directory};
 pub(crate) use segment::{Segment, SegmentReader};
-pub(crate) use small_files::{QuorumState, partition_key};
+pub(crate) use small_files::{EpochStart, QuorumState, partition_key};
 pub(crate) use summary::{Coverage, MOST_VOTERS, QuorumChange, RecordedVoter, ReplicaKey, Summary};
 pub use survivor::{InvalidSurvivor, Survivor};
 pub(crate) use transactions::Check;

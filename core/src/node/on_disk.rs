@@ -3,6 +3,7 @@
 use alloc::vec::Vec;
 
 use super::folder::{Files, Folder, Obstacles};
+use super::transactions::Open;
 use super::{
     Beginning, DirectoryFacts, Disk, LoadedLog, NodeFacts, PartitionFiles, Replayed, Scope,
     Segment, SegmentReader,
@@ -30,6 +31,8 @@ pub(crate) struct NodeOnDisk {
 pub(crate) struct PartitionFacts {
     pub(crate) files: PartitionFiles,
     pub(crate) segments: Vec<Segment>,
+    /// The transactions without a marker, as far as the batches were read.
+    pub(crate) open_transactions: Open,
     pub(crate) obstacles: Obstacles,
 }
 
@@ -166,6 +169,7 @@ impl<'a> OpenNode<'a> {
                     .is_none_or(|name| name.state != PartitionState::Deleted)
                 {
                     facts.segments = reader.read(&folder, &facts.files);
+                    facts.open_transactions = core::mem::take(&mut reader.open);
                 }
                 if let Some(from) = gaps_from(&facts.files) {
                     reader.look_for_holes(&folder, &mut facts.segments, from);

@@ -7,7 +7,7 @@ use alloc::vec::Vec;
 
 use super::folder::Folder;
 use super::names::is_kafkas;
-use super::small_files;
+use super::small_files::{self, EpochStart};
 use crate::filesystem::EntryKind;
 use crate::ids::Uuid;
 use crate::layout::{LEADER_EPOCHS, PARTITION_METADATA};
@@ -39,8 +39,8 @@ pub(crate) struct PartitionFiles {
     pub(crate) has_id_entry: bool,
     /// The offset at which the first leader epoch begins.
     pub(crate) first_epoch: Option<Result<Option<i64>, ParserException>>,
-    /// The highest leader epoch in that checkpoint. A leader notes its epoch before it has a record.
-    pub(crate) highest_epoch: Option<i32>,
+    /// The entries of that checkpoint. A leader notes its epoch before it has a record.
+    pub(crate) epochs: Vec<EpochStart>,
     /// The files whose names should begin with an offset, but do not.
     pub(crate) unparsed: Vec<String>,
     /// The directories that have the name of a file of a segment, with its offset and suffix.
@@ -130,14 +130,30 @@ impl PartitionFiles {
         files.has_id_entry = folder.has(PARTITION_METADATA);
         files.topic_id = folder.parse(PARTITION_METADATA, small_files::topic_id);
         let epochs = folder.checkpoint(LEADER_EPOCHS, small_files::epochs);
-        files.first_epoch = epochs.map(|read| read.map(|epochs| epochs.first_offset));
-        files.highest_epoch = epochs.and_then(|read| read.ok()?.highest);
+        if let Some(read) = epochs {
+            files.first_epoch = Some(read.map(|all| {
+                files.epochs = all;
+                files.epochs.first().map(|first| first.offset)
+            }));
+        }
         files
     }
 
     /// Returns the topic id, if the file has one.
     pub(crate) fn stored_topic_id(&self) -> Option<Uuid> {
         self.topic_id?.ok()
+    }
+
+    /// Returns false if the checkpoint covers this offset, and lacks the epoch. Kafka syncs a new epoch
+    /// before it writes a batch of it.
+    pub(crate) fn knows_epoch(&self, epoch: i32, offset: i64) -> bool {
+        self.epochs
+            .first()
+            .is_none_or(|first| offset < first.offset)
+            || self
+                .epochs
+                .binary_search_by_key(&epoch, |it| it.epoch)
+                .is_ok()
     }
 
     /// Kafka finishes a compaction if none of its files has the earlier suffix any more.

@@ -82,7 +82,7 @@ pub(crate) struct SegmentReader<'a> {
     /// The transaction index of the present segment.
     aborted: TransactionIndex,
     /// The transactions that are open where that segment begins, as far as they were seen.
-    open: Open,
+    pub(super) open: Open,
     /// The result of the latest walk through it.
     audit: Audit,
 }

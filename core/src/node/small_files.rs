@@ -71,28 +71,25 @@ pub(super) fn offsets(bytes: &[u8]) -> Result<Vec<(&str, i32, i64)>, ParserExcep
     })
 }
 
-/// What `leader-epoch-checkpoint` says, if it has an entry.
-#[derive(Debug, Clone, Copy)]
-pub(super) struct Epochs {
-    /// The offset at which the first epoch begins.
-    pub(super) first_offset: Option<i64>,
-    pub(super) highest: Option<i32>,
+/// An entry of `leader-epoch-checkpoint`: the offset at which an epoch begins.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
+pub(crate) struct EpochStart {
+    pub(crate) epoch: i32,
+    pub(crate) offset: i64,
 }
 
 /// Reads `leader-epoch-checkpoint`.
-pub(super) fn epochs(bytes: &[u8]) -> Result<Epochs, ParserException> {
+pub(super) fn epochs(bytes: &[u8]) -> Result<Vec<EpochStart>, ParserException> {
     let entries = checkpoint(bytes, |line| {
         let [epoch, offset] = fields(line)?;
         let entry = parse_i32(epoch).zip(offset.parse::<i64>().ok());
-        entry.ok_or(ParserException::NOT_A_NUMBER)
+        let (epoch, offset) = entry.ok_or(ParserException::NOT_A_NUMBER)?;
+        Ok(EpochStart { epoch, offset })
     })?;
-    if entries.iter().any(|(epoch, at)| *epoch < 0 || *at < 0) {
+    if entries.iter().any(|it| it.epoch < 0 || it.offset < 0) {
         return Err(ParserException::NEGATIVE_EPOCH);
     }
-    Ok(Epochs {
-        first_offset: entries.first().map(|(_, offset)| *offset),
-        highest: entries.iter().map(|(epoch, _)| *epoch).max(),
-    })
+    Ok(entries)
 }
 
 /// Reads `partition.metadata` (`PartitionMetadataReadBuffer`).

@@ -47,7 +47,7 @@ pub(super) struct TransactionIndex {
 }
 
 /// The offsets of the records that each producer has written since its last marker.
-pub(super) type Open = BTreeMap<i64, RangeInclusive<i64>>;
+pub(crate) type Open = BTreeMap<i64, RangeInclusive<i64>>;
 
 /// The comparison of an index with batches that follow each other.
 #[derive(Debug, Default)]

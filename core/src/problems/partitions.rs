@@ -30,6 +30,8 @@ problems! {
     missing() => PartitionMissing, "is missing. The node creates it again, without records";
     missing_after(end: i64) => PartitionMissing,
         "is missing, although it reached offset {end}. The node creates it again, without records";
+    unclean_stop() => UncleanStop,
+        "was not shut down cleanly. Only the other replicas show whether it has lost its last records";
     restored_empty(replicas: Detail<'_>, leaderless: usize) => RestoredEmpty,
         "was restored, and the node has not started since. It lacks {replicas}, and cannot lead them. \
          It fetches each from its leader; {leaderless} have no leader";

@@ -60,6 +60,20 @@ problems! {
         "{first} and {second} have different restored logs, by two plans or two versions of this \
          program. One would erase what the cluster acknowledges with the other";
 
+    // Replicas that must not lead
+    lossy_leader(node: i32, partitions: &str) => LeaderLacksRecords,
+        "node {node} has lost records of {partitions}, or has damaged ones. It could lead, and the \
+         other replicas would then drop theirs";
+    shorter_leader(node: i32, partitions: &str) => ReplicasDiffer,
+        "node {node} could lead {partitions}, where another replica is longer and would be cut. After \
+         a kill, those last records may never have been acknowledged. After a power cut, they may have been";
+    unseen_leader(node: i32, partitions: &str) => ReplicasDiffer,
+        "node {node} could lead {partitions}, but its replicas were not seen. If they are gone, the \
+         others would drop all records";
+    unclean_leader(node: i32, partitions: &str) => ReplicasDiffer,
+        "node {node} is behind on {partitions}. If unclean elections are enabled, it could lead, and \
+         the other replicas would be cut";
+
     // Nodes without records
     empty_majority(voters: &str, best: Detail<'_>) => EmptyMajority,
         "voters {voters} have no records, and are a majority. They can elect one of themselves, which \

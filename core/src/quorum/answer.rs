@@ -12,6 +12,7 @@ use crate::ids::Uuid;
 use crate::json::encoded;
 use crate::node::ReplicaKey;
 use crate::restore::report_file::Sealed;
+use crate::rules::quorum::replicas::Risk;
 
 /// A quorum, as far as the given disks show it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
@@ -40,6 +41,8 @@ pub struct Description {
     pub findings: Vec<Entry>,
     /// The stopped brokers whose partitions were read.
     pub brokers: Vec<Broker>,
+    /// The partitions on which a shorter, damaged or empty replica could lead.
+    pub risks: Vec<Risk>,
     /// How to restore the quorum, if they cannot, or if the circumstances ask for it.
     pub recovery: Option<Recovery>,
     /// The directories with a long log, of which only the batches and the records about nodes were

@@ -3,7 +3,7 @@
 
 mod answer;
 mod nodes;
-mod partitions;
+pub(crate) mod partitions;
 
 use alloc::collections::BTreeMap;
 use alloc::format;
@@ -18,16 +18,17 @@ use crate::ids::Uuid;
 use crate::log::verdict::Verdict;
 use crate::log::{Diagnosis, Output};
 use crate::node::{Coverage, Files, QuorumChange, Replica, ReplicaKey, Replicas, Summary};
-use crate::restore::notes;
 use crate::restore::report_file::{self, Sealed};
+use crate::restore::{Restore, notes};
 use crate::rules::quorum::report::{Judgement, Report, Told, assignments_in_log};
-use crate::rules::quorum::{Quorum, recovery};
+use crate::rules::quorum::{Quorum, recovery, replicas as compared};
 use crate::rules::{Consequence, Finding};
 use crate::shown::Shown;
 use crate::{Code, ExitCode};
 use partitions::Others;
 
 pub use crate::rules::quorum::recovery::Circumstances;
+pub use crate::rules::quorum::replicas::{Risk, RiskCause};
 pub use answer::{Broker, Changed, Description, Recovery, Row, Step, Voter};
 
 /// Reads the log directories of some nodes, and compares them. A file with the JSON of the answer for
@@ -74,6 +75,38 @@ pub fn describe_in(
     answer(&Quorum::with(&replicas, &told), &replicas, circumstances)
 }
 
+/// Lets the source of a restore stand in for its own report, if it is the only survivor and no other
+/// directory of reports is named. The id of the plan shows whether it is the whole node.
+#[doc(hidden)]
+pub fn read_only_survivor(
+    restore: &mut Restore,
+    filesystem: &dyn Filesystem,
+    open_linked: OpenLinked<'_>,
+) {
+    let has_reports = (restore.reports.as_ref()).is_some_and(|path| *path != restore.source);
+    if has_reports || restore.plan.is_none() || restore.survivors.len() != 1 {
+        return;
+    }
+    let files = Files {
+        filesystem,
+        open_linked,
+        checks_access: false,
+        node_user: None,
+    };
+    let (paths, output) = (
+        core::slice::from_ref(&restore.source),
+        &mut Silent::default(),
+    );
+    for replica in &mut Replicas::observe(files, paths, BTreeMap::new(), output).all {
+        let others = Others {
+            paths: &[],
+            are_all: true,
+        };
+        restore.of_source =
+            partitions::examine(replica, others, files, output).map(|it| it.holdings);
+    }
+}
+
 /// Reads the given paths that are files, and returns their summaries by their numbers.
 fn read_reports(paths: &[String], files: Files<'_>, told: &mut Told) -> BTreeMap<usize, Summary> {
     let mut summaries = BTreeMap::new();
@@ -101,7 +134,11 @@ fn read_reports(paths: &[String], files: Files<'_>, told: &mut Told) -> BTreeMap
 }
 
 fn answer(quorum: &Quorum<'_>, replicas: &Replicas, circumstances: &Circumstances) -> Description {
-    let findings = quorum.judge();
+    let mut findings = quorum.judge();
+    let recovery = recovery::is_wanted(quorum, circumstances)
+        .then(|| recovery(quorum, &findings, circumstances));
+    let risks = compared::risks(quorum);
+    findings.extend(compared::judge(quorum, &risks));
     let formatted = replicas
         .all
         .iter()
@@ -139,8 +176,8 @@ fn answer(quorum: &Quorum<'_>, replicas: &Replicas, circumstances: &Circumstance
         brokers: (replicas.all.iter())
             .filter_map(|replica| broker(quorum, replica))
             .collect(),
-        recovery: recovery::is_wanted(quorum, circumstances)
-            .then(|| recovery(quorum, &findings, circumstances)),
+        risks,
+        recovery,
         not_replayed: paths(&|replica| replica.summary.coverage == Coverage::Skimmed),
         not_compared: paths(&|replica| {
             replica.is_reported && quorum.has_member(replica) && quorum.members.len() > 1

@@ -26,7 +26,7 @@ pub(super) struct Others<'a> {
 }
 
 /// The replicas so far.
-struct Census<'a> {
+pub(crate) struct Census<'a> {
     start: &'a Start<'a>,
     holdings: Holdings,
     /// The places in the list of topics, by the id and the name.
@@ -82,9 +82,10 @@ fn read(
             partitions.add(finding);
         }
     };
-    let collect = &mut |directory: PartitionDirectory<'_>, facts: &PartitionFacts, reach| {
-        census.add(directory, facts, reach);
-    };
+    let collect =
+        &mut |directory: PartitionDirectory<'_>, facts: &PartitionFacts, reach: Option<Reach>| {
+            census.add(directory, facts, reach.as_ref());
+        };
     let markers = walk::partitions(
         start,
         &[],
@@ -99,7 +100,7 @@ fn read(
 }
 
 impl<'a> Census<'a> {
-    fn new(start: &'a Start<'a>, are_all: bool) -> Self {
+    pub(crate) fn new(start: &'a Start<'a>, are_all: bool) -> Self {
         let ids = (start.node.directories.iter().zip(start.disks))
             .filter(|(facts, disk)| facts.properties().is_some() && disk.is_some())
             .map(|(facts, _)| facts.directory_id().unwrap_or(Uuid::ZERO));
@@ -124,15 +125,15 @@ impl<'a> Census<'a> {
         }
     }
 
-    fn add(
+    pub(crate) fn add(
         &mut self,
         directory: PartitionDirectory<'_>,
         facts: &PartitionFacts,
-        reach: Option<Reach>,
+        reach: Option<&Reach>,
     ) {
         // Even a log that Kafka does not serve shows an epoch that the cluster has given out.
         let epochs = [
-            facts.files.highest_epoch,
+            facts.files.epochs.iter().map(|it| it.epoch).max(),
             reach.map(|reach| reach.end.epoch),
         ];
         let holdings = &mut self.holdings;
@@ -165,10 +166,13 @@ impl<'a> Census<'a> {
             epoch: reach.end.epoch,
             offset: reach.end.offset,
             directory: place.map_or(u16::MAX, |place| u16::try_from(place).unwrap_or(u16::MAX)),
-            is_whole: reach.is_whole,
+            is_whole: reach.faults.is_empty(),
         };
         if let Some(topic) = self.topic(directory.parsed.topic, id) {
             topic.replicas.push(replica);
+            topic
+                .high_watermarks
+                .push(reach.checkpointed.high_watermark.unwrap_or(0));
         }
     }
 
@@ -193,18 +197,23 @@ impl<'a> Census<'a> {
             id,
             is_in_own_log: is_created || log.is_some_and(|log| log.records.topics.is_deleted(id)),
             replicas: Vec::new(),
+            high_watermarks: Vec::new(),
         });
         topics.last_mut()
     }
 
     /// Sorts all, so that the order of the directories changes no plan.
-    fn finish(mut self) -> Holdings {
+    pub(crate) fn finish(mut self) -> Holdings {
         let topics = &mut self.holdings.topics;
         topics.sort_unstable_by(|one, other| one.name.cmp(&other.name).then(one.id.cmp(&other.id)));
         for topic in topics {
-            topic
+            let rows = topic
                 .replicas
-                .sort_unstable_by_key(|replica| (replica.partition, replica.directory));
+                .drain(..)
+                .zip(topic.high_watermarks.drain(..));
+            let mut rows: Vec<_> = rows.collect();
+            rows.sort_unstable_by_key(|(replica, _)| (replica.partition, replica.directory));
+            (topic.replicas, topic.high_watermarks) = rows.into_iter().unzip();
         }
         self.holdings
     }

@@ -34,9 +34,11 @@ use alloc::vec::Vec;
 pub use id::{FindingId, InvalidFindingId};
 pub(crate) use id::{Identified, LastSegment};
 pub(crate) use offer::{Offer, Offers};
-pub(crate) use shell::{Flag, OwnerLine, RepairLine, command, move_command, old_log_command};
+pub(crate) use shell::{
+    Flag, OwnerLine, RepairLine, command, command_with, move_command, old_log_command,
+};
 pub(crate) use target::Target;
-pub(crate) use work::{Change, Edit, Spot, Transfer, Work};
+pub(crate) use work::{ByteRange, Change, Edit, LogFile, RestoredLog, Spot, Transfer, Work};
 
 /// What helps against a problem.
 #[derive(Debug, Clone, PartialEq, Eq)]

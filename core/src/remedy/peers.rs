@@ -5,8 +5,8 @@
 //!
 //! The order of starts alone protects nothing. After a cold start, the controller fences the stale
 //! brokers one by one, and the last one stays in the ISR (`ReplicationControlManager`). If that one
-//! lacks records, it leads as soon as it is back, and the other replicas truncate to it. So a damaged
-//! node stays down until another one leads, or until it has the records again.
+//! lacks records, it leads as soon as it is back, and the other replicas truncate to it. So these steps
+//! are for a cluster that runs, and in which other nodes lead. Any other needs a restore.
 
 use alloc::format;
 
@@ -49,20 +49,13 @@ impl Peers {
     }
 }
 
-const OTHERS_FIRST: &str = "Keep this node down, and start all nodes whose disks are whole. Wait \
-    until they serve, and kafka-topics --describe shows this node as the leader of no partition.";
-
-/// An unclean election takes the first live replica, not the longest. So all must have been in sync.
-const ELECT: &str = "If a damaged partition then has no leader, run kafka-leader-election \
-    --election-type unclean for it.";
-
-const COPY_PARTITION: &str = "If a damaged partition then has no leader, hold no unclean election: \
-    it may choose a replica that is behind. Instead, compare the last batches of its replicas with \
-    kafka-dump-log, by leader epoch and then by offset. If another replica is ahead, move this \
-    node's directory of the partition away, and copy the latest one in its place.";
+/// An unclean election would take the first live replica, not the longest.
+const OTHERS_FIRST: &str = "Keep this node down. If the other nodes run, wait until kafka-topics \
+    --describe shows another leader for each partition that it shares with them. If they do not \
+    run, or such a partition gets no leader, stop all nodes, and use krabka-format restore instead.";
 
 /// Empty voters elect each other, and their logs then look as sound as the true one.
-const SAME_CLUSTER: &str = "Go on only if it shows every topic that the cluster had: other voters \
+const SAME_CLUSTER: &str = "Go on only if the cluster has every topic that it had: other voters \
     may have founded a new one.";
 
 const DROP_LOG: &str = "Then move __cluster_metadata-0 out of the log directory.";
@@ -77,11 +70,6 @@ const FORMAT: &str = "Format the new disk with --ignore-formatted, in a dynamic 
 
 const LAST: &str = "Start this node last.";
 
-/// The controller learns that a copy is in another directory only after the node has started, and
-/// elects nobody then (`ReplicationControlManager.handleAssignReplicasToDirs`).
-const LAST_WITH_COPIES: &str =
-    "Start this node last. If a partition then still has no leader, start the node a second time.";
-
 const REPLACE_VOTER: &str = "If it is a new disk, wait until the node runs and the other voters have \
     a leader. Then replace the voter with kafka-metadata-quorum: remove-controller, then \
     add-controller.";
@@ -90,22 +78,11 @@ fn steps(sentences: &[&str]) -> Remedy {
     Remedy::say(sentences.join(" "))
 }
 
-/// For a replica that lacks its last records, or all of them.
-pub(crate) fn refill(peers: Peers) -> Remedy {
-    match peers {
-        Peers::None | Peers::InSync => steps(&[OTHERS_FIRST, ELECT, LAST]),
-        Peers::Mixed | Peers::Behind => steps(&[OTHERS_FIRST, COPY_PARTITION, LAST_WITH_COPIES]),
-    }
-}
-
 /// For a replica with damage that Kafka does not mend.
-pub(crate) fn refetch(peers: Peers) -> Remedy {
+pub(crate) fn refetch() -> Remedy {
     let drop = "Go on only if another node leads it, and krabka-format dump --verify finds that \
                 replica sound. Then move the partition out of this node's log directory.";
-    match peers {
-        Peers::InSync => steps(&[OTHERS_FIRST, ELECT, drop, LAST]),
-        _ => steps(&[OTHERS_FIRST, drop, LAST]),
-    }
+    steps(&[OTHERS_FIRST, drop, LAST])
 }
 
 /// For a partition whose topic this node's metadata does not have.
@@ -113,30 +90,17 @@ pub(crate) fn copy_topic_id() -> Remedy {
     Remedy::say("Before the start, copy the file from another replica of the topic.")
 }
 
-/// For brokers that have lost all their disks. Copies of partitions are safe only beside a metadata log.
-pub(crate) fn replace_brokers(peers: Peers) -> Remedy {
+/// For brokers that have lost all their disks.
+pub(crate) fn replace_brokers() -> Remedy {
     let lost = "For each such node that has lost its disks, go on as follows.";
-    let ending: &[&str] = match peers {
-        Peers::None | Peers::InSync => &[ELECT, LAST],
-        Peers::Mixed | Peers::Behind => &[COPY_PARTITION, COPY_LOG, LAST_WITH_COPIES],
-    };
-    steps(&[&[lost, OTHERS_FIRST, SAME_CLUSTER, FORMAT], ending].concat())
+    steps(&[lost, OTHERS_FIRST, SAME_CLUSTER, FORMAT, LAST])
 }
 
-/// For a node that has lost the disk with its metadata log. Nothing on the other disks says which
-/// replicas were in sync.
+/// For a node that has lost the disk with its metadata log.
 pub(crate) fn replace_metadata_disk() -> Remedy {
     let lost = "It should have __cluster_metadata-0, since the other directories have partitions. \
                 Check the mount. If the disk is lost, go on as follows.";
-    steps(&[
-        lost,
-        OTHERS_FIRST,
-        SAME_CLUSTER,
-        FORMAT,
-        COPY_PARTITION,
-        COPY_LOG,
-        LAST_WITH_COPIES,
-    ])
+    steps(&[lost, OTHERS_FIRST, SAME_CLUSTER, FORMAT, COPY_LOG, LAST])
 }
 
 /// For a damaged metadata log of which other nodes have a copy.
@@ -168,7 +132,7 @@ pub(crate) fn forget_vote() -> Remedy {
     steps(&[why, OTHERS_FIRST, "Then move the file away.", LAST])
 }
 
-/// For a voter that must not take part in the next election.
+/// For a replica that lacks records, and a voter that must not take part in the next election.
 pub(crate) fn start_last() -> Remedy {
     steps(&[OTHERS_FIRST, LAST])
 }

@@ -1,5 +1,5 @@
-//! The steps of a restore. `rules::quorum::recovery` has their order, and the suite `cluster`
-//! follows them on real clusters.
+//! The advice to restore, and the steps of `--restore-from` that `quorum --json` has for scripts.
+//! `rules::quorum::recovery` has their order, and the suite `recovery` follows them on real clusters.
 
 use alloc::format;
 use alloc::string::String;
@@ -16,6 +16,22 @@ pub(crate) enum Disks {
     Replaced,
     /// It is a broker too, and keeps its log directories.
     WithPartitions,
+}
+
+pub(crate) fn restore_the_cluster() -> Remedy {
+    Remedy::say(
+        "If all nodes are stopped, start none: krabka-format restore lets the best replicas lead.",
+    )
+}
+
+pub(crate) fn compare_the_replicas() -> Remedy {
+    Remedy::say(
+        "If all nodes are stopped, give krabka-format quorum their disks before any starts.",
+    )
+}
+
+pub(crate) fn let_it_fetch() -> Remedy {
+    Remedy::say("After the restore, the node fetches this replica from its leader.")
 }
 
 pub(crate) fn stop_all() -> Remedy {

@@ -143,6 +143,12 @@ impl OwnerLine<'_> {
     }
 }
 
+/// Returns a command with a path between its words.
+pub(crate) fn command_with(before: &str, path: &str, after: &str) -> Option<String> {
+    let line = format!("{before} {} {after}", quoting::path(path));
+    quoting::finished(line.trim_end().into())
+}
+
 /// Returns the command that moves an entry, and replaces nothing.
 pub(crate) fn move_command(from: &str, to: &str) -> Option<String> {
     let (from, to) = (quoting::path(from), quoting::path(to));
@@ -156,8 +162,9 @@ fn restore(node_id: i32, keeps_partitions: bool, needs_answers: bool, flags: &[S
     } else {
         "--log-dir \"${DIR:?}\""
     };
+    // A script for version 0.2.0 sets no `REPORTS`.
     let answers = if needs_answers {
-        " --reports \"${REPORTS:?}\""
+        " --reports \"${REPORTS:-$FROM}\""
     } else {
         ""
     };

@@ -9,6 +9,7 @@ use alloc::vec::Vec;
 use serde::{Deserialize, Serialize};
 
 use crate::filesystem::join;
+use crate::ids::Uuid;
 use crate::shown::Shown;
 
 /// An entry of a log directory, or of a directory in it.
@@ -50,6 +51,58 @@ pub(crate) enum Edit {
         size: u64,
         by: Transfer,
     },
+    /// It is created from these parts of the file that it replaces.
+    Salvage(Vec<ByteRange>),
+    /// It is created from the files of a kit.
+    Restore(RestoredLog),
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub(crate) struct ByteRange {
+    pub(crate) start: u64,
+    pub(crate) end: u64,
+}
+
+/// The metadata log that a plan gives a node.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub(crate) struct RestoredLog {
+    pub(crate) plan: String,
+    pub(crate) node_id: i32,
+    /// The ids of the node's log directories afterwards, in their order. Before Kafka 3.7, they are zero.
+    pub(crate) directories: Vec<Uuid>,
+    pub(crate) files: Vec<LogFile>,
+}
+
+/// The beginning of a file of a metadata log, or all of it.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub(crate) struct LogFile {
+    pub(crate) name: String,
+    pub(crate) size: u64,
+    pub(crate) sha256: String,
+}
+
+impl ByteRange {
+    pub(crate) fn total(ranges: &[Self]) -> u64 {
+        let sizes = ranges.iter().map(|it| it.end.saturating_sub(it.start));
+        sizes.fold(0, u64::saturating_add)
+    }
+}
+
+impl Edit {
+    /// Returns the bytes of records that it adds to a disk.
+    pub(crate) fn new_bytes(&self) -> u64 {
+        match self {
+            Self::Return { size, by, .. } if *by != Transfer::Rename => *size,
+            Self::Salvage(ranges) => ByteRange::total(ranges),
+            Self::Restore(log) => log
+                .files
+                .iter()
+                .map(|it| it.size)
+                .fold(0, u64::saturating_add),
+            _ => 0,
+        }
+    }
 }
 
 /// How records reach their place, the cheapest way first.
@@ -118,6 +171,13 @@ impl Work {
         self.copies.iter().chain(changed)
     }
 
+    pub(crate) fn restored_log(&self) -> Option<&RestoredLog> {
+        self.changes().find_map(|change| match &change.edit {
+            Edit::Restore(log) => Some(log),
+            _ => None,
+        })
+    }
+
     pub(crate) fn is_empty(&self) -> bool {
         self.spots().next().is_none()
     }
@@ -149,7 +209,10 @@ impl Work {
                     Edit::Replace => return gone.insert(spot.clone()),
                     Edit::Return { .. } => return made.insert(spot.clone()),
                     Edit::MoveAside | Edit::Rename(_) => &mut gone,
-                    Edit::Write(_) | Edit::AddDirectory { .. } => &mut made,
+                    Edit::Write(_)
+                    | Edit::AddDirectory { .. }
+                    | Edit::Salvage(_)
+                    | Edit::Restore(_) => &mut made,
                 };
                 !is_within(spot, &moved) && seen.insert(spot.clone())
             });
@@ -166,7 +229,10 @@ impl Work {
                 Edit::Return { .. } => returned.push(spot),
                 Edit::MoveAside | Edit::Replace => moved.push(spot),
                 Edit::Rename(_) => renamed.push(spot),
-                Edit::Write(_) | Edit::AddDirectory { .. } => written.push(spot),
+                Edit::Write(_)
+                | Edit::AddDirectory { .. }
+                | Edit::Salvage(_)
+                | Edit::Restore(_) => written.push(spot),
             }
         }
         let copied: Vec<&Spot> = self.copies.iter().collect();

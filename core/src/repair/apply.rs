@@ -14,22 +14,28 @@ use super::folder::Folder;
 use super::plan::Plan;
 use super::progress::{is_copied, is_done};
 use super::record::{Attempt, BEGUN, DONE, names};
+use super::salvaged::Salvaged;
 use super::{Machine, RepairError};
-use crate::filesystem::{ErrorKind, FsError, Owner, join_all};
+use crate::filesystem::{ErrorKind, FsError, Owner, ReadFile, join_all};
 use crate::ids::{DirectoryId, NodeId};
 use crate::json::encoded;
 use crate::meta_properties::MetaProperties;
 use crate::records::kafka::compression::GzipFile;
-use crate::remedy::{Change, Edit, Spot, Transfer};
+use crate::remedy::{Change, Edit, LogFile, Spot, Transfer};
+
+/// A function that opens a file of a restored log by its name.
+pub(crate) type OpenSource<'a> = &'a dyn Fn(&str) -> Result<Box<dyn ReadFile>, FsError>;
 
 pub(super) fn apply(
     plan: &Plan,
     disks: &mut Disks,
+    source: Option<OpenSource<'_>>,
     machine: &mut Machine<'_>,
 ) -> Result<(), RepairError> {
     let (attempt, record) = (&plan.attempt, &plan.record);
     let mut run = Run {
         attempt,
+        source,
         owner: disks.owner,
         prepared: BTreeSet::new(),
     };
@@ -54,6 +60,7 @@ pub(super) fn apply(
 
 struct Run<'a> {
     attempt: &'a Attempt,
+    source: Option<OpenSource<'a>>,
     owner: Option<Owner>,
     /// The paths of the folders that this run has made durable.
     prepared: BTreeSet<String>,
@@ -105,9 +112,9 @@ impl Run<'_> {
             }
             Edit::Rename(name) if is_due => rename(disk, entry, &[name])?,
             Edit::Rename(_) => {}
-            Edit::Write(text) => {
+            Edit::Write(_) | Edit::Salvage(_) | Edit::Restore(_) => {
                 if is_due {
-                    self.write(disk, entry, text.as_bytes())?;
+                    self.create(disk, change)?;
                 }
                 self.sync_folder(disk)?;
             }
@@ -125,6 +132,26 @@ impl Run<'_> {
             }
         }
         Ok(sync_parent(disk, entry)?)
+    }
+
+    fn create(&mut self, disk: &Folder, change: &Change) -> Result<(), RepairError> {
+        let (entry, damaged) = (&names(&change.spot), &self.attempt.moved(change));
+        Ok(match (&change.edit, self.source) {
+            (Edit::Write(text), _) => self.write(disk, entry, text.as_bytes()),
+            (Edit::Salvage(ranges), _) => self.publish(disk, entry, &|partial, owner| {
+                let sound = &mut Salvaged::new(disk.open_below(damaged)?, ranges);
+                create::records(partial, sound, change.edit.new_bytes(), owner)
+            }),
+            (Edit::Restore(log), Some(source)) => self.publish(disk, entry, &|partial, owner| {
+                let folder = &create::folder(partial.folder, partial.name, owner)?;
+                folder.make_private()?;
+                for LogFile { name, size, .. } in &log.files {
+                    create::records(Named { folder, name }, source(name)?.as_mut(), *size, owner)?;
+                }
+                folder.sync()
+            }),
+            _ => return Err(RepairError::Record(disk.path.clone())),
+        }?)
     }
 
     /// A copy gets its name only when it is whole, so that one that has failed does not count.
@@ -198,7 +225,7 @@ fn new_marker(
     Ok(marker.write_spelled(machine.now_ms.div_euclid(1000), cluster_id))
 }
 
-fn rename(disk: &Folder, from: &[&str], to: &[&str]) -> Result<(), FsError> {
+pub(super) fn rename(disk: &Folder, from: &[&str], to: &[&str]) -> Result<(), FsError> {
     let moved = disk.repairable()?.move_exclusively(from, to);
     moved.map_err(|fault| match fault.kind {
         ErrorKind::AlreadyExists => fault.at(join_all(&disk.path, to)),
@@ -215,7 +242,7 @@ fn sync_parent(disk: &Folder, entry: &[&str]) -> Result<(), FsError> {
 }
 
 /// An earlier run may have gone on, and moved that directory too. It has synced it before.
-fn sync_former_parent(disk: &Folder, entry: &[&str]) -> Result<(), FsError> {
+pub(super) fn sync_former_parent(disk: &Folder, entry: &[&str]) -> Result<(), FsError> {
     if disk.kind_below(parents(entry))?.is_none() {
         return Ok(());
     }

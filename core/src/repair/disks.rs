@@ -12,7 +12,7 @@ use crate::filesystem::{
 use crate::layout::BROKER_LOCK;
 use crate::meta_properties::FILE_NAME;
 use crate::node::node_user;
-use crate::remedy::{Edit, Transfer, Work};
+use crate::remedy::Work;
 
 /// The blocks that stay free for the small files of a start.
 const SPARE_BLOCKS: u64 = 256;
@@ -115,6 +115,13 @@ impl Disks {
         Ok(disks)
     }
 
+    /// Gives a node without any directory to the owner of the one above.
+    pub(super) fn inherit_owner(&mut self) {
+        if let (None, Some(Disk::Absent { ancestor, .. })) = (self.owner, self.all.first()) {
+            self.owner = node_user(&[ancestor.handle.as_ref()]).map(|user| user.owner);
+        }
+    }
+
     pub(super) fn require_stopped(&self) -> Result<(), RepairError> {
         let is_locked = |folder: &&Folder| folder.handle.file_locked_by(BROKER_LOCK).is_some();
         match self.folders().find(is_locked) {
@@ -204,19 +211,18 @@ impl Disks {
         for number in numbers(work) {
             let mut needed = 0_u64;
             for change in work.changes().filter(|it| it.spot.disk == number) {
-                if let Edit::Return {
-                    size,
-                    by: Transfer::Copy | Transfer::Unpack,
-                    ..
-                } = change.edit
-                {
+                if let size @ 1.. = change.edit.new_bytes() {
                     needed = needed.saturating_add(Room::blocks_of(size));
                 }
             }
             if needed == 0 {
                 continue;
             }
-            let (folder, needed) = (self.folder(number)?, needed.saturating_add(SPARE_BLOCKS));
+            let needed = needed.saturating_add(SPARE_BLOCKS);
+            let folder = match self.all.get(number) {
+                Some(Disk::Absent { ancestor, .. }) => ancestor,
+                _ => self.folder(number)?,
+            };
             let room = folder.handle.room().map_err(|it| it.at(&folder.path))?;
             if room.is_some_and(|room| room.blocks < needed) {
                 let (path, mebibytes) = (

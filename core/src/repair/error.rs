@@ -9,7 +9,7 @@ use crate::remedy::FindingId;
 use crate::shown::Shown;
 
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-pub(super) enum RepairError {
+pub(crate) enum RepairError {
     #[error("this platform cannot lock a node, so it cannot repair one: use the native program")]
     NoLocks,
     #[error(
@@ -74,7 +74,7 @@ pub(super) enum RepairError {
 }
 
 impl RepairError {
-    pub(super) const fn code(&self) -> Code {
+    pub(crate) const fn code(&self) -> Code {
         match self {
             Self::NoLocks | Self::LossNotAccepted(_) => Code::Usage,
             Self::NoRoom { .. } => Code::NoSpace,
@@ -88,7 +88,7 @@ impl RepairError {
         }
     }
 
-    pub(super) fn path(&self) -> Option<&str> {
+    pub(crate) fn path(&self) -> Option<&str> {
         match self {
             Self::Running { path, .. }
             | Self::InUse { path, .. }

@@ -2,27 +2,43 @@
 
 use alloc::boxed::Box;
 use alloc::string::String;
+use alloc::vec::Vec;
 
 use crate::filesystem::{
-    Directory, EntryKind, ErrorKind, Fault, FsError, Operation, Owner, ReadFile, Repairable, join,
+    Directory, Entry, EntryKind, ErrorKind, Fault, FsError, Operation, Owner, ReadFile, Repairable,
+    join,
 };
+use crate::log::order::list_at_most;
 
-pub(super) struct Folder {
-    pub(super) handle: Box<dyn Directory>,
-    pub(super) path: String,
+const MOST_ENTRIES: usize = 1_000_000;
+
+pub(crate) struct Folder {
+    pub(crate) handle: Box<dyn Directory>,
+    pub(crate) path: String,
 }
 
 impl Folder {
     /// Returns the function that adds the path of an entry to a fault.
-    pub(super) fn at(&self, name: &str) -> impl FnOnce(Fault) -> FsError {
+    pub(crate) fn at(&self, name: &str) -> impl FnOnce(Fault) -> FsError {
         move |fault| fault.at(join(&self.path, name))
     }
 
-    pub(super) fn kind(&self, name: &str) -> Result<Option<EntryKind>, FsError> {
+    pub(crate) fn kind(&self, name: &str) -> Result<Option<EntryKind>, FsError> {
         self.handle.lookup(name).map_err(self.at(name))
     }
 
-    pub(super) fn enter(&self, name: &str) -> Result<Self, FsError> {
+    /// Lists the entries by their names.
+    pub(crate) fn list(&self) -> Result<Vec<Entry>, FsError> {
+        list_at_most(self.handle.as_ref(), MOST_ENTRIES).map_err(|fault| fault.at(&self.path))
+    }
+
+    pub(crate) fn make_private(&self) -> Result<(), FsError> {
+        self.repairable()?
+            .make_private()
+            .map_err(|fault| fault.at(&self.path))
+    }
+
+    pub(crate) fn enter(&self, name: &str) -> Result<Self, FsError> {
         Ok(Self {
             handle: self.handle.open_directory(name).map_err(self.at(name))?,
             path: join(&self.path, name),
@@ -30,7 +46,7 @@ impl Folder {
     }
 
     /// Calls a function with the directory at a path below this one.
-    pub(super) fn within<T>(
+    pub(crate) fn within<T>(
         &self,
         names: &[&str],
         call: impl FnOnce(&Self) -> Result<T, FsError>,
@@ -42,7 +58,7 @@ impl Folder {
     }
 
     /// Returns the kind of the entry at a path below this directory.
-    pub(super) fn kind_below(&self, names: &[&str]) -> Result<Option<EntryKind>, FsError> {
+    pub(crate) fn kind_below(&self, names: &[&str]) -> Result<Option<EntryKind>, FsError> {
         let Some((name, parents)) = names.split_last() else {
             return Ok(Some(EntryKind::Directory));
         };
@@ -52,13 +68,13 @@ impl Folder {
         }
     }
 
-    pub(super) fn open_below(&self, names: &[&str]) -> Result<Box<dyn ReadFile>, FsError> {
+    pub(crate) fn open_below(&self, names: &[&str]) -> Result<Box<dyn ReadFile>, FsError> {
         let (name, parents) = names.split_last().unwrap_or((&"", &[]));
         self.within(parents, |it| it.handle.open_file(name).map_err(it.at(name)))
     }
 
     /// Returns the size of the entry at a path below this directory, if it is a regular file.
-    pub(super) fn size_below(&self, names: &[&str]) -> Result<Option<u64>, FsError> {
+    pub(crate) fn size_below(&self, names: &[&str]) -> Result<Option<u64>, FsError> {
         if self.kind_below(names)? != Some(EntryKind::File) {
             return Ok(None);
         }
@@ -66,30 +82,30 @@ impl Folder {
     }
 
     /// Lets all who may use this directory use an entry.
-    pub(super) fn share(&self, name: &str) -> Result<(), FsError> {
+    pub(crate) fn share(&self, name: &str) -> Result<(), FsError> {
         self.repairable()?.share(name).map_err(self.at(name))
     }
 
-    pub(super) fn sync(&self) -> Result<(), FsError> {
+    pub(crate) fn sync(&self) -> Result<(), FsError> {
         let synced = self.handle.sync();
         synced.map(drop).map_err(|fault| fault.at(&self.path))
     }
 
     /// Makes the entry of this directory durable, unless this user may not open the one above.
-    pub(super) fn sync_own_entry(&self) -> Result<(), FsError> {
+    pub(crate) fn sync_own_entry(&self) -> Result<(), FsError> {
         match self.handle.sync_parent() {
             Err(fault) if fault.kind != ErrorKind::PermissionDenied => Err(fault.at(&self.path)),
             _ => Ok(()),
         }
     }
 
-    pub(super) fn repairable(&self) -> Result<&dyn Repairable, FsError> {
+    pub(crate) fn repairable(&self) -> Result<&dyn Repairable, FsError> {
         let unsupported = || Fault::new(Operation::Lock, ErrorKind::Unsupported).at(&self.path);
         self.handle.repairable().ok_or_else(unsupported)
     }
 
     /// Gives an entry, or this directory, to the node's user.
-    pub(super) fn give(&self, name: Option<&str>, owner: Option<Owner>) -> Result<(), FsError> {
+    pub(crate) fn give(&self, name: Option<&str>, owner: Option<Owner>) -> Result<(), FsError> {
         let Some(owner) = owner else {
             return Ok(());
         };
@@ -98,7 +114,7 @@ impl Folder {
         given.map_err(|fault| fault.at(path()))
     }
 
-    pub(super) fn owner(&self, name: Option<&str>) -> Result<Option<Owner>, FsError> {
+    pub(crate) fn owner(&self, name: Option<&str>) -> Result<Option<Owner>, FsError> {
         let owner = self.repairable()?.owner(name);
         owner.map_err(|fault| fault.at(&self.path))
     }

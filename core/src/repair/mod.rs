@@ -14,6 +14,7 @@
 //! | `apply` | the renames, in an order that survives a crash |
 //! | `watch` | a node that starts in spite of the lock |
 //! | `create` | new files and folders, which appear whole and with the node's owner |
+//! | `restoring`, `salvaged` | a node's part of a restore |
 //! | `report`, `error` | the result as a value |
 
 mod apply;
@@ -26,10 +27,11 @@ mod plan;
 mod progress;
 mod record;
 mod report;
+mod restoring;
+mod salvaged;
 mod watch;
 
 use self::disks::Disks;
-use self::error::RepairError;
 use self::plan::Decision;
 use self::watch::Watch;
 use crate::doctor::{OpenLinked, Question, may_run_unlocked};
@@ -39,7 +41,10 @@ use crate::log::Output;
 use crate::remedy::Work;
 
 pub use crate::remedy::{FindingId, InvalidFindingId};
+pub(crate) use error::RepairError;
+pub(crate) use folder::Folder;
 pub use report::{Deed, DeedKind, Outcome, Report};
+pub(crate) use restoring::{Pending, Stopped};
 
 /// One call of `repair`.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -129,7 +134,7 @@ fn repair(
             require_quiet(&Work::default())?;
             report.changed = true;
             report.describe(Outcome::Repaired, &plan, request);
-            apply::apply(&plan, &mut disks, machine)?;
+            apply::apply(&plan, &mut disks, None, machine)?;
             require_quiet(&plan.record.work)?;
         }
     }

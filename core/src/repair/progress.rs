@@ -80,7 +80,9 @@ pub(super) fn is_done(disk: &Folder, attempt: &Attempt, change: &Change) -> Resu
         Edit::Return { size, .. } => disk.size_below(entry)? == Some(*size),
         Edit::Write(text) => has_text(disk, entry, text)?,
         Edit::Rename(name) => disk.kind_below(entry)?.is_none() && disk.kind(name)?.is_some(),
-        Edit::AddDirectory { .. } => disk.kind_below(entry)?.is_some(),
+        Edit::AddDirectory { .. } | Edit::Salvage(_) | Edit::Restore(_) => {
+            disk.kind_below(entry)?.is_some()
+        }
     })
 }
 

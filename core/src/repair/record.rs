@@ -18,7 +18,7 @@ use super::RepairError;
 use super::disks::Disks;
 use super::folder::Folder;
 use super::progress::Progress;
-use crate::filesystem::{FsError, join_all};
+use crate::filesystem::{Entry, FsError, join_all};
 use crate::layout::{ASIDE, OLD_ASIDE, REPAIR_BEGUN, is_aside};
 use crate::remedy::{Change, Edit, FindingId, LastSegment, Spot, Transfer, Work};
 
@@ -80,6 +80,23 @@ impl Attempt {
         }
     }
 
+    /// Lists those in a log directory.
+    pub(super) fn all(disk: &Folder) -> Result<Vec<Self>, FsError> {
+        if disk.kind(ASIDE)?.is_none() {
+            return Ok(Vec::new());
+        }
+        let named = |entry: &Entry| {
+            let (id, number) = entry.name.split_once('.').unwrap_or((&entry.name, "1"));
+            Some(Self::new(ASIDE, id.parse().ok()?, number.parse().ok()?))
+        };
+        Ok(disk
+            .enter(ASIDE)?
+            .list()?
+            .iter()
+            .filter_map(named)
+            .collect())
+    }
+
     pub(super) fn next(&self) -> Self {
         Self::new(ASIDE, self.id, self.number.saturating_add(1))
     }
@@ -115,10 +132,19 @@ pub(super) fn names(spot: &Spot) -> Vec<&str> {
 }
 
 impl Record {
+    pub(super) fn read(home: &Folder, attempt: &Attempt, name: &str) -> Result<Self, RepairError> {
+        let bytes = home.within(&attempt.folder(), |folder| {
+            (folder.handle.read(name, MOST_BYTES)).map_err(folder.at(name))
+        })?;
+        serde_json::from_slice(&bytes)
+            .map_err(|_| RepairError::Record(join_all(&home.path, &attempt.file(name))))
+    }
+
     /// Returns the log directory that gets the record. A new one would no longer look empty with it.
     pub(super) fn home(&self) -> usize {
         let mut changes = self.work.changes();
-        if changes.any(|change| matches!(change.edit, Edit::AddDirectory { .. })) {
+        if changes.any(|change| matches!(change.edit, Edit::AddDirectory { .. } | Edit::Restore(_)))
+        {
             return 0;
         }
         self.work.spots().next().map_or(0, |spot| spot.disk)
@@ -126,7 +152,7 @@ impl Record {
 
     /// A record comes from a disk, so its names may be anything. The folder of the repairs would be
     /// moved or copied into itself.
-    fn stays_within(&self, disks: &Disks, attempt: &Attempt) -> bool {
+    pub(super) fn stays_within(&self, disks: &Disks, attempt: &Attempt) -> bool {
         let is_name = |name: &str| !matches!(name, "" | "." | "..") && !name.contains('/');
         let is_within = |spot: &Spot| {
             let names = names(spot);
@@ -146,6 +172,7 @@ impl Record {
                     let is_served = !names(&change.spot).into_iter().any(is_aside);
                     is_served && (*by != Transfer::Rename || from.disk == change.spot.disk)
                 }
+                Edit::Restore(log) => log.files.iter().all(|file| is_name(&file.name)),
                 _ => true,
             })
     }
@@ -206,16 +233,13 @@ fn read(
     attempt: Attempt,
     name: &str,
 ) -> Result<Recorded, RepairError> {
-    let bytes = home.within(&attempt.folder(), |folder| {
-        (folder.handle.read(name, MOST_BYTES)).map_err(folder.at(name))
-    })?;
-    let record = match serde_json::from_slice::<Record>(&bytes) {
-        Ok(record) if record.stays_within(disks, &attempt) => record,
-        _ => {
-            let path = join_all(&home.path, &attempt.file(name));
-            return Err(RepairError::Record(path));
-        }
-    };
+    let record = Record::read(home, &attempt, name)?;
+    if !record.stays_within(disks, &attempt) {
+        return Err(RepairError::Record(join_all(
+            &home.path,
+            &attempt.file(name),
+        )));
+    }
     let progress = Progress::observe(disks, &attempt, &record.work)?;
     Ok(Recorded {
         attempt,

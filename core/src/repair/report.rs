@@ -156,7 +156,10 @@ impl Report {
                     move_command(&path, &undone),
                     step(DeedKind::Copy, from.path(paths), Some(path)),
                 ),
-                Edit::Write(_) | Edit::AddDirectory { .. } => (
+                Edit::Write(_)
+                | Edit::AddDirectory { .. }
+                | Edit::Salvage(_)
+                | Edit::Restore(_) => (
                     move_command(&path, &undone),
                     step(DeedKind::Write, path, None),
                 ),

@@ -62,11 +62,12 @@ pub(super) fn read(
         let Some(node_id) = survivor_of(&report, restore, source) else {
             continue;
         };
-        let Some(partitions) = report.partitions else {
+        let Some(mut partitions) = report.partitions else {
             continue;
         };
+        partitions.holdings.shrink_to_fit();
         match answers.entry(node_id) {
-            Entry::Vacant(place) => place.insert(partitions.holdings).shrink_to_fit(),
+            Entry::Vacant(place) => _ = place.insert(partitions.holdings),
             Entry::Occupied(other) if *other.get() == partitions.holdings => {}
             Entry::Occupied(_) => return Err(RestoreRefusal::AnswersDiffer { node_id, path }),
         }

@@ -12,7 +12,7 @@ use crate::rules::quorum::restore::Unsafe;
 use crate::shown::Shown;
 
 #[derive(Debug, Clone, thiserror::Error)]
-pub(super) enum RestoreRefusal {
+pub(crate) enum RestoreRefusal {
     #[error(transparent)]
     Unsafe(#[from] Unsafe),
     #[error("A restore needs the layout of Apache Kafka, and takes no first records.")]
@@ -68,9 +68,15 @@ pub(super) enum RestoreRefusal {
     )]
     OtherPlan { node_id: i32, answered: String },
     #[error(
+        "This run has no report of a surviving broker, so it would write another log than that of its \
+         plan. Set REPORTS to a directory with the output of krabka-format quorum --json for each. \
+         Without REPORTS, FROM has to be the whole log directory of the only survivor."
+    )]
+    NoReports,
+    #[error(
         "{} is formatted, but not by this restore, so it would get no log. An init container may have \
          formatted it. Keep that and the node stopped, and give the node new, empty log directories, \
-         or move all entries out of these.",
+         and keep these. If this node is a survivor, the command is another node's.",
         Shown(.0)
     )]
     FormattedOtherwise(String),
@@ -115,7 +121,7 @@ pub(super) enum RestoreRefusal {
 }
 
 impl RestoreRefusal {
-    const fn code(&self) -> Code {
+    pub(crate) const fn code(&self) -> Code {
         match self {
             Self::Unsafe(cause) => cause.code(),
             Self::Request => Code::Usage,
@@ -126,9 +132,10 @@ impl RestoreRefusal {
             | Self::TooManyFiles
             | Self::NoEpoch
             | Self::SegmentTooLarge => Code::SourceUnfit,
-            Self::AnswerUnusable { .. } | Self::AnswersDiffer { .. } | Self::OtherPlan { .. } => {
-                Code::OtherPlan
-            }
+            Self::AnswerUnusable { .. }
+            | Self::AnswersDiffer { .. }
+            | Self::OtherPlan { .. }
+            | Self::NoReports => Code::OtherPlan,
             Self::FormattedOtherwise(_) => Code::FormattedNotRestored,
             Self::OtherCluster { .. } => Code::ClusterIdMismatch,
             Self::VotersMissing | Self::VotersOfStatic => Code::QuorumModesMixed,

@@ -18,13 +18,13 @@
 //! | `error` | the refusals beside those of `rules::quorum::restore` |
 
 mod answers;
-mod counters;
-mod error;
+pub(crate) mod counters;
+pub(crate) mod error;
 pub(crate) mod notes;
 mod packed;
 pub(crate) mod report_file;
-mod segment;
-mod source;
+pub(crate) mod segment;
+pub(crate) mod source;
 mod staging;
 mod writer;
 
@@ -37,6 +37,7 @@ use crate::format::{
     Event, FailedRun, Platform, Report, Request, RunOptions, check_outside_restoring, run_restoring,
 };
 use crate::log_directories::{State, observe_nested};
+use crate::node::Holdings;
 use error::RestoreRefusal;
 use staging::Staging;
 
@@ -65,6 +66,8 @@ pub struct Restore {
     pub plan: Option<String>,
     /// The number of earlier restores of which no survivor has a trace.
     pub earlier_restores: u8,
+    /// The partitions beside the log of the source, if they stand in for a report.
+    pub(crate) of_source: Option<Holdings>,
 }
 
 /// How far a restore has come with a file.

@@ -49,7 +49,7 @@ pub(crate) fn without_partitions(source: i32) -> Remark {
     Remark::new(Code::ReplicasNotCompared, text)
 }
 
-fn capped(code: Code, texts: impl Iterator<Item = String>, count: usize) -> Vec<Remark> {
+pub(crate) fn capped(code: Code, texts: impl Iterator<Item = String>, count: usize) -> Vec<Remark> {
     let more = count.saturating_sub(MOST_NOTES);
     let last =
         (more > 0).then(|| format!("there are {more} more such notes. --json has them all."));
@@ -92,8 +92,8 @@ fn loss(group: &Group<'_>) -> String {
              latest records."
         ),
         Loss::Damaged(id) => format!(
-            "the latest replica is on node {id}, and is damaged or has lost records. It leads, since \
-             another would cut it."
+            "the replica on node {id} leads, although it has lost records, since no whole one is as \
+             late."
         ),
         Loss::Undecided(ids) => format!(
             "the replicas on nodes {} are left, and none was in sync. There is no leader, since not \

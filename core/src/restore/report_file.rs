@@ -1,6 +1,5 @@
 //! A report as a file: the answer of `quorum --json` for one node, whose member `report` has it.
 
-use alloc::format;
 use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 
@@ -18,7 +17,7 @@ use crate::shown::Shown;
 use crate::text_file::{EncodingError, TextFile};
 
 /// A new member of a report needs a new version, since the checksum covers it.
-const VERSION: u32 = 2;
+const VERSION: u32 = 3;
 
 /// The reports of version 0.2.0 have no partitions.
 const OLDEST_VERSION: u32 = 1;
@@ -149,9 +148,13 @@ pub(super) fn facts_as_printed(file: &mut dyn ReadFile) -> Option<Report> {
     if file.size() > MOST_MIB << 20 {
         return None;
     }
-    let beginning = format!(",\"report\":{{\"version\":{VERSION},\"checksum\":");
-    let sealed = between(file, beginning.as_bytes(), b",\"assignments\":")?;
-    let (stated, facts) = str::from_utf8(&sealed).ok()?.split_once(",\"facts\":")?;
+    let sealed = between(file, b",\"report\":{\"version\":", b",\"assignments\":")?;
+    let (version, rest) = str::from_utf8(&sealed).ok()?.split_once(",\"checksum\":")?;
+    version
+        .parse()
+        .ok()
+        .filter(|it| (OLDEST_VERSION..=VERSION).contains(it))?;
+    let (stated, facts) = rest.split_once(",\"facts\":")?;
     if stated.parse() != Ok(crc32c(facts.as_bytes())) {
         return None;
     }
@@ -259,6 +262,8 @@ fn member<T: DeserializeOwned>(json: &[u8]) -> Result<T, Unusable> {
 
 #[cfg(test)]
 mod tests {
+    use alloc::format;
+
     use super::*;
 
     #[test]

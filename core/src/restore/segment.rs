@@ -1,26 +1,29 @@
 //! The segment that a restore adds. Its bytes depend only on the [`Inputs`], so that runs on different
 //! machines write the same log.
 
-use alloc::string::String;
+use alloc::boxed::Box;
+use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 
 use super::counters::Counters;
 use super::error::RestoreRefusal;
 use super::writer::{Writer, Written};
 use crate::features::MetadataVersion;
+use crate::filesystem::ReadFile;
 use crate::format::{Restored, UncleanElection, voter_record};
 use crate::ids::Uuid;
 use crate::image::{ClusterImage, Configured, List, Metadata};
-use crate::node::{Lists, segment_file};
+use crate::log_directories::MadeFile as _;
+use crate::node::segment_file;
 use crate::records::ControlRecord;
 use crate::records::kafka::EncodeError;
 use crate::records::kafka::metadata::changes::{self, PartitionState, Resource};
 use crate::rules::quorum::inputs::{Fingerprint, Inputs};
 use crate::rules::quorum::leaders::{Loss, Nodes, Succession};
-use crate::rules::quorum::outlook::{self, Change, Logged, LoggedTopic, Outlook};
-use crate::rules::quorum::remains::{Held, Remains};
+use crate::rules::quorum::outlook::{self, Change, Logged, Outlook};
+use crate::rules::quorum::remains::Held;
 
-const UNCLEAN: &str = "unclean.leader.election.enable";
+pub(crate) const UNCLEAN: &str = "unclean.leader.election.enable";
 
 /// Kafka's `DirectoryId.UNASSIGNED`: the broker chooses a log directory.
 const UNASSIGNED: Uuid = Uuid::from_bytes(1_u128.to_be_bytes());
@@ -30,12 +33,25 @@ const COMPACTED: [&str; 2] = ["__consumer_offsets", "__transaction_state"];
 
 /// The new segment, and what it does.
 #[derive(Debug)]
-pub(super) struct Segment {
-    pub(super) name: String,
+pub(crate) struct Segment {
+    pub(crate) name: String,
     pub(super) written: Written,
     /// It gets the lists of the outlook when the run ends.
-    pub(super) restored: Restored,
-    pub(super) outlook: Outlook,
+    pub(crate) restored: Restored,
+    pub(crate) outlook: Outlook,
+}
+
+impl Segment {
+    pub(crate) fn open(&self) -> Box<dyn ReadFile> {
+        self.written.bytes.open()
+    }
+}
+
+/// A further setting of a topic.
+pub(crate) struct TopicSetting<'a> {
+    pub(crate) topic: &'a str,
+    pub(crate) key: &'static str,
+    pub(crate) value: i64,
 }
 
 /// Turns the changes of the topics into records.
@@ -50,11 +66,12 @@ struct Topics<'a> {
     changed_partitions: usize,
 }
 
-pub(super) fn write(
+pub(crate) fn write(
     inputs: &Inputs<'_>,
     fingerprint: &Fingerprint,
     image: &ClusterImage,
     version: MetadataVersion,
+    settings: &[TopicSetting<'_>],
 ) -> Result<Segment, RestoreRefusal> {
     let (source, metadata) = (inputs.source, &image.metadata);
     let control = control_records(inputs, image);
@@ -87,6 +104,14 @@ pub(super) fn write(
     let mut unclean_elections = Vec::new();
     if has_lost_broker || outlook.has_laggards {
         unclean_elections = forbid_unclean_elections(metadata, &outlook, &mut writer)?;
+    }
+    for TopicSetting { topic, key, value } in settings {
+        writer.add(changes::setting(
+            Resource::Topic,
+            topic,
+            key,
+            &value.to_string(),
+        ))?;
     }
     let written = writer.finish(&control)?;
     i32::try_from(written.bytes.size).or(Err(RestoreRefusal::SegmentTooLarge))?;
@@ -129,18 +154,7 @@ impl Topics<'_> {
         inputs: &Inputs<'_>,
         metadata: &Metadata,
     ) -> Result<Outlook, EncodeError> {
-        let remains = Remains::new(inputs.survivors, inputs.lost, inputs.answers);
-        let remains = remains.with(metadata);
-        let topics = metadata.topics.iter().map(|topic| LoggedTopic {
-            name: &topic.name,
-            id: topic.id,
-            partitions: topic.partitions.iter().map(|(index, partition)| Logged {
-                index,
-                lists: Lists::of(partition),
-                partition: Some(partition),
-            }),
-        });
-        outlook::walk(&remains, topics, &mut |change| match change {
+        outlook::walk_image(inputs, metadata, &mut |change| match change {
             Change::RemoveTopic(id) => self.writer.add(changes::remove_topic(id)),
             Change::CreateTopic { name, id } => self.create(name, id),
             Change::Partition {

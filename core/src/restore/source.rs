@@ -21,7 +21,7 @@ use crate::layout::{Layout, METADATA_PARTITION};
 use crate::log::verdict::Verdict;
 use crate::log::{Diagnosis, Output};
 use crate::log_directories::restoring::MOST_FILES;
-use crate::node::{Beginning, Files, LoadedLog, Replica, Replicas};
+use crate::node::{Beginning, Files, Holdings, LoadedLog, Replica, Replicas};
 use crate::rules::quorum::inputs::Inputs;
 use crate::rules::quorum::restore::{Fates, Members, judge_fates, judge_source};
 use crate::rules::quorum::{Quorum, listed};
@@ -115,30 +115,30 @@ pub(super) fn read(
     let version = metadata_version(image)?;
     let voters = new_voters(request, source)?;
     check_nodes(request, restore, &quorum, source, image)?;
-    let holdings = answers::read(restore, source, filesystem)?;
+    let mut holdings = answers::read(restore, source, filesystem)?;
     let known_epochs = restore.survivors.iter().map(|node| node.known_epoch);
-    let inputs = Inputs {
+    let without_reports = Inputs {
         source,
         known_epoch: known_epochs.fold(source.known_epoch(), i32::max),
         survivors: &survivor_ids(restore, source),
         lost: &restore.lost,
         voters,
         earlier_restores: restore.earlier_restores,
-        answers: &holdings.iter().map(|(id, all)| (*id, all)).collect(),
+        answers: &BTreeMap::new(),
+    };
+    if holdings.is_empty() {
+        holdings.extend(own_holdings(restore, &without_reports).map(|all| (source.node_id(), all)));
+    }
+    let answers = &holdings.iter().map(|(id, all)| (*id, all)).collect();
+    let inputs = Inputs {
+        answers,
+        ..without_reports
     };
     let fingerprint = inputs.fingerprint();
     if (restore.plan.as_ref()).is_some_and(|plan| *plan != fingerprint.plan_id(source)) {
-        let answered = listed(holdings.keys().copied());
-        return Err(RestoreRefusal::OtherPlan {
-            node_id: source.node_id(),
-            answered: if answered.is_empty() {
-                "none".into()
-            } else {
-                answered
-            },
-        });
+        return Err(other_plan(restore, &inputs));
     }
-    let segment = segment::write(&inputs, &fingerprint, image, version)?;
+    let segment = segment::write(&inputs, &fingerprint, image, version, &[])?;
     let directory = open_log(filesystem, path)?;
     let copy = |(name, most)| copied(directory.as_ref(), &log.path, name, most, output);
     let copies = chosen_files(log)?.into_iter().map(copy);
@@ -161,6 +161,37 @@ pub(super) fn read(
         features,
         own_directories,
     })
+}
+
+/// Returns the partitions beside the source, if the plan was made from just these. Whether they were
+/// known to be all depends on how `quorum` was asked.
+fn own_holdings(restore: &Restore, inputs: &Inputs<'_>) -> Option<Holdings> {
+    let mut holdings = restore.of_source.clone()?;
+    for is_complete in [holdings.is_complete, false] {
+        holdings.is_complete = is_complete;
+        let answers = &[(inputs.source.node_id(), &holdings)].into();
+        let id = Inputs { answers, ..*inputs }
+            .fingerprint()
+            .plan_id(inputs.source);
+        if restore.plan == Some(id) {
+            return Some(holdings);
+        }
+    }
+    None
+}
+
+fn other_plan(restore: &Restore, inputs: &Inputs<'_>) -> RestoreRefusal {
+    let mut answered = listed(inputs.answers.keys().copied());
+    if answered.is_empty() {
+        if restore.reports.as_ref() == Some(&restore.source) {
+            return RestoreRefusal::NoReports;
+        }
+        answered = "none".into();
+    }
+    RestoreRefusal::OtherPlan {
+        node_id: inputs.source.node_id(),
+        answered,
+    }
 }
 
 /// Refuses a request that does not go with a restore, or with this source.
@@ -204,7 +235,7 @@ fn check_cluster(request: &Request, found: &str) -> Result<(), RestoreRefusal> {
     }
 }
 
-fn metadata_version(image: &ClusterImage) -> Result<MetadataVersion, RestoreRefusal> {
+pub(crate) fn metadata_version(image: &ClusterImage) -> Result<MetadataVersion, RestoreRefusal> {
     let level = image.metadata.features.get(Feature::MetadataVersion.name());
     let version = level.and_then(|level| MetadataVersion::from_feature_level(*level));
     version.ok_or(RestoreRefusal::Version)
@@ -276,7 +307,7 @@ fn open_log(filesystem: &dyn Filesystem, path: &str) -> Result<Box<dyn Directory
 /// Returns the files that Kafka loads, each with the most bytes to copy: the latest snapshot, and the
 /// segments with later records. Kafka builds the indexes and the epochs anew. Without
 /// `quorum-state`, the new node has voted for nobody.
-fn chosen_files(log: &LoadedLog) -> Result<Vec<(&str, u64)>, RestoreRefusal> {
+pub(crate) fn chosen_files(log: &LoadedLog) -> Result<Vec<(&str, u64)>, RestoreRefusal> {
     let (history, segments) = (log.history(), &log.files.segments);
     let mut chosen: Vec<(&str, u64)> = Vec::new();
     chosen.extend(log.snapshots.last().map(|file| (&*file.name, u64::MAX)));

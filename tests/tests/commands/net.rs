@@ -142,7 +142,7 @@ fn net(context: &Context, table: &str) {
 
 /// Lists the notes under `starts` that are not known to cost nothing. A new one needs its reason here.
 fn notes(answer: &Value) -> Vec<String> {
-    const HARMLESS: [&str; 11] = [
+    const HARMLESS: [&str; 12] = [
         // The node does not need the file, or makes it anew.
         "bootstrap-records",
         "data-directory",
@@ -157,6 +157,8 @@ fn notes(answer: &Value) -> Vec<String> {
         "damaged-batch",
         "stray-directory",
         "stray-partition",
+        // The disk shows no fault. The note says who can tell.
+        "unclean-stop",
     ];
     let found = codes(&answer["findings"]).into_iter();
     let new = found.filter(|code| answer["verdict"] == "starts" && !HARMLESS.contains(code));

@@ -4,7 +4,6 @@
 //! - `$ cat FILE` creates the file from the lines below it.
 //! - A name before the `$` is a machine, for which a folder stands.
 //! - In the output, `…` is any text, or on a line of its own any lines.
-//! - A command that ends with `…` is completed from the output of an earlier command.
 //! - A command has to succeed, unless `echo $?` follows it.
 
 use std::fmt::Write as _;
@@ -37,7 +36,8 @@ const HERE: &str = "here";
 /// Stand-ins for the programs that reach another machine.
 const NETWORK: &str = r#"
 ssh() { (cd "$ROOT/$1" && shift && "$@"); }
-scp() { cp "$1" "$ROOT/$(echo "$2" | tr : /)" "$3"; }
+place() { case $1 in *:*) echo "$ROOT/${1%:*}/${1#*:}" ;; *) echo "$1" ;; esac; }
+scp() { cp "$1" "$(place "$2")" "$(place "$3")"; }
 "#;
 
 pub(crate) fn cases(suite: Suite) -> Suite {
@@ -111,7 +111,8 @@ fn prepare(context: &Context, page: &str) -> &'static str {
         }
         "RESTORE" => {
             unpack("restores/stale-restart-4.1.1.tar.gz", context.dir());
-            let place = "mkdir -p node-3/var/lib/kafka; mv n3 node-3/var/lib/kafka/data";
+            let place =
+                "mkdir -p node-1 node-2 node-3/var/lib/kafka; mv n3 node-3/var/lib/kafka/data";
             shell(place, context.dir());
         }
         "UPGRADE-KAFKA" => unpack("used-disks/up39-smallseg.tar.gz", &here),
@@ -133,18 +134,8 @@ fn prepare(context: &Context, page: &str) -> &'static str {
 fn text_of(page: &str) -> String {
     let path = Path::new(REPOSITORY).join(format!("docs/{page}.md"));
     let text = fs::read_to_string(path).expect("the page is there");
-    let text = text
-        .replace("/var/lib/", "var/lib/")
-        .replace(" /data/node", " data/node");
-    if page != "RESTORE" {
-        return text;
-    }
-    // The page shows steps 6 and 7 for the first of two lost nodes.
-    let (before, after) = text.split_at(text.find("\n8. ").expect("step 8"));
-    let again = before[before.find("\n6. ").expect("step 6")..]
-        .replace("node-1$", "node-2$")
-        .replace("--node-id 1", "--node-id 2");
-    format!("{before}{again}{after}")
+    text.replace("/var/lib/", "var/lib/")
+        .replace(" /data/node", " data/node")
 }
 
 /// Returns one script for all steps, since a step may use the variables of an earlier one. The
@@ -152,15 +143,13 @@ fn text_of(page: &str) -> String {
 fn script(context: &Context, steps: &[Step]) -> String {
     let mut script = String::new();
     for (number, step) in steps.iter().enumerate() {
-        let Step { machine, .. } = step;
+        let Step {
+            machine, command, ..
+        } = step;
         context.create(machine);
         if let Some(file) = step.command.strip_prefix("cat ") {
             context.write(&format!("{machine}/{file}"), step.shown.join("\n") + "\n");
         }
-        let command = match step.command.strip_suffix('…') {
-            Some(start) => format!(r#"eval "$(grep -hF -e '{start}' "$ROOT"/out/*)""#),
-            None => step.command.clone(),
-        };
         writeln!(
             script,
             "HOME=$ROOT/{machine}; cd; (exit \"${{code:-0}}\")\n\

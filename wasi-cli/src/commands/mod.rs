@@ -9,6 +9,7 @@ pub(crate) mod dump;
 pub(crate) mod features;
 pub(crate) mod format;
 pub(crate) mod info;
+pub(crate) mod kit;
 pub(crate) mod quorum;
 pub(crate) mod random_uuid;
 pub(crate) mod repair;

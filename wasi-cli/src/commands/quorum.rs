@@ -62,8 +62,8 @@ pub struct QuorumInvocation {
 
 const LONG_END: &str = "\
 This command changes nothing, and opens no connection. Give it the directories
-of all controllers that still have one, and those of brokers. If they cannot
-elect a leader, it prints what is lost, and the steps that restore the quorum.
+of all controllers that still have one, and those of brokers. It compares their
+metadata logs and their replicas, and says if the cluster needs a restore.
 
 Examples:
   krabka-format quorum controller-1 controller-2 broker-4
@@ -75,7 +75,8 @@ Examples:
 Exit codes:
   0  the disks agree, whether or not they are a majority
   2  the command line does not parse
-  3  the disks are not of one quorum, one is damaged, or the voters are behind
+  3  the disks are not of one quorum, one is damaged, the voters are behind,
+     or a replica that has lost records could lead
   4  something could not be read";
 
 /// The maximum number of directories. Each has a buffer and two open handles.

@@ -6,6 +6,7 @@ use clap::builder::NonEmptyStringValueParser;
 use clap::{ArgMatches, Args, Command, FromArgMatches as _, value_parser};
 use krabka_format_core::features::MetadataVersion;
 use krabka_format_core::format::Event;
+use krabka_format_core::quorum::read_only_survivor;
 use krabka_format_core::restore::{self, Reading, Restore, Survivor};
 use krabka_format_core::shown::Shown;
 
@@ -36,7 +37,7 @@ const CONFLICTS: [&str; 11] = [
 
 // The flags of a restore. clap would print a doc comment.
 #[derive(Debug, Args)]
-#[command(next_help_heading = "Restoring (krabka-format quorum prints the command)")]
+#[command(next_help_heading = "Restoring in scripts (by hand, use krabka-format restore)")]
 struct RestoreArguments {
     /// Write the metadata log of this survivor's log directory, or of a copy, instead of first
     /// records; needs --kafka-layout. A dynamic quorum's new voters are those of
@@ -73,7 +74,7 @@ fn plan_id(text: &str) -> Result<String, &'static str> {
     if text.len() == 16 && text.bytes().all(|byte| byte.is_ascii_hexdigit()) {
         Ok(text.to_ascii_lowercase())
     } else {
-        Err("it must be 16 hexadecimal digits. krabka-format quorum prints the whole command")
+        Err("it must be 16 hexadecimal digits. krabka-format quorum --json has the whole command")
     }
 }
 
@@ -124,6 +125,10 @@ pub(crate) fn run(
         Ok(prepared) => prepared,
         Err(error) => return format::refuse_invocation(invocation, &error, console).into(),
     };
+    let restore = &mut restore.clone();
+    read_only_survivor(restore, form.filesystem(), &|path| {
+        form.open_input_file(path)
+    });
     let console = RefCell::new(Styled::quiet(console, invocation.is_quiet()));
     let shown = Cell::new(None);
     let clear = || {

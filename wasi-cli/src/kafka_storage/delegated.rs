@@ -3,8 +3,7 @@
 use krabka_format_core::ExitCode;
 
 use super::arguments::{Arguments, Flag};
-use super::{Call, NAME, run_with, variable};
-use crate::commands::repair::RepairInvocation;
+use super::{Call, NAME, Task, run_with, variable};
 use crate::console::Console;
 use crate::form::{Form, Inputs};
 
@@ -16,7 +15,7 @@ pub struct Delegated {
     inputs: Inputs,
     /// `None` for the drop-in, which parses its words as Kafka's tool does.
     arguments: Option<Arguments>,
-    repair: Option<Box<RepairInvocation>>,
+    task: Option<Box<Task>>,
 }
 
 impl Delegated {
@@ -24,13 +23,13 @@ impl Delegated {
         Self {
             inputs: inputs.without_arguments(),
             arguments: Some(arguments),
-            repair: None,
+            task: None,
         }
     }
 
-    /// Makes a question to `doctor` the repair of its node.
-    pub(crate) fn repairing(mut self, repair: RepairInvocation) -> Self {
-        self.repair = Some(Box::new(repair));
+    /// Makes a question to `doctor` a task on its node.
+    pub(crate) fn with_task(mut self, task: Task) -> Self {
+        self.task = Some(Box::new(task));
         self
     }
 
@@ -45,7 +44,7 @@ impl Delegated {
         Some(Self {
             inputs,
             arguments: None,
-            repair: None,
+            task: None,
         })
     }
 
@@ -76,7 +75,7 @@ impl Delegated {
         let call = Call {
             inputs: &self.inputs,
             arguments,
-            repair: self.repair.as_deref(),
+            task: self.task.as_deref(),
             is_drop_in: false,
             program,
             variables,

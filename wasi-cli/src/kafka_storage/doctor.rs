@@ -1,4 +1,4 @@
-//! `doctor` and `repair`, for the node of a configuration.
+//! `doctor`, `repair` and `restore`, for the node of a configuration.
 
 use krabka_format_core::ExitCode;
 use krabka_format_core::config::{Refusal, Sources as _};
@@ -6,8 +6,16 @@ use krabka_format_core::config::{Refusal, Sources as _};
 use super::arguments::Flag;
 use super::{Call, environment, files, release};
 use crate::commands::doctor::{self, DoctorInvocation};
-use crate::commands::repair;
+use crate::commands::kit::{self, KitInvocation};
+use crate::commands::repair::{self, RepairInvocation};
 use crate::render::SourceFiles;
+
+/// What to do with the node, in place of the answer of `doctor`.
+#[derive(Clone)]
+pub(crate) enum Task {
+    Repair(RepairInvocation),
+    Restore(KitInvocation),
+}
 
 pub(super) fn run(call: &mut Call<'_>) -> Result<ExitCode, Refusal> {
     let kafka = release::find(call)?;
@@ -20,12 +28,11 @@ pub(super) fn run(call: &mut Call<'_>) -> Result<ExitCode, Refusal> {
     question.is_deep = call.arguments.has(Flag::Deep);
     question.ignored = call.ignored_codes()?;
     question.program = Some(call.program.clone());
-    if let Some(invocation) = call.repair {
-        return Ok(repair::run(
-            &invocation.of_node(question),
-            call.form,
-            call.console,
-        ));
+    if let Some(task) = call.task {
+        return Ok(match task {
+            Task::Repair(it) => repair::run(&it.of_node(question), call.form, call.console),
+            Task::Restore(it) => kit::run(&it.of_node(question), call.form, call.console),
+        });
     }
     let json = call.arguments.has(Flag::Json);
     let (invocation, sources) = (DoctorInvocation { question, json }, sources(call));

@@ -38,6 +38,7 @@ use arguments::Parsed;
 
 pub(crate) use arguments::{Arguments, Command, Flag};
 pub use delegated::Delegated;
+pub(crate) use doctor::Task;
 pub(crate) use file_kind::FileKind;
 
 /// The name of the program, and of the command of `krabka-format` that does the same.
@@ -50,8 +51,7 @@ pub type Variables<'a> = &'a dyn Fn(&str) -> Option<String>;
 struct Call<'a> {
     inputs: &'a Inputs,
     arguments: Arguments,
-    /// The repair to carry out, in place of the answer of `doctor`.
-    repair: Option<&'a RepairInvocation>,
+    task: Option<&'a Task>,
     /// True for a command line of `kafka-storage`, and false for one of `krabka-format`.
     is_drop_in: bool,
     /// The name of the program in the commands that it prints.
@@ -180,7 +180,7 @@ fn run_with(
                 (Err(usage), _) => return print_usage(&usage.styled(inputs), console).number(),
                 (Ok(invocation), None) => return repair::run(&invocation, form, console).number(),
                 (Ok(invocation), Some(node)) => {
-                    configured_repair = Some(invocation);
+                    configured_repair = Some(Task::Repair(invocation));
                     Parsed::Command(node)
                 }
             }
@@ -203,7 +203,7 @@ fn run_with(
     let call = Call {
         inputs,
         arguments,
-        repair: configured_repair.as_ref(),
+        task: configured_repair.as_ref(),
         is_drop_in: true,
         program,
         variables,

@@ -19,6 +19,13 @@ const COLUMNS: [&str; 9] = [
     "Directory",
 ];
 
+const RESTORE: &str = "
+To restore the cluster, keep all nodes stopped:
+  on each survivor  krabka-format restore collect KIT DIR...
+  anywhere          krabka-format restore plan KIT
+  on every node     krabka-format restore apply KIT --node-id N DIR...
+  anywhere          krabka-format restore verify KIT";
+
 /// Returns the table, the voters, the findings, and whether a leader can be elected.
 pub(crate) fn description(answer: &Description) -> Vec<Line> {
     let mut texts = table(&answer.nodes);
@@ -70,6 +77,12 @@ pub(crate) fn description(answer: &Description) -> Vec<Line> {
             "Not compared: single batches. A report shows where each epoch lies, and its first batch.",
         )
     }));
+    lines.extend(verdict(answer));
+    lines
+}
+
+fn verdict(answer: &Description) -> Vec<Line> {
+    let mut lines = Vec::new();
     let missing = answer.nodes.iter().filter(|row| row.path.is_none()).count();
     let all = answer.voters.len();
     let count = format!(
@@ -90,6 +103,9 @@ pub(crate) fn description(answer: &Description) -> Vec<Line> {
         None => "It is not known whether the given disks can elect a leader.".into(),
     }));
     lines.extend(answer.recovery.iter().flat_map(recovery));
+    if answer.recovery.is_none() && (has(Code::LeaderLacksRecords) || has(Code::ReplicasDiffer)) {
+        lines.push(Line::stdout(RESTORE));
+    }
     lines
 }
 
@@ -155,21 +171,19 @@ fn recovery(recovery: &Recovery) -> Vec<Line> {
         lines.push(Line::stdout(if recovery.ask_again {
             format!("There is no plan yet. {why}")
         } else {
-            format!("There is no safe recovery from these disks. {why}")
+            format!("There is no forecast from these disks. {why}")
         }));
+        lines.push(Line::stdout(RESTORE));
         return lines;
     }
     lines.push(Line::stdout(""));
     if recovery.steps.iter().any(|step| step.command.is_some()) {
         lines.extend(losses(recovery));
-        lines.push(Line::stdout(
-            "These steps restore the quorum. Go on only if every disk that is left was given.",
-        ));
+        lines.push(Line::stdout(RESTORE));
+        return lines;
     }
     for (step, number) in recovery.steps.iter().zip(1..) {
         lines.push(Line::stdout(format!("{number:3}. {}", step.text)));
-        let commands = step.command.iter();
-        lines.extend(commands.map(|command| Line::stdout(format!("       {command}"))));
     }
     lines
 }
@@ -188,6 +202,5 @@ fn losses(recovery: &Recovery) -> Vec<Line> {
         line.code = Some(note.code);
         lines.push(line);
     }
-    lines.push(Line::stdout(""));
     lines
 }

@@ -7,10 +7,12 @@
 //! | `batches` | the whole batches in any file |
 //! | `content` | what a file is, and which offsets it has |
 //! | `compare` | the batches of a file that a log lacks |
+//! | `salvage` | the sound batches of a damaged segment |
 
 mod batches;
 mod compare;
 mod content;
+mod salvage;
 mod tree;
 
 use alloc::boxed::Box;
@@ -23,6 +25,7 @@ use crate::remedy::Target;
 
 pub(crate) use compare::{Kept, Segments};
 pub(crate) use content::{Content, Extent, Fingerprint, Look};
+pub(crate) use salvage::Sifted;
 pub(crate) use tree::{FoundDirectory, Tree, UnreadEntry};
 
 /// The limits of one search. The texts of [`NotRead`] and docs/RECOVERY.md state them.

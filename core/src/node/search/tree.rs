@@ -111,7 +111,8 @@ impl Search<'_> {
         found.topic_id = id.and_then(|bytes| small_files::topic_id(&bytes).ok());
         found.marker = marker.and_then(|bytes| MetaProperties::parse_for_kafka(&bytes).ok());
         if let Some(epochs) = epochs.and_then(|bytes| small_files::epochs(&bytes).ok()) {
-            (found.first_epoch_offset, found.highest_epoch) = (epochs.first_offset, epochs.highest);
+            found.first_epoch_offset = epochs.first().map(|it| it.offset);
+            found.highest_epoch = epochs.iter().map(|it| it.epoch).max();
         }
         Ok(found)
     }

@@ -1,12 +1,78 @@
-//! The codes of `--restore-from`.
+//! The codes of `restore` and `--restore-from`.
 
 use super::{Row, Section};
 use crate::Code;
 
 pub(super) const A_RESTORE: Section = Section {
     title: "A restore",
-    introduction: "A refused [restore](RESTORE.md) writes nothing.",
+    introduction: "A refused [restore](RESTORE.md) changes no log directory.",
     rows: &[
+        Row {
+            codes: &[Code::LeaderLacksRecords, Code::ReplicasDiffer],
+            meaning: "A shorter, damaged or empty replica could lead, and the others would be \
+                      cut. With the first code, the disks show that records were lost.",
+            help: "Start no node, and run `restore`.",
+        },
+        Row {
+            codes: &[Code::UncleanStop],
+            meaning: "A broker with replicas was killed, or has lost power.",
+            help: "If all nodes are stopped, give `quorum` all their disks.",
+        },
+        Row {
+            codes: &[Code::KitUnusable],
+            meaning: "The folder is no kit, lies in a log directory, or has a file that is \
+                      damaged or of a later release.",
+            help: "Copy the kit again, or collect into a new one.",
+        },
+        Row {
+            codes: &[Code::StepMissing],
+            meaning: "The kit lacks a report, a current plan or a receipt.",
+            help: "Run the step that the message names, and merge all copies of the kit.",
+        },
+        Row {
+            codes: &[Code::NoPlan],
+            meaning: "A flag or a node is missing, or the disks allow no safe restore.",
+            help: "See [the refusals](RESTORE.md#refusals).",
+        },
+        Row {
+            codes: &[Code::LossNotAccepted],
+            meaning: "The plan takes readable records out of service.",
+            help: "Read which, and plan again with the printed `--accept-loss`.",
+        },
+        Row {
+            codes: &[Code::NodeUnfit],
+            meaning: "The directories are not those of this node, are not all of them, or have a \
+                      fault that a restore does not mend.",
+            help: "Check the machine and the mounts, and ask `doctor`.",
+        },
+        Row {
+            codes: &[Code::NodeChanged],
+            meaning: "The node has run since its disks were collected or restored.",
+            help: "If the restored cluster runs, nothing is needed. Otherwise collect and \
+                      plan again.",
+        },
+        Row {
+            codes: &[Code::RestorePending],
+            meaning: "The node has applied a plan, and has not started.",
+            help: "Go on with that plan, or take it back with `restore apply --undo`.",
+        },
+        Row {
+            codes: &[Code::ReplicaSetAside],
+            meaning: "A damaged replica or metadata log, or a tail that Kafka would cut, goes \
+                      into `__cluster_metadata-999`.",
+            help: "`dump` reads it there. `doctor` says when that folder can go.",
+        },
+        Row {
+            codes: &[Code::OpenTransaction],
+            meaning: "A transaction has no marker in the replica that leads.",
+            help: "`finish.sh` finds out whether a coordinator will end it.",
+        },
+        Row {
+            codes: &[Code::CleanupHeld],
+            meaning: "The source may have outdated settings, so no topic is deleted from or \
+                      compacted.",
+            help: "Review the settings, and run `finish.sh --release`.",
+        },
         Row {
             codes: &[Code::SourceUnfit, Code::SourceInUse],
             meaning: "The source is damaged, empty or no metadata log directory of Apache Kafka, \
@@ -33,7 +99,7 @@ pub(super) const A_RESTORE: Section = Section {
             codes: &[Code::VotersBehind],
             meaning: "A majority of the voters lacks records that another node has, as backups or \
                       old disks do. They would elect a leader without those records.",
-            help: "Start no node. Follow the steps of `quorum`, which restore from the latest log.",
+            help: "Start no node. Run `restore`, which takes the latest log.",
         },
         Row {
             codes: &[Code::OtherPlan],

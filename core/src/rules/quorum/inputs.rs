@@ -92,6 +92,11 @@ impl Fingerprint {
         Self(self.0.clone().chain_update(format!("control {count}\n")))
     }
 
+    /// Adds what only the segment of a kit depends on.
+    pub(crate) fn of_kit(self, holds_cleanup: bool) -> Self {
+        Self(self.0.chain_update(format!("kit {holds_cleanup}\n")))
+    }
+
     /// Returns a number that depends on the inputs, and on what it is for.
     pub(crate) fn draw(&self, purpose: &str) -> u64 {
         let digest = self.0.clone().chain_update(purpose).finalize();

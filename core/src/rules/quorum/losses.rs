@@ -29,9 +29,9 @@ struct Numbered {
 }
 
 /// A partition, and what it has lost.
-pub(super) struct Lost {
-    pub(super) index: i32,
-    pub(super) loss: Loss,
+pub(crate) struct Lost {
+    pub(crate) index: i32,
+    pub(crate) loss: Loss,
 }
 
 /// Partitions of one topic that have lost the same.
@@ -49,7 +49,7 @@ impl OfTopic {
 }
 
 impl Losses {
-    pub(super) fn add(&mut self, topic: &str, mut partitions: Vec<Lost>) {
+    pub(crate) fn add(&mut self, topic: &str, mut partitions: Vec<Lost>) {
         if partitions.is_empty() {
             return;
         }

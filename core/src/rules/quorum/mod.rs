@@ -7,6 +7,7 @@
 //! | `logs` | the nodes against each other |
 //! | `outdated` | a majority of voters that has gone back in time |
 //! | `brokers` | the registered brokers against the given disks |
+//! | `replicas` | the replicas of each partition against each other |
 //! | `report` | what stands in for a directory on another machine |
 //! | `restore` | whether a log may be the source of a restore |
 //! | `inputs` | what the bytes of a restored log depend on |
@@ -25,6 +26,7 @@ mod outdated;
 pub(crate) mod outlook;
 pub(crate) mod recovery;
 pub(crate) mod remains;
+pub(crate) mod replicas;
 pub(crate) mod report;
 pub(crate) mod restore;
 
@@ -111,7 +113,7 @@ fn known_voters(replica: &Replica) -> Option<(BTreeSet<ReplicaKey>, Source<'_>)>
 
 /// Returns the ids of the voters that a node knows. A snapshot may have only the controllers that
 /// have registered.
-fn voter_ids_of(replica: &Replica) -> BTreeSet<i32> {
+pub(crate) fn voter_ids_of(replica: &Replica) -> BTreeSet<i32> {
     match known_voters(replica) {
         Some((voters, _)) => voters.iter().map(|voter| voter.node_id).collect(),
         None => replica.summary.controllers.clone(),
@@ -180,10 +182,6 @@ impl<'a> Quorum<'a> {
             needed.extend(recovery::source(self));
             needed.extend(self.survivors());
         }
-        // The advice for a lost broker depends on the replicas in sync.
-        if !brokers::without_disk(self).is_empty() {
-            needed.extend(self.best());
-        }
         needed.into_iter().map(|replica| replica.number).collect()
     }
 
@@ -215,7 +213,7 @@ impl<'a> Quorum<'a> {
         self.told.partitions.get(&replica.number)
     }
 
-    fn is_flawed(&self, replica: &Replica) -> bool {
+    pub(crate) fn is_flawed(&self, replica: &Replica) -> bool {
         self.own
             .get(replica.number)
             .is_some_and(|own| own.is_flawed)
@@ -253,6 +251,11 @@ impl<'a> Quorum<'a> {
             .iter()
             .copied()
             .filter(move |key| !is_given(key))
+    }
+
+    /// Returns whether these logs are certain to include one with every committed record.
+    pub(crate) fn has_all_commits(&self) -> bool {
+        self.survivors().len() >= self.majority() && outdated::find(self).is_none()
     }
 
     fn majority(&self) -> usize {

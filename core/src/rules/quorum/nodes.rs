@@ -38,7 +38,6 @@ pub(super) fn judgement(replica: &Replica, partitions: Option<&Partitions>) -> J
     Judgement {
         findings,
         is_flawed: flawed_file(replica).is_some(),
-        peers: None,
     }
 }
 

@@ -5,11 +5,12 @@ use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use super::inputs::Inputs;
 use super::leaders::{Succession, succession};
 use super::losses::{Losses, Lost};
 use super::remains::{Held, Remains};
 use crate::ids::Uuid;
-use crate::image::Partition;
+use crate::image::{Metadata, Partition};
 use crate::node::{HeldTopic, Lists};
 
 /// The maximum number of empty partitions that are created between the kept ones, in one topic and in
@@ -119,6 +120,25 @@ struct Walk<'a, E> {
     gaps_left: usize,
     take: &'a mut dyn FnMut(Change<'_>) -> Result<(), E>,
     outlook: Outlook,
+}
+
+/// Does what [`walk`] does, for a log that is at hand.
+pub(crate) fn walk_image<E>(
+    inputs: &Inputs<'_>,
+    metadata: &Metadata,
+    take: &mut dyn FnMut(Change<'_>) -> Result<(), E>,
+) -> Result<Outlook, E> {
+    let remains = Remains::new(inputs.survivors, inputs.lost, inputs.answers).with(metadata);
+    let topics = metadata.topics.iter().map(|topic| LoggedTopic {
+        name: &topic.name,
+        id: topic.id,
+        partitions: topic.partitions.iter().map(|(index, partition)| Logged {
+            index,
+            lists: Lists::of(partition),
+            partition: Some(partition),
+        }),
+    });
+    walk(&remains, topics, take)
 }
 
 /// Goes through the topics of the source, and then through those that only the disks have.

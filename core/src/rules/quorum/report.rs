@@ -7,7 +7,7 @@ use alloc::vec::Vec;
 
 use serde::{Deserialize, Serialize};
 
-use super::{Quorum, brokers};
+use super::Quorum;
 use crate::Code;
 use crate::node::{Assignments, Coverage, Holdings, LoadedLog, Replica, Summary};
 use crate::problems::{Detail, Problem, quorum as problem};
@@ -23,7 +23,7 @@ pub(crate) struct Report {
     pub(crate) summary: Summary,
     /// True if the end of the log, or the node's vote, may be other than the summary says.
     is_flawed: bool,
-    /// For each broker with partitions, the worst state of their other replicas.
+    /// Only the checksums of reports before version 3 need this.
     peers: BTreeMap<i32, Peers>,
     findings: Vec<Reported>,
     /// Only a broker has these, and no report of version 1.
@@ -71,8 +71,6 @@ struct Reported {
 pub(crate) struct Judgement {
     pub(super) findings: Vec<Finding>,
     pub(super) is_flawed: bool,
-    /// `None` if the log is at hand, and is asked only when needed.
-    pub(super) peers: Option<BTreeMap<i32, Peers>>,
 }
 
 impl Told {
@@ -141,7 +139,7 @@ impl Report {
         Self {
             summary: replica.summary.clone(),
             is_flawed: quorum.is_flawed(replica),
-            peers: brokers::peers_in_log(replica),
+            peers: BTreeMap::new(),
             findings: quorum
                 .findings_on(replica)
                 .iter()
@@ -159,7 +157,6 @@ impl Report {
         Judgement {
             findings: self.findings.iter().map(finding).collect(),
             is_flawed: self.is_flawed,
-            peers: Some(self.peers.clone()),
         }
     }
 }

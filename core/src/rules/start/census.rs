@@ -17,7 +17,7 @@ use crate::node::{Checkpointed, PartitionFacts, partition_key};
 use crate::partition_name::{PartitionName, PartitionState};
 use crate::problems::partitions as problem;
 use crate::remedy::{Target, partitions as remedy};
-use crate::rules::Consequence::{Degraded, Fails};
+use crate::rules::Consequence::{Degraded, Fails, Note};
 use crate::rules::Finding;
 use crate::shown::Shown;
 
@@ -311,7 +311,7 @@ impl<'a> Census<'a> {
             .image()
             .into_iter()
             .flat_map(|image| image.metadata.topics.iter());
-        let mut awaited = Awaited::of(start);
+        let mut awaited = Awaited::default();
         for topic in topics {
             for (index, partition) in topic.partitions.iter() {
                 let of = TopicPartition {
@@ -320,16 +320,17 @@ impl<'a> Census<'a> {
                 };
                 let replica = start.replica_of(topic, partition);
                 if let Some(replica) = replica
-                    && !awaited
-                        .as_mut()
-                        .is_some_and(|awaited| awaited.add(partition))
                     && let Some(finding) = self.replica(start, of, replica)
                 {
-                    tell(finding);
+                    if replica.only_follows && finding.consequence() == Note {
+                        awaited.add(partition);
+                    } else {
+                        tell(finding);
+                    }
                 }
             }
         }
-        if let Some(note) = awaited.and_then(|awaited| awaited.note(start)) {
+        if let Some(note) = awaited.note(start) {
             tell(note);
         }
     }

@@ -133,9 +133,8 @@ fn epochs(start: &Start<'_>, place: &Place<'_>) -> Option<Finding> {
         _ if place.is_metadata_log() && start.is_alone_with_its_log() => dropped(),
         _ if place.is_metadata_log() => fresh_log(start),
         Some(Peers::None) => dropped(),
-        Some(others) => peers::refetch(others),
         None if start.is_only_voter() => dropped(),
-        None => peers::refetch(Peers::Behind),
+        _ => peers::refetch(),
     };
     let finding = place.refused(start, LEADER_EPOCHS, problem::epochs_damaged(), refusal);
     Some(finding.with(remedy))

@@ -8,7 +8,7 @@ use super::files::{self, Place};
 use super::segments::PartitionLog;
 use super::{
     Listed, PartitionDirectory, Reach, Start, Tell, cleaner, controller, directories, gaps,
-    markers, release, settings, strays,
+    markers, release, settings, strays, unclean_stop,
 };
 use crate::Code;
 use crate::log_directories::State;
@@ -175,11 +175,17 @@ impl<'a> Judge<'a> {
         }
         // A broker loads the logs that it does not serve too, so they can stop it.
         let mut of_log = log.judge();
-        let is_whole = of_log.iter().all(|finding| finding.consequence() == Note);
+        let faults = of_log
+            .iter()
+            .filter(|finding| finding.consequence() != Note);
+        let faults = faults.map(Finding::code).collect();
         of_log.retain(|finding| is_live || finding.consequence() == Fails);
         findings.extend(worst(of_log, self.accepted));
-        let end = log.end();
-        Some(Reach { end, is_whole })
+        Some(Reach {
+            end: log.end(),
+            faults,
+            checkpointed: log.checkpointed,
+        })
     }
 
     /// Judges what needs all partitions.
@@ -205,7 +211,10 @@ impl<'a> Judge<'a> {
         if is_all_seen && start.is_broker && !start.is_running {
             self.census.missing(start, tell);
         }
-        cleaner::judge(start).into_iter().for_each(tell);
+        cleaner::judge(start)
+            .into_iter()
+            .chain(unclean_stop::judge(start))
+            .for_each(tell);
     }
 
     /// Judges `meta.properties`. Kafka reads these files first, but their remedies need the partitions.

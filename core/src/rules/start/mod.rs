@@ -26,6 +26,7 @@ mod strays;
 #[cfg(test)]
 mod testing;
 mod transactions;
+mod unclean_stop;
 mod voters;
 
 use alloc::format;
@@ -43,7 +44,7 @@ use crate::partition_name::PartitionName;
 use crate::problems::Problem;
 use crate::problems::effects::Offline;
 use crate::remedy::peers::{self, Peers};
-use crate::remedy::{Remedy, Target, metadata_log};
+use crate::remedy::{Remedy, Target, metadata_log, restore};
 
 pub(crate) use assume::{Given, Roles, Sight};
 pub(crate) use reach::Reach;
@@ -101,6 +102,8 @@ struct Replica<'a> {
     /// The id of the log directory, if the metadata names one.
     directory: Option<Uuid>,
     peers: Peers,
+    /// True if a restore has seen what it lacks, and lets it fetch that.
+    only_follows: bool,
 }
 
 impl Listed<'_> {
@@ -228,6 +231,7 @@ impl<'a> Start<'a> {
             topic,
             directory: directory.filter(|id| !id.is_reserved()),
             peers: Peers::of(partition, id),
+            only_follows: restored::only_follows(self, id, partition),
         })
     }
 
@@ -303,6 +307,9 @@ fn fresh_log(start: &Start<'_>) -> Remedy {
 ///
 /// Whether the records come back depends on who leads, which this disk does not show.
 fn loss(replica: Option<Replica<'_>>, path: &str, cause: Problem, alone: Remedy) -> Finding {
+    if replica.is_some_and(|replica| replica.only_follows) {
+        return Note.at(path, cause).with(restore::let_it_fetch());
+    }
     let others = replica.map_or(Peers::None, |replica| replica.peers);
     let finding = if others.any_in_sync() {
         Unknown.at(path, cause.with_replicas_in_sync())
@@ -311,6 +318,6 @@ fn loss(replica: Option<Replica<'_>>, path: &str, cause: Problem, alone: Remedy)
     };
     finding.with(match others {
         Peers::None => alone,
-        _ => peers::refill(others),
+        _ => peers::start_last(),
     })
 }

@@ -1,14 +1,18 @@
 //! Where the log of a partition ends once Kafka has loaded it (`LogLoader.recoverLog`).
 
+use alloc::vec::Vec;
+
 use super::segments::PartitionLog;
-use crate::node::{LogEnd, NO_EPOCH};
+use crate::Code;
+use crate::node::{Checkpointed, LogEnd, NO_EPOCH};
 
 /// What a replica brings to a restore.
-#[derive(Debug, Clone, Copy)]
+#[derive(Debug)]
 pub(crate) struct Reach {
     pub(crate) end: LogEnd,
-    /// False if the log is damaged, or lacks records that it once had.
-    pub(crate) is_whole: bool,
+    /// Why the log is damaged, or lacks records that it once had.
+    pub(crate) faults: Vec<Code>,
+    pub(crate) checkpointed: Checkpointed,
 }
 
 impl PartitionLog<'_> {

@@ -1,4 +1,4 @@
-//! A node that a restore has formatted, before its first start. Its replicas are missing on purpose.
+//! A restored node, before its first start. Its replicas are missing on purpose.
 
 use super::Start;
 use crate::image::{List, Partition};
@@ -8,37 +8,32 @@ use crate::rules::Finding;
 use crate::shown::counted;
 
 /// The replicas that a restored node lacks, and cannot lead.
+#[derive(Default)]
 pub(super) struct Awaited {
-    node_id: i32,
     replicas: usize,
     leaderless: usize,
 }
 
-impl Awaited {
-    /// Returns `None` unless the node is restored, and has never started. A start writes
-    /// `quorum-state`, and checkpoints in each log directory.
-    pub(super) fn of(start: &Start<'_>) -> Option<Self> {
-        let is_fresh = start.disk(0)?.disk.is_restored
-            && start.log?.quorum_state.is_none()
-            && !start.listed().any(|on| on.disk.is_used());
-        is_fresh.then_some(Self {
-            node_id: start.node_id?,
-            replicas: 0,
-            leaderless: 0,
-        })
-    }
+/// Returns whether the node is restored, and has not started since. A start writes `quorum-state`.
+pub(super) fn is_fresh(start: &Start<'_>) -> bool {
+    start.disk(0).is_some_and(|on| on.disk.is_restored)
+        && start
+            .log
+            .is_some_and(|log| log.quorum_state.is_none() && !log.files.has_id_entry)
+}
 
-    /// Counts a replica of the node, and returns true, unless the node is in a list from which the
-    /// controller elects (`PartitionChangeBuilder`).
-    pub(super) fn add(&mut self, partition: &Partition) -> bool {
-        let lists = [List::Isr, List::Eligible, List::LastKnownEligible];
-        let has_node = |list| partition.list(list).contains(&self.node_id);
-        if partition.leader == self.node_id || lists.into_iter().any(has_node) {
-            return false;
-        }
+/// Returns whether a restore has taken this node out of all lists from which the controller elects
+/// (`PartitionChangeBuilder`).
+pub(super) fn only_follows(start: &Start<'_>, node_id: i32, partition: &Partition) -> bool {
+    let lists = [List::Isr, List::Eligible, List::LastKnownEligible];
+    let has_node = |list| partition.list(list).contains(&node_id);
+    is_fresh(start) && partition.leader != node_id && !lists.into_iter().any(has_node)
+}
+
+impl Awaited {
+    pub(super) fn add(&mut self, partition: &Partition) {
         self.replicas = self.replicas.saturating_add(1);
         self.leaderless = (self.leaderless).saturating_add(usize::from(partition.leader < 0));
-        true
     }
 
     pub(super) fn note(self, start: &Start<'_>) -> Option<Finding> {

@@ -196,7 +196,7 @@ impl PartitionLog<'_> {
     /// Returns the remedy for damage that Kafka does not notice, and so does not mend.
     pub(super) fn refetch_or(&self, otherwise: Remedy) -> Remedy {
         match self.place.replica.map(|replica| replica.peers) {
-            Some(others) if others.any_in_sync() => peers::refetch(others),
+            Some(others) if others.any_in_sync() => peers::refetch(),
             _ => otherwise,
         }
     }

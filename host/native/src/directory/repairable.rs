@@ -64,6 +64,13 @@ impl Repairable for NativeDirectory {
         fchmod(&file, mode).map_err(|errno| fault(Operation::Write, &errno.into()))
     }
 
+    fn make_private(&self) -> Result<(), Fault> {
+        match make_private(&self.directory) {
+            Err(error) if error.kind() == io::ErrorKind::PermissionDenied => Ok(()),
+            changed => changed.map_err(failed(Operation::Write)),
+        }
+    }
+
     fn share(&self, name: &str) -> Result<(), Fault> {
         let shared = if let Some(lock) = self.file_locks.borrow().get(name) {
             // Closing another descriptor of the file would end the lock.
@@ -76,6 +83,19 @@ impl Repairable for NativeDirectory {
             shared => shared.map_err(failed(Operation::Write)),
         }
     }
+}
+
+fn make_private(directory: &Dir) -> io::Result<()> {
+    const WRITE: u32 = 0o222;
+    let mut mode = directory.dir_metadata()?.mode();
+    for class in [0o070, 0o007] {
+        if mode & class & WRITE == 0 {
+            mode &= !class;
+        }
+    }
+    directory
+        .open(".")?
+        .set_permissions(Permissions::from_mode(mode))
 }
 
 fn share(directory: &Dir, entry: &File) -> io::Result<()> {

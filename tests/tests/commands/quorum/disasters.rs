@@ -224,7 +224,11 @@ fn backups(context: &Context) {
 
 fn old_disks(context: &Context) {
     disaster(context, "olddisk-back-static-3.9.1");
-    ask(context, &["n1", "n2", "n3"], 0);
+    // The log has node 1 in sync, but its disk is from before the restore.
+    assert_eq!(
+        ask(context, &["n1", "n2", "n3"], 3).1,
+        "leader-lacks-records"
+    );
     shell("mv n2 restored2; mv lost2 n2", context.dir());
     let all = ["n1", "n2", "n3"];
     assert_behind(

@@ -73,7 +73,7 @@ fn other_inputs(context: &Context) {
     for changed in [
         command.replace("27103", "27109"),
         format!("{command} --earlier-restores=1"),
-        command.replace("--reports \"${REPORTS:?}\"", ""),
+        command.replace("--reports \"${REPORTS:-$FROM}\"", ""),
     ] {
         assert_refused(context, &changed, "new", "other-plan", "another log");
     }

@@ -79,7 +79,7 @@ pub(super) fn run(context: &Context, command: &str, directory: &str, kept: &str)
         ("DIR", directory),
         ("KEPT", kept),
     ];
-    let mut line = command.replace('\'', "") + " --codes";
+    let mut line = command.replace('\'', "").replace(":-$FROM", ":?") + " --codes";
     for (name, value) in variables {
         line = line.replace(&format!("\"${{{name}:?}}\""), value);
     }

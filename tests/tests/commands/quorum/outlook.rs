@@ -41,11 +41,11 @@ fn losses(context: &Context) {
     let followed = follow(context, &WITH_BROKERS);
     let expected = [
         "topic t, partition 0: no replica is left. The records are lost",
-        "topic t, partition 1: the latest replica is on node 5, and is damaged",
+        "topic t, partition 1: the replica on node 5 leads, although it has lost records",
     ];
     assert_notes(&followed, "replicas-lost", &expected);
     let text = quorum(context, &WITH_BROKERS).stdout;
-    let (before_steps, _) = text.split_once("These steps restore").unwrap();
+    let (before_steps, _) = text.split_once("To restore the cluster").unwrap();
     assert!(expected.iter().all(|note| before_steps.contains(note)));
     let state = state(context, "new2");
     assert_eq!(partitions(&state, "t")[0]["leader"], 4);
@@ -70,7 +70,7 @@ fn out_of_sync(context: &Context) {
     assert_eq!(partitions(&state(context, "new2"), "t")[0]["leader"], 6);
 
     // A command without the answers cannot compare the replicas.
-    let command = command_of(&followed.plan, 2).replace("--reports \"${REPORTS:?}\"", "");
+    let command = command_of(&followed.plan, 2).replace("--reports \"${REPORTS:-$FROM}\"", "");
     let (command, _) = command.split_once(" --plan").unwrap();
     run(context, command, "blind", "")
         .assert_code(0)

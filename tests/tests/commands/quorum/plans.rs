@@ -46,7 +46,7 @@ fn assert_refused(context: &Context, arguments: &[&str], exit: u8, why: &str) {
     assert_eq!(answer["recovery"]["askAgain"], is_about_flags, "{why}");
     let text = quorum(context, arguments).stdout;
     assert_eq!(text.contains("There is no plan yet."), is_about_flags);
-    assert_ne!(text.contains("There is no safe recovery"), is_about_flags);
+    assert_ne!(text.contains("There is no forecast"), is_about_flags);
     let refused = answer["recovery"]["refused"].as_str().unwrap();
     assert!(refused.contains(why), "{refused}");
 }
@@ -69,7 +69,7 @@ fn lost_majority(context: &Context) {
     assert_eq!(BTreeSet::from(ids).len(), 4);
     assert_eq!(follow(context, &["n4", "n1"]).commands, plan.commands);
     let text = quorum(context, &["n1", "n4"]).stdout;
-    assert_eq!(text.matches("--restore-from \"${FROM:?}\"").count(), 2);
+    assert_eq!(text.matches("krabka-format restore ").count(), 4);
 
     // Node 1 founded the quorum alone, and is one of two voters.
     disks(context, "voters-changed");

@@ -127,8 +127,8 @@ fn unusable(context: &Context) {
             "exactly one node",
         ),
         (
-            text.replace("\"version\":2", "\"version\":3"),
-            "has version 3",
+            text.replace("\"version\":3", "\"version\":4"),
+            "has version 4",
         ),
         (
             text.replace("\"offset\":26", "\"offset\":25"),

@@ -137,7 +137,7 @@ fn starts(context: &Context) {
     // In each of these cases, the node may have had records since.
     for change in [
         format!("cp n2/d1/{LOG}/quorum-state used/d1/{LOG}"),
-        "cp n2/d2/replication-offset-checkpoint used/d2".into(),
+        format!("cp n2/d1/{LOG}/partition.metadata used/d1/{LOG}"),
         "sed -i 1d used/d1/meta.properties".into(),
         // The log of the source has the node in sync.
         format!("rm used/d1/{LOG}/{NEW_SEGMENT}"),

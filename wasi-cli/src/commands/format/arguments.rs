@@ -193,11 +193,12 @@ pub(crate) struct Arguments {
 pub(crate) struct NegativeNumber(pub(crate) i128);
 
 /// The names of the other commands.
-const OTHER_COMMANDS: [&str; 11] = [
+const OTHER_COMMANDS: [&str; 12] = [
     "info",
     "doctor",
     "repair",
     "quorum",
+    "restore",
     "check",
     "dump",
     "random-uuid",

@@ -35,6 +35,12 @@ pub(crate) struct Walk {
     pub(crate) damage: Option<(i64, LogDamage)>,
     /// True if sound batches leave out offsets, as only compaction makes them do.
     pub(crate) has_holes: bool,
+    /// The offset that was due, if the last batch begins behind it.
+    pub(crate) last_jump: Option<i64>,
+    /// The leader epoch of the first sound batch.
+    pub(crate) first_epoch: Option<i32>,
+    /// True if a batch has a lower epoch than the one before it.
+    pub(crate) has_falling_epoch: bool,
 }
 
 /// A whole batch that a walk has stepped over.
@@ -53,7 +59,9 @@ impl Walk {
     /// Notes the epoch of a batch, if that is sound.
     fn note_epoch(&mut self, sound: Option<&BatchHeader>) {
         if let Some(header) = sound {
-            self.epoch = Some(header.partition_leader_epoch);
+            let epoch = Some(header.partition_leader_epoch);
+            self.has_falling_epoch |= epoch < self.epoch;
+            (self.first_epoch, self.epoch) = (self.first_epoch.or(epoch), epoch);
         }
         if self.damage.is_none() {
             self.epoch_before_damage = self.epoch;
@@ -126,6 +134,7 @@ pub(crate) fn walk(
             walk.damage = damage.map(|damage| (due, damage));
             // The offset that is due in the middle of a file is not known.
             let skips = first > due && (walk.end.is_some() || from == 0);
+            walk.last_jump = (skips && header.is_some()).then_some(due);
             let is_thinned = header.as_ref().is_some_and(|header| {
                 header.count <= header.last_offset_delta || header.attributes.has_delete_horizon()
             });

@@ -78,7 +78,7 @@ pub(super) fn succession(lists: Lists<'_>, held: &[Held], remains: &Remains<'_>)
     let mut replicas = lists.replicas.iter();
     let has_unseen = replicas.any(|id| partition.is_unseen(*id));
     // A whole replica in sync has every acknowledged record, whatever an unseen one has.
-    let mut next = match latest_end(held) {
+    let mut next = match latest_of(held.iter().map(|held| held.end)) {
         Some(end) if !has_unseen || partition.has_whole_in_sync() => partition.by_the_disks(end),
         _ => partition.by_the_log(),
     };
@@ -98,8 +98,7 @@ pub(super) fn succession(lists: Lists<'_>, held: &[Held], remains: &Remains<'_>)
 
 /// Compares logs as Raft does. A log that retention has emptied has no epoch, and is the latest if
 /// it has the highest offset.
-fn latest_end(held: &[Held]) -> Option<LogEnd> {
-    let ends = held.iter().map(|held| held.end);
+pub(crate) fn latest_of(ends: impl Iterator<Item = LogEnd> + Clone) -> Option<LogEnd> {
     let latest = ends.clone().max()?;
     let emptied = ends.filter(|end| end.epoch == NO_EPOCH && end.offset > latest.offset);
     emptied.max().or(Some(latest))

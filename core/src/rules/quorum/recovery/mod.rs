@@ -11,7 +11,7 @@
 mod forecast;
 mod refusal;
 mod steps;
-mod voters;
+pub(crate) mod voters;
 
 use alloc::collections::BTreeSet;
 use alloc::string::{String, ToString as _};

@@ -14,7 +14,7 @@ use crate::rules::quorum::Quorum;
 use crate::voters::{ControllerListener, Endpoint, ListenerName, Voter, VoterSet};
 
 /// Returns the node ids of the new voters.
-pub(super) fn ids(
+pub(crate) fn ids(
     quorum: &Quorum<'_>,
     known_to_source: &BTreeSet<i32>,
     survivors: &BTreeSet<i32>,
@@ -46,28 +46,14 @@ pub(super) fn choose(
     circumstances: &Circumstances,
 ) -> Result<(), PlanRefusal> {
     let records = quorum.records();
-    if records.is_empty() && circumstances.new_addresses.is_none() {
-        return Err(PlanRefusal::AddressesNotKnown);
-    }
-    let listener = match &circumstances.listener_name {
-        Some(name) => name.clone(),
-        None => common_listener(records).ok_or(PlanRefusal::ListenerNotKnown)?,
-    };
-    let old = |node_id| recorded_endpoint(records, node_id, &listener);
-    let mut voters = Vec::new();
-    for &node_id in &plan.voter_ids {
-        let given = circumstances.new_addresses.as_ref();
-        let given = given.and_then(|addresses| addresses.0.get(&node_id));
-        let endpoint = given.map(|address| address.endpoint(&listener));
-        let endpoint = endpoint.or_else(|| old(node_id));
-        let endpoint = endpoint.ok_or(PlanRefusal::NoAddress(node_id))?;
-        voters.push(Voter::new(node_id, Uuid::ZERO, endpoint));
-    }
+    let mut voters = with_addresses(quorum, &plan.voter_ids, circumstances)?;
+    let listener = listener(records, circumstances)?;
     let surviving = voters
         .iter()
         .filter(|voter| plan.survivor(voter.node_id).is_some());
     let stays = |voter: &&Voter| {
-        old(voter.node_id).is_some_and(|old| old.address() == voter.endpoint.address())
+        recorded_endpoint(records, voter.node_id, &listener)
+            .is_some_and(|old| old.address() == voter.endpoint.address())
     };
     let (all, staying) = (
         surviving.clone().count(),
@@ -90,6 +76,40 @@ pub(super) fn choose(
     }
     plan.voters = Some(VoterSet::new(voters)?);
     Ok(())
+}
+
+/// Returns the voters of a dynamic quorum, still without directory ids.
+pub(crate) fn with_addresses(
+    quorum: &Quorum<'_>,
+    ids: &BTreeSet<i32>,
+    circumstances: &Circumstances,
+) -> Result<Vec<Voter>, PlanRefusal> {
+    let records = quorum.records();
+    if records.is_empty() && circumstances.new_addresses.is_none() {
+        return Err(PlanRefusal::AddressesNotKnown);
+    }
+    let listener = listener(records, circumstances)?;
+    let old = |node_id| recorded_endpoint(records, node_id, &listener);
+    let mut voters = Vec::new();
+    for &node_id in ids {
+        let given = circumstances.new_addresses.as_ref();
+        let given = given.and_then(|addresses| addresses.0.get(&node_id));
+        let endpoint = given.map(|address| address.endpoint(&listener));
+        let endpoint = endpoint.or_else(|| old(node_id));
+        let endpoint = endpoint.ok_or(PlanRefusal::NoAddress(node_id))?;
+        voters.push(Voter::new(node_id, Uuid::ZERO, endpoint));
+    }
+    Ok(voters)
+}
+
+fn listener(
+    records: &[RecordedVoter],
+    circumstances: &Circumstances,
+) -> Result<ListenerName, PlanRefusal> {
+    let given = circumstances.listener_name.clone();
+    given
+        .or_else(|| common_listener(records))
+        .ok_or(PlanRefusal::ListenerNotKnown)
 }
 
 /// Returns the only listener that all voters have. A record does not say which of several is the
@@ -143,7 +163,7 @@ fn digest(plan: &Plan<'_>, voters: &[Voter]) -> Sha256 {
 }
 
 /// A new directory id keeps a lost disk that turns up from voting.
-fn derived_id(facts: Sha256, node_id: i32) -> Uuid {
+pub(crate) fn derived_id(facts: Sha256, node_id: i32) -> Uuid {
     let digest = facts.chain_update(node_id.to_be_bytes()).finalize();
     let mut bytes = digest.first_chunk::<16>().copied().unwrap_or_default();
     // The id is then not reserved, and its text does not begin with a dash.

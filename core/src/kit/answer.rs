@@ -1,0 +1,106 @@
+//! The result of a command as a value. `docs/schema/restore.schema.json` describes it as JSON.
+
+use alloc::format;
+use alloc::string::{String, ToString as _};
+use alloc::vec::Vec;
+
+use serde::Serialize;
+
+use super::Step;
+use super::error::KitError;
+use super::forecast::Forecast;
+use crate::format::{Failure, Remark, SCHEMA};
+use crate::json::encoded;
+use crate::remedy::command_with;
+use crate::{Code, ExitCode};
+
+/// What a command has found and done.
+#[derive(Debug, Serialize)]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct Answer {
+    schema: u32,
+    step: &'static str,
+    /// The exit code of the program.
+    pub exit_code: ExitCode,
+    pub(super) node_id: Option<i32>,
+    pub(super) plan_id: Option<String>,
+    pub(super) forecast: Option<Forecast>,
+    /// The nodes of which the kit has no current receipt.
+    pub(super) awaited_nodes: Vec<i32>,
+    /// The result in words, by paragraphs.
+    pub summary: Vec<String>,
+    /// The losses, and what else to know.
+    pub notes: Vec<Remark>,
+    /// What to do now.
+    pub next: Vec<Next>,
+    /// Why the command was refused, or has failed.
+    pub error: Option<Failure>,
+}
+
+/// A next step.
+#[derive(Debug, Serialize)]
+#[non_exhaustive]
+pub struct Next {
+    /// What to do.
+    pub text: String,
+    /// The command, with capital words for what only the operator knows.
+    pub command: Option<String>,
+}
+
+impl Answer {
+    pub(super) const fn new(step: &Step) -> Self {
+        Self {
+            schema: SCHEMA,
+            step: match step {
+                Step::Collect { .. } => "collect",
+                Step::Plan(_) => "plan",
+                Step::Apply { .. } => "apply",
+                Step::Verify => "verify",
+            },
+            exit_code: ExitCode::Success,
+            node_id: None,
+            plan_id: None,
+            forecast: None,
+            awaited_nodes: Vec::new(),
+            summary: Vec::new(),
+            notes: Vec::new(),
+            next: Vec::new(),
+            error: None,
+        }
+    }
+
+    /// Returns the answer as JSON, on one line and without control characters.
+    pub fn to_json(&self) -> String {
+        encoded(self)
+    }
+
+    pub(super) fn say(&mut self, text: impl Into<String>) {
+        self.summary.push(text.into());
+    }
+
+    pub(super) fn note(&mut self, code: Code, text: impl Into<String>) {
+        self.notes.push(Remark::new(code, text.into()));
+    }
+
+    pub(super) fn then(&mut self, text: impl Into<String>, command: Option<String>) {
+        self.next.push(Next {
+            text: text.into(),
+            command,
+        });
+    }
+
+    pub(super) fn fail(&mut self, error: &KitError) {
+        self.exit_code = error.code().exit_code();
+        self.error = Some(Failure::new(error.code(), error.to_string(), error.path()));
+    }
+}
+
+pub(super) fn command(step: &str, kit: &str) -> Option<String> {
+    let rest = if step == "apply" {
+        "--node-id N DIR..."
+    } else {
+        ""
+    };
+    command_with(&format!("krabka-format restore {step}"), kit, rest)
+}

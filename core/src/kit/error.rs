@@ -1,0 +1,198 @@
+//! The reasons why a command is refused, or stops.
+
+use alloc::string::String;
+
+use crate::Code;
+use crate::filesystem::FsError;
+use crate::ids::Uuid;
+use crate::repair::RepairError;
+use crate::restore::error::RestoreRefusal;
+use crate::rules::quorum::recovery::PlanRefusal;
+use crate::shown::Shown;
+
+#[derive(Debug, thiserror::Error)]
+pub(super) enum KitError {
+    // The kit
+    #[error("{} is no kit. The first restore collect makes one of a new or empty folder.", Shown(.0))]
+    NoKit(String),
+    #[error("The kit {} lies in a log directory, where it would stop the node. Put it elsewhere.", Shown(.0))]
+    InLogDirectory(String),
+    #[error("{} is a kit inside the kit. Move its entries one level up.", Shown(.0))]
+    Nested(String),
+    #[error("{} is missing, cut short or changed. Copy the kit again.", Shown(.0))]
+    Damaged(String),
+    #[error(
+        "{} has version {version}, which this release does not read. Use one release for all steps.",
+        Shown(path)
+    )]
+    Version { path: String, version: u32 },
+    #[error("{} would have more than 1 GiB, which is the limit of a kit's reports and plans.", Shown(.0))]
+    TooLarge(String),
+    // The order of the steps
+    #[error("The kit has no survivor. Run restore collect on each.")]
+    NothingCollected,
+    #[error("The kit has no plan. Run restore plan, and copy the kit from there.")]
+    NotPlanned,
+    #[error(
+        "The kit has other reports than its plan was made from. Merge all copies of it, and run \
+             restore plan again."
+    )]
+    PlanOutdated,
+    #[error("Start no node: the kit has no current receipt of {0}.")]
+    ReceiptsMissing(String),
+    #[error(
+        "These directories have applied plan {} as node {node_id}, and it has not started. Go on \
+             with that plan, or first run restore apply with --undo and that node's id.",
+        Shown(plan)
+    )]
+    Pending { plan: String, node_id: i32 },
+    #[error(
+        "Node {0} has run since its disks were collected, or they have changed. If the restored \
+             cluster runs, leave it so. Otherwise, collect all survivors again, and plan again."
+    )]
+    Changed(i32),
+    #[error(
+        "Node {0} has applied this plan before, but not on these directories. If that was on the \
+             wrong machine, run restore apply --undo there. If the cluster has run since, begin anew \
+             with restore collect and a new kit."
+    )]
+    AppliedBefore(i32),
+    #[error(
+        "These directories have no restore to undo: none was applied, or the node has run since."
+    )]
+    NothingToUndo,
+    // A node
+    #[error("The node is running on {}. Stop all nodes, and keep them from restarting.", Shown(.0))]
+    Running(String),
+    #[error("{} is given twice, or lies in another log directory.", Shown(.0))]
+    Overlapping(String),
+    #[error(
+        "{} belongs to node {found}, and not to node {given}. Check the machine, and keep it as it is.",
+        Shown(path)
+    )]
+    OtherNode {
+        path: String,
+        found: i32,
+        given: i32,
+    },
+    #[error(
+        "These directories have no records. Check the paths and the mounts. A node that has lost all \
+             its disks is not collected: it only applies the plan."
+    )]
+    NothingToCollect,
+    #[error(
+        "The broker has a log directory with the id {0}, which is not given. Give all of them. If \
+             that disk is lost, give the empty directory that replaces it."
+    )]
+    DirectoryLeftOut(Uuid),
+    #[error(
+        "{0}. A restore does not mend that. Ask krabka-format doctor about this node, and collect it \
+             afterwards."
+    )]
+    Unfit(String),
+    #[error("{} has records, but no topic id. Copy partition.metadata from another replica of the topic, \
+             and collect again.", Shown(.0))]
+    NoTopicId(String),
+    #[error(
+        "The plan has no part for node {given}. It is for {planned}. If this node has records, \
+             collect it, and plan again."
+    )]
+    NoPart { given: i32, planned: String },
+    #[error("The plan takes this disk for lost, but it has {}. Keep it. If the node has survived or has \
+             run, collect it, and plan again. Otherwise, give it an empty directory.", Shown(.0))]
+    NotEmpty(String),
+    #[error(
+        "These are not the log directories that node {0} had in the earlier steps. Give the same \
+             ones, in the same order."
+    )]
+    OtherDirectories(i32),
+    #[error("apply needs --node-id, or a configuration with -c.")]
+    NoNodeId,
+    // A plan
+    #[error(transparent)]
+    Plan(#[from] PlanRefusal),
+    #[error(
+        "The kit has no report of {0}, which the cluster knows as a broker. Run restore collect there. \
+             Name a broker in --lost-brokers only if all its disks are lost."
+    )]
+    BrokersUnseen(String),
+    #[error(
+        "--retired-brokers has node {0}, which is a voter. Restore it, and remove it afterwards."
+    )]
+    RetiredVoter(i32),
+    #[error("{0}. Keep all disks. Collect into a new kit, and only the nodes of your cluster.")]
+    NotOneCluster(String),
+    #[error(
+        "No survivor has a sound metadata log. {0}. Keep all disks, and ask krabka-format doctor."
+    )]
+    NoSoundLog(String),
+    #[error(
+        "The plan was not stored, since it takes readable records out of service. To accept just \
+             these losses, run it again with --accept-loss={0}"
+    )]
+    LossNotAccepted(String),
+    #[error(transparent)]
+    Restore(#[from] RestoreRefusal),
+    #[error(transparent)]
+    Repair(#[from] RepairError),
+    #[error(transparent)]
+    File(#[from] FsError),
+}
+
+impl KitError {
+    pub(super) const fn code(&self) -> Code {
+        match self {
+            Self::NoKit(_)
+            | Self::InLogDirectory(_)
+            | Self::Nested(_)
+            | Self::Damaged(_)
+            | Self::Version { .. }
+            | Self::TooLarge(_) => Code::KitUnusable,
+            Self::NothingCollected
+            | Self::NotPlanned
+            | Self::PlanOutdated
+            | Self::ReceiptsMissing(_) => Code::StepMissing,
+            Self::Pending { .. } => Code::RestorePending,
+            Self::Changed(_) | Self::AppliedBefore(_) | Self::NothingToUndo => Code::NodeChanged,
+            Self::Running(_) => Code::Locked,
+            Self::Overlapping(_)
+            | Self::OtherNode { .. }
+            | Self::NothingToCollect
+            | Self::DirectoryLeftOut(_)
+            | Self::Unfit(_)
+            | Self::NoTopicId(_)
+            | Self::NoPart { .. }
+            | Self::NotEmpty(_)
+            | Self::OtherDirectories(_) => Code::NodeUnfit,
+            Self::NoNodeId => Code::Usage,
+            Self::Plan(_)
+            | Self::BrokersUnseen(_)
+            | Self::RetiredVoter(_)
+            | Self::NotOneCluster(_)
+            | Self::NoSoundLog(_) => Code::NoPlan,
+            Self::LossNotAccepted(_) => Code::LossNotAccepted,
+            Self::Restore(error) => error.code(),
+            Self::Repair(error) => error.code(),
+            Self::File(error) => error.fault.code(),
+        }
+    }
+
+    pub(super) fn path(&self) -> Option<&str> {
+        match self {
+            Self::NoKit(path)
+            | Self::InLogDirectory(path)
+            | Self::Nested(path)
+            | Self::Damaged(path)
+            | Self::Version { path, .. }
+            | Self::TooLarge(path)
+            | Self::Running(path)
+            | Self::Overlapping(path)
+            | Self::OtherNode { path, .. }
+            | Self::NoTopicId(path)
+            | Self::NotEmpty(path)
+            | Self::File(FsError { path, .. }) => Some(path),
+            Self::Repair(error) => error.path(),
+            _ => None,
+        }
+    }
+}

@@ -1,0 +1,372 @@
+#!/bin/sh
+# Finishes a restore in the running cluster. `krabka-format restore plan` has written it.
+# shellcheck disable=SC2016 # The programs for awk have their own variables.
+set -euf
+umask 077
+export LC_ALL=C
+
+usage() {
+    cat <<'USAGE'
+Usage: sh finish.sh --bootstrap-server HOST:PORT [--command-config FILE]
+                    [--abort] [--release TOPIC]... [--release-all]
+
+Run it with the rights of a super user, once the nodes have started. Kafka's
+tools have to be in PATH, or in KAFKA_HOME/bin. It can run at any time, and
+again: each step waits for its own conditions.
+
+  --abort          abort the transactions that an earlier run has named
+  --release TOPIC  let deletion and compaction of this topic go on
+  --release-all    the same for all topics
+
+Exit codes: 0 done; 1 a tool has failed; 2 wrong flags or another cluster;
+            3 it needs your decision; 4 too early: run it again.
+USAGE
+}
+
+say() { printf '%s\n' "$*" | tr -c '[:print:]\n' '?' | fold -s -w 80; }
+
+# stop CODE TEXT
+stop() {
+    say "$2" >&2
+    exit "$1"
+}
+
+read_flags() {
+    server='' client='' aborts=false released=' '
+    while [ $# -gt 0 ]; do
+        case $1,$# in
+        --abort,*) aborts=true ;;
+        --release-all,*) released="$released* " ;;
+        --help,* | -h,*) usage && exit ;;
+        --bootstrap-server=*) server=${1#*=} ;;
+        *,1) usage >&2 && exit 2 ;;
+        --bootstrap-server,*) server=$2 && shift ;;
+        --command-config,*) client=$2 && shift ;;
+        --release,*) released="$released$2 " && shift ;;
+        *) usage >&2 && exit 2 ;;
+        esac
+        shift
+    done
+    [ -n "$server" ] || { usage >&2 && exit 2; }
+}
+
+# attempt NAME ARGUMENT...: runs one of Kafka's tools, and leaves its output in $work/NAME.
+attempt() {
+    name=$1 flag=--command-config
+    shift
+    [ "$name" != console-consumer ] || flag=--consumer.config
+    program=$(command -v "kafka-$name.sh" || command -v "kafka-$name") ||
+        stop 2 "kafka-$name.sh is not in PATH. Set KAFKA_HOME."
+    "$program" --bootstrap-server "$server" ${client:+"$flag" "$client"} "$@" \
+        </dev/null >"$work/$name" 2>"$work/errors" || return
+    # This one exits with 0 after some errors.
+    [ "$name" != consumer-groups ] || ! grep -q '^Error' "$work/errors" "$work/$name"
+}
+
+tool() { attempt "$@" || give_up; }
+
+give_up() {
+    say "$(cat "$work/errors" "$work/$name" | grep -v '^[[:space:]]*at ' | tail -n 5)" >&2
+    stop 1 "kafka-$name has failed. Once all nodes run, run this script again."
+}
+
+# fact KIND: prints the rows of that kind, without it.
+fact() { sed -n "s/^$1 //p" "$work/facts"; }
+
+# A step that is done stays so, since the operator may change the same settings afterwards.
+is_done() { [ -e "$results/$1.done" ]; }
+mark_done() { : >"$results/$1.done"; }
+
+require_this_restore() {
+    tool metadata-quorum describe --status
+    cluster=$(sed -n 's/^ClusterId: *//p' "$work/metadata-quorum")
+    epoch=$(sed -n 's/^LeaderEpoch: *//p' "$work/metadata-quorum")
+    [ "$cluster" = "$(fact cluster)" ] || stop 2 "$server belongs to another cluster than this kit."
+    if ! { [ "$epoch" -ge "$(fact epoch)" ] && [ "$epoch" -lt "$(fact later-epoch)" ]; }; then
+        stop 2 "This cluster does not run on the restored log of this kit."
+    fi
+}
+
+# Writes the rows "topic NAME", "setting TOPIC KEY VALUE", "leader ID", "unserved NAME" and "behind NAME".
+describe_topics() {
+    tool topics --describe
+    awk -F '\t' -v retired=",$(fact retired | tr '\n' ,)" '
+        function field(label,    at) {
+            for (at = 1; at <= NF; at++)
+                if (index($at, label ": ") == 1) return substr($at, length(label) + 3)
+            return ""
+        }
+        /^Topic: / {
+            topic = field("Topic"); sub(/ +$/, "", topic); least = 1
+            print "topic", topic
+            list = field("Configs"); sub(/compact, *delete|delete, *compact/, "compact+delete", list)
+            for (left = split(list, settings, ","); left > 0; left--) {
+                if (split(settings[left], pair, "=") != 2) continue
+                print "setting", topic, pair[1], pair[2]
+                if (pair[1] == "min.insync.replicas") least = pair[2] + 0
+            }
+        }
+        field("Partition") != "" {
+            expected = 0; in_sync = 0; isr = "," field("Isr") ","
+            for (left = split(field("Replicas"), replicas, ","); left > 0; left--) {
+                if (index(retired, "," replicas[left] ",")) continue
+                expected++
+                if (index(isr, "," replicas[left] ",")) in_sync++
+            }
+            rows++
+            if (!expected) next
+            name = topic "-" field("Partition"); is_led = field("Leader") ~ /^[0-9]+$/
+            if (is_led) print "leader", field("Leader")
+            if (!is_led || (in_sync < least && in_sync < expected)) print "unserved", name
+            if (in_sync < expected) print "behind", name
+        }
+        END { exit NR > 0 && !rows }' "$work/topics" >"$work/cluster" ||
+        stop 1 "This script does not understand the output of kafka-topics."
+    if [ ! -s "$work/cluster" ] && [ -n "$(fact end | head -n 1)" ]; then
+        stop 4 "kafka-topics shows no topic. Check the rights of this user."
+    fi
+}
+
+found() { sed -n "s/^$1 //p" "$work/cluster"; }
+
+# wait_for_none KIND TEXT
+wait_for_none() {
+    count=$(found "$1" | grep -c .) || return 0
+    stop 4 "Not finished: $count partitions $2, such as $(found "$1" | head -n 1). Run this script again later."
+}
+
+# configs TYPE OWNER ARGUMENT...: an empty owner is the default of all brokers.
+configs() {
+    type=$1 owner=--entity-default
+    [ -z "$2" ] || owner=--entity-name
+    entity=$2
+    shift 2
+    tool configs --entity-type "$type" "$owner" ${entity:+"$entity"} "$@"
+}
+
+# stored TYPE OWNER: writes its own settings to $work/stored. A deleted topic has none.
+stored() {
+    : >"$work/stored"
+    [ "$1" != topics ] || grep -qxF "topic $2" "$work/cluster" || return 0
+    configs "$1" "$2" --describe
+    awk '/ sensitive=/ { print $1 }' "$work/configs" >"$work/stored"
+}
+
+# A throttle slows every replica that is not in sync, so it comes before all waiting.
+remove_throttles() {
+    ! is_done throttles || return 0
+    fact throttle >"$work/rows"
+    while read -r kind who; do
+        stored "$kind" "$who"
+        keys=$(sed -n 's/^\([a-z]*\.replication\.throttled\.[a-z]*\)=.*/\1/p' "$work/stored" | tr '\n' ,)
+        [ -n "$keys" ] || continue
+        configs "$kind" "$who" --alter --delete-config "${keys%,}"
+        say "Removed the replication throttle of ${kind%s} ${who:-defaults}."
+    done <"$work/rows"
+    mark_done throttles
+}
+
+restored_end() {
+    awk -v topic="$1" -v number="$2" '$1 == "end" && $2 "" == topic "" && $3 == number { end = $4 }
+        END { print end ? end : 0 }' "$work/facts"
+}
+
+# A coordinator may fail to end a transaction that it still lists, so those are waited for. A stale one
+# aborts what had been committed.
+wait_for_coordinators() {
+    [ -n "$(fact open)" ] || return 0
+    tool transactions list
+    awk 'NF > 3 && $NF ~ /^(Ongoing|Prepare)/ { print $(NF - 1) }' "$work/transactions" >"$work/ongoing"
+    fact open >"$work/rows"
+    while read -r topic partition producer start; do
+        grep -qxF "topic $topic" "$work/cluster" || continue
+        if [ "$(fact lossy)" = true ] && ! is_done "$topic-$partition-$start-saved"; then
+            save_records "$topic" "$partition" "$start"
+            say "Producer $producer had an open transaction in $topic-$partition, from offset $start. Its commit may be lost. $where"
+            mark_done "$topic-$partition-$start-saved"
+        fi
+        grep -qxF "$producer" "$work/ongoing" || continue
+        tool transactions describe-producers "--topic=$topic" --partition "$partition"
+        if awk '{ print $1, $NF }' "$work/transactions" | grep -qxF "$producer $start"; then
+            say "The coordinator of producer $producer will end its transaction in $topic-$partition at the timeout."
+            is_waiting=true
+        fi
+    done <"$work/rows"
+}
+
+# save_records TOPIC PARTITION START: saves all records from there to the end at the restore.
+save_records() {
+    saved=$results/$1-$2-$3.txt
+    where="The records from there on are in $saved."
+    [ ! -e "$saved" ] || return 0
+    tool console-consumer "--topic=$1" --partition "$2" --offset "$3" --isolation-level read_uncommitted \
+        --max-messages $(($(restored_end "$1" "$2") - $3)) --timeout-ms 20000 \
+        --property print.offset=true --property print.headers=true --property print.key=true
+    if ! grep -q "^Offset:${3}[[:space:]]" "$work/console-consumer"; then
+        where="Its records could NOT be read, and are not saved."
+        return
+    fi
+    sed -n '/^Offset:/,$p' "$work/console-consumer" >"$saved.partial"
+    mv "$saved.partial" "$saved"
+}
+
+# Until it has a marker, a transaction hides all later records from read_committed consumers.
+end_transactions() {
+    ! is_done transactions || return 0
+    is_waiting=false is_undecided=false
+    wait_for_coordinators
+    : >"$work/hanging"
+    for broker in $(found leader | sort -u); do
+        tool transactions find-hanging --broker-id "$broker" --max-transaction-timeout 0
+        grep -q '^Topic.*StartOffset' "$work/transactions" ||
+            stop 1 "This script does not understand the output of kafka-transactions."
+        awk '$2 ~ /^[0-9]+$/ { print $1, $2, $3, $6 }' "$work/transactions" >>"$work/hanging"
+    done
+    sort -u "$work/hanging" >"$work/rows"
+    while read -r topic partition producer start; do
+        # A later one is that of a living producer, which may have ended it just now.
+        [ "$start" -lt "$(restored_end "$topic" "$partition")" ] || continue
+        what="the transaction of producer $producer in $topic-$partition, from offset $start"
+        save_records "$topic" "$partition" "$start"
+        if $aborts && is_done "$topic-$partition-$start"; then
+            tool transactions abort "--topic=$topic" --partition "$partition" --start-offset "$start"
+            say "Aborted $what."
+        else
+            say "No coordinator will end $what. $where"
+            mark_done "$topic-$partition-$start"
+            is_undecided=true
+        fi
+    done <"$work/rows"
+    ! $is_undecided || stop 3 "Not finished: these transactions block read_committed consumers. An abort hides their records, even if they had been committed. Keep what you need, and run this script with --abort."
+    ! $is_waiting || stop 4 "Not finished: keep the clients stopped, and run this script again later."
+    mark_done transactions
+}
+
+# The tool cannot describe such a group, which would skip records once the topic is created again.
+name_groups_without_topic() {
+    grep -q UnknownTopicOrPartition "$work/errors" "$work/consumer-groups" || give_up
+    tool consumer-groups --list
+    cp "$work/consumer-groups" "$work/names"
+    while IFS= read -r group; do
+        attempt consumer-groups --describe "--group=$group" || say "Group $group has offsets in a topic that is lost."
+    done <"$work/names"
+    stop_for_lost_topics
+}
+
+stop_for_lost_topics() {
+    stop 3 "Not finished: create the lost topics again, or delete these groups. Then run this script again."
+}
+
+# Writes "KIND TOPIC PARTITION OFFSET END GROUP" for each offset beyond the end at the restore.
+describe_groups() {
+    attempt consumer-groups --describe --all-groups || name_groups_without_topic
+    awk 'NR == FNR { if ($1 == "end") ends[$2 " " $3] = $4; next }
+        match($0, / +[A-Za-z0-9._-]+ +[0-9]+ +[0-9]+ +([0-9]+|-) +(-?[0-9]+|-) /) {
+            split(substr($0, RSTART, RLENGTH), cell, " ")
+            end = ends[cell[1] " " cell[2]]
+            if (cell[3] + 0 <= end + 0) next
+            kind = cell[4] == "-" ? "absent" : cell[3] + 0 > cell[4] + 0 ? "beyond" : "passed"
+            print kind, cell[1], cell[2], cell[3], end ? end : 0, substr($0, 1, RSTART - 1)
+        }' "$work/facts" "$work/consumer-groups" >"$work/groups"
+}
+
+# A group whose offset is beyond the end skips the new records up to that offset.
+reset_offsets() {
+    ! is_done offsets || return 0
+    describe_groups
+    cp "$work/groups" "$work/before"
+    grep '^beyond ' "$work/before" | cut -d ' ' -f 6- | sort -u >"$work/names"
+    while IFS= read -r group; do
+        while read -r kind topic partition offset end of; do
+            [ "$kind $of" != "beyond $group" ] || printf '%s\n' "$topic,$partition,$end"
+        done <"$work/before" >"$work/offsets.csv"
+        # The second look shows whether it has worked.
+        attempt consumer-groups --reset-offsets "--group=$group" --from-file "$work/offsets.csv" --execute || true
+    done <"$work/names"
+    [ ! -s "$work/names" ] || describe_groups
+    while read -r kind topic partition offset end group; do
+        at="Group $group has offset $offset in $topic-$partition"
+        case $kind,$(fact clients-wait) in
+        beyond,*)
+            ! grep -qxF "$kind $topic $partition $offset $end $group" "$work/groups" ||
+                stop 4 "Not finished: the offsets of group $group could not be set back. Stop its members, wait for their session to end, and run this script again."
+            say "Set group $group back from offset $offset to $end in $topic-$partition."
+            ;;
+        absent,*) say "$at, which is lost, or has no leader." ;;
+        passed,true) say "Warning: $at, which ended at $end. Records have been written since, and the group may have skipped them." ;;
+        esac
+    done <"$work/before"
+    ! grep -q '^absent ' "$work/before" || stop_for_lost_topics
+    mark_done offsets
+}
+
+# Before all replicas are in sync, an unclean election can erase a partition.
+allow_unclean_elections() {
+    ! is_done elections || return 0
+    fact unclean >"$work/rows"
+    while read -r change kind who; do
+        stored "$kind" "$who"
+        grep -qx unclean.leader.election.enable=false "$work/stored" || continue
+        configs "$kind" "$who" --alter "$change"
+        say "Put unclean.leader.election.enable back for ${kind%s} ${who:-defaults}."
+    done <"$work/rows"
+    mark_done elections
+}
+
+# A held value is 4000 and the old one in 15 digits. One that begins with 3 or 5 was not set.
+release_cleanup() {
+    found setting | awk '$2 ~ /^(retention\.(ms|bytes)|m(in|ax)\.compaction\.lag\.ms)$/ && length($3) == 19 {
+            if ($3 ~ /^[35]0+$/) { held[$1]; unset[$1] = unset[$1] "," $2 }
+            else if (sub(/^40000*/, "", $3)) { held[$1]; old[$1] = old[$1] "," $2 "=" ($3 == "" ? 0 : $3) }
+        }
+        END { for (topic in held) print topic, "-" old[topic], "-" unset[topic] }' | sort >"$work/rows"
+    is_held=false
+    while read -r topic old unset; do
+        old=${old#-} unset=${unset#-}
+        case $released in
+        *" $topic "* | *" * "*)
+            configs topics "$topic" --alter ${old:+"--add-config=${old#,}"} ${unset:+"--delete-config=${unset#,}"}
+            say "Released $topic."
+            ;;
+        *)
+            policy=$(grep -F "setting $topic cleanup.policy " "$work/cluster" | cut -d ' ' -f 4)
+            own=$(printf %s "${policy:+,cleanup.policy=$policy}$old" | tr , ' ')
+            say "Topic $topic is held. A release goes back to${own:- the defaults of the brokers}."
+            is_held=true
+            ;;
+        esac
+    done <"$work/rows"
+    ! $is_held || say "Disks fill until these topics are released. Their settings may be outdated, and would then delete records. Correct them with kafka-configs, and run this script with --release TOPIC or --release-all. Review users and ACLs too."
+}
+
+main() {
+    read_flags "$@"
+    PATH=${KAFKA_HOME:+$KAFKA_HOME/bin:}$PATH:/opt/kafka/bin
+    work=$(mktemp -d)
+    trap 'rm -r "$work"' EXIT
+    facts >"$work/facts"
+    require_this_restore
+    results=$(dirname -- "$0")/finish-$(fact epoch)
+    mkdir -p -- "$results"
+    describe_topics
+    for topic in $released; do
+        [ "$topic" = '*' ] || grep -qxF "topic $topic" "$work/cluster" || stop 2 "There is no topic $topic."
+    done
+    remove_throttles
+    wait_for_none unserved "lack a leader, or enough replicas in sync"
+    end_transactions
+    reset_offsets
+    say "Clients may run."
+    release_cleanup
+    wait_for_none behind "still fetch from their leaders"
+    allow_unclean_elections
+    $is_held || say "The restore is finished. Remove all copies of the kit: they hold keys."
+}
+
+facts() {
+    cat <<'FACTS'
+@FACTS@
+FACTS
+}
+
+main "$@"

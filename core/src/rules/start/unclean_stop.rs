@@ -1,0 +1,26 @@
+//! A broker with replicas that was not shut down. A power cut takes what it has not synced, and its own
+//! disk may not show that.
+
+use super::{Sight, Start, restored};
+use crate::image::List;
+use crate::problems::partitions as problem;
+use crate::remedy::restore::compare_the_replicas;
+use crate::rules::Consequence::Note;
+use crate::rules::Finding;
+
+pub(super) fn judge(start: &Start<'_>) -> Option<Finding> {
+    if start.is_running || !matches!(start.sight, Sight::OneNode) || restored::is_fresh(start) {
+        return None;
+    }
+    let unclean = start
+        .loaded()
+        .find(|on| !on.disk.is_clean && on.disk.has_partitions())?;
+    let (node_id, topics) = (start.node_id?, start.known_topics()?.iter());
+    let partitions = topics.flat_map(|topic| topic.partitions.values());
+    let mut replicas = partitions.map(|partition| partition.list(List::Replicas));
+    replicas.find(|all| all.len() > 1 && all.contains(&node_id))?;
+    Some(
+        Note.at(unclean.path, problem::unclean_stop())
+            .with(compare_the_replicas()),
+    )
+}

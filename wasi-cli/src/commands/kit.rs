@@ -1,0 +1,266 @@
+//! `krabka-format restore`: the four commands that bring back a stopped cluster.
+
+use clap::builder::NonEmptyStringValueParser;
+use clap::{Args, Parser, Subcommand, value_parser};
+use krabka_format_core::ExitCode;
+use krabka_format_core::doctor::Question;
+use krabka_format_core::kit::{self, Node, Step, Wishes};
+use krabka_format_core::repair::Machine;
+use krabka_format_core::voters::{Addresses, ListenerName};
+
+use super::configuration::ConfigurationArguments;
+use super::directories::{DirectoryArguments, log_directories};
+use super::dump::Printer;
+use crate::console::Console;
+use crate::ending::{close, end_with, print_usage};
+use crate::form::Form;
+use crate::kafka_storage::{Arguments, Command, Flag};
+use crate::process::SystemEntropy;
+use crate::render;
+use crate::usage::Usage;
+
+/// The arguments of `restore`.
+#[derive(Debug, Parser)]
+#[command(
+    name = "restore",
+    bin_name = "krabka-format restore",
+    about = "Brings back a stopped cluster of Apache Kafka from the disks that are left",
+    long_about = None,
+    after_help = END,
+    disable_version_flag = true,
+    disable_help_subcommand = true,
+)]
+pub(crate) struct KitArguments {
+    #[command(subcommand)]
+    step: StepArguments,
+
+    /// Print one JSON object
+    #[arg(id = "step_json", long = "json", global = true)]
+    json: bool,
+}
+
+const END: &str = "\
+Stop all nodes first. KIT is a private folder that you copy between the
+machines. Each command prints the next step.
+
+Examples:
+  krabka-format restore collect kit /var/lib/kafka
+  krabka-format restore plan kit
+  krabka-format restore apply kit --node-id 1 /var/lib/kafka
+  krabka-format restore verify kit
+
+Exit codes:
+  0  the step is done, now or by an earlier run
+  2  the command line does not parse
+  3  refused: no log directory was changed
+  4  the node runs, or reading or writing failed: run it again";
+
+const NATIVE_ONLY: &str = "restore works only in the native program, without --sandbox: WASI shows \
+                           no lock of a node, and cannot keep a kit private";
+
+#[derive(Debug, Subcommand)]
+enum StepArguments {
+    /// On each survivor: adds its report and its metadata log to the kit
+    Collect {
+        #[command(flatten)]
+        node: NodeArguments,
+
+        /// Read only the ends of the partitions. Older damage may then lead
+        #[arg(long)]
+        quick: bool,
+    },
+    /// Anywhere: says what is lost, and stores the plan
+    Plan(PlanArguments),
+    /// On every node: does its part, and adds a receipt
+    Apply {
+        #[command(flatten)]
+        node: NodeArguments,
+
+        /// Take the part back, before the node has started
+        #[arg(long)]
+        undo: bool,
+    },
+    /// Anywhere: exits with 0 only if every node has a current receipt
+    Verify(KitPath),
+}
+
+#[derive(Debug, Args)]
+struct KitPath {
+    /// The folder that travels between the machines
+    #[arg(value_name = "KIT", value_parser = NonEmptyStringValueParser::new())]
+    path: String,
+}
+
+#[derive(Debug, Args)]
+struct NodeArguments {
+    #[command(flatten)]
+    kit: KitPath,
+
+    /// The id of the node
+    #[arg(long, conflicts_with = "configuration", value_name = "ID", value_parser = value_parser!(i32).range(0..))]
+    node_id: Option<i32>,
+
+    #[command(flatten)]
+    directories: DirectoryArguments,
+
+    #[command(flatten)]
+    configuration: ConfigurationArguments,
+}
+
+#[derive(Debug, Args)]
+struct PlanArguments {
+    #[command(flatten)]
+    kit: KitPath,
+
+    /// The brokers that have lost all their disks, separated by commas. A voter that was not
+    /// collected counts as lost anyway
+    #[arg(long, value_name = "IDS", value_delimiter = ',', value_parser = value_parser!(i32).range(0..))]
+    lost_brokers: Vec<i32>,
+
+    /// The brokers that will never start again, and so need no receipt
+    #[arg(long, value_name = "IDS", value_delimiter = ',', value_parser = value_parser!(i32).range(0..))]
+    retired_brokers: Vec<i32>,
+
+    /// All voters afterwards, each as `ID@HOST:PORT`, separated by commas [default: the ids and
+    /// addresses in the log]
+    #[arg(long, value_name = "VOTERS")]
+    new_addresses: Option<Addresses>,
+
+    /// The first entry of controller.listener.names [default: the only one in the log]
+    #[arg(long, value_name = "NAME", value_parser = ListenerName::parse)]
+    controller_listener_name: Option<ListenerName>,
+
+    /// The number of earlier restores that the cluster has run on, and of which no survivor has a trace
+    #[arg(long, value_name = "N", default_value_t = 0)]
+    earlier_restores: u8,
+
+    /// Some survivors are old copies: hold deletion and compaction, whose settings may be outdated
+    #[arg(long)]
+    from_backups: bool,
+
+    /// Take records out of service, as the plan has named them
+    #[arg(long, value_name = "ID")]
+    accept_loss: Option<String>,
+}
+
+/// One command of `restore`.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct KitInvocation {
+    kit: String,
+    step: Step,
+    pub(crate) json: bool,
+}
+
+impl KitArguments {
+    /// Returns the question to `doctor`, if a configuration describes the node.
+    pub(crate) fn configured(&self) -> Option<Arguments> {
+        let (StepArguments::Collect { node, .. } | StepArguments::Apply { node, .. }) = &self.step
+        else {
+            return None;
+        };
+        let mut arguments = node.configuration.for_command(Command::Doctor)?;
+        arguments.set(Flag::Json, self.json);
+        Some(arguments)
+    }
+}
+
+impl NodeArguments {
+    /// No log directory of Kafka has a comma, and a list must not become the name of a new one.
+    fn node(&self) -> Result<Node, Usage> {
+        let (mut paths, _) = self.directories.paths()?;
+        if !paths.is_empty() {
+            paths = log_directories(&paths)?;
+        }
+        Ok(Node {
+            id: self.node_id,
+            paths,
+        })
+    }
+}
+
+impl PlanArguments {
+    fn wishes(self) -> Wishes {
+        let mut wishes = Wishes::default();
+        let circumstances = &mut wishes.circumstances;
+        circumstances.lost_brokers.extend(self.lost_brokers);
+        circumstances.new_addresses = self.new_addresses;
+        circumstances.listener_name = self.controller_listener_name;
+        circumstances.earlier_restores = self.earlier_restores;
+        wishes.retired_brokers.extend(self.retired_brokers);
+        wishes.has_backups = self.from_backups;
+        wishes.accepted_loss = self.accept_loss;
+        wishes
+    }
+}
+
+impl KitInvocation {
+    pub(crate) fn new(arguments: KitArguments, is_sandboxed: bool) -> Result<Self, Usage> {
+        if is_sandboxed || cfg!(target_family = "wasm") {
+            return Err(Usage::new(NATIVE_ONLY));
+        }
+        let (kit, step) = match arguments.step {
+            StepArguments::Collect { node, quick } => (
+                node.kit.path.clone(),
+                Step::Collect {
+                    node: node.node()?,
+                    is_quick: quick,
+                },
+            ),
+            StepArguments::Plan(plan) => (plan.kit.path.clone(), Step::Plan(plan.wishes())),
+            StepArguments::Apply { node, undo } => (
+                node.kit.path.clone(),
+                Step::Apply {
+                    node: node.node()?,
+                    undoes: undo,
+                },
+            ),
+            StepArguments::Verify(kit) => (kit.path, Step::Verify),
+        };
+        Ok(Self {
+            kit,
+            step,
+            json: arguments.json,
+        })
+    }
+
+    /// Returns the same command for the node that a configuration describes.
+    pub(crate) fn of_node(&self, question: Question) -> Self {
+        let mut invocation = self.clone();
+        if let Step::Collect { node, .. } | Step::Apply { node, .. } = &mut invocation.step {
+            (node.id, node.paths) = (question.node_id, question.paths);
+        }
+        invocation
+    }
+}
+
+/// Runs the command, prints its result and the next step, and returns the exit code.
+pub(crate) fn run(
+    invocation: &KitInvocation,
+    form: &dyn Form,
+    console: &mut dyn Console,
+) -> ExitCode {
+    // This keeps the code of a kit out of every .wasm.
+    if cfg!(target_family = "wasm") {
+        return print_usage(&Usage::new(NATIVE_ONLY), console);
+    }
+    let answer = kit::run(
+        &invocation.kit,
+        &invocation.step,
+        &mut Machine {
+            filesystem: form.filesystem(),
+            open_linked: &|path| form.open_input_file(path),
+            entropy: &mut SystemEntropy,
+            now_ms: form.now_ms(),
+            output: &mut Printer::new(form, console),
+        },
+    );
+    if invocation.json {
+        console.print(&render::answer(answer.to_json()));
+    } else {
+        console.print_all(&render::kit_answer(&answer));
+    }
+    match &answer.error {
+        Some(failure) => end_with(failure.code, &render::kit_refusal(failure), console),
+        None => close(answer.exit_code, console),
+    }
+}
