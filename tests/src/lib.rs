@@ -35,6 +35,7 @@
 )]
 
 pub mod accidents;
+pub mod cold;
 pub mod dumped;
 pub mod formatter;
 pub mod forms;
@@ -42,6 +43,7 @@ pub mod fuzz;
 pub mod golden;
 pub mod memory;
 pub mod not_shown;
+pub mod on_disks;
 pub mod platform;
 pub mod random;
 pub mod releases;
@@ -52,3 +54,4 @@ pub mod storage;
 pub mod suite;
 pub mod tree;
 pub mod used_disks;
+pub mod wear;

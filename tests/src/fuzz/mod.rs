@@ -16,6 +16,7 @@ mod directories;
 mod dump;
 mod environment;
 mod jaas;
+mod kit;
 mod manifests;
 mod mask;
 mod messages;
@@ -44,7 +45,7 @@ pub struct Target {
 }
 
 /// Every target.
-pub const TARGETS: [Target; 27] = [
+pub const TARGETS: [Target; 28] = [
     Target::new("at_once", at_once::check),
     Target::new("boots", boot::check),
     Target::new("command_line", command_line::check),
@@ -56,6 +57,7 @@ pub const TARGETS: [Target; 27] = [
     Target::new("features", values::features),
     Target::new("ids", values::ids),
     Target::new("jaas", jaas::check),
+    Target::new("kit", kit::check),
     Target::new("krabka_records", records::krabka),
     Target::new("manifests", manifests::check),
     Target::new("mask", mask::check),

@@ -10,6 +10,7 @@ mod dry;
 mod expected;
 mod faults;
 mod hostile;
+mod kit;
 mod mutation;
 mod plans;
 mod refused;

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use krabka_format_core::filesystem::{ErrorKind, Operation};
+use krabka_format_tests::cold::disk_with;
 use krabka_format_tests::golden::{node_state, shell};
 use krabka_format_tests::memory::{Content, Contents, MemoryFilesystem};
 use krabka_format_tests::platform::MemoryPlatform;
@@ -64,14 +65,6 @@ struct Case {
     command: Vec<String>,
     after: Contents,
     steps: Vec<String>,
-}
-
-fn disk_with(contents: &Contents) -> MemoryFilesystem {
-    let add = |disk: MemoryFilesystem, (path, content): (&String, &Content)| match content {
-        Content::File(bytes) => disk.file(path, bytes.clone()),
-        _ => disk.directory(path),
-    };
-    contents.iter().fold(MemoryFilesystem::new(), add)
 }
 
 impl Case {

@@ -1,0 +1,86 @@
+//! A small stopped cluster in memory, for `restore`.
+
+use std::sync::LazyLock;
+
+use crate::golden::{shell, unpack};
+use crate::memory::{Content, Contents, MemoryFilesystem};
+use crate::platform::MemoryPlatform;
+use crate::tree::Tree;
+
+/// Node 1 is lost. Node 0 has the only `t-0`, with a damaged batch. Node 2 has a damaged `t-1`, and
+/// `t-2` with a tail that a later leader has replaced.
+pub static CLUSTER: LazyLock<Contents> = LazyLock::new(|| {
+    let folder = tempfile::tempdir().expect("a temporary directory");
+    unpack(
+        "cold-clusters/volume-lost9-torn2-4.3.1.tar.gz",
+        folder.path(),
+    );
+    shell(
+        r"rm -rf n2/t-? n?/[eu]-? n?/*/*timeindex n?/repl* ledger.json; mv n1/t-[12] n2; rm -r n1
+          truncate -s 0 n?/*/*.index
+          put() { printf $3 | dd of=$(ls $1/*.log) bs=1 seek=$2 conv=notrunc status=none; }
+          put n0/t-0 65 x; put n2/t-1 65 x; put n0/t-2 15 '\001'
+          truncate -s $((12 + $(od -An -j8 -N4 --endian=big -tu4 n0/t-2/*.log))) n0/t-2/*.log
+          printf '0\n1\n1 0\n' >n0/t-2/leader-epoch-checkpoint",
+        folder.path(),
+    );
+    disk_with(&Tree::of(folder.path()).contents()).contents()
+});
+
+/// The commands that restore it.
+pub const STEPS: [&str; 7] = [
+    "collect /kit /n0",
+    "collect /kit /n2 /new/n2",
+    "plan /kit",
+    "apply /kit --node-id 0 /n0",
+    "apply /kit --node-id 1 /n1/a /n1/b",
+    "apply /kit --node-id 2 /n2 /new/n2",
+    "verify /kit",
+];
+
+/// Returns a disk with these files and directories.
+pub fn disk_with(contents: &Contents) -> MemoryFilesystem {
+    let add = |disk: MemoryFilesystem, (path, content): (&String, &Content)| match content {
+        Content::File(bytes) => disk.file(path, bytes.clone()),
+        _ => disk.directory(path),
+    };
+    contents.iter().fold(MemoryFilesystem::new(), add)
+}
+
+/// Runs `restore`, and returns its exit code and all its lines.
+pub fn restore(disk: &MemoryFilesystem, arguments: &str) -> (u8, String) {
+    let words: Vec<&str> = ["restore"]
+        .into_iter()
+        .chain(arguments.split(' '))
+        .collect();
+    let mut platform = MemoryPlatform::new(disk);
+    (
+        platform.run(&words),
+        [platform.stdout, platform.stderr].concat().join("\n"),
+    )
+}
+
+/// The disks before each step, and after the last.
+pub static STAGES: LazyLock<Vec<Contents>> = LazyLock::new(|| {
+    let disk = disk_with(&CLUSTER);
+    let mut stages = vec![disk.contents()];
+    for step in STEPS {
+        let (code, said) = restore(&disk, step);
+        assert_eq!(code, 0, "{step}: {said}");
+        stages.push(disk.contents());
+    }
+    stages
+});
+
+/// Returns the path of a node's file whose bytes are nowhere on that node any more.
+pub fn lost_file(now: &Contents) -> Option<&'static String> {
+    let is_lost = |(path, content): &(&String, &Content)| {
+        let count = |all: &Contents| {
+            all.iter()
+                .filter(|(other, same)| other.get(..3) == path.get(..3) && same == content)
+                .count()
+        };
+        now.get(*path) != Some(content) && count(now) < count(&CLUSTER)
+    };
+    CLUSTER.iter().find(is_lost).map(|(path, _)| path)
+}

@@ -1,0 +1,67 @@
+//! What power cuts and bad disks do to the replicas of a node, drawn by a seed.
+
+use std::fs;
+use std::path::{Path, PathBuf};
+
+use crate::random::Random;
+
+fn entries(folder: &Path) -> Vec<PathBuf> {
+    let all = fs::read_dir(folder).into_iter().flatten();
+    let mut all: Vec<PathBuf> = all.map(|entry| entry.expect("an entry").path()).collect();
+    all.sort();
+    all
+}
+
+/// Lists the segments with bytes of each partition.
+fn partitions(disk: &Path) -> Vec<Vec<PathBuf>> {
+    let is_segment = |path: &PathBuf| {
+        path.extension().is_some_and(|it| it == "log")
+            && !path.to_string_lossy().contains("__cluster_metadata")
+            && path.metadata().is_ok_and(|it| it.len() > 0)
+    };
+    let segments = |folder: &PathBuf| entries(folder).into_iter().filter(is_segment).collect();
+    entries(disk)
+        .iter()
+        .map(segments)
+        .filter(|all: &Vec<_>| !all.is_empty())
+        .collect()
+}
+
+/// Cuts the last segment of most partitions. Half of the disks also lose what would show that.
+pub fn tear(disk: &Path, random: &mut Random) {
+    let is_silent = random.below(2) == 0;
+    for last in partitions(disk).iter().filter_map(|all| all.last()) {
+        let bytes = fs::read(last).expect("a segment");
+        let kept = bytes.len() * random.below(130).min(100) / 100;
+        fs::write(last, &bytes[..kept]).expect("a segment");
+        if is_silent {
+            for file in [
+                last.with_extension("index"),
+                last.with_extension("timeindex"),
+                disk.join("replication-offset-checkpoint"),
+            ] {
+                fs::write(file, "").expect("a small file");
+            }
+        }
+    }
+}
+
+/// In about half of the partitions, changes a byte of a segment, zeroes some, cuts it, or removes it.
+pub fn damage(disk: &Path, random: &mut Random) {
+    for segments in partitions(disk) {
+        let segment = &segments[random.below(segments.len() as u64)];
+        let mut bytes = fs::read(segment).expect("a segment");
+        let at = bytes.len() * random.below(1000) / 1000;
+        match random.below(8) {
+            0 => bytes[at] ^= 0x10,
+            1 => bytes[at..].iter_mut().take(150).for_each(|byte| *byte = 0),
+            2 => bytes.truncate(at),
+            3 => {
+                fs::remove_file(segment).expect("a segment");
+                continue;
+            }
+            _ => continue,
+        }
+        fs::write(segment, bytes).expect("a segment");
+    }
+}
