@@ -20,6 +20,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.ConsumerGroupListing;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewPartitions;
@@ -34,7 +35,6 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AccessControlEntry;
@@ -62,6 +62,7 @@ public final class Ledger {
 
     private final Queue<String> acknowledged = new ConcurrentLinkedQueue<>();
     private Producer<String, String> load;
+    private Producer<String, String> transactional;
     private Thread loader;
     private int written;
 
@@ -87,6 +88,11 @@ public final class Ledger {
         switch (text(call, "call")) {
             case "write": return write(call);
             case "beginLoad": return beginLoad(call);
+            case "beginTransaction": return beginTransaction(call);
+            case "commitTransaction":
+                transactional.commitTransaction();
+                transactional.close();
+                return true;
             case "acknowledged": return endLoad();
             default: break;
         }
@@ -117,8 +123,7 @@ public final class Ledger {
             case "setting": return setting(admin, call);
             case "partitions": return partitions(admin);
             case "quorum": return quorum(admin.describeMetadataQuorum().quorumInfo().get());
-            case "electUnclean":
-                return admin.electLeaders(ElectionType.UNCLEAN, Set.of(partition(text(call, "partition")))).all().get();
+            case "groups": return groups(admin);
             case "read": return read(admin, call);
             default: throw new IllegalArgumentException("no such call: " + call.get("call"));
         }
@@ -213,6 +218,30 @@ public final class Ledger {
         }
     }
 
+    /** Returns the topics in which each group has offsets. */
+    private static Object groups(Admin admin) throws Exception {
+        Map<String, Object> groups = new TreeMap<>();
+        for (ConsumerGroupListing group : admin.listConsumerGroups().all().get()) {
+            groups.put(group.groupId(), admin.listConsumerGroupOffsets(group.groupId())
+                .partitionsToOffsetAndMetadata().get().keySet().stream().map(TopicPartition::topic).toList());
+        }
+        return groups;
+    }
+
+    private Object beginTransaction(JsonNode call) {
+        Map<String, Object> config = config(call);
+        config.put("transactional.id", text(call, "topic"));
+        config.put("transaction.timeout.ms", 2 * PATIENCE_MS);
+        transactional = new KafkaProducer<>(config, new StringSerializer(), new StringSerializer());
+        transactional.initTransactions();
+        transactional.beginTransaction();
+        for (int number = 0; number < 6; number++) {
+            send(transactional, call);
+        }
+        transactional.flush();
+        return true;
+    }
+
     /** Goes on writing until the call "acknowledged". */
     private Object beginLoad(JsonNode call) {
         load = producer(call);
@@ -232,6 +261,9 @@ public final class Ledger {
 
     /** Returns the entries since the last call. */
     private Object endLoad() throws InterruptedException {
+        if (transactional != null) {
+            transactional.close(Duration.ZERO);
+        }
         if (load != null) {
             loader.interrupt();
             load.close(Duration.ZERO);
@@ -247,7 +279,7 @@ public final class Ledger {
         String topic = text(call, "topic");
         String value = "value-" + written;
         int partition = written++ % producer.partitionsFor(topic).size();
-        producer.send(new ProducerRecord<>(topic, partition, null, value), (stored, error) -> {
+        producer.send(new ProducerRecord<>(topic, partition, value, value), (stored, error) -> {
             if (error == null) {
                 acknowledged.add("record " + topic + "-" + partition + " " + stored.offset() + " " + value);
             }
@@ -261,6 +293,8 @@ public final class Ledger {
         config.put("delivery.timeout.ms", 4 * PATIENCE_MS);
         // Many small batches, so that damage in the middle of a segment leaves some behind it.
         config.put("batch.size", 200);
+        // A new leader may take the second batch, and then refuses the first for good.
+        config.put("max.in.flight.requests.per.connection", 1);
         return new KafkaProducer<>(config, new StringSerializer(), new StringSerializer());
     }
 
@@ -282,6 +316,7 @@ public final class Ledger {
         Map<String, Object> config = config(call);
         config.put("default.api.timeout.ms", PATIENCE_MS);
         config.put("auto.offset.reset", "earliest");
+        config.put("isolation.level", "read_committed");
         config.put("fetch.max.wait.ms", 50);
         Consumer<String, String> consumer = new KafkaConsumer<>(config, new StringDeserializer(), new StringDeserializer());
         try {

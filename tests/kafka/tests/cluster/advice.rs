@@ -7,18 +7,15 @@ use serde_json::{Value, json};
 
 use crate::cluster::{Cluster, Quorum, VOTERS};
 use crate::ledger::{Ledger, Partition};
-use crate::segments::{self, LOG};
+use crate::segments::LOG;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Step {
     /// A reason, or a condition that holds in every trial.
     Nothing,
-    StartOthers,
     Wait,
     CheckTopics,
     CheckReplica,
-    Elect,
-    CopyPartition,
     CopyTopicId,
     DropPartition,
     DropLog,
@@ -27,22 +24,23 @@ enum Step {
     Format,
     ReplaceVoter,
     StartLast,
-    StartAgain,
 }
 
 /// Every sentence of the advice about other nodes.
-const SENTENCES: [(&str, Step); 27] = [
+const SENTENCES: [(&str, Step); 23] = [
+    ("Keep this node down", Step::Nothing),
     (
-        "Keep this node down, and start all nodes whose disks are whole",
-        Step::StartOthers,
-    ),
-    (
-        "Wait until they serve, and kafka-topics --describe shows this node as the leader of no \
-         partition",
+        "If the other nodes run, wait until kafka-topics --describe shows another leader for each \
+         partition that it shares with them",
         Step::Wait,
     ),
     (
-        "Go on only if it shows every topic that the cluster had: other voters may have founded a \
+        "If they do not run, or such a partition gets no leader, stop all nodes, and use \
+         krabka-format restore instead",
+        Step::Nothing,
+    ),
+    (
+        "Go on only if the cluster has every topic that it had: other voters may have founded a \
          new one",
         Step::CheckTopics,
     ),
@@ -50,26 +48,6 @@ const SENTENCES: [(&str, Step); 27] = [
         "Go on only if another node leads it, and krabka-format dump --verify finds that replica \
          sound",
         Step::CheckReplica,
-    ),
-    (
-        "If a damaged partition then has no leader, run kafka-leader-election --election-type \
-         unclean for it",
-        Step::Elect,
-    ),
-    (
-        "If a damaged partition then has no leader, hold no unclean election: it may choose a \
-         replica that is behind",
-        Step::Nothing,
-    ),
-    (
-        "Instead, compare the last batches of its replicas with kafka-dump-log, by leader epoch and \
-         then by offset",
-        Step::Nothing,
-    ),
-    (
-        "If another replica is ahead, move this node's directory of the partition away, and copy \
-         the latest one in its place",
-        Step::CopyPartition,
     ),
     (
         "Before the start, copy the file from another replica of the topic",
@@ -104,10 +82,6 @@ const SENTENCES: [(&str, Step); 27] = [
         Step::ReplaceVoter,
     ),
     ("Start this node last", Step::StartLast),
-    (
-        "If a partition then still has no leader, start the node a second time",
-        Step::StartAgain,
-    ),
     (
         "Without the file, the node could vote twice in one epoch",
         Step::Nothing,
@@ -193,15 +167,6 @@ impl Operator<'_> {
             }
         }
         self.cluster.start(&self.cluster.nodes());
-        let may_start_again = all
-            .iter()
-            .any(|advice| advice.steps.contains(&Step::StartAgain));
-        // Ten looks take three seconds, in which the node reports its directories.
-        if may_start_again && (0..10).all(|_| !self.leaderless(&[]).is_empty()) {
-            self.cluster.stop(&[self.node]);
-            self.cluster.start(&[self.node]);
-            self.done.push("second start");
-        }
         true
     }
 
@@ -209,23 +174,13 @@ impl Operator<'_> {
         let node = self.node;
         match step {
             // Several findings may have steps. The node starts after all of them.
-            Step::Nothing | Step::StartLast | Step::StartAgain => {}
-            Step::StartOthers => self.cluster.start(&self.others()),
-            Step::Wait => until("other leaders", || {
-                let mut all = self.ledger.describe(self.cluster).into_values();
-                all.all(|row| row.leader() != Some(node)).then_some(())
-            }),
+            Step::Nothing | Step::StartLast => {}
+            Step::Wait => return self.has_other_leaders(),
             Step::CheckTopics => {
                 let shown = self.ledger.describe(self.cluster);
                 return shown.keys().eq(&self.ledger.partitions);
             }
             Step::CheckReplica => return self.damaged(paths).iter().all(|row| self.is_sound(row)),
-            Step::Elect => self.elect(paths),
-            Step::CopyPartition => {
-                for name in self.leaderless(paths) {
-                    self.copy_partition(&name);
-                }
-            }
             Step::CopyTopicId => {
                 for path in paths {
                     let (name, other) = (partition_in(path).unwrap(), self.other_broker());
@@ -252,9 +207,18 @@ impl Operator<'_> {
         true
     }
 
-    fn others(&self) -> Vec<u32> {
-        let all = self.cluster.nodes().into_iter();
-        all.filter(|id| *id != self.node).collect()
+    fn has_other_leaders(&mut self) -> bool {
+        if self.cluster.is_stopped() {
+            return false;
+        }
+        let own = until("the node to lead nothing", || {
+            let all = self.damaged(&[]);
+            all.values()
+                .all(|row| row.leader() != Some(self.node))
+                .then_some(all)
+        });
+        own.values()
+            .all(|row| row.leader().is_some() || row.replicas.len() == 1)
     }
 
     fn other_broker(&self) -> u32 {
@@ -288,31 +252,6 @@ impl Operator<'_> {
         let verify = |leader| format!("krabka-format dump --verify n{leader}/d?/{name}");
         let leader = row.leader();
         leader.is_some_and(|leader| self.cluster.home.bash(&verify(leader)).exit == 0)
-    }
-
-    fn elect(&mut self, paths: &[String]) {
-        for name in self.leaderless(paths) {
-            let partition = json!({"partition": name});
-            self.ledger.call(self.cluster, "electUnclean", &partition);
-            self.done.push("election");
-        }
-        until("the elected leaders", || {
-            self.leaderless(paths).is_empty().then_some(())
-        });
-    }
-
-    fn copy_partition(&mut self, name: &str) {
-        let replica = |id| segments::replica(self.cluster, id, name);
-        let own = replica(self.node).map(|(end, _)| end);
-        let latest = self.others().into_iter().filter_map(replica).max();
-        if let Some((_, folder)) = latest.filter(|(end, _)| Some(*end) > own) {
-            self.run(&format!(
-                "to=d1; for d in d1 d2; do
-                     if [ -e $d/{name} ]; then to=$d; mv $d/{name} $(mktemp -dp .); fi
-                 done; cp -a {folder} $to"
-            ));
-            self.done.push("copied partition");
-        }
     }
 
     fn copy_log(&mut self) {

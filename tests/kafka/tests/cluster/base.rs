@@ -73,10 +73,10 @@ impl Base {
     pub(crate) fn filling(
         mut cluster: Cluster,
         history: History,
-        before_stop: impl FnOnce(&Cluster, &mut Ledger),
+        before_stop: impl FnOnce(&mut Cluster, &mut Ledger),
     ) -> Self {
         let mut ledger = Ledger::fill(&mut cluster, history);
-        before_stop(&cluster, &mut ledger);
+        before_stop(&mut cluster, &mut ledger);
         ledger.close(&mut cluster, history);
         assert!(ledger.size() >= 608, "{}", ledger.size());
         cluster.keep();
@@ -84,6 +84,17 @@ impl Base {
             cluster,
             ledger,
             history,
+            failures: Vec::new(),
+        }
+    }
+
+    /// Takes disks that another cluster has written.
+    pub(crate) fn of_disks(mut cluster: Cluster) -> Self {
+        cluster.keep();
+        Self {
+            ledger: Ledger::new(&cluster),
+            cluster,
+            history: History::Killed,
             failures: Vec::new(),
         }
     }

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
 use std::{env, thread};
 
-use krabka_format_kafka_tests::cluster::{Host, Phase, Settings, tool};
+use krabka_format_kafka_tests::cluster::{Client, Host, Phase, Settings, tool};
 use krabka_format_kafka_tests::release::Release;
 use krabka_format_tests::storage::Home;
 use serde_json::{Value, json};
@@ -73,14 +73,20 @@ pub(crate) struct Cluster {
     pub(crate) quorum: Quorum,
     members: BTreeMap<u32, Member>,
     running: BTreeSet<u32>,
+    pub(crate) voters: [u32; 3],
+    _tools: Client,
     pub(crate) home: Home,
 }
 
 impl Cluster {
-    /// Formats the nodes.
-    pub(crate) fn new(release: Release, roles: Roles, quorum: Quorum) -> Self {
+    /// The first three nodes are the voters.
+    pub(crate) fn unformatted(
+        release: Release,
+        roles: Roles,
+        quorum: Quorum,
+        nodes: &[u32],
+    ) -> Self {
         let home = Home::of(release.version());
-        let last = if roles == Roles::Combined { 3 } else { 6 };
         let member = |id| Member {
             settings: on_free_ports(roles, id, &home),
             kept: None,
@@ -90,13 +96,22 @@ impl Cluster {
             release,
             roles,
             quorum,
-            members: (1..=last).map(|id| (id, member(id))).collect(),
+            members: nodes.iter().map(|id| (*id, member(*id))).collect(),
+            voters: *nodes.first_chunk().unwrap(),
+            _tools: crate::tools::install(release, &home),
             running: BTreeSet::new(),
             home,
         };
         for id in cluster.nodes() {
             cluster.configure(id);
         }
+        cluster
+    }
+
+    /// Formats the nodes.
+    pub(crate) fn new(release: Release, roles: Roles, quorum: Quorum) -> Self {
+        let last = if roles == Roles::Combined { 3 } else { 6 };
+        let cluster = Self::unformatted(release, roles, quorum, &(1..=last).collect::<Vec<_>>());
         let founder = |id| format!("{}:{id}QIDBAUGBwgJCgsMDQ4PEA", cluster.voter(id));
         let founders = format!("-I {}", VOTERS.map(founder).join(","));
         for id in cluster.nodes() {
@@ -112,7 +127,7 @@ impl Cluster {
 
     /// Returns the voters, as in `controller.quorum.voters`.
     pub(crate) fn voters(&self) -> String {
-        VOTERS.map(|id| self.voter(id)).join(",")
+        self.voters.map(|id| self.voter(id)).join(",")
     }
 
     fn voter(&self, id: u32) -> String {
@@ -120,7 +135,9 @@ impl Cluster {
     }
 
     fn configure(&mut self, id: u32) {
-        let addresses = VOTERS.map(|id| self.members[&id].settings.controller_address());
+        let addresses = self
+            .voters
+            .map(|id| self.members[&id].settings.controller_address());
         let voters = self.voters();
         let [first, second] = ["d1", "d2"].map(|disk| format!("{}/{disk}", self.directory(id)));
         let settings = &mut self.members.get_mut(&id).unwrap().settings;
@@ -198,9 +215,13 @@ impl Cluster {
         self.members.keys().copied().collect()
     }
 
+    pub(crate) fn is_stopped(&self) -> bool {
+        self.running.is_empty()
+    }
+
     pub(crate) fn brokers(&self) -> [u32; 3] {
         match self.roles {
-            Roles::Combined => VOTERS,
+            Roles::Combined => self.voters,
             Roles::Dedicated => [4, 5, 6],
         }
     }
@@ -285,17 +306,6 @@ impl Cluster {
         addresses.collect::<Vec<_>>().join(",")
     }
 
-    /// Runs the tool with this main class against the brokers. Spaces separate its arguments.
-    pub(crate) fn administer(&self, main: &str, arguments: &str) {
-        let client = self.client();
-        let mut all = vec![
-            "--bootstrap-server",
-            client["bootstrap.servers"].as_str().unwrap(),
-        ];
-        all.extend(arguments.split(' '));
-        tool::succeed(self.release, self.home.path(), main, &all);
-    }
-
     /// Runs `kafka-metadata-quorum` with the configuration of a controller.
     pub(crate) fn metadata_quorum(&self, id: u32, command: &[&str]) {
         let (controllers, file) = (self.controllers(), format!("node-{id}.properties"));
@@ -311,9 +321,9 @@ impl Cluster {
 
 fn on_free_ports(roles: Roles, id: u32, home: &Home) -> Settings {
     match (roles, id) {
-        (Roles::Combined, _) => Settings::combined(id, home.path()),
+        (Roles::Combined, ..=3) => Settings::combined(id, home.path()),
         (Roles::Dedicated, 1..=3) => Settings::controller(id, home.path()),
-        (Roles::Dedicated, _) => Settings::broker(id, home.path()),
+        _ => Settings::broker(id, home.path()),
     }
 }
 
@@ -322,5 +332,5 @@ fn troubles(log: &str) -> String {
     let routine = [" INFO ", " = ", "could not be established", "\tat "];
     let is_routine = |line: &&str| routine.iter().any(|text| line.contains(text));
     let lines: Vec<&str> = log.lines().filter(|line| !is_routine(line)).collect();
-    lines[lines.len().saturating_sub(40)..].join("\n")
+    lines[lines.len().saturating_sub(12)..].join("\n")
 }

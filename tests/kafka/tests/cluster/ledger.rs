@@ -56,13 +56,23 @@ pub(crate) struct Contents {
 const GROUPS: [&str; 2] = ["early", "late"];
 
 impl Ledger {
-    /// Starts the cluster, and fills it.
-    pub(crate) fn fill(cluster: &mut Cluster, history: History) -> Self {
-        let mut ledger = Self {
+    pub(crate) fn new(cluster: &Cluster) -> Self {
+        Self {
             client: Client::of(cluster.release, cluster.home.path(), "Ledger"),
             entries: BTreeSet::new(),
             partitions: BTreeSet::new(),
-        };
+        }
+    }
+
+    pub(crate) fn records(&self) -> impl Iterator<Item = &str> {
+        self.entries
+            .iter()
+            .filter_map(|it| it.strip_prefix("record "))
+    }
+
+    /// Starts the cluster, and fills it.
+    pub(crate) fn fill(cluster: &mut Cluster, history: History) -> Self {
+        let mut ledger = Self::new(cluster);
         let (nodes, brokers) = (cluster.nodes(), cluster.brokers());
         // The last combined node has no quorum to hand its partitions to.
         let controlled = &brokers[..if cluster.roles == Roles::Combined {
@@ -206,7 +216,7 @@ impl Ledger {
         self.configure(cluster, key, "987654321");
     }
 
-    fn acknowledged(&mut self) -> BTreeSet<String> {
+    pub(crate) fn acknowledged(&mut self) -> BTreeSet<String> {
         let entries = self.client.succeed(&json!({}), "acknowledged", json!({}));
         serde_json::from_value(entries).unwrap()
     }
@@ -217,14 +227,12 @@ impl Ledger {
         until(call, || {
             match self.client.call(config, call, members.clone()) {
                 Ok(value) => Some(value),
-                Err(refusal) => match &*refusal.error {
-                    "TopicExistsException" | "ElectionNotNeededException" => Some(Value::Null),
-                    _ => {
-                        println!("  ({call}: {refusal})");
-                        sleep(Duration::from_secs(1));
-                        None
-                    }
-                },
+                Err(refusal) if refusal.error == "TopicExistsException" => Some(Value::Null),
+                Err(refusal) => {
+                    println!("  ({call}: {refusal})");
+                    sleep(Duration::from_secs(1));
+                    None
+                }
             }
         })
     }

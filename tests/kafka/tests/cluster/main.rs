@@ -2,11 +2,10 @@
 //!
 //! A real cluster acknowledges records, group offsets, users, ACLs and settings, and is stopped. A
 //! trial damages disks, follows what the program prints, and then looks for every entry of that
-//! ledger. Who leads after a cold start depends on the node ids, so each trial runs for every choice
-//! of the node.
+//! ledger.
 //!
 //! Each trial runs once. `make test-nodes SUITE=cluster` runs the table of one damaged node, and
-//! `make test-nodes SUITE=recovery` that of restored quorums. `DAMAGE=NodeLost` chooses a part.
+//! `make test-nodes SUITE=recovery` that of restores. `DAMAGE=NodeLost` chooses a part.
 //! `FAILED_DISKS=FOLDER` keeps the disks and the logs of each trial that fails.
 #![allow(
     clippy::disallowed_methods,
@@ -23,3 +22,4 @@ mod living;
 mod recovery;
 mod segments;
 mod table;
+mod tools;

@@ -4,8 +4,6 @@ use std::fs::{self, OpenOptions};
 use std::io::Write as _;
 use std::path::PathBuf;
 
-use crate::cluster::Cluster;
-
 /// The metadata log, in the folder of a node.
 pub(crate) const LOG: &str = "d1/__cluster_metadata-0";
 
@@ -49,14 +47,6 @@ pub(crate) fn last_batch(folder: &str) -> Option<End> {
             });
         }
         last
-    })
-}
-
-/// Returns the end and the folder of a node's replica of a partition.
-pub(crate) fn replica(cluster: &Cluster, id: u32, partition: &str) -> Option<(End, String)> {
-    ["d1", "d2"].into_iter().find_map(|disk| {
-        let folder = format!("{}/{disk}/{partition}", cluster.directory(id));
-        Some((last_batch(&folder)?, folder))
     })
 }
 

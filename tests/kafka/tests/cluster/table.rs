@@ -11,7 +11,7 @@ use crate::base::{Base, ask_quorum};
 use crate::cluster::{Cluster, Quorum, Roles, VOTERS};
 use crate::damage::Damage;
 use crate::ledger::History;
-use crate::recovery::{Disaster, Order};
+use crate::recovery::{Disaster, Order, steps};
 
 /// Runs the commands that `doctor` prints, and returns its answer after them.
 fn ask_doctor(cluster: &Cluster, node: u32) -> Value {
@@ -48,13 +48,14 @@ impl Base {
             node,
             done: Vec::new(),
         };
-        if advice.is_empty() || !operator.follow(&advice) {
-            // With all replicas in sync, there must be a way. Otherwise only a backup is left.
-            assert_ne!(self.history, History::Killed, "no way: {answer:#}");
-            let restore = format!("rm -r n{node} && cp -a base/n{node} .");
-            self.cluster.home.bash(&restore).says(0, "");
+        assert!(!advice.is_empty(), "{answer:#}");
+        let gone = (is_there.exit != 0).then_some(solo.as_str());
+        if !operator.follow(&advice) {
+            self.cluster.stop(&self.cluster.nodes());
+            steps::restore(&self.cluster, "");
             self.cluster.start(&self.cluster.nodes());
-            return format!("needs a backup, {}", self.assert_all_kept(None));
+            steps::finish(&self.cluster, "--release-all");
+            return format!("restored, {}", self.assert_all_kept(gone));
         }
         if matches!(damage, Damage::NodeLost | Damage::MetadataDiskLost) {
             // Now that the node has the log, its directory id can be compared with the voter set.
@@ -64,7 +65,7 @@ impl Base {
         }
         let mut done = operator.done;
         done.dedup();
-        let kept = self.assert_all_kept((is_there.exit != 0).then_some(&solo));
+        let kept = self.assert_all_kept(gone);
         format!("{kept} {done:?}")
     }
 
@@ -95,15 +96,42 @@ impl Base {
             let mut all = ledger.describe(cluster).into_values();
             all.all(|row| row.leader() != Some(node)).then_some(())
         });
-        cluster.stop(&others);
     }
 
-    fn advice(mut self, damages: &[Damage], nodes: &[u32]) -> Self {
-        for damage in damages {
-            for node in nodes {
-                let what = format!("{damage:?}, node {node}");
-                self.trial(&what, |base| base.follow(*damage, *node));
-            }
+    /// Damages the brokers in turn, while all nodes are stopped.
+    fn when_stopped(mut self, damages: &[Damage]) -> Self {
+        for (damage, node) in damages
+            .iter()
+            .zip(self.cluster.brokers().into_iter().cycle())
+        {
+            self.trial(&format!("{damage:?}, node {node}"), |base| {
+                base.follow(*damage, node)
+            });
+        }
+        self
+    }
+
+    /// Damages the brokers in turn, while the other nodes run.
+    fn when_running(mut self, damages: &[Damage]) -> Self {
+        for (damage, node) in damages
+            .iter()
+            .zip(self.cluster.brokers().into_iter().cycle())
+        {
+            self.trial(
+                &format!("{damage:?}, node {node} of a running cluster"),
+                |base| {
+                    base.start_as_it_was();
+                    // After a kill, Kafka would cut the log at that batch.
+                    if *damage == Damage::BatchDamaged {
+                        base.cluster.stop(&[node]);
+                    } else {
+                        base.cluster.kill(&[node]);
+                    }
+                    let row = base.follow(*damage, node);
+                    assert!(!row.starts_with("restored"), "the other nodes had to stop");
+                    row
+                },
+            );
         }
         self
     }
@@ -121,7 +149,7 @@ fn neither_a_restore_nor_a_node_without_its_partitions_erases_anything() {
     .open_transaction()
     .recovery(Disaster::OnlySurvivor(1), Order::RestoredFirst)
     .with_living_clients()
-    .advice(&[Damage::PartitionsRemoved], &[2])
+    .when_stopped(&[Damage::PartitionsRemoved])
     .assert_passed();
 }
 
@@ -156,6 +184,7 @@ fn killed(release: Release) {
     let damages = [
         Damage::PartitionsRemoved,
         Damage::SegmentsShort,
+        Damage::BatchDamaged,
         Damage::EpochsDamaged,
         Damage::DataDiskLost,
         Damage::VoteDamaged,
@@ -166,7 +195,7 @@ fn killed(release: Release) {
         Damage::NodeLost,
     ];
     Base::new(release, Roles::Combined, Quorum::Dynamic, History::Killed)
-        .advice(&damages, &VOTERS)
+        .when_running(&damages)
         .assert_passed();
 }
 
@@ -177,7 +206,7 @@ fn stopped(release: Release) {
         Damage::NodeLost,
     ];
     Base::new(release, Roles::Combined, Quorum::Static, History::Stopped)
-        .advice(&damages, &VOTERS)
+        .when_stopped(&damages)
         .assert_passed();
 }
 
@@ -188,7 +217,8 @@ fn uneven(release: Release) {
         Damage::MetadataDiskLost,
     ];
     Base::new(release, Roles::Combined, Quorum::Static, History::Uneven)
-        .advice(&damages, &VOTERS)
+        .when_stopped(&damages)
+        .when_running(&[Damage::MetadataLogDamaged])
         .assert_passed();
 }
 
@@ -205,7 +235,7 @@ fn restarted(release: Release) {
 
 fn dedicated_killed(release: Release) {
     Base::new(release, Roles::Dedicated, Quorum::Dynamic, History::Killed)
-        .advice(&[Damage::MetadataLogDamaged], &[4, 5, 6])
+        .when_running(&[Damage::MetadataLogDamaged])
         .assert_passed();
 }
 

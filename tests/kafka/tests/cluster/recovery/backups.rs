@@ -2,11 +2,11 @@
 
 use krabka_format_kafka_tests::cluster::until;
 use krabka_format_kafka_tests::release::Release;
-use serde_json::{Value, json};
+use serde_json::json;
 
-use super::steps::{self, Evidence, Question, Restored};
+use super::steps::{self, Restored};
 use super::{Disaster, Order};
-use crate::base::Base;
+use crate::base::{Base, ask_quorum};
 use crate::cluster::{Cluster, Quorum, Roles, VOTERS};
 use crate::ledger::History;
 use crate::living::Living;
@@ -46,7 +46,7 @@ impl Base {
     }
 
     fn start_and_go_on(&mut self, restored: &Restored, living: &mut Living) -> String {
-        let starts = self.start_in(Order::Mixed, &restored.nodes);
+        let starts = self.start_and_finish(Order::Mixed, restored);
         format!("{}, started {starts}", self.assert_clients_go_on(living))
     }
 
@@ -54,10 +54,7 @@ impl Base {
     fn controllers_from_backups(&mut self) -> String {
         let mut living = self.a_day_later();
         self.cluster.run("rm -r n[123]; cp -a base/n[123] .");
-        let question = Question::about(self.cluster.nodes()).by(Evidence::Reports);
-        let restored = steps::ask_and_follow(&mut self.cluster, &question);
-        assert_behind(&restored);
-        assert_eq!(restored.nodes, VOTERS);
+        let restored = restore_voters_behind(&self.cluster);
         self.start_and_go_on(&restored, &mut living)
     }
 
@@ -71,16 +68,15 @@ impl Base {
                 "rm -r n{id}/{LOG}; cp -a base/n1/{LOG} n{id}/d1; rm n{id}/{LOG}/quorum-state"
             ));
         }
-        let question = steps::lose(&self.cluster, Disaster::OnlySurvivor(1));
-        let restored = steps::ask_and_follow(&mut self.cluster, &question.by(Evidence::Reports));
+        let restored = steps::follow(&mut self.cluster, Disaster::OnlySurvivor(1));
         let kept = json!([
             {"topic": "grown", "partitions": [1]},
             {"topic": "__transaction_state", "partitions": [0]},
             {"topic": "again", "partitions": [0, 1]},
             {"topic": "late", "partitions": [0, 1]},
         ]);
-        assert_eq!(restored.report["keptTopics"], kept);
-        assert_eq!(restored.report["losses"], json!([]));
+        assert_eq!(restored.forecast["keptTopics"], kept);
+        assert_eq!(restored.forecast["losses"], json!([]));
         let result = self.start_and_go_on(&restored, &mut living);
         let retention = json!({"topic": "late", "key": "retention.ms"});
         assert_eq!(self.ledger.call(&self.cluster, "setting", &retention), "-1");
@@ -100,8 +96,7 @@ impl Base {
 
     /// After a restore, two nodes come back with the disks that they had before it.
     fn old_disks(&mut self) -> String {
-        let question = steps::lose(&self.cluster, Disaster::OnlySurvivor(1));
-        let restored = steps::ask_and_follow(&mut self.cluster, &question);
+        let restored = steps::follow(&mut self.cluster, Disaster::OnlySurvivor(1));
         self.start_and_judge(&restored, Order::Mixed);
         let (mut living, written) = Living::start(&self.cluster);
         self.ledger.add(&self.cluster, written);
@@ -109,17 +104,16 @@ impl Base {
         self.cluster.kill(&VOTERS);
         self.cluster
             .run("rm -r n1 n2; mv aside/kept/n1 aside/lost/n2 .");
-        let restored = steps::ask_and_follow(&mut self.cluster, &Question::about(VOTERS.into()));
-        assert_behind(&restored);
-        assert_eq!(restored.nodes, [1, 2]);
+        let restored = restore_voters_behind(&self.cluster);
         self.start_and_go_on(&restored, &mut living)
     }
 }
 
-fn assert_behind(restored: &Restored) {
-    let plan: &Value = &restored.plan;
+fn restore_voters_behind(cluster: &Cluster) -> Restored {
+    let plan = ask_quorum(cluster, "n?/d?");
     assert_eq!(plan["exitCode"], 3, "{plan:#}");
     assert_eq!(plan["findings"][0]["code"], "voters-behind", "{plan:#}");
+    steps::restore(cluster, "")
 }
 
 fn backups(release: Release, quorum: Quorum) {

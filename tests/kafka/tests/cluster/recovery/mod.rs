@@ -1,16 +1,19 @@
-//! The trials in which a quorum is restored.
+//! The trials in which a cluster is restored.
 //!
-//! No entry is excused: the ledger has only what was acknowledged while a surviving replica was in
-//! sync. `KRABKA_FORMAT_SEED=7` draws other orders of starts.
+//! `audit` judges the seeded and the recorded disasters. In the others,
+//! no entry is excused: the ledger has only what was acknowledged while a surviving replica was in
+//! sync. `KRABKA_FORMAT_SEED=7` draws other disasters, and other orders of starts.
 
+mod accidents;
+mod audit;
 mod backups;
 mod out_of_sync;
+mod recorded;
 mod special;
 mod stale;
 mod starts;
-mod steps;
+pub(crate) mod steps;
 mod table;
-mod torn;
 
 use krabka_format_kafka_tests::cluster::until;
 use serde_json::{Value, json};
@@ -20,7 +23,7 @@ pub(crate) use starts::Order;
 use crate::base::Base;
 use crate::cluster::VOTERS;
 use crate::living::Living;
-use steps::{Evidence, Restored};
+use steps::Restored;
 
 /// What happens to the cluster.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -50,19 +53,26 @@ impl Base {
     /// Adds the trial of a whole recovery.
     pub(crate) fn recovery(mut self, disaster: Disaster, order: Order) -> Self {
         self.trial(&format!("{disaster:?}, {order:?}"), |base| {
-            let restored = steps::follow(&mut base.cluster, disaster, Evidence::Directories);
+            let restored = steps::follow(&mut base.cluster, disaster);
             base.start_and_judge(&restored, order)
         });
         self
     }
 
+    /// Returns the order of the starts.
+    fn start_and_finish(&mut self, order: Order, restored: &Restored) -> String {
+        let starts = self.start_in(order, &restored.empty);
+        steps::finish(&self.cluster, "--release-all");
+        starts
+    }
+
     fn start_and_judge(&mut self, restored: &Restored, order: Order) -> String {
-        let starts = self.start_in(order, &restored.nodes);
+        let starts = self.start_and_finish(order, restored);
         format!("{}, started {starts}", self.assert_recovered(None))
     }
 
     /// Starts the cluster on its undamaged disks.
-    fn start_as_it_was(&mut self) {
+    pub(crate) fn start_as_it_was(&mut self) {
         self.cluster.start(&self.cluster.nodes());
         self.ledger.wait_until_in_sync(&self.cluster, &|_| true);
     }

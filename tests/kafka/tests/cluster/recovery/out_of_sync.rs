@@ -11,16 +11,15 @@ use crate::ledger::History;
 impl Base {
     /// Broker 6 has died after broker 5, and so has more of the topic `split`.
     fn out_of_sync(&mut self) -> String {
-        let question = steps::lose(&self.cluster, Disaster::MajorityAndBrokerLost);
-        let restored = steps::ask_and_follow(&mut self.cluster, &question);
-        let losses = restored.report["losses"].as_array().unwrap();
+        let restored = steps::follow(&mut self.cluster, Disaster::MajorityAndBrokerLost);
+        let losses = restored.forecast["losses"].as_array().unwrap();
         for loss in [
             json!({"topic": "solo4", "partitions": [0], "replicas": [], "cause": "noReplica"}),
             json!({"topic": "split", "partitions": [0], "replicas": [6], "cause": "outOfSync"}),
         ] {
             assert!(losses.contains(&loss), "{loss} is not in {losses:?}");
         }
-        let starts = self.start_in(Order::RestoredFirst, &restored.nodes);
+        let starts = self.start_and_finish(Order::RestoredFirst, &restored);
         let kept = self.assert_recovered(Some("solo4-0"));
         self.ledger.write(&self.cluster, "solo4", 1);
         format!("{kept}, started {starts}")

@@ -7,7 +7,7 @@ use krabka_format_kafka_tests::release::Release;
 use serde_json::json;
 
 use super::starts::PAST_TIMEOUTS;
-use super::steps::{self, Evidence, Restored};
+use super::steps::{self, Restored};
 use super::{Disaster, Order};
 use crate::base::{Base, ask_quorum};
 use crate::cluster::{Cluster, Quorum, Roles, VOTERS};
@@ -23,53 +23,30 @@ const END_TRANSACTION: &[u8] = b"\x01\x18\x00\x00";
 const REMOVE_USER: &[u8] = b"\x01\x16\x00\x06early\x01\x00";
 
 impl Base {
-    fn restore_from(&mut self, survivor: u32, evidence: Evidence) -> Restored {
-        steps::follow(
-            &mut self.cluster,
-            Disaster::OnlySurvivor(survivor),
-            evidence,
-        )
+    fn restore_from(&mut self, survivor: u32) -> Restored {
+        steps::follow(&mut self.cluster, Disaster::OnlySurvivor(survivor))
     }
 
-    /// Undoes each setting of the restore, with the commands of `docs/RESTORE.md`.
-    fn put_back_unclean_elections(&mut self, restored: &Restored) {
-        let configs = match self.cluster.release {
-            Release::V3_9_1 => "kafka.admin.ConfigCommand",
-            _ => "org.apache.kafka.tools.ConfigCommand",
-        };
-        for setting in restored.report["uncleanElections"].as_array().unwrap() {
-            let kind = setting["entityType"].as_str().unwrap();
-            let owner = match setting["entityName"].as_str().unwrap() {
-                "" => "--entity-default".into(),
-                name => format!("--entity-name {name}"),
-            };
-            let change = if setting["wasStored"] == true {
-                format!("--add-config {UNCLEAN}=true")
-            } else {
-                format!("--delete-config {UNCLEAN}")
-            };
-            let arguments = format!("--alter --entity-type {kind} {owner} {change}");
-            self.cluster.administer(configs, &arguments);
-        }
+    /// The script also runs before the survivor is up.
+    fn with_unclean_elections(&mut self, survivor: u32) -> String {
+        let restored = self.restore_from(survivor);
+        self.cluster.start(&restored.empty);
+        let early = steps::run_script(&self.cluster, "sh", "--abort --release-all");
+        assert!([1, 4].contains(&early.exit), "{early:?}");
+        sleep(PAST_TIMEOUTS);
+        self.start_and_finish(Order::Mixed, &restored);
         let topic = json!({"topic": "ledger", "key": UNCLEAN});
         until("the setting to be in force again", || {
             (self.ledger.call(&self.cluster, "setting", &topic) == "true").then_some(())
         });
+        self.assert_recovered(None)
     }
 
-    fn with_unclean_elections(&mut self, survivor: u32) -> String {
-        let restored = self.restore_from(survivor, Evidence::Directories);
-        let starts = self.start_in(Order::RestoredFirst, &restored.nodes);
-        self.ledger.wait_until_in_sync(&self.cluster, &|_| true);
-        self.put_back_unclean_elections(&restored);
-        format!("{}, started {starts}", self.assert_recovered(None))
-    }
-
-    /// Shows that the judge sees the loss from which the changed setting protects.
+    /// Shows that the judge sees the loss from which the script protects.
     fn with_unclean_elections_too_early(&mut self) -> String {
-        let restored = self.restore_from(1, Evidence::Directories);
-        self.cluster.start(&restored.nodes);
-        self.put_back_unclean_elections(&restored);
+        let restored = self.restore_from(1);
+        self.cluster.start(&restored.empty);
+        self.ledger.configure(&self.cluster, UNCLEAN, "true");
         sleep(PAST_TIMEOUTS);
         self.cluster.start(&VOTERS);
         let lost = self.ledger.lost(&self.cluster, None).len();
@@ -80,11 +57,9 @@ impl Base {
     /// Appends records to the log of node 2, which neither the plan nor the run may then take.
     fn assert_refused(&self, records: &[&[u8]], cause: &str) -> String {
         segments::append(&format!("{}/{LOG}", self.cluster.directory(2)), records);
-        for evidence in [Evidence::Directories, Evidence::Reports] {
-            let answer = ask_quorum(&self.cluster, &evidence.of(&self.cluster, 2));
-            let why = answer["recovery"]["refused"].as_str().unwrap_or_default();
-            assert!(why.contains(cause), "{answer:#}");
-        }
+        steps::ask(&self.cluster, "collect aside/kit -c node-2.properties");
+        let answer = steps::ask(&self.cluster, "plan aside/kit");
+        assert!(answer["error"].to_string().contains(cause), "{answer:#}");
         let restore = "krabka-format --kafka-layout --restore-from n2/d1 --node-id 1 \
                        --log-dir aside/new --lost-nodes 1,3";
         let ran = self.cluster.home.bash(restore);
@@ -119,18 +94,19 @@ impl Base {
             "cd {log}; ls | grep -v -e '^{end:020}-' -e quorum-state -e partition.metadata | xargs rm
              : > {end:020}.log"
         ));
-        let restored = self.restore_from(3, Evidence::Directories);
+        let restored = self.restore_from(3);
         self.start_and_judge(&restored, Order::Mixed)
     }
 
     /// The restored cluster runs and takes records. Then the lost disks turn up again.
     fn way_back(&mut self) -> String {
-        let restored = self.restore_from(1, Evidence::Directories);
+        let restored = self.restore_from(1);
         self.start_and_judge(&restored, Order::Mixed);
         self.cluster.stop(&VOTERS);
         self.cluster
             .run("rm -r n?; mv aside/kept/n1 aside/lost/n2 aside/lost/n3 .");
         self.cluster.start(&VOTERS);
+        steps::run_script(&self.cluster, "sh", "").says(2, "not run on the restored log");
         let partitions = self.ledger.describe(&self.cluster);
         assert!(
             partitions.keys().eq(&self.ledger.partitions),
@@ -139,9 +115,69 @@ impl Base {
         self.assert_recovered(None)
     }
 
-    fn by_reports(&mut self) -> String {
-        let restored = self.restore_from(2, Evidence::Reports);
-        let first = self.start_and_judge(&restored, Order::SurvivorsFirst);
+    /// A script runs the commands in `quorum --json`.
+    fn by_released_steps(&mut self) -> String {
+        steps::lose(&self.cluster, Disaster::OnlySurvivor(2));
+        let answer = ask_quorum(&self.cluster, "--log-dir n2/d1,n2/d2");
+        self.cluster.home.write("aside/2.json", answer.to_string());
+        for step in answer["recovery"]["steps"].as_array().unwrap() {
+            if let Some(command) = step["command"].as_str() {
+                let id = &step["nodes"][0];
+                self.cluster.run(&format!(
+                    "FROM=n2/d1 REPORTS=aside DIR=n{id}/d1,n{id}/d2; {command}"
+                ));
+            }
+        }
+        self.start_in(Order::SurvivorsFirst, &[1, 3]);
+        self.assert_recovered(None)
+    }
+
+    /// A group has an offset in a topic that neither the metadata nor a disk has any more.
+    fn with_a_lost_topic(&mut self) -> String {
+        self.start_as_it_was();
+        let topic = json!({"topic": "lost", "assignment": [[1]]});
+        self.ledger.call(&self.cluster, "createTopic", &topic);
+        self.ledger.write(&self.cluster, "lost", 9);
+        self.ledger.call(
+            &self.cluster,
+            "commit",
+            &json!({"group": "g", "partition": "lost-0", "offset": 9}),
+        );
+        self.cluster.stop(&VOTERS);
+        self.cluster
+            .run(&format!("rm -r n2/{LOG}; cp -a base/n2/{LOG} n2/d1"));
+        self.restore_from(2);
+        self.start_as_it_was();
+        steps::run_script(&self.cluster, "OWN_JVM=1 sh", "").says(3, "Group g has offset");
+        self.ledger.call(&self.cluster, "createTopic", &topic);
+        self.ledger.wait_until_in_sync(&self.cluster, &|_| true);
+        let said = steps::finish(&self.cluster, "--release-all");
+        assert!(said.contains("from offset 9 to 0 in lost-0"), "{said}");
+        self.assert_recovered(None)
+    }
+
+    /// The script does not run before the second disaster, and the old commands run again.
+    fn twice(&mut self) -> String {
+        self.restore_from(2);
+        self.start_as_it_was();
+        self.ledger.write(&self.cluster, "ledger", 30);
+        self.ledger.add(&self.cluster, [].into());
+        self.cluster.stop(&VOTERS);
+        self.cluster.run("rm -r n1 n3");
+        for id in VOTERS {
+            for command in [
+                &format!("apply aside/kit -c node-{id}.properties"),
+                "verify aside/kit",
+            ] {
+                assert_eq!(
+                    steps::ask(&self.cluster, command)["exitCode"],
+                    3,
+                    "{command}"
+                );
+            }
+        }
+        let restored = steps::restore(&self.cluster, "");
+        let first = self.start_and_judge(&restored, Order::Mixed);
         self.cluster.stop(&VOTERS);
         self.cluster.start(&VOTERS);
         format!("{first}; after a restart {}", self.assert_recovered(None))
@@ -159,6 +195,7 @@ fn unclean_in_the_file(release: Release, quorum: Quorum) {
     cluster.set_all(UNCLEAN, "true");
     let mut base = Base::filling(cluster, History::Killed, |_, _| {});
     base.trial("UncleanInFile", |base| base.with_unclean_elections(2));
+    base.trial("LostTopic", Base::with_a_lost_topic);
     base.assert_passed();
 }
 
@@ -188,13 +225,14 @@ fn unclean_elections_of_a_topic_take_no_empty_replica() {
 
 #[test]
 #[ignore = "make test-nodes SUITE=recovery"]
-fn restores_from_rare_sources_and_from_reports_and_goes_back() {
+fn restores_from_rare_sources_and_twice_and_goes_back() {
     let mut cluster = Cluster::new(Release::V4_4_0, Roles::Combined, Quorum::Dynamic);
     cluster.set_all("metadata.log.max.record.bytes.between.snapshots", "1");
     let mut base = Base::filling(cluster, History::Killed, |_, _| {});
     base.trial("TransactionAtSnapshot", Base::with_transaction_at_snapshot);
     base.trial("OnlySnapshot", Base::with_only_a_snapshot);
     base.trial("WayBack", Base::way_back);
-    base.trial("Reports", Base::by_reports);
+    base.trial("ReleasedSteps", Base::by_released_steps);
+    base.trial("Twice", Base::twice);
     base.assert_passed();
 }

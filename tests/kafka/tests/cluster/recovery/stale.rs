@@ -3,7 +3,7 @@
 
 use krabka_format_kafka_tests::release::Release;
 
-use super::steps::{self, Evidence, Question};
+use super::steps;
 use super::{Disaster, Order};
 use crate::base::Base;
 use crate::cluster::{Quorum, Roles, VOTERS};
@@ -27,16 +27,16 @@ impl Base {
         living
     }
 
-    fn restore_with(&mut self, living: &mut Living, question: &Question, order: Order) -> String {
-        let restored = steps::ask_and_follow(&mut self.cluster, question);
-        let starts = self.start_in(order, &restored.nodes);
+    fn restore_with(&mut self, living: &mut Living, flags: &str, order: Order) -> String {
+        let restored = steps::restore(&self.cluster, flags);
+        let starts = self.start_and_finish(order, &restored);
         format!("{}, started {starts}", self.assert_clients_go_on(living))
     }
 
     fn stale(&mut self, survivor: u32, order: Order) -> String {
         let mut living = self.outlive(survivor);
-        let question = steps::lose(&self.cluster, Disaster::OnlySurvivor(survivor));
-        self.restore_with(&mut living, &question.by(Evidence::Reports), order)
+        steps::lose(&self.cluster, Disaster::OnlySurvivor(survivor));
+        self.restore_with(&mut living, "", order)
     }
 
     /// The second restore is from a restored node. The third is from the backup before the first, so
@@ -44,20 +44,19 @@ impl Base {
     fn three_restores(&mut self) -> String {
         let mut living = self.outlive(3);
         let before = self.ledger.contents();
-        let question = steps::lose(&self.cluster, Disaster::OnlySurvivor(3));
-        self.restore_with(&mut living, &question, Order::Mixed);
+        steps::lose(&self.cluster, Disaster::OnlySurvivor(3));
+        self.restore_with(&mut living, "", Order::Mixed);
         self.cluster.kill(&VOTERS);
         self.cluster.run("mv aside/kept/n3 aside/first");
 
-        let question = steps::lose(&self.cluster, Disaster::OnlySurvivor(1));
-        let second = self.restore_with(&mut living, &question, Order::Mixed);
+        steps::lose(&self.cluster, Disaster::OnlySurvivor(1));
+        let second = self.restore_with(&mut living, "", Order::Mixed);
         self.cluster.kill(&VOTERS);
 
         self.cluster.run("rm -r n3; mv aside/first n3");
         self.ledger.go_back_to(before);
-        let question = steps::lose(&self.cluster, Disaster::OnlySurvivor(3));
-        let question = question.with("--earlier-restores 2");
-        let third = self.restore_with(&mut living, &question, Order::Mixed);
+        steps::lose(&self.cluster, Disaster::OnlySurvivor(3));
+        let third = self.restore_with(&mut living, "--earlier-restores 2", Order::Mixed);
         format!("second: {second}; third: {third}")
     }
 }

@@ -14,9 +14,9 @@ pub(super) const PAST_TIMEOUTS: Duration = Duration::from_secs(8);
 /// Within each group of nodes, the order and the pauses are drawn.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Order {
-    /// The restored nodes serve, and fence the survivors, before those start.
+    /// The empty nodes start first. As a majority, they serve, and fence the survivors.
     RestoredFirst,
-    /// The survivors try to elect a leader before the restored nodes start.
+    /// The survivors try to elect a leader before the empty nodes start.
     SurvivorsFirst,
     Mixed,
 }
@@ -44,8 +44,11 @@ impl Base {
         };
         let [first, second] = groups;
         let mut started = self.launch_drawn(first, random);
-        if !started.is_empty() {
-            if order == Order::RestoredFirst {
+        if !started.is_empty() && !second.is_empty() {
+            let voters = restored
+                .iter()
+                .filter(|id| self.cluster.voters.contains(id));
+            if order == Order::RestoredFirst && voters.count() > 1 {
                 self.cluster.start(restored);
             }
             sleep(PAST_TIMEOUTS);

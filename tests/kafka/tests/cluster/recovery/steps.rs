@@ -1,287 +1,129 @@
-//! Follows the steps that `quorum` prints, up to the start of the nodes.
+//! Runs the four commands, with a kit for each machine, and then the script.
 
 use std::collections::BTreeSet;
+use std::thread::sleep;
+use std::time::Duration;
 
-use serde::Deserialize;
+use krabka_format_kafka_tests::cluster::until;
+use krabka_format_tests::schema::assert_valid;
+use krabka_format_tests::storage::Ran;
 use serde_json::Value;
 
 use super::Disaster;
-use crate::base::ask_quorum;
-use crate::cluster::{Cluster, VOTERS};
-
-/// What `quorum` gets to see.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Evidence {
-    Directories,
-    /// The answers of runs on single nodes.
-    Reports,
-}
-
-impl Evidence {
-    /// Returns the arguments of `quorum` for a node.
-    pub(super) fn of(self, cluster: &Cluster, id: u32) -> String {
-        let directories = cluster.log_directories(id);
-        if self == Self::Directories {
-            return directories.join(" ");
-        }
-        let report = format!("aside/node-{id}.json");
-        let answer = ask_quorum(cluster, &format!("--log-dir {}", directories.join(",")));
-        cluster.home.write(&report, answer.to_string());
-        report
-    }
-}
-
-/// What the operator asks `quorum`.
-pub(super) struct Question {
-    survivors: Vec<u32>,
-    evidence: Evidence,
-    flags: Vec<String>,
-}
-
-impl Question {
-    pub(super) const fn about(survivors: Vec<u32>) -> Self {
-        Self {
-            survivors,
-            evidence: Evidence::Directories,
-            flags: Vec::new(),
-        }
-    }
-
-    pub(super) fn by(self, evidence: Evidence) -> Self {
-        Self { evidence, ..self }
-    }
-
-    pub(super) fn with(mut self, flag: &str) -> Self {
-        self.flags.push(flag.into());
-        self
-    }
-}
+use crate::cluster::Cluster;
 
 /// The result of the commands.
-#[derive(Debug, Default)]
-pub(super) struct Restored {
-    /// The answer that had the steps.
-    pub(super) plan: Value,
-    /// The nodes that got a restored log.
-    pub(super) nodes: Vec<u32>,
-    /// The member `restored` of each run's report.
-    pub(super) report: Value,
-}
-
-#[derive(Debug, Deserialize)]
-struct Step {
-    text: String,
-    nodes: Vec<u32>,
-    command: Option<String>,
-}
-
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Act {
-    /// It is so already, or a trial does it after the start.
-    Nothing,
-    BackUp,
-    CopySource,
-    CopyAnswers,
-    MoveLogAside,
-    FormatLostNode,
-    FormatController,
-    FormatBesidePartitions,
-    Compare,
-    /// The settings have these addresses already.
-    CheckAddresses,
-    Start,
-}
-
-/// A part of the text of every step.
-const TEXTS: [(&str, Act); 16] = [
-    ("Stop all nodes", Act::Nothing),
-    ("These nodes count as lost", Act::Nothing),
-    ("back up all log directories", Act::BackUp),
-    (
-        "Copy meta.properties and __cluster_metadata-0",
-        Act::CopySource,
-    ),
-    ("set REPORTS to that directory", Act::CopyAnswers),
-    ("all have the same restored log", Act::Compare),
-    ("Running clients go on", Act::Nothing),
-    ("Move its old metadata log aside", Act::MoveLogAside),
-    ("its new, empty log directories", Act::FormatLostNode),
-    ("Make it the only log directory", Act::FormatController),
-    ("set metadata.log.dir to it", Act::FormatBesidePartitions),
-    ("set controller.quorum.voters=", Act::CheckAddresses),
-    (
-        "into controller.quorum.bootstrap.servers",
-        Act::CheckAddresses,
-    ),
-    ("in any order", Act::Start),
-    ("undo that with kafka-configs", Act::Nothing),
-    ("remove the copies", Act::Nothing),
-];
-
-struct Operator<'a> {
-    cluster: &'a mut Cluster,
-    survivors: Vec<u32>,
-    source: u32,
-    /// The survivors' files, as they have to stay.
-    untouched: String,
-    /// The files of each restored log.
-    logs: BTreeSet<String>,
-    restored: Restored,
+#[derive(Debug)]
+pub(crate) struct Restored {
+    /// The nodes that had no disk.
+    pub(crate) empty: Vec<u32>,
+    pub(crate) forecast: Value,
 }
 
 /// Moves the lost disks to `aside/lost`.
-pub(super) fn lose(cluster: &Cluster, disaster: Disaster) -> Question {
-    let lost = disaster.lost_nodes();
-    let mut survivors = cluster.nodes();
-    survivors.retain(|id| !lost.contains(id));
-    let mut question = Question::about(survivors);
+pub(super) fn lose(cluster: &Cluster, disaster: Disaster) {
     cluster.run("rm -rf aside/lost; mkdir aside/lost");
-    for id in &lost {
+    for id in disaster.lost_nodes() {
         cluster.run(&format!("mv n{id} aside/lost"));
-        if !VOTERS.contains(id) {
-            question = question.with(&format!("--lost-brokers {id}"));
-        }
     }
-    question
 }
 
 /// Lets the disaster happen, and restores.
-pub(super) fn follow(cluster: &mut Cluster, disaster: Disaster, evidence: Evidence) -> Restored {
-    let mut question = lose(cluster, disaster).by(evidence);
-    if disaster == Disaster::AddressesChanged {
-        cluster.change_addresses();
-        question = question.with(&format!("--new-addresses {}", cluster.voters()));
+pub(super) fn follow(cluster: &mut Cluster, disaster: Disaster) -> Restored {
+    lose(cluster, disaster);
+    if disaster != Disaster::AddressesChanged {
+        return restore(cluster, "");
     }
-    ask_and_follow(cluster, &question)
+    cluster.change_addresses();
+    restore(cluster, &format!("--new-addresses {}", cluster.voters()))
 }
 
-/// Restores by the printed steps. The backups are then in `aside/kept`.
-pub(super) fn ask_and_follow(cluster: &mut Cluster, question: &Question) -> Restored {
-    cluster.run("cd aside; rm -rf kept from reports; mkdir kept");
-    let survivors = question.survivors.clone();
-    let untouched = files_of(cluster, &survivors);
-    let mut arguments = question.flags.clone();
-    arguments.extend(
-        survivors
-            .iter()
-            .map(|id| question.evidence.of(cluster, *id)),
-    );
-    let answer = ask_quorum(cluster, &arguments.join(" "));
-    let steps = Vec::<Step>::deserialize(&answer["recovery"]["steps"]).unwrap_or_default();
-    let starts = |step: &Step| act_of(step) == Act::Start;
-    assert!(steps.iter().any(starts), "{answer:#}");
-    let mut operator = Operator {
-        cluster,
-        survivors,
-        source: u32::deserialize(&answer["recovery"]["survivor"]).unwrap(),
-        untouched,
-        logs: BTreeSet::new(),
-        restored: Restored::default(),
-    };
-    for step in &steps {
-        operator.take(step);
-    }
-    assert!(operator.logs.len() <= 1, "{:#?}", operator.logs);
-    if !operator.restored.nodes.is_empty() {
-        for member in ["losses", "keptTopics", "strayTopics", "unseenBrokers"] {
-            let (planned, done) = (&answer["recovery"], &operator.restored.report);
-            assert_eq!(
-                planned[member], done[member],
-                "the plan names other {member}"
+pub(super) fn ask(cluster: &Cluster, arguments: &str) -> Value {
+    let answer = cluster
+        .home
+        .bash(&format!("krabka-format restore {arguments} --json"))
+        .json();
+    assert_valid("restore", &answer);
+    answer
+}
+
+#[track_caller]
+fn succeed(cluster: &Cluster, arguments: &str) -> Value {
+    let answer = ask(cluster, arguments);
+    assert_eq!(answer["exitCode"], 0, "{arguments}: {answer:#}");
+    answer
+}
+
+/// Restores from the disks that are there, and accepts what the plan names. The backups are then in
+/// `aside/kept`, and the kit in `aside/kit`.
+pub(crate) fn restore(cluster: &Cluster, flags: &str) -> Restored {
+    cluster.run("cd aside; rm -rf kept kit*; mkdir kept kit");
+    let (mut empty, mut plan) = (Vec::new(), vec![format!("plan aside/kit {flags}")]);
+    for id in cluster.nodes() {
+        if cluster
+            .home
+            .bash(&format!("ls n{id}/d?/meta.properties"))
+            .exit
+            == 0
+        {
+            succeed(
+                cluster,
+                &format!("collect aside/kit{id} -c node-{id}.properties"),
             );
+            cluster.run(&format!(
+                "cp -a n{id} aside/kept; cp -r aside/kit{id}/. aside/kit"
+            ));
+        } else {
+            empty.push(id);
+            plan.extend((!cluster.voters.contains(&id)).then(|| format!("--lost-brokers {id}")));
         }
     }
-    operator.restored.plan = answer;
-    operator.restored
+    let first = ask(cluster, &plan.join(" "));
+    plan.extend(
+        first["forecast"]["lossId"]
+            .as_str()
+            .map(|id| format!("--accept-loss {id}")),
+    );
+    let forecast = succeed(cluster, &plan.join(" "))["forecast"].take();
+    let mut logs = BTreeSet::new();
+    for id in cluster.nodes() {
+        assert_eq!(ask(cluster, "verify aside/kit")["exitCode"], 3);
+        cluster.run(&format!("cp -r aside/kit/. aside/kit{id}"));
+        succeed(
+            cluster,
+            &format!("apply aside/kit{id} -c node-{id}.properties"),
+        );
+        logs.insert(cluster.run(&format!(
+            "cp -r aside/kit{id}/. aside/kit; cd n{id}/d1/__cluster_metadata-0; sha256sum *"
+        )));
+    }
+    assert_eq!(logs.len(), 1, "{logs:#?}");
+    succeed(cluster, "verify aside/kit");
+    Restored { empty, forecast }
 }
 
-fn act_of(step: &Step) -> Act {
-    let known = TEXTS.iter().find(|(text, _)| step.text.contains(text));
-    let (_, act) = known.unwrap_or_else(|| panic!("no trial has followed: {step:?}"));
-    *act
+pub(super) fn run_script(cluster: &Cluster, shell: &str, flags: &str) -> Ran {
+    let servers = &cluster.client()["bootstrap.servers"];
+    cluster.home.bash(&format!(
+        "{shell} aside/kit/finish.sh --bootstrap-server {servers} {flags}"
+    ))
 }
 
-/// Lists the entries of the nodes' log directories, and each file's time and digest.
-fn files_of(cluster: &Cluster, ids: &[u32]) -> String {
-    let list = |id: &u32| {
-        cluster.run(&format!(
-            "find n{id}/d? -printf '%p %m\\n' -type f -printf '%p %T@\\n' -exec sha256sum {{}} + | sort"
-        ))
-    };
-    ids.iter().map(list).collect()
-}
-
-impl Operator<'_> {
-    fn take(&mut self, step: &Step) {
-        let act = act_of(step);
-        let node = || step.nodes[0];
-        let folder = || self.cluster.directory(node());
-        match act {
-            Act::Nothing => assert_eq!(step.command, None),
-            Act::BackUp => {
-                for id in &self.survivors {
-                    self.cluster.run(&format!("cp -a n{id} aside/kept"));
-                }
-            }
-            Act::CopySource => {
-                let source = &self.cluster.log_directories(self.source)[0];
-                self.cluster.run(&format!(
-                    "mkdir -m 700 aside/from
-                     cp -r {source}/{{meta.properties,__cluster_metadata-0}} aside/from"
-                ));
-            }
-            Act::CopyAnswers => {
-                self.cluster.run("mkdir aside/reports");
-                for id in &step.nodes {
-                    let answer = Evidence::Reports.of(self.cluster, *id);
-                    self.cluster.run(&format!("cp {answer} aside/reports"));
-                }
-            }
-            Act::Compare => {
-                let all = self.cluster.nodes().into_iter();
-                let all: Vec<_> = all
-                    .map(|id| Evidence::Reports.of(self.cluster, id))
-                    .collect();
-                let answer = ask_quorum(self.cluster, &all.join(" "));
-                assert_eq!(answer["exitCode"], 0, "{answer:#}");
-                assert_eq!(answer["canElect"], true, "{answer:#}");
-            }
-            Act::MoveLogAside => {
-                self.run(step, "", "");
-                self.untouched = files_of(self.cluster, &self.survivors);
-            }
-            Act::FormatLostNode => self.format(step, &format!("{0}/d1,{0}/d2", folder())),
-            Act::FormatController | Act::FormatBesidePartitions => {
-                let new = format!("{}/new", folder());
-                self.format(step, &new);
-                let key = match act {
-                    Act::FormatController => "log.dirs",
-                    _ => "metadata.log.dir",
-                };
-                self.cluster.set(node(), key, &new);
-            }
-            Act::CheckAddresses => assert!(step.text.contains(&self.cluster.voters())),
-            Act::Start => assert_eq!(step.nodes, self.cluster.nodes()),
+/// Runs the script until it exits with 0, and lets it abort what it has named. Returns all its lines.
+pub(crate) fn finish(cluster: &Cluster, flags: &str) -> String {
+    let (mut said, mut flags) = (String::new(), flags.to_owned());
+    until("the script to finish", || {
+        let ran = run_script(cluster, "sh", &flags);
+        said += &ran.stdout.replace('\n', " ").replace("  ", " ");
+        match ran.exit {
+            0 => return Some(()),
+            1 => println!("  (finish.sh: {})", ran.stderr.trim_end()),
+            3 => flags += " --abort",
+            4 => cluster.home.write("waiting", &ran.stderr),
+            _ => panic!("{ran:?}"),
         }
-        let now = files_of(self.cluster, &self.survivors);
-        assert_eq!(now, self.untouched, "a survivor has changed: {step:?}");
-    }
-
-    fn run(&self, step: &Step, directories: &str, flags: &str) -> String {
-        let folder = self.cluster.directory(step.nodes[0]);
-        let command = step.command.as_ref().unwrap();
-        self.cluster.run(&format!(
-            "FROM=$PWD/aside/from REPORTS=$PWD/aside/reports DIR={directories} KEPT={folder}/d1,{folder}/d2
-             {command} {flags}"
-        ))
-    }
-
-    fn format(&mut self, step: &Step, directories: &str) {
-        let report: Value = serde_json::from_str(&self.run(step, directories, "--json")).unwrap();
-        self.restored.report = report["restored"].clone();
-        self.restored.nodes.push(step.nodes[0]);
-        let first = directories.split(',').next().unwrap();
-        let digests = format!("cd {first}/__cluster_metadata-0; sha256sum *");
-        self.logs.insert(self.cluster.run(&digests));
-    }
+        sleep(Duration::from_secs(1));
+        None
+    });
+    said
 }

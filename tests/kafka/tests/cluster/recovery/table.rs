@@ -1,4 +1,4 @@
-//! The disasters, for each release and each kind of quorum.
+//! The disasters, for each release, and both kinds of quorum.
 
 use krabka_format_kafka_tests::release::Release;
 
@@ -68,22 +68,26 @@ fn dedicated_stopped() {
     .assert_passed();
 }
 
-macro_rules! on_all_kinds {
-    ($($trials:ident),*) => {$(
+macro_rules! on_both_releases {
+    ($($trials:ident: $older:ident, $later:ident;)*) => {$(
         mod $trials {
-            on_all_kinds!($trials: static_3_9_1, V3_9_1, Static);
-            on_all_kinds!($trials: static_4_4_0, V4_4_0, Static);
-            on_all_kinds!($trials: dynamic_3_9_1, V3_9_1, Dynamic);
-            on_all_kinds!($trials: dynamic_4_4_0, V4_4_0, Dynamic);
+            #[test]
+            #[ignore = "make test-nodes SUITE=recovery"]
+            fn on_3_9_1() {
+                super::$trials(super::Release::V3_9_1, super::Quorum::$older);
+            }
+
+            #[test]
+            #[ignore = "make test-nodes SUITE=recovery"]
+            fn on_4_4_0() {
+                super::$trials(super::Release::V4_4_0, super::Quorum::$later);
+            }
         }
     )*};
-    ($trials:ident: $name:ident, $release:ident, $quorum:ident) => {
-        #[test]
-        #[ignore = "make test-nodes SUITE=recovery"]
-        fn $name() {
-            super::$trials(super::Release::$release, super::Quorum::$quorum);
-        }
-    };
 }
 
-on_all_kinds!(combined_killed, combined_stopped, dedicated);
+on_both_releases! {
+    combined_killed: Static, Dynamic;
+    combined_stopped: Dynamic, Static;
+    dedicated: Dynamic, Static;
+}

@@ -1,0 +1,213 @@
+//! Each record that a disk had is served or named, and each new one reaches every consumer. The
+//! expected records come from the disks, before any command has run.
+
+use std::collections::BTreeSet;
+use std::thread::sleep;
+use std::time::Duration;
+
+use krabka_format_kafka_tests::cluster::until;
+use krabka_format_tests::on_disks::{Stored, records_below};
+use serde_json::json;
+
+use super::{Order, steps};
+use crate::base::Base;
+use crate::cluster::Cluster;
+
+pub(super) type Records = BTreeSet<Stored>;
+
+/// With these, Kafka cleans up and ends transactions within seconds of a start.
+pub(super) const EAGER: [(&str, &str); 5] = [
+    ("log.cleaner.backoff.ms", "1000"),
+    ("log.initial.task.delay.ms", "500"),
+    ("log.retention.check.interval.ms", "1000"),
+    (
+        "transaction.abort.timed.out.transaction.cleanup.interval.ms",
+        "1000",
+    ),
+    ("unclean.leader.election.interval.ms", "1000"),
+];
+
+/// Reads a folder in the log directories of all nodes.
+pub(super) fn on_disks(cluster: &Cluster, folder: &str) -> Records {
+    let disks = cluster
+        .nodes()
+        .into_iter()
+        .flat_map(|id| cluster.log_directories(id));
+    disks
+        .flat_map(|disk| records_below(format!("{disk}/{folder}").as_ref()))
+        .collect()
+}
+
+/// Reads topics with librdkafka.
+fn consume<'a>(
+    cluster: &Cluster,
+    topics: impl IntoIterator<Item = &'a String>,
+    flags: &str,
+) -> Records {
+    let (servers, mut all) = (&cluster.client()["bootstrap.servers"], Records::new());
+    for topic in topics {
+        let lines = cluster.run(&format!(
+            "timeout 90 kcat -b {servers} -C -e -q -t {topic} -f '%t-%p %o %s\\n' -X check.crcs=true \
+             -X fetch.wait.max.ms=20 -X auto.offset.reset=earliest {flags}"));
+        all.extend(lines.lines().map(parse));
+    }
+    all
+}
+
+pub(super) fn parse(line: &str) -> Stored {
+    let [partition, offset, value] = line.splitn(3, ' ').collect::<Vec<_>>()[..] else {
+        panic!("{line}");
+    };
+    Stored {
+        partition: partition.into(),
+        offset: offset.parse().unwrap(),
+        value: value.into(),
+    }
+}
+
+#[track_caller]
+fn assert_has(found: &Records, expected: &Records, who: &str) {
+    let missing: Vec<_> = expected
+        .difference(found)
+        .map(|it| (&it.partition, it.offset))
+        .collect();
+    assert!(missing.is_empty(), "{who} lacks {missing:?}");
+}
+
+/// What a restore has done.
+pub(super) struct Audited {
+    pub(super) forecast: serde_json::Value,
+    /// The lines of the script.
+    pub(super) said: String,
+    pub(super) row: String,
+}
+
+impl Base {
+    pub(super) fn restore_and_audit(
+        &mut self,
+        had: &Records,
+        flags: &str,
+        order: Order,
+    ) -> Audited {
+        for (key, value) in EAGER {
+            self.cluster.set_all(key, value);
+        }
+        let restored = steps::restore(&self.cluster, flags);
+        self.start_in(order, &restored.empty);
+        let said = steps::finish(&self.cluster, "");
+        let topics = self.rebalance();
+        // Kafka's first clean-up.
+        sleep(Duration::from_secs(2));
+        let cluster = &self.cluster;
+        let served = consume(
+            cluster,
+            &topics,
+            "-o beginning -X isolation.level=read_uncommitted",
+        );
+        let (named, kept): (Records, Records) = had
+            .iter()
+            .cloned()
+            .partition(|it| it.is_named_in(&restored.forecast, served.contains(it)));
+        assert_has(&served, &kept, "the cluster");
+        assert_has(
+            &on_disks(cluster, "__cluster_metadata-999"),
+            &named,
+            "what was set aside",
+        );
+        // Any replica may lead one day.
+        for (name, row) in self.ledger.describe(cluster) {
+            let own = kept
+                .iter()
+                .filter(|it| it.partition == name)
+                .cloned()
+                .collect();
+            for id in row.replicas.into_iter().filter(|_| !name.starts_with("__")) {
+                let disks = cluster.log_directories(id).into_iter();
+                let found = disks.flat_map(|disk| records_below(format!("{disk}/{name}").as_ref()));
+                assert_has(&found.collect(), &own, &format!("node {id}"));
+            }
+        }
+        let new = self.assert_new_records_arrive(&topics);
+        let row = format!(
+            "served {}, named {}, new {new}, aborted {}, offsets set back {}",
+            kept.len(),
+            named.len(),
+            said.matches("Aborted").count(),
+            said.matches("Set group").count()
+        );
+        Audited {
+            forecast: restored.forecast,
+            said,
+            row,
+        }
+    }
+
+    /// Lets the preferred replicas lead, and returns the topics.
+    fn rebalance(&mut self) -> BTreeSet<String> {
+        let servers = &self.cluster.client()["bootstrap.servers"];
+        let elect = format!(
+            "kafka-leader-election.sh --bootstrap-server {servers} --election-type preferred --all-topic-partitions"
+        );
+        let partitions = until("the preferred leaders", || {
+            self.cluster.home.bash(&elect);
+            let all = self.ledger.describe(&self.cluster);
+            all.values()
+                .all(|row| {
+                    row.leader() == Some(row.replicas[0]) && row.isr.len() == row.replicas.len()
+                })
+                .then_some(all)
+        });
+        self.ledger.partitions = partitions
+            .into_keys()
+            .filter(|name| !name.starts_with("__"))
+            .collect();
+        self.ledger
+            .partitions
+            .iter()
+            .map(|name| name.rsplit_once('-').unwrap().0.into())
+            .collect()
+    }
+
+    fn assert_new_records_arrive(&mut self, topics: &BTreeSet<String>) -> usize {
+        let (cluster, ledger) = (&self.cluster, &mut self.ledger);
+        ledger.acknowledged();
+        // So many that a stale offset lies among them, and is not merely out of range.
+        for topic in topics {
+            ledger.write(cluster, topic, 120);
+        }
+        let of = |entries: BTreeSet<String>| -> Records {
+            entries
+                .iter()
+                .filter_map(|it| it.strip_prefix("record "))
+                .map(parse)
+                .collect()
+        };
+        let new = of(ledger.acknowledged());
+        let wanted = json!({"partitions": ledger.partitions, "groups": []});
+        let read = serde_json::from_value(ledger.call(cluster, "read", &wanted)).unwrap();
+        assert_has(&of(read), &new, "Java's read_committed consumer");
+        let read = consume(
+            cluster,
+            topics,
+            "-o beginning -X isolation.level=read_committed",
+        );
+        assert_has(&read, &new, "librdkafka's read_committed consumer");
+        for (group, topics) in ledger
+            .call(cluster, "groups", &json!({}))
+            .as_object()
+            .unwrap()
+        {
+            let topics: BTreeSet<String> = serde_json::from_value(topics.clone()).unwrap();
+            let read = consume(
+                cluster,
+                &topics,
+                &format!("-o stored -X 'group.id={group}' -X enable.auto.commit=false"),
+            );
+            let due = new
+                .iter()
+                .filter(|it| topics.contains(it.partition.rsplit_once('-').unwrap().0));
+            assert_has(&read, &due.cloned().collect(), &format!("group {group}"));
+        }
+        new.len()
+    }
+}

@@ -1,0 +1,186 @@
+//! The disks of `tests/data/cold-clusters`, under the release that has written them.
+
+use std::fs;
+
+use krabka_format_kafka_tests::cluster::until;
+use krabka_format_kafka_tests::release::Release;
+use krabka_format_tests::golden::unpack;
+use serde_json::{Value, json};
+
+use super::audit::{self, Audited};
+use super::{Order, steps};
+use crate::base::Base;
+use crate::cluster::{Cluster, Quorum, Roles};
+
+/// The age of the archives must change nothing.
+const AGELESS: [(&str, &str); 3] = [
+    ("log.retention.ms", "-1"),
+    ("offsets.retention.minutes", "50000000"),
+    (
+        "transaction.remove.expired.transaction.cleanup.interval.ms",
+        "86400000",
+    ),
+];
+
+/// `on_disks` is the number of the ledger's records that the survivors have.
+fn trial(name: &str, on_disks: usize, check: impl FnOnce(&mut Base, &Audited)) {
+    let (release, quorum, nodes): (_, _, &[u32]) = match name {
+        "settings" => (Release::V3_9_1, Quorum::Static, &[1, 2, 3]),
+        "twice" => (Release::V4_3_1, Quorum::Static, &[1, 2, 3]),
+        "txn" => (Release::V4_4_0, Quorum::Dynamic, &[1, 2, 3, 4]),
+        "clients" | "damage" | "moves" => (Release::V4_3_1, Quorum::Dynamic, &[1, 2, 3, 4]),
+        _ => (Release::V4_3_1, Quorum::Dynamic, &[0, 1, 2]),
+    };
+    let mut cluster = Cluster::unformatted(release, Roles::Combined, quorum, nodes);
+    unpack(
+        &format!("cold-clusters/{name}-{release}.tar.gz"),
+        cluster.home.path(),
+    );
+    cluster.run(&format!(
+        "[ {name} != behind ] || rm -r n1; for n in n?; do mv $n d1; mkdir $n; mv d1 $n; done"
+    ));
+    for &id in nodes {
+        cluster.set(id, "log.dirs", &format!("{}/d1", cluster.directory(id)));
+        for (key, value) in AGELESS {
+            cluster.set(id, key, value);
+        }
+    }
+    let ledger = fs::read(cluster.home.path().join("ledger.json")).unwrap();
+    let ledger: Vec<(String, i32, i64, String)> = serde_json::from_slice(&ledger).unwrap();
+    let mut had = audit::on_disks(&cluster, "");
+    // The ledger leaves out the padding of a value.
+    had.retain(|it| {
+        ledger.iter().any(|(topic, index, offset, value)| {
+            it.offset == *offset
+                && it.partition == format!("{topic}-{index}")
+                && it.value.starts_with(value)
+        })
+    });
+    assert_eq!(had.len(), on_disks);
+    let mut base = Base::of_disks(cluster);
+    base.trial(name, |base| {
+        let flags = format!("--new-addresses {}", base.cluster.voters());
+        let audited = base.restore_and_audit(&had, &flags, Order::Mixed);
+        check(base, &audited);
+        audited.row
+    });
+    base.assert_passed();
+}
+
+fn setting(base: &mut Base, topic: &str, key: &str) -> Value {
+    base.ledger.call(
+        &base.cluster,
+        "setting",
+        &json!({"topic": topic, "key": key}),
+    )
+}
+
+#[test]
+#[ignore = "make test-nodes SUITE=recovery"]
+fn a_torn_or_lagging_replica_does_not_lead() {
+    for (name, records) in [
+        ("volume-lost9-torn2", 120),
+        ("volume-lost1-torn2", 120),
+        ("behind", 180),
+        ("twice", 180),
+    ] {
+        trial(name, records, |base, audited| {
+            assert_eq!(audited.forecast["setAside"], json!([]));
+            let is_unclean = setting(base, "u", "unclean.leader.election.enable") == "true";
+            assert!(is_unclean || name == "twice");
+        });
+    }
+}
+
+#[test]
+#[ignore = "make test-nodes SUITE=recovery"]
+fn damage_does_not_lead() {
+    trial("damage", 540, |_, audited| {
+        assert!(audited.row.starts_with("served 540,"));
+    });
+}
+
+#[test]
+#[ignore = "make test-nodes SUITE=recovery"]
+fn hanging_transactions_are_named_saved_and_aborted() {
+    trial("txn", 45, |base, audited| {
+        for topic in ["stategone", "datastale", "aborted", "half"] {
+            assert!(
+                audited
+                    .said
+                    .contains(&format!("in {topic}-0, from offset 6")),
+                "{}",
+                audited.said
+            );
+        }
+        let saved = base
+            .cluster
+            .run("cat aside/kit/finish-*/{datastale,half}-0-6.txt");
+        assert_eq!(saved.matches("committed:").count(), 10, "{saved}");
+    });
+}
+
+#[test]
+#[ignore = "make test-nodes SUITE=recovery"]
+fn groups_skip_no_new_record() {
+    trial("clients", 130, |base, audited| {
+        assert!(
+            audited.said.contains("from offset 80 to 0 in gone-0"),
+            "{}",
+            audited.said
+        );
+        // Another copy of the kit does not know that the script has run.
+        let offset = json!({"group": "later", "partition": "gone-0", "offset": 100});
+        base.ledger.call(&base.cluster, "commit", &offset);
+        base.cluster.run("rm -r aside/kit/finish-*");
+        let again = steps::run_script(&base.cluster, "OWN_JVM=1 bash", "--abort");
+        assert!(
+            !again
+                .says(0, "may have skipped")
+                .stdout
+                .contains("Set group")
+        );
+    });
+}
+
+#[test]
+#[ignore = "make test-nodes SUITE=recovery"]
+fn old_settings_delete_nothing_until_they_are_released() {
+    trial("settings", 200, |base, audited| {
+        assert!(audited.said.contains("Disks fill"), "{}", audited.said);
+        let corrected = json!({"topic": "tocompact", "key": "retention.ms", "value": "-1"});
+        base.ledger.call(&base.cluster, "configure", &corrected);
+        until("the setting", || {
+            (setting(base, "tocompact", "retention.ms") == "-1").then_some(())
+        });
+        steps::finish(&base.cluster, "--release raised --release tocompact");
+        let early = |base: &Base, name: &str| {
+            let all = audit::on_disks(&base.cluster, name).into_iter();
+            all.filter(|it| it.value.starts_with("early")).count()
+        };
+        // This shows that the judge sees the loss from which the hold protects.
+        until("the old retention to delete", || {
+            (early(base, "raised-0") == 0).then_some(())
+        });
+        assert_eq!(
+            [early(base, "tocompact-0"), early(base, "todelete-0")],
+            [50, 50]
+        );
+        steps::finish(&base.cluster, "--release-all");
+        until("the old policy to compact", || {
+            (early(base, "todelete-0") < 50).then_some(())
+        });
+    });
+}
+
+#[test]
+#[ignore = "make test-nodes SUITE=recovery"]
+fn moves_go_on_without_their_throttles() {
+    trial("moves", 322, |base, audited| {
+        assert!(audited.forecast["losses"].to_string().contains("movedaway"));
+        assert_eq!(
+            setting(base, "moving3to4", "leader.replication.throttled.replicas"),
+            ""
+        );
+    });
+}
