@@ -1,7 +1,8 @@
-"""`--restore-from` on logs of which each partition loses two of its three replicas, against
-`dump --state` and a synced copy. The run is that of a plan, with the answers of ten brokers."""
+"""A restore in which each partition loses two of its three replicas. `restore apply` runs against
+`--restore-from` of the last release, and `restore collect` against `cksum`."""
 
 import json
+import re
 import shlex
 import shutil
 import subprocess
@@ -9,14 +10,18 @@ import tempfile
 import time
 from pathlib import Path
 
+import released
+from doctor import broker, fill
 from inputs import BROKERS, BigLog, write_broker
-from timing import Aim, Cost, in_turn
+from timing import Aim, call, in_turn, ratio
 
 # Here, each broker is a voter too.
 NODES = range(BROKERS)
 # A virtual machine gives freed memory back to its host after two seconds, and is slow to get it again.
 # The pause keeps a command from profiting from the memory that the last one has just freed.
 PAUSE_SECONDS = 5
+PARTITIONS = 1_000_000
+ASIDE = "__cluster_metadata-999"
 
 
 def write_source(source: Path, big_log: BigLog, partitions: int) -> None:
@@ -29,55 +34,72 @@ def write_source(source: Path, big_log: BigLog, partitions: int) -> None:
     (log / "quorum-state").write_text(json.dumps(election | rest))
 
 
-def plan(program: str, source: Path, reports: Path, partitions: int) -> str:
-    """Asks each survivor, one at a time, and returns the first command of the plan."""
+def prepare(binary: str, old: str, folder: Path, survivor: Path) -> list[str]:
+    """Plans with both programs, and returns the first command of the old one. Node 0 stays."""
+    source, reports, kit = folder / "source", folder / "reports", folder / "kit"
     reports.mkdir()
-    for node in NODES[::3]:
-        with tempfile.TemporaryDirectory(dir="/dev/shm") as name:
-            log = "__cluster_metadata-0"
-            shutil.copytree(source / log, Path(name, log))
-            write_broker(Path(name), node, partitions, has_records=False)
-            ask = [program, "quorum", "--json", "--log-dir", name]
-            (reports / f"{node}.json").write_bytes(subprocess.check_output(ask))
-    sizes = [path.stat().st_size for path in reports.iterdir()]
-    print(f"{partitions:,} partitions: an answer has {max(sizes) / 2**20:.1f} MiB")
-    answer = subprocess.check_output([program, "quorum", "--json", *reports.iterdir()])
+    for node in reversed(NODES[::3]):
+        shutil.rmtree(survivor, ignore_errors=True)
+        log = "__cluster_metadata-0"
+        shutil.copytree(source / log, survivor / log)
+        write_broker(survivor, node, PARTITIONS, has_records=False)
+        ask = [old, "quorum", "--json", "--log-dir", str(survivor)]
+        (reports / f"{node}.json").write_bytes(subprocess.check_output(ask))
+        call([binary, "restore", "collect", str(kit), str(survivor)])
+    cost = call([binary, "restore", "plan", str(kit)], ["time", "-f%e s, %M KiB"])
+    print(f"The plan takes {cost.strip()}.")
+    answer = subprocess.check_output([old, "quorum", "--json", *reports.iterdir()])
     steps = json.loads(answer)["recovery"]["steps"]
-    return next(str(step["command"]) for step in steps if step["command"])
+    command = next(str(step["command"]) for step in steps if step["command"])
+    values = {"FROM": source, "REPORTS": reports, "DIR": folder / "new"}
+    command = re.sub(r"\$\{(\w+):.*?\}", lambda it: str(values[it[1]]), command)
+    return shlex.split(command)[1:]
 
 
-def measure(
-    program: str, folder: Path, big_log: BigLog, partitions: int
-) -> dict[str, Cost]:
-    source, new = folder / str(partitions), folder / "new"
-    write_source(source, big_log, partitions)
-    reports = folder / f"reports-{partitions}"
-    command = plan(program, source, reports, partitions)
-    for name, path in {"FROM": source, "REPORTS": reports, "DIR": new}.items():
-        command = command.replace(f"${{{name}:?}}", str(path))
-    copy = 'cp -r --reflink=never "$0" "$1" && sync "$1"/*/*'
+def applying(binary: str, folder: Path, memory: Path, big_log: BigLog) -> list[Aim]:
+    old, survivor = released.binary(), memory / "survivor"
+    write_source(folder / "source", big_log, PARTITIONS)
+    flags = prepare(binary, old, folder, survivor)
+    apply = [binary, "restore", "apply", str(folder / "kit"), "--node-id"]
     commands = {
-        "restore": [program, *shlex.split(command)[1:]],
-        "state": [program, "dump", "--state", str(source)],
-        "copy": ["sh", "-c", copy, str(source), str(new)],
+        "the last release": [old, *flags],
+        "--restore-from": [binary, *flags],
+        "apply, lost node": [*apply, "1", str(folder / "new")],
+        "apply, survivor": [*apply, "0", str(survivor)],
     }
 
     def begin_anew(_: str) -> None:
-        shutil.rmtree(new, ignore_errors=True)
+        shutil.rmtree(folder / "new", ignore_errors=True)
+        if (survivor / ASIDE).exists():
+            call([*commands["apply, survivor"], "--undo"])
+            shutil.rmtree(survivor / ASIDE)
+        for receipt in folder.glob("kit/receipt-*"):
+            receipt.unlink()
         time.sleep(PAUSE_SECONDS)
 
-    return in_turn(commands, 3, min, begin_anew)
+    costs = in_turn(commands, 3, min, begin_anew)
+    shutil.rmtree(survivor)
+    aims = []
+    for name in list(commands)[1:]:
+        memory_ratio = costs[name].mib / costs["the last release"].mib
+        aims.append(ratio(costs, name, "the last release", "<=", 1.25))
+        aims.append(Aim(f"its memory ({name})", memory_ratio, "<=", 1.25))
+    return aims
+
+
+def collecting(binary: str, memory: Path, big_log: BigLog) -> list[Aim]:
+    node, kit = broker(memory / "broker", big_log, 1_000), memory / "kit"
+    fill(Path(node, "orders-0-0"))
+    commands = {
+        "collect": [binary, "restore", "collect", str(kit), node],
+        "cksum": ["find", node, "-type", "f", "-exec", "cksum", "{}", "+"],
+    }
+    costs = in_turn(commands, 5, min, lambda _: shutil.rmtree(kit, ignore_errors=True))
+    return [ratio(costs, "collect", "cksum", "<=", 1.5)]
 
 
 def run(binary: str, folder: Path) -> list[Aim]:
     big_log = BigLog(folder)
-    small = measure(binary, folder, big_log, 100_000)
-    large = measure(binary, folder, big_log, 1_000_000)
-    restore, state = large["restore"], large["state"]
-    both = state.seconds + large["copy"].seconds
-    growth = restore.seconds / small["restore"].seconds
-    return [
-        Aim("time, against state and copy", restore.seconds / both, "<=", 2.5),
-        Aim("memory, against state", restore.mib / state.mib, "<=", 2),
-        Aim("time, against a tenth", growth, "<=", 12),
-    ]
+    with tempfile.TemporaryDirectory(dir="/dev/shm") as memory:
+        aims = applying(binary, folder, Path(memory), big_log)
+        return aims + collecting(binary, Path(memory), big_log)
