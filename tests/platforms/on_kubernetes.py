@@ -120,6 +120,16 @@ def leaders_without_node_1(cluster: Cluster) -> set[str]:
     return leaders
 
 
+def restore_from(cluster: Cluster, survivors: str) -> str:
+    """Follows the page, and returns what the script says."""
+    run("rm -rf kit")
+    *steps, script = pages.blocks("RESTORE.md", "On Kubernetes")
+    for step in steps:
+        follow(f"SURVIVORS='{survivors}'\n{step}")
+    cluster.wait_in_sync(NODES)
+    return follow(script)
+
+
 def image_names() -> None:
     listed = guest.run("ctr -n k8s.io images list --quiet").split()
     for archive in (REPOSITORY / "dist").glob("*-image.tar"):
@@ -153,7 +163,7 @@ def lost_volume() -> None:
     cluster.check()
     leaders = leaders_without_node_1(cluster)
     expect(leaders and leaders <= {"0", "2"}, f"the leaders are {leaders}")
-    _, _, name, forget = pages.blocks("KUBERNETES.md", "Lost volumes")
+    _, name, forget = pages.blocks("KUBERNETES.md", "Lost volumes")
     follow(name)
     cluster.wait_in_sync(NODES)
     cluster.wait_for_new_voter(1, voters)
@@ -182,10 +192,7 @@ def lost_while_down() -> None:
     wait_ready(NODES - {1})
     leaders = leaders_without_node_1(cluster)
     expect(leaders == {"none"}, f"the leaders are {leaders}")
-    said = follow(pages.blocks("KUBERNETES.md", "Lost volumes")[1])
-    for partition in range(PARTITIONS):
-        expect_in(f"Copied {TOPIC}-{partition} from node 0,", said)
-    cluster.wait_in_sync(NODES)
+    expect_in("The restore is finished", restore_from(cluster, "0 2"))
     cluster.wait_for_new_voter(1, voters)
     cluster.check()
 
@@ -196,13 +203,9 @@ def restore() -> None:
     lose_volumes(0, 1)
     expect_waiting(0)
     expect_waiting(1)
-    *steps, compare, start = pages.blocks("RESTORE.md", "On Kubernetes")
-    for step in steps:
-        follow(step)
-    expect_in("can elect a leader. They are those of 3 of 3 voters", follow(compare))
-    follow(start)
-    wait_ready(NODES)
-    cluster.wait_in_sync(NODES)
+    expect_in(f"Topic {TOPIC} is held", restore_from(cluster, "2"))
+    script = pages.blocks("RESTORE.md", "On Kubernetes")[-1]
+    expect_in(f"Released {TOPIC}", follow(f"{script.rstrip()} --release-all"))
     cluster.check()
     expect(cluster.voters().keys() == NODES, "not all nodes are voters")
 

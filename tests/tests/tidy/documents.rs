@@ -75,6 +75,9 @@ pub(crate) fn flags() {
     ] {
         told.append(&mut help(&[command, "--help"]));
     }
+    for step in ["collect", "plan", "apply", "verify"] {
+        told.append(&mut help(&["restore", step, "--help"]));
+    }
 
     let documented = text(Path::new("docs/CLI.md"));
     let rows = documented
