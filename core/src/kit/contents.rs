@@ -23,6 +23,8 @@ pub(super) struct Report {
     pub(super) files: Vec<LogFile>,
     pub(super) is_quick: bool,
     pub(super) is_clean: bool,
+    /// True if the metadata log was longer. Its copy may not show that.
+    pub(super) is_log_short: bool,
     pub(super) holdings: Holdings,
     /// By the name of the partition's directory.
     pub(super) details: BTreeMap<String, Details>,

@@ -237,7 +237,7 @@ end_transactions() {
             is_undecided=true
         fi
     done <"$work/rows"
-    ! $is_undecided || stop 3 "Not finished: these transactions block read_committed consumers. An abort hides their records, even if they had been committed. Keep what you need, and run this script with --abort."
+    ! $is_undecided || stop 3 "Not finished: these transactions block read_committed consumers. An abort hides their records, even if they had been committed. Keep what you need, and run this script again with --abort."
     ! $is_waiting || stop 4 "Not finished: keep the clients stopped, and run this script again later."
     mark_done transactions
 }

@@ -26,7 +26,7 @@ use crate::remedy::restore::{set_bootstrap_servers, set_static_voters};
 use crate::repair::Machine;
 use crate::restore::error::RestoreRefusal;
 use crate::restore::notes;
-use crate::restore::segment::{self, Segment};
+use crate::restore::segment::{self, Purpose, Segment};
 use crate::restore::source::{chosen_files, metadata_version};
 use crate::rules::quorum::Quorum;
 use crate::rules::quorum::inputs::Inputs;
@@ -73,13 +73,14 @@ pub(super) fn run(
     let source = logs.source(quorum, &reports)?;
     let log = source.node.log.as_ref().ok_or(RestoreRefusal::Version)?;
     doubt_deletions(quorum, source, &mut reports);
+    let is_whole = |id| reports.get(&id).is_some_and(|it| !it.is_log_short);
     let mut basis = Basis {
         wishes,
         logs,
         source,
         log,
         image: log.image().ok_or(RestoreRefusal::Version)?,
-        has_all_commits: quorum.has_all_commits() && !wishes.has_backups,
+        has_all_commits: quorum.has_all_commits(&is_whole) && !wishes.has_backups,
         members: Members::of(quorum, source, &reports, wishes)?,
         mends: Mends::choose(&mut reports),
         reports,
@@ -146,7 +147,13 @@ impl Basis<'_> {
             inputs.fingerprint().of_kit(is_stale),
             metadata_version(self.image)?,
         );
-        let mut segment = segment::write(&inputs, &fingerprint, self.image, version, &holds)?;
+        let mut segment = segment::write(
+            &inputs,
+            &fingerprint,
+            self.image,
+            version,
+            Purpose::Kit { settings: &holds },
+        )?;
         for (topic, lost) in mem::take(&mut aftermath.moved) {
             segment.outlook.losses.add(&topic, lost);
         }

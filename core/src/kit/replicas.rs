@@ -10,7 +10,8 @@ use super::directories::Directories;
 use super::error::KitError;
 use super::{files, flaw};
 use crate::Code;
-use crate::doctor::{self, Effect, Question, walk};
+use crate::doctor::{self, Effect, Entry, Question, walk};
+use crate::filesystem::join;
 use crate::format::Remark;
 use crate::layout::{Layout, METADATA_PARTITION};
 use crate::node::search::Search;
@@ -76,9 +77,9 @@ pub(super) fn read(
     require_all_directories(start, directories)?;
     let (mut census, search) = (Census::new(start, true), Search::new(&open, files, true));
     let (mut unread, mut unmended, mut is_suspect) = (None, None, false);
+    let mut has_strangers = start.log.is_some_and(|log| log.files.has_strangers);
     let mut tell = |finding: Finding| {
-        is_suspect |=
-            finding.consequence() != Consequence::Note || finding.code() == Code::StrayDirectory;
+        is_suspect = true;
         if !is_mended(&finding, &paths) {
             unmended.get_or_insert(KitError::Unfit(finding.message()));
         }
@@ -96,6 +97,7 @@ pub(super) fn read(
                     Err(error) => _ = unread.get_or_insert(error),
                 }
             }
+            has_strangers |= facts.files.has_strangers;
             census.add(at, facts, reach.as_ref());
         };
     let markers = walk::partitions(
@@ -120,7 +122,7 @@ pub(super) fn read(
     report.is_clean = start
         .listed()
         .all(|on| on.disk.is_clean || !on.disk.has_partitions());
-    if is_suspect {
+    if is_suspect || has_strangers {
         look_elsewhere(paths, report, machine)?;
     }
     Ok(start.log.is_some_and(|log| log.election().is_some()))
@@ -212,6 +214,7 @@ fn look_elsewhere(
     report: &mut Report,
     machine: &mut Machine<'_>,
 ) -> Result<(), KitError> {
+    let log = join(paths.first().map_or("", String::as_str), METADATA_PARTITION);
     let question = Question {
         paths,
         node_id: Some(report.node_id),
@@ -223,12 +226,16 @@ fn look_elsewhere(
         machine.open_linked,
         machine.output,
     );
+    let is_cut = |it: &Entry| it.code == Code::MetadataLogCut && it.consequence != Effect::Note;
+    report.is_log_short = answer.findings.iter().any(is_cut);
     for entry in answer
         .findings
         .into_iter()
         .filter(|it| OUT_OF_PLACE.contains(&it.code))
     {
-        if entry.consequence != Effect::Note && entry.command.is_some() {
+        // What lies in the metadata log would go aside with it (INV-11).
+        let is_in_log = entry.paths.iter().any(|path| path.starts_with(&log));
+        if entry.consequence != Effect::Note && (entry.command.is_some() || is_in_log) {
             return Err(KitError::Unfit(entry.message));
         }
         let (id, message) = (report.node_id, entry.message);

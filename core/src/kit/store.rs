@@ -87,7 +87,6 @@ impl Kit {
         for name in &opened.missing {
             folder = new_folder(&folder, name)?;
         }
-        folder.make_private()?;
         folder.path = path.into();
         let kit = Self {
             folder,
@@ -147,6 +146,8 @@ impl Kit {
 
     pub(super) fn copy(&self, name: &str, file: &mut dyn ReadFile) -> Result<(), FsError> {
         let (folder, partial) = (&self.folder, &self.partial_name(name)?);
+        // Not every way of copying keeps the mode.
+        folder.make_private()?;
         new_file(folder, partial, file)?;
         folder
             .handle

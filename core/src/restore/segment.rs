@@ -47,6 +47,16 @@ impl Segment {
     }
 }
 
+/// Whose segment it is.
+#[derive(Clone, Copy)]
+pub(crate) enum Purpose<'a> {
+    /// `--restore-from` has to write the released bytes for the id of a plan.
+    Format,
+    Kit {
+        settings: &'a [TopicSetting<'a>],
+    },
+}
+
 /// A further setting of a topic.
 pub(crate) struct TopicSetting<'a> {
     pub(crate) topic: &'a str,
@@ -57,6 +67,7 @@ pub(crate) struct TopicSetting<'a> {
 /// Turns the changes of the topics into records.
 struct Topics<'a> {
     writer: &'a mut Writer,
+    purpose: Purpose<'a>,
     counters: Counters,
     version: MetadataVersion,
     /// The ids of the directories in the source, by their numbers.
@@ -71,7 +82,7 @@ pub(crate) fn write(
     fingerprint: &Fingerprint,
     image: &ClusterImage,
     version: MetadataVersion,
-    settings: &[TopicSetting<'_>],
+    purpose: Purpose<'_>,
 ) -> Result<Segment, RestoreRefusal> {
     let (source, metadata) = (inputs.source, &image.metadata);
     let control = control_records(inputs, image);
@@ -93,6 +104,7 @@ pub(crate) fn write(
     }
     let mut topics = Topics {
         writer: &mut writer,
+        purpose,
         counters,
         version,
         logged_directories: metadata.topics.directory_ids(),
@@ -105,6 +117,10 @@ pub(crate) fn write(
     if has_lost_broker || outlook.has_laggards {
         unclean_elections = forbid_unclean_elections(metadata, &outlook, &mut writer)?;
     }
+    let settings = match purpose {
+        Purpose::Format => &[],
+        Purpose::Kit { settings } => settings,
+    };
     for TopicSetting { topic, key, value } in settings {
         writer.add(changes::setting(
             Resource::Topic,
@@ -203,7 +219,8 @@ impl Topics<'_> {
             let number = number.and_then(|number| usize::try_from(*number).ok());
             let logged = number.and_then(|number| self.logged_directories.get(number));
             // The controller elects no replica in a directory that its broker has not registered.
-            let directory = if next.loss == Some(Loss::NoData) && *id == next.leader {
+            let may_lead = *id == next.leader || matches!(self.purpose, Purpose::Kit { .. });
+            let directory = if next.loss == Some(Loss::NoData) && may_lead {
                 Some(UNASSIGNED)
             } else {
                 on_disk.and_then(|held| held.directory).or(logged.copied())

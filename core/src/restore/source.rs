@@ -8,7 +8,7 @@ use alloc::vec::Vec;
 use sha2::{Digest as _, Sha256};
 
 use super::error::RestoreRefusal;
-use super::segment::{self, Segment};
+use super::segment::{self, Purpose, Segment};
 use super::{Reading, Restore, answers};
 use crate::features::{Feature, MetadataVersion};
 use crate::filesystem::{
@@ -138,7 +138,7 @@ pub(super) fn read(
     if (restore.plan.as_ref()).is_some_and(|plan| *plan != fingerprint.plan_id(source)) {
         return Err(other_plan(restore, &inputs));
     }
-    let segment = segment::write(&inputs, &fingerprint, image, version, &[])?;
+    let segment = segment::write(&inputs, &fingerprint, image, version, Purpose::Format)?;
     let directory = open_log(filesystem, path)?;
     let copy = |(name, most)| copied(directory.as_ref(), &log.path, name, most, output);
     let copies = chosen_files(log)?.into_iter().map(copy);

@@ -3,8 +3,10 @@
 use std::collections::BTreeSet;
 use std::env;
 
+use krabka_format_tests::golden::node_state;
 use krabka_format_tests::on_disks::{Stored, records_below};
 use krabka_format_tests::random::Random;
+use krabka_format_tests::storage::Home;
 use krabka_format_tests::wear;
 use serde_json::{Value, json};
 
@@ -150,4 +152,35 @@ fn a_damaged_metadata_log_needs_consent_unless_a_majority_is_sound() {
         "no-plan",
         "No survivor has a sound metadata log",
     );
+}
+
+/// Only an index shows that the sole voter had later settings, and the kit has no index.
+#[test]
+fn a_metadata_log_without_its_last_segment_is_stale() {
+    let site = Site(Home::bare());
+    node_state("clean", site.0.path());
+    for (change, is_held) in [
+        ("true", false),
+        ("rm $(ls d1/__cl*/*.log | tail -n 1)", true),
+    ] {
+        site.shell(&format!("{change}; restore collect kit d1 d2"));
+        assert_eq!(
+            site.ask("restore", "plan kit")["forecast"]["cleanupHeld"],
+            is_held
+        );
+    }
+}
+
+/// Kafka 3.9.1 elects no replica whose directory is gone, and does not look again when it has a new one.
+#[test]
+fn a_partition_without_a_replica_waits_for_no_lost_directory() {
+    let site = Site::of("clients-4.3.1");
+    site.shell("collect 3 4; restore plan kit; apply 1");
+    let state = site.0.bash("krabka-format dump --state --json n1").json();
+    for id in state["topics"]["gone"]["partitions"]["0"]["directories"]
+        .as_array()
+        .unwrap()
+    {
+        assert_eq!(id, "AAAAAAAAAAAAAAAAAAAAAQ");
+    }
 }

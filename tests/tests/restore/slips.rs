@@ -158,6 +158,7 @@ fn each_damaged_file_of_a_kit_is_named() {
 fn what_is_not_understood_stops_the_step() {
     for (change, words) in [
         ("mv n0/t-1 n0/old", "doctor"),
+        ("gzip n0/__*/*.log", "doctor"),
         ("rm n0/meta.properties", "doctor"),
         ("rm n0/t-1/partition.metadata", "no topic id"),
     ] {

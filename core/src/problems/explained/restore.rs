@@ -92,8 +92,8 @@ pub(super) const A_RESTORE: Section = Section {
         },
         Row {
             codes: &[Code::SurvivorsCanElect],
-            meaning: "A majority of the voters keeps its log, so the quorum needs no restore.",
-            help: "Ask `quorum` how to start them.",
+            meaning: "A majority of the voters keeps its log, which `--restore-from` does not replace.",
+            help: "Use `restore`.",
         },
         Row {
             codes: &[Code::VotersBehind],

@@ -254,8 +254,12 @@ impl<'a> Quorum<'a> {
     }
 
     /// Returns whether these logs are certain to include one with every committed record.
-    pub(crate) fn has_all_commits(&self) -> bool {
-        self.survivors().len() >= self.majority() && outdated::find(self).is_none()
+    pub(crate) fn has_all_commits(&self, is_whole: &dyn Fn(i32) -> bool) -> bool {
+        let whole = self
+            .survivors()
+            .into_iter()
+            .filter(|it| is_whole(it.node_id()));
+        whole.count() >= self.majority() && outdated::find(self).is_none()
     }
 
     fn majority(&self) -> usize {

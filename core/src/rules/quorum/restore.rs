@@ -70,7 +70,7 @@ pub(crate) enum Unsafe {
     ReplacedUnseen(String),
     #[error(
         "The surviving voters {0} can still elect a leader among themselves, and a restored log \
-         would erase what that leader commits. Start them instead."
+         would erase what that leader commits. Use krabka-format restore, which replaces all logs."
     )]
     CanElect(String),
 }

@@ -16,8 +16,8 @@ pub(crate) enum PlanRefusal {
     #[error("{0} has records and a voter's node id, but another directory id. Settle that first.")]
     PerhapsAVoter(String),
     #[error(
-        "{0} has partitions, but no metadata records. If it counted as lost, it would drop them. Give \
-         it a copy of another node's __cluster_metadata-0, without quorum-state, and ask it again."
+        "{0} has partitions, but no metadata records. If it counted as lost, it would drop them. Use \
+         krabka-format restore, which keeps them."
     )]
     OnlyPartitions(String),
     #[error("The log of {0} cannot be replayed.")]
