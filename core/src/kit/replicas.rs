@@ -112,13 +112,12 @@ pub(super) fn read(
     if let Some(error) = unmended.or(unread) {
         return Err(error);
     }
-    let holdings = census.finish();
-    if !holdings.is_complete {
+    report.holdings = census.finish();
+    if !report.holdings.is_complete {
         return Err(KitError::Unfit(
             "A partition cannot be read, or has only a directory with -future".into(),
         ));
     }
-    report.holdings = holdings;
     report.is_clean = start
         .listed()
         .all(|on| on.disk.is_clean || !on.disk.has_partitions());
