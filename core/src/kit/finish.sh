@@ -23,7 +23,8 @@ Exit codes: 0 done; 1 a tool has failed; 2 wrong flags or another cluster;
 USAGE
 }
 
-say() { printf '%s\n' "$*" | tr -c '[:print:]\n' '?' | fold -s -w 80; }
+# Some builds of BusyBox have no classes in tr.
+say() { printf '%s\n' "$*" | tr -c '\040-\176\n' '?' | fold -s -w 80; }
 
 # stop CODE TEXT
 stop() {

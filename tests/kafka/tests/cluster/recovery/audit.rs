@@ -11,7 +11,7 @@ use serde_json::json;
 
 use super::{Order, steps};
 use crate::base::Base;
-use crate::cluster::Cluster;
+use crate::cluster::{Cluster, Quorum};
 
 pub(super) type Records = BTreeSet<Stored>;
 
@@ -94,7 +94,12 @@ impl Base {
         }
         let restored = steps::restore(&self.cluster, flags);
         self.start_in(order, &restored.empty);
-        let said = steps::finish(&self.cluster, "");
+        // Kafka's image has BusyBox. Debian's static build prefers its own awk, sed and tr.
+        let shell = match self.cluster.quorum {
+            Quorum::Dynamic => "busybox sh",
+            Quorum::Static => "sh",
+        };
+        let said = steps::finish_in(&self.cluster, shell, "");
         let topics = self.rebalance();
         // Kafka's first clean-up.
         sleep(Duration::from_secs(2));

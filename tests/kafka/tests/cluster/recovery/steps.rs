@@ -111,9 +111,13 @@ pub(super) fn run_script(cluster: &Cluster, shell: &str, flags: &str) -> Ran {
 
 /// Runs the script until it exits with 0, and lets it abort what it has named. Returns all its lines.
 pub(crate) fn finish(cluster: &Cluster, flags: &str) -> String {
+    finish_in(cluster, "sh", flags)
+}
+
+pub(super) fn finish_in(cluster: &Cluster, shell: &str, flags: &str) -> String {
     let (mut said, mut flags) = (String::new(), flags.to_owned());
     until("the script to finish", || {
-        let ran = run_script(cluster, "sh", &flags);
+        let ran = run_script(cluster, shell, &flags);
         said += &ran.stdout.replace('\n', " ").replace("  ", " ");
         match ran.exit {
             0 => return Some(()),
