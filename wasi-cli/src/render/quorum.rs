@@ -104,7 +104,7 @@ fn verdict(answer: &Description) -> Vec<Line> {
     }));
     lines.extend(answer.recovery.iter().flat_map(recovery));
     if answer.recovery.is_none() && (has(Code::LeaderLacksRecords) || has(Code::ReplicasDiffer)) {
-        lines.push(Line::stdout(RESTORE));
+        lines.extend(RESTORE.lines().map(Line::stdout));
     }
     lines
 }
@@ -173,13 +173,13 @@ fn recovery(recovery: &Recovery) -> Vec<Line> {
         } else {
             format!("There is no forecast from these disks. {why}")
         }));
-        lines.push(Line::stdout(RESTORE));
+        lines.extend(RESTORE.lines().map(Line::stdout));
         return lines;
     }
     lines.push(Line::stdout(""));
     if recovery.steps.iter().any(|step| step.command.is_some()) {
         lines.extend(losses(recovery));
-        lines.push(Line::stdout(RESTORE));
+        lines.extend(RESTORE.lines().map(Line::stdout));
         return lines;
     }
     for (step, number) in recovery.steps.iter().zip(1..) {
