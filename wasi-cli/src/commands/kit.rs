@@ -5,17 +5,15 @@ use clap::{Args, Parser, Subcommand, value_parser};
 use krabka_format_core::ExitCode;
 use krabka_format_core::doctor::Question;
 use krabka_format_core::kit::{self, Node, Step, Wishes};
-use krabka_format_core::repair::Machine;
 use krabka_format_core::voters::{Addresses, ListenerName};
 
 use super::configuration::ConfigurationArguments;
 use super::directories::{DirectoryArguments, log_directories};
-use super::dump::Printer;
+use super::machine;
 use crate::console::Console;
 use crate::ending::{close, end_with, print_usage};
 use crate::form::Form;
 use crate::kafka_storage::{Arguments, Command, Flag};
-use crate::process::SystemEntropy;
 use crate::render;
 use crate::usage::Usage;
 
@@ -243,17 +241,9 @@ pub(crate) fn run(
     if cfg!(target_family = "wasm") {
         return print_usage(&Usage::new(NATIVE_ONLY), console);
     }
-    let answer = kit::run(
-        &invocation.kit,
-        &invocation.step,
-        &mut Machine {
-            filesystem: form.filesystem(),
-            open_linked: &|path| form.open_input_file(path),
-            entropy: &mut SystemEntropy,
-            now_ms: form.now_ms(),
-            output: &mut Printer::new(form, console),
-        },
-    );
+    let answer = machine::lend(form, console, |machine| {
+        kit::run(&invocation.kit, &invocation.step, machine)
+    });
     if invocation.json {
         console.print(&render::answer(answer.to_json()));
     } else {

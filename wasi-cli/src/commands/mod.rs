@@ -10,6 +10,7 @@ pub(crate) mod features;
 pub(crate) mod format;
 pub(crate) mod info;
 pub(crate) mod kit;
+mod machine;
 pub(crate) mod quorum;
 pub(crate) mod random_uuid;
 pub(crate) mod repair;

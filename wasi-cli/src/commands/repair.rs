@@ -7,19 +7,18 @@ use clap::{ArgGroup, CommandFactory as _, FromArgMatches as _, Parser, value_par
 use krabka_format_core::doctor::Question;
 use krabka_format_core::features::KafkaVersion;
 use krabka_format_core::layout::Layout;
-use krabka_format_core::repair::{self, FindingId, Machine, Request};
+use krabka_format_core::repair::{self, FindingId, Request};
 use krabka_format_core::{Code, ExitCode};
 
 use super::configuration::ConfigurationArguments;
 use super::directories::DirectoryArguments;
 use super::doctor::{ignored_code, kafka_version};
-use super::dump::Printer;
+use super::machine;
 use crate::console::Console;
 use crate::ending::{close, end_with, print_usage};
 use crate::form::{Form, Inputs};
 use crate::guesses::split_lists;
 use crate::kafka_storage::{Arguments, Command, Flag};
-use crate::process::SystemEntropy;
 use crate::render;
 use crate::usage::Usage;
 
@@ -207,16 +206,9 @@ pub(crate) fn run(
     if cfg!(target_family = "wasm") {
         return print_usage(&Usage::new(NATIVE_ONLY), console);
     }
-    let report = repair::run(
-        &invocation.request,
-        &mut Machine {
-            filesystem: form.filesystem(),
-            open_linked: &|path| form.open_input_file(path),
-            entropy: &mut SystemEntropy,
-            now_ms: form.now_ms(),
-            output: &mut Printer::new(form, console),
-        },
-    );
+    let report = machine::lend(form, console, |machine| {
+        repair::run(&invocation.request, machine)
+    });
     if invocation.json {
         console.print(&render::answer(report.to_json()));
     } else {
