@@ -69,6 +69,19 @@ impl Base {
         format!("{kept} {done:?}")
     }
 
+    fn follow_while_running(&mut self, damage: Damage, node: u32) -> String {
+        self.start_as_it_was();
+        // After a kill, Kafka would cut the log at that batch.
+        if damage == Damage::BatchDamaged {
+            self.cluster.stop(&[node]);
+        } else {
+            self.cluster.kill(&[node]);
+        }
+        let row = self.follow(damage, node);
+        assert!(!row.starts_with("restored"), "the other nodes had to stop");
+        row
+    }
+
     /// Makes the worst day for a node that is about to lose its disks. It has a topic that no
     /// snapshot has, and one other replica lacks records. All nodes are killed, and the others have
     /// run again, as pods do, before anybody asks.
@@ -111,27 +124,13 @@ impl Base {
         self
     }
 
-    /// Damages the brokers in turn, while the other nodes run.
+    /// Tries each damage on each broker, while the other nodes run.
     fn when_running(mut self, damages: &[Damage]) -> Self {
-        for (damage, node) in damages
-            .iter()
-            .zip(self.cluster.brokers().into_iter().cycle())
-        {
-            self.trial(
-                &format!("{damage:?}, node {node} of a running cluster"),
-                |base| {
-                    base.start_as_it_was();
-                    // After a kill, Kafka would cut the log at that batch.
-                    if *damage == Damage::BatchDamaged {
-                        base.cluster.stop(&[node]);
-                    } else {
-                        base.cluster.kill(&[node]);
-                    }
-                    let row = base.follow(*damage, node);
-                    assert!(!row.starts_with("restored"), "the other nodes had to stop");
-                    row
-                },
-            );
+        for &damage in damages {
+            for node in self.cluster.brokers() {
+                let what = format!("{damage:?}, node {node} of a running cluster");
+                self.trial(&what, |base| base.follow_while_running(damage, node));
+            }
         }
         self
     }
