@@ -62,6 +62,8 @@ pub(super) struct OpenTransaction {
     pub(super) partition: i32,
     pub(super) producer_id: i64,
     pub(super) start_offset: i64,
+    #[serde(skip)]
+    pub(super) last_offset: Option<i64>,
 }
 
 impl Aftermath {
@@ -127,6 +129,7 @@ impl Aftermath {
                 partition: index,
                 producer_id,
                 start_offset,
+                last_offset: details.and_then(|it| it.open_until.get(&producer_id).copied()),
             });
         }
     }

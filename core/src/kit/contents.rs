@@ -50,6 +50,9 @@ pub(super) struct Details {
     /// The first offset of each open transaction, by its producer.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub(super) open_transactions: BTreeMap<i64, i64>,
+    /// The last offset of each. By this, the script knows that it has saved all records.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub(super) open_until: BTreeMap<i64, i64>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) flaw: Option<Flaw>,
 }

@@ -8,17 +8,20 @@ export LC_ALL=C
 usage() {
     cat <<'USAGE'
 Usage: sh finish.sh --bootstrap-server HOST:PORT [--command-config FILE]
-                    [--abort] [--release TOPIC]... [--release-all]
+                    [--abort] [--accept-unsaved]
+                    [--release TOPIC]... [--release-all]
 
 Run it with the rights of a super user, once the nodes have started. Kafka's
 tools have to be in PATH, or in KAFKA_HOME/bin. It can run at any time, and
 again: each step waits for its own conditions.
 
-  --abort          abort the transactions that an earlier run has named
-  --release TOPIC  let deletion and compaction of this topic go on
-  --release-all    the same for all topics
+  --abort           abort the transactions that an earlier run has named
+  --accept-unsaved  go on even if the records of one cannot all be saved
+  --release TOPIC   let deletion and compaction of this topic go on
+  --release-all     the same for all topics
 
-Exit codes: 0 done; 1 a tool has failed; 2 wrong flags or another cluster;
+Exit codes: 0 done; 1 a tool has failed, or its output is not understood;
+            2 wrong flags or another cluster;
             3 it needs your decision; 4 too early: run it again.
 USAGE
 }
@@ -33,10 +36,11 @@ stop() {
 }
 
 read_flags() {
-    server='' client='' aborts=false released=' '
+    server='' client='' aborts=false accepts_unsaved=false released=' '
     while [ $# -gt 0 ]; do
         case $1,$# in
         --abort,*) aborts=true ;;
+        --accept-unsaved,*) accepts_unsaved=true ;;
         --release-all,*) released="$released* " ;;
         --help,* | -h,*) usage && exit ;;
         --bootstrap-server=*) server=${1#*=} ;;
@@ -58,10 +62,11 @@ attempt() {
     [ "$name" != console-consumer ] || flag=--consumer.config
     program=$(command -v "kafka-$name.sh" || command -v "kafka-$name") ||
         stop 2 "kafka-$name.sh is not in PATH. Set KAFKA_HOME."
-    "$program" --bootstrap-server "$server" ${client:+"$flag" "$client"} "$@" \
+    # In the locale C, Java changes the name of a group that is not ASCII.
+    LC_ALL=C.UTF-8 "$program" --bootstrap-server "$server" ${client:+"$flag" "$client"} "$@" \
         </dev/null >"$work/$name" 2>"$work/errors" || return
     # This one exits with 0 after some errors.
-    [ "$name" != consumer-groups ] || ! grep -q '^Error' "$work/errors" "$work/$name"
+    [ "$name" != consumer-groups ] || ! grep -q '^Error: ' "$work/errors" "$work/$name"
 }
 
 tool() { attempt "$@" || give_up; }
@@ -69,6 +74,29 @@ tool() { attempt "$@" || give_up; }
 give_up() {
     say "$(cat "$work/errors" "$work/$name" | grep -v '^[[:space:]]*at ' | tail -n 5)" >&2
     stop 1 "kafka-$name has failed. Once all nodes run, run this script again."
+}
+
+# parse FILE PROGRAM [ARGUMENT...]: runs awk on the last tool's output, and writes $work/FILE.
+# The program has to refuse each line that it does not know, since that line may be the one that matters.
+parse() {
+    parsed=$work/$1 rules=$2
+    shift 2
+    : >"$work/refused"
+    awk -v refused="$work/refused" "function refuse(line) { print line >refused; exit 1 }
+        $rules" "$@" "$work/$name" >"$parsed" && [ ! -s "$work/refused" ] && return
+    say "This script does not understand the output of kafka-$name:" >&2
+    stop 1 "$(head -n 1 "$work/refused")"
+}
+
+# parse_table HEADER ROW: writes the rows to $work/table. Both arguments have one blank between columns.
+parse_table() {
+    parse table '
+        !NF { next }
+        { $1 = $1 }
+        !has_header { if ($0 != header) refuse($0); has_header = 1; next }
+        $0 !~ row { refuse($0) }
+        { print }
+        END { if (!has_header) refuse("The table is missing.") }' header="$1" row="^$2\$"
 }
 
 # fact KIND: prints the rows of that kind, without it.
@@ -80,8 +108,14 @@ mark_done() { : >"$results/$1.done"; }
 
 require_this_restore() {
     tool metadata-quorum describe --status
-    cluster=$(sed -n 's/^ClusterId: *//p' "$work/metadata-quorum")
-    epoch=$(sed -n 's/^LeaderEpoch: *//p' "$work/metadata-quorum")
+    parse quorum '
+        NF == 2 && $1 == "ClusterId:" { cluster = $2 }
+        NF == 2 && $1 == "LeaderEpoch:" && $2 ~ /^[0-9]+$/ { epoch = $2 }
+        END {
+            if (cluster == "" || epoch == "") refuse("ClusterId or LeaderEpoch is missing.")
+            print cluster, epoch
+        }'
+    read -r cluster epoch <"$work/quorum"
     [ "$cluster" = "$(fact cluster)" ] || stop 2 "$server belongs to another cluster than this kit."
     if ! { [ "$epoch" -ge "$(fact epoch)" ] && [ "$epoch" -lt "$(fact later-epoch)" ]; }; then
         stop 2 "This cluster does not run on the restored log of this kit."
@@ -91,38 +125,49 @@ require_this_restore() {
 # Writes the rows "topic NAME", "setting TOPIC KEY VALUE", "leader ID", "unserved NAME" and "behind NAME".
 describe_topics() {
     tool topics --describe
-    awk -F '\t' -v retired=",$(fact retired | tr '\n' ,)" '
-        function field(label,    at) {
-            for (at = 1; at <= NF; at++)
-                if (index($at, label ": ") == 1) return substr($at, length(label) + 3)
-            return ""
+    parse cluster '
+        BEGIN { FS = "\t" }
+        function field(label, form,    at, value) {
+            for (at = 1; at <= NF; at++) {
+                if (index($at, label ": ") != 1) continue
+                value = substr($at, length(label) + 3); sub(/ +$/, "", value)
+                if (value ~ "^(" form ")$") return value
+            }
+            refuse($0)
         }
+        function end_topic() { if (due > 0) refuse("Partitions of " topic " are missing.") }
+        !NF { next }
         /^Topic: / {
-            topic = field("Topic"); sub(/ +$/, "", topic); least = 1
+            end_topic()
+            topic = field("Topic", "[A-Za-z0-9._-]+"); due = field("PartitionCount", "[0-9]+") + 0; least = 1
             print "topic", topic
-            list = field("Configs"); sub(/compact, *delete|delete, *compact/, "compact+delete", list)
+            list = field("Configs", "([a-z][^ =]*=.*)?")
+            sub(/compact, *delete|delete, *compact/, "compact+delete", list)
             for (left = split(list, settings, ","); left > 0; left--) {
+                # The other pieces continue a list.
                 if (split(settings[left], pair, "=") != 2) continue
+                if (pair[1] ~ /^(min\.insync|retention\.|m(in|ax)\.compaction\.)/ && pair[2] !~ /^-?[0-9]+$/) refuse($0)
                 print "setting", topic, pair[1], pair[2]
                 if (pair[1] == "min.insync.replicas") least = pair[2] + 0
             }
+            next
         }
-        field("Partition") != "" {
-            expected = 0; in_sync = 0; isr = "," field("Isr") ","
-            for (left = split(field("Replicas"), replicas, ","); left > 0; left--) {
+        {
+            if (field("Topic", ".+") != topic "") refuse($0)
+            name = topic "-" field("Partition", "[0-9]+"); leader = field("Leader", "[0-9]+|none|-1")
+            due--; expected = 0; in_sync = 0; isr = "," field("Isr", "[0-9,]*") ","
+            for (left = split(field("Replicas", "[0-9]+(,[0-9]+)*"), replicas, ","); left > 0; left--) {
                 if (index(retired, "," replicas[left] ",")) continue
                 expected++
                 if (index(isr, "," replicas[left] ",")) in_sync++
             }
-            rows++
             if (!expected) next
-            name = topic "-" field("Partition"); is_led = field("Leader") ~ /^[0-9]+$/
-            if (is_led) print "leader", field("Leader")
+            is_led = leader ~ /^[0-9]/
+            if (is_led) print "leader", leader
             if (!is_led || (in_sync < least && in_sync < expected)) print "unserved", name
             if (in_sync < expected) print "behind", name
         }
-        END { exit NR > 0 && !rows }' "$work/topics" >"$work/cluster" ||
-        stop 1 "This script does not understand the output of kafka-topics."
+        END { end_topic() }' retired=",$(fact retired | tr '\n' ,)"
     if [ ! -s "$work/cluster" ] && [ -n "$(fact end | head -n 1)" ]; then
         stop 4 "kafka-topics shows no topic. Check the rights of this user."
     fi
@@ -150,7 +195,12 @@ stored() {
     : >"$work/stored"
     [ "$1" != topics ] || grep -qxF "topic $2" "$work/cluster" || return 0
     configs "$1" "$2" --describe
-    awk '/ sensitive=/ { print $1 }' "$work/configs" >"$work/stored"
+    parse stored '
+        !NF { next }
+        /^(Dynamic|Default) configs for .* are:$/ || /^The .* have dynamic config\.$/ { has_title = 1; next }
+        !has_title || !/^ +[^ =]+=.* sensitive=(true|false) / { refuse($0) }
+        { print $1 }
+        END { if (!has_title) refuse("The list of settings is missing.") }'
 }
 
 # A throttle slows every replica that is not in sync, so it comes before all waiting.
@@ -177,67 +227,93 @@ restored_end() {
 wait_for_coordinators() {
     [ -n "$(fact open)" ] || return 0
     tool transactions list
-    awk 'NF > 3 && $NF ~ /^(Ongoing|Prepare)/ { print $(NF - 1) }' "$work/transactions" >"$work/ongoing"
+    parse_table 'TransactionalId Coordinator ProducerId TransactionState' \
+        '.+ [0-9]+ [0-9]+ (Empty|Ongoing|Prepare(Abort|Commit|EpochFence)|Complete(Abort|Commit))'
+    awk '$NF ~ /^(Ongoing|Prepare)/ { print $(NF - 1) }' "$work/table" >"$work/ongoing"
     fact open >"$work/rows"
-    while read -r topic partition producer start; do
+    while read -r topic partition producer start _; do
         grep -qxF "topic $topic" "$work/cluster" || continue
+        [ "$start" -lt "$(restored_end "$topic" "$partition")" ] || continue
         if [ "$(fact lossy)" = true ] && ! is_done "$topic-$partition-$start-saved"; then
-            save_records "$topic" "$partition" "$start"
+            save_records "$topic" "$partition" "$producer" "$start"
             say "Producer $producer had an open transaction in $topic-$partition, from offset $start. Its commit may be lost. $where"
-            mark_done "$topic-$partition-$start-saved"
+            ! $may_go_on || mark_done "$topic-$partition-$start-saved"
         fi
         grep -qxF "$producer" "$work/ongoing" || continue
         tool transactions describe-producers "--topic=$topic" --partition "$partition"
-        if awk '{ print $1, $NF }' "$work/transactions" | grep -qxF "$producer $start"; then
+        parse_table 'ProducerId ProducerEpoch LatestCoordinatorEpoch LastSequence LastTimestamp CurrentTransactionStartOffset' \
+            '[0-9]+ -?[0-9]+ -?[0-9]+ -?[0-9]+ -?[0-9]+ ([0-9]+|None)'
+        # With --quick, the plan may not have seen where the transaction begins.
+        if awk -v producer="$producer" -v start="$start" '$1 "" == producer && $NF != "None" && $NF + 0 <= start + 0' \
+            "$work/table" | grep -q .; then
             say "The coordinator of producer $producer will end its transaction in $topic-$partition at the timeout."
             is_waiting=true
         fi
     done <"$work/rows"
 }
 
-# save_records TOPIC PARTITION START: saves all records from there to the end at the restore.
+# last_offset TOPIC PARTITION PRODUCER: prints where that transaction ends, or else the partition.
+last_offset() {
+    fact open | awk -v row="$1 $2 $3 " -v last=$(($(restored_end "$1" "$2") - 1)) '
+        index($0, row) == 1 && NF == 5 && $5 + 0 < last + 0 { last = $5 }
+        END { print last }'
+}
+
+# save_records TOPIC PARTITION PRODUCER START: saves all records from there to the end at the restore.
+# The consumer exits with 0 at a timeout, and prints no markers. So only the offsets show what it has read.
 save_records() {
-    saved=$results/$1-$2-$3.txt
-    where="The records from there on are in $saved."
+    saved=$results/$1-$2-$4.txt may_go_on=true
+    where="Its records are in $saved."
     [ ! -e "$saved" ] || return 0
-    tool console-consumer "--topic=$1" --partition "$2" --offset "$3" --isolation-level read_uncommitted \
-        --max-messages $(($(restored_end "$1" "$2") - $3)) --timeout-ms 20000 \
+    tool console-consumer "--topic=$1" --partition "$2" --offset "$4" --isolation-level read_uncommitted \
+        --max-messages $(($(restored_end "$1" "$2") - $4)) --timeout-ms 20000 \
         --property print.offset=true --property print.headers=true --property print.key=true
-    if ! grep -q "^Offset:${3}[[:space:]]" "$work/console-consumer"; then
-        where="Its records could NOT be read, and are not saved."
+    sed -n '/^Offset:/,$p' "$work/console-consumer" >"$saved.new"
+    tr -d '\000' <"$saved.new" | sed -n 's/^Offset:\([0-9][0-9]*\)[[:space:]].*/\1/p' >"$work/read"
+    last=$(last_offset "$1" "$2" "$3")
+    if [ "$(head -n 1 "$work/read")" = "$4" ] && [ "$(tail -n 1 "$work/read")" -ge "$last" ] &&
+        [ "$(tail -c 1 "$work/console-consumer" | wc -l)" -eq 1 ]; then
+        mv -- "$saved.new" "$saved"
+        rm -f -- "$saved.partial"
         return
     fi
-    sed -n '/^Offset:/,$p' "$work/console-consumer" >"$saved.partial"
-    mv "$saved.partial" "$saved"
+    # An earlier run may have read more.
+    touch -- "$saved.partial"
+    [ "$(wc -c <"$saved.new")" -le "$(wc -c <"$saved.partial")" ] || mv -- "$saved.new" "$saved.partial"
+    rm -f -- "$saved.new"
+    where="Its records are NOT saved for certain: offsets $4 to $last could not all be read."
+    [ ! -s "$saved.partial" ] || where="$where The others are in $saved.partial."
+    $accepts_unsaved || may_go_on=false has_unsaved=true
 }
 
 # Until it has a marker, a transaction hides all later records from read_committed consumers.
 end_transactions() {
     ! is_done transactions || return 0
-    is_waiting=false is_undecided=false
+    is_waiting=false is_undecided=false has_unsaved=false
     wait_for_coordinators
     : >"$work/hanging"
     for broker in $(found leader | sort -u); do
         tool transactions find-hanging --broker-id "$broker" --max-transaction-timeout 0
-        grep -q '^Topic.*StartOffset' "$work/transactions" ||
-            stop 1 "This script does not understand the output of kafka-transactions."
-        awk '$2 ~ /^[0-9]+$/ { print $1, $2, $3, $6 }' "$work/transactions" >>"$work/hanging"
+        parse_table 'Topic Partition ProducerId ProducerEpoch CoordinatorEpoch StartOffset LastTimestamp Duration(min)' \
+            '[A-Za-z0-9._-]+ [0-9]+ [0-9]+ -?[0-9]+ -?[0-9]+ [0-9]+ -?[0-9]+ -?[0-9]+'
+        awk '{ print $1, $2, $3, $6 }' "$work/table" >>"$work/hanging"
     done
     sort -u "$work/hanging" >"$work/rows"
     while read -r topic partition producer start; do
         # A later one is that of a living producer, which may have ended it just now.
         [ "$start" -lt "$(restored_end "$topic" "$partition")" ] || continue
         what="the transaction of producer $producer in $topic-$partition, from offset $start"
-        save_records "$topic" "$partition" "$start"
-        if $aborts && is_done "$topic-$partition-$start"; then
+        save_records "$topic" "$partition" "$producer" "$start"
+        if $aborts && $may_go_on && is_done "$topic-$partition-$start"; then
             tool transactions abort "--topic=$topic" --partition "$partition" --start-offset "$start"
-            say "Aborted $what."
+            say "Aborted $what. $where"
         else
             say "No coordinator will end $what. $where"
             mark_done "$topic-$partition-$start"
             is_undecided=true
         fi
     done <"$work/rows"
+    ! $has_unsaved || stop 3 "Not finished: some records are not saved. Run this script again. If they stay so, read them with a read_uncommitted consumer, and add --accept-unsaved."
     ! $is_undecided || stop 3 "Not finished: these transactions block read_committed consumers. An abort hides their records, even if they had been committed. Keep what you need, and run this script again with --abort."
     ! $is_waiting || stop 4 "Not finished: keep the clients stopped, and run this script again later."
     mark_done transactions
@@ -261,14 +337,25 @@ stop_for_lost_topics() {
 # Writes "KIND TOPIC PARTITION OFFSET END GROUP" for each offset beyond the end at the restore.
 describe_groups() {
     attempt consumer-groups --describe --all-groups || name_groups_without_topic
-    awk 'NR == FNR { if ($1 == "end") ends[$2 " " $3] = $4; next }
-        match($0, / +[A-Za-z0-9._-]+ +[0-9]+ +[0-9]+ +([0-9]+|-) +(-?[0-9]+|-) /) {
-            split(substr($0, RSTART, RLENGTH), cell, " ")
+    parse groups '
+        NR == FNR { if ($1 == "end") ends[$2 " " $3] = $4; next }
+        !NF { next }
+        /^GROUP +TOPIC +PARTITION +CURRENT-OFFSET +LOG-END-OFFSET +LAG +CONSUMER-ID +HOST +CLIENT-ID *$/ {
+            width = index($0, "TOPIC") - 2
+            next
+        }
+        {
+            # The name of a group may have blanks and numbers. The width counts characters, and awk bytes.
+            cells = substr($0, width + 1)
+            if (!width || !match(cells, / +[A-Za-z0-9._-]+ +([0-9]+ +[0-9]+|([0-9]+|-) +-) +([0-9]+|-) +(-?[0-9]+|-) +[^ ]/)) refuse($0)
+            if (RSTART > 1 && substr($0, 1, width) !~ /[^ -~]/) refuse($0)
+            group = substr($0, 1, width + RSTART - 1); sub(/ +$/, "", group)
+            split(substr(cells, RSTART), cell, " ")
             end = ends[cell[1] " " cell[2]]
-            if (cell[3] + 0 <= end + 0) next
+            if (cell[3] == "-" || cell[3] + 0 <= end + 0) next
             kind = cell[4] == "-" ? "absent" : cell[3] + 0 > cell[4] + 0 ? "beyond" : "passed"
-            print kind, cell[1], cell[2], cell[3], end ? end : 0, substr($0, 1, RSTART - 1)
-        }' "$work/facts" "$work/consumer-groups" >"$work/groups"
+            print kind, cell[1], cell[2], cell[3], end ? end : 0, group
+        }' "$work/facts"
 }
 
 # A group whose offset is beyond the end skips the new records up to that offset.

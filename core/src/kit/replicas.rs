@@ -197,12 +197,11 @@ fn details(
         return Err(unfit(format!("has the fault {}", code.name())));
     }
     let flaw = flaw::examine(search, partition, facts, reach);
-    let open = facts.open_transactions.iter();
+    let open = || facts.open_transactions.iter();
     Ok(Details {
         epochs: facts.files.epochs.clone(),
-        open_transactions: open
-            .map(|(producer, offsets)| (*producer, *offsets.start()))
-            .collect(),
+        open_transactions: open().map(|(id, it)| (*id, *it.start())).collect(),
+        open_until: open().map(|(id, it)| (*id, *it.end())).collect(),
         flaw: flaw.map_err(|why| unfit(format!("is damaged, and was not read, since {why}")))?,
     })
 }

@@ -69,8 +69,11 @@ impl Script<'_> {
             });
         }
         for open in &self.forecast.open_transactions {
+            let last = open
+                .last_offset
+                .map_or_else(String::new, |it| format!("{it}"));
             rows.push(format!(
-                "open {} {} {} {}",
+                "open {} {} {} {} {last}",
                 open.topic, open.partition, open.producer_id, open.start_offset
             ));
         }

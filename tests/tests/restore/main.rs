@@ -7,6 +7,7 @@
 
 mod compared;
 mod records;
+mod script;
 mod slips;
 
 use krabka_format_tests::golden::unpack;

@@ -99,7 +99,8 @@ impl Base {
             Quorum::Dynamic => "busybox sh",
             Quorum::Static => "sh",
         };
-        let said = steps::finish_in(&self.cluster, shell, "");
+        // Damage can take a transaction's first or last record. The row counts those.
+        let said = steps::finish_in(&self.cluster, shell, "--accept-unsaved");
         let topics = self.rebalance();
         // Kafka's first clean-up.
         sleep(Duration::from_secs(2));
@@ -134,10 +135,11 @@ impl Base {
         }
         let new = self.assert_new_records_arrive(&topics);
         let row = format!(
-            "served {}, named {}, new {new}, aborted {}, offsets set back {}",
+            "served {}, named {}, new {new}, aborted {}, called unsaved {}, offsets set back {}",
             kept.len(),
             named.len(),
             said.matches("Aborted").count(),
+            said.matches("NOT saved").count(),
             said.matches("Set group").count()
         );
         Audited {
