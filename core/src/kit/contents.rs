@@ -76,6 +76,9 @@ pub(super) struct Salvage {
     pub(super) segments: BTreeMap<String, Option<Vec<ByteRange>>>,
     pub(super) rebuilds_indexes: bool,
     pub(super) rebuilds_epochs: bool,
+    /// The first lost offset. What Kafka has noted of transactions since then may rest on lost batches.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(super) replays_from: Option<i64>,
 }
 
 /// All that `apply` and `verify` need. Its digest is the id of the plan.

@@ -165,6 +165,7 @@ pub(super) fn examine(
     flaw.salvage.rebuilds_epochs = lacks_epochs;
     flaw.salvage.rebuilds_indexes =
         lacks_epochs || reach.faults.iter().any(|code| OF_INDEXES.contains(code));
+    flaw.salvage.replays_from = flaw.holes.first();
     reach.end = sound.end;
     reach.faults.retain(|code| !OF_INDEXES.contains(code));
     reach

@@ -141,7 +141,8 @@ impl<'a> Draft<'a> {
         Err(KitError::Damaged(PLAN.into()))
     }
 
-    /// Kafka builds the indexes of a segment that has none.
+    /// Kafka builds the indexes of a segment that has none, and the state of the producers with them.
+    /// An old snapshot would end a transaction by a lost marker, which no follower can fetch.
     fn salvage(&mut self, disk: usize, partition: &str, names: &[String], salvage: &Salvage) {
         let base = |name: &String| numbered(name).map(|it| it.offset);
         let mut changed: BTreeSet<i64> = salvage.segments.keys().filter_map(base).collect();
@@ -155,8 +156,15 @@ impl<'a> Draft<'a> {
         );
         for name in names {
             let (path, kept) = (&join(partition, name), salvage.segments.get(name));
+            let is_after_hole = salvage
+                .replays_from
+                .is_some_and(|lost| base(name) > Some(lost));
             let is_rebuilt = if name.ends_with("index") {
-                salvage.rebuilds_indexes || base(name).is_some_and(|base| changed.contains(&base))
+                salvage.rebuilds_indexes
+                    || is_after_hole
+                    || base(name).is_some_and(|base| changed.contains(&base))
+            } else if name.strip_suffix(".snapshot").is_some() {
+                is_after_hole
             } else {
                 salvage.rebuilds_epochs && name == LEADER_EPOCHS
             };

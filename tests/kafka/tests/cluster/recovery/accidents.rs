@@ -1,6 +1,7 @@
 //! Disasters that a seed combines: each node may be lost, stale, torn and damaged.
 
 use std::collections::BTreeSet;
+use std::fs;
 use std::ops::Range;
 
 use krabka_format_kafka_tests::release::Release;
@@ -107,6 +108,25 @@ impl Accident {
     }
 }
 
+/// Leaves only node 1's replicas of `pair`, with damaged markers. The snapshots of its last shutdown
+/// know these commits, but a new follower cannot.
+fn lose_markers(cluster: &Cluster) {
+    const CONTROL: u8 = 0x20;
+    cluster.run("for own in n1/d?/pair-?; do rm -rf n[23]/d?/${own##*/}; done");
+    for name in cluster.run("ls n1/d?/pair-?/*.log").lines() {
+        let path = cluster.home.path().join(name);
+        let (mut bytes, mut at) = (fs::read(&path).unwrap(), 0);
+        while let Some(header) = bytes.get(at..at + 23) {
+            let is_marker = header[22] & CONTROL != 0;
+            at += 12 + u32::from_be_bytes(header[8..12].try_into().unwrap()) as usize;
+            if is_marker {
+                bytes[at - 1] ^= 1;
+            }
+        }
+        fs::write(path, bytes).unwrap();
+    }
+}
+
 fn disasters(release: Release, quorum: Quorum, seeds: Range<u32>) {
     let mut cluster = Cluster::new(release, Roles::Combined, quorum);
     cluster.set_all("log.initial.task.delay.ms", "86400000");
@@ -135,6 +155,16 @@ fn disasters(release: Release, quorum: Quorum, seeds: Range<u32>) {
             let had = &audit::on_disks(&base.cluster, "") & &ever;
             base.restore_and_audit(&had, flags, Order::ALL[random.below(3)])
                 .row
+        });
+    }
+    if quorum == Quorum::Static {
+        base.trial("MarkersLost", |base| {
+            lose_markers(&base.cluster);
+            let had = audit::on_disks(&base.cluster, "");
+            let audited = base.restore_and_audit(&had, "", Order::Mixed);
+            assert!(audited.said.contains("Aborted the transaction of producer"));
+            assert!(audited.said.contains(" in pair-"), "{}", audited.said);
+            audited.row
         });
     }
     base.assert_passed();

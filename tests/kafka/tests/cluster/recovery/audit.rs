@@ -99,8 +99,7 @@ impl Base {
             Quorum::Dynamic => "busybox sh",
             Quorum::Static => "sh",
         };
-        // Damage can take a transaction's first or last record. The row counts those.
-        let said = steps::finish_in(&self.cluster, shell, "--accept-unsaved");
+        let said = steps::finish_in(&self.cluster, shell, "");
         let topics = self.rebalance();
         // Kafka's first clean-up.
         sleep(Duration::from_secs(2));
@@ -135,11 +134,14 @@ impl Base {
         }
         let new = self.assert_new_records_arrive(&topics);
         let row = format!(
-            "served {}, named {}, new {new}, aborted {}, called unsaved {}, offsets set back {}",
+            "served {}, named {}, new {new}, aborted {}, unsaved {}, offsets set back {}",
             kept.len(),
             named.len(),
             said.matches("Aborted").count(),
-            said.matches("NOT saved").count(),
+            self.cluster
+                .run("find aside/kit -name '*.partial'")
+                .lines()
+                .count(),
             said.matches("Set group").count()
         );
         Audited {

@@ -113,7 +113,7 @@ fn hanging_transactions_are_named_saved_and_aborted() {
                 audited.said
             );
         }
-        assert!(!audited.said.contains("NOT saved"), "{}", audited.said);
+        assert!(audited.row.contains("unsaved 0"), "{}", audited.said);
         let saved = base
             .cluster
             .run("cat aside/kit/finish-*/{datastale,half}-0-6.txt");

@@ -1,6 +1,7 @@
 //! Runs the four commands, with a kit for each machine, and then the script.
 
 use std::collections::BTreeSet;
+use std::mem;
 use std::thread::sleep;
 use std::time::Duration;
 
@@ -116,12 +117,20 @@ pub(crate) fn finish(cluster: &Cluster, flags: &str) -> String {
 
 pub(super) fn finish_in(cluster: &Cluster, shell: &str, flags: &str) -> String {
     let (mut said, mut flags) = (String::new(), flags.to_owned());
+    let mut has_retried = false;
     until("the script to finish", || {
         let ran = run_script(cluster, shell, &flags);
         said += &ran.stdout.replace('\n', " ").replace("  ", " ");
         match ran.exit {
             0 => return Some(()),
             1 => println!("  (finish.sh: {})", ran.stderr.trim_end()),
+            // A busy machine can run into the consumer's timeout, and damage can take a record.
+            3 if ran.stderr.contains("not saved") => {
+                println!("  (finish.sh: {})", ran.stdout.trim_end());
+                if mem::replace(&mut has_retried, true) {
+                    flags += " --accept-unsaved";
+                }
+            }
             3 => flags += " --abort",
             4 => cluster.home.write("waiting", &ran.stderr),
             _ => panic!("{ran:?}"),
