@@ -74,13 +74,18 @@ pub static STAGES: LazyLock<Vec<Contents>> = LazyLock::new(|| {
 
 /// Returns the path of a node's file whose bytes are nowhere on that node any more.
 pub fn lost_file(now: &Contents) -> Option<&'static String> {
+    lost_since(&CLUSTER, now)
+}
+
+/// Like [`lost_file`], for other disks than those of the cluster.
+pub fn lost_since<'a>(before: &'a Contents, now: &Contents) -> Option<&'a String> {
     let is_lost = |(path, content): &(&String, &Content)| {
         let count = |all: &Contents| {
             all.iter()
                 .filter(|(other, same)| other.get(..3) == path.get(..3) && same == content)
                 .count()
         };
-        now.get(*path) != Some(content) && count(now) < count(&CLUSTER)
+        now.get(*path) != Some(content) && count(now) < count(before)
     };
-    CLUSTER.iter().find(is_lost).map(|(path, _)| path)
+    before.iter().find(is_lost).map(|(path, _)| path)
 }

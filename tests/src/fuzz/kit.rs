@@ -3,7 +3,7 @@
 use sha2::{Digest as _, Sha256};
 
 use super::assert_shown;
-use crate::cold::{STAGES, STEPS, disk_with, lost_file, restore};
+use crate::cold::{STAGES, STEPS, disk_with, lost_since, restore};
 use crate::memory::Content;
 
 /// The ending of the files, and the first step that reads them.
@@ -36,7 +36,9 @@ pub(super) fn check(bytes: &[u8]) {
         assert!([0, 3, 4].contains(&code), "{step}: {said}");
         said.lines().for_each(assert_shown);
     }
-    assert_eq!(lost_file(&disk.contents()), lost_file(&contents));
+    // A changed segment has to stay as it was changed. The other changes touch no file of a node's own.
+    let before = if first == 0 { &contents } else { &STAGES[0] };
+    assert_eq!(lost_since(before, &disk.contents()), None);
 }
 
 fn edit(file: &mut Vec<u8>, mut edits: &[u8]) {
