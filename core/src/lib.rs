@@ -45,8 +45,10 @@ extern crate std;
 mod error;
 
 // configurations
+pub mod check;
 #[doc(hidden)]
 pub mod config;
+mod containers;
 
 // repairs
 #[doc(hidden)]
@@ -55,7 +57,6 @@ pub mod kit;
 pub mod repair;
 
 // answers
-pub mod check;
 pub mod doctor;
 pub mod info;
 pub mod quorum;

@@ -8,27 +8,27 @@ use crate::voters::reach::Destination;
 
 /// The host in place of one that is not known before a node runs. Kafka's pattern accepts it, and no
 /// real host has this name.
-pub(super) const UNKNOWN_HOST: &str = "%unknown%";
+pub(crate) const UNKNOWN_HOST: &str = "%unknown%";
 
-pub(super) fn is_unknown_host(host: &str) -> bool {
+pub(crate) fn is_unknown_host(host: &str) -> bool {
     host == UNKNOWN_HOST
 }
 
 /// A host and a port. Kafka parses the port of a listener as an `int`, and checks its range later.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(super) struct Address<Port = u16> {
+pub(crate) struct Address<Port = u16> {
     /// The name or the IP address, without brackets.
-    pub(super) host: String,
-    pub(super) port: Port,
+    pub(crate) host: String,
+    pub(crate) port: Port,
 }
 
 impl Address {
-    pub(super) fn destination(&self) -> Destination {
+    pub(crate) fn destination(&self) -> Destination {
         Destination::new(&self.host, self.port)
     }
 
     /// Returns whether two addresses are known to lead to different places.
-    pub(super) fn differs_from(&self, other: &Self) -> bool {
+    pub(crate) fn differs_from(&self, other: &Self) -> bool {
         if is_unknown_host(&self.host) || is_unknown_host(&other.host) {
             return self.port != other.port;
         }
@@ -38,7 +38,7 @@ impl Address {
 
 impl<Port: FromStr> Address<Port> {
     /// Parses `[HOST]:PORT` or `HOST:PORT`, with the characters that Kafka allows in a host.
-    pub(super) fn parse(text: &str) -> Option<Self> {
+    pub(crate) fn parse(text: &str) -> Option<Self> {
         let (host, port) = text.rsplit_once(':')?;
         let host = host.strip_prefix('[').unwrap_or(host);
         let host = host.strip_suffix(']').unwrap_or(host);
@@ -53,7 +53,7 @@ impl<Port: FromStr> Address<Port> {
     }
 
     /// Parses the address of a controller, which may have something before its host.
-    pub(super) fn parse_of_controller(text: &str, dialect: Dialect) -> Option<Self> {
+    pub(crate) fn parse_of_controller(text: &str, dialect: Dialect) -> Option<Self> {
         if dialect.skips_anything_before_a_host() {
             Self::parse_at_end(text)
         } else {

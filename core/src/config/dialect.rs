@@ -17,15 +17,15 @@ pub struct Dialect {
     /// The first two numbers of the version.
     pub release: KafkaRelease,
     /// False if the release is not known, so that the latest one stands in for it.
-    pub(super) is_known: bool,
+    pub(crate) is_known: bool,
     /// True for a build of another vendor than Apache, which may accept other values.
-    pub(super) is_of_vendor: bool,
+    pub(crate) is_of_vendor: bool,
     /// The third number of a version of Apache Kafka. Other vendors count in their own way.
     patch: Option<u16>,
 }
 
 impl Dialect {
-    pub(super) const NOT_KNOWN: Self = Self {
+    pub(crate) const NOT_KNOWN: Self = Self {
         release: KafkaRelease::LATEST,
         is_known: false,
         is_of_vendor: false,
@@ -48,7 +48,7 @@ impl Dialect {
     }
 
     /// Names the release for the summary of a check.
-    pub(super) fn in_words(self) -> String {
+    pub(crate) fn in_words(self) -> String {
         match self.version() {
             Some(version) => format!("Apache Kafka {}", version.name()),
             None => "Apache Kafka, of no named release".into(),
@@ -61,19 +61,19 @@ impl Dialect {
     }
 
     /// Returns whether it is certain that this version refuses what the program refuses in its name.
-    pub(super) fn is_compared(self) -> bool {
+    pub(crate) fn is_compared(self) -> bool {
         let version = |patch| format!("{}.{patch}", self.release.name());
         self.patch
             .is_some_and(|patch| COMPARED.contains(&&*version(patch)))
     }
 
     /// Returns whether this is known to be Apache's own build of its release.
-    pub(super) const fn is_apaches(self) -> bool {
+    pub(crate) const fn is_apaches(self) -> bool {
         self.is_known && !self.is_of_vendor
     }
 
     /// Returns whether the version is 3.9.1 or a later one, unless that is not known.
-    pub(super) fn is_since_3_9_1(self) -> Option<bool> {
+    pub(crate) fn is_since_3_9_1(self) -> Option<bool> {
         match self.release.name() {
             "3.9" => self.patch.map(|patch| patch >= 1),
             _ => Some(self.is_since("4.0")),
@@ -82,7 +82,7 @@ impl Dialect {
 
     /// Returns whether the quorum is dynamic exactly if `controller.quorum.voters` is empty. In
     /// earlier versions, it is dynamic exactly if a flag says so.
-    pub(super) fn has_quorum_in_config(self) -> bool {
+    pub(crate) fn has_quorum_in_config(self) -> bool {
         let patch = self.patch.unwrap_or(0);
         match self.release.name() {
             "3.9" | "4.0" => patch >= 2,
@@ -94,14 +94,14 @@ impl Dialect {
     /// Returns whether the lists of listeners and directories have `ConfigDef`'s type `LIST`, which
     /// drops repeated items and refuses empty ones. Earlier, they are texts, whose empty items are
     /// dropped.
-    pub(super) fn has_typed_lists(self) -> bool {
+    pub(crate) fn has_typed_lists(self) -> bool {
         self.is_since("4.2")
     }
 
     /// Returns whether any text may come before the host of a controller (`Utils.HOST_PORT_PATTERN`).
     /// Otherwise, only a protocol may. A 3.9 without its third number gets the wider pattern, since a
     /// wrong refusal stops a node.
-    pub(super) fn skips_anything_before_a_host(self) -> bool {
+    pub(crate) fn skips_anything_before_a_host(self) -> bool {
         match self.release.name() {
             "3.9" => self.patch != Some(0),
             _ => !self.is_since("3.8"),
@@ -110,12 +110,12 @@ impl Dialect {
 
     /// Returns whether the cluster id is a text that is compared with the formatted directories.
     /// Earlier, it is a UUID, and `--ignore-formatted` does not read `meta.properties`.
-    pub(super) fn compares_ids(self) -> bool {
+    pub(crate) fn compares_ids(self) -> bool {
         self.is_since("3.7")
     }
 
     /// Returns the default of `--release-version`. Before 3.9, it is always the stable version.
-    pub(super) fn default_version(self, is_unstable: bool) -> MetadataVersion {
+    pub(crate) fn default_version(self, is_unstable: bool) -> MetadataVersion {
         self.release.latest(is_unstable && self.is_since("3.9"))
     }
 }

@@ -9,17 +9,17 @@ use crate::rules::configuration::{ConfigFinding, Place, Suspicion};
 
 /// The findings about one node.
 #[derive(Debug, Default)]
-pub(super) struct Findings {
-    pub(super) found: Vec<ConfigFinding>,
-    pub(super) suspicions: Vec<Suspicion>,
-    pub(super) not_checked: BTreeSet<String>,
+pub(crate) struct Findings {
+    pub(crate) found: Vec<ConfigFinding>,
+    pub(crate) suspicions: Vec<Suspicion>,
+    pub(crate) not_checked: BTreeSet<String>,
     /// Several rules may read one wrong value.
     seen: BTreeSet<(Place, String)>,
 }
 
 impl Findings {
     /// Adds a fault or a note, unless it is there already.
-    pub(super) fn add(&mut self, found: ConfigFinding) {
+    pub(crate) fn add(&mut self, found: ConfigFinding) {
         if self
             .seen
             .insert((found.place().without_key(), found.text().into()))
@@ -28,26 +28,26 @@ impl Findings {
         }
     }
 
-    pub(super) fn extend(&mut self, found: Option<ConfigFinding>) {
+    pub(crate) fn extend(&mut self, found: Option<ConfigFinding>) {
         if let Some(found) = found {
             self.add(found);
         }
     }
 
     /// Returns the value, or else adds the reason why there is none.
-    pub(super) fn keep<T>(&mut self, result: Result<T, ConfigFinding>) -> Option<T> {
+    pub(crate) fn keep<T>(&mut self, result: Result<T, ConfigFinding>) -> Option<T> {
         result.map_err(|found| self.add(found)).ok()
     }
 
     /// Adds a phrase to the verdict's list of what was not checked.
-    pub(super) fn leave_out(&mut self, what: impl Into<String>) {
+    pub(crate) fn leave_out(&mut self, what: impl Into<String>) {
         self.not_checked.insert(what.into());
     }
 }
 
 /// Returns what `read` makes of a key, unless the key is refused, is not known, or may be set in a
 /// place that was not read.
-pub(super) fn known<T>(
+pub(crate) fn known<T>(
     file: &ServerProperties<'_>,
     key: &str,
     read: impl FnOnce(&ServerProperties<'_>) -> Result<T, ConfigFinding>,

@@ -6,33 +6,33 @@ use crate::ids::NodeId;
 use crate::problems::configuration::{Words, node as problem, reading};
 use crate::rules::configuration::ConfigFinding;
 
-pub(super) const BROKER: &str = "broker";
+pub(crate) const BROKER: &str = "broker";
 const CONTROLLER: &str = "controller";
 
 /// The value of `process.roles`. A node has at least one role.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) struct Roles {
-    pub(super) is_broker: bool,
-    pub(super) is_controller: bool,
+pub(crate) struct Roles {
+    pub(crate) is_broker: bool,
+    pub(crate) is_controller: bool,
 }
 
 impl Roles {
     /// Stands for roles that are not known. No rule about one role applies to it.
-    pub(super) const NOT_KNOWN: Self = Self {
+    pub(crate) const NOT_KNOWN: Self = Self {
         is_broker: false,
         is_controller: false,
     };
 
-    pub(super) const fn is_only_controller(self) -> bool {
+    pub(crate) const fn is_only_controller(self) -> bool {
         self.is_controller && !self.is_broker
     }
 
-    pub(super) const fn is_only_broker(self) -> bool {
+    pub(crate) const fn is_only_broker(self) -> bool {
         self.is_broker && !self.is_controller
     }
 
     /// Reads the roles (`KafkaConfig.parseProcessRoles`).
-    pub(super) fn read(file: &ServerProperties<'_>) -> Result<Self, ConfigFinding> {
+    pub(crate) fn read(file: &ServerProperties<'_>) -> Result<Self, ConfigFinding> {
         let roles = file.list(ROLES)?.ok_or_else(|| file.missing(ROLES))?;
         let none = || reading::empty_list(ROLES, Words("[broker, controller]"));
         file.require(ROLES, !roles.is_empty(), none)?;
@@ -57,7 +57,7 @@ impl Roles {
 }
 
 /// Returns whether the file is that of a broker with `ZooKeeper`, which Kafka has before 4.0.
-pub(super) fn is_legacy(file: &ServerProperties<'_>) -> bool {
+pub(crate) fn is_legacy(file: &ServerProperties<'_>) -> bool {
     let has_roles = matches!(file.text(ROLES), Ok(Some(roles)) if !roles.is_empty());
     let may_be_legacy = !file.dialect.is_known || !file.dialect.is_since("4.0");
     may_be_legacy && !has_roles && !file.is_unknown(ROLES) && file.has(ZOOKEEPER)
@@ -65,7 +65,7 @@ pub(super) fn is_legacy(file: &ServerProperties<'_>) -> bool {
 
 /// Returns `broker.id`. Kafka copies a missing one from `node.id` (`KafkaConfig.populateSynonyms`),
 /// so its refusal of a wrong `node.id` names `broker.id`.
-pub(super) fn broker_id(file: &ServerProperties<'_>) -> Result<Option<i32>, ConfigFinding> {
+pub(crate) fn broker_id(file: &ServerProperties<'_>) -> Result<Option<i32>, ConfigFinding> {
     if file.has(BROKER_ID) {
         return file.number(BROKER_ID);
     }
@@ -77,7 +77,7 @@ pub(super) fn broker_id(file: &ServerProperties<'_>) -> Result<Option<i32>, Conf
 }
 
 /// Returns `node.id`, for which `broker.id` may stand.
-pub(super) fn node_id(
+pub(crate) fn node_id(
     file: &ServerProperties<'_>,
     broker_id: Option<i32>,
 ) -> Result<NodeId, ConfigFinding> {
@@ -87,7 +87,7 @@ pub(super) fn node_id(
 }
 
 /// Checks that a node does not have two ids (`KafkaConfig.validateValues`).
-pub(super) fn check_same_ids(
+pub(crate) fn check_same_ids(
     file: &ServerProperties<'_>,
     node_id: NodeId,
     broker_id: Option<i32>,

@@ -6,17 +6,17 @@ use super::properties::ServerProperties;
 
 /// A number of replicas that an internal topic needs.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) struct Replication {
-    pub(super) key: &'static str,
-    pub(super) replicas: usize,
-    pub(super) is_default: bool,
+pub(crate) struct Replication {
+    pub(crate) key: &'static str,
+    pub(crate) replicas: usize,
+    pub(crate) is_default: bool,
     /// What needs the topic.
-    pub(super) users: &'static str,
+    pub(crate) users: &'static str,
 }
 
 impl Replication {
     /// Returns the numbers that are known. Other rules refuse a wrong value.
-    pub(super) fn read_all(file: &ServerProperties<'_>) -> Vec<Self> {
+    pub(crate) fn read_all(file: &ServerProperties<'_>) -> Vec<Self> {
         let read = |key, default, users| {
             let is_default = !file.has(key);
             let replicas = if is_default {

@@ -16,16 +16,16 @@ use crate::ids::NodeId;
 
 /// What the further rules about one node need to know of it. `None` is not known.
 #[derive(Debug, Clone, Copy)]
-pub(super) struct Outline<'a> {
-    pub(super) roles: Roles,
-    pub(super) listeners: &'a Listeners,
-    pub(super) inter_broker_listener: Option<&'a str>,
-    pub(super) quorum: Option<&'a QuorumConfig>,
-    pub(super) storage: Option<&'a Storage>,
+pub(crate) struct Outline<'a> {
+    pub(crate) roles: Roles,
+    pub(crate) listeners: &'a Listeners,
+    pub(crate) inter_broker_listener: Option<&'a str>,
+    pub(crate) quorum: Option<&'a QuorumConfig>,
+    pub(crate) storage: Option<&'a Storage>,
 }
 
 impl NodeConfig {
-    pub(super) fn outline(&self) -> Outline<'_> {
+    pub(crate) fn outline(&self) -> Outline<'_> {
         Outline {
             roles: self.roles,
             listeners: &self.listeners,
@@ -38,7 +38,7 @@ impl NodeConfig {
 
 /// The parts of a [`NodeConfig`] that are known.
 #[derive(Debug)]
-pub(super) struct KnownParts {
+pub(crate) struct KnownParts {
     roles: Roles,
     listeners: Listeners,
     inter_broker_listener: Option<String>,
@@ -48,7 +48,7 @@ pub(super) struct KnownParts {
 
 impl KnownParts {
     /// Adds each refusal, and a note for each value that a rule lacks.
-    pub(super) fn read(file: &ServerProperties<'_>, into: &mut Findings) -> Self {
+    pub(crate) fn read(file: &ServerProperties<'_>, into: &mut Findings) -> Self {
         let roles = known(file, ROLES, Roles::read, into).unwrap_or(Roles::NOT_KNOWN);
         let node_id = node_id(file, into);
         let listeners = Listeners::read_known(file, roles, into);
@@ -62,7 +62,7 @@ impl KnownParts {
     }
 
     /// Adds only the notes. After a refusal, further ones may be its consequences.
-    pub(super) fn note_unknown(file: &ServerProperties<'_>, into: &mut Findings) {
+    pub(crate) fn note_unknown(file: &ServerProperties<'_>, into: &mut Findings) {
         if file.unresolved().is_none() {
             return;
         }
@@ -75,7 +75,7 @@ impl KnownParts {
         }
     }
 
-    pub(super) fn outline(&self) -> Outline<'_> {
+    pub(crate) fn outline(&self) -> Outline<'_> {
         Outline {
             roles: self.roles,
             listeners: &self.listeners,

@@ -10,56 +10,60 @@
 //! A rule picks a row of `problems::configuration`, and makes a [`ConfigFinding`] in a [`Place`].
 //! The caller reads the files and the environment: see [`Sources`] and [`Disks`].
 
-mod address;
-mod cluster;
-mod compose;
-mod deployment;
-mod dialect;
-pub mod environment;
-mod findings;
-mod format;
-mod identity;
-mod internal_topics;
-mod keys;
-mod known;
-mod kubernetes;
-mod lasting;
-mod listeners;
-mod node;
-mod properties;
-mod providers;
-mod question;
-mod quorum;
-mod reading;
-mod refusal;
-mod release;
-mod released;
-mod review;
-mod security;
-mod slips;
-mod storage;
-mod surroundings;
+pub(crate) mod address;
+pub(crate) mod dialect;
+pub(crate) mod entry;
+pub(crate) mod findings;
+pub(crate) mod format;
+pub(crate) mod identity;
+pub(crate) mod internal_topics;
+pub(crate) mod keys;
+pub(crate) mod known;
+pub(crate) mod listeners;
+pub(crate) mod node;
+pub(crate) mod numbered;
+pub(crate) mod persistence;
+pub(crate) mod properties;
+pub(crate) mod providers;
+pub(crate) mod question;
+pub(crate) mod quorum;
+pub(crate) mod reading;
+pub(crate) mod refusal;
+pub(crate) mod release;
+pub(crate) mod released;
+pub(crate) mod review;
+pub(crate) mod security;
+pub(crate) mod slips;
+pub(crate) mod storage;
+pub(crate) mod surroundings;
 #[cfg(test)]
-mod testing;
-mod unread;
-mod values;
+pub(crate) mod testing;
+pub(crate) mod values;
 
-pub use cluster::Cluster;
-pub use compose::{check_compose_file, is_compose_file};
 pub use dialect::Dialect;
+pub use entry::Entry;
 pub use format::{Chosen, Disks, FormatCommand, FormatFlags, NamedKafka, QuorumFlag, StoredIds};
-pub use kubernetes::{Formatter, Manifests, is_manifest};
 pub use node::NodeConfig;
-pub use properties::{Entry, ServerProperties};
+pub use numbered::{RefusedLine, ValueNote};
+pub use properties::ServerProperties;
 pub use providers::Sources;
 pub use reading::{Directories, Reading};
 pub use refusal::Refusal;
 pub use release::{Kafka, parse_version};
-pub use released::{RefusedLine, ValueNote};
 pub use review::Review;
 pub use storage::Storage;
 pub use surroundings::{JAVA_OPTIONS, Surroundings};
-pub use unread::Unread;
 
+pub use crate::check::cluster::Cluster;
+pub use crate::check::unread::Unread;
+pub use crate::containers::compose::{check_compose_file, is_compose_file};
+pub use crate::containers::kubernetes::{Formatter, Manifests, is_manifest};
 pub use crate::mask::{Masked, masked_arguments, masked_lines};
 pub use crate::rules::configuration::{ConfigFinding, FileLine, Place};
+
+/// The `server.properties` that the start script of an image writes from environment variables.
+pub mod environment {
+    #[expect(deprecated, reason = "it keeps its released path")]
+    pub use super::released::translate;
+    pub use crate::containers::images::{Container, Image, Translation, Variable, run_script};
+}

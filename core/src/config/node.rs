@@ -22,25 +22,25 @@ use crate::rules::configuration::ConfigFinding;
 /// The settings of a node whose file its release of Kafka accepts.
 #[derive(Debug, Clone)]
 pub struct NodeConfig {
-    pub(super) roles: Roles,
-    pub(super) node_id: NodeId,
-    pub(super) storage: Storage,
-    pub(super) quorum: QuorumConfig,
-    pub(super) listeners: Listeners,
+    pub(crate) roles: Roles,
+    pub(crate) node_id: NodeId,
+    pub(crate) storage: Storage,
+    pub(crate) quorum: QuorumConfig,
+    pub(crate) listeners: Listeners,
     /// The name of the listener that brokers use among each other.
-    pub(super) inter_broker_listener: String,
-    pub(super) internal_topics: Vec<Replication>,
+    pub(crate) inter_broker_listener: String,
+    pub(crate) internal_topics: Vec<Replication>,
     /// True if the feature levels that are not yet stable may be used.
-    pub(super) is_unstable: bool,
+    pub(crate) is_unstable: bool,
     /// The default of `--release-version`, which Kafka before 4.0 takes from the file.
-    pub(super) protocol_version: Option<String>,
-    pub(super) places: Places,
+    pub(crate) protocol_version: Option<String>,
+    pub(crate) places: Places,
 }
 
 impl NodeConfig {
     /// Reads and checks the keys. Of several faults, the refusal names the one that Kafka names.
     /// `known.rs` applies the same rules to a node whose keys are known only in part.
-    pub(super) fn read(file: &ServerProperties<'_>) -> Result<Self, ConfigFinding> {
+    pub(crate) fn read(file: &ServerProperties<'_>) -> Result<Self, ConfigFinding> {
         if identity::is_legacy(file) {
             return Err(file.finding(ROLES, problem::legacy()));
         }
@@ -118,7 +118,7 @@ impl NodeConfig {
     }
 
     /// Returns the settings of a format that the configuration has without any flag.
-    pub(super) fn settings(&self) -> Settings {
+    pub(crate) fn settings(&self) -> Settings {
         let mut settings = self.storage.settings(self.node_id);
         settings.features.unstable = self.is_unstable;
         if !self.quorum.is_static() {

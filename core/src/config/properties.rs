@@ -11,6 +11,7 @@ use core::cell::RefCell;
 use zeroize::Zeroizing;
 
 use super::dialect::Dialect;
+use super::entry::Entry;
 use super::providers::{Provider, Sources};
 use super::slips;
 use crate::java::properties::{load_with_lines, store_ascii};
@@ -24,45 +25,17 @@ use crate::rules::configuration::{ConfigFinding, Place};
 const MOST_VALUE_MIB: usize = 1;
 const MOST_VALUE_BYTES: usize = MOST_VALUE_MIB << 20;
 
-/// A key and its value, from a file or from a variable.
-#[derive(derive_more::Debug, Clone)]
-#[non_exhaustive]
-pub struct Entry {
-    /// The place that a finding about the key names.
-    pub place: Place,
-    /// For programs of commit e6c78285: the number of that place.
-    pub line: usize,
-    /// The key.
-    pub key: String,
-    /// The value, if it can be resolved before the node runs.
-    #[debug(skip)]
-    pub value: Option<Zeroizing<String>>,
-}
-
-impl Entry {
-    /// Creates an entry.
-    pub const fn at(place: Place, key: String, value: Option<Zeroizing<String>>) -> Self {
-        let line = place.number();
-        Self {
-            place,
-            line,
-            key,
-            value,
-        }
-    }
-}
-
 /// The place of each key of a node.
 #[derive(Debug, Clone)]
-pub(super) struct Places {
+pub(crate) struct Places {
     /// The place of the keys as a whole, which also stands for a key that is missing.
-    pub(super) whole: Place,
+    pub(crate) whole: Place,
     of_keys: BTreeMap<String, Place>,
 }
 
 impl Places {
     /// Names the file of the places that have only a number.
-    pub(super) fn name_file(&mut self, path: &str) {
+    pub(crate) fn name_file(&mut self, path: &str) {
         for place in self.of_keys.values_mut().chain([&mut self.whole]) {
             if let Place::Numbered(number) = place {
                 *place = Place::line(path, *number);
@@ -70,7 +43,7 @@ impl Places {
         }
     }
 
-    pub(super) fn of(&self, key: &str) -> Place {
+    pub(crate) fn of(&self, key: &str) -> Place {
         match self.of_keys.get(key) {
             Some(place) => place.clone().of_key(key),
             None => self.whole.clone(),
@@ -86,15 +59,15 @@ pub struct ServerProperties<'a> {
     #[debug(skip)]
     bytes: Zeroizing<Vec<u8>>,
     #[debug(skip)]
-    pub(super) sources: &'a dyn Sources,
+    pub(crate) sources: &'a dyn Sources,
     notes: RefCell<Vec<ConfigFinding>>,
     /// The notes on lines that an edit has left behind. A format does not print them.
-    pub(super) slips: Vec<ConfigFinding>,
+    pub(crate) slips: Vec<ConfigFinding>,
     /// False if more keys may come from a place that was not read.
-    pub(super) is_complete: bool,
-    pub(super) places: Places,
+    pub(crate) is_complete: bool,
+    pub(crate) places: Places,
     /// The Kafka that reads the file.
-    pub(super) dialect: Dialect,
+    pub(crate) dialect: Dialect,
 }
 
 impl<'a> ServerProperties<'a> {
@@ -189,32 +162,32 @@ impl<'a> ServerProperties<'a> {
         self.notes.into_inner()
     }
 
-    pub(super) fn has(&self, key: &str) -> bool {
+    pub(crate) fn has(&self, key: &str) -> bool {
         self.values.contains_key(key)
     }
 
     /// Returns whether the key is given, or certainly has its default.
-    pub(super) fn is_settled(&self, key: &str) -> bool {
+    pub(crate) fn is_settled(&self, key: &str) -> bool {
         self.is_complete || self.has(key)
     }
 
     /// Returns whether the key is given, but its value is not known before the node runs.
-    pub(super) fn is_unknown(&self, key: &str) -> bool {
+    pub(crate) fn is_unknown(&self, key: &str) -> bool {
         matches!(self.values.get(key), Some(None))
     }
 
     /// Returns a fault or a note in the place of a key.
-    pub(super) fn finding(&self, key: &str, problem: Problem) -> ConfigFinding {
+    pub(crate) fn finding(&self, key: &str, problem: Problem) -> ConfigFinding {
         ConfigFinding::new(&self.places.of(key), problem)
     }
 
     /// Returns the refusal of a file that lacks a required key, or a value for it.
-    pub(super) fn missing(&self, key: &str) -> ConfigFinding {
+    pub(crate) fn missing(&self, key: &str) -> ConfigFinding {
         ConfigFinding::new(&self.places.whole, problem::missing(key))
     }
 
     /// Refuses a key unless a condition holds.
-    pub(super) fn require(
+    pub(crate) fn require(
         &self,
         key: &str,
         holds: bool,
@@ -227,13 +200,13 @@ impl<'a> ServerProperties<'a> {
     }
 
     /// Returns a value without blanks around it, with its variables replaced, and without secrets.
-    pub(super) fn text(&self, key: &str) -> Result<Option<String>, ConfigFinding> {
+    pub(crate) fn text(&self, key: &str) -> Result<Option<String>, ConfigFinding> {
         let value = self.resolved(key)?;
         Ok(value.map(|value| trim(&value.masked(key)).into()))
     }
 
     /// Returns whether [`Self::text`] lacks a part of the value.
-    pub(super) fn has_secret_in(&self, key: &str) -> bool {
+    pub(crate) fn has_secret_in(&self, key: &str) -> bool {
         matches!(self.resolved(key), Ok(Some(value)) if has_secret(value.reveal()))
     }
 
@@ -249,7 +222,7 @@ impl<'a> ServerProperties<'a> {
     }
 
     /// Returns the items of a list. From Kafka 4.2 on, repeated ones are dropped.
-    pub(super) fn list(&self, key: &str) -> Result<Option<Vec<String>>, ConfigFinding> {
+    pub(crate) fn list(&self, key: &str) -> Result<Option<Vec<String>>, ConfigFinding> {
         let Some(text) = self.text(key)? else {
             return Ok(None);
         };
@@ -265,7 +238,7 @@ impl<'a> ServerProperties<'a> {
 
     /// Returns a list that may be missing, but that has no empty item, and is not empty. Before
     /// Kafka 4.2, empty items are dropped instead (`Csv.parseCsvList`).
-    pub(super) fn filled_list(&self, key: &str) -> Result<Option<Vec<String>>, ConfigFinding> {
+    pub(crate) fn filled_list(&self, key: &str) -> Result<Option<Vec<String>>, ConfigFinding> {
         let problem = match self.list(key)? {
             Some(mut items) if !self.dialect.has_typed_lists() => {
                 items.retain(|item| !item.is_empty());
@@ -280,7 +253,7 @@ impl<'a> ServerProperties<'a> {
         Err(self.finding(key, problem))
     }
 
-    pub(super) fn number(&self, key: &str) -> Result<Option<i32>, ConfigFinding> {
+    pub(crate) fn number(&self, key: &str) -> Result<Option<i32>, ConfigFinding> {
         let parse = |text: String| {
             text.parse()
                 .map_err(|_| self.finding(key, problem::not_a_number(key, &text)))
@@ -289,7 +262,7 @@ impl<'a> ServerProperties<'a> {
     }
 
     /// Returns a boolean whose default is false.
-    pub(super) fn flag(&self, key: &str) -> Result<bool, ConfigFinding> {
+    pub(crate) fn flag(&self, key: &str) -> Result<bool, ConfigFinding> {
         match self.text(key)? {
             Some(text) if text.eq_ignore_ascii_case("true") => Ok(true),
             Some(text) if !text.eq_ignore_ascii_case("false") => {
@@ -350,7 +323,7 @@ impl<'a> ServerProperties<'a> {
     }
 
     /// Returns a value whose variables are not replaced, as in the keys of the providers themselves.
-    pub(super) fn literal(&self, key: &str) -> Option<Cow<'_, str>> {
+    pub(crate) fn literal(&self, key: &str) -> Option<Cow<'_, str>> {
         Some(match self.secret(key)?.masked(key) {
             Cow::Borrowed(whole) => trim(whole).into(),
             Cow::Owned(part) => String::from(trim(&part)).into(),
@@ -358,7 +331,7 @@ impl<'a> ServerProperties<'a> {
     }
 
     /// Returns a value as it is written.
-    pub(super) fn secret(&self, key: &str) -> Option<&Secret> {
+    pub(crate) fn secret(&self, key: &str) -> Option<&Secret> {
         self.values.get(key)?.as_ref()
     }
 

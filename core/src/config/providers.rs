@@ -24,14 +24,14 @@ pub trait Sources {
 
 /// A config provider that works without a JVM.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Provider {
+pub(crate) enum Provider {
     Environment,
     File,
     Directory,
 }
 
 impl Provider {
-    pub(super) fn of_class(class: &str) -> Option<Self> {
+    pub(crate) fn of_class(class: &str) -> Option<Self> {
         match class.strip_prefix(PACKAGE)? {
             "EnvVarConfigProvider" => Some(Self::Environment),
             "FileConfigProvider" => Some(Self::File),
@@ -41,7 +41,7 @@ impl Provider {
     }
 
     /// Returns the value of `[PATH:]NAME` if it has one, or the reason for a refusal.
-    pub(super) fn get(
+    pub(crate) fn get(
         self,
         reference: &str,
         sources: &dyn Sources,

@@ -4,10 +4,10 @@ use alloc::format;
 use alloc::vec::Vec;
 
 use super::address::Address;
-use super::cluster::Node;
 use super::node::NodeConfig;
 use super::release::Kafka;
 use super::review::Review;
+use crate::check::cluster::Node;
 use crate::doctor::{Configuration, Question};
 use crate::problems::release::not_known;
 use crate::rules::start::ConfiguredQuorum;

@@ -15,16 +15,16 @@ use crate::rules::configuration::ConfigFinding;
 
 /// The controllers that a node's file names.
 #[derive(Debug, Clone)]
-pub(super) struct QuorumConfig {
+pub(crate) struct QuorumConfig {
     /// The address of each voter of a static quorum, by its node id.
-    pub(super) voters: BTreeMap<i32, Address>,
-    pub(super) bootstrap_servers: Vec<Address>,
+    pub(crate) voters: BTreeMap<i32, Address>,
+    pub(crate) bootstrap_servers: Vec<Address>,
     /// `controller.quorum.auto.join.enable`, which Kafka has from 4.2 on.
     joins_by_itself: bool,
 }
 
 impl QuorumConfig {
-    pub(super) fn read(file: &ServerProperties<'_>) -> Result<Self, ConfigFinding> {
+    pub(crate) fn read(file: &ServerProperties<'_>) -> Result<Self, ConfigFinding> {
         Ok(Self {
             voters: voters(file)?,
             bootstrap_servers: bootstrap_servers(file)?,
@@ -33,7 +33,7 @@ impl QuorumConfig {
     }
 
     /// Applies the rules whose keys are known. Returns the quorum if its controllers are known.
-    pub(super) fn read_known(
+    pub(crate) fn read_known(
         file: &ServerProperties<'_>,
         roles: Roles,
         id: Option<NodeId>,
@@ -58,22 +58,22 @@ impl QuorumConfig {
     }
 
     /// Returns whether the file lists the voters.
-    pub(super) fn is_static(&self) -> bool {
+    pub(crate) fn is_static(&self) -> bool {
         !self.voters.is_empty()
     }
 
     /// Returns whether the file names more than one controller.
-    pub(super) fn names_several(&self) -> bool {
+    pub(crate) fn names_several(&self) -> bool {
         self.voters.len() > 1 || self.bootstrap_servers.len() > 1
     }
 
     /// Returns whether the list that counts has several controllers. The voters win.
-    pub(super) fn lists_several_voters(&self) -> bool {
+    pub(crate) fn lists_several_voters(&self) -> bool {
         self.voters.len() != 1 && self.names_several()
     }
 
     /// Checks that the node can find a controller. Bootstrap servers came with KIP-853, in 3.9.
-    pub(super) fn check_reachable(&self, file: &ServerProperties<'_>) -> Result<(), ConfigFinding> {
+    pub(crate) fn check_reachable(&self, file: &ServerProperties<'_>) -> Result<(), ConfigFinding> {
         if self.is_static() {
             return Ok(());
         }
@@ -84,7 +84,7 @@ impl QuorumConfig {
 
     /// Checks that the voters of a static quorum are exactly the controllers, as far as one file
     /// shows it (`KafkaConfig.validateValues`).
-    pub(super) fn check_membership(
+    pub(crate) fn check_membership(
         &self,
         file: &ServerProperties<'_>,
         roles: Roles,
@@ -105,7 +105,7 @@ impl QuorumConfig {
     }
 
     /// Checks that only a controller asks to become a voter.
-    pub(super) fn check_joining(
+    pub(crate) fn check_joining(
         &self,
         file: &ServerProperties<'_>,
         roles: Roles,

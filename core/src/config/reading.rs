@@ -4,9 +4,9 @@ use alloc::vec::Vec;
 
 use super::dialect::Dialect;
 use super::node::NodeConfig;
+use super::numbered::{self, RefusedLine};
 use super::properties::ServerProperties;
 use super::refusal::Refusal;
-use super::released::{self, RefusedLine};
 use super::storage::Storage;
 use super::values;
 use crate::format::Remark;
@@ -44,7 +44,7 @@ impl Reading {
         let value_notes = config.as_ref().map(|config| values::notes(file, config));
         let value_notes = value_notes.unwrap_or_default();
         Self {
-            refused_values: released::lines_of(&value_notes, &[]),
+            refused_values: numbered::lines_of(&value_notes, &[]),
             value_notes,
             config,
             storage: Storage::read_leniently(file),

@@ -49,7 +49,7 @@ impl Refusal {
     }
 
     /// Returns whether this version of Kafka's tool is known to refuse too.
-    pub(super) fn is_certain_of(&self, dialect: Dialect) -> bool {
+    pub(crate) fn is_certain_of(&self, dialect: Dialect) -> bool {
         // Kafka 3.x also has the versions from 3.3-IV0 to 3.3-IV2.
         let is_of_version = matches!(
             self.code,

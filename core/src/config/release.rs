@@ -43,7 +43,7 @@ impl Kafka {
 
 /// Returns the advice for a Kafka that is later than the known ones. Each Kafka accepts the levels
 /// of the release before it.
-pub(super) fn for_later_kafka() -> String {
+pub(crate) fn for_later_kafka() -> String {
     format!(
         "For a later Kafka, give --release-version {}, and raise the levels with kafka-features \
          once the cluster runs.",
@@ -59,7 +59,7 @@ pub fn parse_version(version: &str, source: &str) -> Result<Dialect, Refusal> {
     })
 }
 
-pub(super) fn dialect_of(version: &str) -> Option<Dialect> {
+pub(crate) fn dialect_of(version: &str) -> Option<Dialect> {
     // Bitnami's tags, such as `4.1.0-debian-12-r3`, have Apache's own build.
     let version = version
         .split_once("-debian-")

@@ -10,15 +10,15 @@ use super::dialect::Dialect;
 use super::findings::Findings;
 use super::known::{KnownParts, Outline};
 use super::node::NodeConfig;
+use super::numbered::{self, RefusedLine};
 use super::properties::ServerProperties;
-use super::released::{self, RefusedLine};
 use super::surroundings::Surroundings;
-use super::{lasting, security, values};
+use super::{persistence, security, values};
 use crate::Code;
 use crate::rules::configuration::{ConfigFinding, Suspicion};
 
 /// What the keys of a controller do not show.
-pub(super) const FIRST_VOTERS: &str = "the voters with which a dynamic quorum is formatted";
+pub(crate) const FIRST_VOTERS: &str = "the voters with which a dynamic quorum is formatted";
 
 /// What the rules say about one node.
 #[derive(Debug)]
@@ -31,10 +31,10 @@ pub struct Review {
     /// For programs of commit e6c78285: the same, with the numbers of their lines.
     pub found: Vec<RefusedLine>,
     /// What the disks of the node may decide otherwise than a first start.
-    pub(super) suspicions: Vec<Suspicion>,
+    pub(crate) suspicions: Vec<Suspicion>,
     /// What may still stop the node, but was not looked at.
     pub not_checked: BTreeSet<String>,
-    pub(super) dialect: Dialect,
+    pub(crate) dialect: Dialect,
 }
 
 impl Review {
@@ -74,7 +74,7 @@ impl Review {
         }
         Self {
             config,
-            found: released::lines_of(&findings.found, &findings.suspicions),
+            found: numbered::lines_of(&findings.found, &findings.suspicions),
             findings: findings.found,
             suspicions: findings.suspicions,
             not_checked: findings.not_checked,
@@ -93,7 +93,7 @@ fn review_beyond_a_format(
     into.keep(node.listeners.check_port_range(file, node.roles));
     into.extend(node.listeners.refusal_of_earlier_release(file, node.roles));
     if let Some(storage) = node.storage {
-        lasting::review(file, storage, surroundings, into);
+        persistence::review(file, storage, surroundings, into);
     }
     let is_dynamic = node.quorum.is_some_and(|quorum| !quorum.is_static());
     if node.roles.is_controller && is_dynamic && !surroundings.reads_files {

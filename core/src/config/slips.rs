@@ -3,8 +3,8 @@
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
+use super::entry::Entry;
 use super::keys::harm_of_a_change;
-use super::properties::Entry;
 use crate::definitions::{Key, Scope};
 use crate::java::text::trim;
 use crate::problems::configuration::reading as problem;
@@ -14,7 +14,7 @@ use crate::rules::configuration::ConfigFinding;
 const MARKERS: [&str; 2] = ["<<<<<<<", ">>>>>>>"];
 
 /// Returns the notes on the entries of one file.
-pub(super) fn find(entries: &[Entry]) -> Vec<ConfigFinding> {
+pub(crate) fn find(entries: &[Entry]) -> Vec<ConfigFinding> {
     let marker = entries.iter().find(|entry| is_marker(entry));
     let marker = marker.map(|entry| ConfigFinding::new(&entry.place, problem::conflict_markers()));
     marker.into_iter().chain(repeated(entries)).collect()

@@ -24,25 +24,25 @@ const DEFAULT_LOG_DIR: &str = "/tmp/kafka-logs";
 pub struct Storage {
     /// True for a broker that runs with `ZooKeeper`.
     pub is_legacy: bool,
-    pub(super) log_dirs: Vec<String>,
+    pub(crate) log_dirs: Vec<String>,
     /// The key that has the log directories: `log.dirs` or `log.dir`.
-    pub(super) log_dirs_key: &'static str,
-    pub(super) metadata_log_dir: String,
+    pub(crate) log_dirs_key: &'static str,
+    pub(crate) metadata_log_dir: String,
     /// The id, if it can be read.
-    pub(super) node_id: Option<NodeId>,
-    pub(super) is_broker: bool,
+    pub(crate) node_id: Option<NodeId>,
+    pub(crate) is_broker: bool,
 }
 
 /// A directory, and the key that names it.
 #[derive(Debug, Clone, Copy)]
-pub(super) struct NamedPath<'a> {
-    pub(super) key: &'static str,
-    pub(super) path: &'a str,
+pub(crate) struct NamedPath<'a> {
+    pub(crate) key: &'static str,
+    pub(crate) path: &'a str,
 }
 
 impl Storage {
     /// Reads the keys as the most lenient release does. Returns `None` if no node runs with them.
-    pub(super) fn read_leniently(file: &ServerProperties<'_>) -> Option<Self> {
+    pub(crate) fn read_leniently(file: &ServerProperties<'_>) -> Option<Self> {
         let roles = file.list(ROLES).ok()?.unwrap_or_default();
         let is_legacy = identity::is_legacy(file);
         let log_dirs_key = log_dirs_key(file);
@@ -81,7 +81,7 @@ impl Storage {
     }
 
     /// Returns the log directories, and then the metadata log directory.
-    pub(super) fn named_paths(&self) -> impl Iterator<Item = NamedPath<'_>> {
+    pub(crate) fn named_paths(&self) -> impl Iterator<Item = NamedPath<'_>> {
         let key = self.log_dirs_key;
         let metadata = NamedPath {
             key: METADATA_LOG_DIR,
@@ -94,7 +94,7 @@ impl Storage {
     }
 
     /// Returns the settings of a format that these directories have by themselves.
-    pub(super) fn settings(&self, node_id: NodeId) -> Settings {
+    pub(crate) fn settings(&self, node_id: NodeId) -> Settings {
         let mut settings = Settings::new(sorted(self.log_dirs.clone()), node_id);
         settings.metadata_log_directory = Some(self.metadata_log_dir.clone());
         settings.layout = Layout::Kafka;
@@ -105,7 +105,7 @@ impl Storage {
     }
 
     /// Checks that a broker cordons only its own log directories (KIP-1066, from 4.3 on).
-    pub(super) fn check_cordoned(&self, file: &ServerProperties<'_>) -> Result<(), ConfigFinding> {
+    pub(crate) fn check_cordoned(&self, file: &ServerProperties<'_>) -> Result<(), ConfigFinding> {
         if !file.dialect.is_since("4.3") {
             return Ok(());
         }
@@ -123,7 +123,7 @@ impl Storage {
     }
 
     /// Refuses the paths that Kafka's tool would create although nobody can mean them.
-    pub(super) fn refuse_accidents(
+    pub(crate) fn refuse_accidents(
         &self,
         file: &ServerProperties<'_>,
     ) -> Result<(), ConfigFinding> {
@@ -148,13 +148,13 @@ fn key_with_secret(file: &ServerProperties<'_>) -> Option<&'static str> {
 }
 
 /// Returns whether a path still has a `${…}`.
-pub(super) fn is_unresolved(path: &str) -> bool {
+pub(crate) fn is_unresolved(path: &str) -> bool {
     path.split_once("${")
         .is_some_and(|(_, rest)| rest.contains('}'))
 }
 
 /// Returns the key that counts. `log.dirs` wins over `log.dir` (`KafkaConfig.logDirs`).
-pub(super) fn log_dirs_key(file: &ServerProperties<'_>) -> &'static str {
+pub(crate) fn log_dirs_key(file: &ServerProperties<'_>) -> &'static str {
     if file.has(LOG_DIR) && !file.has(LOG_DIRS) {
         LOG_DIR
     } else {
@@ -167,7 +167,7 @@ fn default_log_dirs() -> Vec<String> {
 }
 
 /// Returns the log directories as the release reads them.
-pub(super) fn log_dirs(file: &ServerProperties<'_>) -> Result<Vec<String>, ConfigFinding> {
+pub(crate) fn log_dirs(file: &ServerProperties<'_>) -> Result<Vec<String>, ConfigFinding> {
     let key = log_dirs_key(file);
     let paths = file.filled_list(key)?.unwrap_or_else(default_log_dirs);
     // `ConfigDef` validates a typed list even if another key wins over it.
@@ -179,7 +179,7 @@ pub(super) fn log_dirs(file: &ServerProperties<'_>) -> Result<Vec<String>, Confi
 }
 
 /// Returns `metadata.log.dir`, or else the first log directory (`KafkaConfig.metadataLogDir`).
-pub(super) fn metadata_log_dir(
+pub(crate) fn metadata_log_dir(
     file: &ServerProperties<'_>,
     log_dirs: &[String],
 ) -> Result<String, ConfigFinding> {

@@ -5,7 +5,7 @@ use alloc::vec::Vec;
 
 use zeroize::Zeroizing;
 
-use super::environment::Image;
+use crate::containers::images::image::Image;
 
 /// The variables from which Java and `kafka-run-class.sh` take options. A later option wins.
 pub const JAVA_OPTIONS: [&str; 10] = [
@@ -37,12 +37,12 @@ pub struct Surroundings {
     /// False if more keys may come from a place that was not read. Then no rule may rest on a
     /// missing key.
     pub is_complete: bool,
-    pub(super) container: Option<InContainer>,
+    pub(crate) container: Option<InContainer>,
 }
 
 /// What creates a container.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub(super) enum Runner {
+pub(crate) enum Runner {
     #[default]
     Compose,
     StatefulSet,
@@ -51,23 +51,23 @@ pub(super) enum Runner {
 }
 
 impl Runner {
-    pub(super) const fn has_pods(self) -> bool {
+    pub(crate) const fn has_pods(self) -> bool {
         !matches!(self, Self::Compose)
     }
 }
 
 /// What the advice on the volumes of a container depends on.
 #[derive(Debug, Clone, Default)]
-pub(super) struct InContainer {
-    pub(super) image: Option<Image>,
+pub(crate) struct InContainer {
+    pub(crate) image: Option<Image>,
     /// True for `apache/kafka-native`.
-    pub(super) is_native: bool,
-    pub(super) runner: Runner,
-    pub(super) runs_as_root: bool,
+    pub(crate) is_native: bool,
+    pub(crate) runner: Runner,
+    pub(crate) runs_as_root: bool,
     /// The paths of the mounts whose content goes with the container, or the pod.
-    pub(super) ephemeral: Vec<String>,
+    pub(crate) ephemeral: Vec<String>,
     /// The paths of the volumes of Docker.
-    pub(super) volumes_of_docker: Vec<String>,
+    pub(crate) volumes_of_docker: Vec<String>,
 }
 
 impl Default for Surroundings {

@@ -41,11 +41,11 @@ impl Sources for Machine {
 }
 
 /// Returns the base with changes. `KEY=VALUE` replaces or adds a line, and `KEY` empties one.
-pub(super) fn file(version: &str, changes: &[&str]) -> ServerProperties<'static> {
+pub(crate) fn file(version: &str, changes: &[&str]) -> ServerProperties<'static> {
     file_named("test", version, changes)
 }
 
-pub(super) fn file_named(path: &str, version: &str, changes: &[&str]) -> ServerProperties<'static> {
+pub(crate) fn file_named(path: &str, version: &str, changes: &[&str]) -> ServerProperties<'static> {
     let mut lines = Vec::from(BASE);
     for change in changes {
         let start = format!("{}=", change.split('=').next().unwrap());
@@ -59,16 +59,16 @@ pub(super) fn file_named(path: &str, version: &str, changes: &[&str]) -> ServerP
     ServerProperties::of_file(path, lines.join("\n").into(), dialect, &Machine).unwrap()
 }
 
-pub(super) fn read(version: &str, changes: &[&str]) -> Result<NodeConfig, ConfigFinding> {
+pub(crate) fn read(version: &str, changes: &[&str]) -> Result<NodeConfig, ConfigFinding> {
     NodeConfig::read(&file(version, changes))
 }
 
 #[track_caller]
-pub(super) fn accepted(changes: &[&str]) -> NodeConfig {
+pub(crate) fn accepted(changes: &[&str]) -> NodeConfig {
     read("4.3.1", changes).unwrap()
 }
 
 #[track_caller]
-pub(super) fn assert_refused(changes: &[&str], message: &str) {
+pub(crate) fn assert_refused(changes: &[&str], message: &str) {
     assert_eq!(read("4.3.1", changes).unwrap_err().text(), message);
 }

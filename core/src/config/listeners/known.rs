@@ -13,7 +13,7 @@ use crate::config::properties::ServerProperties;
 
 impl Listeners {
     /// Reads the keys that are known, and applies the rules that need no other.
-    pub(in crate::config) fn read_known(
+    pub(crate) fn read_known(
         file: &ServerProperties<'_>,
         roles: Roles,
         into: &mut Findings,
@@ -51,7 +51,7 @@ impl Listeners {
     }
 
     /// Returns the name of the listener between brokers, if it is known.
-    pub(in crate::config) fn known_inter_broker(
+    pub(crate) fn known_inter_broker(
         &self,
         file: &ServerProperties<'_>,
         into: &mut Findings,

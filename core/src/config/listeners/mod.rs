@@ -17,7 +17,7 @@ use crate::problems::configuration::{Words, listeners as problem, reading};
 use crate::rules::configuration::ConfigFinding;
 use parse::{PLAINTEXT, PROTOCOLS, ProtocolMap};
 
-pub(super) use parse::{Listener, Protocol, controller_names};
+pub(crate) use parse::{Listener, Protocol, controller_names};
 
 const DEFAULT_LISTENER: &str = "PLAINTEXT://:9092";
 const EVERY_INTERFACE: &str = "0.0.0.0";
@@ -26,13 +26,13 @@ const EVERY_INTERFACE: &str = "0.0.0.0";
 type Rule = fn(&Listeners, &ServerProperties<'_>, Roles) -> Result<(), ConfigFinding>;
 
 /// The rules that Kafka applies before it looks for the node among the voters.
-pub(super) const BEFORE_THE_VOTERS: [Rule; 2] = [
+pub(crate) const BEFORE_THE_VOTERS: [Rule; 2] = [
     Listeners::check_only_controller,
     Listeners::check_apart_from_brokers,
 ];
 
 /// The later rules, in Kafka's order.
-pub(super) const AFTER_THE_VOTERS: [Rule; 5] = [
+pub(crate) const AFTER_THE_VOTERS: [Rule; 5] = [
     Listeners::check_controller_names,
     Listeners::check_any_advertised,
     Listeners::check_inter_broker_advertised,
@@ -43,13 +43,13 @@ pub(super) const AFTER_THE_VOTERS: [Rule; 5] = [
 /// The listeners of a node. Those of a `NodeConfig` are all known. Otherwise, a list that is not
 /// known is empty.
 #[derive(Debug, Clone)]
-pub(super) struct Listeners {
+pub(crate) struct Listeners {
     /// `listeners`.
-    pub(super) bound: Vec<Listener>,
+    pub(crate) bound: Vec<Listener>,
     /// `advertised.listeners`, if it is set.
-    pub(super) advertised: Option<Vec<Listener>>,
+    pub(crate) advertised: Option<Vec<Listener>>,
     /// `controller.listener.names`, as typed. The node connects to the quorum with the first.
-    pub(super) controller_names: Vec<String>,
+    pub(crate) controller_names: Vec<String>,
     protocols: Option<ProtocolMap>,
     knows_bound: bool,
     /// True if `advertised.listeners` is known, or is certainly not set.
@@ -57,7 +57,7 @@ pub(super) struct Listeners {
 }
 
 impl Listeners {
-    pub(super) fn read(
+    pub(crate) fn read(
         file: &ServerProperties<'_>,
         controller_names: Vec<String>,
     ) -> Result<Self, ConfigFinding> {
@@ -79,7 +79,7 @@ impl Listeners {
     }
 
     /// Returns the first refusal.
-    pub(super) fn check(
+    pub(crate) fn check(
         &self,
         in_order: &[Rule],
         file: &ServerProperties<'_>,
@@ -88,7 +88,7 @@ impl Listeners {
         in_order.iter().try_for_each(|rule| rule(self, file, roles))
     }
 
-    pub(super) fn protocol(&self, name: &str) -> Option<Protocol> {
+    pub(crate) fn protocol(&self, name: &str) -> Option<Protocol> {
         self.protocols.as_ref()?.get(name).copied()
     }
 
@@ -107,7 +107,7 @@ impl Listeners {
     }
 
     /// Returns the name of the listener with which the node connects to the controllers.
-    pub(super) fn of_quorum(&self) -> Option<String> {
+    pub(crate) fn of_quorum(&self) -> Option<String> {
         Some(self.controller_names.first()?.to_uppercase())
     }
 
@@ -115,13 +115,13 @@ impl Listeners {
         self.controller_names.contains(&listener.name)
     }
 
-    pub(super) fn is_bound(&self, name: &str) -> bool {
+    pub(crate) fn is_bound(&self, name: &str) -> bool {
         self.bound.iter().any(|listener| listener.name == name)
     }
 
     /// Returns the listeners at which the controller is reached, the one of the quorum first
     /// (`KafkaConfig.effectiveAdvertisedControllerListeners`).
-    pub(super) fn of_controller(&self) -> Vec<Listener> {
+    pub(crate) fn of_controller(&self) -> Vec<Listener> {
         let named = |name: &String| {
             let has_name = |listener: &&Listener| {
                 self.is_of_controller(listener) && listener.name == name.to_uppercase()
@@ -141,14 +141,14 @@ impl Listeners {
 
     /// Returns the listeners at which the broker is reached
     /// (`KafkaConfig.effectiveAdvertisedBrokerListeners`).
-    pub(super) fn of_broker(&self) -> impl Iterator<Item = &Listener> {
+    pub(crate) fn of_broker(&self) -> impl Iterator<Item = &Listener> {
         let all = self.advertised.as_ref().unwrap_or(&self.bound).iter();
         all.filter(|listener| !self.is_of_controller(listener))
     }
 
     /// Returns the name of the listener that brokers use among each other
     /// (`KafkaConfig.getInterBrokerListenerNameAndSecurityProtocol`).
-    pub(super) fn inter_broker(
+    pub(crate) fn inter_broker(
         &self,
         file: &ServerProperties<'_>,
     ) -> Result<String, ConfigFinding> {
@@ -271,7 +271,7 @@ impl Listeners {
 
     /// Checks the ports, which `KafkaConfig` takes for any number. A node stops when it binds one that
     /// is too large, or registers it (`BrokerRegistrationRequest`).
-    pub(super) fn check_port_range(
+    pub(crate) fn check_port_range(
         &self,
         file: &ServerProperties<'_>,
         roles: Roles,
@@ -294,7 +294,7 @@ impl Listeners {
     }
 
     /// Checks that the listeners that start early exist (`KafkaConfig.earlyStartListeners`).
-    pub(super) fn check_early_start(
+    pub(crate) fn check_early_start(
         &self,
         file: &ServerProperties<'_>,
     ) -> Result<(), ConfigFinding> {

@@ -18,7 +18,7 @@ pub(super) const PROTOCOLS: [&str; 4] = [PLAINTEXT, "SSL", "SASL_PLAINTEXT", "SA
 
 /// A security protocol: one of [`PROTOCOLS`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(in crate::config) struct Protocol(&'static str);
+pub(crate) struct Protocol(&'static str);
 
 impl Protocol {
     fn named(name: &str) -> Option<Self> {
@@ -26,15 +26,15 @@ impl Protocol {
         PROTOCOLS.into_iter().find(|known| *known == name).map(Self)
     }
 
-    pub(in crate::config) const fn name(self) -> Words {
+    pub(crate) const fn name(self) -> Words {
         Words(self.0)
     }
 
-    pub(in crate::config) fn has_sasl(self) -> bool {
+    pub(crate) fn has_sasl(self) -> bool {
         self.0.starts_with("SASL")
     }
 
-    pub(in crate::config) fn has_tls(self) -> bool {
+    pub(crate) fn has_tls(self) -> bool {
         self.0.ends_with("SSL")
     }
 }
@@ -44,11 +44,11 @@ pub(super) type ProtocolMap = BTreeMap<String, Protocol>;
 
 /// A listener. An empty host stands for every interface.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(in crate::config) struct Listener {
+pub(crate) struct Listener {
     /// The name, in capitals (`ListenerName.normalised`).
-    pub(in crate::config) name: String,
-    pub(in crate::config) host: String,
-    pub(in crate::config) port: i32,
+    pub(crate) name: String,
+    pub(crate) host: String,
+    pub(crate) port: i32,
 }
 
 impl Listener {
@@ -62,9 +62,7 @@ impl Listener {
 }
 
 /// Returns `controller.listener.names`. Before 4.1, Kafka only cuts the text at its commas.
-pub(in crate::config) fn controller_names(
-    file: &ServerProperties<'_>,
-) -> Result<Vec<String>, ConfigFinding> {
+pub(crate) fn controller_names(file: &ServerProperties<'_>) -> Result<Vec<String>, ConfigFinding> {
     let names = if file.dialect.is_since("4.1") {
         file.filled_list(CONTROLLER_NAMES)?.unwrap_or_default()
     } else {

@@ -13,7 +13,7 @@ const FIRST_COMPARED: &str = "3.5";
 
 impl Listeners {
     /// Returns a fault, or a note if the node's build may have the later rules.
-    pub(in crate::config) fn refusal_of_earlier_release(
+    pub(crate) fn refusal_of_earlier_release(
         &self,
         file: &ServerProperties<'_>,
         roles: Roles,

@@ -21,7 +21,7 @@ use jaas_file::JaasFile;
 use settings::{ListenerSettings, settle};
 
 /// Applies the rules. Without a `node`, it is not known which listeners there are.
-pub(super) fn review(
+pub(crate) fn review(
     file: &ServerProperties<'_>,
     node: Option<Outline<'_>>,
     surroundings: &Surroundings,

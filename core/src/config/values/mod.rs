@@ -30,7 +30,7 @@ use rules::{KeyFault, Rules};
 const FIRST_ASSUMED: &str = "3.9";
 
 /// Applies the rules. A line that `into` has refused already gets no second fault.
-pub(super) fn review(
+pub(crate) fn review(
     file: &ServerProperties<'_>,
     node: Option<Outline<'_>>,
     surroundings: &Surroundings,
@@ -52,7 +52,7 @@ pub(super) fn review(
 }
 
 /// Returns a note for each value that a format does not need, but that Kafka refuses.
-pub(super) fn notes(file: &ServerProperties<'_>, config: &NodeConfig) -> Vec<ConfigFinding> {
+pub(crate) fn notes(file: &ServerProperties<'_>, config: &NodeConfig) -> Vec<ConfigFinding> {
     let Some(definitions) = Definitions::of(file.dialect.release) else {
         return Vec::new();
     };

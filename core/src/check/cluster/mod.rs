@@ -1,0 +1,118 @@
+//! `kafka-storage check`: whether the configurations of several nodes form one cluster. Kafka checks
+//! each by itself, and shows these faults only once the nodes run.
+
+mod addresses;
+mod listeners;
+mod node;
+mod replicas;
+mod report;
+mod rules;
+mod voters;
+
+use alloc::sync::Arc;
+use alloc::vec::Vec;
+use core::mem;
+
+use crate::check::result::Checked;
+use crate::config::properties::ServerProperties;
+use crate::config::review::Review;
+use crate::config::surroundings::Surroundings;
+use crate::rules::configuration::{ConfigFinding, History};
+pub(crate) use node::Node;
+use report::Report;
+
+/// The files of a cluster, or its containers.
+#[derive(Debug, Default)]
+pub struct Cluster {
+    /// The number of files.
+    files: usize,
+    /// The files that Kafka accepts.
+    nodes: Vec<Node>,
+    report: Report,
+}
+
+impl Cluster {
+    /// Adds the file of a node, or the reason why it cannot be read.
+    pub fn add_file(&mut self, path: &str, file: Result<ServerProperties<'_>, ConfigFinding>) {
+        self.files = self.files.saturating_add(1);
+        self.report.name_file(path);
+        match file {
+            Ok(file) => {
+                let surroundings = Surroundings::default();
+                let review = Review::of(file, &surroundings);
+                let node = self.add_review(None, review, surroundings);
+                self.nodes.extend(node);
+            }
+            Err(refused) => self.report.add(&refused),
+        }
+    }
+
+    /// Compares the files. The findings are in the order of the files and their lines.
+    pub fn check(mut self) -> Checked {
+        let nodes = mem::take(&mut self.nodes);
+        // A refused file may be that of a voter, and a single file is checked by itself.
+        self.compare(&nodes, nodes.len() == self.files && nodes.len() > 1);
+        self.report.finish()
+    }
+
+    /// Adds what the rules say about one node. Returns the node if it can be compared with others.
+    pub(crate) fn add_review(
+        &mut self,
+        service: Option<Arc<str>>,
+        review: Review,
+        surroundings: Surroundings,
+    ) -> Option<Node> {
+        let has_fault = review.findings.iter().any(|found| !found.code().is_note());
+        let suspicions = review.suspicions.into_iter();
+        let at_first_start = suspicions.filter_map(|one| one.judge(History::default()));
+        for found in review.findings.into_iter().chain(at_first_start) {
+            self.report.add(&found.in_service(service.as_ref()));
+        }
+        self.report.not_checked.extend(review.not_checked);
+        self.report.releases.insert(review.dialect.in_words());
+        let Some(config) = review.config else {
+            if !has_fault {
+                self.count_node_in_part();
+            }
+            return None;
+        };
+        self.count_node();
+        Some(Node {
+            service,
+            surroundings,
+            ..Node::alone(config)
+        })
+    }
+
+    pub(crate) const fn count_node(&mut self) {
+        self.report.nodes = self.report.nodes.saturating_add(1);
+    }
+
+    const fn count_node_in_part(&mut self) {
+        self.report.nodes_in_part = self.report.nodes_in_part.saturating_add(1);
+    }
+
+    /// Gives a file its position among the others, by which the findings are sorted.
+    pub(crate) fn name_file(&mut self, path: &str) {
+        self.report.name_file(path);
+    }
+
+    pub(crate) fn add_found(&mut self, found: &ConfigFinding) {
+        self.report.add(found);
+    }
+
+    /// Adds a phrase to the verdict's list of what was not checked.
+    pub(crate) fn leave_out(&mut self, what: &str) {
+        self.report.not_checked.insert(what.into());
+    }
+
+    /// Applies the rules between the nodes of one cluster. `is_whole` is true if it has no others.
+    pub(crate) fn compare(&mut self, nodes: &[Node], is_whole: bool) {
+        for found in rules::all(nodes, is_whole) {
+            self.report.add(&found);
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests;

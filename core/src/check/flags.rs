@@ -1,0 +1,438 @@
+//! The rules about the flags of `krabka-format`: do the command lines of several nodes form one
+//! cluster?
+
+use alloc::collections::BTreeMap;
+use alloc::format;
+use alloc::string::{String, ToString};
+use alloc::sync::Arc;
+use alloc::vec::Vec;
+use core::fmt;
+
+use super::result::{Checked, Finding};
+use crate::Code;
+use crate::features::Feature;
+use crate::format::{Note, Quorum, Request, note_on_sample_id, notes_on_request};
+use crate::layout::Layout;
+use crate::log_directories::refuse_nested_paths;
+use crate::shown::Shown;
+use crate::voters::VoterSet;
+
+/// A node, and the line of the input that has its arguments.
+#[derive(Debug)]
+#[non_exhaustive]
+pub struct CheckedNode {
+    /// The number of the line, from 1.
+    pub line: usize,
+    /// The request that the arguments make, without the credentials of a file.
+    pub request: Request,
+    /// True if the arguments name a file of credentials. This file is not read.
+    pub has_scram_file: bool,
+    /// The name of its pod, which messages have in place of the line.
+    pub(crate) name: Option<Arc<str>>,
+}
+
+impl CheckedNode {
+    /// Creates a node from the request of a line without a file of credentials.
+    pub const fn new(line: usize, request: Request) -> Self {
+        Self {
+            line,
+            request,
+            has_scram_file: false,
+            name: None,
+        }
+    }
+
+    fn name(&self) -> String {
+        match &self.name {
+            Some(name) => Shown(name).to_string(),
+            None => format!("line {}", self.line),
+        }
+    }
+
+    /// Returns the word for a node in the input.
+    const fn kind(&self) -> &'static str {
+        if self.name.is_some() { "pod" } else { "line" }
+    }
+
+    fn finding(&self, code: Code, message: impl Into<String>) -> Finding {
+        Finding::new(self.line, code, message)
+    }
+
+    fn release(&self) -> String {
+        let version = self.request.features().metadata_version().name();
+        format!(
+            "{} with metadata.version {version}",
+            self.request.layout().owner()
+        )
+    }
+
+    fn has_credentials(&self) -> bool {
+        self.has_scram_file || !self.request.seed().credentials.is_empty()
+    }
+
+    /// Returns whether the node joins a quorum that other nodes start.
+    fn joins(&self) -> bool {
+        *self.request.quorum() == Quorum::NoInitialControllers
+    }
+}
+
+impl Checked {
+    /// Compares the nodes with each other. `refused` has the faults of the lines that are not valid
+    /// requests. If a run would refuse any line, the nodes are not compared.
+    pub fn of(nodes: &[CheckedNode], refused: Vec<Finding>) -> Self {
+        let mut findings = refused;
+        findings.extend(nodes.iter().filter_map(later_release));
+        findings.extend(nodes.iter().filter_map(nested_log_directories));
+        if findings.is_empty() {
+            findings = compare(nodes);
+        }
+        let told = |line, note: Note| {
+            let code = match note.code() {
+                // A run accepts voters with the same address, as Kafka does. But other nodes can
+                // reach only one of them.
+                Code::VotersSameAddress => Code::VoterAddressRepeated,
+                code => code,
+            };
+            Finding::new(line, code, note.to_string())
+        };
+        for node in nodes {
+            for note in notes_on_request(&node.request) {
+                findings.push(told(node.line, note));
+            }
+        }
+        // One note is enough, since all nodes need the same cluster id.
+        let mut all = nodes.iter();
+        findings
+            .extend(all.find_map(|node| Some(told(node.line, note_on_sample_id(&node.request)?))));
+        findings.sort_by_key(|finding| finding.line);
+        Self {
+            unread_files: nodes.iter().filter(|node| node.has_scram_file).count(),
+            releases: nodes.iter().map(CheckedNode::release).collect(),
+            ..Self::with(nodes.len(), findings)
+        }
+    }
+}
+
+/// Returns the fault of a node whose first run would be refused for its release.
+fn later_release(node: &CheckedNode) -> Option<Finding> {
+    let error = node.request.later_release.clone()?;
+    Some(Finding::refused(node.line, &error.into()))
+}
+
+/// Returns the fault of a node with a log directory inside another.
+fn nested_log_directories(node: &CheckedNode) -> Option<Finding> {
+    let request = &node.request;
+    let error = refuse_nested_paths(request.log_directories(), request.nesting.outer).err()?;
+    Some(Finding::refused(node.line, &error.into()))
+}
+
+fn compare(nodes: &[CheckedNode]) -> Vec<Finding> {
+    let Some((first, others)) = nodes.split_first() else {
+        return Vec::new();
+    };
+    let mut findings = repeated(nodes, Code::NodeIdRepeated, "node id", |request| {
+        Some(request.node_id())
+    });
+    findings.extend(repeated(
+        nodes,
+        Code::DuplicateDirectoryId,
+        "directory id",
+        Request::requested_directory_id,
+    ));
+    if !others.is_empty() {
+        findings.extend(cluster_ids(first, others));
+    }
+    findings.extend(quorum(first, others));
+    findings.extend(voters(nodes));
+    findings.extend(first_records(nodes));
+    findings
+}
+
+/// Finds nodes that have the same id. `id` returns the id of a node, if it is known.
+fn repeated<I: Ord + Copy + fmt::Display>(
+    nodes: &[CheckedNode],
+    code: Code,
+    name: &str,
+    id: impl Fn(&Request) -> Option<I>,
+) -> Vec<Finding> {
+    let mut lines = BTreeMap::new();
+    let mut findings = Vec::new();
+    for node in nodes {
+        let Some(id) = id(&node.request) else {
+            continue;
+        };
+        if let Some(earlier) = lines.insert(id, node) {
+            let other = earlier.name();
+            let text = format!("{other} has {name} {id} too. Give each node a different id.");
+            findings.push(node.finding(code, text).against(earlier.line));
+        }
+    }
+    findings
+}
+
+fn cluster_ids(first: &CheckedNode, others: &[CheckedNode]) -> Vec<Finding> {
+    // Kafka compares cluster ids as text. krabka compares the decoded ids.
+    let id = |node: &CheckedNode| {
+        let given = node.request.cluster_id()?;
+        Some(match node.request.layout() {
+            Layout::Krabka => given.id.to_string(),
+            Layout::Kafka => given.kafka_text(),
+        })
+    };
+    let Some(expected) = id(first) else {
+        return Vec::from([first.finding(
+            Code::ClusterIdMissing,
+            "there is no --cluster-id, so each node would generate a different id. Give all nodes \
+             the same id: krabka-format random-uuid prints a new one.",
+        )]);
+    };
+    let differing = others
+        .iter()
+        .filter(|node| id(node).as_ref() != Some(&expected));
+    differing
+        .map(|node| {
+            let found = match id(node) {
+                Some(found) => format!("the cluster id is {}", Shown(&found)),
+                None => "there is no --cluster-id".into(),
+            };
+            let text = format!("{found}, but {} has {}.", first.name(), Shown(&expected));
+            node.finding(Code::ClusterIdMismatch, text)
+                .against(first.line)
+        })
+        .collect()
+}
+
+/// Returns the flag of a quorum mode, or its name if it has no flag.
+const fn mode(quorum: &Quorum) -> &'static str {
+    match quorum {
+        Quorum::Static => "a static quorum",
+        Quorum::Standalone(_) => "--standalone",
+        Quorum::InitialControllers(_) => "--initial-controllers",
+        Quorum::NoInitialControllers => "--no-initial-controllers",
+    }
+}
+
+/// Checks that all nodes have the same quorum mode. Nodes with `--no-initial-controllers` may join
+/// a dynamic quorum. With `--kafka-layout`, they may also join a static one, since their
+/// directories do not depend on the kind of quorum.
+fn quorum(first: &CheckedNode, others: &[CheckedNode]) -> Vec<Finding> {
+    let of = |node: &CheckedNode| mode(node.request.quorum());
+    let all = || core::iter::once(first).chain(others);
+    let Some(founder) = all().find(|node| !node.joins()) else {
+        return Vec::from([first.finding(
+            Code::NoFirstVoter,
+            "every node joins a quorum, but no node starts one. Give one node --standalone, or the \
+             first controllers --initial-controllers.",
+        )]);
+    };
+    let is_static = *founder.request.quorum() == Quorum::Static;
+    let mut findings = Vec::new();
+    for node in all().filter(|node| node.line != founder.line) {
+        let may_join = node.joins() && (!is_static || node.request.layout() == Layout::Kafka);
+        if of(node) != of(founder) && !may_join {
+            let text = format!(
+                "the quorum mode is {}, but {} has {}. These nodes would not form one \
+                 quorum.",
+                of(node),
+                founder.name(),
+                of(founder)
+            );
+            findings.push(
+                node.finding(Code::QuorumModesMixed, text)
+                    .against(founder.line),
+            );
+        } else if matches!(node.request.quorum(), Quorum::Standalone(_)) {
+            let text = format!(
+                "{} has --standalone too, so each of these nodes would start its own \
+                 cluster. Keep --standalone on one {}, and use --no-initial-controllers on \
+                 the others.",
+                founder.name(),
+                founder.kind()
+            );
+            findings.push(
+                node.finding(Code::SeveralStandalone, text)
+                    .against(founder.line),
+            );
+        }
+    }
+    findings
+}
+
+/// Returns how the initial controllers differ from those of the node `other`.
+fn other_voters(voters: &VoterSet, other: &str, expected: &VoterSet) -> Option<String> {
+    // The listener name is compared below. All voters of a list have the same name.
+    let nodes = |voters: &VoterSet| -> Vec<_> {
+        let nodes = voters
+            .iter()
+            .map(|voter| (voter.node_id, voter.directory_id, voter.endpoint.address()));
+        nodes.collect()
+    };
+    if nodes(voters) != nodes(expected) {
+        return Some(format!(
+            "--initial-controllers differs from {other}. Give all nodes the same list."
+        ));
+    }
+    let name = |voters: &VoterSet| Some(voters.iter().next()?.endpoint.listener.clone());
+    let (found, expected) = (name(voters)?, name(expected)?);
+    (found != expected).then(|| {
+        format!(
+            "the controller listener name is {}, but {other} has {}. Give all nodes the same \
+             listener name.",
+            Shown(&found),
+            Shown(&expected)
+        )
+    })
+}
+
+/// Checks that all nodes name the same initial controllers, if they name any, and that each
+/// of these controllers has a line.
+fn voters(nodes: &[CheckedNode]) -> Vec<Finding> {
+    let mut findings = Vec::new();
+    let mut first = None;
+    for node in nodes {
+        let Quorum::InitialControllers(voters) = node.request.quorum() else {
+            continue;
+        };
+        let (other, expected) = *first.get_or_insert((node, voters));
+        if let Some(message) = other_voters(voters, &other.name(), expected) {
+            findings.push(
+                node.finding(Code::VoterSetsDiffer, message)
+                    .against(other.line),
+            );
+        }
+    }
+    let Some((first, voters)) = first else {
+        return findings;
+    };
+    let line = first.line;
+    for voter in voters {
+        let is_it = |node: &&CheckedNode| node.request.node_id().get() == voter.node_id;
+        let Some(node) = nodes.iter().find(is_it) else {
+            findings.push(Finding::new(
+                line,
+                Code::VoterWithoutNode,
+                format!(
+                    "--initial-controllers names node {}, which has no {}.",
+                    voter.node_id,
+                    first.kind()
+                ),
+            ));
+            continue;
+        };
+        if node.joins() {
+            let text = format!(
+                "node {} is one of the --initial-controllers of {}: give this node \
+                 the same list.",
+                voter.node_id,
+                first.name()
+            );
+            findings.push(node.finding(Code::VoterSetsDiffer, text).against(line));
+        }
+        if let Some(listener) = node.request.controller_listener()
+            && listener.address() != voter.endpoint.address()
+        {
+            let text = format!(
+                "--controller-listener is {listener}, but --initial-controllers has {} for \
+                 node {}.",
+                voter.endpoint, voter.node_id
+            );
+            findings.push(node.finding(Code::ListenerMismatch, text));
+        }
+    }
+    findings
+}
+
+/// Returns whether a node seeds all credentials and entries of another node. If one of them has a
+/// file of credentials, it is enough if the node has any credentials.
+fn seeds_all_of(node: &CheckedNode, other: &CheckedNode) -> bool {
+    let [seed, other_seed] = [node, other].map(|node| node.request.seed());
+    let has_credentials = if node.has_scram_file || other.has_scram_file {
+        node.has_credentials() || !other.has_credentials()
+    } else {
+        let known = seed.counting_credentials();
+        let mut others = other_seed.counting_credentials().into_iter();
+        others.all(|(whose, one)| known.get(&whose) == Some(&one))
+    };
+    has_credentials && other_seed.acls.iter().all(|acl| seed.acls.contains(acl))
+}
+
+/// Returns a finding if the credentials or entries of a node do not fit those of the first node. A
+/// node that joins gets them from the other nodes, so it may have fewer of them, but no others.
+fn other_seeds(node: &CheckedNode, first: &CheckedNode) -> Option<Finding> {
+    let lacks_some = !seeds_all_of(first, node);
+    if node.joins() {
+        return lacks_some.then(|| {
+            let text = format!(
+                "some of the credentials or access control entries have no effect, since \
+                 {} does not have them. Give them to the first controllers.",
+                first.name()
+            );
+            node.finding(Code::SeedWithoutEffect, text)
+                .against(first.line)
+        });
+    }
+    (lacks_some || !seeds_all_of(node, first)).then(|| {
+        let text = format!(
+            "the credentials or access control entries differ from those of {}. Only \
+             those of the first elected controller take effect. Give all nodes the same \
+             credentials and entries.",
+            first.name()
+        );
+        node.finding(Code::SeedsMismatch, text).against(first.line)
+    })
+}
+
+/// Returns the first feature whose level contradicts the level of the first node, with both levels.
+///
+/// A node that joins gets its levels from the other nodes. But a node of Apache Kafka does not
+/// start if its own files have a metadata.version that it does not know.
+fn other_level(node: &CheckedNode, first: &CheckedNode) -> Option<(Feature, i16, i16)> {
+    let levels = node.request.features().all();
+    let mut levels = levels.map(|(feature, found)| {
+        let expected = first.request.features().level(feature);
+        (feature, found, expected)
+    });
+    levels.find(|(feature, found, expected)| {
+        if node.joins() {
+            let is_for_kafka = node.request.layout() == Layout::Kafka;
+            is_for_kafka && *feature == Feature::MetadataVersion && found > expected
+        } else {
+            found != expected
+        }
+    })
+}
+
+/// Checks that all nodes have the same layout, features and seeds. The nodes that join later
+/// (`--no-initial-controllers`) get their features and seeds from the others.
+fn first_records(nodes: &[CheckedNode]) -> Vec<Finding> {
+    let Some(first) = nodes.iter().find(|node| !node.joins()) else {
+        return Vec::new();
+    };
+    let mut findings = Vec::new();
+    for node in nodes.iter().filter(|node| node.line != first.line) {
+        if node.request.layout() != first.request.layout() {
+            let (found, expected) = match node.request.layout() {
+                Layout::Kafka => (
+                    "--kafka-version or --kafka-layout is given",
+                    "does not have it",
+                ),
+                Layout::Krabka => ("there is no --kafka-layout or --kafka-version", "has it"),
+            };
+            let text = format!(
+                "{found}, but {} {expected}. Give the flag to all nodes if they run \
+                 Apache Kafka, and to none if they run krabka.",
+                first.name()
+            );
+            findings.push(node.finding(Code::LayoutsMixed, text).against(first.line));
+        }
+        if let Some((feature, found, expected)) = other_level(node, first) {
+            let text = format!("{feature} is {found}, but {} has {expected}.", first.name());
+            findings.push(
+                node.finding(Code::FeaturesMismatch, text)
+                    .against(first.line),
+            );
+        }
+        findings.extend(other_seeds(node, first));
+    }
+    findings
+}

@@ -1,0 +1,35 @@
+//! One key of a node, with its value and its place.
+
+use alloc::string::String;
+
+use zeroize::Zeroizing;
+
+use crate::rules::configuration::Place;
+
+/// A key and its value, from a file or from a variable.
+#[derive(derive_more::Debug, Clone)]
+#[non_exhaustive]
+pub struct Entry {
+    /// The place that a finding about the key names.
+    pub place: Place,
+    /// For programs of commit e6c78285: the number of that place.
+    pub line: usize,
+    /// The key.
+    pub key: String,
+    /// The value, if it can be resolved before the node runs.
+    #[debug(skip)]
+    pub value: Option<Zeroizing<String>>,
+}
+
+impl Entry {
+    /// Creates an entry.
+    pub const fn at(place: Place, key: String, value: Option<Zeroizing<String>>) -> Self {
+        let line = place.number();
+        Self {
+            place,
+            line,
+            key,
+            value,
+        }
+    }
+}

@@ -1,0 +1,286 @@
+//! Whether the log directories of a node outlast its machine's clean-up, or its container.
+
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use super::findings::Findings;
+use super::keys;
+use super::properties::ServerProperties;
+use super::storage::{NamedPath, Storage};
+use super::surroundings::{InContainer, Runner, Surroundings};
+use crate::containers::images::image::Image;
+use crate::filesystem::{components, join};
+use crate::problems::Problem;
+use crate::problems::configuration::{Words, deployment, node as problem};
+use crate::rules::configuration::ConfigFinding;
+
+/// The directory that Apache's and Confluent's images have for data. It belongs to their user, and so
+/// does a new volume of Docker there.
+const DATA: &str = "/var/lib/kafka/data";
+
+/// The same of Bitnami's image. Its `log.dirs` is `data` below it.
+const BITNAMIS_DATA: &str = "/bitnami/kafka";
+
+/// `apache/kafka-native` has no directory for data. A new volume of Docker here gets the mode of the
+/// image's directory, in which everybody may write.
+const NATIVES_DATA: &str = "/tmp";
+
+const SECRETS: &str = "/etc/kafka/secrets";
+const SHARED_CONFIG: &str = "/mnt/shared/config";
+
+/// Reports the first directory that does not last. Nothing empties `/tmp` in a container.
+pub(crate) fn review(
+    file: &ServerProperties<'_>,
+    storage: &Storage,
+    surroundings: &Surroundings,
+    into: &mut Findings,
+) {
+    // The working directory is not known.
+    let paths = || {
+        storage
+            .named_paths()
+            .filter(|named| named.path.starts_with('/'))
+    };
+    let Some(volumes) = &surroundings.volumes else {
+        if surroundings.container.is_none()
+            && let Some(NamedPath { key, path }) = paths().find(|named| is_temporary(named.path))
+        {
+            into.add(file.finding(key, problem::temporary(key, path)));
+        }
+        return;
+    };
+    let not_known = InContainer::default();
+    let own = surroundings.container.as_ref().unwrap_or(&not_known);
+    let container = Container {
+        own,
+        volumes,
+        storage,
+    };
+    // A note on one directory must not hide a fault of the next.
+    let first = |rule: &dyn Fn(NamedPath<'_>) -> Option<Problem>| {
+        paths().find_map(|named| Some(file.finding(named.key, rule(named)?)))
+    };
+    if let Some(fault) = first(&|named| container.against_image_volume(named)) {
+        into.add(fault);
+    } else if let Some(note) = first(&|named| container.owned_by_root(named)) {
+        // Another container or a person may change the owner, so this is a gap and no fault.
+        let gap = ConfigFinding::new(note.place(), deployment::owner_not_known());
+        into.add(note);
+        into.add(gap);
+    } else {
+        into.extend(first(&|named| container.without_volume(named)));
+    }
+}
+
+/// A container whose mounts are all known.
+struct Container<'a> {
+    own: &'a InContainer,
+    /// The mounts that last.
+    volumes: &'a [String],
+    storage: &'a Storage,
+}
+
+impl Container<'_> {
+    /// Returns the paths of the image's `VOLUME`. Docker and containerd give each container an empty
+    /// volume there, unless something is mounted at exactly that path.
+    fn image_volumes(&self) -> &'static [&'static str] {
+        match self.own.image {
+            None | Some(Image::Bitnami) => &[],
+            Some(Image::Apache) if self.own.is_native => &[SECRETS, SHARED_CONFIG],
+            Some(Image::Apache) => &[DATA, SECRETS, SHARED_CONFIG],
+            Some(_) => &[DATA, SECRETS],
+        }
+    }
+
+    /// Returns the path at which a new volume of Docker is neither hidden nor closed to the node.
+    fn data(&self) -> &'static str {
+        match self.own.image {
+            Some(Image::Bitnami) => BITNAMIS_DATA,
+            _ if self.own.is_native => NATIVES_DATA,
+            _ => DATA,
+        }
+    }
+
+    /// Returns the setting that puts a directory on a volume at [`Self::data`].
+    fn usual_setting(&self, key: &str) -> String {
+        match self.data() {
+            BITNAMIS_DATA => self.setting(key, &join(BITNAMIS_DATA, "data")),
+            NATIVES_DATA => self.setting(key, &join(NATIVES_DATA, "kafka-logs")),
+            data => self.setting(key, data),
+        }
+    }
+
+    fn setting(&self, key: &str, value: &str) -> String {
+        let prefix = match self.own.image {
+            None => return format!("{key}={value}"),
+            Some(Image::Bitnami) => "KAFKA_CFG_",
+            Some(_) => "KAFKA_",
+        };
+        // `log.dirs` counts before `log.dir`.
+        let key = if key == keys::LOG_DIR {
+            keys::LOG_DIRS
+        } else {
+            key
+        };
+        format!("{prefix}{}={value}", key.to_uppercase().replace('.', "_"))
+    }
+
+    /// Returns the innermost mount that has a path, if that mount lasts.
+    fn volume_of(&self, path: &str) -> Option<&String> {
+        let mounts = self.volumes.iter().chain(&self.own.ephemeral);
+        let above = mounts.filter(|mount| is_below(path, mount));
+        let innermost = above.max_by_key(|mount| components(mount).len());
+        innermost.filter(|mount| self.volumes.contains(mount))
+    }
+
+    /// Returns a volume for data that has none of the node's directories.
+    fn unused_volume(&self) -> Option<&String> {
+        let is_unused = |volume: &&String| {
+            let mut paths = self.storage.named_paths();
+            seems_meant_for_data(volume) && !paths.any(|named| is_below(named.path, volume))
+        };
+        let usual = self.volume_of(self.data()).filter(is_unused);
+        usual.or_else(|| self.volumes.iter().find(is_unused))
+    }
+
+    fn against_image_volume(&self, NamedPath { key, path }: NamedPath<'_>) -> Option<Problem> {
+        let of_image = self.image_volumes();
+        let has_pods = self.own.runner.has_pods();
+        let Some(volume) = self.volume_of(path) else {
+            let volume = self.unused_volume()?;
+            let is_hidden = !has_pods && of_image.contains(&DATA) && is_entry_of(DATA, volume);
+            let setting = self.usual_setting(key);
+            return is_hidden.then(|| deployment::unused_and_hidden(volume, path, DATA, &setting));
+        };
+        // `LogManager` takes each folder of a log directory for a partition.
+        if self.storage.is_broker
+            && key != keys::METADATA_LOG_DIR
+            && let Some(inner) = of_image.iter().find(|inner| is_entry_of(inner, path))
+        {
+            let setting = self.setting(key, &join(self.data(), "node"));
+            return Some(deployment::image_volume_inside(
+                inner,
+                path,
+                self.data(),
+                &setting,
+            ));
+        }
+        let hides = |inner: &&&str| is_below(path, inner) && !is_below(volume, inner);
+        let inner = of_image.iter().find(hides)?;
+        if !has_pods {
+            return Some(deployment::volume_hidden(volume, path, inner));
+        }
+        // The files keep their place on the volume if a runtime ignores `VOLUME`, and `lost+found`
+        // stays outside.
+        let below = components(inner).into_iter().skip(components(volume).len());
+        let below = below.collect::<Vec<_>>().join("/");
+        Some(deployment::persistent_volume_hidden(
+            volume, path, inner, &below,
+        ))
+    }
+
+    fn owned_by_root(&self, NamedPath { key, path }: NamedPath<'_>) -> Option<Problem> {
+        let volume = self.volume_of(path)?;
+        self.is_closed(volume)
+            .then(|| deployment::volume_of_root(volume, self.data(), &self.usual_setting(key)))
+    }
+
+    /// Returns whether Docker creates a volume for root, since the image is known to lack its path.
+    fn is_closed(&self, volume: &String) -> bool {
+        let is_missing = match components(volume)[..] {
+            ["tmp", _, ..] | ["data" | "kafka", ..] => true,
+            ["var", "lib", "kafka"] | ["var", "lib", "kafka", "data"] => self.data() != DATA,
+            ["var", "lib", name, ..] => name.starts_with("kafka"),
+            ["bitnami", ..] => self.data() != BITNAMIS_DATA,
+            _ => false,
+        };
+        is_missing
+            && self.own.image.is_some()
+            && !self.own.runs_as_root
+            && self.own.volumes_of_docker.contains(volume)
+    }
+
+    fn without_volume(&self, NamedPath { key, path }: NamedPath<'_>) -> Option<Problem> {
+        if self.volume_of(path).is_some() {
+            return None;
+        }
+        let (data, usual) = (self.data(), self.usual_setting(key));
+        let Some(volume) = self.unused_volume() else {
+            // A mount further up may be hidden, also in an image that is built on a known one.
+            let target = if is_below(path, DATA) { DATA } else { path };
+            let in_pod = |source| deployment::no_persistent_volume(path, Words(source), target);
+            return Some(match self.own.runner {
+                Runner::StatefulSet => in_pod("a volume of volumeClaimTemplates"),
+                Runner::OtherWorkload => in_pod("a PersistentVolumeClaim"),
+                Runner::Compose if is_below(path, data) => deployment::nothing_mounted(path, data),
+                Runner::Compose => deployment::no_volume(path, data, &usual),
+            });
+        };
+        // The root of a file system may hold `lost+found`, on which a broker stops.
+        let below = self.setting(key, &join(volume, "node"));
+        let is_usual = is_below(data, volume) && (data != DATA || is_below(volume, data));
+        Some(if self.own.runner.has_pods() {
+            deployment::persistent_volume_unused(volume, path, &below)
+        } else if !self.own.volumes_of_docker.contains(volume) {
+            deployment::directory_unused(volume, path, if is_usual { &usual } else { &below })
+        } else if is_usual {
+            deployment::volume_unused(volume, path, &usual)
+        } else {
+            deployment::volume_elsewhere(volume, path, data, &usual)
+        })
+    }
+}
+
+/// Others have secrets, configurations, scripts, or the logs of the JVM.
+fn seems_meant_for_data(volume: &str) -> bool {
+    match components(volume)[..] {
+        [] | ["etc" | "opt" | "usr", ..] | ["var", "log", ..] => false,
+        ["bitnami"] => true,
+        [.., last] => last == "kafka" || last.ends_with("data") || last.ends_with("-logs"),
+    }
+}
+
+fn is_below(path: &str, directory: &str) -> bool {
+    components(path).starts_with(&components(directory))
+}
+
+/// Returns whether a path is an entry of a directory.
+fn is_entry_of(path: &str, directory: &str) -> bool {
+    let names = components(path);
+    names
+        .split_last()
+        .is_some_and(|(_, above)| above == components(directory))
+}
+
+/// Kafka's default is below `/tmp` (`ServerLogConfigs`), where the system removes old files.
+fn is_temporary(path: &str) -> bool {
+    matches!(components(path)[..], ["tmp", ..] | ["var", "tmp", ..])
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::Code;
+    use crate::config::testing::file;
+
+    #[test]
+    fn a_volume_covers_the_paths_below_it() {
+        for (line, expected) in [
+            ("log.dirs=/tmp/kafka/1,/tmp/kafka", &[][..]),
+            ("log.dirs=/tmp/kafka,/tmp/kafka-2", &[Code::NoVolume]),
+            ("log.dirs=/tmp", &[Code::NoVolume]),
+            ("metadata.log.dir=/tmp/kafka/../meta", &[Code::NoVolume]),
+        ] {
+            let (file, mut findings) = (file("4.3.1", &[line]), Findings::default());
+            let surroundings = Surroundings {
+                volumes: Some(["/tmp/kafka/".into()].into()),
+                ..Surroundings::default()
+            };
+            let storage = Storage::read_leniently(&file).unwrap();
+            review(&file, &storage, &surroundings, &mut findings);
+            let codes = findings.found.iter().map(ConfigFinding::code);
+            assert_eq!(codes.collect::<Vec<_>>(), expected, "{line}");
+        }
+    }
+}

@@ -1,0 +1,210 @@
+//! What Compose refuses once all files are merged: names without a definition, and values that do
+//! not go together. It looks only at the services that start, so those with a profile are left out.
+
+use alloc::collections::{BTreeMap, BTreeSet};
+use alloc::string::String;
+use alloc::vec::Vec;
+use core::net::IpAddr;
+
+use super::project::Project;
+use super::service::{Service, Written};
+use crate::containers::files::Files;
+use crate::problems::configuration::{Words, compose as problem};
+use crate::rules::configuration::{ConfigFinding, Place};
+
+/// Names, each with a line that has it.
+type Names = BTreeMap<String, Place>;
+
+/// Returns the findings. `is_whole` is true if no other file is likely to define more names.
+pub(super) fn check(project: &Project, is_whole: bool, files: &Files<'_>) -> Vec<ConfigFinding> {
+    let mut services: Vec<&Service> = project.services.values().collect();
+    services.retain(|service| service.items("profiles").is_empty());
+    services.sort_by_key(|service| &service.place);
+    let mut found = Vec::new();
+    for (what, section) in [
+        ("volume", "volumes"),
+        ("network", "networks"),
+        ("config", "configs"),
+        ("secret", "secrets"),
+        ("service", "services"),
+    ] {
+        let mut seen: BTreeSet<String> = project
+            .section(section)
+            .into_keys()
+            .map(Into::into)
+            .collect();
+        if section == "networks" {
+            seen.insert("default".into());
+        }
+        let names = services.iter().flat_map(|own| used(own, section, files));
+        for (name, place) in names.filter(|(name, _)| seen.insert(name.clone())) {
+            let problem = if is_whole {
+                problem::undefined(Words(what), &name, Words(section))
+            } else {
+                problem::maybe_undefined(Words(what), &name)
+            };
+            found.push(ConfigFinding::new(&place, problem));
+        }
+    }
+    let mut containers = BTreeSet::new();
+    for service in &services {
+        found.extend(repeated_container(service, &mut containers, files));
+        found.extend(networks_beside_mode(service, files));
+        for place in malformed(service, "ports", is_port, files) {
+            found.push(ConfigFinding::new(&place, problem::port_malformed()));
+        }
+        for place in malformed(service, "volumes", is_mount, files) {
+            found.push(ConfigFinding::new(&place, problem::mount_malformed()));
+        }
+    }
+    found.extend(cycle(&services, files));
+    found
+}
+
+/// Returns the entries of a top-level section that a service names.
+fn used(service: &Service, section: &str, files: &Files<'_>) -> Names {
+    let named = |item: &Written, name: Option<String>| Some((name?, item.yaml.place.clone()));
+    match section {
+        "networks" => service.names(section, files),
+        "services" => service.names("depends_on", files),
+        "volumes" => {
+            // A later mount takes the place of one with the same target.
+            let items = service.items(section);
+            let mounts = items.iter().filter_map(|item| {
+                let Mount { target, volume } = mount(item, files)?;
+                Some((target, named(item, volume)))
+            });
+            mounts
+                .collect::<BTreeMap<_, _>>()
+                .into_values()
+                .flatten()
+                .collect()
+        }
+        _ => {
+            let source = |item: &Written| item.get("source").as_ref().unwrap_or(item).known(files);
+            let items = service.items(section);
+            items
+                .iter()
+                .filter_map(|item| named(item, source(item)))
+                .collect()
+        }
+    }
+}
+
+struct Mount {
+    target: String,
+    /// The name of the volume, unless a path or nothing is mounted.
+    volume: Option<String>,
+}
+
+fn mount(item: &Written, files: &Files<'_>) -> Option<Mount> {
+    let field = |key| item.get(key)?.known(files);
+    if item.yaml.is_map() {
+        let is_volume = field("type").is_some_and(|kind| kind == "volume");
+        return Some(Mount {
+            target: field("target")?,
+            volume: field("source").filter(|source| is_volume && !source.is_empty()),
+        });
+    }
+    let short = item.text(files).ok()?;
+    let (source, rest) = short.text.split_once(':').unwrap_or(("", &short.text));
+    // One letter is a drive of Windows.
+    let is_name = source.len() > 1 && !source.starts_with(['.', '/', '~', '\\']);
+    Some(Mount {
+        target: rest.split(':').next()?.into(),
+        volume: short
+            .part(source)
+            .known()
+            .filter(|_| is_name)
+            .map(Into::into),
+    })
+}
+
+/// Returns the fault of a `container_name` that one of `earlier` or a replica has too.
+fn repeated_container(
+    service: &Service,
+    earlier: &mut BTreeSet<String>,
+    files: &Files<'_>,
+) -> Option<ConfigFinding> {
+    let written = service.last("container_name")?;
+    let name = written.known(files).filter(|name| !name.is_empty())?;
+    let mut deploys = service.merged("deploy").into_iter().rev();
+    let replicas = service
+        .last("scale")
+        .or_else(|| deploys.find_map(|own| own.get("replicas")));
+    let replicas = replicas.and_then(|number| number.known(files)?.parse::<u32>().ok());
+    let is_repeated = !earlier.insert(name.clone()) || replicas > Some(1);
+    let found = || ConfigFinding::new(&written.yaml.place, problem::container_name_repeated(&name));
+    is_repeated.then(found)
+}
+
+fn networks_beside_mode(service: &Service, files: &Files<'_>) -> Option<ConfigFinding> {
+    let mode = service.last("network_mode")?;
+    let has_both = !mode.known(files)?.is_empty() && !service.names("networks", files).is_empty();
+    has_both.then(|| ConfigFinding::new(&mode.yaml.place, problem::networks_beside_mode()))
+}
+
+/// Returns the lines of the items of a list that are known, and do not have the short form.
+fn malformed(
+    service: &Service,
+    key: &str,
+    has_form: fn(&str) -> bool,
+    files: &Files<'_>,
+) -> Vec<Place> {
+    let mut items = service.items(key);
+    items.retain(|item| item.known(files).is_some_and(|text| !has_form(&text)));
+    items.into_iter().map(|item| item.yaml.place).collect()
+}
+
+/// Returns whether a text may be `[SOURCE:]TARGET[:MODE]`. One letter may be a drive of Windows.
+fn is_mount(text: &str) -> bool {
+    let parts = text.split(':').filter(|part| part.chars().count() != 1);
+    parts.count() <= 3
+}
+
+/// Returns whether a text may be `[[IP:]HOST_PORTS:]PORTS[/PROTOCOL]`.
+fn is_port(text: &str) -> bool {
+    let is_range = |range: &str| range.split('-').all(|port| port.parse::<u16>().is_ok());
+    let is_address = |address: &str| {
+        address.is_empty() || address.trim_matches(['[', ']']).parse::<IpAddr>().is_ok()
+    };
+    let mut fields = text.rsplitn(3, ':');
+    let ports = fields.next().and_then(|ports| ports.split('/').next());
+    ports.is_some_and(is_range)
+        && fields
+            .next()
+            .is_none_or(|host| host.is_empty() || is_range(host))
+        && fields.next().is_none_or(is_address)
+}
+
+/// Returns the fault of one service that waits for itself, through `depends_on`.
+fn cycle(services: &[&Service], files: &Files<'_>) -> Option<ConfigFinding> {
+    let needs = services
+        .iter()
+        .map(|own| (own.name.as_str(), own.names("depends_on", files)));
+    let needs: BTreeMap<&str, Names> = needs.collect();
+    // A service is false while it is on the path, and true once all that it needs is looked at.
+    let mut is_done = BTreeMap::<&str, bool>::new();
+    for (first, own) in &needs {
+        let mut path = Vec::from([(*first, own.iter())]);
+        is_done.entry(first).or_insert(false);
+        while let Some((last, rest)) = path.last_mut() {
+            let Some((name, place)) = rest.next() else {
+                is_done.insert(last, true);
+                path.pop();
+                continue;
+            };
+            match (is_done.get(name.as_str()), needs.get(name.as_str())) {
+                (Some(false), _) => {
+                    return Some(ConfigFinding::new(place, problem::dependency_cycle(name)));
+                }
+                (None, Some(own)) => {
+                    is_done.insert(name, false);
+                    path.push((name, own.iter()));
+                }
+                _ => {}
+            }
+        }
+    }
+    None
+}

@@ -1,0 +1,113 @@
+//! `$NAME`, `${NAME}`, `${NAME:-default}` and their relatives, as the Compose Specification has them.
+
+use crate::containers::limits::{Expansion, check_depth};
+pub(super) use crate::containers::text::Text;
+use crate::problems::configuration::{Words, compose as problem};
+use crate::rules::configuration::{ConfigFinding, Place};
+
+/// A function that returns the value of a variable, if it is set.
+pub(super) type Lookup<'a> = &'a dyn Fn(&str) -> Option<Text>;
+
+/// The replacement of the variables in one line.
+pub(super) struct Interpolation<'a> {
+    pub(super) lookup: Lookup<'a>,
+    pub(super) expansion: &'a Expansion,
+    pub(super) place: &'a Place,
+}
+
+impl Interpolation<'_> {
+    pub(super) fn apply(&self, template: &str) -> Result<Text, ConfigFinding> {
+        self.nested(template, 0)
+    }
+
+    fn nested(&self, template: &str, depth: usize) -> Result<Text, ConfigFinding> {
+        check_depth(depth, self.place, Words("a variable"))?;
+        self.expansion.add(template.len(), self.place)?;
+        let (mut result, mut rest) = (Text::default(), template);
+        while let Some((before, after)) = rest.split_once('$') {
+            result.text.push_str(before);
+            let (name, after_name) = split_name(after);
+            if let Some(inside) = after.strip_prefix('{') {
+                let (inside, after) = split_at_brace(inside).ok_or_else(|| self.malformed())?;
+                result.append(self.braced(inside, depth)?);
+                rest = after;
+            } else if name.is_empty() {
+                result.text.push('$');
+                rest = after.strip_prefix('$').unwrap_or(after);
+            } else {
+                result.append(
+                    self.value(name)?
+                        .unwrap_or_else(|| Text::lacking(name, true)),
+                );
+                rest = after_name;
+            }
+        }
+        result.text.push_str(rest);
+        Ok(result)
+    }
+
+    fn value(&self, name: &str) -> Result<Option<Text>, ConfigFinding> {
+        let value = (self.lookup)(name);
+        let bytes = value.as_ref().map_or(0, |value| value.text.len());
+        self.expansion.add(bytes, self.place)?;
+        Ok(value)
+    }
+
+    /// Returns the value of what stands between `${` and `}`.
+    fn braced(&self, inside: &str, depth: usize) -> Result<Text, ConfigFinding> {
+        let (name, rest) = split_name(inside);
+        if name.is_empty() {
+            return Err(self.malformed());
+        }
+        let value = self.value(name)?;
+        if rest.is_empty() {
+            return Ok(value.unwrap_or_else(|| Text::unset(name)));
+        }
+        // With a colon, an empty variable counts as one that is not set.
+        let (value, rest) = match rest.strip_prefix(':') {
+            Some(rest) => (value.filter(|value| !value.text.is_empty()), rest),
+            None => (value, rest),
+        };
+        match (rest.split_at_checked(1), value) {
+            (Some(("-" | "?", _)), Some(value)) => Ok(value),
+            (Some(("+", _)), Some(value)) if value.known().is_none() => Ok(value),
+            (Some(("-", other)), None) | (Some(("+", other)), Some(_)) => {
+                self.nested(other, depth.saturating_add(1))
+            }
+            (Some(("+", _)), None) => Ok(Text::default()),
+            (Some(("?", _)), None) => Ok(Text::unset(name)),
+            _ => Err(self.malformed()),
+        }
+    }
+
+    /// The message leaves out the value, which may be a secret.
+    fn malformed(&self) -> ConfigFinding {
+        ConfigFinding::new(self.place, problem::interpolation_malformed())
+    }
+}
+
+/// Splits a text behind the name of a variable at its beginning.
+fn split_name(text: &str) -> (&str, &str) {
+    if text.starts_with(|first: char| first.is_ascii_digit()) {
+        return ("", text);
+    }
+    let rest = text.trim_start_matches(|next: char| next.is_ascii_alphanumeric() || next == '_');
+    (text.strip_suffix(rest).unwrap_or_default(), rest)
+}
+
+/// Splits a text at the brace that closes an open one. If the braces inside are not balanced, the
+/// last one closes it.
+fn split_at_brace(text: &str) -> Option<(&str, &str)> {
+    let mut open = 1_usize;
+    for (index, brace) in text.match_indices(['{', '}']) {
+        open = match brace {
+            "{" => open.saturating_add(1),
+            _ => open.saturating_sub(1),
+        };
+        if open == 0 {
+            let (inside, rest) = text.split_at_checked(index)?;
+            return Some((inside, rest.strip_prefix('}')?));
+        }
+    }
+    text.rsplit_once('}')
+}

@@ -1,0 +1,209 @@
+//! Where and when the containers of a compose file run: their names, networks and profiles.
+
+use alloc::collections::{BTreeMap, BTreeSet};
+use alloc::format;
+use alloc::string::String;
+use alloc::sync::Arc;
+use alloc::vec::Vec;
+
+use super::interpolation::Text;
+use super::service::{Service, Written};
+use crate::containers::files::Files;
+use crate::containers::network::{Found, HOST_MACHINE, Network, Placement, Profiles};
+use crate::containers::shell::Host;
+use crate::problems::Problem;
+use crate::problems::configuration::deployment as problem;
+
+/// The keys with which a container resolves hosts that are no containers of the file.
+const OTHER_HOSTS: [&str; 5] = [
+    "extra_hosts",
+    "external_links",
+    "links",
+    "dns",
+    "dns_search",
+];
+
+/// The maximum number of containers with one name that are told apart by networks and profiles.
+const MOST_WITH_NAME: usize = 32;
+
+/// The containers of a service, in the network.
+pub(super) struct Attached {
+    pub(super) machine: Arc<str>,
+    pub(super) profiles: Profiles,
+    pub(super) host: Host,
+    /// The number of its containers, if that is known.
+    pub(super) replicas: Option<u32>,
+    /// Its networks, or `None` if `network_mode` decides.
+    networks: Option<BTreeSet<String>>,
+    knows_other_hosts: bool,
+}
+
+/// A service that has a name.
+struct Named {
+    service: usize,
+    /// The network in which an alias holds. Other names hold in all networks of the service.
+    network: Option<String>,
+}
+
+/// The names that Docker's DNS knows.
+#[derive(Default)]
+pub(super) struct Networks {
+    services: Vec<Attached>,
+    names: BTreeMap<String, Vec<Named>>,
+    /// The numbers in `ports`.
+    published: BTreeSet<u16>,
+    /// True if containers have names that the file does not show.
+    pub(super) has_other_names: bool,
+}
+
+impl Networks {
+    /// Adds a service, and returns its number. A value that Compose would refuse is not known.
+    pub(super) fn add(&mut self, service: &Service, files: &Files<'_>) -> usize {
+        let text = |value: &Written| value.text(files).unwrap_or_else(|_| Text::unset(""));
+        let number = self.services.len();
+        let mut networks = BTreeSet::new();
+        for written in service.merged("networks") {
+            for name in written.yaml.items() {
+                networks.insert(text(&written.scope.with(name)).text.as_str().into());
+            }
+            for (network, own) in written.yaml.pairs() {
+                networks.insert(network.into());
+                for alias in own.items_at(&["aliases"]) {
+                    self.add_name(&text(&written.scope.with(alias)), number, Some(network));
+                }
+            }
+        }
+        if networks.is_empty() {
+            networks.insert("default".into());
+        }
+        let own = ["container_name", "hostname"].map(|key| service.last(key).map(|it| text(&it)));
+        for name in own.iter().flatten() {
+            self.add_name(name, number, None);
+        }
+        self.add_name(&Text::of(service.name.as_str()), number, None);
+        for port in service.items("ports") {
+            let port = text(&port.get("published").unwrap_or(port));
+            let numbers = port.text.split([':', '/']);
+            self.published
+                .extend(numbers.filter_map(|number| number.parse::<u16>().ok()));
+        }
+        let mode = service.last("network_mode").map(|mode| text(&mode));
+        let machine = match mode.as_ref().map(|mode| mode.text.as_str()) {
+            None | Some("bridge" | "default" | "none") => format!("service:{}", service.name),
+            Some(shared) if shared.starts_with("service:") => shared.into(),
+            Some(_) => HOST_MACHINE.into(),
+        };
+        let mut deploys = service.merged("deploy").into_iter().rev();
+        let replicas = deploys.find_map(|deploy| deploy.get("replicas"));
+        let replicas = replicas.or_else(|| service.last("scale"));
+        let profiles = service.items("profiles");
+        let profiles = profiles.iter().map(|name| text(name).text.as_str().into());
+        let [_, host_name] = own;
+        let is_known = !networks.iter().any(|name: &String| name.contains('\0'));
+        self.services.push(Attached {
+            machine: machine.into(),
+            profiles: Profiles(profiles.collect()),
+            host: Host {
+                name: host_name.unwrap_or_else(|| Text::of_platform("the container's name")),
+                full_name: Text::of_platform("the container's name"),
+            },
+            replicas: replicas.map_or(Some(1), |number| text(&number).text.parse().ok()),
+            knows_other_hosts: mode.is_some()
+                || OTHER_HOSTS.iter().any(|key| service.last(key).is_some()),
+            networks: (mode.is_none() && is_known).then_some(networks),
+        });
+        number
+    }
+
+    fn add_name(&mut self, name: &Text, service: usize, network: Option<&str>) {
+        match name.known() {
+            Some(name) if !name.contains("{{") => {
+                let network = network.map(Into::into);
+                let named = self.names.entry(name.to_lowercase()).or_default();
+                named.push(Named { service, network });
+            }
+            _ => self.has_other_names = true,
+        }
+    }
+
+    pub(super) fn service(&self, number: usize) -> Option<&Attached> {
+        self.services.get(number)
+    }
+
+    /// Returns whether a host may be the name that Compose or Swarm gives to a container:
+    /// `PROJECT-SERVICE-1`, or `STACK_SERVICE`.
+    fn may_be_generated(&self, host: &str) -> bool {
+        let numbered = host.rsplit_once(['-', '_']);
+        let numbered = numbered.filter(|(_, number)| number.parse::<u16>().is_ok());
+        let is_service_after = |name: &str, signs: &[char]| {
+            let mut starts = name.match_indices(signs).take(MOST_WITH_NAME);
+            starts.any(|(start, _)| {
+                let service = name.get(start.saturating_add(1)..);
+                service.is_some_and(|service| self.names.contains_key(service))
+            })
+        };
+        is_service_after(host, &['_'])
+            || numbered.is_some_and(|(name, _)| is_service_after(name, &['-', '_']))
+    }
+
+    fn among(&self, named: &[Named], from: &Attached) -> Option<Found> {
+        if named.len() > MOST_WITH_NAME {
+            return Some(Found::Several);
+        }
+        let (mut found, mut elsewhere) = (None, None);
+        for Named { service, network } in named {
+            let service = self.services.get(*service)?;
+            let machine = Arc::clone(&service.machine);
+            let is_near = match (&from.networks, &service.networks, network) {
+                (Some(own), Some(_), Some(network)) => own.contains(network),
+                (Some(own), Some(others), None) => !own.is_disjoint(others),
+                _ => true,
+            };
+            if service.replicas == Some(0) || !from.profiles.go_with(&service.profiles) {
+                continue;
+            }
+            if !is_near {
+                elsewhere =
+                    Some(elsewhere.map_or(Found::OtherNetwork(machine), |_| Found::Nothing));
+            } else if service.replicas != Some(1) || found.as_ref().is_some_and(|it| *it != machine)
+            {
+                return Some(Found::Several);
+            } else {
+                found = Some(machine);
+            }
+        }
+        found.map(Found::Direct).or(elsewhere)
+    }
+}
+
+impl Network for Networks {
+    fn find(&self, from: &Placement, host: &str, port: Option<u16>) -> Found {
+        let Some(from) = self.services.get(from.number) else {
+            return Found::Outside;
+        };
+        let named = self.names.get(host);
+        // Only Docker resolves a name without a dot, unless the machine has a search domain.
+        let may_be_outside = from.knows_other_hosts || self.has_other_names || host.contains('.');
+        match named.map(|named| self.among(named, from)) {
+            Some(Some(found @ (Found::Direct(_) | Found::Several))) => found,
+            _ if may_be_outside || self.may_be_generated(host) => Found::Outside,
+            Some(Some(found)) => found,
+            // Another profile may start the service.
+            Some(None) => Found::Outside,
+            None if port.is_some_and(|port| self.published.contains(&port)) => Found::Unlikely,
+            None => Found::Nothing,
+        }
+    }
+
+    fn realm(&self, of: &Placement) -> &str {
+        let networks = self.service(of.number).and_then(|it| it.networks.as_ref());
+        match networks {
+            Some(networks) if networks.len() == 1 => networks.first().map_or("", String::as_str),
+            _ => "",
+        }
+    }
+
+    fn unlikely(&self, _: &Placement, key: &str, host: &str) -> Problem {
+        problem::host_maybe_outside(key, host)
+    }
+}

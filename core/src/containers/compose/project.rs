@@ -1,0 +1,267 @@
+//! The services of a compose file, with what `include`, `extends` and an override file add to them.
+
+use alloc::collections::{BTreeMap, BTreeSet};
+use alloc::format;
+use alloc::rc::Rc;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use super::env_file::{EnvFile, Variables};
+use super::interpolation::Text;
+use super::service::{Scope, Service, Written};
+use crate::Code;
+use crate::containers::file::File;
+use crate::containers::files::{Files, resolve, split_path};
+use crate::containers::limits::{VALUE_BYTES, check_depth};
+use crate::containers::yaml::Yaml;
+use crate::problems::configuration::{Words, compose as problem};
+use crate::rules::configuration::ConfigFinding;
+
+/// The names that Compose looks for if no file is named.
+const DEFAULT_NAMES: [&str; 4] = [
+    "compose.yaml",
+    "compose.yml",
+    "docker-compose.yaml",
+    "docker-compose.yml",
+];
+
+/// Compose adds the first of these files that it finds, whichever default name the main file has.
+const OVERRIDE_NAMES: [&str; 4] = [
+    "compose.override.yml",
+    "compose.override.yaml",
+    "docker-compose.override.yml",
+    "docker-compose.override.yaml",
+];
+
+/// What Compose would run.
+#[derive(Default)]
+pub(super) struct Project {
+    /// The services, by their names.
+    pub(super) services: BTreeMap<String, Service>,
+    /// True if a network is shared with containers of other projects.
+    pub(super) has_external_network: bool,
+    /// The notes on included files that cannot be read.
+    pub(super) notes: Vec<ConfigFinding>,
+    /// True if Compose takes the file if none is named, and `COMPOSE_FILE` names no others.
+    pub(super) is_default: bool,
+    /// The documents of all files but those that are only extended, in the order of their merging.
+    pub(super) documents: Vec<Written>,
+}
+
+impl Project {
+    pub(super) fn load(file: &File, files: &mut Files<'_>) -> Result<Self, ConfigFinding> {
+        let (folder, name) = split_path(&file.path);
+        let dotenv = optional(files.read(&resolve(folder, ".env"), &file.whole()))?;
+        let scope = scope_of(folder, dotenv.as_slice(), &Scope::default(), files)?;
+        let mut project = Self::default();
+        project.add(file, &scope, files, 0)?;
+        let has_default_name = DEFAULT_NAMES.contains(&name);
+        for name in OVERRIDE_NAMES.iter().filter(|_| has_default_name) {
+            if let Some(file) = optional(files.read(&resolve(folder, name), &file.whole()))? {
+                project.add(&file, &scope, files, 0)?;
+                break;
+            }
+        }
+        project.has_external_network = project.shares_a_network(files);
+        project.is_default = has_default_name && scope.variable("COMPOSE_FILE", files).is_none();
+        Ok(project)
+    }
+
+    /// Returns the entries of a section such as `volumes`, each with its definitions in their order.
+    pub(super) fn section(&self, key: &str) -> BTreeMap<&str, Vec<Written>> {
+        let mut entries = BTreeMap::<_, Vec<_>>::new();
+        for document in &self.documents {
+            let Some(section) = document.yaml.get(key) else {
+                continue;
+            };
+            if section.replaces {
+                entries.clear();
+            }
+            for (name, entry) in section.pairs() {
+                if entry.replaces {
+                    entries.remove(name);
+                }
+                if !entry.is_reset() {
+                    entries
+                        .entry(name)
+                        .or_default()
+                        .push(document.scope.with(entry));
+                }
+            }
+        }
+        entries
+    }
+
+    /// Returns whether a service is in a network that other projects can name.
+    fn shares_a_network(&self, files: &Files<'_>) -> bool {
+        let mut used = BTreeSet::new();
+        for service in self.services.values() {
+            let names = service.names("networks", files);
+            if names.is_empty() && service.last("network_mode").is_none() {
+                used.insert("default".into());
+            }
+            used.extend(names.into_keys());
+        }
+        let mut items = self.services.values().flat_map(|own| own.items("networks"));
+        let may_use_all = items.any(|item| !item.yaml.is_map() && item.known(files).is_none());
+        let last =
+            |definitions: &[Written], key| definitions.iter().rev().find_map(|own| own.get(key));
+        let project = last(&self.documents, "name").and_then(|name| name.known(files));
+        self.section("networks").iter().any(|(key, definitions)| {
+            // `docker compose config` prints this name for each network that has none.
+            let generated = project.as_ref().map(|project| format!("{project}_{key}"));
+            let is_chosen = |name: Written| generated.is_none() || name.known(files) != generated;
+            let is_on = |external: Written| external.switch(files) != Some(false);
+            (may_use_all || used.contains(*key))
+                && (last(definitions, "external").is_some_and(is_on)
+                    || last(definitions, "name").is_some_and(is_chosen))
+        })
+    }
+
+    /// Adds the documents of a file. Each changes the services of those before it.
+    fn add(
+        &mut self,
+        file: &File,
+        scope: &Scope,
+        files: &mut Files<'_>,
+        depth: usize,
+    ) -> Result<(), ConfigFinding> {
+        for document in files.documents(file)?.iter() {
+            files.expansion.add(document.bytes(), &document.place)?;
+            for include in document.get("include").map_or(&[][..], Yaml::items) {
+                check_depth(depth, &include.place, Words("include"))?;
+                match self.include(include, scope, files, depth.saturating_add(1)) {
+                    Err(note) if note.code() == Code::NotChecked => self.notes.push(note),
+                    other => other?,
+                }
+            }
+            self.documents.push(scope.with(document));
+            let services = document.get("services");
+            if services.is_some_and(|services| services.replaces) {
+                self.services.clear();
+            }
+            for (name, yaml) in services.into_iter().flat_map(Yaml::pairs) {
+                if yaml.replaces {
+                    self.services.remove(name);
+                }
+                if yaml.is_reset() {
+                    continue;
+                }
+                let service = self.services.entry(name.into());
+                let service = service.or_insert_with(|| Service::new(name, yaml.place.clone()));
+                match extend(service, scope.with(yaml), document, files, 0) {
+                    Err(note) if note.code() == Code::NotChecked => {
+                        service.unread_base = Some(note);
+                    }
+                    other => other?,
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// Adds an included project, which has a folder and a `.env` of its own.
+    fn include(
+        &mut self,
+        include: &Yaml,
+        outer: &Scope,
+        files: &mut Files<'_>,
+        depth: usize,
+    ) -> Result<(), ConfigFinding> {
+        let read_all = |paths: &Yaml, files: &mut Files<'_>| {
+            let paths = paths.one_or_more().iter();
+            let read = paths.map(|path| outer.with(path).file(files));
+            read.collect::<Result<Vec<_>, _>>()
+        };
+        let included = read_all(include.get("path").unwrap_or(include), files)?;
+        let folder = match (include.get("project_directory"), included.first()) {
+            (Some(folder), _) => outer.with(folder).path(files)?,
+            (None, Some(first)) => split_path(&first.path).0.into(),
+            (None, None) => return Ok(()),
+        };
+        let dotenv = match include.get("env_file") {
+            Some(paths) => read_all(paths, files)?,
+            None => Vec::from_iter(optional(
+                files.read(&resolve(&folder, ".env"), &include.place),
+            )?),
+        };
+        let scope = scope_of(&folder, &dotenv, outer, files)?;
+        let mut all = included.iter();
+        all.try_for_each(|file| self.add(file, &scope, files, depth))
+    }
+}
+
+/// Returns `None` for a file that cannot be read.
+fn optional(read: Result<Rc<File>, ConfigFinding>) -> Result<Option<Rc<File>>, ConfigFinding> {
+    match read {
+        Err(note) if note.code() == Code::NotChecked => Ok(None),
+        other => other.map(Some),
+    }
+}
+
+/// Returns the scope of a project. The variables of an including project count before its own.
+fn scope_of(
+    folder: &str,
+    dotenv: &[Rc<File>],
+    outer: &Scope,
+    files: &Files<'_>,
+) -> Result<Scope, ConfigFinding> {
+    let lookup = |name: &str| -> Option<Text> { outer.variable(name, files) };
+    let mut variables = Variables::new();
+    for file in dotenv {
+        let reading = EnvFile {
+            file,
+            outer: &lookup,
+            expansion: &files.expansion,
+            is_raw: false,
+        };
+        reading.read(&mut variables)?;
+    }
+    Ok(outer.inner(folder, variables))
+}
+
+/// Adds a definition to a service, behind the definitions that it extends.
+fn extend(
+    service: &mut Service,
+    definition: Written,
+    document: &Yaml,
+    files: &mut Files<'_>,
+    depth: usize,
+) -> Result<(), ConfigFinding> {
+    let Written { yaml, .. } = &definition;
+    files.expansion.add(yaml.bytes(), &yaml.place)?;
+    let based = definition.get("extends").map_or(Ok(()), |extends| {
+        check_depth(depth, &extends.yaml.place, Words("extends"))?;
+        let (base, document) = base_of(&extends, document, files)?;
+        extend(service, base, &document, files, depth.saturating_add(1))
+    });
+    service.definitions.push(definition);
+    based
+}
+
+/// Returns the definition that `extends` names, and the document that has it.
+fn base_of(
+    extends: &Written,
+    document: &Yaml,
+    files: &mut Files<'_>,
+) -> Result<(Written, Yaml), ConfigFinding> {
+    let name = extends.get("service").unwrap_or_else(|| extends.clone());
+    let name = name.text(files)?;
+    let (scope, documents) = match extends.get("file") {
+        Some(path) => {
+            let file = path.file(files)?;
+            let scope = extends.scope.in_folder(split_path(&file.path).0);
+            (scope, files.documents(&file)?)
+        }
+        None => (extends.scope.clone(), Rc::from([document.clone()])),
+    };
+    // The search costs time for each document.
+    let searched = documents.len().saturating_mul(VALUE_BYTES);
+    files.expansion.add(searched, &extends.yaml.place)?;
+    let found = documents.iter().find_map(|document| {
+        let base = document.get("services")?.get(&name.text)?;
+        Some((scope.with(base), document.clone()))
+    });
+    found
+        .ok_or_else(|| ConfigFinding::new(&extends.yaml.place, problem::base_not_found(&name.text)))
+}

@@ -1,0 +1,157 @@
+//! The check of one compose file, from its bytes to the findings.
+
+use alloc::format;
+use alloc::vec::Vec;
+
+use super::placement::Networks;
+use super::project::Project;
+use super::service::Service;
+use super::{consistency, recognition, structure};
+use crate::check::cluster::Cluster;
+use crate::check::result::Checked;
+use crate::config::dialect::Dialect;
+use crate::config::providers::Sources;
+use crate::containers::files::{Files, split_path};
+use crate::containers::judge::{Candidate, Deployment, finish, shown_name};
+use crate::containers::network::{HOST_MACHINE, Placement};
+use crate::problems::configuration::compose as problem;
+use crate::rules::configuration::ConfigFinding;
+
+/// Returns whether a file is YAML by its name, or has a line that only a compose file has.
+pub fn is_compose_file(path: &str, bytes: &[u8]) -> bool {
+    let ending = path.rsplit_once('.').map_or("", |(_, ending)| ending);
+    let bytes = bytes.strip_prefix("\u{feff}".as_bytes()).unwrap_or(bytes);
+    let mut lines = bytes.split(|byte| *byte == b'\n');
+    matches!(&*ending.to_ascii_lowercase(), "yaml" | "yml")
+        || lines.any(|line| matches!(line.trim_ascii_end(), b"services:" | b"  \"services\": {"))
+}
+
+/// Checks the Kafka services of a compose file. `dialect` is for images whose tag names no release.
+pub fn check_compose_file(
+    path: &str,
+    bytes: &[u8],
+    dialect: Dialect,
+    sources: &dyn Sources,
+) -> Checked {
+    check(path, bytes, dialect, &mut Files::new(sources)).unwrap_or_else(|found| {
+        let mut cluster = Cluster::default();
+        cluster.add_found(&found);
+        finish(cluster)
+    })
+}
+
+fn check(
+    path: &str,
+    bytes: &[u8],
+    dialect: Dialect,
+    files: &mut Files<'_>,
+) -> Result<Checked, ConfigFinding> {
+    let file = files.add(path, bytes)?;
+    let project = Project::load(&file, files)?;
+    let refusals = refusals(&project, split_path(path).1, files)?;
+    if split_path(path).1.contains(".override.") {
+        return Err(ConfigFinding::new(&file.whole(), problem::override_file()).without_node());
+    }
+    let mut services: Vec<&Service> = project.services.values().collect();
+    services.sort_by_key(|service| (files.position(&service.place), &service.place));
+    let mut reader = ServiceReader {
+        dialect,
+        is_fragment: services.iter().any(|service| !service.can_run()),
+        networks: Networks::default(),
+        deployment: Deployment::default(),
+        has_candidate: false,
+    };
+    let mut notes = project.notes.iter().chain(&refusals);
+    // Another file may add services and networks.
+    let is_part = reader.is_fragment || notes.any(|found| found.code().is_note());
+    reader.networks.has_other_names = project.has_external_network || is_part;
+    for note in &project.notes {
+        reader.deployment.add_unread(note);
+    }
+    for found in &refusals {
+        reader.deployment.cluster.add_found(found);
+    }
+    for service in services {
+        reader.add(service, files);
+        // A limit holds for the whole file, whichever service reaches it.
+        files.expansion.add(0, &service.place)?;
+    }
+    if !reader.has_candidate {
+        let note = ConfigFinding::new(&file.whole(), problem::no_node()).without_node();
+        reader.deployment.add_unread(&note);
+    }
+    Ok(reader.deployment.check(&reader.networks, &|_| Vec::new()))
+}
+
+/// Returns what Compose refuses or may refuse, although all services can be read.
+fn refusals(
+    project: &Project,
+    name: &str,
+    files: &Files<'_>,
+) -> Result<Vec<ConfigFinding>, ConfigFinding> {
+    // Other YAML, such as the values of a chart, may have the key `services` too.
+    if !structure::is_about_kafka(project, files) {
+        return Ok(Vec::new());
+    }
+    let is_part = name.contains(".override.")
+        || !project.notes.is_empty()
+        || !project.services.values().all(Service::can_run);
+    let mut found = structure::check(project, is_part)?;
+    if !is_part {
+        // A file of another name is often one of several behind `-f`.
+        let mut services = project.services.values();
+        let is_whole = project.is_default && services.all(|own| own.unread_base.is_none());
+        found.append(&mut consistency::check(project, is_whole, files));
+    }
+    Ok(found)
+}
+
+/// The services that have been read so far.
+struct ServiceReader {
+    /// The rules for an image whose tag names no release.
+    dialect: Dialect,
+    /// True if Compose takes the file only together with another.
+    is_fragment: bool,
+    networks: Networks,
+    deployment: Deployment,
+    has_candidate: bool,
+}
+
+impl ServiceReader {
+    fn add(&mut self, service: &Service, files: &mut Files<'_>) {
+        let number = self.networks.add(service, files);
+        let Some(attached) = self.networks.service(number) else {
+            return;
+        };
+        // The replicas of a service are all alike, so two show all that more would.
+        for replica in 0..attached.replicas.unwrap_or(1).min(2) {
+            let machine = if replica == 0 || &*attached.machine == HOST_MACHINE {
+                attached.machine.clone()
+            } else {
+                format!("{}#{replica}", attached.machine).into()
+            };
+            let instance = recognition::instance(service, &attached.host, self.is_fragment, files);
+            let reviewed = instance.and_then(|instance| match instance {
+                Some(instance) => instance.review(&machine, self.dialect, files),
+                None => Ok(None),
+            });
+            let Some(reviewed) = reviewed.transpose() else {
+                return;
+            };
+            self.has_candidate = true;
+            self.deployment.add(Candidate {
+                name: shown_name(&service.name),
+                workload: service.name.as_str().into(),
+                placement: Placement {
+                    number,
+                    replica,
+                    machine,
+                    profiles: attached.profiles.clone(),
+                    is_counted: attached.replicas == Some(1),
+                },
+                reviewed,
+                first_voters: None,
+            });
+        }
+    }
+}

@@ -1,0 +1,192 @@
+//! A service as its definitions have it. Only the values that are asked for are resolved, so that
+//! the services of other programs raise no alarm.
+
+use alloc::collections::BTreeMap;
+use alloc::rc::Rc;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use super::env_file::Variables;
+use super::interpolation::{Interpolation, Text};
+use crate::containers::file::File;
+use crate::containers::files::{Files, resolve};
+use crate::containers::yaml::Yaml;
+use crate::problems::configuration::compose as problem;
+use crate::rules::configuration::{ConfigFinding, Place};
+
+/// What the paths and the variables in a part of a compose file refer to.
+#[derive(Clone, Default)]
+pub(super) struct Scope {
+    folder: Rc<str>,
+    /// The `.env` of each project, the outermost first.
+    dotenvs: Rc<[Rc<Variables>]>,
+}
+
+impl Scope {
+    /// Returns the scope of a project inside this one.
+    pub(super) fn inner(&self, folder: &str, dotenv: Variables) -> Self {
+        let dotenvs = self.dotenvs.iter().cloned();
+        Self {
+            folder: folder.into(),
+            dotenvs: dotenvs.chain([Rc::new(dotenv)]).collect(),
+        }
+    }
+
+    pub(super) fn in_folder(&self, folder: &str) -> Self {
+        Self {
+            folder: folder.into(),
+            dotenvs: Rc::clone(&self.dotenvs),
+        }
+    }
+
+    pub(super) fn with(&self, yaml: &Yaml) -> Written {
+        Written {
+            yaml: yaml.clone(),
+            scope: self.clone(),
+        }
+    }
+
+    /// Returns a variable of the environment, or else of a `.env`.
+    pub(super) fn variable(&self, name: &str, files: &Files<'_>) -> Option<Text> {
+        let of_dotenv = || self.dotenvs.iter().find_map(|dotenv| dotenv.get(name));
+        let of_process = files.sources.variable(name).map(Text::of);
+        of_process.or_else(|| Some(of_dotenv()?.value.clone()))
+    }
+
+    pub(super) fn resolve(&self, path: &str) -> String {
+        resolve(&self.folder, path)
+    }
+}
+
+/// A value in its scope.
+#[derive(Clone)]
+pub(super) struct Written {
+    pub(super) yaml: Yaml,
+    pub(super) scope: Scope,
+}
+
+impl Written {
+    pub(super) fn get(&self, key: &str) -> Option<Self> {
+        Some(self.scope.with(self.yaml.get(key)?))
+    }
+
+    /// Returns the items of a list, or else the value itself.
+    pub(super) fn one_or_more(&self) -> impl Iterator<Item = Self> {
+        let items = self.yaml.one_or_more().iter();
+        items.map(|item| self.scope.with(item))
+    }
+
+    /// Returns the text with its variables replaced. It is empty for a value that is no text.
+    pub(super) fn text(&self, files: &Files<'_>) -> Result<Text, ConfigFinding> {
+        let interpolation = Interpolation {
+            lookup: &|name| self.scope.variable(name, files),
+            expansion: &files.expansion,
+            place: &self.yaml.place,
+        };
+        interpolation.apply(self.yaml.text().unwrap_or_default())
+    }
+
+    /// Returns the text if all of it is known, and Compose takes it.
+    pub(super) fn known(&self, files: &Files<'_>) -> Option<String> {
+        self.yaml.text()?;
+        self.text(files).ok()?.known().map(Into::into)
+    }
+
+    /// Returns the value of a switch, in each of the spellings that Compose takes.
+    pub(super) fn switch(&self, files: &Files<'_>) -> Option<bool> {
+        match self.known(files)?.to_ascii_lowercase().as_str() {
+            "true" | "yes" | "y" | "on" => Some(true),
+            "false" | "no" | "n" | "off" => Some(false),
+            _ => None,
+        }
+    }
+
+    pub(super) fn path(&self, files: &Files<'_>) -> Result<String, ConfigFinding> {
+        let path = self.text(files)?;
+        match path.needed_variable("its path") {
+            None => Ok(self.scope.resolve(&path.text)),
+            Some(name) => Err(ConfigFinding::new(
+                &self.yaml.place,
+                problem::path_needs(&name),
+            )),
+        }
+    }
+
+    /// Reads the file that the value names.
+    pub(super) fn file(&self, files: &mut Files<'_>) -> Result<Rc<File>, ConfigFinding> {
+        let path = self.path(files)?;
+        files.read(&path, &self.yaml.place)
+    }
+}
+
+/// A service of a compose file.
+pub(super) struct Service {
+    pub(super) name: String,
+    pub(super) place: Place,
+    /// The definitions. A later one changes the earlier ones.
+    pub(super) definitions: Vec<Written>,
+    /// The note on a definition that it extends, if that cannot be read.
+    pub(super) unread_base: Option<ConfigFinding>,
+}
+
+impl Service {
+    pub(super) fn new(name: &str, place: Place) -> Self {
+        Self {
+            name: name.into(),
+            place,
+            definitions: Vec::new(),
+            unread_base: None,
+        }
+    }
+
+    /// Returns whether the service has, or may have, something to run.
+    pub(super) fn can_run(&self) -> bool {
+        let mut keys = ["image", "build", "provider"].into_iter();
+        self.unread_base.is_some() || keys.any(|key| self.last(key).is_some())
+    }
+
+    /// Returns the values of a key that Compose merges, in their order.
+    pub(super) fn merged(&self, key: &str) -> Vec<Written> {
+        let mut values = Vec::new();
+        for value in self.definitions.iter().filter_map(|own| own.get(key)) {
+            if value.yaml.replaces {
+                values.clear();
+            }
+            // A key without a value changes nothing, but for a command.
+            if !value.yaml.is_null() || matches!(key, "command" | "entrypoint") {
+                values.push(value);
+            }
+        }
+        values
+    }
+
+    /// Returns the value of a key that a later definition replaces, unless it is null.
+    pub(super) fn last(&self, key: &str) -> Option<Written> {
+        self.merged(key).pop().filter(|last| !last.yaml.is_null())
+    }
+
+    /// Returns the known names in a key that is a list of names, or a map by names.
+    pub(super) fn names(&self, key: &str, files: &Files<'_>) -> BTreeMap<String, Place> {
+        let mut names = BTreeMap::new();
+        for value in self.merged(key) {
+            for item in value.yaml.items() {
+                let name = value.scope.with(item).known(files);
+                names.extend(name.map(|name| (name, item.place.clone())));
+            }
+            for (name, own) in value.yaml.pairs() {
+                if own.is_reset() {
+                    names.remove(name);
+                } else {
+                    names.insert(name.into(), own.place.clone());
+                }
+            }
+        }
+        names
+    }
+
+    /// Returns the items of a list that Compose merges.
+    pub(super) fn items(&self, key: &str) -> Vec<Written> {
+        let lists = self.merged(key);
+        lists.iter().flat_map(Written::one_or_more).collect()
+    }
+}

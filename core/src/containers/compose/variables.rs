@@ -1,0 +1,140 @@
+//! The variables that the container of a service gets, from `env_file` and `environment`.
+
+use alloc::collections::BTreeMap;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use zeroize::Zeroizing;
+
+use super::env_file::{Assigned, EnvFile, Variables};
+use super::interpolation::Text;
+use super::service::{Service, Written};
+use crate::Code;
+use crate::containers::files::Files;
+use crate::filesystem::ErrorKind;
+use crate::problems::configuration::compose as problem;
+use crate::rules::configuration::ConfigFinding;
+
+/// The variables of a container.
+pub(super) struct Environment {
+    pub(super) variables: Variables,
+    /// The notes on the files of `env_file` that cannot be read.
+    pub(super) unread: Vec<ConfigFinding>,
+}
+
+impl Environment {
+    /// Reads the variables. Those of `environment` count before those of a file.
+    pub(super) fn of(service: &Service, files: &mut Files<'_>) -> Result<Self, ConfigFinding> {
+        let mut own = Variables::new();
+        for environment in service.merged("environment") {
+            add_map(&environment, files, &mut own)?;
+            add_list(&environment, files, &mut own)?;
+        }
+        let (mut variables, mut unread) = (Variables::new(), Vec::new());
+        for item in env_files(service, files) {
+            let file = match path_of(&item).file(files) {
+                Ok(file) => file,
+                Err(_) if is_optional_and_absent(&item, files) => continue,
+                Err(note) if note.code() == Code::NotChecked => {
+                    // The file may change each variable of the files before it.
+                    variables.clear();
+                    unread.push(note);
+                    continue;
+                }
+                Err(refusal) => return Err(refusal),
+            };
+            let outer = |name: &str| {
+                let of_project = item.scope.variable(name, files);
+                of_project.or_else(|| Some(own.get(name)?.value.clone()))
+            };
+            let reading = EnvFile {
+                file: &file,
+                outer: &outer,
+                expansion: &files.expansion,
+                is_raw: item.yaml.get("format").and_then(|format| format.text()) == Some("raw"),
+            };
+            reading.read(&mut variables)?;
+        }
+        variables.append(&mut own);
+        Ok(Self { variables, unread })
+    }
+}
+
+fn path_of(env_file: &Written) -> Written {
+    env_file.get("path").unwrap_or_else(|| env_file.clone())
+}
+
+/// Returns the items of `env_file`. A later one with the same path takes the place of the first.
+fn env_files(service: &Service, files: &Files<'_>) -> Vec<Written> {
+    let (mut positions, mut items) = (BTreeMap::new(), BTreeMap::new());
+    for (index, item) in service.items("env_file").into_iter().enumerate() {
+        let path = path_of(&item).known(files);
+        let path = path.map(|path| (item.scope.resolve(&path), path));
+        let position = path.map_or(index, |path| *positions.entry(path).or_insert(index));
+        items.insert(position, item);
+    }
+    items.into_values().collect()
+}
+
+/// Returns whether Compose passes over an item of `env_file`.
+fn is_optional_and_absent(item: &Written, files: &Files<'_>) -> bool {
+    let is_absent = |path: String| {
+        let bytes = files.sources.file(&path).map(Zeroizing::new);
+        bytes.is_err_and(|fault| fault.kind == ErrorKind::NotFound)
+    };
+    let required = item.get("required");
+    required.and_then(|required| required.switch(files)) == Some(false)
+        && path_of(item).path(files).is_ok_and(is_absent)
+}
+
+/// Returns the value of a variable that is only named: Compose passes its own on.
+fn passed_on(name: &str, written: &Written, files: &Files<'_>) -> Result<Text, ConfigFinding> {
+    let value = written.scope.variable(name, files);
+    let value = value.unwrap_or_else(|| Text::unset(name));
+    files.expansion.add(value.text.len(), &written.yaml.place)?;
+    Ok(value)
+}
+
+/// Adds the form `NAME: VALUE`.
+fn add_map(map: &Written, files: &Files<'_>, into: &mut Variables) -> Result<(), ConfigFinding> {
+    for (name, yaml) in map.yaml.pairs() {
+        let (place, written) = (yaml.place.clone(), map.scope.with(yaml));
+        let value = match yaml.text() {
+            Some(_) => written.text(files)?,
+            None if yaml.replaces => {
+                into.remove(name);
+                continue;
+            }
+            None if yaml.is_null() => passed_on(name, &written, files)?,
+            None => return Err(ConfigFinding::new(&place, problem::value_not_text(name))),
+        };
+        into.insert(name.into(), Assigned { place, value });
+    }
+    Ok(())
+}
+
+/// Adds the form `- NAME=VALUE`. Where Compose merges definitions, a text counts as one item.
+fn add_list(list: &Written, files: &Files<'_>, into: &mut Variables) -> Result<(), ConfigFinding> {
+    if list.yaml.is_map() {
+        return Ok(());
+    }
+    for yaml in list.yaml.one_or_more() {
+        let (place, written) = (yaml.place.clone(), list.scope.with(yaml));
+        if yaml.is_map() {
+            return Err(ConfigFinding::new(&place, problem::item_is_map()));
+        }
+        let item = written.text(files)?;
+        let (name, value): (String, _) = match item.text.split_once('=') {
+            Some((name, value)) => (name.into(), item.part(value)),
+            None => (
+                item.text.as_str().into(),
+                passed_on(&item.text, &written, files)?,
+            ),
+        };
+        if name.ends_with(char::is_whitespace) {
+            return Err(ConfigFinding::new(&place, problem::blank_in_name()));
+        }
+        into.insert(name, Assigned { place, value });
+    }
+    Ok(())
+}

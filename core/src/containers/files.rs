@@ -1,0 +1,111 @@
+//! The files that belong to a compose file, or the manifests of one check.
+
+use alloc::collections::BTreeMap;
+use alloc::rc::Rc;
+use alloc::string::String;
+use alloc::sync::Arc;
+use alloc::vec::Vec;
+
+use zeroize::Zeroizing;
+
+use super::file::File;
+use super::limits::{Expansion, MOST_FILES};
+use super::yaml::{self, RepeatedKeys, Yaml};
+use crate::config::providers::Sources;
+use crate::filesystem::{Fault, clean, join};
+use crate::problems::configuration::compose as problem;
+use crate::rules::configuration::{ConfigFinding, Place};
+use crate::text_file::TextFile;
+
+/// The files that have been read. Each is read and parsed once.
+pub(crate) struct Files<'a> {
+    pub(crate) sources: &'a dyn Sources,
+    pub(crate) expansion: Expansion,
+    texts: BTreeMap<String, Rc<File>>,
+    parsed: BTreeMap<Arc<str>, Rc<[Yaml]>>,
+}
+
+impl<'a> Files<'a> {
+    pub(crate) fn new(sources: &'a dyn Sources) -> Self {
+        Self {
+            sources,
+            expansion: Expansion::default(),
+            texts: BTreeMap::new(),
+            parsed: BTreeMap::new(),
+        }
+    }
+
+    /// Adds a file whose bytes the caller has.
+    pub(crate) fn add(&mut self, path: &str, bytes: &[u8]) -> Result<Rc<File>, ConfigFinding> {
+        let decoded = TextFile::decode(bytes).map_err(|error| {
+            ConfigFinding::new(
+                &Place::line(path, error.line),
+                problem::undecodable(&error.fault),
+            )
+        })?;
+        let mut text = Zeroizing::new(String::with_capacity(bytes.len().saturating_add(1)));
+        for (_, line) in decoded.lines() {
+            text.push_str(&String::from_utf8_lossy(line));
+            text.push('\n');
+        }
+        let file = Rc::new(File {
+            path: path.into(),
+            text,
+            position: self.texts.len(),
+        });
+        self.expansion.add(bytes.len(), &file.whole())?;
+        self.texts.insert(path.into(), Rc::clone(&file));
+        Ok(file)
+    }
+
+    /// Reads the file that a line names. One that cannot be read gives a note: a file with secrets is
+    /// often not in the repository.
+    pub(crate) fn read(&mut self, path: &str, named_in: &Place) -> Result<Rc<File>, ConfigFinding> {
+        if let Some(file) = self.texts.get(path) {
+            return Ok(Rc::clone(file));
+        }
+        if self.texts.len() >= MOST_FILES {
+            return Err(ConfigFinding::new(
+                named_in,
+                problem::too_many_files(MOST_FILES),
+            ));
+        }
+        let unread =
+            |fault: Fault| ConfigFinding::new(named_in, problem::unreadable(path, &fault.kind));
+        let bytes = self.sources.file(path).map_err(unread)?;
+        self.add(path, &Zeroizing::new(bytes))
+    }
+
+    /// Returns the number of files that were read before the one with this place.
+    pub(crate) fn position(&self, place: &Place) -> Option<usize> {
+        Some(self.texts.get(&*place.in_file()?.path)?.position)
+    }
+
+    /// Returns the YAML documents of a file.
+    pub(crate) fn documents(&mut self, file: &File) -> Result<Rc<[Yaml]>, ConfigFinding> {
+        if let Some(documents) = self.parsed.get(&file.path) {
+            return Ok(Rc::clone(documents));
+        }
+        let documents: Vec<Yaml> = yaml::parse(file, &self.expansion, RepeatedKeys::AreRefused)?;
+        let documents: Rc<[Yaml]> = documents.into();
+        self.parsed
+            .insert(Arc::clone(&file.path), Rc::clone(&documents));
+        Ok(documents)
+    }
+}
+
+/// Returns the folder of a file, and its name.
+pub(crate) fn split_path(path: &str) -> (&str, &str) {
+    match path.rsplit_once('/') {
+        Some(("", name)) => ("/", name),
+        Some(parts) => parts,
+        None => (".", path),
+    }
+}
+
+/// Returns the path that a file in `folder` means. It is never `-`, which is standard input.
+pub(crate) fn resolve(folder: &str, path: &str) -> String {
+    let folder = if path.starts_with('/') { "/" } else { folder };
+    let path = clean(&join(folder, path));
+    if path == "-" { "./-".into() } else { path }
+}

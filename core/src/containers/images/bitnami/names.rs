@@ -1,0 +1,195 @@
+//! The variables of Bitnami's image (`kafka-env.sh`, `kafka_create_alias_environment_variables`).
+
+use alloc::format;
+
+use super::builds::Builds;
+use super::passwords;
+use crate::containers::images::shell::Shell;
+use crate::rules::configuration::ConfigFinding;
+
+pub(in super::super) const PREFIX: &str = "KAFKA_CFG_";
+pub(super) const ROLES: &str = "KAFKA_CFG_PROCESS_ROLES";
+pub(super) const NODE_ID: &str = "KAFKA_CFG_NODE_ID";
+pub(super) const BROKER_ID: &str = "KAFKA_CFG_BROKER_ID";
+pub(super) const ADVERTISED: &str = "KAFKA_CFG_ADVERTISED_LISTENERS";
+pub(super) const LISTENERS: &str = "KAFKA_CFG_LISTENERS";
+pub(super) const PROTOCOL_MAP: &str = "KAFKA_CFG_LISTENER_SECURITY_PROTOCOL_MAP";
+pub(super) const CONTROLLER_NAMES: &str = "KAFKA_CFG_CONTROLLER_LISTENER_NAMES";
+pub(super) const MECHANISMS: &str = "KAFKA_CFG_SASL_ENABLED_MECHANISMS";
+pub(super) const USERS: &str = "KAFKA_CLIENT_USERS";
+pub(super) const PASSWORDS: &str = "KAFKA_CLIENT_PASSWORDS";
+pub(super) const BROKER_PASSWORD: &str = "KAFKA_INTER_BROKER_PASSWORD";
+pub(super) const CONTROLLER_PASSWORD: &str = "KAFKA_CONTROLLER_PASSWORD";
+pub(super) const TLS_TYPE: &str = "KAFKA_TLS_TYPE";
+pub(super) const CLIENT_AUTH: &str = "KAFKA_TLS_CLIENT_AUTH";
+pub(super) const STORE_PASSWORD: &str = "KAFKA_CERTIFICATE_PASSWORD";
+pub(super) const TRUSTSTORE: &str = "KAFKA_TLS_TRUSTSTORE_FILE";
+
+/// The directory whose files the script copies to [`CONFIG`].
+pub(super) const MOUNTED_CONFIG: &str = "/bitnami/kafka/config";
+pub(super) const CONFIG: &str = "/opt/bitnami/kafka/config";
+
+pub(super) const VOTERS: &str = "KAFKA_CFG_CONTROLLER_QUORUM_VOTERS";
+pub(super) const BOOTSTRAP_SERVERS: &str = "KAFKA_CFG_CONTROLLER_QUORUM_BOOTSTRAP_SERVERS";
+pub(super) const INITIAL_CONTROLLERS: &str = "KAFKA_INITIAL_CONTROLLERS";
+pub(super) const KRAFT_VERSION: &str = "KAFKA_KRAFT_VERSION";
+pub(super) const SKIP_FORMAT: &str = "KAFKA_SKIP_KRAFT_STORAGE_INIT";
+
+/// The names of the cluster id. The first is the newer one, and wins.
+pub(in super::super) const CLUSTER_IDS: [&str; 2] = ["KAFKA_CLUSTER_ID", "KAFKA_KRAFT_CLUSTER_ID"];
+
+/// The default of [`BOOTSTRAP_SERVERS`].
+pub(super) const OWN_CONTROLLER: &str = "localhost:9093";
+
+/// The variables that `NAME_FILE` can set, with their defaults. `passwords` has more defaults.
+const FROM_FILES: [(&str, &str); 13] = [
+    (CLUSTER_IDS[0], ""),
+    (CLUSTER_IDS[1], ""),
+    (MECHANISMS, "PLAIN,SCRAM-SHA-256,SCRAM-SHA-512"),
+    ("KAFKA_INTER_BROKER_USER", "user"),
+    (BROKER_PASSWORD, ""),
+    ("KAFKA_CONTROLLER_USER", "controller_user"),
+    (CONTROLLER_PASSWORD, ""),
+    (USERS, ""),
+    (PASSWORDS, ""),
+    (STORE_PASSWORD, ""),
+    (TRUSTSTORE, ""),
+    (TLS_TYPE, "JKS"),
+    (CLIENT_AUTH, "required"),
+];
+
+/// The variables of the format that `NAME_FILE` can set.
+const OF_FORMAT: [&str; 3] = [INITIAL_CONTROLLERS, KRAFT_VERSION, SKIP_FORMAT];
+
+/// The old names that differ from the new ones by more than `CFG_`.
+const RENAMED: [(&str, &str); 6] = [
+    ("KAFKA_LOGS_DIRS", "KAFKA_CFG_LOG_DIRS"),
+    ("KAFKA_SEGMENT_BYTES", "KAFKA_CFG_LOG_SEGMENT_BYTES"),
+    ("KAFKA_MAX_MESSAGE_BYTES", "KAFKA_CFG_MESSAGE_MAX_BYTES"),
+    (
+        "KAFKA_ZOOKEEPER_CONNECT_TIMEOUT_MS",
+        "KAFKA_CFG_ZOOKEEPER_CONNECTION_TIMEOUT_MS",
+    ),
+    ("KAFKA_BROKER_USER", USERS),
+    ("KAFKA_BROKER_PASSWORD", PASSWORDS),
+];
+
+/// The only keys that a variable without `CFG_` sets, beside that of the quorum.
+const WITHOUT_CFG: [&str; 32] = [
+    "ADVERTISED_LISTENERS",
+    "AUTO_CREATE_TOPICS_ENABLE",
+    "BROKER_ID",
+    "DEFAULT_REPLICATION_FACTOR",
+    "DELETE_TOPIC_ENABLE",
+    "INTER_BROKER_LISTENER_NAME",
+    "LISTENERS",
+    "LISTENER_SECURITY_PROTOCOL_MAP",
+    "LOG_DIRS",
+    "LOG_FLUSH_INTERVAL_MESSAGES",
+    "LOG_FLUSH_INTERVAL_MS",
+    "LOG_MESSAGE_FORMAT_VERSION",
+    "LOG_RETENTION_BYTES",
+    "LOG_RETENTION_CHECK_INTERVALS_MS",
+    "LOG_RETENTION_HOURS",
+    "LOG_SEGMENT_BYTES",
+    "MESSAGE_MAX_BYTES",
+    "NODE_ID",
+    "NUM_IO_THREADS",
+    "NUM_NETWORK_THREADS",
+    "NUM_PARTITIONS",
+    "NUM_RECOVERY_THREADS_PER_DATA_DIR",
+    "OFFSETS_TOPIC_REPLICATION_FACTOR",
+    "PROCESS_ROLES",
+    "SOCKET_RECEIVE_BUFFER_BYTES",
+    "SOCKET_REQUEST_MAX_BYTES",
+    "SOCKET_SEND_BUFFER_BYTES",
+    "SSL_ENDPOINT_IDENTIFICATION_ALGORITHM",
+    "TRANSACTION_STATE_LOG_MIN_ISR",
+    "TRANSACTION_STATE_LOG_REPLICATION_FACTOR",
+    "ZOOKEEPER_CONNECT",
+    "ZOOKEEPER_CONNECTION_TIMEOUT_MS",
+];
+
+/// Applies files, defaults, old names and commands, in the script's order. An old name wins.
+pub(super) fn resolve(shell: &mut Shell<'_>) -> Result<(), ConfigFinding> {
+    for (name, default) in FROM_FILES {
+        read_file(shell, name)?;
+        shell.default(name, default);
+    }
+    let builds = Builds::of(shell.dialect);
+    if builds == Builds::Dynamic {
+        read_file(shell, BOOTSTRAP_SERVERS)?;
+    }
+    for name in OF_FORMAT {
+        // No key depends on these, so their files are not read.
+        let file = format!("{name}_FILE");
+        if shell.is_given(&file) {
+            shell.export(name, None, &file);
+        }
+    }
+    passwords::apply_defaults(shell);
+    if shell.is_given("KAFKA_OPTS_FILE") {
+        shell.result.java_options = None;
+    }
+    for (old, new) in RENAMED {
+        alias(shell, old, new);
+    }
+    for name in WITHOUT_CFG {
+        alias(shell, &format!("KAFKA_{name}"), &format!("{PREFIX}{name}"));
+    }
+    // A script has the short name and the command for only one key of the quorum.
+    if builds != Builds::Dynamic {
+        alias_and_command(shell, VOTERS);
+    }
+    if builds == Builds::Dynamic || builds == Builds::Between && shell.is_empty(VOTERS) {
+        alias_and_command(shell, BOOTSTRAP_SERVERS);
+    }
+    command(shell, "KAFKA_NODE_ID_COMMAND", NODE_ID);
+    command(
+        shell,
+        "KAFKA_INITIAL_CONTROLLERS_COMMAND",
+        INITIAL_CONTROLLERS,
+    );
+    if !shell.dialect.is_known || !shell.dialect.is_since("4.0") {
+        command(shell, "BROKER_ID_COMMAND", BROKER_ID);
+        command(shell, "KAFKA_BROKER_ID_COMMAND", BROKER_ID);
+    }
+    if builds == Builds::Early && shell.is_empty(NODE_ID) {
+        command(shell, "NODE_ID_COMMAND", NODE_ID);
+    }
+    // If a build of 4.0 starts without voters, it is one with this default.
+    if builds == Builds::Dynamic || shell.dialect.is_since("4.0") && shell.is_empty(VOTERS) {
+        shell.default(BOOTSTRAP_SERVERS, OWN_CONTROLLER);
+    }
+    Ok(())
+}
+
+/// Sets a variable to the content of the file that `NAME_FILE` names.
+fn read_file(shell: &mut Shell<'_>, name: &str) -> Result<(), ConfigFinding> {
+    let file = format!("{name}_FILE");
+    if shell.is_given(&file) {
+        let content = shell.text(&file).map(|path| shell.content(path, &file));
+        shell.export(name, content.transpose()?.flatten(), &file);
+        shell.unset(&file);
+    }
+    Ok(())
+}
+
+/// Sets a variable to the output of the command in another, which is not known.
+fn command(shell: &mut Shell<'_>, source: &str, name: &str) {
+    if shell.is_given(source) {
+        shell.export(name, None, source);
+    }
+}
+
+fn alias(shell: &mut Shell<'_>, old: &str, new: &str) {
+    if let Some(variable) = shell.get(old) {
+        shell.export(new, variable.value.clone(), old);
+    }
+}
+
+fn alias_and_command(shell: &mut Shell<'_>, name: &str) {
+    let short = name.replacen("CFG_", "", 1);
+    alias(shell, &short, name);
+    command(shell, &format!("{short}_COMMAND"), name);
+}

@@ -1,0 +1,57 @@
+//! What Bitnami's script asks of the roles and the listeners (`kafka_validate`).
+
+use super::format;
+use super::names::{CONTROLLER_NAMES, LISTENERS, NODE_ID, ROLES};
+use crate::containers::images::shell::Shell;
+use crate::problems::configuration::images as problem;
+
+const ZOOKEEPER: &str = "KAFKA_CFG_ZOOKEEPER_CONNECT";
+const MIGRATION: &str = "KAFKA_CFG_ZOOKEEPER_METADATA_MIGRATION_ENABLE";
+
+pub(super) fn is_controller(shell: &Shell<'_>) -> bool {
+    shell.text(ROLES).unwrap_or_default().contains("controller")
+}
+
+/// Returns whether the scripts take a value for true (`is_boolean_yes`).
+pub(super) fn is_yes(text: &str) -> bool {
+    let words = ["1", "yes", "true"];
+    words.iter().any(|word| text.eq_ignore_ascii_case(word))
+}
+
+pub(super) fn check(shell: &mut Shell<'_>) {
+    if shell.dialect.is_since("4.0") {
+        shell.ensure(ROLES, "");
+    } else if shell.is_empty(ZOOKEEPER) {
+        shell.ensure(ROLES, " or KAFKA_CFG_ZOOKEEPER_CONNECT");
+    } else if shell.is_filled(ZOOKEEPER) && shell.is_filled(ROLES) {
+        let stays = shell.text(MIGRATION).is_some_and(|text| !is_yes(text));
+        if stays {
+            shell.refuse(ZOOKEEPER, problem::both_modes());
+        }
+    }
+    if shell.is_filled(ROLES) {
+        shell.ensure(NODE_ID, "");
+        format::check_quorum(shell);
+    }
+    if is_controller(shell) {
+        shell.ensure(CONTROLLER_NAMES, " on a controller");
+        shell.ensure(LISTENERS, " on a controller");
+        // The script looks for the whole list in the listeners. Kafka has a message for one name.
+        let names = shell.text(CONTROLLER_NAMES).unwrap_or_default();
+        if names.contains(',')
+            && shell
+                .text(LISTENERS)
+                .is_some_and(|all| !all.contains(names))
+        {
+            shell.refuse(CONTROLLER_NAMES, problem::several_controller_listeners());
+        }
+    }
+    // The script takes what follows a listener's second colon for its port.
+    if shell
+        .text(LISTENERS)
+        .unwrap_or_default()
+        .contains("://[::]")
+    {
+        shell.refuse(LISTENERS, problem::colons_in_host());
+    }
+}

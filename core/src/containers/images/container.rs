@@ -1,0 +1,92 @@
+//! What a start script finds in its container.
+
+use alloc::string::String;
+
+use zeroize::Zeroizing;
+
+use crate::config::entry::Entry;
+use crate::config::providers::Sources;
+use crate::rules::configuration::Place;
+
+/// An environment variable.
+#[derive(derive_more::Debug, Clone)]
+#[non_exhaustive]
+pub struct Variable {
+    /// The place that a finding about the variable names.
+    pub place: Place,
+    /// For programs of commit e6c78285: the number of that place.
+    pub line: usize,
+    /// The name.
+    pub name: String,
+    /// The value, if it can be resolved before the node runs.
+    #[debug(skip)]
+    pub value: Option<Zeroizing<String>>,
+}
+
+impl Variable {
+    /// Creates a variable.
+    pub const fn at(place: Place, name: String, value: Option<Zeroizing<String>>) -> Self {
+        let line = place.number();
+        Self {
+            place,
+            line,
+            name,
+            value,
+        }
+    }
+}
+
+/// The container of a node.
+#[derive(derive_more::Debug, Clone, Copy)]
+#[non_exhaustive]
+pub struct Container<'a> {
+    /// The place of what no variable sets, such as a default of the image.
+    pub place: &'a Place,
+    /// For programs of commit e6c78285: the number of that place.
+    pub line: usize,
+    /// The variables. Of two with one name, the later one counts.
+    pub variables: &'a [Variable],
+    /// False if more variables may come from a place that was not read.
+    pub has_all_variables: bool,
+    /// The paths in the container on which something is mounted. They tell whether a file takes
+    /// the place of the variables, or of the script.
+    pub mounts: &'a [String],
+    /// The entries of the `server.properties` that is mounted for the script, if the caller has
+    /// read it outside the container.
+    pub mounted_entries: Option<&'a [Entry]>,
+    /// The files, if this program runs in the container. Otherwise, a value that the script reads
+    /// from a file is not resolved.
+    #[debug(skip)]
+    pub files: Option<&'a dyn Sources>,
+}
+
+impl<'a> Container<'a> {
+    /// Creates a container that has only these variables, and whose files cannot be read.
+    pub const fn at(place: &'a Place, variables: &'a [Variable]) -> Self {
+        Self {
+            place,
+            line: place.number(),
+            variables,
+            has_all_variables: true,
+            mounts: &[],
+            mounted_entries: None,
+            files: None,
+        }
+    }
+
+    /// Returns whether a mount is the file at `path`, or the directory that directly holds it. A
+    /// mount further up is a volume for data.
+    pub(super) fn may_mount(&self, path: &str) -> bool {
+        let directory = path.rsplit_once('/').map_or(path, |(above, _)| above);
+        let mut mounts = self.mounts.iter();
+        mounts.any(|mount| [path, directory].contains(&mount.trim_end_matches('/')))
+    }
+
+    /// Returns whether something is mounted on a directory, or below it.
+    pub(super) fn mounts_in(&self, directory: &str) -> bool {
+        let mounts = self.mounts.iter();
+        mounts
+            .filter_map(|mount| mount.strip_prefix(directory))
+            .any(|below| below.is_empty() || below.starts_with('/'))
+    }
+}

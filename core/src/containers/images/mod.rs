@@ -1,0 +1,46 @@
+//! The `server.properties` that the start script of an image writes from environment variables.
+//!
+//! ```text
+//! Container --> Shell --the image's script--> Translation --> ServerProperties::of_keys
+//! ```
+
+mod apache;
+mod bitnami;
+mod configure;
+mod confluent;
+mod container;
+pub(crate) mod image;
+mod links;
+mod misnamed;
+mod shell;
+mod shipped;
+#[cfg(test)]
+mod tests;
+mod translation;
+
+pub use container::{Container, Variable};
+pub use image::Image;
+pub use translation::Translation;
+
+use crate::config::dialect::Dialect;
+use crate::rules::configuration::ConfigFinding;
+use shell::Shell;
+
+/// Does what the start script of an image does before it starts Kafka.
+///
+/// Fails if no file can result: Java refuses an escape in a value, or a file cannot be read.
+pub fn run_script(
+    image: Image,
+    dialect: Dialect,
+    container: &Container<'_>,
+) -> Result<Translation, ConfigFinding> {
+    let mut shell = Shell::new(container, dialect);
+    match image {
+        Image::Apache => apache::run(&mut shell)?,
+        Image::Bitnami => bitnami::run(&mut shell)?,
+        Image::Confluent | Image::ConfluentServer | Image::ConfluentLocal => {
+            confluent::run(&mut shell, image)?;
+        }
+    }
+    Ok(shell.finish())
+}

@@ -1,0 +1,230 @@
+//! The state of a start script: its variables, and the file that it writes.
+
+use alloc::collections::BTreeMap;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use zeroize::Zeroizing;
+
+use super::container::{Container, Variable};
+use super::translation::Translation;
+use crate::config::dialect::Dialect;
+use crate::config::entry::Entry;
+use crate::config::surroundings::JAVA_OPTIONS;
+use crate::filesystem::ErrorKind;
+use crate::java::properties::load_with_lines;
+use crate::mask::masked;
+use crate::problems::Problem;
+use crate::problems::configuration::{Words, images as problem};
+use crate::rules::configuration::{ConfigFinding, Place};
+
+/// A value, or `None` if it is not known before the node runs.
+pub(super) type Value = Option<Zeroizing<String>>;
+
+#[expect(clippy::unnecessary_wraps, reason = "it makes a value of a text")]
+pub(super) fn known(text: impl Into<String>) -> Value {
+    Some(Zeroizing::new(text.into()))
+}
+
+/// A start script that runs.
+pub(super) struct Shell<'a> {
+    pub(super) container: &'a Container<'a>,
+    pub(super) dialect: Dialect,
+    pub(super) result: Translation,
+    variables: BTreeMap<String, Variable>,
+}
+
+impl<'a> Shell<'a> {
+    pub(super) fn new(container: &'a Container<'a>, dialect: Dialect) -> Self {
+        let named = |variable: &Variable| (variable.name.clone(), variable.clone());
+        let mut shell = Self {
+            container,
+            dialect,
+            result: Translation::default(),
+            variables: container.variables.iter().map(named).collect(),
+        };
+        shell.result.is_complete = container.has_all_variables;
+        let options: Option<Vec<&str>> = JAVA_OPTIONS.iter().map(|name| shell.text(name)).collect();
+        let options = options.map(|options| Zeroizing::new(options.join(" ")));
+        shell.result.java_options = options.and_then(|options| known(options.trim()));
+        shell
+    }
+
+    pub(super) fn finish(self) -> Translation {
+        self.result
+    }
+
+    /// Returns the variables whose names begin with `prefix`, in the order of their names.
+    pub(super) fn with_prefix(&self, prefix: &str) -> Vec<Variable> {
+        let variables = self.variables.values();
+        let chosen = variables.filter(|variable| variable.name.starts_with(prefix));
+        chosen.cloned().collect()
+    }
+
+    pub(super) fn get(&self, name: &str) -> Option<&Variable> {
+        self.variables.get(name)
+    }
+
+    /// Returns `${NAME-}`, if it is known.
+    pub(super) fn text(&self, name: &str) -> Option<&str> {
+        match self.get(name) {
+            Some(variable) => variable.value.as_deref().map(String::as_str),
+            None => self.container.has_all_variables.then_some(""),
+        }
+    }
+
+    /// Returns whether a variable is known to be unset or empty.
+    pub(super) fn is_empty(&self, name: &str) -> bool {
+        self.text(name) == Some("")
+    }
+
+    /// Returns whether a variable is known to have a value.
+    pub(super) fn is_filled(&self, name: &str) -> bool {
+        self.text(name).is_some_and(|text| !text.is_empty())
+    }
+
+    /// Returns whether a variable is set, and has or may have a value.
+    pub(super) fn is_given(&self, name: &str) -> bool {
+        self.get(name).is_some() && !self.is_empty(name)
+    }
+
+    pub(super) fn place(&self, name: &str) -> &Place {
+        let variable = self.get(name);
+        variable.map_or(self.container.place, |variable| &variable.place)
+    }
+
+    /// Sets a variable. It gets the place of the variable `source`, from which its value comes.
+    pub(super) fn export(&mut self, name: &str, value: Value, source: &str) {
+        let variable = Variable::at(self.place(source).clone(), name.into(), value);
+        self.variables.insert(name.into(), variable);
+    }
+
+    /// Does what `NAME=${NAME:-default}` does.
+    pub(super) fn default(&mut self, name: &str, default: &str) {
+        if self.is_empty(name) {
+            let variable = Variable::at(self.container.place.clone(), name.into(), known(default));
+            self.variables.insert(name.into(), variable);
+        }
+    }
+
+    pub(super) fn unset(&mut self, name: &str) {
+        self.variables.remove(name);
+    }
+
+    /// Records that the script ends, in the place of a variable.
+    pub(super) fn refuse(&mut self, name: &str, problem: Problem) {
+        let refusal = ConfigFinding::new(self.place(name), problem);
+        if !self.result.script_faults.contains(&refusal) {
+            self.result.script_faults.push(refusal);
+        }
+    }
+
+    /// Adds a note in the place of a variable, unless it is there already.
+    pub(super) fn note(&mut self, name: &str, problem: Problem) {
+        let note = ConfigFinding::new(self.place(name), problem);
+        if !self.result.script_notes.contains(&note) {
+            self.result.script_notes.push(note);
+        }
+    }
+
+    /// Returns whether the image's own script is to run. Otherwise, this program takes its place.
+    pub(super) fn runs_itself(&self) -> bool {
+        self.container.files.is_none()
+    }
+
+    /// Records that the script ends, if a variable is unset or empty.
+    pub(super) fn ensure(&mut self, name: &str, reason: &'static str) {
+        if self.is_empty(name) {
+            self.refuse(name, problem::needs(name, Words(reason)));
+        }
+    }
+
+    /// Returns the bytes of a file, or `None` if it is not there or the files cannot be read.
+    pub(super) fn file(&self, path: &str) -> Result<Option<Zeroizing<Vec<u8>>>, ConfigFinding> {
+        match self.container.files.map(|files| files.file(path)) {
+            None => Ok(None),
+            Some(Ok(bytes)) => Ok(Some(Zeroizing::new(bytes))),
+            Some(Err(fault)) => match fault.kind {
+                ErrorKind::NotFound | ErrorKind::NotADirectory | ErrorKind::NotPreopened { .. } => {
+                    Ok(None)
+                }
+                _ => {
+                    let problem = Problem::of_error(fault.code(), &fault.at(masked(path)));
+                    Err(ConfigFinding::new(self.container.place, problem))
+                }
+            },
+        }
+    }
+
+    /// Returns `$(cat PATH)`. The variable `source` names the file.
+    pub(super) fn content(&self, path: &str, source: &str) -> Result<Value, ConfigFinding> {
+        if self.container.files.is_none() {
+            return Ok(None);
+        }
+        let Some(bytes) = self.file(path)? else {
+            return Err(ConfigFinding::new(
+                self.place(source),
+                problem::file_missing(source, path),
+            ));
+        };
+        Ok(known(
+            String::from_utf8_lossy(&bytes).trim_end_matches('\n'),
+        ))
+    }
+
+    /// Adds the entries of a file of properties. Returns whether it has more than blanks.
+    pub(super) fn copy(&mut self, path: &str, bytes: &[u8]) -> Result<bool, ConfigFinding> {
+        self.load(self.container.place, path, bytes)?;
+        Ok(bytes.iter().any(|byte| *byte > b' '))
+    }
+
+    /// Returns the value that the file has for a key so far, if it is known. A missing one is empty.
+    pub(super) fn written(&self, key: &str) -> Option<&str> {
+        let mut entries = self.result.entries.iter();
+        let entry = entries.rfind(|entry| entry.key == key);
+        entry.map_or(Some(""), |entry| {
+            entry.value.as_deref().map(|text| text.trim())
+        })
+    }
+
+    /// Adds an entry that Kafka reads as it is given.
+    pub(super) fn set(&mut self, key: &str, value: Value, source: &str) {
+        let entry = Entry::at(self.place(source).clone(), key.into(), value);
+        self.result.entries.push(entry);
+    }
+
+    /// Adds the line `key=value` as the scripts do: in UTF-8, and without escapes. Java reads it as
+    /// ISO-8859-1, takes backslashes for escapes, and each further line for another key.
+    pub(super) fn write(&mut self, key: &str, variable: &Variable) -> Result<(), ConfigFinding> {
+        let Some(value) = &variable.value else {
+            self.set(key, None, &variable.name);
+            return Ok(());
+        };
+        let text = Zeroizing::new([key, "=", value.as_str(), "\n"].concat());
+        let keys = self.load(&variable.place, &variable.name, text.as_bytes())?;
+        let backslashes = value.bytes().rev().take_while(|byte| *byte == b'\\');
+        let surprise = if keys > 1 {
+            problem::several_lines(&variable.name)
+        } else if backslashes.count() % 2 == 1 {
+            problem::trailing_backslash(&variable.name)
+        } else if !value.is_ascii() {
+            problem::beyond_ascii(&variable.name)
+        } else {
+            return Ok(());
+        };
+        let note = ConfigFinding::new(&variable.place, surprise);
+        self.result.script_notes.push(note);
+        Ok(())
+    }
+
+    /// Adds the entries that Java loads from the bytes of `source`, and returns their number.
+    fn load(&mut self, place: &Place, source: &str, bytes: &[u8]) -> Result<usize, ConfigFinding> {
+        let pairs = load_with_lines(bytes).map_err(|(_, error)| {
+            ConfigFinding::new(place, problem::malformed_escape(&error, source))
+        })?;
+        let count = pairs.len();
+        let entry = |(_, key, value)| Entry::at(place.clone(), key, Some(Zeroizing::new(value)));
+        self.result.entries.extend(pairs.into_iter().map(entry));
+        Ok(count)
+    }
+}

@@ -1,0 +1,411 @@
+//! The keys of the node that a container runs, and what the rules about one node say to them.
+
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use zeroize::Zeroizing;
+
+use super::files::Files;
+use super::hosts::known_value;
+use super::mounted;
+use super::mounts::{MountedText, Mounts};
+use super::reference::{Reference, Release};
+use super::shell::{self, Argument, Followed, Host, Scope, Start};
+use super::text::{Assigned, Text, Variables, has};
+use crate::Code;
+use crate::config::address::UNKNOWN_HOST;
+use crate::config::dialect::Dialect;
+use crate::config::entry::Entry;
+use crate::config::identity::is_legacy;
+use crate::config::keys::ROLES;
+use crate::config::properties::ServerProperties;
+use crate::config::providers::Sources;
+use crate::config::review::Review;
+use crate::config::slips;
+use crate::config::surroundings::{InContainer, JAVA_OPTIONS, Runner, Surroundings};
+use crate::containers::images::{Container, Image, Translation, Variable, run_script};
+use crate::filesystem::{ErrorKind, Fault, Operation};
+use crate::problems::configuration::{compose as problem, deployment, kubernetes};
+use crate::rules::configuration::{ConfigFinding, Place};
+
+/// The file to which the image `apache/kafka` appends the variables.
+const APACHES_FILE: &str = "/mnt/shared/config/server.properties";
+
+/// The file that takes the place of the variables in Bitnami's image.
+const BITNAMIS_FILE: &str = "/bitnami/kafka/config/server.properties";
+
+/// The variables that only a node has, whatever its image is.
+const OF_A_NODE: [&str; 9] = [
+    "PROCESS_ROLES",
+    "KAFKA_PROCESS_ROLES",
+    "KAFKA_CFG_PROCESS_ROLES",
+    "KAFKA_ADVERTISED_LISTENERS",
+    "KAFKA_CFG_ADVERTISED_LISTENERS",
+    "KAFKA_NODE_ID",
+    "KAFKA_CFG_NODE_ID",
+    "KAFKA_CONTROLLER_QUORUM_VOTERS",
+    "KAFKA_CFG_CONTROLLER_QUORUM_VOTERS",
+];
+
+pub(crate) fn are_of_a_node(variables: &Variables) -> bool {
+    OF_A_NODE.iter().any(|name| has(variables, name))
+}
+
+/// The result for a container that runs a node.
+pub(crate) struct Reviewed {
+    pub(crate) review: Review,
+    pub(crate) surroundings: Surroundings,
+    /// The id with which the node is formatted.
+    pub(crate) cluster_id: Option<Variable>,
+    /// True if the node is formatted with a random id of its own.
+    pub(crate) generates_cluster_id: bool,
+    pub(crate) mounts: Mounts,
+}
+
+/// A container that may run a node.
+pub(crate) struct Instance {
+    pub(crate) place: Place,
+    /// The name of its image, as it is written.
+    pub(crate) image: String,
+    /// The image, if its start script is known.
+    pub(crate) reference: Option<Reference>,
+    /// The words that replace the command of the image, and their line.
+    pub(crate) command: Vec<Argument>,
+    pub(crate) command_place: Place,
+    pub(crate) variables: Variables,
+    pub(crate) host: Host,
+    pub(crate) mounts: Mounts,
+    /// True if it has an image of Kafka, and a port for others. A client needs none.
+    pub(crate) seems_a_server: bool,
+    pub(crate) runs_as_root: bool,
+    pub(crate) runner: Runner,
+    /// The variables that the platform adds for Services, unless the container sets them.
+    pub(crate) service_variables: Variables,
+    /// The file that an init container completes, and gives to the node in place of its variables.
+    pub(crate) draft: Option<MountedText>,
+    /// The notes on places that may set more variables.
+    pub(crate) gaps: Vec<ConfigFinding>,
+    /// The other findings of the reader.
+    pub(crate) findings: Vec<ConfigFinding>,
+}
+
+impl Instance {
+    /// Returns `None` if the container runs no node, and fails if its keys are not known. `dialect` is
+    /// for an image whose tag names no release.
+    pub(crate) fn review(
+        mut self,
+        machine: &str,
+        dialect: Dialect,
+        files: &mut Files<'_>,
+    ) -> Result<Option<Reviewed>, ConfigFinding> {
+        // Without other variables, these would take the defaults of an image away.
+        if are_of_a_node(&self.variables) || !self.command.is_empty() {
+            for (name, assigned) in self.service_variables.clone() {
+                self.variables.entry(name).or_insert(assigned);
+            }
+        }
+        let followed = self.follow(files)?;
+        let is_node = match (&followed.start, self.reference) {
+            (Start::Server { .. }, _) | (Start::Script, Some(_)) => true,
+            _ => are_of_a_node(&self.variables) || self.seems_a_server,
+        };
+        if !is_node {
+            return Ok(None);
+        }
+        let dialect = match self.reference.map(|reference| reference.release) {
+            Some(Release::Known(dialect)) => dialect,
+            Some(Release::NotNamed) | None => dialect,
+            Some(Release::Other) => {
+                return Err(ConfigFinding::new(&self.place, problem::release_unknown()));
+            }
+        };
+        let keys = self.keys(&followed, dialect, files)?;
+        self.judge(keys, machine, dialect).map(Some)
+    }
+
+    fn follow(&mut self, files: &Files<'_>) -> Result<Followed, ConfigFinding> {
+        let (host, place, expansion) = (&self.host, &self.command_place, &files.expansion);
+        let scope = Scope::new(&mut self.variables, host, place, expansion);
+        let followed = shell::follow(&self.command, scope, &|path| self.mounts.text_of(path))?;
+        // Bitnami's script runs this command itself.
+        let name = "KAFKA_NODE_ID_COMMAND";
+        if self.reference.is_some_and(|it| it.image == Image::Bitnami)
+            && let Some(Assigned { place, value }) = self.variables.get(name).cloned()
+            && let Some(command) = value.known()
+            && let scope = Scope::new(&mut self.variables, host, &place, expansion)
+            && let Some(value) = shell::output(command, &scope)
+        {
+            self.variables.remove(name);
+            self.variables.remove("KAFKA_NODE_ID");
+            let name = "KAFKA_CFG_NODE_ID".into();
+            self.variables.insert(name, Assigned { place, value });
+        }
+        Ok(followed)
+    }
+
+    fn judge(
+        mut self,
+        mut keys: Translation,
+        machine: &str,
+        dialect: Dialect,
+    ) -> Result<Reviewed, ConfigFinding> {
+        hide_provided(&mut keys.entries);
+        let file =
+            ServerProperties::of_keys(self.place.clone(), keys.entries, dialect, &NotRunning);
+        if is_legacy(&file) {
+            return Err(ConfigFinding::new(&self.place, problem::needs_zookeeper()));
+        }
+        if !keys.is_complete && self.gaps.is_empty() {
+            let problem = problem::may_have_more_keys();
+            self.gaps.push(ConfigFinding::new(&self.place, problem));
+        }
+        let surroundings = Surroundings {
+            java_options: keys.java_options,
+            volumes: (!self.mounts.has_others).then(|| self.mounts.targets_of(|it| it.lasts)),
+            machine: Some(machine.into()),
+            is_complete: keys.is_complete,
+            container: Some(self.in_container()),
+            ..Surroundings::default()
+        };
+        let has_roles = file.has(ROLES);
+        let mut review = Review::of(file, &surroundings);
+        // So little is known that the node must not count as checked, even in part.
+        let mut found = review.findings.iter().chain(&keys.script_faults);
+        if !has_roles
+            && !keys.is_complete
+            && found.all(|found| found.code().is_note())
+            && let Some(gap) = self.gaps.first()
+        {
+            return Err(gap.clone());
+        }
+        if !keys.script_faults.is_empty() {
+            // Kafka's refusal of the same omission would say it twice.
+            let is_omission = |found: &ConfigFinding| *found.place() == self.place;
+            review
+                .findings
+                .retain(|found| found.code().is_note() || !is_omission(found));
+        }
+        let found = [
+            keys.script_faults,
+            keys.script_notes,
+            self.gaps,
+            self.findings,
+        ];
+        review.findings.extend(found.into_iter().flatten());
+        let variables = self.variables.iter();
+        let of_kafka =
+            variables.filter(|(name, _)| name.starts_with("KAFKA_") || *name == "CLUSTER_ID");
+        let unset = of_kafka.filter_map(|(name, assigned)| assigned.value.needed_variable(name));
+        review
+            .not_checked
+            .extend(unset.map(|name| format!("values that need {name}")));
+        if !dialect.is_known {
+            let what = "the release of an image without a version (give --kafka-version)";
+            review.not_checked.insert(what.into());
+        }
+        Ok(Reviewed {
+            review,
+            surroundings,
+            cluster_id: keys.cluster_id,
+            generates_cluster_id: keys.generates_cluster_id,
+            mounts: self.mounts,
+        })
+    }
+
+    fn in_container(&self) -> InContainer {
+        let of_docker = self.mounts.targets_of(|mount| mount.is_volume_of_docker);
+        InContainer {
+            image: self.reference.map(|reference| reference.image),
+            is_native: self.reference.is_some_and(|reference| reference.is_native),
+            runner: self.runner,
+            runs_as_root: self.runs_as_root,
+            ephemeral: self.mounts.targets_of(|mount| !mount.lasts),
+            volumes_of_docker: of_docker,
+        }
+    }
+
+    fn keys(
+        &mut self,
+        followed: &Followed,
+        dialect: Dialect,
+        files: &mut Files<'_>,
+    ) -> Result<Translation, ConfigFinding> {
+        let image = self.reference.map(|reference| reference.image);
+        let unfollowed = followed.unfollowed.as_deref();
+        let replaced = match unfollowed {
+            Some(what) => deployment::command_not_followed(what),
+            None => problem::command_replaces_script(),
+        };
+        let replaced = ConfigFinding::new(&self.command_place, replaced);
+        let mut keys = match (&followed.start, image) {
+            (Start::Script, Some(Image::Bitnami)) if self.draft.is_some() => {
+                self.read_draft(files)?
+            }
+            (Start::Script, Some(image)) => {
+                let note = unfollowed.map(deployment::command_before_script);
+                let note = note.map(|note| ConfigFinding::new(&self.command_place, note));
+                self.gaps.extend(note);
+                self.translate(image, dialect, files)?
+            }
+            (Start::Server { .. }, _) if unfollowed.is_some() => return Err(replaced),
+            (Start::Server { arguments, place }, _) => {
+                let (path, overrides) = arguments.split_first().ok_or_else(|| replaced.clone())?;
+                let mut keys = if followed.writes_variables {
+                    self.translate(Image::Apache, dialect, files)?
+                } else {
+                    self.read_as_it_is(&path.text, files)?
+                };
+                keys.script_faults.clear();
+                let overrides = self.overrides(overrides, place).ok_or(replaced)?;
+                keys.entries.extend(overrides);
+                keys
+            }
+            (Start::Nothing, Some(_)) => return Err(replaced),
+            (_, None) => {
+                return Err(ConfigFinding::new(
+                    &self.place,
+                    problem::image_unknown(&self.image),
+                ));
+            }
+        };
+        if unfollowed.is_some() || followed.formats {
+            keys.script_faults.clear();
+            keys.generates_cluster_id = false;
+        }
+        for (name, assigned) in &self.service_variables {
+            let place = assigned.place.clone().of_key(name);
+            keys.entries.retain(|entry| entry.place != place);
+            // A pod that is older than the Service lacks the variable, but only until it is replaced.
+            for refused in &mut keys.script_faults {
+                if *refused.place() == place {
+                    *refused = ConfigFinding::new(&place, kubernetes::service_variable(name));
+                }
+            }
+        }
+        if followed.names_cluster_id {
+            keys.cluster_id = None;
+        }
+        Ok(keys)
+    }
+
+    /// The script of Bitnami's chart replaces the placeholders, and adds keys.
+    fn read_draft(&mut self, files: &Files<'_>) -> Result<Translation, ConfigFinding> {
+        let note = ConfigFinding::new(&self.place, deployment::file_prepared());
+        self.gaps.push(note);
+        let entries = self
+            .draft
+            .as_ref()
+            .map(|draft| mounted::in_manifest(draft, files));
+        let mut entries = entries.transpose()?.unwrap_or_default();
+        for entry in &mut entries {
+            let Some(value) = entry.value.take() else {
+                continue;
+            };
+            let value =
+                Zeroizing::new(value.replace("advertised-address-placeholder", UNKNOWN_HOST));
+            entry.value = (!value.contains("placeholder")).then_some(value);
+        }
+        Ok(Translation {
+            entries,
+            ..Translation::default()
+        })
+    }
+
+    /// Returns the keys of a mounted file that no script changes.
+    fn read_as_it_is(
+        &mut self,
+        path: &str,
+        files: &mut Files<'_>,
+    ) -> Result<Translation, ConfigFinding> {
+        let entries = mounted::entries(&self.mounts, path, &self.command_place, files)?;
+        let entries = entries
+            .ok_or_else(|| ConfigFinding::new(&self.command_place, deployment::file_not_given()))?;
+        self.findings.extend(slips::find(&entries));
+        let option = |name: &&str| match self.variables.get(*name) {
+            Some(assigned) => assigned.value.known(),
+            None => self.gaps.is_empty().then_some(""),
+        };
+        let options: Option<Vec<&str>> = JAVA_OPTIONS.iter().map(option).collect();
+        Ok(Translation {
+            entries,
+            is_complete: true,
+            java_options: options.map(|options| Zeroizing::new(options.join(" ").trim().into())),
+            ..Translation::default()
+        })
+    }
+
+    /// Reads `--override KEY=VALUE`. Returns `None` for any other argument.
+    fn overrides(&mut self, mut arguments: &[Text], place: &Place) -> Option<Vec<Entry>> {
+        let mut entries = Vec::new();
+        while let [first, rest @ ..] = arguments {
+            let (pair, rest) = match first.text.strip_prefix("--override")? {
+                "" => rest
+                    .split_first()
+                    .map(|(pair, rest)| (pair.clone(), rest))?,
+                joined => (first.part(joined.strip_prefix('=')?), rest),
+            };
+            let (key, value) = pair.text.split_once('=')?;
+            let key: String = pair.part(key).known()?.into();
+            let value = known_value(&key, &pair.part(value), place, &mut self.gaps);
+            entries.push(Entry::at(place.clone(), key, value));
+            arguments = rest;
+        }
+        Some(entries)
+    }
+
+    fn translate(
+        &mut self,
+        image: Image,
+        dialect: Dialect,
+        files: &mut Files<'_>,
+    ) -> Result<Translation, ConfigFinding> {
+        let (has_all_variables, mut variables) = (self.gaps.is_empty(), Vec::new());
+        for (name, Assigned { place, value }) in &self.variables {
+            let place = place.clone().of_key(name);
+            let value = known_value(name, value, &place, &mut self.gaps);
+            variables.push(Variable::at(place, name.clone(), value));
+        }
+        let mounted = match image {
+            Image::Apache => mounted::entries(&self.mounts, APACHES_FILE, &self.place, files),
+            Image::Bitnami => mounted::entries(&self.mounts, BITNAMIS_FILE, &self.place, files),
+            _ => Ok(None),
+        };
+        let mounted = match mounted {
+            Err(note) if note.code() == Code::NotChecked => None,
+            other => other?,
+        };
+        self.findings
+            .extend(slips::find(mounted.as_deref().unwrap_or_default()));
+        let mounts = self.mounts.targets();
+        let container = Container {
+            has_all_variables,
+            mounts: &mounts,
+            mounted_entries: mounted.as_deref(),
+            ..Container::at(&self.place, &variables)
+        };
+        run_script(image, dialect, &container)
+    }
+}
+
+/// Forgets the values that a config provider completes, since it reads them in the container.
+fn hide_provided(entries: &mut [Entry]) {
+    if entries.iter().any(|entry| entry.key == "config.providers") {
+        for entry in entries {
+            entry.value.take_if(|value| value.contains("${"));
+        }
+    }
+}
+
+/// A container before it runs. The variables and files of this machine are not its own.
+pub(crate) struct NotRunning;
+
+impl Sources for NotRunning {
+    fn variable(&self, _: &str) -> Option<String> {
+        None
+    }
+
+    fn file(&self, _: &str) -> Result<Vec<u8>, Fault> {
+        Err(Fault::new(Operation::Open, ErrorKind::NotFound))
+    }
+}

@@ -1,0 +1,172 @@
+//! Applies the rules to all nodes of a compose file, or of a set of manifests.
+
+use alloc::string::String;
+use alloc::sync::Arc;
+use alloc::vec::Vec;
+
+use super::groups::{Group, MOST_PROFILES, groups};
+use super::instance::Reviewed;
+use super::member::{FirstVoters, Member};
+use super::network::{Network, Placement};
+use super::reach::Reach;
+use super::volumes;
+use crate::Code;
+use crate::check::cluster::{Cluster, Node};
+use crate::check::result::Checked;
+use crate::config::keys::NODE_ID;
+use crate::mask::masked;
+use crate::problems::configuration::cluster::cluster_ids_differ;
+use crate::problems::configuration::deployment as problem;
+use crate::rules::configuration::ConfigFinding;
+
+/// The length of a name in a finding, since each finding repeats it.
+const MOST_NAME_CHARACTERS: usize = 128;
+
+/// Returns the name of a service or a pod as a finding has it.
+pub(crate) fn shown_name(name: &str) -> Arc<str> {
+    let name: String = masked(name).chars().take(MOST_NAME_CHARACTERS).collect();
+    name.into()
+}
+
+/// A container that runs a node, or may do so.
+pub(crate) struct Candidate {
+    /// The name of its service or pod.
+    pub(crate) name: Arc<str>,
+    /// A name that it shares with its replicas, and with no other container.
+    pub(crate) workload: Arc<str>,
+    pub(crate) placement: Placement,
+    pub(crate) reviewed: Result<Reviewed, ConfigFinding>,
+    pub(crate) first_voters: Option<FirstVoters>,
+}
+
+/// The rules about what only one platform does to the nodes of a cluster.
+pub(crate) type PlatformRules<'a> = &'a dyn Fn(&[Member]) -> Vec<ConfigFinding>;
+
+/// The nodes that have been read so far.
+#[derive(Default)]
+pub(crate) struct Deployment {
+    pub(crate) cluster: Cluster,
+    members: Vec<Member>,
+    /// True if a container without a result may belong to any of the clusters.
+    has_unknown_nodes: bool,
+}
+
+impl Deployment {
+    /// Adds a finding about a part that was not read, and that may have nodes.
+    pub(crate) fn add_unread(&mut self, found: &ConfigFinding) {
+        self.has_unknown_nodes = true;
+        self.cluster.add_found(found);
+    }
+
+    /// Adds the findings about one container, and keeps it if it can be compared with others.
+    pub(crate) fn add(&mut self, candidate: Candidate) {
+        let name = Some(candidate.name);
+        let reviewed = match candidate.reviewed {
+            Ok(reviewed) => reviewed,
+            Err(found) => return self.add_unread(&found.in_service(name.as_ref())),
+        };
+        let (review, surroundings) = (reviewed.review, reviewed.surroundings);
+        let dialect = review.dialect;
+        let Some(mut node) = self.cluster.add_review(name, review, surroundings) else {
+            self.has_unknown_nodes = true;
+            return;
+        };
+        node.workload = Some(candidate.workload);
+        self.members.push(Member {
+            directories: volumes::stored_directories(&node.config.storage, &reviewed.mounts),
+            node,
+            dialect,
+            placement: candidate.placement,
+            cluster_id: reviewed.cluster_id,
+            generates_cluster_id: reviewed.generates_cluster_id,
+            first_voters: candidate.first_voters,
+        });
+    }
+
+    /// Applies the rules between the nodes.
+    pub(crate) fn check(self, network: &dyn Network, of_platform: PlatformRules<'_>) -> Checked {
+        let (mut cluster, mut members) = (self.cluster, self.members);
+        // A rule compares a node with the first one, which must not depend on the order in a file.
+        members.sort_by(|one, other| order(&one.node).cmp(&order(&other.node)));
+        for found in volumes::shared(&members) {
+            cluster.add_found(&found);
+        }
+        let all = groups(members, network);
+        if all.has_more
+            && let Some(member) = all.groups.iter().flat_map(|group| &group.members).next()
+        {
+            let problem = problem::too_many_profiles(MOST_PROFILES);
+            cluster.add_found(&member.node.finding(NODE_ID, problem));
+        }
+        for Group { members, is_whole } in all.groups {
+            let is_whole = is_whole && !self.has_unknown_nodes;
+            compare(members, is_whole, network, of_platform, &mut cluster);
+        }
+        finish(cluster)
+    }
+}
+
+/// Puts `kafka-2` before `kafka-10`.
+fn order(node: &Node) -> impl Ord {
+    (node.name().len(), node.name(), node.workload())
+}
+
+fn compare(
+    members: Vec<Member>,
+    is_whole: bool,
+    network: &dyn Network,
+    of_platform: PlatformRules<'_>,
+    cluster: &mut Cluster,
+) {
+    let reach = Reach::new(&members, network);
+    let mut add = |found: ConfigFinding| cluster.add_found(&found);
+    cluster_ids(&members).into_iter().for_each(&mut add);
+    reach.findings().into_iter().for_each(&mut add);
+    of_platform(&members).into_iter().for_each(&mut add);
+    if !is_whole {
+        cluster.leave_out("whether a cluster has all its nodes");
+    }
+    let is_direct = members.iter().map(|one| reach.is_reached_directly(one));
+    let is_direct: Vec<bool> = is_direct.collect();
+    let node = |(member, is_direct): (Member, bool)| Node {
+        may_have_forwarded_port: !is_direct,
+        ..member.node
+    };
+    let nodes: Vec<Node> = members.into_iter().zip(is_direct).map(node).collect();
+    cluster.compare(&nodes, is_whole);
+}
+
+pub(crate) fn finish(cluster: Cluster) -> Checked {
+    let mut checked = cluster.check();
+    let mut codes = checked.findings.iter().map(|finding| finding.code);
+    if codes.any(|code| code == Code::NotChecked) {
+        checked.not_checked.push("what the notes name".into());
+    }
+    checked
+}
+
+/// A controller refuses the requests of a node with another cluster id (`KafkaRaftClient`).
+fn cluster_ids(members: &[Member]) -> Vec<ConfigFinding> {
+    let mut found = Vec::new();
+    for member in members {
+        if member.generates_cluster_id && members.len() > 1 {
+            let place = member.config().places.whole.clone();
+            let place = place.in_service(member.node.service.as_ref());
+            found.push(ConfigFinding::new(&place, problem::cluster_id_generated()));
+        }
+    }
+    let mut known = members.iter().filter_map(|member| {
+        let place = member.cluster_id.as_ref()?.place.clone();
+        Some((
+            place.in_service(member.node.service.as_ref()),
+            member.cluster_id()?,
+        ))
+    });
+    if let Some((first, expected)) = known.next() {
+        for (place, id) in known.filter(|(_, id)| *id != expected) {
+            let problem = cluster_ids_differ(id, &first, expected);
+            found.push(ConfigFinding::new(&place, problem).against(first.clone()));
+        }
+    }
+    found
+}

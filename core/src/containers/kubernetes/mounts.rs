@@ -1,0 +1,158 @@
+//! What is mounted in a container of a pod.
+
+use alloc::collections::BTreeMap;
+use alloc::format;
+use alloc::rc::Rc;
+use alloc::string::String;
+
+use super::objects::{Kind, Lookup};
+use super::variables::{Environment, InPod, data, reference};
+use crate::containers::mounts::{Mount, MountedText, Mounts, Source};
+use crate::containers::text::Text;
+use crate::containers::yaml::Yaml;
+use crate::filesystem::{clean, join};
+use crate::problems::configuration::kubernetes as problem;
+use crate::rules::configuration::ConfigFinding;
+
+/// The kinds of volumes whose content goes with the pod.
+const EPHEMERAL: [&str; 6] = [
+    "emptyDir",
+    "ephemeral",
+    "configMap",
+    "secret",
+    "projected",
+    "downwardAPI",
+];
+
+pub(super) fn of(
+    container: &Yaml,
+    environment: &mut Environment,
+    pod: InPod<'_>,
+) -> Result<Mounts, ConfigFinding> {
+    let mut mounts = Mounts::default();
+    for item in container.items_at(&["volumeMounts"]) {
+        let below = match item.at(&["subPathExpr"]) {
+            Some(expression) => environment.expand(expression, pod.expansion)?,
+            None => Text::of(item.text_at(&["subPath"]).unwrap_or_default()),
+        };
+        let name = item.text_at(&["name"]).unwrap_or_default();
+        match (
+            item.text_at(&["mountPath"]),
+            below.known(),
+            volume(name, pod)?,
+        ) {
+            (Some(target), Some(below), Some(mount)) => mounts.add(target, part(mount, below)),
+            (.., mount) => {
+                mounts.has_others = true;
+                let note = || ConfigFinding::new(&item.place, problem::volume_missing(name));
+                environment.findings.extend(mount.is_none().then(note));
+            }
+        }
+    }
+    Ok(mounts)
+}
+
+/// Applies `subPath`.
+fn part(mut mount: Mount, below: &str) -> Mount {
+    if below.is_empty() {
+        return mount;
+    }
+    let below = clean(below);
+    mount.storage = mount.storage.map(|storage| join(&storage, &below));
+    if let Source::Texts(texts) = &mut mount.source {
+        mount.source = match texts.remove(&below) {
+            Some(text) => Source::Texts([(String::new(), text)].into()),
+            None => Source::NotKnown,
+        };
+    }
+    mount
+}
+
+/// A template of a claim counts before a volume with its name.
+fn volume(name: &str, pod: InPod<'_>) -> Result<Option<Mount>, ConfigFinding> {
+    let (workload, machine) = (pod.pod.workload, pod.pod.machine());
+    let claims = workload
+        .object
+        .yaml
+        .items_at(&["spec", "volumeClaimTemplates"]);
+    let volumes = workload.spec.items_at(&["volumes"]);
+    let searched = claims.len().saturating_add(volumes.len());
+    pod.expansion.add(searched, &workload.spec.place)?;
+    let mut mount = Mount {
+        storage: Some(format!("pod:{machine}/{name}")),
+        lasts: true,
+        ..Mount::default()
+    };
+    if claims
+        .iter()
+        .any(|claim| claim.text_at(&["metadata", "name"]) == Some(name))
+    {
+        return Ok(Some(mount));
+    }
+    let Some(volume) = volumes
+        .iter()
+        .find(|it| it.text_at(&["name"]) == Some(name))
+    else {
+        return Ok(None);
+    };
+    // A volume without a kind is an `emptyDir`.
+    let is_ephemeral = |(key, _): (&str, _)| key == "name" || EPHEMERAL.contains(&key);
+    mount.lasts = !volume.pairs().all(is_ephemeral);
+    if let Some(claim) = volume.text_at(&["persistentVolumeClaim", "claimName"]) {
+        mount.storage = Some(format!("claim:{}/{claim}", workload.namespace));
+    }
+    let projected = volume.items_at(&["projected", "sources"]).iter();
+    let sources = projected.chain([volume]);
+    let mut sources = sources.filter_map(|source| reference(source, ["configMap", "secret"]));
+    let mut texts = BTreeMap::new();
+    let mut is_known = sources.clone().next().is_some();
+    for (kind, source) in sources.by_ref() {
+        is_known &= add_texts(kind, source, pod, &mut texts)?;
+    }
+    if is_known {
+        mount.source = Source::Texts(texts);
+    }
+    Ok(Some(mount))
+}
+
+/// Adds the files of a `ConfigMap` or a `Secret`, and returns whether it is among the manifests.
+fn add_texts(
+    kind: Kind,
+    source: &Yaml,
+    pod: InPod<'_>,
+    into: &mut BTreeMap<String, MountedText>,
+) -> Result<bool, ConfigFinding> {
+    let name = source
+        .text_at(&["name"])
+        .or(source.text_at(&["secretName"]));
+    let Lookup::Found(object) = pod.find(kind, name.unwrap_or_default()) else {
+        return Ok(false);
+    };
+    pod.expansion.add(object.yaml.bytes(), &source.place)?;
+    pod.expansion.add(source.bytes(), &source.place)?;
+    let items = source.items_at(&["items"]).iter();
+    let paths = items.filter_map(|item| item.text_at(&["key"]).zip(item.text_at(&["path"])));
+    let paths: BTreeMap<&str, &str> = paths.collect();
+    for datum in data(object) {
+        let path = match paths.get(datum.key) {
+            Some(path) => path,
+            None if paths.is_empty() => datum.key,
+            None => continue,
+        };
+        // A finding never shows a line of a Secret, but the line that names it.
+        let (place, first_line) = match kind {
+            Kind::Secret => (source.place.clone(), None),
+            _ if datum.is_encoded => (datum.yaml.place.clone(), None),
+            _ => (datum.yaml.place.clone(), datum.yaml.first_line),
+        };
+        // A key store is no text, and no rule reads it.
+        let text = Rc::new(datum.text().unwrap_or_default());
+        let mounted = MountedText {
+            text,
+            place,
+            first_line,
+        };
+        into.insert(clean(path), mounted);
+    }
+    Ok(true)
+}

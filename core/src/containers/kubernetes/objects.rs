@@ -1,0 +1,206 @@
+//! The objects in the manifests of one check, by their kinds and names.
+
+use alloc::collections::{BTreeMap, BTreeSet};
+use alloc::string::String;
+use alloc::sync::Arc;
+use alloc::vec::Vec;
+
+use crate::containers::files::split_path;
+use crate::containers::network::Profiles;
+use crate::containers::yaml::Yaml;
+
+/// The namespace of an object that names none, unless other objects do.
+const DEFAULT_NAMESPACE: &str = "default";
+
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Kind {
+    /// Anything that runs pods. They have one space of names here, since the pods have one.
+    Workload,
+    Service,
+    ConfigMap,
+    Secret,
+}
+
+impl Kind {
+    pub(super) fn of(kind: &str) -> Option<Self> {
+        match kind {
+            "StatefulSet" | "Deployment" | "ReplicaSet" | "DaemonSet" | "Pod" => {
+                Some(Self::Workload)
+            }
+            "Service" => Some(Self::Service),
+            "ConfigMap" => Some(Self::ConfigMap),
+            "Secret" => Some(Self::Secret),
+            _ => None,
+        }
+    }
+
+    pub(super) const fn name(self) -> &'static str {
+        match self {
+            Self::Workload => "workload",
+            Self::Service => "Service",
+            Self::ConfigMap => "ConfigMap",
+            Self::Secret => "Secret",
+        }
+    }
+}
+
+pub(super) struct Object {
+    pub(super) kind: Kind,
+    pub(super) name: String,
+    /// `None` if the command that applies the file chooses it.
+    pub(super) namespace: Option<String>,
+    pub(super) yaml: Yaml,
+    path: Arc<str>,
+    pub(super) profiles: Profiles,
+}
+
+impl Object {
+    pub(super) fn new(kind: Kind, yaml: &Yaml, path: &Arc<str>) -> Self {
+        let text = |key| yaml.text_at(&["metadata", key]).map(String::from);
+        Self {
+            kind,
+            name: text("name").or(text("generateName")).unwrap_or_default(),
+            namespace: text("namespace").filter(|name| !name.is_empty()),
+            yaml: yaml.clone(),
+            path: Arc::clone(path),
+            profiles: Profiles::default(),
+        }
+    }
+
+    pub(super) fn may_be_in(&self, namespace: Option<&str>) -> bool {
+        let both = self.namespace.as_deref().zip(namespace);
+        both.is_none_or(|(own, other)| own == other)
+    }
+}
+
+/// The answer to the search for an object.
+pub(super) enum Lookup<'a> {
+    Found(&'a Object),
+    Missing,
+    /// Several files have it, and nothing shows which of them is applied.
+    Ambiguous,
+}
+
+/// The maximum number of objects of one kind and name that are told apart.
+pub(super) const MOST_WITH_NAME: usize = 64;
+
+pub(super) struct Objects {
+    all: Vec<Object>,
+    by_name: BTreeMap<String, Vec<usize>>,
+    /// The namespace that a pod takes for its own, if its workload names none.
+    pub(super) namespace: String,
+}
+
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct Identity<'a> {
+    kind: Kind,
+    name: &'a str,
+    namespace: Option<&'a str>,
+}
+
+impl Objects {
+    pub(super) fn new(mut all: Vec<Object>) -> Self {
+        let mut definitions = BTreeMap::<Identity<'_>, BTreeMap<&str, usize>>::new();
+        for (index, object) in all.iter().enumerate() {
+            let identity = Identity {
+                kind: object.kind,
+                name: &object.name,
+                namespace: object.namespace.as_deref(),
+            };
+            // In one file, the later definition replaces the earlier one.
+            let in_files = definitions.entry(identity).or_default();
+            in_files.insert(&object.path, index);
+        }
+        let variants = Variants::of(definitions.values());
+        let kept: BTreeSet<usize> = (definitions.values().flat_map(BTreeMap::values))
+            .copied()
+            .collect();
+        let mut indices = 0..;
+        all.retain(|_| indices.next().is_some_and(|index| kept.contains(&index)));
+        let mut by_name = BTreeMap::<String, Vec<usize>>::new();
+        for (index, object) in all.iter_mut().enumerate() {
+            object.profiles = variants.profiles(&object.path);
+            by_name.entry(object.name.clone()).or_default().push(index);
+        }
+        let mut namespaces = all.iter().filter_map(|object| object.namespace.as_deref());
+        let first = namespaces.next();
+        let only = first.filter(|first| namespaces.all(|other| other == *first));
+        Self {
+            namespace: only.unwrap_or(DEFAULT_NAMESPACE).into(),
+            all,
+            by_name,
+        }
+    }
+
+    pub(super) fn of_kind(&self, kind: Kind) -> impl Iterator<Item = &Object> {
+        self.all.iter().filter(move |object| object.kind == kind)
+    }
+
+    /// Finds an object in a namespace, among those that are applied together with `user`.
+    pub(super) fn find(
+        &self,
+        kind: Kind,
+        name: &str,
+        namespace: Option<&str>,
+        user: &Object,
+    ) -> Lookup<'_> {
+        let named = self.by_name.get(name).map_or(&[][..], Vec::as_slice);
+        if named.len() > MOST_WITH_NAME {
+            return Lookup::Ambiguous;
+        }
+        let named = named.iter().filter_map(|index| self.all.get(*index));
+        let mut found = named.filter(|object| {
+            object.kind == kind
+                && object.may_be_in(namespace)
+                && object.profiles.go_with(&user.profiles)
+        });
+        match (found.next(), found.next()) {
+            (None, _) => Lookup::Missing,
+            (Some(only), None) => Lookup::Found(only),
+            (Some(_), Some(_)) => Lookup::Ambiguous,
+        }
+    }
+}
+
+/// The folders and files that are alternatives, such as `dev` and `prod`: they define one object.
+#[derive(Default)]
+struct Variants {
+    /// The variants in each folder. It is one itself if another folder has one of its objects.
+    in_folders: BTreeMap<String, BTreeSet<String>>,
+}
+
+impl Variants {
+    fn of<'a>(definitions: impl Iterator<Item = &'a BTreeMap<&'a str, usize>>) -> Self {
+        let mut variants = Self::default();
+        for files in definitions.filter(|files| files.len() > 1) {
+            let mut by_folder = BTreeMap::<&str, Vec<&str>>::new();
+            for path in files.keys() {
+                by_folder.entry(split_path(path).0).or_default().push(path);
+            }
+            for (folder, paths) in &by_folder {
+                let own = variants
+                    .in_folders
+                    .entry(String::from(*folder))
+                    .or_default();
+                if by_folder.len() > 1 {
+                    own.insert(String::from(*folder));
+                }
+                if paths.len() > 1 {
+                    own.extend(paths.iter().copied().map(String::from));
+                }
+            }
+        }
+        variants
+    }
+
+    fn profiles(&self, path: &str) -> Profiles {
+        let folder = split_path(path).0;
+        match self.in_folders.get(folder) {
+            Some(variants) if variants.contains(path) => Profiles([path.into()].into()),
+            Some(variants) if variants.contains(folder) => {
+                Profiles(variants.iter().take(MOST_WITH_NAME).cloned().collect())
+            }
+            _ => Profiles::default(),
+        }
+    }
+}

@@ -1,0 +1,326 @@
+//! The check of a set of manifests, from their bytes to the findings.
+
+use alloc::format;
+use alloc::sync::Arc;
+use alloc::vec::Vec;
+
+use super::container::{Container, image_name};
+use super::format::{self, Format, Formatter, is_this_program};
+use super::names::Names;
+use super::objects::{Kind, Object, Objects};
+use super::traps;
+use super::variables::InPod;
+use super::workload::{Pod, Workload, is_patch, names_kafka};
+use crate::Code;
+use crate::check::result::Checked;
+use crate::config::dialect::Dialect;
+use crate::containers::files::Files;
+use crate::containers::instance::NotRunning;
+use crate::containers::judge::{Candidate, Deployment, shown_name};
+use crate::containers::limits::MOST_REPLICAS;
+use crate::containers::network::Placement;
+use crate::containers::yaml::{self, RepeatedKeys, Yaml};
+use crate::problems::Problem;
+use crate::problems::configuration::kubernetes as problem;
+use crate::rules::configuration::{ConfigFinding, Place};
+
+/// The resources from which an operator makes nodes.
+const OF_OPERATORS: [&str; 5] = [
+    "Kafka",
+    "KafkaCluster",
+    "KafkaNodePool",
+    "KRaftController",
+    "StrimziPodSet",
+];
+
+/// The resources that install a chart.
+const OF_CHARTS: [&str; 3] = ["Application", "HelmChart", "HelmRelease"];
+
+/// The keys of a kustomization that change no node.
+const OF_PLAIN_KUSTOMIZATION: [&str; 8] = [
+    "apiVersion",
+    "kind",
+    "metadata",
+    "resources",
+    "namespace",
+    "labels",
+    "commonLabels",
+    "commonAnnotations",
+];
+
+/// Returns whether a file has the keys of an object of Kubernetes, in YAML or in JSON.
+pub fn is_manifest<'a>(lines: impl Iterator<Item = &'a [u8]>) -> bool {
+    let (mut has_version, mut has_kind) = (false, false);
+    for line in lines {
+        // A compose file may have a manifest in one of its values.
+        if line.trim_ascii_end() == b"services:" {
+            return false;
+        }
+        let has = |key: &str| {
+            let is_flow = line.trim_ascii_start().starts_with(b"{") || line.contains(&b'"');
+            let mut words = line.split(|byte| b"\"{, ".contains(byte));
+            let is_key = |word: &[u8]| word.strip_suffix(b":").unwrap_or(word) == key.as_bytes();
+            let after = line.trim_ascii_start().strip_prefix(key.as_bytes());
+            after.is_some_and(|after| after.starts_with(b":")) || (is_flow && words.any(is_key))
+        };
+        has_version = has_version || has("apiVersion");
+        has_kind = has_kind || has("kind");
+        if has_version && has_kind {
+            return true;
+        }
+    }
+    false
+}
+
+/// The manifests of one check. They are taken for all that is applied together.
+#[derive(derive_more::Debug)]
+#[debug("Manifests")]
+pub struct Manifests {
+    files: Files<'static>,
+    objects: Vec<Object>,
+    deployment: Deployment,
+    /// The notes that matter only if the files have a node.
+    if_any_node: Vec<ConfigFinding>,
+    /// The first file, until something is said about a node.
+    without_node: Option<Place>,
+    is_empty: bool,
+}
+
+impl Default for Manifests {
+    fn default() -> Self {
+        Self {
+            files: Files::new(&NotRunning),
+            objects: Vec::new(),
+            deployment: Deployment::default(),
+            if_any_node: Vec::new(),
+            without_node: None,
+            is_empty: true,
+        }
+    }
+}
+
+impl Manifests {
+    /// Adds the documents of a file.
+    pub fn add(&mut self, path: &str, bytes: &[u8]) {
+        self.deployment.cluster.name_file(path);
+        if core::mem::take(&mut self.is_empty) {
+            self.without_node = Some(Place::file(path));
+        }
+        let documents = self
+            .files
+            .add(path, bytes)
+            .and_then(|file| yaml::parse(&file, &self.files.expansion, RepeatedKeys::LastCounts));
+        match documents {
+            Ok(documents) => {
+                let path = Arc::from(path);
+                for document in &documents {
+                    self.add_document(document, &path);
+                }
+            }
+            Err(refused) => self.add_unread(&refused),
+        }
+    }
+
+    /// The readers that both platforms share refuse a file with the code for Compose.
+    fn add_unread(&mut self, found: &ConfigFinding) {
+        self.without_node = None;
+        if found.code() == Code::ComposeFile {
+            let problem = Problem::of_error(Code::ManifestFile, &found.text());
+            return (self.deployment).add_unread(&ConfigFinding::new(found.place(), problem));
+        }
+        self.deployment.add_unread(found);
+    }
+
+    fn add_document(&mut self, document: &Yaml, path: &Arc<str>) {
+        let kind = document.text_at(&["kind"]).unwrap_or_default();
+        let name = document.text_at(&["metadata", "name"]).unwrap_or_default();
+        let place = &document.get("kind").unwrap_or(document).place;
+        let note = |problem| ConfigFinding::new(place, problem);
+        match Kind::of(kind) {
+            Some(Kind::Workload) if is_patch(document) && names_kafka(document) => {
+                self.add_unread(&note(problem::patch(name)));
+            }
+            Some(Kind::Workload) if is_patch(document) => {}
+            Some(kind) => self.objects.push(Object::new(kind, document, path)),
+            None if kind.ends_with("List") => {
+                for item in document.items_at(&["items"]) {
+                    self.add_document(item, path);
+                }
+            }
+            None if OF_OPERATORS.contains(&kind) => {
+                self.add_unread(&note(problem::of_operator(kind, name)));
+            }
+            None if OF_CHARTS.contains(&kind) && name.contains("kafka") => {
+                self.add_unread(&note(problem::of_chart(kind, name)));
+            }
+            None if kind == "Kustomization" => {
+                let mut keys = document.pairs();
+                if keys.any(|(key, _)| !OF_PLAIN_KUSTOMIZATION.contains(&key)) {
+                    self.if_any_node.push(note(problem::kustomization()));
+                }
+            }
+            None => {}
+        }
+    }
+
+    /// Checks the nodes. `dialect` is for images whose tag names no release.
+    pub fn check(mut self, dialect: Dialect, formatter: &dyn Formatter) -> Checked {
+        let objects = Objects::new(core::mem::take(&mut self.objects));
+        let workloads = objects.of_kind(Kind::Workload);
+        let workloads = workloads.filter_map(|object| Workload::of(object, &objects.namespace));
+        let workloads: Vec<Workload<'_>> = workloads.collect();
+        let mut reader = PodReader {
+            manifests: &mut self,
+            objects: &objects,
+            dialect,
+            formatter,
+            formats: Vec::new(),
+        };
+        let mut numbered = workloads.iter().enumerate();
+        let read = numbered.try_for_each(|(number, workload)| reader.add(number, workload));
+        let names = Names::new(&objects, &workloads);
+        for found in format::compare(reader.formats, &names) {
+            self.deployment.cluster.add_found(&found);
+        }
+        if let Err(limit) = read {
+            self.add_unread(&limit);
+        }
+        let notes = match &self.without_node {
+            Some(first) => {
+                Vec::from([ConfigFinding::new(first, problem::no_node()).without_node()])
+            }
+            None => self.if_any_node,
+        };
+        for note in &notes {
+            self.deployment.add_unread(note);
+        }
+        self.deployment
+            .check(&names, &|members| traps::find(&names, members))
+    }
+}
+
+/// The pods that have been read so far.
+struct PodReader<'m, 'a> {
+    manifests: &'m mut Manifests,
+    objects: &'a Objects,
+    dialect: Dialect,
+    formatter: &'a dyn Formatter,
+    formats: Vec<Format<'a>>,
+}
+
+impl<'a> PodReader<'_, 'a> {
+    /// Adds the pods of a workload. Fails at the limit of the whole check.
+    fn add(&mut self, number: usize, workload: &'a Workload<'a>) -> Result<(), ConfigFinding> {
+        for pod in workload.pods() {
+            if !self.add_pod(number, pod)? {
+                break;
+            }
+            self.manifests.without_node = None;
+            if workload.replicas > Some(MOST_REPLICAS) {
+                let place = workload.object.yaml.at(&["spec", "replicas"]);
+                let place = &place.unwrap_or(workload.spec).place;
+                let most = usize::try_from(MOST_REPLICAS).unwrap_or(usize::MAX);
+                return Err(ConfigFinding::new(place, problem::too_many_replicas(most)));
+            }
+        }
+        Ok(())
+    }
+
+    fn container(&self, yaml: &'a Yaml, pod: Pod<'a>) -> Result<Container<'a>, ConfigFinding> {
+        Container::of(yaml, self.in_pod(pod))
+    }
+
+    fn in_pod(&self, pod: Pod<'a>) -> InPod<'_> {
+        InPod {
+            pod,
+            objects: self.objects,
+            expansion: &self.manifests.files.expansion,
+        }
+    }
+
+    /// Returns whether the pod has a node, or a format.
+    fn add_pod(&mut self, number: usize, pod: Pod<'a>) -> Result<bool, ConfigFinding> {
+        let (spec, name) = (pod.workload.spec, shown_name(&pod.shown_name()));
+        let mut format = None;
+        for yaml in spec.items_at(&["initContainers"]) {
+            if format.is_none() && is_this_program(yaml) {
+                let container = self.container(yaml, pod)?;
+                self.add_found(&container.environment.findings, &name);
+                match Format::of(container, pod, &name, self.formatter) {
+                    Ok(found) => format = found,
+                    Err(found) => self.manifests.add_unread(&found),
+                }
+            }
+        }
+        let mut has_node = false;
+        for yaml in spec.items_at(&["containers"]) {
+            let container = self.container(yaml, pod)?;
+            if let Some(format) = format.as_ref().filter(|_| is_krabka(yaml)) {
+                self.add_found(&format.against_krabka(&container), &name);
+                let cluster = &mut self.manifests.deployment.cluster;
+                cluster.count_node();
+                cluster.leave_out("the other flags of krabka");
+                has_node = true;
+            } else if container.may_run_kafka() {
+                has_node |= self.add_kafka(container, number, pod, format.as_ref())?;
+            }
+        }
+        if let Some(format) = format {
+            if !has_node {
+                let note = ConfigFinding::new(&spec.place, problem::node_after_format_unknown());
+                self.add_found(&[note], &name);
+            }
+            self.formats.push(format);
+            return Ok(true);
+        }
+        Ok(has_node)
+    }
+
+    fn add_found(&mut self, findings: &[ConfigFinding], name: &Arc<str>) {
+        for found in findings {
+            let found = found.clone().in_service(Some(name));
+            self.manifests.deployment.cluster.add_found(&found);
+        }
+    }
+
+    /// Returns whether the container runs a node, or may do so.
+    fn add_kafka(
+        &mut self,
+        mut container: Container<'a>,
+        number: usize,
+        pod: Pod<'a>,
+        format: Option<&Format<'a>>,
+    ) -> Result<bool, ConfigFinding> {
+        let (workload, machine) = (pod.workload, pod.machine());
+        let (name, place) = (shown_name(&pod.shown_name()), &container.yaml.place);
+        let refused = core::mem::take(&mut container.environment.findings);
+        let instance = container.into_instance(self.in_pod(pod))?;
+        let reviewed = instance.review(&machine, self.dialect, &mut self.manifests.files);
+        self.manifests.files.expansion.add(0, place)?;
+        let Some(mut reviewed) = reviewed.transpose() else {
+            return Ok(false);
+        };
+        self.add_found(&refused, &name);
+        if let (Some(format), Ok(reviewed)) = (format, &mut reviewed) {
+            self.add_found(&format.against_kafka(reviewed), &name);
+        }
+        self.manifests.deployment.add(Candidate {
+            name,
+            workload: format!("{}/{}/{place}", workload.namespace, workload.object.name).into(),
+            placement: Placement {
+                number,
+                replica: pod.ordinal,
+                machine,
+                profiles: workload.object.profiles.clone(),
+                is_counted: workload.is_counted(),
+            },
+            reviewed,
+            first_voters: format.map(Format::first_voters),
+        });
+        Ok(true)
+    }
+}
+
+fn is_krabka(container: &Yaml) -> bool {
+    matches!(image_name(container), "krabka" | "krabka-broker")
+}

@@ -1,0 +1,52 @@
+//! The limits of one compose file together with the files that it names, or of all manifests. The
+//! caller limits the size of each file.
+
+use core::cell::Cell;
+
+use crate::problems::configuration::{Words, compose as problem};
+use crate::rules::configuration::{ConfigFinding, Place};
+
+/// The maximum depth of YAML's collections, of `${…}`, of `extends` and of `include`.
+pub(crate) const MOST_DEPTH: usize = 32;
+
+/// The maximum number of files.
+pub(crate) const MOST_FILES: usize = 2_000;
+
+/// The maximum number of replicas of a workload.
+pub(crate) const MOST_REPLICAS: u32 = 1_000;
+
+/// The maximum size of all text, in which aliases, variables and files count at each use.
+const MOST_EXPANDED_MIB: usize = 32;
+
+/// The size that a value has beside its text, so that empty values count too.
+pub(crate) const VALUE_BYTES: usize = 64;
+
+/// Refuses a depth beyond the limit. `what` is the subject of the message.
+pub(crate) fn check_depth(depth: usize, place: &Place, what: Words) -> Result<(), ConfigFinding> {
+    if depth <= MOST_DEPTH {
+        return Ok(());
+    }
+    Err(ConfigFinding::new(
+        place,
+        problem::too_deep(what, MOST_DEPTH),
+    ))
+}
+
+/// The size of all text so far. A small file can name the same text billions of times.
+#[derive(Debug, Default)]
+pub(crate) struct Expansion(Cell<usize>);
+
+impl Expansion {
+    /// Counts a value, or refuses the file in this line.
+    pub(crate) fn add(&self, bytes: usize, place: &Place) -> Result<(), ConfigFinding> {
+        let bytes = bytes.saturating_add(VALUE_BYTES);
+        self.0.set(self.0.get().saturating_add(bytes));
+        if self.0.get() <= MOST_EXPANDED_MIB << 20 {
+            return Ok(());
+        }
+        Err(ConfigFinding::new(
+            place,
+            problem::too_large(MOST_EXPANDED_MIB),
+        ))
+    }
+}

@@ -1,0 +1,107 @@
+//! A node in a container, as the rules between containers see it.
+
+use alloc::collections::BTreeMap;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use super::network::{Found, Network, Placement};
+use crate::check::cluster::Node;
+use crate::config::address::{Address, is_unknown_host};
+use crate::config::dialect::Dialect;
+use crate::config::keys::{BOOTSTRAP_SERVERS, VOTERS};
+use crate::config::node::NodeConfig;
+use crate::containers::images::Variable;
+use crate::rules::configuration::Place;
+use crate::voters::reach::{is_address, is_own_machine};
+
+/// The voters with which an init container formats a node of a dynamic quorum.
+#[derive(Clone)]
+pub(crate) struct FirstVoters {
+    pub(crate) voters: BTreeMap<i32, Address>,
+    pub(crate) place: Place,
+}
+
+/// A log directory on storage that another container may have too.
+#[derive(Clone)]
+pub(super) struct StoredDirectory {
+    pub(super) storage: String,
+    pub(super) path: String,
+    pub(super) key: &'static str,
+}
+
+/// A container whose keys Kafka accepts.
+#[derive(Clone)]
+pub(crate) struct Member {
+    pub(crate) node: Node,
+    pub(crate) dialect: Dialect,
+    pub(crate) placement: Placement,
+    pub(super) cluster_id: Option<Variable>,
+    pub(super) generates_cluster_id: bool,
+    pub(super) first_voters: Option<FirstVoters>,
+    pub(super) directories: Vec<StoredDirectory>,
+}
+
+/// The address of a controller, and what names it.
+#[derive(Clone, Copy)]
+pub(crate) struct NamedController<'a> {
+    /// The id, unless it is a bootstrap server.
+    pub(crate) id: Option<i32>,
+    pub(crate) address: &'a Address,
+    pub(crate) key: &'static str,
+}
+
+const INITIAL_CONTROLLERS: &str = "--initial-controllers";
+
+impl Member {
+    pub(crate) const fn config(&self) -> &NodeConfig {
+        &self.node.config
+    }
+
+    pub(super) fn cluster_id(&self) -> Option<&str> {
+        Some(self.cluster_id.as_ref()?.value.as_ref()?.trim())
+    }
+
+    pub(crate) fn controllers(&self) -> impl Iterator<Item = NamedController<'_>> {
+        let quorum = &self.config().quorum;
+        let voter = |key| {
+            move |(id, address): (&i32, _)| NamedController {
+                id: Some(*id),
+                address,
+                key,
+            }
+        };
+        let first = self.first_voters.iter().flat_map(|first| &first.voters);
+        let servers = quorum.bootstrap_servers.iter();
+        let servers = servers.map(|address| NamedController {
+            id: None,
+            address,
+            key: BOOTSTRAP_SERVERS,
+        });
+        let voters = quorum.voters.iter().map(voter(VOTERS));
+        voters
+            .chain(first.map(voter(INITIAL_CONTROLLERS)))
+            .chain(servers)
+    }
+
+    /// Returns the place of a key, or of the flag with the first voters.
+    pub(crate) fn place(&self, key: &str) -> Place {
+        match &self.first_voters {
+            Some(first) if key == INITIAL_CONTROLLERS => {
+                (first.place.clone()).in_service(self.node.service.as_ref())
+            }
+            _ => self.node.place(key),
+        }
+    }
+
+    /// Resolves a host in this container.
+    pub(crate) fn find(&self, host: &str, port: Option<u16>, network: &dyn Network) -> Found {
+        if host.is_empty() || is_own_machine(host) || is_address(host) || is_unknown_host(host) {
+            return Found::Outside;
+        }
+        network.find(&self.placement, &host.to_lowercase(), port)
+    }
+
+    pub(crate) fn reach(&self, address: &Address, network: &dyn Network) -> Found {
+        self.find(&address.host, Some(address.port), network)
+    }
+}

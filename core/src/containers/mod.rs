@@ -1,0 +1,32 @@
+//! What compose files and Kubernetes manifests share: nodes in containers.
+//!
+//! ```text
+//! compose | manifests --read--> Instance --its command and image--> keys --> Review
+//!                               Network, Placement --groups--> rules between nodes
+//! ```
+//!
+//! A reader knows one kind of file, and a rule knows none. A fault is something that the platform, the
+//! start script or Kafka refuses. What cannot be resolved is a note.
+
+pub(crate) mod compose;
+mod file;
+pub(crate) mod files;
+mod groups;
+mod hosts;
+pub(crate) mod images;
+pub(crate) mod instance;
+pub(crate) mod judge;
+pub(crate) mod kubernetes;
+mod leniency;
+pub(crate) mod limits;
+pub(crate) mod member;
+mod mounted;
+pub(crate) mod mounts;
+pub(crate) mod network;
+mod reach;
+pub(crate) mod reference;
+mod scalar;
+pub(crate) mod shell;
+pub(crate) mod text;
+mod volumes;
+pub(crate) mod yaml;

@@ -1,0 +1,60 @@
+//! The keys of a `server.properties` that is mounted in a container.
+
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use super::files::Files;
+use super::hosts::known_value;
+use super::mounts::{MountedText, Mounts};
+use super::text::Text;
+use crate::config::entry::Entry;
+use crate::java::properties::load_with_lines;
+use crate::problems::configuration::compose as problem;
+use crate::rules::configuration::{ConfigFinding, Place};
+
+/// Reads the file at a path in the container, unless it comes from a place that cannot be named.
+pub(super) fn entries(
+    mounts: &Mounts,
+    path: &str,
+    named_in: &Place,
+    files: &mut Files<'_>,
+) -> Result<Option<Vec<Entry>>, ConfigFinding> {
+    if let Some(path) = mounts.path_of(path) {
+        let file = files.read(&path, named_in)?;
+        return parse(&file.text, &|line| file.line(line), files).map(Some);
+    }
+    let mounted = mounts.text_of(path);
+    mounted.map(|text| in_manifest(&text, files)).transpose()
+}
+
+pub(super) fn in_manifest(
+    mounted: &MountedText,
+    files: &Files<'_>,
+) -> Result<Vec<Entry>, ConfigFinding> {
+    let place_of = |line: usize| match (mounted.first_line, mounted.place.in_file()) {
+        (Some(first), Some(key)) => {
+            let number = first.saturating_add(line).saturating_sub(1);
+            Place::line(key.path.clone(), number)
+        }
+        _ => mounted.place.clone(),
+    };
+    parse(&mounted.text, &place_of, files)
+}
+
+fn parse(
+    text: &str,
+    place_of: &dyn Fn(usize) -> Place,
+    files: &Files<'_>,
+) -> Result<Vec<Entry>, ConfigFinding> {
+    files.expansion.add(text.len(), &place_of(1))?;
+    let pairs = load_with_lines(text.as_bytes()).map_err(|(line, error)| {
+        ConfigFinding::new(&place_of(line), problem::mounted_file_malformed(&error))
+    })?;
+    let entry = |(line, key, value): (usize, String, String)| {
+        let place = place_of(line);
+        files.expansion.add(0, &place)?;
+        let value = known_value(&key, &Text::of(value), &place, &mut Vec::new());
+        Ok(Entry::at(place, key, value))
+    };
+    pairs.into_iter().map(entry).collect()
+}

@@ -1,0 +1,118 @@
+//! What is mounted in a container.
+
+use alloc::collections::BTreeMap;
+use alloc::rc::Rc;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use zeroize::Zeroizing;
+
+use super::files::resolve;
+use crate::filesystem::{clean, join};
+use crate::rules::configuration::Place;
+
+/// A file whose text stands in a manifest.
+#[derive(Clone)]
+pub(crate) struct MountedText {
+    pub(crate) text: Rc<Zeroizing<String>>,
+    /// The line of its key.
+    pub(crate) place: Place,
+    /// The line in which it begins, if its lines are those of the manifest.
+    pub(crate) first_line: Option<usize>,
+}
+
+/// Where the files of a mount can be read.
+#[derive(Clone, Default)]
+pub(crate) enum Source {
+    #[default]
+    NotKnown,
+    /// The path beside the compose file.
+    Path(String),
+    /// The files by their paths below the mount. The empty path is the mount itself.
+    Texts(BTreeMap<String, MountedText>),
+}
+
+#[derive(Clone, Default)]
+pub(crate) struct Mount {
+    pub(crate) source: Source,
+    /// A name for the storage, which is the same in each container that has it.
+    pub(crate) storage: Option<String>,
+    /// True if its content outlasts the container, or the pod.
+    pub(crate) lasts: bool,
+    /// True for a volume of Docker, which gets its owner from the image.
+    pub(crate) is_volume_of_docker: bool,
+}
+
+/// The mounts of a container.
+#[derive(Clone, Default)]
+pub(crate) struct Mounts {
+    /// The mounts by their paths in the container.
+    by_target: BTreeMap<String, Mount>,
+    /// True if there may be more.
+    pub(crate) has_others: bool,
+}
+
+impl Mounts {
+    pub(crate) fn add(&mut self, target: &str, mount: Mount) {
+        self.by_target.insert(clean(target), mount);
+    }
+
+    /// Returns the paths on which something is mounted. Of known files, it has each by itself.
+    pub(super) fn targets(&self) -> Vec<String> {
+        let mut targets = Vec::new();
+        for (target, mount) in &self.by_target {
+            match &mount.source {
+                Source::Texts(texts) => {
+                    targets.extend(texts.keys().map(|below| clean(&join(target, below))));
+                }
+                Source::NotKnown | Source::Path(_) => targets.push(target.clone()),
+            }
+        }
+        targets
+    }
+
+    /// Returns whether a mounted file has the name of a node's configuration.
+    pub(crate) fn has_server_properties(&self) -> bool {
+        let mut targets = self.targets().into_iter();
+        targets.any(|path| path.ends_with("/server.properties") && path.contains("kafka"))
+    }
+
+    /// Returns the paths of the mounts of a kind.
+    pub(super) fn targets_of(&self, is_meant: fn(&Mount) -> bool) -> Vec<String> {
+        let meant = self.by_target.iter().filter(|(_, mount)| is_meant(mount));
+        meant.map(|(target, _)| target.clone()).collect()
+    }
+
+    /// Returns the mount that has a path, and the path below it. The innermost one counts.
+    fn find(&self, path: &str) -> Option<(&Mount, String)> {
+        let path = clean(path);
+        self.by_target.iter().rev().find_map(|(target, mount)| {
+            let below = path.strip_prefix(target.as_str())?;
+            let is_below = below.is_empty() || below.starts_with('/');
+            is_below.then(|| (mount, below.trim_start_matches('/').into()))
+        })
+    }
+
+    /// Returns the path beside the compose file of a file in the container.
+    pub(super) fn path_of(&self, path: &str) -> Option<String> {
+        let (mount, below) = self.find(path)?;
+        match &mount.source {
+            Source::Path(source) => Some(resolve(source, &below)),
+            Source::NotKnown | Source::Texts(_) => None,
+        }
+    }
+
+    pub(crate) fn text_of(&self, path: &str) -> Option<MountedText> {
+        let (mount, below) = self.find(path)?;
+        match &mount.source {
+            Source::Texts(texts) => texts.get(&below).cloned(),
+            Source::NotKnown | Source::Path(_) => None,
+        }
+    }
+
+    /// Returns a name for the directory at a path, which is the same in each container that has it.
+    pub(crate) fn storage_of(&self, path: &str) -> Option<String> {
+        let (mount, below) = self.find(path)?;
+        Some(clean(&join(mount.storage.as_ref()?, &below)))
+    }
+}

@@ -1,0 +1,69 @@
+//! The family and the release of Kafka that the name of an image stands for.
+
+use super::text::UNKNOWN;
+use crate::config::dialect::Dialect;
+use crate::config::release::parse_version;
+use crate::containers::images::Image;
+
+const NATIVE: &str = "apache/kafka-native";
+
+/// The ends of the names. Only Confluent's are known without their owner.
+const REPOSITORIES: [(&str, Image); 9] = [
+    ("apache/kafka", Image::Apache),
+    (NATIVE, Image::Apache),
+    ("bitnami/kafka", Image::Bitnami),
+    ("bitnamilegacy/kafka", Image::Bitnami),
+    ("bitnamisecure/kafka", Image::Bitnami),
+    ("confluent-local", Image::ConfluentLocal),
+    ("cp-enterprise-kafka", Image::ConfluentServer),
+    ("cp-kafka", Image::Confluent),
+    ("cp-server", Image::ConfluentServer),
+];
+
+/// What the tag of an image says.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Release {
+    Known(Dialect),
+    /// A version that is older or newer than the known ones.
+    Other,
+    /// `latest`, a digest, a major version alone, or a variable without a value.
+    NotNamed,
+}
+
+/// An image whose start script is known.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) struct Reference {
+    pub(crate) image: Image,
+    pub(crate) release: Release,
+    /// True for `apache/kafka-native`, which has the same script but other directories.
+    pub(crate) is_native: bool,
+}
+
+impl Reference {
+    /// Parses `[REGISTRY/]REPOSITORY[:TAG][@DIGEST]`. Each registry is taken for a mirror.
+    pub(crate) fn parse(text: &str) -> Option<Self> {
+        let name = text.split_once('@').map_or(text, |(name, _)| name);
+        let tagged = name.rsplit_once(':').filter(|(_, tag)| !tag.contains('/'));
+        let (repository, tag) = tagged.unwrap_or((name, ""));
+        let (known, image) = REPOSITORIES.into_iter().find(|(known, _)| {
+            let registry = repository.strip_suffix(known);
+            registry.is_some_and(|before| before.is_empty() || before.ends_with(['/', UNKNOWN]))
+        })?;
+        let mut numbers = tag.split(['.', '-']).map(str::parse::<u16>);
+        let has_version = matches!((numbers.next(), numbers.next()), (Some(Ok(_)), Some(Ok(_))));
+        // Confluent's 3.x and 4.x are much older than Kafka's.
+        let is_of_confluent = !matches!(image, Image::Apache | Image::Bitnami);
+        let release = match parse_version(tag, "") {
+            Ok(dialect) if is_of_confluent == tag.starts_with(['7', '8']) => {
+                Release::Known(dialect)
+            }
+            _ if has_version => Release::Other,
+            _ => Release::NotNamed,
+        };
+        Some(Self {
+            image,
+            release,
+            is_native: known == NATIVE,
+        })
+    }
+}

@@ -1,0 +1,375 @@
+//! YAML as a tree with line numbers, in which aliases and merge keys are resolved. It is the
+//! YAML of Go's library, which takes some text that the specification refuses.
+
+use alloc::collections::BTreeMap;
+use alloc::rc::Rc;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use granit_parser::{ErrorKind, Event, Parser, ScalarStyle, ScanError, StrInput, Tag};
+use zeroize::Zeroizing;
+
+use super::file::File;
+use super::leniency::{first_error, is_alias_across_documents, mend};
+use super::limits::{Expansion, MOST_DEPTH, VALUE_BYTES, check_depth};
+use super::scalar;
+use crate::problems::configuration::{Words, compose as problem, deployment};
+use crate::rules::configuration::{ConfigFinding, Place};
+
+const MERGE_KEY: &str = "<<";
+
+/// The subject of the message about a depth.
+const YAML: Words = Words("the YAML");
+
+/// The maximum size of the text that is read again to mend one file.
+const MOST_REREAD_BYTES: usize = 8 << 20;
+
+/// A value. A copy shares the content.
+#[derive(Clone)]
+pub(crate) struct Yaml {
+    /// The line of the value's key, or else the line in which the value begins.
+    pub(crate) place: Place,
+    /// True for `!reset` and `!override`, which discard what an earlier file has in this place.
+    pub(crate) replaces: bool,
+    /// True for a text that is written as a number or a boolean.
+    pub(crate) is_typed: bool,
+    /// True for a scalar without quotes.
+    pub(crate) is_plain: bool,
+    /// The first line of a scalar after `|`, whose lines are those of the file.
+    pub(crate) first_line: Option<usize>,
+    content: Rc<Content>,
+    /// The size with all aliases expanded.
+    bytes: usize,
+    /// The number of collections around the innermost value.
+    depth: usize,
+}
+
+enum Content {
+    Null,
+    Text(Zeroizing<String>),
+    List(Vec<Yaml>),
+    Map(BTreeMap<Rc<str>, Yaml>),
+}
+
+impl Yaml {
+    fn new(place: Place, content: Content) -> Self {
+        let mut value = Self {
+            place,
+            replaces: false,
+            is_typed: false,
+            is_plain: false,
+            first_line: None,
+            content: Rc::new(content),
+            bytes: VALUE_BYTES,
+            depth: 0,
+        };
+        let (mut bytes, mut depth) = (value.text().map_or(0, str::len), 0);
+        let items = value.items().iter().map(|item| ("", item));
+        for (key, inner) in items.chain(value.pairs()) {
+            bytes = bytes.saturating_add(key.len()).saturating_add(inner.bytes);
+            depth = inner.depth.saturating_add(1).max(depth);
+        }
+        value.bytes = value.bytes.saturating_add(bytes);
+        value.depth = depth;
+        value
+    }
+
+    pub(crate) const fn bytes(&self) -> usize {
+        self.bytes
+    }
+
+    pub(crate) fn is_null(&self) -> bool {
+        matches!(*self.content, Content::Null)
+    }
+
+    /// Returns whether the value is `!reset`, which removes its key.
+    pub(crate) fn is_reset(&self) -> bool {
+        self.replaces && self.is_null()
+    }
+
+    pub(crate) fn is_map(&self) -> bool {
+        matches!(*self.content, Content::Map(_))
+    }
+
+    pub(crate) fn is_list(&self) -> bool {
+        matches!(*self.content, Content::List(_))
+    }
+
+    pub(crate) fn text(&self) -> Option<&str> {
+        match &*self.content {
+            Content::Text(text) => Some(text),
+            _ => None,
+        }
+    }
+
+    /// Returns the items of a list. Other values have none.
+    pub(crate) fn items(&self) -> &[Self] {
+        match &*self.content {
+            Content::List(items) => items,
+            _ => &[],
+        }
+    }
+
+    /// Returns the items of a list, or else a text or a map as the only item.
+    pub(crate) fn one_or_more(&self) -> &[Self] {
+        match &*self.content {
+            Content::Null | Content::List(_) => self.items(),
+            Content::Text(_) | Content::Map(_) => core::slice::from_ref(self),
+        }
+    }
+
+    /// Returns the keys and values of a map. Other values have none.
+    pub(crate) fn pairs(&self) -> impl Iterator<Item = (&str, &Self)> {
+        let pairs = self.map().into_iter().flatten();
+        pairs.map(|(key, value)| (&**key, value))
+    }
+
+    pub(crate) fn get(&self, key: &str) -> Option<&Self> {
+        self.map()?.get(key)
+    }
+
+    /// Returns the value at the end of a chain of keys, unless it is null.
+    pub(crate) fn at(&self, keys: &[&str]) -> Option<&Self> {
+        let value = keys.iter().try_fold(self, |value, key| value.get(key))?;
+        (!value.is_null()).then_some(value)
+    }
+
+    pub(crate) fn text_at(&self, keys: &[&str]) -> Option<&str> {
+        self.at(keys)?.text()
+    }
+
+    pub(crate) fn items_at(&self, keys: &[&str]) -> &[Self] {
+        self.at(keys).map_or(&[], Self::items)
+    }
+
+    fn map(&self) -> Option<&BTreeMap<Rc<str>, Self>> {
+        match &*self.content {
+            Content::Map(map) => Some(map),
+            _ => None,
+        }
+    }
+}
+
+/// What a key means that a map has twice.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum RepeatedKeys {
+    /// As in Compose.
+    AreRefused,
+    /// As in `kubectl`.
+    LastCounts,
+}
+
+/// Parses all documents of a file.
+pub(crate) fn parse(
+    file: &File,
+    expansion: &Expansion,
+    repeated_keys: RepeatedKeys,
+) -> Result<Vec<Yaml>, ConfigFinding> {
+    read_all(file, expansion, repeated_keys).map_err(|refused| {
+        // Real YAML may have these signs too, so they count only if the file is none.
+        let line = file
+            .text
+            .lines()
+            .nth(refused.place().number().saturating_sub(1));
+        let mut signs = ["{{ ", "{{-", "{% ", "{%-"].into_iter();
+        if line.is_some_and(|line| line.contains("{{")) || signs.any(|it| file.text.contains(it)) {
+            return ConfigFinding::new(&file.whole(), deployment::template());
+        }
+        refused
+    })
+}
+
+fn read_all(
+    file: &File,
+    expansion: &Expansion,
+    repeated_keys: RepeatedKeys,
+) -> Result<Vec<Yaml>, ConfigFinding> {
+    let mut reader = Reader::new(&file.text, file, expansion, repeated_keys);
+    let documents = reader.documents();
+    let Some(mut text) = reader.mended else {
+        return documents;
+    };
+    let mut reread = 0_usize;
+    while let Some(error) = first_error(&text)
+        && let Some(next) = mend(&text, &error)
+    {
+        reread = reread.saturating_add(text.len());
+        if reread > MOST_REREAD_BYTES {
+            let place = file.line(error.marker().line());
+            return Err(ConfigFinding::new(&place, problem::often_not_yaml()));
+        }
+        text = next;
+    }
+    Reader::new(&text, file, expansion, repeated_keys).documents()
+}
+
+struct Reader<'a> {
+    parser: Parser<'a, StrInput<'a>>,
+    text: &'a str,
+    /// The text without the error that has ended the reading, if that is none for Go.
+    mended: Option<Zeroizing<String>>,
+    anchors: BTreeMap<usize, Yaml>,
+    /// The line of the latest event.
+    place: Place,
+    file: &'a File,
+    expansion: &'a Expansion,
+    repeated_keys: RepeatedKeys,
+}
+
+impl<'a> Reader<'a> {
+    fn new(
+        text: &'a str,
+        file: &'a File,
+        expansion: &'a Expansion,
+        repeated_keys: RepeatedKeys,
+    ) -> Self {
+        Self {
+            parser: Parser::new_from_str(text),
+            text,
+            mended: None,
+            anchors: BTreeMap::new(),
+            place: file.whole(),
+            file,
+            expansion,
+            repeated_keys,
+        }
+    }
+
+    fn documents(&mut self) -> Result<Vec<Yaml>, ConfigFinding> {
+        let mut documents = Vec::new();
+        loop {
+            match self.event()? {
+                Event::StreamEnd { .. } => return Ok(documents),
+                Event::StreamStart { .. }
+                | Event::DocumentStart { .. }
+                | Event::DocumentEnd { .. } => {}
+                event => documents.push(self.value(event, 0)?),
+            }
+        }
+    }
+
+    fn event(&mut self) -> Result<Event<'a>, ConfigFinding> {
+        let next = self.parser.next();
+        let next = next.ok_or_else(|| ConfigFinding::new(&self.place, problem::yaml_cut()))?;
+        let (event, span) = next.map_err(|error| self.malformed(&error))?;
+        self.place = self.file.line(span.start.line());
+        Ok(event)
+    }
+
+    fn malformed(&mut self, error: &ScanError) -> ConfigFinding {
+        self.mended = mend(self.text, error);
+        let problem = match error.kind() {
+            ErrorKind::UnknownAnchor if is_alias_across_documents(self.text, error) => {
+                problem::alias_across_documents()
+            }
+            ErrorKind::RecursionLimitExceeded => problem::too_deep(YAML, MOST_DEPTH),
+            _ => problem::not_yaml(&error.info()),
+        };
+        ConfigFinding::new(&self.file.line(error.marker().line()), problem)
+    }
+
+    /// Reads the value that begins with `event`, inside `depth` collections.
+    fn value(&mut self, event: Event<'a>, depth: usize) -> Result<Yaml, ConfigFinding> {
+        let place = self.place.clone();
+        check_depth(depth, &place, YAML)?;
+        self.expansion.add(0, &place)?;
+        let inner = depth.saturating_add(1);
+        let (mut is_typed, mut has_no_quotes, mut first_line) = (false, false, None);
+        let (content, anchor, tag) = match event {
+            Event::Alias { anchor_id, .. } => return self.alias(anchor_id, depth),
+            Event::Scalar {
+                value,
+                style,
+                anchor_id,
+                tag,
+                ..
+            } => {
+                has_no_quotes = is_plain(style, tag.as_deref());
+                is_typed = has_no_quotes && scalar::is_typed(&value);
+                first_line = matches!(style, ScalarStyle::Literal { .. }).then(|| place.number());
+                (typed(&value, style, tag.as_deref()), anchor_id, tag)
+            }
+            Event::SequenceStart { anchor_id, tag, .. } => (self.list(inner)?, anchor_id, tag),
+            Event::MappingStart { anchor_id, tag, .. } => (self.map(inner)?, anchor_id, tag),
+            _ => return Err(ConfigFinding::new(&place, problem::value_missing())),
+        };
+        let tag = tag.as_deref().map(Tag::suffix);
+        let is_reset = tag == Some("reset");
+        let mut value = Yaml::new(place, if is_reset { Content::Null } else { content });
+        value.replaces = is_reset || tag == Some("override");
+        value.is_typed = is_typed && !is_reset;
+        value.is_plain = has_no_quotes;
+        value.first_line = first_line;
+        if anchor != 0 {
+            self.anchors.insert(anchor, value.clone());
+        }
+        Ok(value)
+    }
+
+    fn alias(&self, anchor: usize, depth: usize) -> Result<Yaml, ConfigFinding> {
+        let value = self.anchors.get(&anchor);
+        let value =
+            value.ok_or_else(|| ConfigFinding::new(&self.place, problem::alias_in_anchor()))?;
+        check_depth(depth.saturating_add(value.depth), &self.place, YAML)?;
+        self.expansion.add(value.bytes, &self.place)?;
+        Ok(value.clone())
+    }
+
+    fn list(&mut self, depth: usize) -> Result<Content, ConfigFinding> {
+        let mut items = Vec::new();
+        loop {
+            match self.event()? {
+                Event::SequenceEnd { .. } => return Ok(Content::List(items)),
+                event => items.push(self.value(event, depth)?),
+            }
+        }
+    }
+
+    fn map(&mut self, depth: usize) -> Result<Content, ConfigFinding> {
+        let mut map = BTreeMap::<Rc<str>, Yaml>::new();
+        loop {
+            let event = self.event()?;
+            if matches!(event, Event::MappingEnd { .. }) {
+                break;
+            }
+            let place = self.place.clone();
+            let key = self.value(event, depth)?;
+            let key = key.text();
+            let key = key.ok_or_else(|| ConfigFinding::new(&place, problem::key_not_text()))?;
+            let event = self.event()?;
+            let mut value = self.value(event, depth)?;
+            value.place = place.clone();
+            let is_repeated = map.insert(key.into(), value).is_some();
+            if is_repeated && self.repeated_keys == RepeatedKeys::AreRefused {
+                return Err(ConfigFinding::new(&place, problem::key_repeated(key)));
+            }
+        }
+        // The map's own keys count before merged ones, and an earlier map before a later one.
+        let merged = map.remove(MERGE_KEY);
+        if let Some(merged) = &merged
+            && (merged.is_null() || !merged.one_or_more().iter().all(Yaml::is_map))
+        {
+            return Err(ConfigFinding::new(&merged.place, problem::merge_not_map()));
+        }
+        let others = merged.iter().flat_map(Yaml::one_or_more);
+        for (key, value) in others.filter_map(Yaml::map).flatten() {
+            map.entry(Rc::clone(key)).or_insert_with(|| value.clone());
+        }
+        Ok(Content::Map(map))
+    }
+}
+
+/// Returns whether the text of a scalar decides its type.
+fn is_plain(style: ScalarStyle, tag: Option<&Tag>) -> bool {
+    matches!(style, ScalarStyle::Plain { .. })
+        && tag.is_none_or(|tag| tag.is_yaml_core_schema() && !tag.is_yaml_core_schema_tag("str"))
+}
+
+fn typed(text: &str, style: ScalarStyle, tag: Option<&Tag>) -> Content {
+    let text = if is_plain(style, tag) {
+        scalar::plain(text)
+    } else {
+        Some(text.into())
+    };
+    text.map_or(Content::Null, |text| Content::Text(Zeroizing::new(text)))
+}
