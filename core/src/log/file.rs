@@ -79,7 +79,7 @@ impl Scan<'_> {
                     report.tally.log = recognise(path, listed, window, log, purpose)?;
                 }
                 let expects_metadata = log == Log::Metadata || purpose == Purpose::Verify;
-                let reading = Reading {
+                let reading = FileScan {
                     checks_values: expects_metadata && report.tally.log == Log::Metadata,
                     sink,
                     report: &mut report,
@@ -124,8 +124,8 @@ impl Scan<'_> {
     }
 }
 
-/// The reading of a segment or a snapshot.
-struct Reading<'a, 'r> {
+/// The scan of a segment or a snapshot.
+struct FileScan<'a, 'r> {
     sink: &'a mut dyn Sink,
     report: &'a mut Report<'r>,
     /// True if the values have to be metadata. Users may write anything to a topic, so the content
@@ -138,7 +138,7 @@ struct Reading<'a, 'r> {
     printed: Printed,
 }
 
-impl Reading<'_, '_> {
+impl FileScan<'_, '_> {
     fn read(mut self, window: &mut Window<'_>, kind: FileKind) -> Result<(), Fault> {
         let first_offset = self.first_offset(kind);
         self.sink.event(Event::Log(first_offset), self.report);
@@ -204,13 +204,13 @@ impl Reading<'_, '_> {
     }
 }
 
-impl Copying for Reading<'_, '_> {
+impl Copying for FileScan<'_, '_> {
     fn printed(&mut self) -> &mut Printed {
         &mut self.printed
     }
 }
 
-impl Visitor for Reading<'_, '_> {
+impl Visitor for FileScan<'_, '_> {
     fn batch(&mut self, batch: &Batch) {
         let (first, last) = (batch.header.base_offset, batch.header.last_offset());
         self.report.tally.batch(first, last);

@@ -43,7 +43,7 @@ use crate::remedy::Work;
 pub use crate::remedy::{FindingId, InvalidFindingId};
 pub(crate) use error::RepairError;
 pub(crate) use folder::Folder;
-pub use report::{Deed, DeedKind, Outcome, Report};
+pub use report::{Outcome, RepairStep, RepairStepKind, Report};
 pub(crate) use restoring::{Pending, Stopped};
 
 /// One call of `repair`.

@@ -30,7 +30,7 @@ pub struct Report {
     /// True if this run may have changed a disk.
     pub changed: bool,
     /// All that the repair does, in its order. A run that has failed may have done only some.
-    pub steps: Vec<Deed>,
+    pub steps: Vec<RepairStep>,
     /// The lines for `sh` that undo all steps, in their order. A copy needs none.
     pub undo: Vec<String>,
     /// Why the run was refused, or has failed.
@@ -57,9 +57,9 @@ pub enum Outcome {
 /// One step of a repair.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[non_exhaustive]
-pub struct Deed {
+pub struct RepairStep {
     /// What happens.
-    pub action: DeedKind,
+    pub action: RepairStepKind,
     /// The entry that it happens to.
     pub path: String,
     /// The new path, or that of the copy.
@@ -69,7 +69,7 @@ pub struct Deed {
 /// What a step does.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
-pub enum DeedKind {
+pub enum RepairStepKind {
     /// It copies a file or a directory. A gzipped segment is unpacked.
     Copy,
     /// It renames an entry.
@@ -111,8 +111,8 @@ impl Report {
         let disk = |number: usize| paths.get(number).map_or("", String::as_str);
         self.result = result;
         for spot in &work.copies {
-            self.steps.push(Deed {
-                action: DeedKind::Copy,
+            self.steps.push(RepairStep {
+                action: RepairStepKind::Copy,
                 path: spot.path(paths),
                 to: Some(join_all(disk(spot.disk), &attempt.copied(spot))),
             });
@@ -120,7 +120,7 @@ impl Report {
         for (number, change) in work.changes().enumerate() {
             let (disk, path) = (disk(change.spot.disk), change.spot.path(paths));
             let undone = join_all(disk, &attempt.file(&format!("undone-{number}")));
-            let step = |action, path, to| Deed { action, path, to };
+            let step = |action, path, to| RepairStep { action, path, to };
             let (undo, step) = match &change.edit {
                 // Into the directory: if the node has created the entry anew, `mv` would move the
                 // old one into that.
@@ -132,13 +132,13 @@ impl Report {
                         .rsplit_once('/')
                         .map(|(it, _)| join(disk, it));
                     let undo = move_command(&to, holder.as_deref().unwrap_or(disk));
-                    (undo, step(DeedKind::Move, path, Some(to)))
+                    (undo, step(RepairStepKind::Move, path, Some(to)))
                 }
                 Edit::Rename(name) => {
                     let to = join(disk, name);
                     (
                         move_command(&to, &path),
-                        step(DeedKind::Move, path, Some(to)),
+                        step(RepairStepKind::Move, path, Some(to)),
                     )
                 }
                 Edit::Return {
@@ -149,19 +149,19 @@ impl Report {
                     let from = from.path(paths);
                     (
                         move_command(&path, &from),
-                        step(DeedKind::Move, from, Some(path)),
+                        step(RepairStepKind::Move, from, Some(path)),
                     )
                 }
                 Edit::Return { from, .. } => (
                     move_command(&path, &undone),
-                    step(DeedKind::Copy, from.path(paths), Some(path)),
+                    step(RepairStepKind::Copy, from.path(paths), Some(path)),
                 ),
                 Edit::Write(_)
                 | Edit::AddDirectory { .. }
                 | Edit::Salvage(_)
                 | Edit::Restore(_) => (
                     move_command(&path, &undone),
-                    step(DeedKind::Write, path, None),
+                    step(RepairStepKind::Write, path, None),
                 ),
             };
             self.undo.extend(undo);

@@ -70,10 +70,13 @@ pub struct Restore {
     pub(crate) of_source: Option<Holdings>,
 }
 
+/// For programs of commit e6c78285.
+pub use FileProgress as Reading;
+
 /// How far a restore has come with a file.
 #[derive(Debug, Clone, Copy)]
 #[non_exhaustive]
-pub struct Reading<'a> {
+pub struct FileProgress<'a> {
     /// The file, of the source or of the result.
     pub path: &'a str,
     /// The number of bytes so far.
@@ -93,7 +96,7 @@ pub fn run(
     options: &RunOptions,
     platform: &mut dyn Platform,
     tell: &mut dyn FnMut(Event<'_>),
-    progress: &dyn Fn(Reading<'_>),
+    progress: &dyn Fn(FileProgress<'_>),
 ) -> Result<Report, Box<FailedRun>> {
     let mut request = request.restoring();
     // A start script may repeat the command when the source is long gone (INV-5).

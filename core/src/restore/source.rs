@@ -9,7 +9,7 @@ use sha2::{Digest as _, Sha256};
 
 use super::error::RestoreRefusal;
 use super::segment::{self, Purpose, Segment};
-use super::{Reading, Restore, answers};
+use super::{FileProgress, Restore, answers};
 use crate::features::{Feature, MetadataVersion};
 use crate::filesystem::{
     Directory, ErrorKind, Fault, Filesystem, Opened, Operation, ReadFile, in_blocks, join,
@@ -52,12 +52,12 @@ pub(super) struct Copied {
 
 /// An output that passes on only the progress. The rules report what a replay finds.
 pub(super) struct Watched<'a> {
-    progress: &'a dyn Fn(Reading<'_>),
+    progress: &'a dyn Fn(FileProgress<'_>),
     text: String,
 }
 
 impl<'a> Watched<'a> {
-    pub(super) fn new(progress: &'a dyn Fn(Reading<'_>)) -> Self {
+    pub(super) fn new(progress: &'a dyn Fn(FileProgress<'_>)) -> Self {
         let text = String::new();
         Self { progress, text }
     }
@@ -77,7 +77,7 @@ impl Output for Watched<'_> {
     fn diagnosis(&mut self, _: &Diagnosis) {}
 
     fn progress(&mut self, path: &str, position: u64, size: u64) {
-        (self.progress)(Reading {
+        (self.progress)(FileProgress {
             path,
             position,
             size,
@@ -100,7 +100,7 @@ pub(super) fn read(
     request: &mut Request,
     restore: &Restore,
     filesystem: &dyn Filesystem,
-    progress: &dyn Fn(Reading<'_>),
+    progress: &dyn Fn(FileProgress<'_>),
 ) -> Result<RestoredLog, RestoreRefusal> {
     let (path, output) = (&restore.source, &mut Watched::new(progress));
     check_request(request, path, filesystem)?;

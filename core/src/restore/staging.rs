@@ -9,7 +9,7 @@ use sha2::{Digest as _, Sha256};
 
 use super::error::RestoreRefusal;
 use super::source::{Copied, RestoredLog, Watched, files};
-use super::{Reading, Restore, notes};
+use super::{FileProgress, Restore, notes};
 use crate::filesystem::{Filesystem, Readers, fill, join};
 use crate::format::{FormatError, PlannedFile, Remark, Report, Request, Restoration};
 use crate::ids::Uuid;
@@ -34,7 +34,7 @@ pub(super) struct Staging<'a> {
     /// A refusal counts only if the run comes to the metadata log directory.
     log: Result<RestoredLog, RestoreRefusal>,
     is_staged: bool,
-    progress: &'a dyn Fn(Reading<'_>),
+    progress: &'a dyn Fn(FileProgress<'_>),
 }
 
 impl<'a> Staging<'a> {
@@ -42,7 +42,7 @@ impl<'a> Staging<'a> {
         request: &'a Request,
         restore: &'a Restore,
         log: Result<RestoredLog, RestoreRefusal>,
-        progress: &'a dyn Fn(Reading<'_>),
+        progress: &'a dyn Fn(FileProgress<'_>),
     ) -> Self {
         Self {
             request,

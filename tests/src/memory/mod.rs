@@ -55,7 +55,7 @@ pub struct MemoryFilesystem {
 }
 
 /// A change that another process makes in the file system.
-pub(crate) type Deed = fn(&MemoryFilesystem);
+pub(crate) type Interference = fn(&MemoryFilesystem);
 
 /// A process that has handles on the file system.
 pub(crate) type Process = u8;

@@ -8,7 +8,7 @@ use super::image::{Body, Image, Inode, ROOT};
 use super::injection::{Injection, crashed};
 use super::pending::{Change, Edit, Pending};
 use super::walk::check_name;
-use super::{Deed, Process};
+use super::{Interference, Process};
 
 #[derive(Debug, Clone)]
 pub(super) struct State {
@@ -31,7 +31,7 @@ pub(super) struct State {
     pub(super) injections: Vec<(usize, Injection)>,
     /// A change that another process makes right before the next operation of this
     /// kind.
-    pub(super) meanwhile: Option<(Operation, Deed)>,
+    pub(super) meanwhile: Option<(Operation, Interference)>,
     pub(super) operations: Vec<String>,
     pub(super) steps: Vec<String>,
     has_crashed: bool,

@@ -7,7 +7,7 @@ use clap::{ArgMatches, Args, Command, FromArgMatches as _, value_parser};
 use krabka_format_core::features::MetadataVersion;
 use krabka_format_core::format::Event;
 use krabka_format_core::quorum::read_only_survivor;
-use krabka_format_core::restore::{self, Reading, Restore, Survivor};
+use krabka_format_core::restore::{self, FileProgress, Restore, Survivor};
 use krabka_format_core::shown::Shown;
 
 use super::format::{self, FormatInvocation};
@@ -136,7 +136,7 @@ pub(crate) fn run(
             console.borrow_mut().show_progress("");
         }
     };
-    let progress = |reading: Reading<'_>| {
+    let progress = |reading: FileProgress<'_>| {
         let percent = reading
             .position
             .saturating_mul(100)

@@ -2,7 +2,7 @@
 
 use krabka_format_core::Code;
 use krabka_format_core::config::{
-    ConfigFinding, Dialect, Entry, Masked, NodeConfig, Place, Reading, Refusal, Review,
+    ConfigFinding, Dialect, Entry, Masked, NodeConfig, ParsedConfig, Place, Refusal, Review,
     ServerProperties, Sources,
 };
 use krabka_format_core::filesystem::{ErrorKind, Fault};
@@ -95,9 +95,9 @@ pub(super) fn given<'a>(call: &'a Call<'_>, dialect: Dialect) -> Result<Given<'a
 }
 
 /// Reads the node's configuration, and prints the notes on it.
-pub(super) fn config(call: &mut Call<'_>, dialect: Dialect) -> Result<Reading, Refusal> {
+pub(super) fn config(call: &mut Call<'_>, dialect: Dialect) -> Result<ParsedConfig, Refusal> {
     let given = given(call, dialect)?;
-    let reading = Reading::of(&given.file);
+    let reading = ParsedConfig::of(&given.file);
     let notes = given.into_notes();
     call.console.print_all(&notes);
     Ok(reading)
@@ -110,7 +110,7 @@ pub(super) fn reviewed(
     dialect: Dialect,
 ) -> Result<(NodeConfig, Review), Refusal> {
     let given = given(call, dialect)?;
-    match Reading::of(&given.file).config {
+    match ParsedConfig::of(&given.file).config {
         Ok(config) => {
             let mut review = Review::of(given.file, &surroundings::of_this_machine(call));
             review.findings.extend(given.notes);
@@ -125,7 +125,7 @@ pub(super) fn reviewed(
 }
 
 /// Prints a note for each value that Kafka refuses.
-pub(super) fn note_refused_values(call: &mut Call<'_>, reading: &Reading) {
+pub(super) fn note_refused_values(call: &mut Call<'_>, reading: &ParsedConfig) {
     for note in &reading.value_notes {
         call.console.print(&line(note));
     }

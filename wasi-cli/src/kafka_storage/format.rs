@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
 use krabka_format_core::config::{
-    Chosen, Dialect, FormatCommand, FormatFlags, NodeConfig, QuorumFlag, Reading, Refusal,
+    Chosen, Dialect, FormatCommand, FormatFlags, NodeConfig, ParsedConfig, QuorumFlag, Refusal,
 };
 use krabka_format_core::format::{self, FormatError, Remark, Report, Request, RunOptions};
 use krabka_format_core::log_directories::DirectoryState;
@@ -93,7 +93,11 @@ fn limit(arguments: &Arguments, options: &mut RunOptions) -> Result<(), Refusal>
 }
 
 /// Accepts a restart, if the refusal does not hold for it.
-fn waive(command: &FormatCommand<'_>, refusal: &Refusal, reading: &Reading) -> Option<Accepted> {
+fn waive(
+    command: &FormatCommand<'_>,
+    refusal: &Refusal,
+    reading: &ParsedConfig,
+) -> Option<Accepted> {
     let settings = command.despite(refusal, reading.storage.as_ref()?)?;
     let prepared = Prepared {
         request: settings.check().ok()?,

@@ -2,7 +2,7 @@
 
 use krabka_format_core::Code;
 use krabka_format_core::format::Failure;
-use krabka_format_core::repair::{Deed, DeedKind, Outcome, Report};
+use krabka_format_core::repair::{Outcome, RepairStep, RepairStepKind, Report};
 use krabka_format_core::shown::Shown;
 
 use super::Line;
@@ -41,25 +41,25 @@ pub(crate) fn unrepaired(report: &Report, failure: &Failure) -> String {
     }
 }
 
-fn planned(step: &Deed) -> String {
+fn planned(step: &RepairStep) -> String {
     let verb = match step.action {
-        DeedKind::Copy => "Would copy",
-        DeedKind::Move => "Would move",
-        DeedKind::Write => "Would write",
+        RepairStepKind::Copy => "Would copy",
+        RepairStepKind::Move => "Would move",
+        RepairStepKind::Write => "Would write",
     };
     sentence(verb, step)
 }
 
-fn done(step: &Deed) -> String {
+fn done(step: &RepairStep) -> String {
     let verb = match step.action {
-        DeedKind::Copy => "Copied",
-        DeedKind::Move => "Moved",
-        DeedKind::Write => "Wrote",
+        RepairStepKind::Copy => "Copied",
+        RepairStepKind::Move => "Moved",
+        RepairStepKind::Write => "Wrote",
     };
     sentence(verb, step)
 }
 
-fn sentence(verb: &str, step: &Deed) -> String {
+fn sentence(verb: &str, step: &RepairStep) -> String {
     match &step.to {
         Some(to) => format!("{verb} {} to {}", Shown(&step.path), Shown(to)),
         None => format!("{verb} {}", Shown(&step.path)),

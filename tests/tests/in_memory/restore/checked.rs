@@ -20,7 +20,7 @@ fn refusal(segment: usize, change: fn(&mut [u8])) -> String {
     let typed = invocation(&TWO_DIRECTORIES.arguments());
     let prepared = prepare(&typed, Vec::new(), platform).unwrap();
     let is_changed = Cell::new(false);
-    let meddle = |reading: restore::Reading<'_>| {
+    let meddle = |reading: restore::FileProgress<'_>| {
         if reading.path.starts_with("/d1/") && !is_changed.replace(true) {
             let files = log_of(&disk).into_keys();
             let mut segments = files.filter(|path| path.rsplit('.').next() == Some("log"));

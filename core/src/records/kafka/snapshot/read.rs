@@ -25,7 +25,7 @@ pub(super) enum Kept {
 
 /// Reads the batches of a snapshot, and the position of each.
 pub(super) fn read(mut bytes: &[u8], kept: Kept) -> Result<(Snapshot, Vec<u64>), SnapshotError> {
-    let mut reading = Reading {
+    let mut builder = SnapshotBuilder {
         snapshot: Snapshot {
             epoch: 0,
             batches: Vec::new(),
@@ -40,17 +40,17 @@ pub(super) fn read(mut bytes: &[u8], kept: Kept) -> Result<(Snapshot, Vec<u64>),
         ..Expected::new(Some(0), Log::Metadata)
     };
     // Reading from memory cannot fail.
-    let result = log::read(&mut window, expected, &mut reading);
-    match reading.error {
+    let result = log::read(&mut window, expected, &mut builder);
+    match builder.error {
         None if result.is_ok() => {
-            reading.snapshot.check_ends()?;
-            Ok((reading.snapshot, reading.positions))
+            builder.snapshot.check_ends()?;
+            Ok((builder.snapshot, builder.positions))
         }
         error => Err(error.unwrap_or(SnapshotError::NoFooter)),
     }
 }
 
-struct Reading {
+struct SnapshotBuilder {
     snapshot: Snapshot,
     positions: Vec<u64>,
     kept: Kept,
@@ -58,13 +58,13 @@ struct Reading {
     error: Option<SnapshotError>,
 }
 
-impl Reading {
+impl SnapshotBuilder {
     fn fail(&mut self, error: SnapshotError) {
         self.error.get_or_insert(error);
     }
 }
 
-impl Visitor for Reading {
+impl Visitor for SnapshotBuilder {
     const IS_STRICT: bool = true;
 
     fn batch(&mut self, batch: &Batch) {

@@ -15,7 +15,7 @@ use crate::rules::configuration::ConfigFinding;
 /// The file of `--config`.
 #[derive(Debug)]
 #[non_exhaustive]
-pub struct Reading {
+pub struct ParsedConfig {
     /// The configuration, or the reason why it is refused.
     pub config: Result<NodeConfig, Refusal>,
     /// The directories, if any release may run with the file.
@@ -37,7 +37,7 @@ pub struct Directories {
     pub waived: Option<Remark>,
 }
 
-impl Reading {
+impl ParsedConfig {
     /// Reads a file in both ways.
     pub fn of(file: &ServerProperties<'_>) -> Self {
         let config = NodeConfig::read(file).map_err(Refusal::from);
