@@ -4,11 +4,12 @@ use alloc::collections::BTreeSet;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use super::group::Group;
 use super::repairs::Patient;
 use super::{Assumed, Effect, Entry, Examination, Verdict};
 use crate::filesystem::Filesystem;
 use crate::format::SCHEMA;
-use crate::remedy::{Offer, Remedy};
+use crate::remedy::Offer;
 use crate::rules::start::elsewhere::Guarded;
 use crate::{Code, ExitCode};
 
@@ -21,19 +22,6 @@ pub(super) struct Collector {
     groups: Vec<Group>,
     /// The line for all safe remedies.
     command: Option<String>,
-}
-
-/// An entry, and those remedies of its findings that have actions.
-pub(super) struct Group {
-    pub(super) entry: Entry,
-    pub(super) remedies: Vec<Remedy>,
-}
-
-impl Group {
-    const fn of(entry: Entry) -> Self {
-        let remedies = Vec::new();
-        Self { entry, remedies }
-    }
 }
 
 impl Collector {

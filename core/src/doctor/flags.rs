@@ -4,7 +4,7 @@
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
-use super::collect::Group;
+use super::group::Group;
 use super::{Question, assume, nesting};
 use crate::features::KafkaVersion;
 use crate::layout::{BOOTSTRAP_CHECKPOINT, Layout, OLD_ASIDE};

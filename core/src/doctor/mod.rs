@@ -6,6 +6,7 @@ mod assume;
 mod collect;
 mod configuration;
 mod flags;
+mod group;
 mod repairs;
 mod shares;
 mod unlocked;

@@ -4,8 +4,8 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::cell::LazyCell;
 
-use super::collect::Group;
 use super::flags::{self, Needed};
+use super::group::Group;
 use super::shares::Workplace;
 use super::{Entry, Question, may_run_unlocked};
 use crate::filesystem::{Filesystem, join};

@@ -4,7 +4,7 @@ use alloc::collections::BTreeMap;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::collect::Group;
+use super::group::Group;
 use crate::meta_properties::FILE_NAME;
 use crate::node::Listing;
 use crate::remedy::{Action, Change, Condition, Edit, Spot, Target, Work};

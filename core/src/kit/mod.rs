@@ -15,7 +15,7 @@
 //! | `mends`, `offsets` | which replicas stay in service, and what only the others have |
 //! | `aftermath`, `script` | what is left to do in the running cluster |
 //! | `work` | a node's part as a repair |
-//! | `answer`, `forecast`, `error` | the result as a value, and in words |
+//! | `answer`, `forecast`, `forecast_text`, `error` | the result as a value, and in words |
 
 mod aftermath;
 mod answer;
@@ -26,6 +26,7 @@ mod directories;
 mod error;
 mod flaw;
 mod forecast;
+mod forecast_text;
 mod members;
 mod mends;
 mod offsets;

@@ -9,7 +9,7 @@
 //! | `disks`, `folder` | the open log directories, and their locks |
 //! | `judge` | what `doctor`, or the plan of a restore, offers now |
 //! | `record` | the folder of a repair, and the file by which a second run finishes it |
-//! | `progress` | which changes of a record are done |
+//! | `earlier`, `progress` | the record of an earlier run, and which of its changes are done |
 //! | `plan` | whether to begin, to go on, or to refuse |
 //! | `apply` | the renames, in an order that survives a crash |
 //! | `watch` | a node that starts in spite of the lock |
@@ -20,6 +20,7 @@
 mod apply;
 mod create;
 mod disks;
+mod earlier;
 mod error;
 mod folder;
 mod judge;
@@ -148,7 +149,7 @@ fn decide(
 ) -> Result<Decision, RepairError> {
     let offers = judge::offers(request, machine);
     disks.require_stopped()?;
-    let earlier = record::latest(disks, request.id)?;
+    let earlier = earlier::latest(disks, request.id)?;
     let decision = plan::decide(request, &offers, earlier)?;
     if let Decision::Do(plan) = &decision {
         disks.require_changeable(&plan.record.work)?;

@@ -2,8 +2,9 @@
 
 use alloc::collections::BTreeSet;
 
+use super::earlier::{Earlier, Recorded};
 use super::progress::Stage;
-use super::record::{Attempt, Earlier, Record, Recorded};
+use super::record::{Attempt, Record};
 use super::{RepairError, Request};
 use crate::layout::METADATA_PARTITION;
 use crate::node::names::is_auxiliary;

@@ -3,7 +3,7 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::bitnami;
+use super::bitnami::names::{CLUSTER_IDS, PREFIX};
 use super::configure::CLUSTER_ID;
 use super::shell::Shell;
 use crate::config::keys;
@@ -20,12 +20,12 @@ pub(super) struct Misnamed {
 /// Returns Bitnami's names in a container of Apache or Confluent.
 pub(super) fn of_bitnami(shell: &Shell<'_>) -> Vec<Misnamed> {
     let mut found = Vec::new();
-    for variable in shell.with_prefix(bitnami::PREFIX) {
+    for variable in shell.with_prefix(PREFIX) {
         let meant = variable.name.replacen("CFG_", "", 1);
         let given = variable.name;
         found.push(Misnamed { given, meant });
     }
-    for given in bitnami::CLUSTER_IDS {
+    for given in CLUSTER_IDS {
         let (given, meant) = (given.into(), CLUSTER_ID.into());
         found.push(Misnamed { given, meant });
     }
@@ -39,8 +39,8 @@ pub(super) fn report(shell: &mut Shell<'_>, mut found: Vec<Misnamed>) {
     let is_cause = |one: &Misnamed| is_asked_for(shell, one) || is_vital(shell, one);
     if let Some(position) = found.iter().position(is_cause) {
         let cause = found.remove(position);
-        let problem = if cause.given.starts_with(bitnami::PREFIX) {
-            found.retain(|one| !one.given.starts_with(bitnami::PREFIX));
+        let problem = if cause.given.starts_with(PREFIX) {
+            found.retain(|one| !one.given.starts_with(PREFIX));
             problem::prefix_not_read(&cause.given, &cause.meant)
         } else {
             problem::needed_not_read(&cause.given, &cause.meant)
@@ -51,7 +51,7 @@ pub(super) fn report(shell: &mut Shell<'_>, mut found: Vec<Misnamed>) {
         shell.refuse(&cause.given, problem);
     }
     for Misnamed { given, meant } in found {
-        let name = meant.trim_start_matches(bitnami::PREFIX);
+        let name = meant.trim_start_matches(PREFIX);
         let key = name.trim_start_matches("KAFKA_").replace('_', ".");
         let problem = match keys::harm_of_a_change(&key.to_ascii_lowercase()) {
             Some(harm) => problem::not_read_for_disks(&given, &meant, Words(harm)),
@@ -75,7 +75,7 @@ fn is_asked_for(shell: &Shell<'_>, one: &Misnamed) -> bool {
 /// Returns whether Kafka refuses the written file for want of the key that was meant.
 fn is_vital(shell: &Shell<'_>, one: &Misnamed) -> bool {
     let lacks = |key| shell.result.is_complete && shell.written(key) == Some("");
-    let name = one.meant.trim_start_matches(bitnami::PREFIX);
+    let name = one.meant.trim_start_matches(PREFIX);
     let is_kraft = || lacks(keys::ZOOKEEPER);
     match name.trim_start_matches("KAFKA_") {
         "PROCESS_ROLES" => lacks(keys::ROLES) && is_kraft(),

@@ -12,16 +12,3 @@ pub fn note_on_broker(layout: Layout, report: &Report) -> Option<Note> {
     let is_first_format = planned.any(|directory| directory.role != DirectoryKind::Data);
     (is_first_format && !report.dry_run).then_some(Note::FormattedFor(layout))
 }
-
-pub(super) const fn text(layout: Layout) -> &'static str {
-    match layout {
-        Layout::Krabka => {
-            "this format is for krabka. Apache Kafka needs --kafka-version, or it may lose the users \
-             and features."
-        }
-        Layout::Kafka => {
-            "this format is for Apache Kafka. For krabka, leave out --kafka-layout and \
-             --kafka-version."
-        }
-    }
-}

@@ -191,7 +191,7 @@ pub enum Note {
     #[display("{}", _0.message)]
     Restore(super::remark::Remark),
     /// The broker that a first format was for.
-    #[display("{}", broker::text(*_0))]
+    #[display("{}", formatted_for(*_0))]
     FormattedFor(Layout),
     /// A later krabka accepts the refused release or feature level.
     #[display(
@@ -242,6 +242,19 @@ impl Note {
                 Self::ClusterId(ClusterIdNote::Generated { id: None })
             }
             other => other,
+        }
+    }
+}
+
+const fn formatted_for(layout: Layout) -> &'static str {
+    match layout {
+        Layout::Krabka => {
+            "this format is for krabka. Apache Kafka needs --kafka-version, or it may lose the users \
+             and features."
+        }
+        Layout::Kafka => {
+            "this format is for Apache Kafka. For krabka, leave out --kafka-layout and \
+             --kafka-version."
         }
     }
 }

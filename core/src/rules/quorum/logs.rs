@@ -135,19 +135,6 @@ fn other_directory(quorum: &Quorum<'_>, replica: &Replica) -> Option<Finding> {
     )
 }
 
-/// Returns the offset before which the disk shows all records to be committed.
-///
-/// A snapshot has only committed records. And a controller of Kafka writes nothing before the first
-/// record of its epoch is committed (`KafkaRaftClient.maybeFireLeaderChange`).
-pub(super) fn committed_to(replica: &Replica) -> i64 {
-    let summary = &replica.summary;
-    if replica.is_krabka() {
-        summary.snapshot
-    } else {
-        summary.snapshot.max(summary.active_from)
-    }
-}
-
 /// Judges the records from `offset` on, which the most up-to-date log lacks.
 ///
 /// Raft never elects a leader without the committed records. But voters that have lost their logs,
@@ -155,7 +142,7 @@ pub(super) fn committed_to(replica: &Replica) -> i64 {
 fn tail(replica: &Replica, best: &Replica, offset: i64) -> Finding {
     let (holder, leader) = (&Named(replica), &Named(best));
     let problem = match offset {
-        _ if offset >= committed_to(replica) => {
+        _ if offset >= outdated::committed_to(replica) => {
             return Note.about(&replica.path, problem::tail(holder, offset, leader));
         }
         0 => problem::committed_log_replaced(holder, leader),

@@ -6,7 +6,6 @@
 
 use alloc::vec::Vec;
 
-use super::logs::committed_to;
 use super::{Named, Quorum, listed};
 use crate::node::Replica;
 use crate::problems::quorum as problem;
@@ -29,6 +28,19 @@ enum Proof {
     LeaderLacks,
     /// The witness has a restored log, which replaces whatever these voters commit.
     Restored,
+}
+
+/// Returns the offset before which the disk shows all records to be committed.
+///
+/// A snapshot has only committed records. And a controller of Kafka writes nothing before the first
+/// record of its epoch is committed (`KafkaRaftClient.maybeFireLeaderChange`).
+pub(super) fn committed_to(replica: &Replica) -> i64 {
+    let summary = &replica.summary;
+    if replica.is_krabka() {
+        summary.snapshot
+    } else {
+        summary.snapshot.max(summary.active_from)
+    }
 }
 
 pub(super) fn find<'a>(quorum: &Quorum<'a>) -> Option<Outdated<'a>> {

@@ -4,9 +4,8 @@
 use super::builds::Builds;
 use super::names::{
     BOOTSTRAP_SERVERS, CLUSTER_IDS, INITIAL_CONTROLLERS, KRAFT_VERSION, OWN_CONTROLLER,
-    SKIP_FORMAT, VOTERS,
+    SKIP_FORMAT, VOTERS, is_controller, is_yes,
 };
-use super::validation::{is_controller, is_yes};
 use crate::containers::images::shell::Shell;
 use crate::problems::configuration::images as problem;
 

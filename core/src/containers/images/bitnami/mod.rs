@@ -2,7 +2,7 @@
 
 mod builds;
 mod format;
-mod names;
+pub(super) mod names;
 mod passwords;
 mod security;
 mod validation;
@@ -21,10 +21,9 @@ use crate::problems::configuration::images as problem;
 use crate::rules::configuration::ConfigFinding;
 use builds::Builds;
 use names::{
-    ADVERTISED, BROKER_ID, CONFIG, CONTROLLER_NAMES, LISTENERS, MOUNTED_CONFIG, NODE_ID,
-    PROTOCOL_MAP, ROLES, VOTERS,
+    ADVERTISED, BROKER_ID, CLUSTER_IDS, CONFIG, CONTROLLER_NAMES, LISTENERS, MOUNTED_CONFIG,
+    NODE_ID, PREFIX, PROTOCOL_MAP, ROLES, VOTERS,
 };
-pub(super) use names::{CLUSTER_IDS, PREFIX};
 
 const SCRIPTS: &str = "/opt/bitnami/scripts";
 const DATA: &str = "/bitnami/kafka/data";
@@ -35,7 +34,9 @@ pub(super) fn run(shell: &mut Shell<'_>) -> Result<(), ConfigFinding> {
         shell.result.java_options = None;
         return write(shell);
     }
-    names::resolve(shell)?;
+    names::read_files(shell)?;
+    passwords::apply_defaults(shell);
+    names::resolve(shell);
     format::cluster_id(shell);
     // A mounted file takes the place of all variables.
     let mounted = format!("{MOUNTED_CONFIG}/server.properties");

@@ -3,7 +3,6 @@
 use alloc::format;
 
 use super::builds::Builds;
-use super::passwords;
 use crate::containers::images::shell::Shell;
 use crate::rules::configuration::ConfigFinding;
 
@@ -110,8 +109,18 @@ const WITHOUT_CFG: [&str; 32] = [
     "ZOOKEEPER_CONNECTION_TIMEOUT_MS",
 ];
 
-/// Applies files, defaults, old names and commands, in the script's order. An old name wins.
-pub(super) fn resolve(shell: &mut Shell<'_>) -> Result<(), ConfigFinding> {
+pub(super) fn is_controller(shell: &Shell<'_>) -> bool {
+    shell.text(ROLES).unwrap_or_default().contains("controller")
+}
+
+/// Returns whether the scripts take a value for true (`is_boolean_yes`).
+pub(super) fn is_yes(text: &str) -> bool {
+    let words = ["1", "yes", "true"];
+    words.iter().any(|word| text.eq_ignore_ascii_case(word))
+}
+
+/// Applies files and defaults, which come first in the script.
+pub(super) fn read_files(shell: &mut Shell<'_>) -> Result<(), ConfigFinding> {
     for (name, default) in FROM_FILES {
         read_file(shell, name)?;
         shell.default(name, default);
@@ -127,10 +136,15 @@ pub(super) fn resolve(shell: &mut Shell<'_>) -> Result<(), ConfigFinding> {
             shell.export(name, None, &file);
         }
     }
-    passwords::apply_defaults(shell);
     if shell.is_given("KAFKA_OPTS_FILE") {
         shell.result.java_options = None;
     }
+    Ok(())
+}
+
+/// Applies old names and commands, in the script's order. An old name wins.
+pub(super) fn resolve(shell: &mut Shell<'_>) {
+    let builds = Builds::of(shell.dialect);
     for (old, new) in RENAMED {
         alias(shell, old, new);
     }
@@ -161,7 +175,6 @@ pub(super) fn resolve(shell: &mut Shell<'_>) -> Result<(), ConfigFinding> {
     if builds == Builds::Dynamic || shell.dialect.is_since("4.0") && shell.is_empty(VOTERS) {
         shell.default(BOOTSTRAP_SERVERS, OWN_CONTROLLER);
     }
-    Ok(())
 }
 
 /// Sets a variable to the content of the file that `NAME_FILE` names.

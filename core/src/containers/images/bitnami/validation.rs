@@ -1,22 +1,12 @@
 //! What Bitnami's script asks of the roles and the listeners (`kafka_validate`).
 
 use super::format;
-use super::names::{CONTROLLER_NAMES, LISTENERS, NODE_ID, ROLES};
+use super::names::{CONTROLLER_NAMES, LISTENERS, NODE_ID, ROLES, is_controller, is_yes};
 use crate::containers::images::shell::Shell;
 use crate::problems::configuration::images as problem;
 
 const ZOOKEEPER: &str = "KAFKA_CFG_ZOOKEEPER_CONNECT";
 const MIGRATION: &str = "KAFKA_CFG_ZOOKEEPER_METADATA_MIGRATION_ENABLE";
-
-pub(super) fn is_controller(shell: &Shell<'_>) -> bool {
-    shell.text(ROLES).unwrap_or_default().contains("controller")
-}
-
-/// Returns whether the scripts take a value for true (`is_boolean_yes`).
-pub(super) fn is_yes(text: &str) -> bool {
-    let words = ["1", "yes", "true"];
-    words.iter().any(|word| text.eq_ignore_ascii_case(word))
-}
 
 pub(super) fn check(shell: &mut Shell<'_>) {
     if shell.dialect.is_since("4.0") {

@@ -9,7 +9,7 @@
 //! | `logs` | the logs in service |
 //! | `finds`, `owner` | the files with records, and whose they are |
 //! | `nested` | a log directory below the given one |
-//! | `plan`, `whole`, `segments` | whether the records come back, and how |
+//! | `plan`, `whole`, `segments`, `way_back` | whether the records come back, and how |
 //! | `answer` | the findings, and what they replace |
 //! | `aside` | the folders of things set aside |
 //! | `guard` | INV-11, which every remedy passes |
@@ -26,6 +26,7 @@ mod nested;
 mod owner;
 mod plan;
 mod segments;
+mod way_back;
 mod whole;
 
 use alloc::collections::BTreeSet;

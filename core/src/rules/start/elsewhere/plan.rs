@@ -6,31 +6,14 @@ use core::ops::RangeInclusive;
 
 use super::finds::Piece;
 use super::logs::{LogName, Logs, METADATA};
+use super::way_back::{Plan, Stop};
 use super::{segments, whole};
 use crate::layout::QUORUM_STATE;
 use crate::node::names::{is_leftover, snapshot_in};
 use crate::node::search::{Content, FoundDirectory, Kept, NotRead, Segments};
+use crate::remedy::Target;
 use crate::remedy::elsewhere::Obstacle;
 use crate::remedy::peers::Peers;
-use crate::remedy::{Action, Target};
-
-/// The way in which records come back.
-pub(super) struct Plan {
-    /// The entries that have them.
-    pub(super) sources: BTreeSet<Target>,
-    pub(super) actions: Vec<Action>,
-    /// The offset at which the log ends without them.
-    pub(super) former_end: i64,
-    /// True if the node no longer knows which records were deleted.
-    pub(super) revives_deleted: bool,
-}
-
-/// Why there is no plan.
-#[derive(derive_more::From)]
-pub(super) enum Stop {
-    Obstacle(Obstacle),
-    NotRead(NotRead),
-}
 
 /// The pieces of a log, compared with what it serves.
 #[derive(Default)]

@@ -6,7 +6,7 @@ use core::cmp::Reverse;
 
 use super::finds::Piece;
 use super::logs::{LogName, Logs, METADATA};
-use super::plan::{Plan, Stop};
+use super::way_back::{Plan, Stop};
 use crate::layout::{LEADER_EPOCHS, PARTITION_METADATA};
 use crate::node::names::snapshot_in;
 use crate::node::search::{Content, Extent, FoundDirectory, Kept, NotRead, Segments};

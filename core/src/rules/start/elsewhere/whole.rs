@@ -6,7 +6,7 @@ use alloc::vec::Vec;
 use super::finds::Piece;
 use super::guard::has_all;
 use super::logs::{LogName, Logs, METADATA};
-use super::plan::{Plan, Stop};
+use super::way_back::{Plan, Stop};
 use crate::layout::{CLEANER_OFFSETS, PARTITION_METADATA, ZERO_CHECKPOINT};
 use crate::node::names::{is_auxiliary, is_kafkas, snapshot_in};
 use crate::node::search::{Content, FoundDirectory, Look, NotRead};

@@ -1,0 +1,134 @@
+//! The files of the core import each other in no circle.
+//!
+//! An import counts for the file that defines the name, and not for one that exports it again. A
+//! file may use what the `mod.rs` above it defines, since the two are one module.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use super::tree::{files, text};
+
+/// The parts of a path, without `crate`.
+type ModulePath = Vec<String>;
+
+/// What the `use` lines of a file name, by the name that each gets there.
+type Imports = BTreeMap<String, ModulePath>;
+
+/// The files that each file imports.
+type Graph = BTreeMap<ModulePath, BTreeSet<ModulePath>>;
+
+/// Returns the paths of a tree such as `a::{b, c::{self, d as e}}`, each with its new name.
+fn flatten(tree: &str) -> Vec<(String, ModulePath)> {
+    let (mut found, mut open) = (Vec::new(), vec![Vec::new()]);
+    for piece in tree.split_inclusive(['{', ',', '}']) {
+        let item = piece.trim_end_matches(['{', ',', '}']).trim();
+        let (item, alias) = item.split_once(" as ").unwrap_or((item, "_"));
+        let mut path: ModulePath = open.last().unwrap().clone();
+        let parts = item
+            .split("::")
+            .filter(|part| !matches!(*part, "" | "self"));
+        path.extend(parts.map(String::from));
+        if piece.ends_with('{') {
+            open.push(path);
+        } else if !item.is_empty() {
+            let name = if alias == "_" {
+                path.last().unwrap()
+            } else {
+                alias
+            };
+            found.push((name.to_owned(), path));
+        }
+        if piece.ends_with('}') {
+            open.pop();
+        }
+    }
+    found
+}
+
+/// Returns the names that a file takes, and those that it exports again.
+fn imports(module: &[String], source: &str) -> (Imports, Imports) {
+    let product = source.split("#[cfg(test)]\nmod tests {").next().unwrap();
+    let (mut taken, mut exported) = (Imports::new(), Imports::new());
+    for (position, _) in product.match_indices("use ") {
+        let before = product[..position].rsplit('\n').next().unwrap();
+        let into = match before {
+            "" => &mut taken,
+            _ if before.starts_with("pub") && before.ends_with(' ') => &mut exported,
+            _ => continue,
+        };
+        let tree = product[position + "use ".len()..]
+            .split(';')
+            .next()
+            .unwrap();
+        for (name, path) in flatten(tree) {
+            let mut whole = module.to_vec();
+            for part in path {
+                match &*part {
+                    "crate" => whole.clear(),
+                    "super" => drop(whole.pop()),
+                    _ => whole.push(part),
+                }
+            }
+            into.insert(name, whole);
+        }
+    }
+    (taken, exported)
+}
+
+/// Returns the file that defines what a path names.
+fn home(path: &[String], exports: &BTreeMap<ModulePath, Imports>) -> ModulePath {
+    let mut lengths = (0..=path.len()).rev();
+    let length = lengths.find(|end| exports.contains_key(&path[..*end]));
+    let (file, rest) = path.split_at(length.unwrap());
+    match rest.first().and_then(|name| exports[file].get(name)) {
+        Some(origin) if origin != path => home(origin, exports),
+        _ => file.to_vec(),
+    }
+}
+
+fn graph() -> Graph {
+    let (mut taken, mut exports) = (BTreeMap::new(), BTreeMap::new());
+    for file in files() {
+        let name = file.to_str().unwrap();
+        let name = name.strip_prefix("core/src/").unwrap_or_default();
+        let Some(name) = name.strip_suffix(".rs").filter(|_| !name.contains("test")) else {
+            continue;
+        };
+        let parts = name
+            .split('/')
+            .filter(|part| !matches!(*part, "mod" | "lib"));
+        let module: ModulePath = parts.map(String::from).collect();
+        let (own, exported) = imports(&module, &text(&file));
+        taken.insert(module.clone(), own);
+        exports.insert(module, exported);
+    }
+    let mut graph = Graph::new();
+    for (module, names) in taken {
+        let homes = names.values().map(|path| home(path, &exports));
+        let others = homes.filter(|other| !module.starts_with(other)).collect();
+        graph.insert(module, others);
+    }
+    graph
+}
+
+pub(crate) fn none() {
+    let graph = graph();
+    let count: usize = graph.values().map(BTreeSet::len).sum();
+    assert!(count > 1000, "only {count} imports were found");
+    let mut ties = Vec::new();
+    for (module, others) in &graph {
+        let in_circle = others.iter().filter(|other| leads(other, module, &graph));
+        ties.extend(in_circle.map(|other| [module.join("/"), other.join("/")].join(" imports ")));
+    }
+    assert!(ties.is_empty(), "{ties:#?}");
+}
+
+/// Returns whether a chain of imports leads from one file to another.
+fn leads(from: &ModulePath, to: &ModulePath, graph: &Graph) -> bool {
+    let (mut seen, mut open) = (BTreeSet::new(), vec![from]);
+    while let Some(module) = open.pop() {
+        if seen.insert(module) {
+            open.extend(&graph[module]);
+        }
+    }
+    seen.contains(to)
+}
