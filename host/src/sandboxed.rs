@@ -76,7 +76,9 @@ mod with_guest {
             Invocation::Info(info) => ask(Job::Task(Task::Look(&info.paths)), console),
             Invocation::Doctor(doctor) => ask(Job::Examine(&doctor.question.paths), console),
             Invocation::Quorum(quorum) => ask(Job::Compare(&quorum.directories), console),
-            Invocation::Delegated(_) => Ok(refuse_configuration(invocation, console)),
+            Invocation::Delegated(_) | Invocation::Configured(_) => {
+                Ok(refuse_configuration(invocation, console))
+            }
             Invocation::Check(check) => match read_nodes(check, form, console) {
                 Ok(bytes) if !check.needs_only(&bytes) => {
                     Ok(refuse_configuration(invocation, console))

@@ -2,9 +2,9 @@
 //! useless, so the answer is the command that was meant.
 
 use std::borrow::Cow;
-use std::ffi::OsString;
 
 use clap::ArgMatches;
+use krabka_format_core::check::FileKind;
 use krabka_format_core::filesystem::{Directory, EntryKind, join};
 use krabka_format_core::layout::METADATA_PARTITION;
 use krabka_format_core::meta_properties::{FILE_NAME, KafkaMetaProperties, MOST_BYTES};
@@ -14,7 +14,7 @@ use krabka_format_core::shown::Shown;
 use crate::form::{Form, Inputs};
 use crate::habits::command_line;
 use crate::invocation::command;
-use crate::kafka_storage::FileKind;
+use crate::operands::{open, replace, split_lists};
 use crate::process::MOST_INPUT_BYTES;
 use crate::usage::Usage;
 
@@ -72,58 +72,6 @@ pub fn understood<'a>(inputs: &'a Inputs, form: &dyn Form) -> Result<Cow<'a, Inp
     meant.dedup();
     let right = command_line(meant.iter().skip(1));
     Err(Usage::new(format!("{fault}\n\n  tip: krabka-format {right}")).styled(&inputs))
-}
-
-/// Splits the lists among the paths that no flag names, and returns those paths. A script that says
-/// `--log-dir` gets a verdict on that path.
-pub(crate) fn split_lists(
-    words: &mut Vec<OsString>,
-    matches: &ArgMatches,
-    form: &dyn Form,
-) -> Vec<String> {
-    let operands = matches.try_get_many::<String>("directories").ok().flatten();
-    let mut paths = Vec::new();
-    for operand in operands.into_iter().flatten() {
-        let listed = list_in(operand, form);
-        replace(words, operand, &listed);
-        paths.extend(listed);
-    }
-    paths
-}
-
-/// Splits a value that is spelled as `log.dirs` is, unless something has that name.
-fn list_in(operand: &str, form: &dyn Form) -> Vec<String> {
-    let entries = operand.split(',').map(str::trim_ascii);
-    let entries: Vec<String> = entries
-        .filter(|entry| !entry.is_empty())
-        .map(as_operand)
-        .collect();
-    let exists = || open(operand, form).is_some() || form.open_input_file(operand).is_ok();
-    if operand.contains(',') && !entries.is_empty() && !exists() {
-        entries
-    } else {
-        vec![operand.into()]
-    }
-}
-
-fn as_operand(path: &str) -> String {
-    if path.starts_with('-') {
-        format!("./{path}")
-    } else {
-        path.into()
-    }
-}
-
-/// Replaces the last such word: the command or the value of a flag may be equal to it.
-fn replace(words: &mut Vec<OsString>, old: &str, new: &[String]) {
-    if let Some(at) = words.iter().rposition(|word| word == old) {
-        words.splice(at..=at, new.iter().map(Into::into));
-    }
-}
-
-fn open(path: &str, form: &dyn Form) -> Option<Box<dyn Directory>> {
-    let opened = form.filesystem().open(path).ok()?;
-    opened.missing.is_empty().then_some(opened.directory)
 }
 
 fn has(directory: &dyn Directory, name: &str) -> bool {

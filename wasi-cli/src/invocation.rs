@@ -5,6 +5,7 @@ use clap::parser::ValueSource;
 use clap::{ArgMatches, Command, FromArgMatches as _, Subcommand};
 
 use crate::commands::check::CheckInvocation;
+use crate::commands::configured::{ConfiguredInvocation, Task};
 use crate::commands::doctor::{DoctorArguments, DoctorInvocation};
 use crate::commands::dump::{DumpArguments, DumpInvocation};
 use crate::commands::features::{
@@ -18,7 +19,7 @@ use crate::commands::random_uuid::RandomUuidArguments;
 use crate::commands::repair::{RepairArguments, RepairInvocation};
 use crate::commands::restore;
 use crate::form::Inputs;
-use crate::kafka_storage::{self, Delegated, Task};
+use crate::kafka_storage::{self, Delegated};
 use crate::overview;
 use crate::usage::Usage;
 
@@ -75,9 +76,12 @@ pub enum Invocation {
     Quorum(QuorumInvocation),
     /// Carry out a remedy.
     Repair(RepairInvocation),
-    /// Do what `kafka-storage` does, or answer about the node of a configuration.
+    /// Do what `kafka-storage` does.
     #[doc(hidden)]
     Delegated(Delegated),
+    /// Answer about the node of a configuration, or change it.
+    #[doc(hidden)]
+    Configured(Box<ConfiguredInvocation>),
     /// Do a step of a restore.
     #[doc(hidden)]
     Restore(KitInvocation),
@@ -113,6 +117,7 @@ impl Invocation {
             Self::Quorum(invocation) => invocation.json,
             Self::Check(invocation) => invocation.json,
             Self::Delegated(invocation) => invocation.is_json(),
+            Self::Configured(invocation) => invocation.json,
             Self::Dump(_) | Self::RandomUuid(_) | Self::Features(_) => false,
         }
     }
@@ -159,36 +164,37 @@ fn invocation(matches: &ArgMatches, inputs: &Inputs) -> Result<Invocation, Usage
         let text = format!("write '{name}' first");
         return Err(usage(command().error(ErrorKind::ArgumentConflict, text)));
     }
+    let configured = |node, task, json| {
+        Invocation::Configured(ConfiguredInvocation::new(inputs, node, task, json))
+    };
     Ok(match Other::from_arg_matches(matches).map_err(usage)? {
         Other::Dump(arguments) => match arguments.contradiction() {
             Some(text) => return Err(usage(command().error(ErrorKind::ValueValidation, text))),
             None => Invocation::Dump(DumpInvocation::new(arguments)),
         },
-        Other::Info(arguments) => match arguments.configured(inputs) {
-            Some(delegated) => Invocation::Delegated(delegated),
+        Other::Info(arguments) => match arguments.configured() {
+            Some(node) => configured(node, Task::Info, arguments.json),
             None => Invocation::Info(InfoInvocation::new(&arguments)?),
         },
-        Other::Doctor(arguments) => match arguments.configured(inputs) {
-            Some(delegated) => Invocation::Delegated(delegated),
+        Other::Doctor(arguments) => match arguments.configured() {
+            Some(node) => configured(node, Task::Doctor, arguments.json),
             None => Invocation::Doctor(DoctorInvocation::new(arguments)?),
         },
         Other::Repair(arguments) => {
-            let configured = arguments.configured();
+            let node = arguments.configured();
             let repair = RepairInvocation::new(arguments, matches.get_flag("sandbox"))?;
-            match configured {
-                Some(node) => Invocation::Delegated(
-                    Delegated::new(inputs, node).with_task(Task::Repair(repair)),
-                ),
+            let json = repair.json;
+            match node {
+                Some(node) => configured(node, Task::Repair(repair), json),
                 None => Invocation::Repair(repair),
             }
         }
         Other::Restore(arguments) => {
-            let configured = arguments.configured();
+            let node = arguments.configured();
             let step = KitInvocation::new(arguments, matches.get_flag("sandbox"))?;
-            match configured {
-                Some(node) => Invocation::Delegated(
-                    Delegated::new(inputs, node).with_task(Task::Restore(step)),
-                ),
+            let json = step.json;
+            match node {
+                Some(node) => configured(node, Task::Restore(step), json),
                 None => Invocation::Restore(step),
             }
         }

@@ -18,6 +18,7 @@ mod habits;
 mod invocation;
 #[doc(hidden)]
 pub mod kafka_storage;
+mod operands;
 mod overview;
 mod process;
 mod read_file;

@@ -63,7 +63,10 @@ pub fn execute(
         Invocation::Delegated(invocation) if records.is_empty() => {
             invocation.run(form, console).into()
         }
-        Invocation::Delegated(_) => {
+        Invocation::Configured(invocation) if records.is_empty() => {
+            invocation.run(form, console).into()
+        }
+        Invocation::Delegated(_) | Invocation::Configured(_) => {
             let usage = Usage::new("this command takes no records from the caller");
             print_usage(&usage, console).into()
         }

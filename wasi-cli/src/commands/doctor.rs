@@ -8,13 +8,12 @@ use krabka_format_core::features::{KafkaRelease, KafkaVersion};
 use krabka_format_core::layout::Layout;
 use krabka_format_core::{Code, ExitCode};
 
-use super::configuration::ConfigurationArguments;
+use super::configuration::{ConfigurationArguments, NodeOptions};
 use super::directories::DirectoryArguments;
 use super::dump::Printer;
 use crate::console::Console;
 use crate::ending::close;
-use crate::form::{Form, Inputs};
-use crate::kafka_storage::{Command, Delegated, Flag};
+use crate::form::Form;
 use crate::render::{self, SourceFiles};
 use crate::usage::Usage;
 
@@ -68,19 +67,19 @@ pub(crate) struct DoctorArguments {
 
     /// Print one JSON object
     #[arg(long)]
-    json: bool,
+    pub(crate) json: bool,
 }
 
 impl DoctorArguments {
-    /// Returns the invocation, if a configuration describes the node.
-    pub(crate) fn configured(&self, inputs: &Inputs) -> Option<Delegated> {
-        let mut arguments = self.configuration.for_command(Command::Doctor)?;
-        arguments.set(Flag::Deep, self.deep);
-        arguments.add(Flag::KafkaVersion, &self.kafka_version);
-        arguments.add(Flag::ClusterId, &self.cluster_id);
-        arguments.add(Flag::Ignore, self.ignore.iter().map(|code| code.name()));
-        arguments.set(Flag::Json, self.json);
-        Some(Delegated::new(inputs, arguments))
+    /// Returns the node, if a configuration describes the node.
+    pub(crate) fn configured(&self) -> Option<NodeOptions> {
+        Some(NodeOptions {
+            is_deep: self.deep,
+            kafka_version: self.kafka_version.clone(),
+            cluster_id: self.cluster_id.clone(),
+            ignored: self.ignore.clone(),
+            ..self.configuration.node()?
+        })
     }
 }
 

@@ -4,12 +4,11 @@ use clap::Parser;
 use krabka_format_core::ExitCode;
 use krabka_format_core::info::Info;
 
-use super::configuration::ConfigurationArguments;
+use super::configuration::{ConfigurationArguments, NodeOptions};
 use super::directories::DirectoryArguments;
 use crate::console::Console;
 use crate::ending::close;
-use crate::form::{Form, Inputs};
-use crate::kafka_storage::{Command, Delegated, Flag};
+use crate::form::Form;
 use crate::render;
 use crate::usage::Usage;
 
@@ -33,15 +32,13 @@ pub(crate) struct InfoArguments {
 
     /// Print one JSON object
     #[arg(long)]
-    json: bool,
+    pub(crate) json: bool,
 }
 
 impl InfoArguments {
-    /// Returns the invocation, if a configuration names the log directories.
-    pub(crate) fn configured(&self, inputs: &Inputs) -> Option<Delegated> {
-        let mut arguments = self.configuration.for_command(Command::Info)?;
-        arguments.set(Flag::Json, self.json);
-        Some(Delegated::new(inputs, arguments))
+    /// Returns the node, if a configuration names the log directories.
+    pub(crate) fn configured(&self) -> Option<NodeOptions> {
+        self.configuration.node()
     }
 }
 

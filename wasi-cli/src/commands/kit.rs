@@ -7,13 +7,12 @@ use krabka_format_core::doctor::Question;
 use krabka_format_core::kit::{self, Node, Step, Wishes};
 use krabka_format_core::voters::{Addresses, ListenerName};
 
-use super::configuration::ConfigurationArguments;
+use super::configuration::{ConfigurationArguments, NodeOptions};
 use super::directories::{DirectoryArguments, log_directories};
 use super::machine;
 use crate::console::Console;
 use crate::ending::{close, end_with, print_usage};
 use crate::form::Form;
-use crate::kafka_storage::{Arguments, Command, Flag};
 use crate::render;
 use crate::usage::Usage;
 
@@ -151,14 +150,12 @@ pub struct KitInvocation {
 
 impl KitArguments {
     /// Returns the question to `doctor`, if a configuration describes the node.
-    pub(crate) fn configured(&self) -> Option<Arguments> {
+    pub(crate) fn configured(&self) -> Option<NodeOptions> {
         let (StepArguments::Collect { node, .. } | StepArguments::Apply { node, .. }) = &self.step
         else {
             return None;
         };
-        let mut arguments = node.configuration.for_command(Command::Doctor)?;
-        arguments.set(Flag::Json, self.json);
-        Some(arguments)
+        node.configuration.node()
     }
 }
 

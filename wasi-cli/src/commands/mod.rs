@@ -2,7 +2,8 @@
 //! and a function `run`. No command imports the modules that choose between the commands.
 
 pub(crate) mod check;
-mod configuration;
+pub(crate) mod configuration;
+pub(crate) mod configured;
 mod directories;
 pub(crate) mod doctor;
 pub(crate) mod dump;

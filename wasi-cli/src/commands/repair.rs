@@ -1,24 +1,20 @@
 //! `krabka-format repair`: carries out the remedies that `doctor` has printed.
 
-use std::ffi::OsString;
-
 use clap::builder::{PossibleValuesParser, TypedValueParser as _};
-use clap::{ArgGroup, CommandFactory as _, FromArgMatches as _, Parser, value_parser};
+use clap::{ArgGroup, Parser, value_parser};
 use krabka_format_core::doctor::Question;
 use krabka_format_core::features::KafkaVersion;
 use krabka_format_core::layout::Layout;
 use krabka_format_core::repair::{self, FindingId, Request};
 use krabka_format_core::{Code, ExitCode};
 
-use super::configuration::ConfigurationArguments;
+use super::configuration::{ConfigurationArguments, NodeOptions};
 use super::directories::DirectoryArguments;
 use super::doctor::{ignored_code, kafka_version};
 use super::machine;
 use crate::console::Console;
 use crate::ending::{close, end_with, print_usage};
-use crate::form::{Form, Inputs};
-use crate::guesses::split_lists;
-use crate::kafka_storage::{Arguments, Command, Flag};
+use crate::form::Form;
 use crate::render;
 use crate::usage::Usage;
 
@@ -136,18 +132,15 @@ pub struct RepairInvocation {
 }
 
 impl RepairArguments {
-    /// Returns the question to `doctor`, if a configuration describes the node.
-    pub(crate) fn configured(&self) -> Option<Arguments> {
-        let mut arguments = self.configuration.for_command(Command::Doctor)?;
-        arguments.set(Flag::Deep, self.deep);
-        arguments.add(
-            Flag::KafkaVersion,
-            self.kafka_version.map(KafkaVersion::name),
-        );
-        arguments.add(Flag::ClusterId, &self.cluster_id);
-        arguments.add(Flag::Ignore, self.ignore.iter().map(|code| code.name()));
-        arguments.set(Flag::Json, self.json);
-        Some(arguments)
+    /// Returns the node, if a configuration describes it.
+    pub(crate) fn configured(&self) -> Option<NodeOptions> {
+        Some(NodeOptions {
+            is_deep: self.deep,
+            kafka_version: self.kafka_version.map(|version| version.name().into()),
+            cluster_id: self.cluster_id.clone(),
+            ignored: self.ignore.clone(),
+            ..self.configuration.node()?
+        })
     }
 }
 
@@ -218,33 +211,4 @@ pub(crate) fn run(
         Some(failure) => end_with(failure.code, &render::unrepaired(&report, failure), console),
         None => close(report.exit_code, console),
     }
-}
-
-/// Parses the command line of `kafka-storage`, if it is for `repair`. Kafka's tool has no such
-/// command, so the flags and the exit codes are those of `krabka-format`.
-pub(crate) fn parse_for_kafka_storage(
-    inputs: &Inputs,
-    form: &dyn Form,
-) -> Option<Result<RepairArguments, Usage>> {
-    // The caller applies `--codes`.
-    let words = inputs
-        .arguments
-        .iter()
-        .skip(1)
-        .filter(|word| *word != "--codes");
-    let mut words: Vec<OsString> = words.cloned().collect();
-    if matches!(words.as_slice(), [first, second, ..] if first == "help" && second == "repair") {
-        words = vec!["repair".into(), "--help".into()];
-    } else if inputs.command() != Some("repair") {
-        return None;
-    }
-    let command = RepairArguments::command()
-        .bin_name("kafka-storage repair")
-        .override_usage("kafka-storage repair --finding <ID> [OPTIONS] <DIR>...");
-    if let Ok(matches) = command.clone().try_get_matches_from(&words) {
-        split_lists(&mut words, &matches, form);
-    }
-    let matches = command.try_get_matches_from(words);
-    let arguments = matches.and_then(|matches| RepairArguments::from_arg_matches(&matches));
-    Some(arguments.map_err(|error| Usage::of_clap(error, inputs)))
 }

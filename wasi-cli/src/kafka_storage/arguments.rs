@@ -13,7 +13,7 @@ use crate::process::MOST_INPUT_BYTES;
 const MOST_FILES: usize = 16;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Command {
+pub(super) enum Command {
     Info,
     Format,
     VersionMapping,
@@ -25,7 +25,7 @@ pub(crate) enum Command {
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Flag {
+pub(super) enum Flag {
     Help,
     Config,
     ClusterId,
@@ -212,37 +212,14 @@ impl Flag {
 }
 
 /// A command with its flags, in their order.
-#[derive(Clone)]
-pub(crate) struct Arguments {
+pub(super) struct Arguments {
     pub(super) command: Command,
     given: Vec<(Flag, Zeroizing<String>)>,
     /// The files of `check`.
-    pub(crate) files: Vec<String>,
+    pub(super) files: Vec<String>,
 }
 
 impl Arguments {
-    /// Begins a command whose flags another parser has read.
-    pub(crate) const fn of(command: Command) -> Self {
-        Self {
-            command,
-            given: Vec::new(),
-            files: Vec::new(),
-        }
-    }
-
-    /// Adds a flag once for each value.
-    pub(crate) fn add(&mut self, flag: Flag, values: impl IntoIterator<Item: AsRef<str>>) {
-        for value in values {
-            self.given
-                .push((flag, Zeroizing::new(value.as_ref().into())));
-        }
-    }
-
-    /// Adds a flag without a value, if it is set.
-    pub(crate) fn set(&mut self, flag: Flag, is_set: bool) {
-        self.add(flag, is_set.then_some(""));
-    }
-
     pub(super) fn all(&self, flag: Flag) -> impl Iterator<Item = &str> {
         let given = self.given.iter().filter(move |(one, _)| *one == flag);
         given.map(|(_, value)| value.as_str())

@@ -5,15 +5,18 @@ use krabka_format_core::features::{self, DependencyError, Feature, KafkaRelease}
 use krabka_format_core::shown::Shown;
 use krabka_format_core::{Code, ExitCode};
 
-use super::arguments::Flag;
-use super::{Call, release};
+use super::arguments::{Arguments, Flag};
+use crate::commands::configuration::{Call, release};
 use crate::ending::close;
 use crate::render;
 
-pub(super) fn version_mapping(call: &mut Call<'_>) -> Result<ExitCode, Refusal> {
+pub(super) fn version_mapping(
+    arguments: &Arguments,
+    call: &mut Call<'_>,
+) -> Result<ExitCode, Refusal> {
     let found = release::find(call)?;
     let kafka = found.dialect.release;
-    let name = match (call.arguments.get(Flag::Release), found.why_not_known) {
+    let name = match (arguments.get(Flag::Release), found.why_not_known) {
         (Some(given), _) => given.to_owned(),
         (None, None) => kafka.latest(false).name().to_owned(),
         (None, Some(refusal)) => return Err(refusal),
@@ -30,10 +33,13 @@ pub(super) fn version_mapping(call: &mut Call<'_>) -> Result<ExitCode, Refusal> 
     Ok(close(ExitCode::Success, call.console))
 }
 
-pub(super) fn dependencies(call: &mut Call<'_>) -> Result<ExitCode, Refusal> {
+pub(super) fn dependencies(
+    arguments: &Arguments,
+    call: &mut Call<'_>,
+) -> Result<ExitCode, Refusal> {
     let kafka = release::find(call)?.dialect.release;
     let refused = |error: DependencyError| Refusal::new(error.code(), error);
-    for text in call.arguments.all(Flag::Feature) {
+    for text in arguments.all(Flag::Feature) {
         let dependency = features::feature_dependency(text).map_err(refused)?;
         let (feature, level, _) = dependency;
         check_level(kafka, feature, level).map_err(refused)?;

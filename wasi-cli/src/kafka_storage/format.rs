@@ -12,7 +12,8 @@ use krabka_format_core::shown::Shown;
 use krabka_format_core::{Code, ExitCode, doctor};
 
 use super::arguments::{Arguments, Flag};
-use super::{Call, environment, files, java, release};
+use super::java;
+use crate::commands::configuration::{Call, environment, keys, release};
 use crate::commands::format::{FormatInvocation, Prepared, found_until, prepare};
 use crate::ending::close;
 use crate::render;
@@ -44,6 +45,7 @@ fn flags<'a>(arguments: &'a Arguments, cluster_id: &'a str) -> FormatFlags<'a> {
 
 /// Checks the configuration and the flags as the release's tool does.
 fn accept(
+    arguments: &Arguments,
     call: &Call<'_>,
     command: &FormatCommand<'_>,
     config: &NodeConfig,
@@ -53,14 +55,14 @@ fn accept(
         has_levels,
         ..
     } = command.choose(config)?;
-    let scram = call.arguments.all(Flag::AddScram);
-    let scram_file = call.arguments.get(Flag::AddScramFile);
+    let scram = arguments.all(Flag::AddScram);
+    let scram_file = arguments.get(Flag::AddScramFile);
     let mut invocation = FormatInvocation::of(settings, scram, scram_file, call.inputs)
         .map_err(|usage| Refusal::new(Code::Usage, usage.text).only_ours())?;
-    if call.arguments.has(Flag::FoundUntil) {
+    if arguments.has(Flag::FoundUntil) {
         found_until::check(&invocation.settings.quorum).map_err(|why| usage(why.into()))?;
     }
-    limit(&call.arguments, &mut invocation.options)?;
+    limit(arguments, &mut invocation.options)?;
     let prepared =
         prepare(&invocation, Vec::new(), call.form).map_err(|error| command.refusal(&error))?;
     command.check_levels(config, prepared.request.features())?;
@@ -112,19 +114,19 @@ fn waive(
     })
 }
 
-pub(super) fn run(call: &mut Call<'_>) -> Result<ExitCode, Refusal> {
+pub(super) fn run(arguments: &Arguments, call: &mut Call<'_>) -> Result<ExitCode, Refusal> {
     let kafka = release::find(call)?;
-    let reading = files::config(call, kafka.dialect)?;
-    files::note_refused_values(call, &reading);
+    let reading = keys::config(call, kafka.dialect)?;
+    keys::note_refused_values(call, &reading);
     let cluster_id = environment::required_cluster_id(call, kafka.dialect)?;
-    let command = FormatCommand::new(flags(&call.arguments, &cluster_id), &kafka, call);
+    let command = FormatCommand::new(flags(arguments, &cluster_id), &kafka, call);
     let config = reading.config.as_ref().map_err(Refusal::clone);
     let Accepted {
         prepared,
         has_levels,
         waived,
     } = config
-        .and_then(|config| accept(call, &command, config))
+        .and_then(|config| accept(arguments, call, &command, config))
         .or_else(|refusal| waive(&command, &refusal, &reading).ok_or(refusal))?;
     let Prepared {
         request,
@@ -132,10 +134,10 @@ pub(super) fn run(call: &mut Call<'_>) -> Result<ExitCode, Refusal> {
         ..
     } = prepared;
     // A restart whose refusal is waived may still format a data directory.
-    if waived.is_some() && call.arguments.has(Flag::ReplacedNodes) {
-        limit(&call.arguments, &mut options)?;
+    if waived.is_some() && arguments.has(Flag::ReplacedNodes) {
+        limit(arguments, &mut options)?;
     }
-    options.dry_run = call.arguments.has(Flag::DryRun);
+    options.dry_run = arguments.has(Flag::DryRun);
     let (mut report, error) = match format::run(&request, &options, call.form, &mut |_| ()) {
         Ok(report) => (report, None),
         Err(failed) => (failed.report, Some(failed.error)),
@@ -158,7 +160,7 @@ pub(super) fn run(call: &mut Call<'_>) -> Result<ExitCode, Refusal> {
     for note in &report.notes {
         call.console.print(&render::remark(note));
     }
-    if call.arguments.has(Flag::Json) {
+    if arguments.has(Flag::Json) {
         call.console.print(&render::json(&report));
     } else if report.dry_run {
         call.console.print_all(&render::findings(&report));

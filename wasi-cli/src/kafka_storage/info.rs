@@ -1,4 +1,4 @@
-//! `info`, for the log directories of a configuration.
+//! `info` in the words of Kafka's tool.
 
 use krabka_format_core::config::{Refusal, Storage};
 use krabka_format_core::info::DirectoryInfo;
@@ -6,9 +6,9 @@ use krabka_format_core::log_directories::DirectoryState;
 use krabka_format_core::shown::Shown;
 use krabka_format_core::{Code, ExitCode};
 
-use super::arguments::Flag;
-use super::{Call, files, java, marker, release};
-use crate::commands::info::{self, InfoInvocation};
+use super::{java, marker};
+use crate::commands::configuration::Call;
+use crate::commands::configured::storage;
 use crate::ending::close;
 use crate::render;
 
@@ -23,12 +23,6 @@ struct Found {
 
 pub(super) fn run(call: &mut Call<'_>) -> Result<ExitCode, Refusal> {
     let storage = storage(call)?;
-    let json = call.arguments.has(Flag::Json);
-    if json || !call.is_drop_in {
-        let paths = storage.paths();
-        let invocation = InfoInvocation { paths, json };
-        return Ok(info::run(&invocation, call.form, call.console));
-    }
     let mut found = Found::default();
     for path in storage.directories() {
         found.add(call, &java::path(path));
@@ -54,15 +48,6 @@ pub(super) fn run(call: &mut Call<'_>) -> Result<ExitCode, Refusal> {
 }
 
 /// Returns the directories of the configuration, unless Kafka's tool is known to refuse it.
-fn storage(call: &mut Call<'_>) -> Result<Storage, Refusal> {
-    let dialect = release::find(call)?.dialect;
-    let directories = files::config(call, dialect)?.into_directories()?;
-    if let Some(note) = &directories.waived {
-        call.console.print(&render::remark(note));
-    }
-    Ok(directories.storage)
-}
-
 impl Found {
     fn add(&mut self, call: &Call<'_>, path: &str) {
         let mut info = marker::look(call, path);

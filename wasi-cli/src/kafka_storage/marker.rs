@@ -9,7 +9,7 @@ use krabka_format_core::info::Info;
 use krabka_format_core::log_directories::DirectoryState;
 use krabka_format_core::meta_properties::{FILE_NAME, KafkaMetaProperties, MOST_BYTES};
 
-use super::Call;
+use crate::commands::configuration::Call;
 
 /// Reads the state of one directory.
 pub(super) fn look(call: &Call<'_>, path: &str) -> Info {

@@ -7,18 +7,18 @@ use krabka_format_core::format::Remark;
 use krabka_format_core::shown::Shown;
 use krabka_format_core::{Code, ExitCode};
 
-use super::arguments::Flag;
-use super::{Call, files, release};
+use super::arguments::{Arguments, Flag};
+use crate::commands::configuration::{Call, keys, release};
 use crate::ending::close;
 use crate::render;
 
-pub(super) fn run(call: &mut Call<'_>) -> Result<ExitCode, Refusal> {
+pub(super) fn run(arguments: &Arguments, call: &mut Call<'_>) -> Result<ExitCode, Refusal> {
     let dialect = release::find(call)?.dialect;
-    let given = files::given(call, dialect)?;
+    let given = keys::given(call, dialect)?;
     let text = given.file.store();
     let notes = given.into_notes();
     call.console.print_all(&notes);
-    match call.arguments.get(Flag::Output).map(String::from) {
+    match arguments.get(Flag::Output).map(String::from) {
         Some(path) if path != "-" => write(call, &path, text.as_bytes())?,
         _ => text.lines().for_each(|line| call.say(line)),
     }

@@ -1,10 +1,11 @@
 //! The files that `check` takes from a directory.
 
-use krabka_format_core::filesystem::{
-    Directory, EntryKind, ErrorKind, Fault, Filesystem, Operation, join,
-};
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
 
 use super::file_kind::is_named_yaml;
+use crate::filesystem::{Directory, EntryKind, ErrorKind, Fault, Filesystem, Operation, join};
 
 /// The maximum number of entries of all directories together, and their maximum depth.
 const MOST_ENTRIES: usize = 100_000;
@@ -30,7 +31,7 @@ impl Walk {
 
     fn add(&mut self, directory: &dyn Directory, path: &str, depth: usize) -> Result<(), Fault> {
         let mut entries = directory.list(MOST_ENTRIES + 1)?;
-        self.entries += entries.len();
+        self.entries = self.entries.saturating_add(entries.len());
         if self.entries > MOST_ENTRIES || depth > MOST_DEPTH {
             let why = format!(
                 "it has more than {MOST_ENTRIES} entries, or {MOST_DEPTH} levels of directories"
@@ -49,7 +50,11 @@ impl Walk {
                 || name.rsplit('.').next() == Some("json");
             match entry.kind {
                 EntryKind::Directory => {
-                    self.add(&*directory.open_directory(name)?, &below, depth + 1)?;
+                    self.add(
+                        &*directory.open_directory(name)?,
+                        &below,
+                        depth.saturating_add(1),
+                    )?;
                 }
                 EntryKind::File | EntryKind::SymbolicLink if is_wanted => self.files.push(below),
                 _ => {}

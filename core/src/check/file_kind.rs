@@ -1,15 +1,25 @@
 //! Which kind of file a user has given.
 
-use krabka_format_core::config::{Unread, is_manifest};
-use krabka_format_core::text_file::TextFile;
+use alloc::string::String;
+use alloc::vec::Vec;
 
+use super::unread::Unread;
+use crate::containers::kubernetes::is_manifest;
+use crate::text_file::TextFile;
+
+/// What a file holds.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum FileKind {
+#[non_exhaustive]
+pub enum FileKind {
     /// The arguments of `krabka-format`, for one node in each line.
     Flags,
+    /// A `server.properties`.
     Properties,
+    /// A compose file.
     Compose,
+    /// Objects of Kubernetes.
     Manifest,
+    /// Something that only another program can turn into the keys of a node.
     Unread(Unread),
 }
 
@@ -40,7 +50,7 @@ pub(super) fn is_named_compose(path: &str) -> bool {
 
 impl FileKind {
     /// Returns `None` if nothing shows the kind.
-    pub(crate) fn of(path: &str, bytes: &[u8]) -> Option<Self> {
+    pub fn of(path: &str, bytes: &[u8]) -> Option<Self> {
         let Ok(file) = TextFile::decode(bytes) else {
             return is_named_yaml(path).then_some(Self::Compose);
         };

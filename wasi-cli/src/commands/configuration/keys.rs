@@ -2,30 +2,20 @@
 
 use krabka_format_core::Code;
 use krabka_format_core::config::{
-    ConfigFinding, Dialect, Entry, Masked, NodeConfig, ParsedConfig, Place, Refusal, Review,
-    ServerProperties, Sources,
+    ConfigFinding, Dialect, Entry, JAVA_OPTIONS, Masked, NodeConfig, ParsedConfig, Place, Refusal,
+    Review, ServerProperties, Sources as _, Surroundings,
 };
 use krabka_format_core::filesystem::{ErrorKind, Fault};
 use krabka_format_core::shown::Shown;
 use zeroize::Zeroizing;
 
-use super::arguments::Flag;
-use super::{Call, environment, surroundings};
+use super::call::{Call, Syntax};
+use super::environment;
 use crate::process::MOST_INPUT_BYTES;
 use crate::render::{self, Line};
 
-impl Sources for Call<'_> {
-    fn variable(&self, name: &str) -> Option<String> {
-        (self.variables)(name)
-    }
-
-    fn file(&self, path: &str) -> Result<Vec<u8>, Fault> {
-        self.form.read_input_file(path, MOST_INPUT_BYTES)
-    }
-}
-
 /// Reads the keys of a file.
-pub(super) fn properties<'a>(
+fn properties<'a>(
     call: &'a Call<'_>,
     path: &str,
     dialect: Dialect,
@@ -36,10 +26,10 @@ pub(super) fn properties<'a>(
     ServerProperties::of_file(path, bytes, dialect, call)
 }
 
-pub(super) fn unreadable(call: &Call<'_>, path: &str, fault: Fault) -> ConfigFinding {
+fn unreadable(call: &Call<'_>, path: &str, fault: Fault) -> ConfigFinding {
     let (code, shown) = (fault.code(), Shown(path));
     let text = match fault.kind {
-        ErrorKind::NotFound if call.is_kafkas() => {
+        ErrorKind::NotFound if call.syntax == Syntax::Kafka => {
             format!("java.nio.file.NoSuchFileException: {shown}")
         }
         ErrorKind::FileTooLarge => format!("{shown} is longer than {} MiB", MOST_INPUT_BYTES >> 20),
@@ -49,15 +39,15 @@ pub(super) fn unreadable(call: &Call<'_>, path: &str, fault: Fault) -> ConfigFin
 }
 
 /// The keys of the one node that a command is about.
-pub(super) struct Given<'a> {
-    pub(super) file: ServerProperties<'a>,
+pub(crate) struct Given<'a> {
+    pub(crate) file: ServerProperties<'a>,
     /// The notes on the variables.
     notes: Vec<ConfigFinding>,
 }
 
 impl Given<'_> {
     /// Returns the lines of the notes on the variables, and on the values that have been read.
-    pub(super) fn into_notes(self) -> Vec<Line> {
+    pub(crate) fn into_notes(self) -> Vec<Line> {
         let notes = self.notes.into_iter().chain(self.file.into_findings());
         notes.map(|note| line(&note)).collect()
     }
@@ -68,8 +58,8 @@ fn line(finding: &ConfigFinding) -> Line {
 }
 
 /// Reads the file of `--config` or the variables, and applies each `--override`.
-pub(super) fn given<'a>(call: &'a Call<'_>, dialect: Dialect) -> Result<Given<'a>, Refusal> {
-    let (mut file, notes) = if let Some(path) = call.arguments.get(Flag::Config) {
+pub(crate) fn given<'a>(call: &'a Call<'_>, dialect: Dialect) -> Result<Given<'a>, Refusal> {
+    let (mut file, notes) = if let Some(path) = &call.node.config {
         (properties(call, path, dialect)?, Vec::new())
     } else {
         let translation = environment::translation(call, dialect)?;
@@ -77,7 +67,7 @@ pub(super) fn given<'a>(call: &'a Call<'_>, dialect: Dialect) -> Result<Given<'a
         (file, translation.script_notes)
     };
     let usage = |text: String| Refusal::new(Code::Usage, text).only_ours();
-    for pair in call.arguments.all(Flag::Override) {
+    for pair in &call.node.overrides {
         // As in `kafka-server-start`, the value has no escapes. It may be a secret.
         let parts = pair.split_once('=').filter(|(key, _)| !key.is_empty());
         let (key, value) =
@@ -95,7 +85,7 @@ pub(super) fn given<'a>(call: &'a Call<'_>, dialect: Dialect) -> Result<Given<'a
 }
 
 /// Reads the node's configuration, and prints the notes on it.
-pub(super) fn config(call: &mut Call<'_>, dialect: Dialect) -> Result<ParsedConfig, Refusal> {
+pub(crate) fn config(call: &mut Call<'_>, dialect: Dialect) -> Result<ParsedConfig, Refusal> {
     let given = given(call, dialect)?;
     let reading = ParsedConfig::of(&given.file);
     let notes = given.into_notes();
@@ -105,14 +95,14 @@ pub(super) fn config(call: &mut Call<'_>, dialect: Dialect) -> Result<ParsedConf
 
 /// Reads the node's configuration, and applies the rules of `check` on the node's own machine. A
 /// refusal of the roles, listeners, directories or quorum ends the command, as it ends a format.
-pub(super) fn reviewed(
+pub(crate) fn reviewed(
     call: &mut Call<'_>,
     dialect: Dialect,
 ) -> Result<(NodeConfig, Review), Refusal> {
     let given = given(call, dialect)?;
     match ParsedConfig::of(&given.file).config {
         Ok(config) => {
-            let mut review = Review::of(given.file, &surroundings::of_this_machine(call));
+            let mut review = Review::of(given.file, &surroundings(call));
             review.findings.extend(given.notes);
             Ok((config, review))
         }
@@ -124,8 +114,18 @@ pub(super) fn reviewed(
     }
 }
 
+/// Returns what `doctor` knows about a node beside its keys. It runs where the node does.
+fn surroundings(call: &Call<'_>) -> Surroundings {
+    let options = JAVA_OPTIONS.into_iter().filter_map(call.variables);
+    let options = Zeroizing::new(options.collect::<Vec<String>>());
+    let mut surroundings = Surroundings::default();
+    surroundings.java_options = Some(Zeroizing::new(options.join(" ")));
+    surroundings.reads_files = true;
+    surroundings
+}
+
 /// Prints a note for each value that Kafka refuses.
-pub(super) fn note_refused_values(call: &mut Call<'_>, reading: &ParsedConfig) {
+pub(crate) fn note_refused_values(call: &mut Call<'_>, reading: &ParsedConfig) {
     for note in &reading.value_notes {
         call.console.print(&line(note));
     }

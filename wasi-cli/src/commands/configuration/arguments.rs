@@ -1,8 +1,23 @@
 //! The flags that name the configuration of a node, in place of its log directories.
 
 use clap::{ArgAction, ArgGroup, Args};
+use krabka_format_core::Code;
+use zeroize::Zeroizing;
 
-use crate::kafka_storage::{Arguments, Command, Flag};
+/// The node of a command, from the flags of either program.
+#[derive(Clone, Default)]
+pub(crate) struct NodeOptions {
+    /// The file of its keys. Without one, the variables have them.
+    pub(crate) config: Option<String>,
+    pub(crate) is_from_environment: bool,
+    pub(crate) image: Option<String>,
+    /// Each is `KEY=VALUE`, and may hold a secret.
+    pub(crate) overrides: Vec<Zeroizing<String>>,
+    pub(crate) kafka_version: Option<String>,
+    pub(crate) cluster_id: Option<String>,
+    pub(crate) is_deep: bool,
+    pub(crate) ignored: Vec<Code>,
+}
 
 // clap would print a doc comment.
 #[derive(Clone, Args, derive_more::Debug)]
@@ -33,16 +48,14 @@ pub(crate) struct ConfigurationArguments {
 }
 
 impl ConfigurationArguments {
-    /// Returns the command with these flags, if they name a configuration.
-    pub(crate) fn for_command(&self, command: Command) -> Option<Arguments> {
-        if self.config.is_none() && !self.from_environment {
-            return None;
-        }
-        let mut arguments = Arguments::of(command);
-        arguments.add(Flag::Config, &self.config);
-        arguments.set(Flag::FromEnvironment, self.from_environment);
-        arguments.add(Flag::Image, &self.image);
-        arguments.add(Flag::Override, &self.overrides);
-        Some(arguments)
+    /// Returns the node, if these flags name a configuration.
+    pub(crate) fn node(&self) -> Option<NodeOptions> {
+        (self.config.is_some() || self.from_environment).then(|| NodeOptions {
+            config: self.config.clone(),
+            is_from_environment: self.from_environment,
+            image: self.image.clone(),
+            overrides: self.overrides.iter().cloned().map(Zeroizing::new).collect(),
+            ..NodeOptions::default()
+        })
     }
 }

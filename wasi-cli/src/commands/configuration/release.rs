@@ -9,8 +9,7 @@ use krabka_format_core::features::KafkaRelease;
 use krabka_format_core::filesystem::join;
 use krabka_format_core::shown::Shown;
 
-use super::Call;
-use super::arguments::Flag;
+use super::call::Call;
 
 /// The folders of the jars below the root of an installation: Apache's, and Confluent's.
 const LIBRARIES: [&str; 2] = ["libs", "share/java/kafka"];
@@ -24,8 +23,8 @@ const NOT_KNOWN: &str = "Cannot tell which Kafka this is for, and a release that
                          libs/kafka-metadata-*.jar.";
 
 /// Finds the Kafka. Fails if the user has named a release that does not exist.
-pub(super) fn find(call: &Call<'_>) -> Result<Kafka, Refusal> {
-    let found = match call.arguments.get(Flag::KafkaVersion) {
+pub(crate) fn find(call: &Call<'_>) -> Result<Kafka, Refusal> {
+    let found = match call.node.kafka_version.as_deref() {
         Some(given) if KafkaRelease::is_later(given) => parse_version(given, "--kafka-version"),
         Some(given) => Ok(parse_version(given, "--kafka-version")?),
         None => installed(call),

@@ -12,15 +12,14 @@ use krabka_format_core::config::{Dialect, Place, Refusal};
 use krabka_format_core::shown::Refused;
 use zeroize::Zeroizing;
 
-use super::Call;
-use super::arguments::Flag;
+use super::call::Call;
 
 fn usage(text: impl std::fmt::Display) -> Refusal {
     Refusal::new(Code::Usage, text).only_ours()
 }
 
 fn image(call: &Call<'_>) -> Result<Image, Refusal> {
-    let Some(name) = call.arguments.get(Flag::Image) else {
+    let Some(name) = call.node.image.as_deref() else {
         return Ok(Image::Apache);
     };
     let found = Image::ALL.into_iter().find(|image| image.name() == name);
@@ -47,7 +46,7 @@ fn variables(environment: &[(OsString, OsString)]) -> Vec<Variable> {
 }
 
 /// Does what the script of the chosen image does with the variables of this process.
-pub(super) fn translation(call: &Call<'_>, dialect: Dialect) -> Result<Translation, Refusal> {
+pub(crate) fn translation(call: &Call<'_>, dialect: Dialect) -> Result<Translation, Refusal> {
     let unlisted = || usage("--from-environment: this program was given no list of variables");
     let variables = variables(call.environment.ok_or_else(unlisted)?);
     let mut container = Container::at(&Place::Defaults, &variables);
@@ -64,16 +63,16 @@ pub(super) fn translation(call: &Call<'_>, dialect: Dialect) -> Result<Translati
 }
 
 /// The cluster id of a command.
-pub(super) struct ClusterId {
-    pub(super) text: String,
+pub(crate) struct ClusterId {
+    pub(crate) text: String,
     /// True if nobody has given an id, and the image has one of its own.
-    pub(super) is_default: bool,
+    pub(crate) is_default: bool,
 }
 
 /// Returns the id of `--cluster-id`, or else that of the variables if they are asked for.
-pub(super) fn cluster_id(call: &Call<'_>, dialect: Dialect) -> Result<Option<ClusterId>, Refusal> {
-    let given = call.arguments.get(Flag::ClusterId);
-    if given.is_some() || !call.arguments.has(Flag::FromEnvironment) {
+pub(crate) fn cluster_id(call: &Call<'_>, dialect: Dialect) -> Result<Option<ClusterId>, Refusal> {
+    let given = call.node.cluster_id.as_deref();
+    if given.is_some() || !call.node.is_from_environment {
         return Ok(given.map(|text| ClusterId {
             text: text.into(),
             is_default: false,
@@ -90,7 +89,7 @@ pub(super) fn cluster_id(call: &Call<'_>, dialect: Dialect) -> Result<Option<Clu
 }
 
 /// Returns the cluster id of a format, which needs one.
-pub(super) fn required_cluster_id(call: &Call<'_>, dialect: Dialect) -> Result<String, Refusal> {
+pub(crate) fn required_cluster_id(call: &Call<'_>, dialect: Dialect) -> Result<String, Refusal> {
     if let Some(id) = cluster_id(call, dialect)? {
         return Ok(id.text);
     }

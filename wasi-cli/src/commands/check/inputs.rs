@@ -1,0 +1,76 @@
+//! What the core's check gets from a form.
+
+use std::cell::RefCell;
+
+use krabka_format_core::check::{Checked, CheckedNode, Finding, Inputs, MOST_FILE_BYTES};
+use krabka_format_core::config::{Formatter, Sources, masked_arguments};
+use krabka_format_core::filesystem::{Fault, Filesystem};
+use zeroize::Zeroizing;
+
+use super::flags;
+use crate::commands::configuration::Call;
+use crate::render::SourceFiles;
+
+pub(super) struct CheckInputs<'a, 'c> {
+    call: &'a Call<'c>,
+    /// The named files, for a terminal. A pipe cannot be read again.
+    sources: RefCell<SourceFiles>,
+}
+
+impl<'a, 'c> CheckInputs<'a, 'c> {
+    pub(super) fn new(call: &'a Call<'c>) -> Self {
+        let sources = RefCell::default();
+        Self { call, sources }
+    }
+
+    /// Returns the files whose lines a terminal shows.
+    pub(super) fn into_sources(self, checked: &Checked) -> SourceFiles {
+        let mut sources = self.sources.take();
+        if self.call.console.screen().is_some() {
+            for finding in &checked.findings {
+                let other = finding.other.iter().flat_map(|other| &other.file);
+                for path in finding.file.iter().chain(other) {
+                    sources.add_missing(path, || self.file(path).ok());
+                }
+            }
+        }
+        sources
+    }
+}
+
+impl Inputs for CheckInputs<'_, '_> {
+    fn named_file(&self, path: &str) -> Result<Vec<u8>, Fault> {
+        let bytes = self.call.form.read_input_file(path, MOST_FILE_BYTES)?;
+        if self.call.console.screen().is_some() {
+            self.sources.borrow_mut().add(path, &bytes);
+        }
+        Ok(bytes)
+    }
+
+    fn filesystem(&self) -> &dyn Filesystem {
+        self.call.form.filesystem()
+    }
+
+    fn check_flags(&self, bytes: &[u8]) -> Checked {
+        flags::checked(bytes, self.call.form)
+    }
+}
+
+impl Sources for CheckInputs<'_, '_> {
+    fn variable(&self, name: &str) -> Option<String> {
+        self.call.variable(name)
+    }
+
+    fn file(&self, path: &str) -> Result<Vec<u8>, Fault> {
+        self.call.file(path)
+    }
+}
+
+impl Formatter for CheckInputs<'_, '_> {
+    fn parse(&self, arguments: &[String]) -> Option<Result<CheckedNode, Finding>> {
+        let mut words = Zeroizing::new(masked_arguments(arguments.to_vec(), ""));
+        words.retain(|word| word != "--sandbox");
+        let is_format = |first: &String| first.starts_with('-') || first == "format";
+        (words.first().is_none_or(is_format)).then(|| flags::node(&words, 1, self.call.form))
+    }
+}

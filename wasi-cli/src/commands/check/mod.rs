@@ -1,0 +1,214 @@
+//! `check` in both programs: its flags, its I/O and its output. The core has the command itself.
+
+mod flags;
+mod inputs;
+
+use clap::Parser;
+use krabka_format_core::check::{self, Checked, FileKind, MOST_FILE_BYTES, Program, Request};
+use krabka_format_core::config::Refusal;
+use krabka_format_core::filesystem::{ErrorKind, Fault, FsError};
+use krabka_format_core::format::{self, Failure};
+use krabka_format_core::shown::Shown;
+use krabka_format_core::{Code, ExitCode};
+
+use super::configuration::{Call, NodeOptions, release};
+use super::doctor::ignored_code;
+use crate::console::{Console, Styled};
+use crate::ending::{close, end_with, print_usage};
+use crate::form::{Form, Inputs};
+use crate::render;
+use crate::usage::Usage;
+use inputs::CheckInputs;
+
+/// The arguments of `check`.
+#[derive(Debug, Clone, PartialEq, Eq, Parser)]
+#[non_exhaustive]
+#[command(
+    name = "check",
+    bin_name = "krabka-format check",
+    override_usage = "krabka-format check [OPTIONS] <FILE>...",
+    about = "Checks the configurations or flags of a cluster's nodes before they start",
+    after_long_help = LONG_END,
+    disable_version_flag = true,
+)]
+#[expect(clippy::struct_excessive_bools, reason = "each is a flag")]
+pub struct CheckInvocation {
+    /// A server.properties, a compose file, Kubernetes manifests or their directory, a file with the
+    /// flags of one node per line, or - for standard input
+    #[arg(value_name = "FILE")]
+    pub file: String,
+
+    #[arg(value_name = "FILE", hide = true)]
+    more_files: Vec<String>,
+
+    /// The version of Apache Kafka whose rules apply, unless an image names one [default: that of
+    /// `KAFKA_HOME` or `KAFKA_VERSION`, otherwise the latest]
+    #[arg(long, value_name = "VERSION")]
+    kafka_version: Option<String>,
+
+    /// Check each server.properties by itself, not as a node of one cluster
+    #[arg(long)]
+    each: bool,
+
+    /// Exit with 4 if a node was not fully checked
+    #[arg(long)]
+    strict: bool,
+
+    /// Accept the findings with this code; repeatable, or separated by commas
+    #[arg(long, value_name = "CODE", value_delimiter = ',', value_parser = ignored_code)]
+    ignore: Vec<Code>,
+
+    /// Also print the findings as annotations of GitHub Actions
+    #[arg(long, conflicts_with = "json")]
+    github: bool,
+
+    /// Print one JSON object
+    #[arg(long)]
+    pub json: bool,
+
+    /// The name of the program. Kafka's jars may lie beside it.
+    #[arg(skip)]
+    program: Inputs,
+}
+
+const LONG_END: &str = "\
+The content of a file shows its kind. All server.properties are checked as one
+cluster, all manifests together, and each other file by itself. No log
+directory is read.
+
+In a file of flags, a line has the arguments of krabka-format for one node,
+quoted as for a shell. A comment begins with #. A line that ends with \\
+continues on the next line. Files of credentials are not read.
+
+Examples:
+  krabka-format check --kafka-version 4.3.1 node-*.properties
+  krabka-format check compose.yaml
+  helm template CHART | krabka-format check --strict -
+
+A file of flags, for two nodes:
+  --node-id 1 --log-dir /data -t 5L6g3nShT-eMCtK--X86sw \\
+    --standalone --controller-listener c1:9093
+  --node-id 2 --log-dir /data -t 5L6g3nShT-eMCtK--X86sw --no-initial-controllers
+
+Exit codes, as for formatting:
+  0  no fault was found
+  2  a line does not parse, or Kafka refuses a value
+  3  the nodes do not form one cluster, or a log directory lies inside another
+  4  no node was checked, a file cannot be read, or a voter set is invalid
+  5  a release, a feature level or the quorum mode is invalid";
+
+impl CheckInvocation {
+    pub(crate) fn typed_to(self, inputs: &Inputs) -> Self {
+        let program = inputs.without_arguments();
+        Self { program, ..self }
+    }
+
+    /// Returns whether the check reads nothing but these bytes of its file, and does not name it.
+    #[doc(hidden)]
+    pub fn needs_only(&self, bytes: &[u8]) -> bool {
+        let kind = FileKind::of(&self.file, bytes).unwrap_or(FileKind::Flags);
+        kind == FileKind::Flags && self.more_files.is_empty() && !self.github
+    }
+}
+
+/// Prints the findings, and returns the exit code.
+pub(crate) fn run(
+    invocation: &CheckInvocation,
+    form: &mut dyn Form,
+    console: &mut dyn Console,
+) -> ExitCode {
+    let mut request = Request::default();
+    request.paths.push(invocation.file.clone());
+    request.paths.extend_from_slice(&invocation.more_files);
+    request.is_each_alone = invocation.each;
+    request.is_strict = invocation.strict;
+    request.ignored.clone_from(&invocation.ignore);
+    let node = NodeOptions {
+        kafka_version: invocation.kafka_version.clone(),
+        ..NodeOptions::default()
+    };
+    let (inputs, json) = (&invocation.program, invocation.json);
+    Call::of_krabka_format(inputs, node, json, form, console, |call| {
+        answer(&request, invocation.github, call)
+    })
+}
+
+/// Checks, and prints the answer. `annotates` is true for `--github`.
+pub(crate) fn answer(
+    request: &Request,
+    annotates: bool,
+    call: &mut Call<'_>,
+) -> Result<ExitCode, Refusal> {
+    let kafka = release::find(call)?;
+    let first_path = request.paths.first().map_or("-", String::as_str);
+    let inputs = CheckInputs::new(call);
+    let answer = match check::run(request, &kafka, &inputs) {
+        Ok(answer) => answer,
+        Err(fault) => return Ok(refuse_unread(first_path, fault, call.is_json, call.console)),
+    };
+    let mut checked = answer.checked;
+    if annotates {
+        name_file(&mut checked, first_path);
+    }
+    let sources = inputs.into_sources(&checked);
+    if annotates {
+        call.console.print_all(&render::annotations(&checked));
+    }
+    if call.is_json {
+        call.say(checked.to_json());
+    } else if let Some(screen) = call.console.screen() {
+        let lines = render::checked_on_screen(&checked, &sources, screen);
+        call.console.print_all(&lines);
+    } else {
+        // `--ignore` takes the codes. A file of flags has them only with `--codes`, as a format does.
+        let shows_codes = answer.has_configuration || request.program == Program::KafkaStorage;
+        Styled::new(call.console, shows_codes).print_all(&render::checked(&checked));
+    }
+    Ok(close(checked.exit_code, call.console))
+}
+
+/// An annotation needs a file, which the findings about a single file of flags lack.
+fn name_file(checked: &mut Checked, path: &str) {
+    for finding in &mut checked.findings {
+        finding.file.get_or_insert_with(|| path.into());
+    }
+}
+
+/// Reads the first file, or prints why it cannot be read.
+///
+/// # Errors
+/// The exit code of the run.
+pub fn read(
+    invocation: &CheckInvocation,
+    form: &dyn Form,
+    console: &mut dyn Console,
+) -> Result<Vec<u8>, ExitCode> {
+    let read = form.read_input_file(&invocation.file, MOST_FILE_BYTES);
+    read.map_err(|fault| refuse_unread(&invocation.file, fault, invocation.json, console))
+}
+
+/// Prints why the only file of a check cannot be read.
+fn refuse_unread(file: &str, fault: Fault, json: bool, console: &mut dyn Console) -> ExitCode {
+    let path = if file == "-" { "standard input" } else { file };
+    if fault.kind == ErrorKind::FileTooLarge {
+        let most = MOST_FILE_BYTES >> 20;
+        let usage = Usage {
+            json,
+            ..Usage::new(format!("{} is longer than {most} MiB", Shown(path)))
+        };
+        return print_usage(&usage, console);
+    }
+    if fault.kind == ErrorKind::IsADirectory {
+        console.print(&render::tip(
+            "check takes files, or outside the sandbox a directory with manifests. For log \
+             directories, run krabka-format doctor DIR...",
+        ));
+    }
+    let error: FsError = fault.at(path);
+    if json {
+        let path = (file != "-").then_some(file);
+        let failure = Failure::new(error.fault.code(), error.to_string(), path);
+        console.print(&render::answer(format::Refusal::new(failure).to_json()));
+    }
+    end_with(error.fault.code(), &error, console)
+}

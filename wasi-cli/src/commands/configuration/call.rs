@@ -1,0 +1,107 @@
+//! One run of a command that reads a configuration.
+
+use std::ffi::OsString;
+
+use krabka_format_core::ExitCode;
+use krabka_format_core::config::{Refusal, Sources};
+use krabka_format_core::filesystem::Fault;
+
+use super::arguments::NodeOptions;
+use crate::console::Console;
+use crate::form::{Form, Inputs};
+use crate::process::MOST_INPUT_BYTES;
+use crate::render;
+
+/// A function that returns an environment variable.
+pub type Variables<'a> = &'a dyn Fn(&str) -> Option<String>;
+
+/// The command line that the user has typed.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Syntax {
+    KrabkaFormat,
+    /// A command of `kafka-storage` that Kafka's tool lacks.
+    KafkaStorage,
+    /// A command of Kafka's tool, with its output and its exit codes.
+    Kafka,
+}
+
+/// The node of a command, and all that the command can access.
+pub(crate) struct Call<'a> {
+    pub(crate) inputs: &'a Inputs,
+    pub(crate) node: NodeOptions,
+    pub(crate) syntax: Syntax,
+    pub(crate) is_json: bool,
+    /// The name of the program in the commands that it prints.
+    pub(crate) program: String,
+    pub(crate) variables: Variables<'a>,
+    /// All variables, if the caller has listed them.
+    pub(crate) environment: Option<&'a [(OsString, OsString)]>,
+    pub(crate) form: &'a mut dyn Form,
+    pub(crate) console: &'a mut dyn Console,
+}
+
+impl Call<'_> {
+    /// Runs a command that was typed to `krabka-format`, and returns its exit code.
+    pub(crate) fn of_krabka_format(
+        inputs: &Inputs,
+        node: NodeOptions,
+        is_json: bool,
+        form: &mut dyn Form,
+        console: &mut dyn Console,
+        command: impl FnOnce(&mut Call<'_>) -> Result<ExitCode, Refusal>,
+    ) -> ExitCode {
+        let environment = form.variables();
+        let call = Call {
+            inputs,
+            node,
+            syntax: Syntax::KrabkaFormat,
+            is_json,
+            program: "krabka-format".into(),
+            variables: &|name: &str| variable(&environment, name),
+            environment: Some(&environment),
+            form,
+            console,
+        };
+        call.run(command)
+    }
+
+    /// Runs a command, prints its refusal if it has one, and returns the exit code.
+    pub(crate) fn run(
+        mut self,
+        command: impl FnOnce(&mut Call<'_>) -> Result<ExitCode, Refusal>,
+    ) -> ExitCode {
+        let exit_code = command(&mut self).unwrap_or_else(|Refusal { code, text, .. }| {
+            if self.is_json {
+                let json = render::refused_json(code, text.clone());
+                self.console.print(&json);
+            }
+            self.console.print_all(&render::ending(code, &text));
+            code.exit_code()
+        });
+        if self.syntax == Syntax::Kafka && exit_code != ExitCode::Success {
+            ExitCode::NotFormatted
+        } else {
+            exit_code
+        }
+    }
+
+    pub(crate) fn say(&mut self, line: impl Into<String>) {
+        self.console.print(&render::answer(line.into()));
+    }
+}
+
+impl Sources for Call<'_> {
+    fn variable(&self, name: &str) -> Option<String> {
+        (self.variables)(name)
+    }
+
+    fn file(&self, path: &str) -> Result<Vec<u8>, Fault> {
+        self.form.read_input_file(path, MOST_INPUT_BYTES)
+    }
+}
+
+/// Returns the value of a variable in a list, if it is UTF-8.
+pub(crate) fn variable(environment: &[(OsString, OsString)], wanted: &str) -> Option<String> {
+    let (_, value) = environment.iter().find(|(name, _)| name == wanted)?;
+    value.to_str().map(String::from)
+}

@@ -1,0 +1,11 @@
+//! What the commands that read a configuration share, whichever program they are typed to.
+
+mod arguments;
+mod call;
+pub(crate) mod environment;
+pub(crate) mod keys;
+pub(crate) mod release;
+
+pub(crate) use arguments::{ConfigurationArguments, NodeOptions};
+pub use call::Variables;
+pub(crate) use call::{Call, Syntax, variable};

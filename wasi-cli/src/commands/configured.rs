@@ -1,0 +1,107 @@
+//! `info`, `doctor`, `repair` and `restore`, for the node of a configuration.
+
+use krabka_format_core::ExitCode;
+use krabka_format_core::config::{Refusal, Sources as _, Storage};
+use krabka_format_core::doctor::Question;
+
+use super::configuration::{Call, NodeOptions, environment, keys, release};
+use super::doctor::{self, DoctorInvocation};
+use super::info::{self, InfoInvocation};
+use super::kit::{self, KitInvocation};
+use super::repair::{self, RepairInvocation};
+use crate::console::Console;
+use crate::form::{Form, Inputs};
+use crate::render::{self, SourceFiles};
+
+/// What to do with the node.
+#[derive(Clone)]
+pub(crate) enum Task {
+    Info,
+    Doctor,
+    Repair(RepairInvocation),
+    Restore(KitInvocation),
+}
+
+/// A command of `krabka-format` whose node a configuration describes.
+#[derive(Clone, derive_more::Debug)]
+#[debug("ConfiguredInvocation {{ .. }}")]
+pub struct ConfiguredInvocation {
+    /// The name of the program. Kafka's jars may lie beside it.
+    inputs: Inputs,
+    node: NodeOptions,
+    task: Task,
+    pub(crate) json: bool,
+}
+
+impl ConfiguredInvocation {
+    pub(crate) fn new(inputs: &Inputs, node: NodeOptions, task: Task, json: bool) -> Box<Self> {
+        Box::new(Self {
+            inputs: inputs.without_arguments(),
+            node,
+            task,
+            json,
+        })
+    }
+
+    pub(crate) fn run(&self, form: &mut dyn Form, console: &mut dyn Console) -> ExitCode {
+        let node = self.node.clone();
+        Call::of_krabka_format(&self.inputs, node, self.json, form, console, |call| {
+            run(&self.task, call)
+        })
+    }
+}
+
+pub(crate) fn run(task: &Task, call: &mut Call<'_>) -> Result<ExitCode, Refusal> {
+    let json = call.is_json;
+    Ok(match task {
+        Task::Info => {
+            let paths = storage(call)?.paths();
+            info::run(&InfoInvocation { paths, json }, call.form, call.console)
+        }
+        Task::Doctor => {
+            let question = question(call)?;
+            let (invocation, sources) = (DoctorInvocation { question, json }, sources(call));
+            doctor::run_with(&invocation, &sources, call.form, call.console)
+        }
+        Task::Repair(repair) => {
+            repair::run(&repair.of_node(question(call)?), call.form, call.console)
+        }
+        Task::Restore(step) => kit::run(&step.of_node(question(call)?), call.form, call.console),
+    })
+}
+
+/// Returns the directories of the configuration, unless Kafka's tool is known to refuse it.
+pub(crate) fn storage(call: &mut Call<'_>) -> Result<Storage, Refusal> {
+    let dialect = release::find(call)?.dialect;
+    let directories = keys::config(call, dialect)?.into_directories()?;
+    if let Some(note) = &directories.waived {
+        call.console.print(&render::remark(note));
+    }
+    Ok(directories.storage)
+}
+
+fn question(call: &mut Call<'_>) -> Result<Question, Refusal> {
+    let kafka = release::find(call)?;
+    let dialect = kafka.dialect;
+    let (config, review) = keys::reviewed(call, dialect)?;
+    let mut question = config.question_with(review);
+    config.name_kafka(&kafka, &mut question);
+    let cluster_id = environment::cluster_id(call, dialect)?.filter(|id| !id.is_default);
+    question.cluster_id = cluster_id.map(|id| id.text);
+    question.is_deep = call.node.is_deep;
+    question.ignored.clone_from(&call.node.ignored);
+    question.program = Some(call.program.clone());
+    Ok(question)
+}
+
+/// Reads the configuration again for a terminal, unless it came from a pipe.
+fn sources(call: &Call<'_>) -> SourceFiles {
+    let mut sources = SourceFiles::default();
+    if let Some(path) = &call.node.config
+        && call.console.screen().is_some()
+        && call.form.open_input_file(path).is_ok()
+    {
+        sources.add_missing(path, || call.file(path).ok());
+    }
+    sources
+}

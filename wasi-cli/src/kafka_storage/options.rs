@@ -1,0 +1,58 @@
+//! Turns Kafka's flags into the options of the commands.
+
+use krabka_format_core::Code;
+use krabka_format_core::check::{Program, Request};
+use krabka_format_core::config::Refusal;
+use krabka_format_core::shown::Shown;
+use zeroize::Zeroizing;
+
+use super::arguments::{Arguments, Flag};
+use crate::commands::configuration::NodeOptions;
+use crate::commands::doctor::ignored_code;
+
+/// Returns the node, without the codes of `--ignore`, which may be refused.
+pub(super) fn node(arguments: &Arguments) -> NodeOptions {
+    let value = |flag| arguments.get(flag).map(String::from);
+    let overrides = arguments.all(Flag::Override).map(String::from);
+    NodeOptions {
+        config: value(Flag::Config),
+        is_from_environment: arguments.has(Flag::FromEnvironment),
+        image: value(Flag::Image),
+        overrides: overrides.map(Zeroizing::new).collect(),
+        kafka_version: value(Flag::KafkaVersion),
+        cluster_id: value(Flag::ClusterId),
+        is_deep: arguments.has(Flag::Deep),
+        ignored: Vec::new(),
+    }
+}
+
+pub(super) fn ignored_codes(arguments: &Arguments) -> Result<Vec<Code>, Refusal> {
+    ignored(arguments, ignored_code)
+}
+
+/// Parses the lists of `--ignore`.
+fn ignored<T>(
+    arguments: &Arguments,
+    parse: fn(&str) -> Result<T, &'static str>,
+) -> Result<Vec<T>, Refusal> {
+    let parsed = |name| {
+        let refusal = |why| format!("--ignore {}: {why}", Shown(name));
+        parse(name).map_err(|why| Refusal::new(Code::Usage, refusal(why)))
+    };
+    let lists = arguments.all(Flag::Ignore);
+    lists.flat_map(|list| list.split(',')).map(parsed).collect()
+}
+
+pub(super) fn check(arguments: &Arguments) -> Result<Request, Refusal> {
+    if arguments.has(Flag::Json) && arguments.has(Flag::GitHub) {
+        let text = "--github does not go with --json";
+        return Err(Refusal::new(Code::Usage, text));
+    }
+    let mut request = Request::default();
+    request.paths.clone_from(&arguments.files);
+    request.is_each_alone = arguments.has(Flag::Each);
+    request.is_strict = arguments.has(Flag::Strict);
+    request.ignored = ignored_codes(arguments)?;
+    request.program = Program::KafkaStorage;
+    Ok(request)
+}

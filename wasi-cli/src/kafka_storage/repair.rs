@@ -1,0 +1,36 @@
+//! The command line of `kafka-storage repair`.
+
+use std::ffi::OsString;
+
+use clap::{CommandFactory as _, FromArgMatches as _};
+
+use crate::commands::repair::RepairArguments;
+use crate::form::{Form, Inputs};
+use crate::operands::split_lists;
+use crate::usage::Usage;
+
+/// Parses the command line of `kafka-storage`, if it is for `repair`. Kafka's tool has no such
+/// command, so the flags and the exit codes are those of `krabka-format`.
+pub(super) fn parse(inputs: &Inputs, form: &dyn Form) -> Option<Result<RepairArguments, Usage>> {
+    // The caller applies `--codes`.
+    let words = inputs
+        .arguments
+        .iter()
+        .skip(1)
+        .filter(|word| *word != "--codes");
+    let mut words: Vec<OsString> = words.cloned().collect();
+    if matches!(words.as_slice(), [first, second, ..] if first == "help" && second == "repair") {
+        words = vec!["repair".into(), "--help".into()];
+    } else if inputs.command() != Some("repair") {
+        return None;
+    }
+    let command = RepairArguments::command()
+        .bin_name("kafka-storage repair")
+        .override_usage("kafka-storage repair --finding <ID> [OPTIONS] <DIR>...");
+    if let Ok(matches) = command.clone().try_get_matches_from(&words) {
+        split_lists(&mut words, &matches, form);
+    }
+    let matches = command.try_get_matches_from(words);
+    let arguments = matches.and_then(|matches| RepairArguments::from_arg_matches(&matches));
+    Some(arguments.map_err(|error| Usage::of_clap(error, inputs)))
+}
