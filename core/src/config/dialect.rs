@@ -3,6 +3,7 @@
 use alloc::format;
 use alloc::string::String;
 
+use crate::definitions::Definitions;
 use crate::features::{KafkaRelease, KafkaVersion, MetadataVersion};
 
 /// The versions whose refusals the tests compare with this program's.
@@ -45,6 +46,11 @@ impl Dialect {
     /// Returns the version, unless another release only stands in for it.
     pub fn version(self) -> Option<KafkaVersion> {
         (self.is_known).then_some(KafkaVersion::new(self.release, self.patch))
+    }
+
+    /// Returns the keys of the version, if the table has them.
+    pub fn definitions(self) -> Option<Definitions> {
+        Some(Definitions::of(self.release)?.with_patch(self.patch))
     }
 
     /// Names the release for the summary of a check.

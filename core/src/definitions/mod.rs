@@ -9,6 +9,7 @@ mod table;
 
 pub use definition::{Definition, InvalidValue};
 
+use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 
 use crate::features::KafkaRelease;
@@ -32,6 +33,17 @@ impl Scope {
     }
 }
 
+/// Why a version lacks a key.
+#[derive(Debug)]
+pub(crate) enum Absence {
+    /// `is_patch` is true if a patch of the same minor release has it.
+    ComesWith {
+        version: String,
+        is_patch: bool,
+    },
+    RemovedIn(String),
+}
+
 /// A key that some release defines.
 #[derive(Debug)]
 pub(crate) struct Key(Vec<table::Row>);
@@ -45,6 +57,27 @@ impl Key {
     /// Returns the definition in one release.
     pub(crate) fn definition(&self, release: Definitions) -> Option<Definition> {
         Definition::of(self.0.iter().find(|row| row.holds_for(release.numbers))?)
+    }
+
+    /// Returns why a version lacks the key. A patch release may bring a key of a later release.
+    pub(crate) fn absence(&self, own: Definitions) -> Option<Absence> {
+        if self.definition(own).is_some() {
+            return None;
+        }
+        let own = own.numbers;
+        let first = self
+            .0
+            .iter()
+            .map(|row| row.since)
+            .find(|since| *since > own);
+        let ends = self.0.iter().filter_map(|row| row.until);
+        match (first, ends.filter(|until| *until <= own).max()) {
+            (Some(first), _) => Some(Absence::ComesWith {
+                version: first.to_string(),
+                is_patch: first.without_patch() == own.without_patch(),
+            }),
+            (None, removal) => Some(Absence::RemovedIn(removal?.to_string())),
+        }
     }
 
     /// Returns whether the value is a secret in some release.
@@ -70,7 +103,7 @@ pub struct Definitions {
 }
 
 impl Definitions {
-    /// Returns the keys of a release, if the table has it.
+    /// Returns the keys of the first patch of a release, if the table has it.
     pub fn of(release: KafkaRelease) -> Option<Self> {
         let numbers = table::Numbers::parse(release.name())?;
         let is_in_table = table::releases().any(|listed| listed == numbers);
@@ -83,6 +116,13 @@ impl Definitions {
             let release = KafkaRelease::new(numbers.major, numbers.minor)?;
             Some(Self { release, numbers })
         })
+    }
+
+    /// Returns the keys of a patch of this release. `None` stands for the latest one.
+    #[must_use]
+    pub fn with_patch(mut self, patch: Option<u16>) -> Self {
+        self.numbers.patch = patch.unwrap_or(u16::MAX);
+        self
     }
 
     /// Returns the release.

@@ -1,16 +1,28 @@
 //! The rows of `table.tsv`. They are sorted, so a look-up reads only a dozen lines.
 
 use alloc::vec::Vec;
+use core::fmt;
 
 use memchr::{memchr, memchr_iter};
 
 pub(super) const TEXT: &str = include_str!("table.tsv");
 
-/// The first two numbers of a version.
+/// The numbers of a version. It is displayed without a patch of 0, as the table has it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Numbers {
     pub(super) major: u16,
     pub(super) minor: u16,
+    pub(super) patch: u16,
+}
+
+impl fmt::Display for Numbers {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}.{}", self.major, self.minor)?;
+        match self.patch {
+            0 => Ok(()),
+            patch => write!(f, ".{patch}"),
+        }
+    }
 }
 
 impl Numbers {
@@ -18,13 +30,22 @@ impl Numbers {
         // Each row has two versions, and almost all are this short.
         if let [major @ b'0'..=b'9', b'.', minor @ b'0'..=b'9'] = *version.as_bytes() {
             let [major, minor] = [major, minor].map(|digit| u16::from(digit & 0xf));
-            return Some(Self { major, minor });
+            return Some(Self {
+                major,
+                minor,
+                patch: 0,
+            });
         }
         let mut numbers = version.split('.').map(str::parse);
         Some(Self {
             major: numbers.next()?.ok()?,
             minor: numbers.next()?.ok()?,
+            patch: numbers.next().unwrap_or(Ok(0)).ok()?,
         })
+    }
+
+    pub(super) const fn without_patch(self) -> Self {
+        Self { patch: 0, ..self }
     }
 }
 
@@ -33,9 +54,9 @@ impl Numbers {
 pub(super) struct Row {
     pub(super) scope: &'static str,
     pub(super) key: &'static str,
-    since: Numbers,
+    pub(super) since: Numbers,
     /// The first release for which the row no longer holds.
-    until: Option<Numbers>,
+    pub(super) until: Option<Numbers>,
     pub(super) value_type: &'static str,
     pub(super) default: &'static str,
     pub(super) check: &'static str,
@@ -69,10 +90,13 @@ impl Row {
     }
 }
 
-/// Returns the releases that the first line names.
+/// Returns the minor releases of the versions in the first line.
 pub(super) fn releases() -> impl Iterator<Item = Numbers> {
     let versions = TEXT.lines().next().unwrap_or_default();
-    versions.split(' ').filter_map(Numbers::parse)
+    let versions = versions.split(' ').filter_map(Numbers::parse);
+    let mut last = None;
+    let releases = versions.map(Numbers::without_patch);
+    releases.filter(move |release| last.replace(*release) != Some(*release))
 }
 
 pub(super) fn rows() -> impl Iterator<Item = Row> {

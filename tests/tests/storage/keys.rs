@@ -275,3 +275,23 @@ fn an_unknown_provider_hides_the_values_that_it_gives() {
         );
     }
 }
+
+/// The `ConfigDef` of each of these versions was asked for its keys.
+#[test]
+fn knows_the_keys_of_patch_releases() {
+    const SIZE: &str = "max.decompressed.message.bytes=0";
+    const POLICY: &str = "alter.config.policy.kraft.compatibility.enable=1";
+    for (version, line, exit, text) in [
+        ("4.3.2", SIZE, 2, "Value must be at least 1"),
+        ("4.3", SIZE, 2, "Value must be at least 1"),
+        ("4.3.1", SIZE, 0, "which comes with Kafka 4.3.2"),
+        ("4.2.2", SIZE, 2, "Value must be at least 1"),
+        ("4.2.0", SIZE, 0, "Kafka 4.2.0 ignores"),
+        ("3.9.2", POLICY, 2, "either true or false"),
+        ("3.9.1", POLICY, 0, "which comes with Kafka 3.9.2"),
+        ("4.0.2", POLICY, 0, "was removed in Kafka 4.0"),
+    ] {
+        let check = format!("kafka-storage check --kafka-version {version} server.properties");
+        node(&[STATIC, line]).bash(&check).says(exit, text);
+    }
+}

@@ -8,7 +8,7 @@ use crate::config::dialect::Dialect;
 use crate::config::findings::Findings;
 use crate::config::keys::harm_of_a_change;
 use crate::config::properties::ServerProperties;
-use crate::definitions::{Definitions, Key, Scope};
+use crate::definitions::{Absence, Definitions, Key, Scope};
 use crate::problems::Problem;
 use crate::problems::configuration::{Words, values as problem};
 
@@ -40,22 +40,19 @@ pub(super) fn review(file: &ServerProperties<'_>, definitions: Definitions, into
 }
 
 fn of_other_release(name: &str, key: &Key, own: Definitions, dialect: Dialect) -> Option<Problem> {
-    if !dialect.is_known || key.definition(own).is_some() {
-        return None;
+    let version = dialect.version()?;
+    match key.absence(own)? {
+        Absence::RemovedIn(removal) => Some(problem::removed(name, &removal)),
+        // A vendor may have the key earlier.
+        Absence::ComesWith { .. } if dialect.is_of_vendor => None,
+        Absence::ComesWith {
+            version: first,
+            is_patch: true,
+        } => Some(problem::too_new(name, &version.name(), &first)),
+        Absence::ComesWith { version: first, .. } => {
+            Some(problem::too_new(name, own.release().name(), &first))
+        }
     }
-    let release = own.release().name();
-    let is_defined = |definitions: &Definitions| key.definition(*definitions).is_some();
-    let mut from_first = Definitions::of_all_releases().skip_while(|it| !is_defined(it));
-    let first = from_first.next()?.release().name();
-    if own.release().is_since(first) {
-        let removal = from_first.find(|it| !is_defined(it))?.release().name();
-        return Some(problem::removed(name, removal));
-    }
-    // A vendor may have the key earlier.
-    if dialect.is_of_vendor {
-        return None;
-    }
-    Some(problem::too_new(name, release, first))
 }
 
 fn of_no_release(name: &str, definitions: Definitions) -> Option<Problem> {

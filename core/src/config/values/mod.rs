@@ -36,7 +36,7 @@ pub(crate) fn review(
     surroundings: &Surroundings,
     into: &mut Findings,
 ) {
-    let Some(definitions) = Definitions::of(file.dialect.release) else {
+    let Some(definitions) = file.dialect.definitions() else {
         return into
             .leave_out("other keys than those of roles, listeners, directories and the quorum");
     };
@@ -53,7 +53,7 @@ pub(crate) fn review(
 
 /// Returns a note for each value that a format does not need, but that Kafka refuses.
 pub(crate) fn notes(file: &ServerProperties<'_>, config: &NodeConfig) -> Vec<ConfigFinding> {
-    let Some(definitions) = Definitions::of(file.dialect.release) else {
+    let Some(definitions) = file.dialect.definitions() else {
         return Vec::new();
     };
     let given = Given::read(
@@ -106,7 +106,8 @@ fn verdicts(given: &Given<'_>, own: Definitions) -> Vec<Verdict> {
             let other = other.release();
             other.is_since(FIRST_ASSUMED) || other.is_since(own.release().name())
         };
-        Definitions::of_all_releases().filter(is_near).collect()
+        let near = Definitions::of_all_releases().filter(is_near);
+        near.map(|release| release.with_patch(None)).collect()
     };
     let mut verdicts = BTreeMap::<String, Verdict>::new();
     for definitions in &releases {

@@ -8,7 +8,7 @@ use std::process::Stdio;
 
 use krabka_format_core::Code;
 use krabka_format_core::config::{Review, ServerProperties, Sources, Surroundings, parse_version};
-use krabka_format_core::definitions::{Definitions, Scope};
+use krabka_format_core::definitions::Scope;
 use krabka_format_core::filesystem::{ErrorKind, Fault, Operation};
 use krabka_format_kafka_tests::release::{Release, repository};
 
@@ -69,7 +69,8 @@ impl<'a> Trial<'a> {
         let dialect = parse_version(release.version(), "test").unwrap();
         if self.kind == "topic" {
             let (key, value) = self.first_setting();
-            let checked = Definitions::of(dialect.release)
+            let checked = dialect
+                .definitions()
                 .unwrap()
                 .check(Scope::Topic, key, value);
             return checked.err().iter().map(ToString::to_string).collect();
@@ -137,8 +138,8 @@ fn has_kafkas_words(faults: &[String], refusal: &str) -> bool {
 }
 
 fn assert_each_key_is_tried(release: Release, trials: &[Trial<'_>]) {
-    let release = parse_version(release.version(), "test").unwrap().release;
-    let definitions = Definitions::of(release).unwrap();
+    let dialect = parse_version(release.version(), "test").unwrap();
+    let definitions = dialect.definitions().unwrap();
     for (scope, kind) in [(Scope::Broker, "broker"), (Scope::Topic, "topic")] {
         let of_kind = trials.iter().filter(|trial| trial.kind == kind);
         let tried: BTreeSet<&str> = of_kind.map(|trial| trial.first_setting().0).collect();
