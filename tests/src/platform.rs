@@ -5,7 +5,9 @@ use std::collections::{BTreeMap, VecDeque};
 use std::ffi::OsString;
 
 use krabka_format_cli::render::{Line, Stream};
-use krabka_format_cli::{FormatInvocation, InputFiles, Inputs, Invocation, execute, run};
+use krabka_format_cli::{
+    Console, FormatInvocation, InputFiles, Inputs, Invocation, Screen, Stdout, execute, run,
+};
 use krabka_format_core::filesystem::{ErrorKind, Fault, Filesystem, Operation, ReadFile};
 use krabka_format_core::format::Platform;
 use krabka_format_core::ids::{Entropy, EntropyError};
@@ -67,6 +69,27 @@ pub struct MemoryPlatform {
     pub stdout: Vec<String>,
     /// The lines on standard error.
     pub stderr: Vec<String>,
+}
+
+/// The lines of a terminal.
+struct Terminal(Vec<Line>);
+
+impl Console for Terminal {
+    fn print(&mut self, line: &Line) {
+        self.0.print(line);
+    }
+
+    fn screen(&self) -> Option<Screen> {
+        Some(Screen::plain(1000))
+    }
+
+    fn stdout(&self) -> Stdout {
+        Stdout::Open
+    }
+
+    fn show_progress(&mut self, _text: &str) -> bool {
+        false
+    }
 }
 
 /// Source of random bytes.
@@ -137,6 +160,14 @@ impl MemoryPlatform {
     /// Runs the program with these arguments, and returns its exit code.
     pub fn run(&mut self, arguments: &[&str]) -> u8 {
         self.run_inputs(&inputs(arguments))
+    }
+
+    /// Runs the program as if a wide terminal showed its lines.
+    pub fn run_on_screen(&mut self, arguments: &[&str]) -> u8 {
+        let mut terminal = Terminal(Vec::new());
+        let code = run(&inputs(arguments), self, &mut terminal);
+        self.keep(&terminal.0);
+        code.number()
     }
 
     /// Runs the program with these inputs, and returns its exit code.

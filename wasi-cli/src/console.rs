@@ -62,6 +62,15 @@ pub struct Screen {
     pub has_colours: bool,
 }
 
+impl Screen {
+    /// Creates a terminal without colours.
+    #[doc(hidden)]
+    pub const fn plain(width: usize) -> Self {
+        let has_colours = false;
+        Self { width, has_colours }
+    }
+}
+
 /// The state of standard output.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub enum Stdout {

@@ -2,6 +2,7 @@
 
 use alloc::boxed::Box;
 use alloc::collections::BTreeSet;
+use alloc::format;
 use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 
@@ -11,6 +12,7 @@ use crate::Code;
 use crate::exit_code::ExitCode;
 use crate::format::{FormatError, SCHEMA};
 use crate::json::encoded;
+use crate::mask::Quoting;
 use crate::rules::configuration::{ConfigFinding, Place};
 
 /// The result of the check of all lines.
@@ -75,6 +77,9 @@ pub struct Finding {
     pub other: Option<Box<OtherLine>>,
     #[serde(skip)]
     hides_no_node: bool,
+    /// The end of the message, behind the names of services.
+    #[serde(skip)]
+    quoting: Option<Quoting>,
 }
 
 /// The second line of a [`Finding`] about two nodes.
@@ -103,6 +108,7 @@ impl Finding {
             key: None,
             other: None,
             hides_no_node: false,
+            quoting: None,
         }
     }
 
@@ -123,7 +129,27 @@ impl Finding {
             key: line.key.as_deref().map(String::from),
             other: other.map(Box::new),
             hides_no_node: found.hides_no_node(),
+            quoting: Some(found.quoting()),
             ..Self::new(line.number, found.code(), found.text()).in_file(&line.path)
+        }
+    }
+
+    /// Takes all out of the message that it quotes, since some of it comes from a Secret.
+    pub(crate) fn hide_values(&mut self) {
+        const WHY: &str = "Its values depend on a Secret, and are not shown.";
+        let Some(quoting) = self.quoting.take() else {
+            self.message = WHY.into();
+            return;
+        };
+        let other = self.other.as_ref().map(|other| {
+            let file = other.file.as_deref().unwrap_or_default();
+            format!("{file}:{}", other.line)
+        });
+        let is_place = |part: &str| other.as_ref().is_some_and(|other| part.starts_with(other));
+        let (whole, hidden) = (quoting.text(), quoting.without_values(is_place));
+        if hidden != whole {
+            let services = self.message.strip_suffix(&whole).unwrap_or_default();
+            self.message = format!("{services}{}. {WHY}", hidden.trim_end_matches('.'));
         }
     }
 

@@ -52,6 +52,15 @@ pub(crate) struct Deployment {
 }
 
 impl Deployment {
+    /// Returns a deployment with the findings so far, and without nodes.
+    pub(crate) fn with_same_findings(&self) -> Self {
+        Self {
+            cluster: self.cluster.with_same_findings(),
+            has_unknown_nodes: self.has_unknown_nodes,
+            ..Self::default()
+        }
+    }
+
     /// Adds a finding about a part that was not read, and that may have nodes.
     pub(crate) fn add_unread(&mut self, found: &ConfigFinding) {
         self.has_unknown_nodes = true;

@@ -6,7 +6,7 @@ use alloc::string::{String, ToString as _};
 
 use zeroize::Zeroizing;
 
-use crate::mask::{Masked, Secret, has_secret, is_name_of_secret};
+use crate::mask::{Masked, Secret, has_secret, is_unknown_setting};
 use crate::rules::configuration::Place;
 
 /// The character that stands in a text for a part that is not known. No variable can hold it.
@@ -79,7 +79,7 @@ impl Text {
     /// the value of `key`.
     pub(crate) fn needed_variable(&self, key: &str) -> Option<String> {
         let unset = self.unset.as_ref()?;
-        if unset.is_bare && (is_name_of_secret(key) || has_secret(&self.text)) {
+        if unset.is_bare && (is_unknown_setting(key) || has_secret(&self.text)) {
             return Some(format!("a variable in {}", Masked(key)));
         }
         Some(Masked(unset.name.reveal()).to_string())

@@ -74,6 +74,27 @@ impl Yaml {
         value
     }
 
+    /// Returns a copy of a map with other values. Anything else stays as it is.
+    pub(crate) fn with_values(&self, other: &dyn Fn(&str, &Self) -> Self) -> Self {
+        let mut copy = self.clone();
+        if self.is_map() {
+            let pairs = self
+                .pairs()
+                .map(|(key, value)| (key.into(), other(key, value)));
+            copy.content = Rc::new(Content::Map(pairs.collect()));
+        }
+        copy
+    }
+
+    /// Returns a copy of a scalar with another text.
+    pub(crate) fn with_text(&self, text: Zeroizing<String>) -> Self {
+        let content = Rc::new(Content::Text(text));
+        Self {
+            content,
+            ..self.clone()
+        }
+    }
+
     pub(crate) const fn bytes(&self) -> usize {
         self.bytes
     }

@@ -7,7 +7,6 @@ use core::cmp::Ordering;
 use core::fmt::{self, Display};
 
 use crate::java::double;
-use crate::shown::Refused;
 
 /// A parsed value. It is displayed as Java prints it.
 #[derive(Debug)]
@@ -59,10 +58,11 @@ impl Value<'_> {
     }
 }
 
-/// The two forms of Kafka's messages.
-#[derive(Debug)]
+/// The forms of Kafka's messages.
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) enum Fault {
     OfValue { value: String, why: String },
+    OfVersion(String),
     OfList(String),
 }
 
@@ -196,7 +196,7 @@ impl Check {
                  [partitionId]:[brokerId],[partitionId]:[brokerId],..."
             ),
             Self::Version(versions) if !versions.contains(&version_name(&text)) => {
-                format!("Version {} is not a valid version", Refused(&text))
+                return Err(Fault::OfVersion(text));
             }
             _ => return Ok(()),
         };

@@ -12,8 +12,32 @@ use crate::shown::{Refused, Shown};
 
 /// A value that a release refuses. The message is Kafka's, with control characters escaped.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-#[error("{}", Shown(.0))]
-pub struct InvalidValue(String);
+#[error("{}", self.message(&|value| Shown(value).to_string()))]
+pub struct InvalidValue {
+    key: &'static str,
+    fault: Fault,
+}
+
+impl InvalidValue {
+    /// Returns Kafka's message, in which `quote` has escaped the value.
+    pub(crate) fn message(&self, quote: &dyn Fn(&str) -> String) -> String {
+        // A line that ends with a backslash takes in the next one, with its password.
+        let quoted = |value: &str| quote(&Refused(value).to_string());
+        let (value, why) = match &self.fault {
+            Fault::OfValue { value, why } => (value, why.clone()),
+            Fault::OfVersion(value) => (
+                value,
+                format!("Version {} is not a valid version", quoted(value)),
+            ),
+            Fault::OfList(why) => return format!("Configuration '{}' {why}", self.key),
+        };
+        format!(
+            "Invalid value {} for configuration {}: {why}",
+            quoted(value),
+            self.key
+        )
+    }
+}
 
 /// A type of `ConfigDef`. It is displayed as Kafka names it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, derive_more::Display)]
@@ -124,16 +148,7 @@ impl Definition {
             Some(value) => self.check.apply(key, &value).err(),
             None => Some(self.wrong_type(text)),
         };
-        fault.map_or(Ok(()), |fault| {
-            Err(InvalidValue(match fault {
-                Fault::OfValue { value, why } => {
-                    // A line that ends with a backslash takes in the next one, with its password.
-                    let value = Refused(&value);
-                    format!("Invalid value {value} for configuration {key}: {why}")
-                }
-                Fault::OfList(why) => format!("Configuration '{key}' {why}"),
-            }))
-        })
+        fault.map_or(Ok(()), |fault| Err(InvalidValue { key, fault }))
     }
 
     fn wrong_type(self, text: &str) -> Fault {

@@ -1,22 +1,18 @@
-//! The lines of a file without its secrets. The file may be of any kind, and damaged, so no parser
-//! says where a value ends: a secret goes on until a line clearly begins something else.
+//! The lines of a file, with only the values that are known to be harmless. The file may be of any
+//! kind, and damaged, so no parser says what a line is: each must show it by itself.
 
 use alloc::string::String;
 use alloc::vec::Vec;
 
 use zeroize::Zeroizing;
 
-use super::names::is_of_name;
-use super::{HIDDEN, search};
+use super::HIDDEN;
+use super::arguments::Command;
+use super::known::{Form, is_harmless, is_harmless_field, is_known, is_of_name};
+use super::value;
 use crate::text_file::TextFile;
 
-const PEM_END: &str = "-----END";
-
-/// The words that may come before the flags of a node.
-pub(super) const COMMANDS: [&str; 2] = ["krabka-format", "format"];
-
-/// The length from which a line of nothing but base64 is taken for a part of a key.
-const LEAST_BASE64: usize = 16;
+const QUOTES: [char; 2] = ['"', '\''];
 
 /// Returns the lines of a file of properties, variables, flags or YAML, with `***` for all that may be
 /// a secret. The first element is line 1. A file that [`TextFile`] cannot decode has no lines.
@@ -27,191 +23,206 @@ pub fn masked_lines(bytes: &[u8]) -> Vec<String> {
     let Ok(file) = TextFile::decode(bytes) else {
         return Vec::new();
     };
-    let (mut lines, mut open, mut follows_name) = (Vec::new(), None, false);
-    for (_, line) in file.lines() {
-        let line = Zeroizing::new(String::from_utf8_lossy(line).into_owned());
-        // Only the name in the line before shows that a value is no secret.
-        if is_value(&line) && !follows_name {
-            open.get_or_insert_with(|| OpenSecret::new(indentation(&line), ""));
-        }
-        follows_name = line.trim_start_matches([' ', '-']).starts_with("name:");
-        lines.push(masked_line(&line, &mut open));
-    }
-    lines
-}
-
-/// A secret that the next line may continue.
-struct OpenSecret {
-    /// The indentation of the line with its key. YAML indents the rest of a value further.
-    indentation: usize,
-    /// True if its last line ends with a backslash.
-    is_continued: bool,
-    /// The quotation mark with which it begins, until that is closed.
-    quote: Option<char>,
-    is_in_pem: bool,
-}
-
-impl OpenSecret {
-    fn new(indentation: usize, secret: &str) -> Self {
-        let secret = secret.trim_start();
-        let quote = secret.chars().next().filter(|first| "\"'".contains(*first));
-        let mut open = Self {
-            indentation,
-            is_continued: false,
-            quote,
-            is_in_pem: false,
+    let text = |(_, line)| Zeroizing::new(String::from_utf8_lossy(line).into_owned());
+    let lines: Vec<Zeroizing<String>> = file.lines().map(text).collect();
+    let mut masked = Vec::new();
+    for document in lines.split_inclusive(|line| line.trim_end() == "---") {
+        let mut above = Above {
+            is_secret: document.iter().any(|line| is_of_secret(line)),
+            ..Above::default()
         };
-        open.read(secret.strip_prefix(['"', '\'']).unwrap_or(secret));
-        open
+        masked.extend(document.iter().map(|line| above.mask(line)));
     }
-
-    fn read(&mut self, text: &str) {
-        self.is_continued = text.trim_end().ends_with('\\');
-        self.quote.take_if(|quote| has_closing(*quote, text));
-    }
-
-    fn takes_in(&self, line: &str) -> bool {
-        if self.is_in_pem || self.quote.is_some() {
-            return true;
-        }
-        if is_command(line) {
-            return false;
-        }
-        is_value(line)
-            || self.is_continued
-            || indentation(line) > self.indentation
-            || !begins_statement(line)
-    }
+    masked
 }
 
-fn masked_line(line: &str, open: &mut Option<OpenSecret>) -> String {
-    let text = line.trim_start();
-    if text.is_empty() {
+/// Hides the value in a line of [`masked_lines`], for a line that a parser has refused.
+#[doc(hidden)]
+pub fn without_value(masked_line: &str) -> String {
+    let line = Line::of(masked_line);
+    let value = line.setting().map_or(line.text, |setting| setting.value);
+    hidden(masked_line, value)
+}
+
+/// Returns whether only a Secret of Kubernetes has such a line.
+fn is_of_secret(line: &str) -> bool {
+    line.contains("stringData") || (line.contains("kind") && line.contains("Secret"))
+}
+
+/// Returns a line without one of its ends.
+fn hidden(line: &str, end: &str) -> String {
+    if end.trim().is_empty() {
         return line.into();
     }
-    let blanks = line.strip_suffix(text).unwrap_or_default();
-    open.take_if(|secret| !secret.takes_in(line));
-    let masked = if let Some(secret) = open {
-        secret.read(text);
-        // The line may have the key of the next secret, which then goes on in its own way.
-        if let Some(next) = search::in_line(text).and_then(|start| text.get(start..)) {
-            secret.indentation = secret.indentation.min(blanks.len());
-            secret.quote = secret.quote.or(OpenSecret::new(0, next).quote);
-        }
-        [blanks, HIDDEN].concat()
-    } else if text.contains('\0') || is_base64(text) {
-        // Zero bytes are between the letters of UTF-16, in which no name is found.
-        *open = Some(OpenSecret::new(blanks.len(), text));
-        [blanks, HIDDEN].concat()
-    } else {
-        without_secrets(line, open)
-    };
-    if let Some(secret) = open {
-        let (begin, end) = (text.rfind(search::PEM_BEGIN), text.rfind(PEM_END));
-        if begin != end {
-            secret.is_in_pem = begin > end;
-        }
-    }
-    masked
+    [line.strip_suffix(end).unwrap_or_default(), HIDDEN].concat()
 }
 
-/// Masks a line that continues no secret. In a command line, the next flag ends a secret.
-fn without_secrets(line: &str, open: &mut Option<OpenSecret>) -> String {
-    let parts = if is_command(line) {
-        split_before_flags(line)
-    } else {
-        Vec::from([line])
-    };
-    let mut masked = String::new();
-    for part in parts {
-        *open = None;
-        let split = search::in_line(part).and_then(|start| part.split_at_checked(start));
-        let Some((visible, secret)) = split else {
-            masked.push_str(part);
-            continue;
-        };
-        masked.push_str(visible);
-        if !secret.is_empty() {
-            masked.push_str(HIDDEN);
-        }
-        *open = Some(OpenSecret::new(indentation(line), secret));
-    }
-    masked
+/// Returns a line up to where the value at its end is no longer that of a harmless key.
+fn with_value(line: &str, value: &str) -> String {
+    let comment = value.split_once('#').map(|(_, comment)| comment);
+    let ends = comment
+        .into_iter()
+        .chain(value::foreign_part(value, Form::Plain));
+    hidden(line, ends.max_by_key(|end| end.len()).unwrap_or_default())
 }
 
-/// Splits a command line before the blank of each long flag that is not quoted.
-fn split_before_flags(line: &str) -> Vec<&str> {
-    let (mut parts, mut start) = (Vec::new(), 0);
-    let (mut quote, mut is_escaped) = (None, false);
-    for (position, character) in line.char_indices() {
-        match (quote, character) {
-            _ if is_escaped => is_escaped = false,
-            (None | Some('"'), '\\') => is_escaped = true,
-            (None, '"' | '\'') => quote = Some(character),
-            (Some(mark), _) if mark == character => quote = None,
-            (None, ' ') if line.get(position.saturating_add(1)..).is_some_and(is_flag) => {
-                parts.extend(line.get(start..position));
-                start = position;
+/// A line, without what may stand before its name.
+struct Line<'a> {
+    indentation: usize,
+    /// True if it begins an item of a list.
+    is_item: bool,
+    text: &'a str,
+}
+
+/// `NAME=VALUE`, `NAME: VALUE` or `NAME VALUE`.
+struct Setting<'a> {
+    name: &'a str,
+    sign: Sign,
+    value: &'a str,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Sign {
+    /// The colon of YAML, which a blank follows.
+    Field,
+    /// `=` or `:`.
+    Assignment,
+    Blank,
+}
+
+impl<'a> Line<'a> {
+    fn of(line: &'a str) -> Self {
+        let indented = line.trim_start();
+        let item = indented.strip_prefix("- ");
+        let text = item.unwrap_or(indented).trim_start_matches([' ', '{']);
+        let text = text.strip_prefix("export ").unwrap_or(text);
+        Self {
+            indentation: line.len().saturating_sub(indented.len()),
+            is_item: item.is_some(),
+            text: text.strip_prefix(QUOTES).unwrap_or(text),
+        }
+    }
+
+    fn setting(&self) -> Option<Setting<'a>> {
+        let rest = self.text.trim_start_matches(is_of_name);
+        let name = self
+            .text
+            .strip_suffix(rest)
+            .filter(|name| !name.is_empty())?;
+        let from_sign = rest.strip_prefix(QUOTES).unwrap_or(rest).trim_start();
+        let (sign, value) = match from_sign.split_at_checked(1) {
+            Some((":", value)) if value.is_empty() || value.starts_with(' ') => {
+                (Sign::Field, value)
             }
-            _ => {}
+            Some((":" | "=", value)) => (Sign::Assignment, value),
+            _ if rest.is_empty() || rest.starts_with([' ', '\t']) => (Sign::Blank, from_sign),
+            _ => return None,
+        };
+        let value = value.trim_start();
+        Some(Setting { name, sign, value })
+    }
+}
+
+/// What the earlier lines of a document say about the next one.
+#[derive(Default)]
+struct Above {
+    /// True if the document has a Secret of Kubernetes.
+    is_secret: bool,
+    /// True if the last line ends with a backslash.
+    is_continued: bool,
+    /// The indentation of a line with a hidden value. YAML indents the rest of a value further.
+    hidden_value: Option<usize>,
+    last: Last,
+}
+
+/// The last line, if it makes the next one harmless.
+#[derive(Clone, Copy, Default, PartialEq, Eq)]
+enum Last {
+    /// `name:` with a harmless variable, whose `value:` may follow.
+    HarmlessName,
+    /// A harmless field without a value, or an item of its list.
+    HarmlessList,
+    #[default]
+    Other,
+}
+
+impl Above {
+    fn mask(&mut self, whole: &str) -> String {
+        let line = Line::of(whole);
+        if line.text.trim().is_empty() || whole.trim_end() == "---" {
+            return whole.into();
+        }
+        self.hidden_value
+            .take_if(|above| line.indentation <= *above);
+        let is_in_value = self.is_continued || self.hidden_value.is_some();
+        self.is_continued = whole.trim_end().ends_with('\\');
+        let last = core::mem::take(&mut self.last);
+        if !self.is_secret && line.text.split(' ').next().is_some_and(Command::begins) {
+            return command(whole, line.text);
+        }
+        let setting = line.setting();
+        let is_field = setting
+            .as_ref()
+            .is_some_and(|setting| setting.sign == Sign::Field);
+        let setting = setting.filter(|it| is_key(it) || (is_field && !is_in_value));
+        let Some(Setting { name, value, .. }) = setting else {
+            if line.is_item && last == Last::HarmlessList {
+                self.last = last;
+                return with_value(whole, line.text);
+            }
+            self.hidden_value.get_or_insert(line.indentation);
+            return hidden(whole, line.text);
+        };
+        let is_shown = is_harmless(name)
+            || is_harmless_field(name)
+            || (name == "value" && last == Last::HarmlessName && !line.is_item);
+        if self.is_secret || !is_shown {
+            if !value.is_empty() && !is_anchor(value) {
+                self.hidden_value.get_or_insert(line.indentation);
+            }
+            return hidden(whole, value);
+        }
+        if name == "name" && is_harmless(value.trim_end().trim_matches(QUOTES)) {
+            self.last = Last::HarmlessName;
+        } else if is_harmless_field(name) && value.is_empty() {
+            self.last = Last::HarmlessList;
+        }
+        with_value(whole, value)
+    }
+}
+
+/// Returns whether a value is only the anchor of the map below it.
+fn is_anchor(value: &str) -> bool {
+    value.starts_with('&') && !value.trim_end().contains(' ')
+}
+
+/// Returns whether a name is written like a key or a variable, so that it is no part of a password. A
+/// finding about a misspelt one marks it.
+fn is_key(setting: &Setting<'_>) -> bool {
+    let name = setting.name;
+    let is_of_key = name.contains('.') && !name.contains(|next: char| next.is_ascii_uppercase());
+    let is_of_variable =
+        name.contains('_') && !name.contains(|next: char| next.is_ascii_lowercase());
+    let has_sign = setting.sign != Sign::Blank;
+    (has_sign && (is_of_key || is_of_variable)) || is_known(name)
+}
+
+/// Masks a line of flags. Between quotation marks, only the first word may be shown.
+fn command(whole: &str, text: &str) -> String {
+    let mut masked = String::from(whole.strip_suffix(text).unwrap_or_default());
+    let (mut command, mut is_quoted) = (Command::shown(), false);
+    for piece in text.split_inclusive(' ') {
+        let word = piece.trim_end_matches(' ');
+        let was_quoted = is_quoted;
+        is_quoted ^= word.matches(QUOTES).count() % 2 == 1;
+        if word.is_empty() || word == "\\" {
+            masked.push_str(piece);
+        } else if !was_quoted {
+            masked.push_str(&command.mask(word));
+            masked.push_str(piece.strip_prefix(word).unwrap_or_default());
+        } else if !is_quoted {
+            masked.extend([HIDDEN, piece.strip_prefix(word).unwrap_or_default()]);
         }
     }
-    parts.extend(line.get(start..));
-    parts
-}
-
-/// Returns whether a line has the value of a variable of a manifest.
-fn is_value(line: &str) -> bool {
-    line.trim_start_matches([' ', '-']).starts_with("value:")
-}
-
-fn indentation(line: &str) -> usize {
-    line.len().saturating_sub(line.trim_start().len())
-}
-
-fn is_command(line: &str) -> bool {
-    let text = line.trim_start();
-    let first = text.split_once(" -").map(|(first, _)| first);
-    let is_named = |word| COMMANDS.contains(&word);
-    is_flag(text) || first.is_some_and(|first| first.split(' ').all(is_named))
-}
-
-pub(super) fn is_flag(text: &str) -> bool {
-    let name = text.strip_prefix("--").unwrap_or_default();
-    name.starts_with(|first: char| first.is_ascii_lowercase())
-}
-
-fn has_closing(quote: char, text: &str) -> bool {
-    let mut characters = text.chars();
-    while let Some(character) = characters.next() {
-        if character == quote {
-            return true;
-        }
-        if character == '\\' {
-            characters.next();
-        }
-    }
-    false
-}
-
-/// Returns whether a line begins with a key and its sign, an item of a list, or a comment.
-fn begins_statement(line: &str) -> bool {
-    let text = line.trim_start();
-    let starts = ["- ", "# ", "export ", "<<:"];
-    if starts.iter().any(|start| text.starts_with(start)) {
-        return true;
-    }
-    let behind_name = text.trim_start_matches(is_of_name);
-    let name = text.strip_suffix(behind_name).unwrap_or_default();
-    let sign = behind_name.trim_start();
-    // The last line of base64 ends with `=` too, but has no dot and no underscore.
-    let is_key = sign.starts_with('=') && name.contains(['.', '_']);
-    let is_listeners = sign.starts_with('=') && name == "listeners";
-    is_key || is_listeners || sign == ":" || sign.starts_with(": ")
-}
-
-fn is_base64(text: &str) -> bool {
-    let text = text.trim_end_matches([' ', '\\', '"', '\'']);
-    let text = text.trim_end_matches("\\n").trim_end_matches('=');
-    text.len() >= LEAST_BASE64 && text.chars().all(search::is_of_base64)
+    masked
 }

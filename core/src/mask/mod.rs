@@ -1,21 +1,22 @@
-//! The one place that decides what may be a secret, and hides it.
+//! The one place that decides which text of a file is shown: only what is known to be no secret.
 //!
-//! A secret is hidden before a rule sees it, so that no message, JSON or annotation can have it, in
-//! whatever way the rule cuts or changes a value.
+//! | text | passes through | is shown |
+//! |---|---|---|
+//! | the value of a key | [`Secret`], which cannot be displayed, and [`Secret::masked`] | if `known` has the key, and up to the value of any other key in it |
+//! | any other text in a message | [`Masked`] | up to the value of a key that `known` lacks |
+//! | the arguments in a file of flags | [`masked_arguments`] | if they are flags, or values of known ones |
+//! | the lines of a file | [`masked_lines`] | likewise |
+//! | a message that depends on a Secret of Kubernetes | [`Quoting`] | without what it quotes |
 //!
-//! | text | passes through |
-//! |---|---|
-//! | the value of a key | [`Secret`], which cannot be displayed, and [`Secret::masked`] |
-//! | any other text of a file, in a message | [`Masked`] |
-//! | the arguments in a file of flags | [`masked_arguments`] |
-//! | the lines of a file | [`masked_lines`] |
+//! A value is masked before a rule sees it, so it does not matter how the rule cuts or changes it.
 
 mod arguments;
+mod known;
 mod lines;
-mod names;
-mod search;
+mod quoting;
 #[cfg(test)]
 mod tests;
+mod value;
 
 use alloc::borrow::Cow;
 use alloc::string::String;
@@ -26,10 +27,12 @@ use zeroize::Zeroizing;
 use crate::shown::Shown;
 
 pub use arguments::masked_arguments;
-pub use lines::masked_lines;
-use names::Secrecy;
+use known::Form;
+pub(crate) use known::{is_name_of_secret, is_unknown_setting};
+pub use lines::{masked_lines, without_value};
+pub(crate) use quoting::{Quoted, Quoting};
 
-/// The text in the place of a secret. It does not tell the length.
+/// The text in the place of what is not shown. It does not tell the length.
 const HIDDEN: &str = "***";
 
 /// A value as it was written. Any value may be a secret: after a stray backslash or a forgotten dash,
@@ -50,29 +53,21 @@ impl Secret {
 
     /// Returns what the rules may know of the value of this key.
     pub(crate) fn masked(&self, key: &str) -> Cow<'_, str> {
-        if is_name_of_secret(key) {
-            return HIDDEN.into();
+        match Form::of_key(key) {
+            Some(form) => value::shown(&self.0, form),
+            None => HIDDEN.into(),
         }
-        masked(&self.0)
     }
 }
 
-/// Returns whether the whole value of a key or a variable is a secret.
-pub(crate) fn is_name_of_secret(name: &str) -> bool {
-    Secrecy::of(name) >= Secrecy::Likely
+/// Returns whether a text has the value of a key in it that is not known to be harmless.
+pub(crate) fn has_secret(text: &str) -> bool {
+    value::foreign_part(text, Form::Free).is_some()
 }
 
-/// Returns whether a value has another key in it, whose value is a secret.
-pub(crate) fn has_secret(value: &str) -> bool {
-    search::in_value(value).is_some()
-}
-
-/// Returns a value up to the first secret in it. Nothing shows where a secret ends.
-pub(crate) fn masked(value: &str) -> Cow<'_, str> {
-    match search::in_value(value).and_then(|start| value.get(..start)) {
-        Some(visible) => [visible, HIDDEN].concat().into(),
-        None => value.into(),
-    }
+/// Returns a text up to such a value. Nothing shows where that ends.
+pub(crate) fn masked(text: &str) -> Cow<'_, str> {
+    value::shown(text, Form::Free)
 }
 
 /// Text of a file in a message: without secrets, and escaped like [`Shown`].

@@ -1,76 +1,103 @@
 //! What is hidden, and what stays. `tests/tests/storage/secrets.rs` looks for secrets in every output.
 
-use super::{masked, masked_lines};
+use zeroize::Zeroizing;
+
+use super::{Secret, masked_lines, without_value};
+
+#[track_caller]
+fn assert_shown(key: &str, value: &str, expected: &str) {
+    let secret = Secret::new(Zeroizing::new(value.into()));
+    assert_eq!(secret.masked(key), expected);
+}
 
 #[test]
-fn hides_a_value_from_its_first_secret_on() {
-    for (value, expected) in [
-        ("3ssl.key.password=a,b", "3ssl.key.password=***"),
-        ("3ssl.keystore.key:a", "3ssl.keystore.key:***"),
-        ("3ssl.key.password a", "3ssl.key.password ***"),
-        ("3 API_TOKEN: a", "3 API_TOKEN: ***"),
-        ("3 user_admin=\"a\";", "3 user_admin=***"),
-        ("-----BEGIN PRIVATE KEY----- a", "-----BEGIN***"),
-        ("SSL://admin:a@h:1", "SSL://admin:***"),
+fn hides_the_value_of_each_key_that_is_not_known_to_be_harmless() {
+    for key in [
+        "ssl.key.password",
+        "listener.name.a.plain.sasl.jaas.config",
+        "vendor.login",
+        "config.providers.a.param.login",
     ] {
-        assert_eq!(masked(value), expected);
+        assert_shown(key, "a", "***");
+    }
+}
+
+#[test]
+fn hides_a_value_from_that_of_another_key_on() {
+    for (key, value, expected) in [
+        ("node.id", "3login=a,b", "3login=***"),
+        ("node.id", "3vendor.login:a", "3vendor.login:***"),
+        ("node.id", "3vendor.login a", "3vendor.login ***"),
+        ("node.id", "3 pin: 1234", "3 pin: ***"),
+        ("log.dirs", "/d A_LOGIN: a", "/d A_LOGIN: ***"),
+        ("log.dirs", "/dvendor.login=a", "/dvendor.login=***"),
+        ("log.dirs", "/d user_a=\"a\";", "/d user_a=***"),
+        ("node.id", "-----BEGIN PRIVATE KEY----- a", "-----BEGIN***"),
+        ("listeners", "SSL://admin:a@h:1", "SSL://admin:***"),
+    ] {
+        assert_shown(key, value, expected);
     }
 }
 
 #[test]
 fn leaves_sound_values_whole() {
-    for value in [
-        "TOKEN://kafka-secret:9092,PASSWORD://api-key:9093",
-        "SASL_TOKEN: SASL_SSL,PASSWORD:SSL",
-        "1@A://h:1,2@A://h:2",
-        "/etc/kafka/secrets/password,/mnt/key=1",
-        "/Disks/Name1/IdeaProjects/MyKafkaCluster/Data/Broker12/KafkaLogs/Disk1",
-        "User:CN=a,OU=key;User:b",
+    for (key, value) in [
+        ("listeners", "TOKEN://a.secret:9092, PASSWORD://[::1]:9093"),
+        ("listener.security.protocol.map", "A_TOKEN: sasl_ssl,B:SSL"),
+        ("controller.quorum.voters", "1@A://h.a:1,2@A://h.b:2"),
+        ("log.dirs", "/etc/kafka/secrets/password,/mnt/key=1,/a.b c"),
+        (
+            "log.dirs",
+            "/Disks/Name1/IdeaProjects/MyKafkaCluster/Data/Broker12/KafkaLogs/Disk1",
+        ),
+        ("super.users", "User:CN=a.b,OU=key;User:b"),
+        ("listener.name.a.ssl.client.auth", "required"),
     ] {
-        assert_eq!(masked(value), value);
+        assert_shown(key, value, value);
     }
 }
 
 #[test]
-fn hides_each_line_of_a_secret_and_no_other() {
+fn shows_of_a_line_only_what_is_known_to_be_harmless() {
     for (file, expected) in [
+        ("node.id = 1\nx.login = s", "node.id = 1\nx.login = ***"),
+        ("node.id=1 # s", "node.id=1 #***"),
         (
-            "a.b=1\nx.pasword = s\nc.d=2",
-            "a.b=1\nx.pasword =***\nc.d=2",
+            "x.login=s\\\nt: u\nnode.id=1",
+            "x.login=***\n***\nnode.id=1",
         ),
-        ("x.password=s\\\nt.u=v\nc.d=2", "x.password=***\n***\nc.d=2"),
-        ("x.password=\nsss\nc.d=2", "x.password=\n***\nc.d=2"),
-        ("x.passwordsss\nc.d=2", "x.password***\nc.d=2"),
+        ("admin:s\nssl.key.passwordsss", "***\n***"),
         (
-            " A_KEY: |\n  s: t\n\n  u\n B: 1",
-            " A_KEY: ***\n  ***\n\n  ***\n B: 1",
-        ),
-        ("PW=\"s\nT_U=v\"\nB_C=1", "PW=***\n***\nB_C=1"),
-        (
-            "- name: A_PASSWORD\n  value: s",
-            "- name: A_PASSWORD\n  ***",
-        ),
-        ("x-a: &a s\nx-b: &b\n  c: 1", "x-a: &a ***\nx-b: &b\n  c: 1"),
-        (
-            "-----BEGIN A\ns.t=\n-----END A\nc.d=2",
-            "-----BEGIN***\n***\n***\nc.d=2",
+            " A_B: |\n  user: t\n image: a",
+            " A_B: ***\n  ***\n image: a",
         ),
         (
-            "--node-id 1 --add-scram 'M=[password=s --t]' --standalone \\\n  --log-dir d",
-            "--node-id 1 --add-scram *** --standalone \\\n  --log-dir d",
+            "- name: KAFKA_NODE_ID\n  value: 1",
+            "- name: KAFKA_NODE_ID\n  value: 1",
         ),
+        ("- name: A\n  value: s", "- name: A\n  value: ***"),
+        ("- {name: A, value: s}", "- {name: A, value: ***"),
+        ("ports:\n- 1:1\nargs:\n- s", "ports:\n- 1:1\nargs:\n- ***"),
+        ("kind: Secret\n---\nkind: Pod", "kind: ***\n---\nkind: Pod"),
         (
-            "format --add-scram M=[password=s]\nformat --node-id 2",
-            "format --add-scram ***\nformat --node-id 2",
+            "--node-id 1 -S 'M=[password=s --log-dir t]' -g u \\\n  --log-dir=d",
+            "--node-id 1 -S *** *** -g *** \\\n  --log-dir=d",
         ),
-        ("a.b=1\np\0w\0=\0s\0", "a.b=1\n***"),
     ] {
         assert_eq!(masked_lines(file.as_bytes()).join("\n"), expected);
     }
 }
 
 #[test]
+fn keeps_only_the_name_of_a_refused_line() {
+    assert_eq!(without_value("  - image: a"), "  - image: ***");
+}
+
+#[test]
 fn decodes_a_file_as_its_readers_do() {
-    assert_eq!(masked_lines(b"\xff\xfep\0w\0=\0s\0\r\0"), ["pw=***", ""]);
+    assert_eq!(
+        masked_lines(b"\xff\xfea\0.\0b\0=\0s\0\r\0"),
+        ["a.b=***", ""]
+    );
     assert_eq!(masked_lines(b"p\0\0\0w\0\0\0"), [""; 0]);
 }

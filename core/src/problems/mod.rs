@@ -20,6 +20,8 @@ use alloc::string::{String, ToString as _};
 use core::fmt::Display;
 
 use crate::Code;
+use crate::mask::{Quoted, Quoting};
+use crate::shown::Shown;
 
 /// Defines a function for each row, so that a program contains only the texts that it can print.
 macro_rules! problems {
@@ -31,6 +33,7 @@ macro_rules! problems {
                 code: crate::Code::$code,
                 text: alloc::fmt::format(format_args!($text)),
                 log_line: [$($line)?].first().map(|line: &&str| (*line).into()),
+                quoting: None,
             }
         })+
 
@@ -64,6 +67,8 @@ pub(crate) struct Problem {
     code: Code,
     text: String,
     log_line: Option<String>,
+    /// The text with its quoted parts marked, for a row about configurations.
+    quoting: Option<Quoting>,
 }
 
 /// A part of a line that Kafka logs, and the code of its cause.
@@ -80,7 +85,24 @@ impl Problem {
             code,
             text: error.to_string(),
             log_line: None,
+            quoting: None,
         }
+    }
+
+    fn of_row(code: Code, marked: String) -> Self {
+        let quoting = Quoting::new(marked);
+        Self {
+            code,
+            text: quoting.text(),
+            log_line: None,
+            quoting: Some(quoting),
+        }
+    }
+
+    /// Returns the text with its quoted parts marked. An error's own text may quote anything.
+    pub(crate) fn quoting(&self) -> Quoting {
+        let whole = || Quoting::new(Quoted(Shown(&self.text)).to_string());
+        self.quoting.clone().unwrap_or_else(whole)
     }
 
     pub(crate) const fn code(&self) -> Code {

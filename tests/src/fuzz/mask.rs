@@ -1,6 +1,6 @@
 //! The mask, with any text around a secret.
 
-use krabka_format_core::config::{Masked, masked_arguments, masked_lines};
+use krabka_format_core::config::{Masked, masked_arguments, masked_lines, without_value};
 use krabka_format_core::text_file::TextFile;
 
 use super::assert_shown;
@@ -9,8 +9,10 @@ use super::script::Script;
 /// Two secrets of different lengths. What is the same with both has nothing of either.
 const SECRETS: [&str; 2] = ["hunter2", "S3CRET-of-admin"];
 
-/// Keys whose values Kafka takes for passwords, as a file and as a variable has them.
-const KEYS: [&str; 4] = [
+/// Keys whose values Kafka takes for passwords, and unknown ones, as files and variables have them.
+const KEYS: [&str; 6] = [
+    "vendor.login",
+    "DATABASE_LOGIN",
     "ssl.key.password",
     "ssl.keystore.key",
     "listener.name.a.plain.sasl.jaas.config",
@@ -28,7 +30,11 @@ pub(super) fn check(bytes: &[u8]) {
     let (before, after) = text.split_at(usize::from(script.byte()) * text.len() / 255);
 
     let lines = TextFile::decode(text).map_or(0, |file| file.lines().count());
-    assert_eq!(masked_lines(text).len(), lines);
+    let masked = masked_lines(text);
+    assert_eq!(masked.len(), lines);
+    for line in &masked {
+        assert!(without_value(line).len() <= line.len() + "***".len());
+    }
     assert_shown(&Masked(&String::from_utf8_lossy(text)).to_string());
 
     // The comment keeps the file from being taken for UTF-16, in which the key would be other text.
@@ -41,15 +47,20 @@ pub(super) fn check(bytes: &[u8]) {
     assert_hidden(|secret| masked_lines(&around(format!("\n{key}=a\\\n{secret}\n"))));
 
     let [before, after] = [before, after].map(String::from_utf8_lossy);
-    let first_line = masked_lines(text).into_iter().next().unwrap_or_default();
     assert_hidden(|secret| {
-        // The flag keeps the secret from being a value of `--add-scram`, which stays.
-        let planted = ["--override", &format!("{key}={secret}"), secret].map(String::from);
+        // The first flag may be a value of `--add-scram`, which stays.
+        let planted = [
+            "--override",
+            "--override",
+            &format!("{key}={secret}"),
+            secret,
+        ]
+        .map(String::from);
         let mut words: Vec<String> = before.split(' ').map(String::from).collect();
         words.extend(planted);
         words.extend(after.split(' ').map(String::from));
         let count = words.len();
-        let masked = masked_arguments(words, &first_line);
+        let masked = masked_arguments(&words);
         assert_eq!(masked.len(), count);
         masked
     });

@@ -1,5 +1,7 @@
 //! No output has a secret, or a part of one, however its file is damaged.
 
+use base64::Engine as _;
+use base64::engine::general_purpose::STANDARD;
 use krabka_format_core::config::masked_lines;
 use krabka_format_tests::memory::MemoryFilesystem;
 use krabka_format_tests::platform::MemoryPlatform;
@@ -10,6 +12,9 @@ use super::{FORMAT, ID, STATIC, node};
 
 /// Each part of a planted secret begins with these letters, which no message has.
 const MARK: &str = "qzx";
+
+/// A secret that is a number.
+const NUMBER: &str = "73519";
 
 /// The signs at which rules cut a value, or that YAML and Compose give a meaning.
 const SIGNS: [&str; 12] = ["", ",", ":", "@", "$", "=", ";", "/", ".", "-", "!", "://"];
@@ -39,7 +44,10 @@ sasl.enabled.mechanisms=PLAIN
 sasl.mechanism.inter.broker.protocol=PLAIN
 ssl.truststore.location=/t.jks
 log.cleanup.policy=delete
+vendor.login=%
 metrics.recording.level=INFO
+rsm.config.storage.aws.access=%
+config.providers.vault.param.login=%
 max.connections.per.ip.overrides=h:1
 "#;
 
@@ -60,7 +68,9 @@ const COMPOSE_LIST: &str = r#"services:
       - KAFKA_OPTS=-Djavax.net.ssl.keyStorePassword=%
       - KAFKA_CONTROLLER_LISTENER_NAMES=CONTROLLER
       - KAFKA_LOG_DIRS=/d1
-      - DATABASE_PASSWORD=%
+      - DATABASE_LOGIN=%
+      - KAFKA_NUM_PARTITIONS=3
+      - KAFKA_VENDOR_AUTH=%
       - CLUSTER_ID=c
 "#;
 
@@ -85,7 +95,37 @@ const COMPOSE_MAP: &str = r#"services:
         user_a="%";
       KAFKA_CONTROLLER_LISTENER_NAMES: CONTROLLER
       KAFKA_SSL_TRUSTSTORE_PASSWORD: %
+      KAFKA_NUM_PARTITIONS: 3
+      SENTRY_DSN: %
 "#;
+
+const COMPOSE_FLOW: &str = r#"x-login: &login "%"
+services:
+  k: {image: "apache/kafka:4.3.1", environment: {KAFKA_NODE_ID: x, A_LOGIN: "%", B_LOGIN: *login}}
+  l:
+    image: apache/kafka:4.3.1
+    environment: [KAFKA_NODE_ID=1, "A_LOGIN=%", KAFKA_PROCESS_ROLES=none]
+    command: [sh, -c, "login admin '%' && exec /etc/kafka/docker/run"]
+    labels: {login: "%"}
+    healthcheck: {test: "probe --as admin '%'"}
+  m:
+    image: apache/kafka:4.3.1
+    environment: {KAFKA_NODE_ID: 2, KAFKA_PROCESS_ROLES: broker}
+    command: kafka-server-start.sh /s.properties --override 'vendor.login=%'
+  db:
+    image: postgres
+    environment:
+      login: "%"
+    command: serve --login '%'
+"#;
+
+/// Files that a user may name by mistake.
+const USERS: &str = "admin:%\nbob %\nalice=%\n%\n";
+const OTHER_FLAGS: &str = "--node-id 1 --log-dir /d1 --standalone %
+--node-id 2 --log-dir /d1 --login %
+--node-id 3 --log-dir /d1 --json=% -x%
+--node-id 4 --log-dir /d1 --add-scram 'SCRAM-SHA-256=[name=a,password=% %
+";
 
 const MANIFEST: &str = r#"apiVersion: v1
 kind: Pod
@@ -99,14 +139,25 @@ spec:
         - |
           export KAFKA_SSL_KEY_PASSWORD='%'
           export KAFKA_NODE_ID=1
+          export VENDOR_LOGIN='%'
+          login admin '%'
           exec /etc/kafka/docker/run
       env:
+        - name: VENDOR_AUTH
+          value: "%"
         - value: "%"
           name: KAFKA_SSL_KEYSTORE_PASSWORD
         - {name: KAFKA_PROCESS_ROLES, value: broker}
         - {value: "%", name: API_TOKEN}
         - {name: KAFKA_SASL_JAAS_CONFIG, value: 'M required password="%";'}
         - {name: KAFKA_NUM_PARTITIONS, value: "3"}
+---
+apiVersion: v1
+kind: Secret
+metadata: {name: s}
+stringData:
+  admin: "%"
+  bob: %
 "#;
 
 const ENV_FILE: &str = r#"KAFKA_NUM_PARTITIONS="3"
@@ -114,6 +165,7 @@ KAFKA_SSL_TRUSTSTORE_PASSWORD="%"
 KAFKA_LOG_CLEANUP_POLICY='delete'
 export KAFKA_CLIENT_PASSWORDS='%'
 KAFKA_NUM_IO_THREADS=8
+VENDOR_LOGIN=%
 KAFKA_CONFLUENT_LICENSE=%
 "#;
 
@@ -174,15 +226,29 @@ fn outputs(name: &str, text: &str) -> Vec<String> {
     }
     platform.run(&["check", name]);
     platform.run(&["check", "--json", name]);
+    platform.run_on_screen(&["check", checked]);
     if name == "server.properties" {
         platform.run_storage(&["format", "-t", ID, "-c", name]);
         platform.run_storage(&["format", "-t", ID, "-c", name, "-g", "--json"]);
         platform.run_storage(&["info", "-c", name]);
         platform.run_storage(&["doctor", "-c", name]);
         platform.run_storage(&["doctor", "-c", name, "--json"]);
+        platform.run_on_screen(&["doctor", "-c", name]);
         platform.run_storage(&["properties", "-c", name, "--output", "/written"]);
     }
     [platform.stdout, platform.stderr].concat()
+}
+
+#[track_caller]
+fn assert_no_secret(printed: &[String], input: &str) {
+    let reversed: String = MARK.chars().rev().collect();
+    for line in printed {
+        let lower = line.to_lowercase();
+        let has_secret = [MARK, &reversed, NUMBER]
+            .iter()
+            .any(|it| lower.contains(it));
+        assert!(!has_secret, "{line}\n\n{input}");
+    }
 }
 
 #[test]
@@ -193,13 +259,16 @@ fn no_damage_brings_a_secret_into_any_output() {
         ("server.properties", PROPERTIES),
         ("compose.yaml", COMPOSE_LIST),
         ("compose.yaml", COMPOSE_MAP),
+        ("compose.yaml", COMPOSE_FLOW),
         ("pod.yaml", MANIFEST),
         ("k.env", ENV_FILE),
         ("flags", FLAGS),
+        ("flags", OTHER_FLAGS),
+        ("users", USERS),
     ] {
         for _ in 0..100 {
             let mut lines = planted(template, &mut random);
-            for _ in 0..=random.below(3) {
+            for _ in 0..random.below(4) {
                 damage(&mut lines, &mut random);
             }
             let text = lines.join("\n");
@@ -207,23 +276,162 @@ fn no_damage_brings_a_secret_into_any_output() {
             with_a_mask += usize::from(printed.iter().any(|line| line.contains("***")));
             let masked = masked_lines(text.as_bytes());
             assert_eq!(masked.len(), lines.len());
-            for line in printed.iter().chain(&masked) {
-                assert!(!line.to_lowercase().contains(MARK), "{line}\n\n{text}");
-            }
+            assert_no_secret(&[printed, masked].concat(), &text);
         }
     }
     // The damage does move secrets into values that messages repeat.
     assert!(with_a_mask > 30, "{with_a_mask}");
 }
 
+/// A sound node, to which a case adds fields of the container and variables.
+fn pod_with_secret(fields: &str, variables: &str, key: &str, secret: &str, map: &str) -> String {
+    let value = match map {
+        "data" => STANDARD.encode(secret),
+        _ => serde_json::to_string(secret).unwrap(),
+    };
+    let sound = [
+        ("NODE_ID", "1"),
+        ("PROCESS_ROLES", "broker,controller"),
+        ("LISTENERS", "PLAINTEXT://:9092,CONTROLLER://:9093"),
+        ("CONTROLLER_LISTENER_NAMES", "CONTROLLER"),
+        ("CONTROLLER_QUORUM_VOTERS", "1@localhost:9093"),
+    ];
+    let sound = sound
+        .iter()
+        .map(|(name, value)| (format!("KAFKA_{name}"), value));
+    let sound = sound.filter(|(name, _)| name != key);
+    let sound = sound.map(|(name, value)| format!("{{name: {name}, value: '{value}'}},\n"));
+    let sound = sound.collect::<Vec<_>>().join("        ");
+    format!(
+        "apiVersion: v1
+kind: Pod
+metadata: {{name: k}}
+spec:
+  volumes: [{{name: s, secret: {{secretName: s}}}}]
+  containers:
+    - name: k
+      image: apache/kafka:4.3.1
+      {fields}
+      env: [
+        {sound}        {variables}]
+---
+apiVersion: v1
+kind: Secret
+metadata: {{name: s}}
+{map}:
+  {key}: {value}
+"
+    )
+}
+
+/// Returns a manifest for each way in which the value of a Secret reaches a key.
+fn ways_of_a_secret(key: &str, secret: &str, map: &str) -> [String; 7] {
+    let name = format!("KAFKA_{}", key.to_uppercase().replace('.', "_"));
+    let from = |name: &str, key: &str| {
+        format!("{{name: {name}, valueFrom: {{secretKeyRef: {{name: s, key: {key}}}}}}},")
+    };
+    let script = |value: &str| {
+        format!("command: [sh, -c, 'export {name}={value}; exec /etc/kafka/docker/run']")
+    };
+    let (other, pod) = (from("OTHER", &name), pod_with_secret);
+    let joined = format!("{other} {{name: {name}, value: 'a$(OTHER)b'}}");
+    let mount = "volumeMounts: [{name: s, mountPath: /mnt/shared/config}]";
+    let file = format!("{key}={secret}\n");
+    [
+        pod("", &from(&name, &name), &name, secret, map),
+        pod("", &joined, &name, secret, map),
+        pod("envFrom: [{secretRef: {name: s}}]", "", &name, secret, map),
+        pod(&script("${OTHER##*-}"), &other, &name, secret, map),
+        pod(&script("$(echo $OTHER | rev)"), &other, &name, secret, map),
+        pod("command: [sh, -c, $(OTHER)]", &other, &name, secret, map),
+        pod(mount, "", "server.properties", &file, map),
+    ]
+}
+
 #[test]
-fn shows_the_value_of_a_variable_only_below_a_harmless_name() {
-    let text = "- name: A_PASSWORD\n  value: a\n- name: B\n  value: b\n- value: c\n  name: C";
-    let lines = masked_lines(text.as_bytes());
-    assert_eq!(
-        [&lines[1], &lines[3], &lines[4]],
-        ["  ***", "  value: b", "***"]
+fn no_value_of_a_secret_gets_into_any_output() {
+    let (mut random, mut hidden) = (Random::new(67), 0);
+    for (key, value) in [
+        ("node.id", "%"),
+        ("node.id", NUMBER),
+        ("num.partitions", "%"),
+        ("log.segment.bytes", NUMBER),
+        ("ssl.client.auth", "%"),
+        ("process.roles", "broker,%"),
+        ("listeners", "%://:9092,CONTROLLER://:9093"),
+        ("advertised.listeners", "PLAINTEXT://%:9092"),
+        ("controller.quorum.voters", "1@%:9093"),
+        ("log.dirs", "/tmp/%"),
+        ("authorizer.class.name", "org.apache.kafka.%"),
+        ("inter.broker.protocol.version", "%"),
+        ("metrics.recording.level", "%"),
+    ] {
+        for map in ["data", "stringData"] {
+            let secret = planted(value, &mut random).concat();
+            for text in ways_of_a_secret(key, &secret, map) {
+                let printed = outputs("pod.yaml", &text);
+                hidden += usize::from(printed.iter().any(|it| it.contains("on a Secret, and")));
+                assert_no_secret(&printed, &text);
+            }
+        }
+    }
+    // Most of these values are refused, in messages that quote them.
+    assert!(hidden > 80, "{hidden}");
+}
+
+#[test]
+fn a_secret_takes_only_its_own_values_out_of_the_messages() {
+    let variables = "{name: KAFKA_NUM_PARTITIONS, value: many}, {name: KAFKA_NUM_IO_THREADS, \
+                     valueFrom: {secretKeyRef: {name: s, key: a}}}";
+    let home = Home::bare();
+    home.write(
+        "pod.yaml",
+        pod_with_secret("", variables, "a", "many", "data"),
     );
+    home.bash("krabka-format check pod.yaml")
+        .says(
+            2,
+            "Invalid value many for configuration num.partitions: Not",
+        )
+        .says(2, "Invalid value *** for configuration num.io.threads: Not");
+}
+
+#[test]
+fn quotes_no_value_of_a_line_that_did_not_parse() {
+    for (name, text) in [
+        (
+            "compose.yaml",
+            "services:\n  k:\n    image: a\n     hostname: qzx\n",
+        ),
+        (
+            "compose.yaml",
+            "services:\n  k:\n    hostname: \"qzx\\q\"\n",
+        ),
+        (
+            "server.properties",
+            "process.roles=broker\nlog.dirs=qzx\\uqzx\n",
+        ),
+    ] {
+        let printed = outputs(name, text);
+        assert!(
+            printed.iter().any(|line| line.contains("***")),
+            "{printed:#?}"
+        );
+        assert_no_secret(&printed, text);
+    }
+}
+
+/// The list of harmless flags is in the core, and the flags are not.
+#[test]
+fn hides_the_value_of_no_flag_but_that_of_a_credential() {
+    let help = Home::bare().bash("krabka-format format --help").stdout;
+    let flags = help.lines().filter_map(|line| line.trim().split_once(" <"));
+    let flags = flags.flat_map(|(names, _)| names.split(", "));
+    let flags: Vec<&str> = flags.filter(|flag| flag.starts_with('-')).collect();
+    assert!(flags.len() > 25, "{flags:?}");
+    let is_hidden = |flag: &&str| masked_lines(format!("{flag} a").as_bytes())[0].contains("***");
+    let hidden: Vec<&str> = flags.into_iter().filter(is_hidden).collect();
+    assert_eq!(hidden, ["-S", "--add-scram"]);
 }
 
 #[test]

@@ -7,7 +7,7 @@ use std::ops::Range;
 use annotate_snippets::renderer::{AnsiColor, Style};
 use annotate_snippets::{Annotation, AnnotationKind, Group, Level, Renderer, Snippet};
 use krabka_format_core::Code;
-use krabka_format_core::config::masked_lines;
+use krabka_format_core::config::{masked_lines, without_value};
 use krabka_format_core::shown::Shown;
 use zeroize::Zeroizing;
 
@@ -146,6 +146,15 @@ impl Diagnostic<'_> {
         renderer.term_width(screen.width).render(&[group])
     }
 
+    /// Returns whether a parser has refused the line, so that nothing is known about its value.
+    fn is_of_parser(&self) -> bool {
+        match self.code {
+            Code::ComposeFile | Code::ManifestFile => true,
+            Code::ServerProperties => self.key.is_none(),
+            _ => false,
+        }
+    }
+
     fn with_line<'g>(
         &self,
         group: Group<'g>,
@@ -154,7 +163,10 @@ impl Diagnostic<'_> {
         files: &SourceFiles,
     ) -> Group<'g> {
         let path = Shown(spot.path).to_string();
-        let line = files.line(spot).unwrap_or_default();
+        let mut line = files.line(spot).unwrap_or_default();
+        if self.is_of_parser() {
+            line = without_value(&line);
+        }
         let setting = Setting::of(&line);
         let key = line.get(setting.key.clone()).unwrap_or_default();
         // The first line also stands for the whole file.

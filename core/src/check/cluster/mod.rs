@@ -84,6 +84,15 @@ impl Cluster {
         })
     }
 
+    /// Returns a cluster with the findings so far, and without nodes.
+    pub(crate) fn with_same_findings(&self) -> Self {
+        let report = self.report.clone();
+        Self {
+            report,
+            ..Self::default()
+        }
+    }
+
     pub(crate) const fn count_node(&mut self) {
         self.report.nodes = self.report.nodes.saturating_add(1);
     }

@@ -14,7 +14,7 @@ use crate::shown::joined;
 const MOST_NAMED: usize = 3;
 
 /// What a check has found so far.
-#[derive(Debug, Default)]
+#[derive(Debug, Clone, Default)]
 pub(super) struct Report {
     /// The number of nodes that all rules were applied to.
     pub(super) nodes: usize,
@@ -36,7 +36,7 @@ struct Wording {
     message: String,
 }
 
-#[derive(Debug)]
+#[derive(Debug, Clone)]
 struct Row {
     file: usize,
     finding: Finding,

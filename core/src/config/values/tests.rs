@@ -11,7 +11,6 @@ use crate::config::properties::ServerProperties;
 use crate::config::surroundings::Surroundings;
 use crate::config::testing::file;
 use crate::definitions::{Key, Scope};
-use crate::mask::is_name_of_secret;
 
 const PROVIDER: [&str; 2] = [
     "config.providers=e",
@@ -133,19 +132,6 @@ fn resolves_a_provider_only_on_the_node() {
         ..Surroundings::default()
     };
     assert!(lines(&reviewed(&file, &on_node))[0].contains("Invalid value /from/variable"));
-}
-
-/// Kafka's own classes have filled the table.
-#[test]
-fn the_mask_agrees_with_kafka_on_which_keys_are_secrets() {
-    let rows = include_str!("../../definitions/table.tsv").lines();
-    let names = rows.filter_map(|row| row.strip_prefix("broker\t")?.split('\t').next());
-    let names: Vec<&str> = names.collect();
-    assert!(names.len() > 300);
-    for name in names {
-        let key = Key::find(Scope::Broker, name).unwrap();
-        assert_eq!(is_name_of_secret(name), key.is_secret(), "{name}");
-    }
 }
 
 #[test]

@@ -11,6 +11,7 @@ mod mounts;
 mod names;
 mod objects;
 mod run;
+mod secrets;
 mod traps;
 mod variables;
 mod workload;

@@ -44,6 +44,7 @@ impl Kind {
     }
 }
 
+#[derive(Clone)]
 pub(super) struct Object {
     pub(super) kind: Kind,
     pub(super) name: String,

@@ -8,9 +8,9 @@ use super::container::{Container, image_name};
 use super::format::{self, Format, Formatter, is_this_program};
 use super::names::Names;
 use super::objects::{Kind, Object, Objects};
-use super::traps;
 use super::variables::InPod;
 use super::workload::{Pod, Workload, is_patch, names_kafka};
+use super::{secrets, traps};
 use crate::Code;
 use crate::check::result::Checked;
 use crate::config::dialect::Dialect;
@@ -164,7 +164,28 @@ impl Manifests {
     }
 
     /// Checks the nodes. `dialect` is for images whose tag names no release.
-    pub fn check(mut self, dialect: Dialect, formatter: &dyn Formatter) -> Checked {
+    pub fn check(self, dialect: Dialect, formatter: &dyn Formatter) -> Checked {
+        let with_decoys = self.with_decoys();
+        let mut checked = self.check_objects(dialect, formatter);
+        if let Some(other) = with_decoys {
+            secrets::hide(&mut checked, &other.check_objects(dialect, formatter));
+        }
+        checked
+    }
+
+    /// Returns the same manifests with other values in their Secrets, if they have one.
+    fn with_decoys(&self) -> Option<Self> {
+        Some(Self {
+            objects: secrets::with_decoys(&self.objects)?,
+            files: Files::new(&NotRunning),
+            deployment: self.deployment.with_same_findings(),
+            if_any_node: self.if_any_node.clone(),
+            without_node: self.without_node.clone(),
+            is_empty: self.is_empty,
+        })
+    }
+
+    fn check_objects(mut self, dialect: Dialect, formatter: &dyn Formatter) -> Checked {
         let objects = Objects::new(core::mem::take(&mut self.objects));
         let workloads = objects.of_kind(Kind::Workload);
         let workloads = workloads.filter_map(|object| Workload::of(object, &objects.namespace));

@@ -21,7 +21,8 @@ use alloc::string::ToString as _;
 use core::fmt::Display;
 
 use super::{Detail, Problem};
-use crate::mask::Masked;
+use crate::definitions::InvalidValue;
+use crate::mask::{Masked, Quoted};
 use crate::shown::Shown;
 
 /// Defines a function for each row. The text gets each field as its [`Filling`].
@@ -29,11 +30,8 @@ macro_rules! rows {
     ($($name:ident($($field:ident: $kind:ty),*) => $code:ident, $text:literal;)+) => {
         $(pub(crate) fn $name($($field: $kind),*) -> crate::problems::Problem {
             $(let $field = super::Filling::filling($field);)*
-            crate::problems::Problem {
-                code: crate::Code::$code,
-                text: alloc::fmt::format(format_args!($text)),
-                log_line: None,
-            }
+            let marked = alloc::fmt::format(format_args!($text));
+            crate::problems::Problem::of_row(crate::Code::$code, marked)
         })+
     };
 }
@@ -54,7 +52,7 @@ pub(crate) mod values;
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct Words(pub(crate) &'static str);
 
-/// What a field of a row becomes in the text.
+/// What a field of a row becomes in the text. All that may come from a file is [`Quoted`].
 trait Filling {
     fn filling(self) -> impl Display;
 }
@@ -62,7 +60,7 @@ trait Filling {
 /// Any text may come from a file.
 impl Filling for &str {
     fn filling(self) -> impl Display {
-        Masked(self)
+        Quoted(Masked(self))
     }
 }
 
@@ -74,14 +72,20 @@ impl Filling for Words {
 
 impl Filling for &Problem {
     fn filling(self) -> impl Display {
-        self.text()
+        self.quoting()
     }
 }
 
 /// A place, an id, or an error with a text of its own. Its maker has masked what it quotes.
 impl Filling for Detail<'_> {
     fn filling(self) -> impl Display {
-        Shown(&self.to_string()).to_string()
+        Quoted(Shown(&self.to_string()).to_string())
+    }
+}
+
+impl Filling for &InvalidValue {
+    fn filling(self) -> impl Display {
+        self.message(&|value| Quoted(Shown(value)).to_string())
     }
 }
 
@@ -89,7 +93,7 @@ macro_rules! numbers {
     ($($number:ty),+) => {
         $(impl Filling for $number {
             fn filling(self) -> impl Display {
-                self
+                Quoted(self)
             }
         })+
     };

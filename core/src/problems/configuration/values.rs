@@ -1,6 +1,7 @@
 //! All other keys of a node, by themselves and against each other.
 
 use super::Words;
+use crate::definitions::InvalidValue;
 use crate::problems::{Detail, Problem};
 
 rows! {
@@ -11,8 +12,8 @@ rows! {
         "Apache Kafka {releases} would refuse this value: {fault}";
 
     // One value
-    invalid(why: Detail<'_>) => ServerProperties, "{why}";
-    invalid_for_topics(why: Detail<'_>, key: &str) => ServerProperties,
+    invalid(why: &InvalidValue) => ServerProperties, "{why}";
+    invalid_for_topics(why: &InvalidValue, key: &str) => ServerProperties,
         "{why}. It is the value of {key}.";
     below(key: &str, least: i64) => ServerProperties,
         "requirement failed: {key} must be greater than or equal to {least}";

@@ -6,6 +6,7 @@ use core::fmt::Display;
 
 use super::place::Place;
 use crate::Code;
+use crate::mask::Quoting;
 use crate::problems::Problem;
 use crate::rules::Consequence;
 
@@ -94,6 +95,10 @@ impl ConfigFinding {
     /// Returns the message, which has no secret and no control character.
     pub fn text(&self) -> &str {
         self.0.problem.text()
+    }
+
+    pub(crate) fn quoting(&self) -> Quoting {
+        self.0.problem.quoting()
     }
 
     /// Returns the place to change.

@@ -2,7 +2,7 @@
 
 use krabka_format_core::Code;
 use krabka_format_core::check::{Checked, CheckedNode, Finding};
-use krabka_format_core::config::{masked_arguments, masked_lines};
+use krabka_format_core::config::masked_arguments;
 use krabka_format_core::text_file::{EncodingFault, TextFile};
 
 use crate::commands::format::{FormatInvocation, prepare};
@@ -22,7 +22,6 @@ pub(super) fn checked(bytes: &[u8], files: &dyn InputFiles) -> Checked {
     };
     let mut nodes = Vec::new();
     let mut refused = Vec::new();
-    let masked = masked_lines(bytes);
     for (line, text) in lines(&file) {
         let Some(words) = shlex::bytes::split(&text) else {
             let why = "a quotation mark is not closed";
@@ -41,7 +40,7 @@ pub(super) fn checked(bytes: &[u8], files: &dyn InputFiles) -> Checked {
         if words.is_empty() {
             continue;
         }
-        let words = masked_arguments(words, masked.get(line - 1).map_or("", String::as_str));
+        let words = masked_arguments(&words);
         match node(&words, line, files) {
             Ok(node) => nodes.push(node),
             Err(finding) => refused.push(finding),

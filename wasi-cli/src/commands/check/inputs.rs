@@ -68,7 +68,7 @@ impl Sources for CheckInputs<'_, '_> {
 
 impl Formatter for CheckInputs<'_, '_> {
     fn parse(&self, arguments: &[String]) -> Option<Result<CheckedNode, Finding>> {
-        let mut words = Zeroizing::new(masked_arguments(arguments.to_vec(), ""));
+        let mut words = Zeroizing::new(masked_arguments(arguments));
         words.retain(|word| word != "--sandbox");
         let is_format = |first: &String| first.starts_with('-') || first == "format";
         (words.first().is_none_or(is_format)).then(|| flags::node(&words, 1, self.call.form))
