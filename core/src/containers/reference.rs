@@ -1,5 +1,6 @@
 //! The family and the release of Kafka that the name of an image stands for.
 
+use crate::containers::images::traits::ImageTraits;
 use super::text::UNKNOWN;
 use crate::config::dialect::Dialect;
 use crate::config::release::parse_version;
@@ -40,6 +41,10 @@ pub(crate) struct Reference {
 }
 
 impl Reference {
+    pub(crate) const fn traits(self) -> &'static ImageTraits {
+        ImageTraits::of(self.image, self.is_native)
+    }
+
     /// Parses `[REGISTRY/]REPOSITORY[:TAG][@DIGEST]`. Each registry is taken for a mirror.
     pub(crate) fn parse(text: &str) -> Option<Self> {
         let name = text.split_once('@').map_or(text, |(name, _)| name);

@@ -16,6 +16,7 @@ mod shell;
 mod shipped;
 #[cfg(test)]
 mod tests;
+pub(crate) mod traits;
 mod translation;
 
 pub use container::{Container, Variable};

@@ -1,0 +1,260 @@
+//! The table of what each image is beside its start script: its user, its `VOLUME`s, the paths that
+//! it writes, its shell and its programs. The rows come from the images' Dockerfiles.
+
+use super::image::Image;
+
+/// The program behind `/bin/sh`.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Sh {
+    /// That of `BusyBox`.
+    Ash,
+    Dash,
+    Bash,
+}
+
+/// The `USER` of an image.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct ImageUser {
+    /// The name, if the image gives one in place of the number.
+    pub(crate) name: Option<&'static str>,
+    pub(crate) uid: u32,
+    pub(crate) gid: u32,
+}
+
+/// Who may write to a directory of an image, beside root.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Writers {
+    /// The image's user.
+    Owner,
+    /// The image's user, and the members of the group 0.
+    OwnerAndRootGroup,
+    /// The members of the group 0.
+    RootGroup,
+    Everybody,
+}
+
+/// A directory of an image.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct ImageDirectory {
+    pub(crate) path: &'static str,
+    pub(crate) writers: Writers,
+}
+
+/// Kafka's tools in an image.
+#[derive(Debug, Clone, Copy)]
+struct Tools {
+    directory: &'static str,
+    /// The end of their names.
+    ending: &'static str,
+    is_in_path: bool,
+}
+
+/// A row of the table.
+#[derive(Debug)]
+pub(crate) struct ImageTraits {
+    pub(crate) user: ImageUser,
+    /// Docker and containerd give each container an empty volume at each of these paths, unless
+    /// something is mounted at exactly that path.
+    pub(crate) volumes: &'static [&'static str],
+    /// The directory into which the start script writes the node's keys.
+    pub(crate) config: ImageDirectory,
+    /// The directory of the JVM's own logs, if the node is a JVM.
+    pub(crate) logs: Option<ImageDirectory>,
+    /// The path at which a new volume of Docker is neither hidden nor closed to the node.
+    pub(crate) data: ImageDirectory,
+    /// The log directory that goes with a volume at `data`.
+    pub(crate) log_directory: &'static str,
+    /// The further directories in which a node may create its log directories.
+    pub(crate) writable: &'static [ImageDirectory],
+    /// The directory of the start script.
+    pub(crate) scripts: &'static str,
+    /// The directories that have Kafka itself.
+    pub(crate) installation: &'static [&'static str],
+    pub(crate) sh: Option<Sh>,
+    pub(crate) has_bash: bool,
+    tools: Option<Tools>,
+}
+
+const fn directory(path: &'static str, writers: Writers) -> ImageDirectory {
+    ImageDirectory { path, writers }
+}
+
+/// The directory that Apache's and Confluent's images have for data.
+pub(crate) const DATA: &str = "/var/lib/kafka/data";
+const SECRETS: &str = "/etc/kafka/secrets";
+const SHARED_CONFIG: &str = "/mnt/shared/config";
+const TEMPORARY: ImageDirectory = directory("/tmp", Writers::Everybody);
+const VAR_TEMPORARY: ImageDirectory = directory("/var/tmp", Writers::Everybody);
+const HOME: ImageDirectory = directory("/home/appuser", Writers::Owner);
+
+const APPUSER: ImageUser = ImageUser {
+    name: Some("appuser"),
+    uid: 1000,
+    gid: 1000,
+};
+
+const APACHE: ImageTraits = ImageTraits {
+    user: APPUSER,
+    volumes: &[DATA, SECRETS, SHARED_CONFIG],
+    config: directory("/opt/kafka/config", Writers::Owner),
+    logs: Some(directory("/opt/kafka/logs", Writers::Owner)),
+    data: directory(DATA, Writers::OwnerAndRootGroup),
+    log_directory: DATA,
+    writable: &[
+        TEMPORARY,
+        VAR_TEMPORARY,
+        HOME,
+        directory("/opt/kafka", Writers::Owner),
+        directory("/usr/logs", Writers::Owner),
+        directory(SHARED_CONFIG, Writers::Owner),
+        directory("/etc/kafka", Writers::OwnerAndRootGroup),
+        directory("/var/lib/kafka", Writers::OwnerAndRootGroup),
+    ],
+    scripts: "/etc/kafka/docker",
+    installation: &["/opt/kafka/bin", "/opt/kafka/libs"],
+    sh: Some(Sh::Ash),
+    has_bash: true,
+    tools: Some(Tools {
+        directory: "/opt/kafka/bin",
+        ending: ".sh",
+        is_in_path: false,
+    }),
+};
+
+/// It has one program in place of Java and the tools, and no directory for data. A new volume of
+/// Docker at `/tmp` gets the mode of that directory, in which everybody may write.
+const NATIVE: ImageTraits = ImageTraits {
+    volumes: &[SECRETS, SHARED_CONFIG],
+    config: directory("/opt/kafka/config", Writers::OwnerAndRootGroup),
+    logs: None,
+    data: TEMPORARY,
+    log_directory: "/tmp/kafka-logs",
+    writable: &[
+        VAR_TEMPORARY,
+        HOME,
+        directory("/opt/kafka", Writers::OwnerAndRootGroup),
+        directory("/etc/kafka", Writers::OwnerAndRootGroup),
+        directory(SHARED_CONFIG, Writers::OwnerAndRootGroup),
+    ],
+    installation: &["/opt/kafka/kafka.Kafka"],
+    tools: None,
+    ..APACHE
+};
+
+const CONFLUENT: ImageTraits = ImageTraits {
+    user: APPUSER,
+    volumes: &[DATA, SECRETS],
+    config: directory("/etc/kafka", Writers::OwnerAndRootGroup),
+    logs: Some(directory("/var/log/kafka", Writers::OwnerAndRootGroup)),
+    data: directory(DATA, Writers::OwnerAndRootGroup),
+    log_directory: DATA,
+    writable: &[
+        TEMPORARY,
+        VAR_TEMPORARY,
+        HOME,
+        directory("/var/lib/kafka", Writers::OwnerAndRootGroup),
+    ],
+    scripts: "/etc/confluent/docker",
+    installation: &["/usr/bin", "/usr/share/java/kafka"],
+    sh: Some(Sh::Bash),
+    has_bash: true,
+    tools: Some(Tools {
+        directory: "/usr/bin",
+        ending: "",
+        is_in_path: true,
+    }),
+};
+
+const BITNAMI: ImageTraits = ImageTraits {
+    user: ImageUser {
+        name: None,
+        uid: 1001,
+        gid: 0,
+    },
+    volumes: &[],
+    config: directory("/opt/bitnami/kafka/config", Writers::RootGroup),
+    logs: Some(directory("/opt/bitnami/kafka/logs", Writers::RootGroup)),
+    data: directory("/bitnami/kafka", Writers::RootGroup),
+    log_directory: "/bitnami/kafka/data",
+    writable: &[
+        TEMPORARY,
+        VAR_TEMPORARY,
+        directory("/opt/bitnami", Writers::RootGroup),
+    ],
+    scripts: "/opt/bitnami/scripts",
+    installation: &["/opt/bitnami/kafka/bin", "/opt/bitnami/kafka/libs"],
+    sh: Some(Sh::Dash),
+    has_bash: true,
+    tools: Some(Tools {
+        directory: "/opt/bitnami/kafka/bin",
+        ending: ".sh",
+        is_in_path: true,
+    }),
+};
+
+const ALL: [&ImageTraits; 4] = [&APACHE, &NATIVE, &CONFLUENT, &BITNAMI];
+
+impl ImageTraits {
+    /// Returns the row of an image. `is_native` is true for `apache/kafka-native`.
+    pub(crate) const fn of(image: Image, is_native: bool) -> &'static Self {
+        match image {
+            Image::Apache if is_native => &NATIVE,
+            Image::Apache => &APACHE,
+            Image::Bitnami => &BITNAMI,
+            Image::Confluent | Image::ConfluentServer | Image::ConfluentLocal => &CONFLUENT,
+        }
+    }
+
+    /// Returns whether the image has a start script or a tool of Kafka, by its path or by its name in
+    /// `PATH`. Returns `None` for any other program. A mount may add one.
+    pub(crate) fn has_program(&self, program: &str) -> Option<bool> {
+        let is_script_of = |image: &Self| {
+            let below = program.strip_prefix(image.scripts);
+            below.is_some_and(|below| below.starts_with('/'))
+        };
+        if ALL.into_iter().any(is_script_of) {
+            // Which scripts an image has beside its start script differs between its builds.
+            let is_start = program.ends_with("/run") || program.ends_with("/run.sh");
+            return if is_script_of(self) {
+                is_start.then_some(true)
+            } else {
+                Some(false)
+            };
+        }
+        let (directory, name) = program.rsplit_once('/').unwrap_or(("", program));
+        let stem = name.strip_suffix(".sh").unwrap_or(name);
+        if !TOOLS.contains(&stem) {
+            return None;
+        }
+        // `/bin` is a link to `/usr/bin` in Confluent's images.
+        let directory = if directory == "/bin" {
+            "/usr/bin"
+        } else {
+            directory
+        };
+        let mut known = ALL.into_iter().filter_map(|image| image.tools);
+        if !directory.is_empty() && !known.any(|tools| tools.directory == directory) {
+            return None;
+        }
+        Some(self.tools.is_some_and(|tools| {
+            let is_there = directory == tools.directory || (directory.is_empty() && tools.is_in_path);
+            is_there && name.strip_prefix(stem) == Some(tools.ending)
+        }))
+    }
+}
+
+/// The tools that commands and probes use.
+const TOOLS: [&str; 12] = [
+    "kafka-acls",
+    "kafka-broker-api-versions",
+    "kafka-cluster",
+    "kafka-configs",
+    "kafka-console-consumer",
+    "kafka-console-producer",
+    "kafka-consumer-groups",
+    "kafka-metadata-quorum",
+    "kafka-run-class",
+    "kafka-server-start",
+    "kafka-storage",
+    "kafka-topics",
+];
