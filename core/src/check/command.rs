@@ -15,7 +15,7 @@ use super::unread::Unread;
 use super::walk::Walk;
 use crate::config::properties::ServerProperties;
 use crate::config::release::Kafka;
-use crate::containers::compose::check_compose_file;
+use crate::containers::compose::{ComposeOptions, check_compose};
 use crate::containers::kubernetes::Manifests;
 use crate::filesystem::{ErrorKind, Fault};
 use crate::rules::configuration::ConfigFinding;
@@ -64,7 +64,7 @@ pub fn run(request: &Request, kafka: &Kafka, inputs: &dyn Inputs) -> Result<Answ
         }
         if request.is_each_alone {
             let alone = mem::take(&mut checking.cluster);
-            checking.parts.push(alone.check());
+            checking.parts.push(alone.check_alone());
         }
     }
     let has_configuration = checking.has_configuration;
@@ -157,7 +157,11 @@ impl Checking<'_> {
                 self.parts.push(checked);
             }
             FileKind::Compose => {
-                let checked = check_compose_file(path, &bytes, dialect, inputs);
+                let options = ComposeOptions {
+                    dialect,
+                    outside: &self.request.outside,
+                };
+                let checked = check_compose(path, &bytes, options, inputs);
                 self.parts.push(checked);
             }
             FileKind::Manifest => self.manifests.get_or_insert_default().add(path, &bytes),
@@ -187,10 +191,11 @@ impl Checking<'_> {
     }
 
     fn finish(mut self) -> Checked {
-        self.parts.insert(0, self.cluster.check());
+        let outside = &self.request.outside;
+        self.parts.insert(0, self.cluster.check_with(outside));
         let manifests = self.manifests.take();
         self.parts
-            .extend(manifests.map(|all| all.check(self.kafka.dialect, self.inputs)));
+            .extend(manifests.map(|all| all.check(self.kafka.dialect, self.inputs, outside)));
         let mut checked = Checked::joined(self.parts);
         if self.has_configuration && self.kafka.unknown_version().is_some() {
             let what = "the rules of the named Kafka, whose release this program does not know";

@@ -5,12 +5,15 @@ pub(crate) mod cluster;
 mod command;
 mod file_kind;
 pub(crate) mod flags;
+pub(crate) mod outside;
 mod request;
 pub(crate) mod result;
 pub(crate) mod unread;
 mod walk;
 
 pub use flags::CheckedNode;
+#[doc(hidden)]
+pub use outside::{NotAHost, OutsideName, OutsideNames};
 pub use result::{Checked, Finding, OtherLine};
 
 #[doc(hidden)]

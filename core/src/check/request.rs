@@ -3,6 +3,7 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use super::outside::OutsideNames;
 use super::result::Checked;
 use crate::Code;
 use crate::config::providers::Sources;
@@ -24,6 +25,8 @@ pub struct Request {
     pub is_strict: bool,
     /// The findings that the user accepts.
     pub ignored: Vec<Code>,
+    /// The hosts that the user declares to be outside the files.
+    pub outside: OutsideNames,
     /// The program whose habits apply.
     pub program: Program,
 }

@@ -431,6 +431,8 @@ codes! {
     NodeNotReplaced "node-not-replaced" Directory;
     // The `VOLUME` of an image
     VolumeHidden "volume-hidden" Directory;
+    // What a container is asked, and what formats it
+    ProbeFails "probe-fails" Directory;
     // What the search for records finds
     RecordsElsewhere "records-elsewhere" Finding;
     LogDirectoryBelow "log-directory-below" Finding;

@@ -57,22 +57,21 @@ pub(super) fn groups(members: Vec<Member>, network: &dyn Network) -> Groups {
             .take_if(|other| *other != workload);
     }
     let firsts = first_members(&members, &machines, network);
-    let mut sizes = BTreeMap::<usize, usize>::new();
-    for first in &firsts {
-        let size = sizes.entry(*first).or_default();
-        *size = size.saturating_add(1);
+    let mut clusters = BTreeMap::<usize, Vec<&Member>>::new();
+    for (first, member) in firsts.iter().zip(&members) {
+        clusters.entry(*first).or_default().push(member);
     }
-    // A host outside the files may lead back into them, through a published port.
-    let is_closed = members.iter().zip(&firsts).all(|(member, first)| {
-        let is_alone = sizes.get(first) == Some(&1);
-        names_only_members(member, is_alone, &machines, network)
-    });
+    let is_closed = |cluster: Vec<&Member>| {
+        let is_alone = cluster.len() == 1;
+        (cluster.into_iter()).all(|member| names_only_members(member, is_alone, &machines, network))
+    };
+    let are_closed: Vec<bool> = clusters.into_values().map(is_closed).collect();
     let mut clusters = BTreeMap::<usize, Vec<Member>>::new();
     for (first, member) in firsts.into_iter().zip(members) {
         clusters.entry(first).or_default().push(member);
     }
     let mut all = Groups::default();
-    for cluster in clusters.into_values() {
+    for (cluster, is_closed) in clusters.into_values().zip(are_closed) {
         all.add_by_profiles(cluster, is_closed);
     }
     all

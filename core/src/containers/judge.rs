@@ -1,15 +1,16 @@
 //! Applies the rules to all nodes of a compose file, or of a set of manifests.
 
+use alloc::collections::BTreeSet;
 use alloc::string::String;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use super::groups::{Group, MOST_PROFILES, groups};
 use super::instance::Reviewed;
-use super::member::{FirstVoters, Member};
+use super::member::{FirstVoters, Member, NamedController};
 use super::network::{Network, Placement};
 use super::reach::Reach;
-use super::volumes;
+use super::{advertised, volumes};
 use crate::Code;
 use crate::check::cluster::{Cluster, Node};
 use crate::check::result::Checked;
@@ -37,6 +38,8 @@ pub(crate) struct Candidate {
     pub(crate) placement: Placement,
     pub(crate) reviewed: Result<Reviewed, ConfigFinding>,
     pub(crate) first_voters: Option<FirstVoters>,
+    /// The ports that it may open beside its listeners, if they are known.
+    pub(crate) other_ports: Option<BTreeSet<i32>>,
 }
 
 /// The rules about what only one platform does to the nodes of a cluster.
@@ -89,6 +92,7 @@ impl Deployment {
             cluster_id: reviewed.cluster_id,
             generates_cluster_id: reviewed.generates_cluster_id,
             first_voters: candidate.first_voters,
+            other_ports: candidate.other_ports,
         });
     }
 
@@ -107,9 +111,14 @@ impl Deployment {
             let problem = problem::too_many_profiles(MOST_PROFILES);
             cluster.add_found(&member.node.finding(NODE_ID, problem));
         }
-        for Group { members, is_whole } in all.groups {
-            let is_whole = is_whole && !self.has_unknown_nodes;
-            compare(members, is_whole, network, of_platform, &mut cluster);
+        for group in all.groups {
+            compare(
+                group,
+                self.has_unknown_nodes,
+                network,
+                of_platform,
+                &mut cluster,
+            );
         }
         finish(cluster)
     }
@@ -121,19 +130,25 @@ fn order(node: &Node) -> impl Ord {
 }
 
 fn compare(
-    members: Vec<Member>,
-    is_whole: bool,
+    Group { members, is_whole }: Group,
+    has_unknown_nodes: bool,
     network: &dyn Network,
     of_platform: PlatformRules<'_>,
     cluster: &mut Cluster,
 ) {
-    let reach = Reach::new(&members, network);
+    let is_whole = is_whole && !has_unknown_nodes;
+    let reach = Reach::new(&members, network, has_unknown_nodes);
     let mut add = |found: ConfigFinding| cluster.add_found(&found);
     cluster_ids(&members).into_iter().for_each(&mut add);
-    reach.findings().into_iter().for_each(&mut add);
+    (reach.findings(is_whole, advertised::judge).into_iter()).for_each(&mut add);
     of_platform(&members).into_iter().for_each(&mut add);
-    if !is_whole {
-        cluster.leave_out("whether a cluster has all its nodes");
+    let is_declared = |named: NamedController<'_>| network.outside().has(&named.address.host);
+    if members
+        .iter()
+        .flat_map(Member::controllers)
+        .any(is_declared)
+    {
+        cluster.leave_out("what the outside names lead to");
     }
     let is_direct = members.iter().map(|one| reach.is_reached_directly(one));
     let is_direct: Vec<bool> = is_direct.collect();
@@ -146,7 +161,7 @@ fn compare(
 }
 
 pub(crate) fn finish(cluster: Cluster) -> Checked {
-    let mut checked = cluster.check();
+    let mut checked = cluster.check_alone();
     let mut codes = checked.findings.iter().map(|finding| finding.code);
     if codes.any(|code| code == Code::NotChecked) {
         checked.not_checked.push("what the notes name".into());

@@ -1,6 +1,6 @@
 //! A node in a container, as the rules between containers see it.
 
-use alloc::collections::BTreeMap;
+use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::String;
 use alloc::vec::Vec;
 
@@ -9,10 +9,11 @@ use crate::check::cluster::Node;
 use crate::config::address::{Address, is_unknown_host};
 use crate::config::dialect::Dialect;
 use crate::config::keys::{BOOTSTRAP_SERVERS, VOTERS};
+use crate::config::listeners::Listener;
 use crate::config::node::NodeConfig;
 use crate::containers::images::Variable;
 use crate::rules::configuration::Place;
-use crate::voters::reach::{is_address, is_own_machine};
+use crate::voters::reach::is_own_machine;
 
 /// The voters with which an init container formats a node of a dynamic quorum.
 #[derive(Clone)]
@@ -39,6 +40,8 @@ pub(crate) struct Member {
     pub(super) generates_cluster_id: bool,
     pub(super) first_voters: Option<FirstVoters>,
     pub(super) directories: Vec<StoredDirectory>,
+    /// The ports that it may open beside its listeners, if they are known.
+    pub(super) other_ports: Option<BTreeSet<i32>>,
 }
 
 /// The address of a controller, and what names it.
@@ -95,10 +98,44 @@ impl Member {
 
     /// Resolves a host in this container.
     pub(crate) fn find(&self, host: &str, port: Option<u16>, network: &dyn Network) -> Found {
-        if host.is_empty() || is_own_machine(host) || is_address(host) || is_unknown_host(host) {
-            return Found::Outside;
+        if host.is_empty() || is_own_machine(host) || is_unknown_host(host) {
+            return Found::Elsewhere;
         }
-        network.find(&self.placement, &host.to_lowercase(), port)
+        match network.find(&self.placement, &host.to_lowercase(), port) {
+            found @ (Found::Direct(_) | Found::Forwarded(_) | Found::Several) => found,
+            _ if network.outside().has(host) => Found::Elsewhere,
+            found => found,
+        }
+    }
+
+    /// Returns the listener with this name, as the node opens it.
+    pub(crate) fn bound(&self, name: &str) -> Option<&Listener> {
+        let mut bound = self.config().listeners.bound.iter();
+        bound.find(|listener| listener.name == name)
+    }
+
+    pub(crate) fn bound_port(&self, name: &str) -> Option<i32> {
+        Some(self.bound(name)?.port)
+    }
+
+    pub(crate) fn listens_on(&self, port: i32) -> bool {
+        let mut bound = self.config().listeners.bound.iter();
+        bound.any(|listener| listener.port == port)
+    }
+
+    pub(crate) fn controller_listens_on(&self, port: i32) -> bool {
+        let listeners = &self.config().listeners;
+        let mut bound = listeners.bound.iter();
+        bound.any(|own| own.port == port && listeners.controller_names.contains(&own.name))
+    }
+
+    pub(crate) fn broker_listens_on(&self, port: i32) -> bool {
+        self.listens_on(port) && !self.controller_listens_on(port)
+    }
+
+    /// Returns whether JMX, an agent or the like may listen on a port.
+    pub(crate) fn may_open(&self, port: i32) -> bool {
+        (self.other_ports.as_ref()).is_none_or(|ports| ports.contains(&port))
     }
 
     pub(crate) fn reach(&self, address: &Address, network: &dyn Network) -> Found {

@@ -8,6 +8,7 @@
 //! A reader knows one kind of file, and a rule knows none. A fault is something that the platform, the
 //! start script or Kafka refuses. What cannot be resolved is a note.
 
+mod advertised;
 pub(crate) mod compose;
 mod file;
 pub(crate) mod files;
@@ -23,6 +24,7 @@ pub(crate) mod member;
 mod mounted;
 pub(crate) mod mounts;
 pub(crate) mod network;
+mod probes;
 mod reach;
 pub(crate) mod reference;
 mod scalar;

@@ -4,6 +4,7 @@ use alloc::collections::BTreeSet;
 use alloc::string::String;
 use alloc::sync::Arc;
 
+use crate::check::outside::OutsideNames;
 use crate::problems::Problem;
 
 /// The machine of the containers that share the addresses of their host.
@@ -51,8 +52,11 @@ pub(crate) enum Found {
     Unlikely,
     /// Nothing. The workload has fewer replicas.
     NoSuchReplica,
-    /// Anything: outside DNS may resolve it.
+    /// Anything: nothing in the files gives the name, but outside DNS may resolve it.
     Outside,
+    /// Something that is not followed, but is accounted for: `localhost`, a host that is not known, a
+    /// name to which the files give an address, or one that the user has declared.
+    Elsewhere,
 }
 
 impl Found {
@@ -68,9 +72,17 @@ impl Found {
 
 /// The names that a platform gives to containers.
 pub(crate) trait Network {
-    /// Resolves a host in lower case, which is neither an address nor `localhost`. `port` is the one to
+    /// Resolves a name in lower case or an address, which is not `localhost`. `port` is the one to
     /// connect to, or `None` for a listener.
     fn find(&self, from: &Placement, host: &str, port: Option<u16>) -> Found;
+
+    /// Returns the names that the user has declared.
+    fn outside(&self) -> &OutsideNames;
+
+    /// Returns whether a container publishes this port of the machine.
+    fn publishes(&self, _port: i32) -> bool {
+        false
+    }
 
     /// Returns a name for the containers that take an unresolved host for the same one.
     fn realm(&self, of: &Placement) -> &str;

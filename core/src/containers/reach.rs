@@ -4,29 +4,48 @@ use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
 use super::member::{FirstVoters, Member, NamedController};
-use super::network::{Found, Network};
-use crate::config::keys::{ADVERTISED, BOOTSTRAP_SERVERS, LISTENERS};
+use super::network::{Found, HOST_MACHINE, Network};
+use crate::Code;
+use crate::check::cluster::servers::{self, ServerPort};
+use crate::config::address::Address;
+use crate::config::keys::{BOOTSTRAP_SERVERS, LISTENERS, VOTERS};
 use crate::config::listeners::Listener;
 use crate::problems::Problem;
-use crate::problems::configuration::deployment as problem;
+use crate::problems::configuration::{cluster, deployment as problem};
 use crate::rules::configuration::ConfigFinding;
-use crate::voters::reach::is_own_machine;
+use crate::voters::reach::{is_loopback, is_own_machine};
+
+/// A rule about a broker, which also gets another broker of its cluster.
+pub(super) type BrokerRule = fn(&Reach<'_>, &Member, Option<&Member>) -> Option<ConfigFinding>;
 
 /// The nodes of one cluster.
 pub(super) struct Reach<'a> {
     members: &'a [Member],
-    network: &'a dyn Network,
+    pub(super) network: &'a dyn Network,
+    /// True if a container without a result may be a node. It has a finding of its own.
+    has_unknown_nodes: bool,
     by_machine: BTreeMap<&'a str, &'a Member>,
+    /// The ports of the controller listeners on each machine.
+    controller_ports: BTreeMap<&'a str, Vec<i32>>,
     /// The controller with each id, or `None` if several have it.
     controllers: BTreeMap<i32, Option<&'a Member>>,
 }
 
 impl<'a> Reach<'a> {
-    pub(super) fn new(members: &'a [Member], network: &'a dyn Network) -> Self {
+    pub(super) fn new(
+        members: &'a [Member],
+        network: &'a dyn Network,
+        has_unknown_nodes: bool,
+    ) -> Self {
         let (mut by_machine, mut controllers) = (BTreeMap::new(), BTreeMap::new());
+        let mut controller_ports = BTreeMap::<_, Vec<i32>>::new();
         for member in members {
             by_machine.insert(&*member.placement.machine, member);
             if member.config().roles.is_controller {
+                let ports = member.config().listeners.bound.iter().map(|own| own.port);
+                let ports = ports.filter(|port| member.controller_listens_on(*port));
+                let on_machine = controller_ports.entry(&*member.placement.machine);
+                on_machine.or_default().extend(ports);
                 let with_id = controllers.entry(member.config().node_id.get());
                 with_id
                     .and_modify(|other| *other = None)
@@ -36,55 +55,137 @@ impl<'a> Reach<'a> {
         Self {
             members,
             network,
+            has_unknown_nodes,
             by_machine,
+            controller_ports,
             controllers,
         }
     }
 
-    pub(super) fn findings(&self) -> Vec<ConfigFinding> {
+    /// `is_whole` is true if a voter that is no member is a fault, which another rule finds.
+    pub(super) fn findings(&self, is_whole: bool, advertised: BrokerRule) -> Vec<ConfigFinding> {
         let is_broker = |member: &&Member| member.config().roles.is_broker;
         let brokers: Vec<&Member> = self.members.iter().filter(is_broker).take(2).collect();
         let mut found = self.first_ports();
         for member in self.members {
             // One is enough: the addresses of a list are alike.
-            found.extend(member.controllers().find_map(|it| self.voter(member, it)));
-            found.extend(self.bootstrap_servers(member));
+            let named = member.controllers();
+            let named = named.filter_map(|named| self.controller(member, named, is_whole));
+            let named = named.min_by_key(|found| found.code().is_note());
+            let of_controllers = match self.bootstrap_servers(member) {
+                Some(fault) if !fault.code().is_note() => Some(fault),
+                gap => named.or(gap),
+            };
+            let earlier = of_controllers.as_ref().map(ConfigFinding::code);
+            found.extend(of_controllers);
+            found.extend(servers::judge_ports(&member.node, &|server| {
+                self.server_port(member, server)
+            }));
             let mut bound = member.config().listeners.bound.iter();
             found.extend(bound.find_map(|listener| self.bound(member, listener)));
             found.extend(self.bound_to_loopback(member, &brokers));
-            let mut others = brokers.iter();
-            if let Some(other) = others.find(|other| !core::ptr::eq(**other, member)) {
-                found.extend(self.advertised(member, other));
+            if member.config().roles.is_broker {
+                let mut others = brokers.iter().copied();
+                let follower = others.find(|other| !core::ptr::eq(*other, member));
+                // A wrong name is often wrong for the controllers too.
+                let is_new =
+                    |code: Code| earlier.is_none_or(|other| other != code && !code.is_note());
+                let advertised = advertised(self, member, follower);
+                found.extend(advertised.filter(|found| is_new(found.code())));
             }
         }
         found
     }
 
+    /// Returns the node on a machine.
+    pub(super) fn on(&self, machine: &str) -> Option<&'a Member> {
+        self.by_machine.get(machine).copied()
+    }
+
     /// Returns what is wrong with a host that should lead to `meant`.
-    fn misleads(&self, key: &str, host: &str, found: &Found, meant: &Member) -> Option<Problem> {
+    pub(super) fn misleads(
+        &self,
+        key: &str,
+        host: &str,
+        found: &Found,
+        meant: &Member,
+    ) -> Option<Problem> {
         match found {
             Found::Nothing => Some(problem::host_unknown(key, host, meant.node.name())),
             Found::Unlikely => Some(self.network.unlikely(&meant.placement, key, host)),
             Found::OtherNetwork(_) => Some(problem::no_common_network(key, host)),
             Found::Direct(machine) | Found::Forwarded(machine) => {
                 // Another container than a node may be a proxy.
-                let other = self.by_machine.get(&**machine)?;
-                let (name, other) = (meant.node.name(), other.node.name());
+                let (name, other) = (meant.node.name(), self.on(machine)?.node.name());
                 (*machine != meant.placement.machine)
                     .then(|| problem::host_of_other(key, host, other, name))
             }
-            Found::Several | Found::NoSuchReplica | Found::Outside => None,
+            Found::Several | Found::NoSuchReplica | Found::Outside | Found::Elsewhere => None,
+        }
+    }
+
+    /// Returns the gap of a host that should lead to a node, if the files do not show that it does.
+    pub(super) fn unproven(&self, key: &str, host: &str, found: &Found) -> Option<Problem> {
+        match found {
+            Found::Direct(machine) | Found::Forwarded(machine) => {
+                let is_explained = self.on(machine).is_some()
+                    || self.has_unknown_nodes
+                    || self.network.outside().has(host);
+                (!is_explained).then(|| problem::host_of_no_node(key, host))
+            }
+            Found::Several | Found::Elsewhere => None,
+            _ => Some(problem::host_not_given(key, host)),
         }
     }
 
     /// Each node connects to a voter at the address in its own list (`KafkaNetworkChannel`). So does
     /// the broker of a sole voter.
-    fn voter(&self, member: &Member, named: NamedController<'_>) -> Option<ConfigFinding> {
+    fn controller(
+        &self,
+        member: &Member,
+        named: NamedController<'_>,
+        is_whole: bool,
+    ) -> Option<ConfigFinding> {
         let NamedController { id, address, key } = named;
-        let voter = (*self.controllers.get(&id?)?)?;
-        let found = member.reach(address, self.network);
-        let problem = self.misleads(key, &address.host, &found, voter)?;
+        let (host, found) = (address.host.as_str(), member.reach(address, self.network));
+        let may_lack_nodes = !self.has_unknown_nodes && !self.network.outside().has(host);
+        let problem = match id.map(|id| (id, self.controllers.get(&id))) {
+            Some((_, Some(Some(_)))) if found == Found::Several => {
+                problem::voter_among_containers(key, host)
+            }
+            Some((_, Some(Some(voter)))) => (self.misleads(key, host, &found, voter))
+                .or_else(|| self.unproven(key, host, &found))?,
+            Some((id, None)) if may_lack_nodes && !(is_whole && is_counted(key, &found)) => {
+                cluster::voter_not_given(id, host)
+            }
+            Some(_) => return None,
+            // The list of voters wins.
+            None if member.config().quorum.is_static() => return None,
+            None if self.controllers.is_empty() && may_lack_nodes => {
+                problem::controller_not_given(host)
+            }
+            None => self.unproven(key, host, &found)?,
+        };
         Some(ConfigFinding::new(&member.place(key), problem))
+    }
+
+    fn server_port(&self, member: &Member, server: &Address) -> ServerPort {
+        let node = match member.reach(server, self.network) {
+            Found::Direct(machine) => self.on(&machine),
+            _ if is_own_machine(&server.host) => Some(member),
+            _ => None,
+        };
+        let port = i32::from(server.port);
+        let Some(machine) = node.map(|node| &node.placement.machine) else {
+            return ServerPort::MayBeOpen;
+        };
+        match self.controller_ports.get(&**machine) {
+            Some(ports) if ports.contains(&port) => ServerPort::MayBeOpen,
+            // `localhost` among containers has a finding of its own.
+            None if is_own_machine(&server.host) => ServerPort::MayBeOpen,
+            _ if self.has_unknown_nodes || &**machine == HOST_MACHINE => ServerPort::OfNoController,
+            _ => ServerPort::Closed,
+        }
     }
 
     /// A candidate asks a voter at the port with which it was formatted. A voter with a wrong one can
@@ -108,8 +209,7 @@ impl<'a> Reach<'a> {
         let config = member.config();
         let listed = first.voters.get(&config.node_id.get())?.port;
         let name = config.listeners.of_quorum()?;
-        let mut bound = config.listeners.bound.iter();
-        let port = bound.find(|listener| listener.name == name)?.port;
+        let port = member.bound_port(&name)?;
         (port != i32::from(listed) && self.is_reached_directly(member))
             .then(|| problem::first_port_differs(listed, &name, port))
     }
@@ -145,7 +245,13 @@ impl<'a> Reach<'a> {
             Found::Unlikely | Found::NoSuchReplica => {
                 self.network.unlikely(&member.placement, LISTENERS, host)
             }
-            Found::Forwarded(_) | Found::Several | Found::Outside => return None,
+            // A container in the network of the host has the names of the machine.
+            Found::Outside if &*member.placement.machine != HOST_MACHINE => {
+                problem::listener_host_not_given(name, host)
+            }
+            Found::Forwarded(_) | Found::Several | Found::Outside | Found::Elsewhere => {
+                return None;
+            }
         };
         Some(member.node.finding(LISTENERS, problem))
     }
@@ -180,27 +286,6 @@ impl<'a> Reach<'a> {
         Some(member.node.finding(LISTENERS, problem))
     }
 
-    /// A follower fetches from the address that the leader advertises (`ReplicaFetcherManager`).
-    fn advertised(&self, member: &Member, follower: &Member) -> Option<ConfigFinding> {
-        let config = member.config();
-        let mut listeners = config.listeners.advertised.iter().flatten();
-        let listener = listeners.find(|listener| listener.name == config.inter_broker_listener)?;
-        if !config.roles.is_broker {
-            return None;
-        }
-        let port = u16::try_from(listener.port).ok();
-        let found = follower.find(&listener.host, port, self.network);
-        let other = found.machine().and_then(|it| self.by_machine.get(it));
-        // Two nodes with one address have a finding of their own.
-        if matches!(found, Found::Direct(_) | Found::Forwarded(_))
-            && other.is_some_and(|other| advertises(other, listener))
-        {
-            return None;
-        }
-        let problem = self.misleads(ADVERTISED, &listener.host, &found, member)?;
-        Some(member.node.finding(ADVERTISED, problem))
-    }
-
     /// Returns whether the other nodes connect to a port of this voter itself, not to a forwarded one.
     pub(super) fn is_reached_directly(&self, voter: &Member) -> bool {
         let id = Some(voter.config().node_id.get());
@@ -212,11 +297,8 @@ impl<'a> Reach<'a> {
     }
 }
 
-fn is_loopback(host: &str) -> bool {
-    is_own_machine(host) && !matches!(host, "0.0.0.0" | "::")
-}
-
-fn advertises(member: &Member, listener: &Listener) -> bool {
-    let mut own = member.config().listeners.of_broker();
-    own.any(|own| own.host == listener.host && own.port == listener.port)
+/// Returns whether another rule finds that a whole cluster lacks this voter: that about the static
+/// voters, or that about the flags of a format.
+fn is_counted(key: &str, found: &Found) -> bool {
+    key == VOTERS || *found == Found::NoSuchReplica
 }

@@ -1,10 +1,10 @@
 //! The family and the release of Kafka that the name of an image stands for.
 
-use crate::containers::images::traits::ImageTraits;
 use super::text::UNKNOWN;
 use crate::config::dialect::Dialect;
 use crate::config::release::parse_version;
 use crate::containers::images::Image;
+use crate::containers::images::traits::ImageTraits;
 
 const NATIVE: &str = "apache/kafka-native";
 

@@ -28,6 +28,11 @@ pub fn is_own_machine(host: &str) -> bool {
     name == "localhost" || name == "localhost.localdomain" || name.ends_with(".localhost")
 }
 
+/// Returns whether a listener with this host is open only to its own machine.
+pub(crate) fn is_loopback(host: &str) -> bool {
+    is_own_machine(host) && !matches!(host, "0.0.0.0" | "::")
+}
+
 /// A host and a port, in one spelling for all that lead to the same place.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, derive_more::Display)]
 #[display("{}:{port}", Shown(host))]

@@ -216,7 +216,8 @@ fn tells_clusters_and_alternatives_apart() {
             &format!(
                 "{copy}; sed -i '15a\\    profiles: [a]' compose.yaml; echo '    profiles: [b]' >> compose.yaml"
             ),
-            "3 nodes",
+            // With the profile b, nothing has the name `two`.
+            "3 nodes, compose.yaml:7 not-checked, compose.yaml:32 not-checked",
         ),
         (
             &format!("{copy}; echo '    scale: 0' >> compose.yaml"),
@@ -228,7 +229,7 @@ fn tells_clusters_and_alternatives_apart() {
         ),
         (
             "sed -i s/2@two:9093/2@two:9093,3@three.example:9093/ compose.yaml",
-            "2 nodes",
+            "2 nodes, compose.yaml:7 not-checked, compose.yaml:19 not-checked",
         ),
     ]);
 }
@@ -276,7 +277,7 @@ fn reads_a_thousand_files_in_little_memory() {
     let script = "for id in {2..1001}; do printf '%s\\n' process.roles=broker node.id=$id \
                   listeners=PLAINTEXT://b$id:9092 controller.listener.names=CONTROLLER \
                   controller.quorum.bootstrap.servers=c:9093 log.dirs=data > n$id; done; \
-                  ulimit -v 200000; kafka-storage check --json n*";
+                  ulimit -v 200000; kafka-storage check --json --outside-name c n*";
     assert_eq!(summary(&project(), script), "1000 nodes");
 }
 
@@ -289,12 +290,13 @@ fn accepts_other_ways_to_reach_a_controller() {
     assert_after(&[
         (
             &format!(
-                "{only_first}; sed -i 's/@one/@localhost/; 2a\\  network_mode: host' compose.yaml"
+                "{only_first}; sed -i -E 's,(@|//)(one|two),\\1localhost,; 2a\\  network_mode: host' compose.yaml"
             ),
             "2 nodes",
         ),
         (
-            "sed -i 's/one:9093,2@two:9093/host.docker.internal:19093,2@host.docker.internal:29093/' compose.yaml",
+            "sed -i 's/one:9093,2@two:9093/host.docker.internal:19093,2@host.docker.internal:29093/' compose.yaml; \
+             sed -i '2a\\  extra_hosts: [host.docker.internal:host-gateway]' compose.yaml",
             "2 nodes",
         ),
         (

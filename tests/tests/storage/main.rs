@@ -6,6 +6,7 @@
 
 mod adoption;
 mod advice;
+mod between_nodes;
 mod callers;
 mod check;
 mod compose;

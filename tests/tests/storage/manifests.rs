@@ -55,7 +55,7 @@ fn names_the_line_of_a_fault() {
             "3 nodes, k.yaml:14 localhost-among-hosts",
         ),
         (
-            "14s,//:9092,//127.0.0.1:9092,",
+            "14s,//:9092,//127.0.0.1:9092,; 52d",
             "3 nodes, k.yaml:14 localhost-among-hosts",
         ),
         ("14s/9092/x/", "0 nodes, k.yaml:14 server-properties"),
@@ -151,7 +151,7 @@ fn names_what_it_does_not_follow() {
 /// `tests/platforms/traps.py` starts each of these faults in Kubernetes.
 #[test]
 fn finds_the_traps_of_kubernetes() {
-    let with_address = "3s/nodes/kafka/; 5d; 28s/nodes/kafka/; s/\\.nodes/.kafka/g";
+    let with_address = "3s/nodes/kafka/; 5s/clusterIP: None/ports: [{port: 9092}]/; 28s/nodes/kafka/; s/\\.nodes/.kafka/g";
     let sole = "5s/clusterIP: None/ports: [{port: 9092}]/; 16s/0@.*/0@nodes:9093/; 29s/3/1/";
     let says = |exit, edit: &str, text: &str| {
         let home = folder();

@@ -55,6 +55,9 @@ const fn effect(flag: Flag) -> &'static str {
         }
         Flag::Each => "Check each server.properties by itself, not as a node of one cluster",
         Flag::Strict => "Exit with 4 if there is no node, or if one was not fully checked",
+        Flag::OutsideName => {
+            "Trust that this host, or *.DOMAIN, leads to a node, although no file gives it; repeatable"
+        }
         Flag::GitHub => "Also print the findings as annotations of GitHub Actions",
         Flag::KafkaVersion => {
             "The Kafka to stand in for; by default that of the jars, or KAFKA_VERSION"

@@ -1,7 +1,7 @@
 //! Turns Kafka's flags into the options of the commands.
 
 use krabka_format_core::Code;
-use krabka_format_core::check::{Program, Request};
+use krabka_format_core::check::{OutsideName, Program, Request};
 use krabka_format_core::config::Refusal;
 use krabka_format_core::shown::Shown;
 use zeroize::Zeroizing;
@@ -53,6 +53,12 @@ pub(super) fn check(arguments: &Arguments) -> Result<Request, Refusal> {
     request.is_each_alone = arguments.has(Flag::Each);
     request.is_strict = arguments.has(Flag::Strict);
     request.ignored = ignored_codes(arguments)?;
+    let outside = |name: &str| {
+        let refusal = |why| format!("--outside-name {}: {why}", Shown(name));
+        (name.parse::<OutsideName>()).map_err(|why| Refusal::new(Code::Usage, refusal(why)))
+    };
+    let names = arguments.all(Flag::OutsideName).map(outside);
+    request.outside = names.collect::<Result<_, _>>()?;
     request.program = Program::KafkaStorage;
     Ok(request)
 }

@@ -3,16 +3,19 @@
 
 mod addresses;
 mod listeners;
+mod missing;
 mod node;
 mod replicas;
 mod report;
 mod rules;
+pub(crate) mod servers;
 mod voters;
 
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 use core::mem;
 
+use crate::check::outside::OutsideNames;
 use crate::check::result::Checked;
 use crate::config::properties::ServerProperties;
 use crate::config::review::Review;
@@ -48,10 +51,32 @@ impl Cluster {
     }
 
     /// Compares the files. The findings are in the order of the files and their lines.
-    pub fn check(mut self) -> Checked {
+    pub fn check(self) -> Checked {
+        self.check_with(&OutsideNames::default())
+    }
+
+    /// Compares the files of a cluster whose other controllers have these names.
+    pub(crate) fn check_with(mut self, outside: &OutsideNames) -> Checked {
         let nodes = mem::take(&mut self.nodes);
-        // A refused file may be that of a voter, and a single file is checked by itself.
-        self.compare(&nodes, nodes.len() == self.files && nodes.len() > 1);
+        // A refused file may be that of a voter, and has a finding of its own.
+        let has_all_files = nodes.len() == self.files;
+        let is_whole = has_all_files && nodes.len() > 1 && !missing::any_declared(&nodes, outside);
+        self.compare(&nodes, is_whole);
+        if has_all_files {
+            // A voter that a whole cluster lacks is a fault.
+            let gap = missing::controller(&nodes, outside, is_whole);
+            let ports = servers::compare(&nodes, &|host| outside.has(host));
+            for found in gap.into_iter().chain(ports) {
+                self.report.add(&found);
+            }
+        }
+        self.report.finish()
+    }
+
+    /// Checks one file, and asks for no other node.
+    pub(crate) fn check_alone(mut self) -> Checked {
+        let nodes = mem::take(&mut self.nodes);
+        self.compare(&nodes, false);
         self.report.finish()
     }
 

@@ -50,6 +50,7 @@ pub(super) fn check(project: &Project, is_whole: bool, files: &Files<'_>) -> Vec
     for service in &services {
         found.extend(repeated_container(service, &mut containers, files));
         found.extend(networks_beside_mode(service, files));
+        found.extend(dependency_in_profile(service, project, files));
         for place in malformed(service, "ports", is_port, files) {
             found.push(ConfigFinding::new(&place, problem::port_malformed()));
         }
@@ -136,6 +137,33 @@ fn repeated_container(
     let is_repeated = !earlier.insert(name.clone()) || replicas > Some(1);
     let found = || ConfigFinding::new(&written.yaml.place, problem::container_name_repeated(&name));
     is_repeated.then(found)
+}
+
+/// Compose refuses a dependency on a service that no active profile starts. `--profile` may name one.
+fn dependency_in_profile(
+    service: &Service,
+    project: &Project,
+    files: &Files<'_>,
+) -> Option<ConfigFinding> {
+    let scope = &service.definitions.last()?.scope;
+    let active = scope
+        .variable("COMPOSE_PROFILES", files)
+        .unwrap_or_default();
+    let is_active = |name: &String| active.text.split(',').any(|on| on == name || on == "*");
+    let mut needed = service.names("depends_on", files).into_iter();
+    let (name, place) = needed.find(|(name, _)| {
+        let Some(other) = project.services.get(name) else {
+            return false;
+        };
+        let mut lists = service.merged("depends_on").into_iter().rev();
+        let is_required = lists.find_map(|list| list.get(name)?.get("required")?.switch(files));
+        let profiles = other.names("profiles", files);
+        is_required != Some(false) && !profiles.is_empty() && !profiles.keys().any(is_active)
+    })?;
+    Some(ConfigFinding::new(
+        &place,
+        problem::dependency_in_profile(&name),
+    ))
 }
 
 fn networks_beside_mode(service: &Service, files: &Files<'_>) -> Option<ConfigFinding> {

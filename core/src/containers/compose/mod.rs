@@ -6,10 +6,12 @@
 
 mod consistency;
 mod env_file;
+mod health;
 mod interpolation;
 mod mounts;
 mod placement;
 mod project;
+mod published;
 mod recognition;
 mod run;
 mod service;
@@ -19,4 +21,5 @@ mod structure;
 mod tests;
 mod variables;
 
+pub(crate) use run::{ComposeOptions, check_compose};
 pub use run::{check_compose_file, is_compose_file};

@@ -8,11 +8,14 @@ use alloc::vec::Vec;
 
 use super::interpolation::Text;
 use super::service::{Service, Written};
+use crate::check::outside::OutsideNames;
 use crate::containers::files::Files;
 use crate::containers::network::{Found, HOST_MACHINE, Network, Placement, Profiles};
 use crate::containers::shell::Host;
 use crate::problems::Problem;
 use crate::problems::configuration::deployment as problem;
+use crate::rules::configuration::Place;
+use crate::voters::reach::{Destination, is_address};
 
 /// The keys with which a container resolves hosts that are no containers of the file.
 const OTHER_HOSTS: [&str; 5] = [
@@ -36,6 +39,47 @@ pub(super) struct Attached {
     /// Its networks, or `None` if `network_mode` decides.
     networks: Option<BTreeSet<String>>,
     knows_other_hosts: bool,
+    /// False if `network_mode` takes it out of Docker's DNS.
+    is_in_dns: bool,
+    /// The names in `extra_hosts` and `external_links`.
+    extra_hosts: BTreeSet<String>,
+    /// The service behind each name in `links`.
+    links: BTreeMap<String, String>,
+    /// Its `ports`, if all are known.
+    pub(super) published: Option<Vec<Published>>,
+}
+
+/// A port of a container that the machine forwards.
+pub(super) struct Published {
+    /// The port of the machine, unless Docker chooses it.
+    pub(super) on_host: Option<i32>,
+    pub(super) target: i32,
+    pub(super) place: Place,
+}
+
+impl Published {
+    /// Reads `[[IP:]PORT:]TARGET[/PROTOCOL]`, or the long form. A range is not known.
+    fn of(port: &Written, files: &Files<'_>) -> Option<Self> {
+        let short = match port.get("target") {
+            Some(target) => {
+                let on_host = port.get("published").map(|number| number.known(files));
+                [
+                    on_host.unwrap_or(Some(String::new()))?,
+                    target.known(files)?,
+                ]
+                .join(":")
+            }
+            None => port.known(files)?,
+        };
+        let mut fields = short.split('/').next()?.rsplit(':');
+        let target = fields.next()?.parse().ok()?;
+        let on_host = fields.next().filter(|number| !number.is_empty());
+        Some(Self {
+            on_host: on_host.map(str::parse).transpose().ok()?,
+            target,
+            place: port.yaml.place.clone(),
+        })
+    }
 }
 
 /// A service that has a name.
@@ -50,10 +94,13 @@ struct Named {
 pub(super) struct Networks {
     services: Vec<Attached>,
     names: BTreeMap<String, Vec<Named>>,
-    /// The numbers in `ports`.
+    /// The ports of the machine in `ports`.
     published: BTreeSet<u16>,
     /// True if containers have names that the file does not show.
     pub(super) has_other_names: bool,
+    pub(super) outside: OutsideNames,
+    /// The machines that `network_mode` gives to further containers.
+    shared: BTreeSet<Arc<str>>,
 }
 
 impl Networks {
@@ -68,7 +115,12 @@ impl Networks {
             }
             for (network, own) in written.yaml.pairs() {
                 networks.insert(network.into());
-                for alias in own.items_at(&["aliases"]) {
+                let addresses = ["ipv4_address", "ipv6_address"].map(|key| own.at(&[key]));
+                for alias in own
+                    .items_at(&["aliases"])
+                    .iter()
+                    .chain(addresses.into_iter().flatten())
+                {
                     self.add_name(&text(&written.scope.with(alias)), number, Some(network));
                 }
             }
@@ -81,9 +133,21 @@ impl Networks {
             self.add_name(name, number, None);
         }
         self.add_name(&Text::of(service.name.as_str()), number, None);
+        let domain = service.last("domainname").map(|domain| text(&domain));
+        if let ([_, Some(name)], Some(domain)) = (&own, domain) {
+            let mut full_name = name.clone();
+            full_name.append(Text::of("."));
+            full_name.append(domain);
+            self.add_name(&full_name, number, None);
+        }
         for port in service.items("ports") {
             let port = text(&port.get("published").unwrap_or(port));
-            let numbers = port.text.split([':', '/']);
+            // In the short form, the last number is the port of the container.
+            let on_host = port
+                .text
+                .rsplit_once(':')
+                .map_or(&**port.text, |(before, _)| before);
+            let numbers = on_host.split([':', '/']);
             self.published
                 .extend(numbers.filter_map(|number| number.parse::<u16>().ok()));
         }
@@ -93,6 +157,11 @@ impl Networks {
             Some(shared) if shared.starts_with("service:") => shared.into(),
             Some(_) => HOST_MACHINE.into(),
         };
+        let machine: Arc<str> = machine.into();
+        if machine.strip_prefix("service:") != Some(&service.name) {
+            self.shared.insert(Arc::clone(&machine));
+        }
+        let ports = service.items("ports");
         let mut deploys = service.merged("deploy").into_iter().rev();
         let replicas = deploys.find_map(|deploy| deploy.get("replicas"));
         let replicas = replicas.or_else(|| service.last("scale"));
@@ -101,7 +170,16 @@ impl Networks {
         let [_, host_name] = own;
         let is_known = !networks.iter().any(|name: &String| name.contains('\0'));
         self.services.push(Attached {
-            machine: machine.into(),
+            is_in_dns: mode
+                .as_ref()
+                .is_none_or(|mode| !matches!(mode.text.as_str(), "host" | "bridge" | "none")),
+            extra_hosts: extra_hosts(service, files),
+            links: links(service, files),
+            published: ports
+                .iter()
+                .map(|port| Published::of(port, files))
+                .collect(),
+            machine,
             profiles: Profiles(profiles.collect()),
             host: Host {
                 name: host_name.unwrap_or_else(|| Text::of_platform("the container's name")),
@@ -119,7 +197,10 @@ impl Networks {
         match name.known() {
             Some(name) if !name.contains("{{") => {
                 let network = network.map(Into::into);
-                let named = self.names.entry(name.to_lowercase()).or_default();
+                let named = self
+                    .names
+                    .entry(Destination::new(name, 0).host)
+                    .or_default();
                 named.push(Named { service, network });
             }
             _ => self.has_other_names = true,
@@ -128,6 +209,11 @@ impl Networks {
 
     pub(super) fn service(&self, number: usize) -> Option<&Attached> {
         self.services.get(number)
+    }
+
+    /// Returns whether no other container has the addresses of this one.
+    pub(super) fn is_alone(&self, placement: &Placement) -> bool {
+        !self.shared.contains(&placement.machine)
     }
 
     /// Returns whether a host may be the name that Compose or Swarm gives to a container:
@@ -181,10 +267,24 @@ impl Network for Networks {
         let Some(from) = self.services.get(from.number) else {
             return Found::Outside;
         };
+        let host = Destination::new(host, 0).host;
+        if from.extra_hosts.contains(&host) {
+            return Found::Elsewhere;
+        }
+        let linked = from.links.get(&host);
+        let is_own_name = from.host.name.known() == Some(&host) && &*from.machine != HOST_MACHINE;
+        if !from.is_in_dns && linked.is_none() && !is_own_name {
+            return Found::Outside;
+        }
+        let host = linked.unwrap_or(&host).as_str();
         let named = self.names.get(host);
         // Only Docker resolves a name without a dot, unless the machine has a search domain.
-        let may_be_outside = from.knows_other_hosts || self.has_other_names || host.contains('.');
+        let may_be_outside = from.knows_other_hosts
+            || self.has_other_names
+            || host.contains('.')
+            || is_address(host);
         match named.map(|named| self.among(named, from)) {
+            Some(Some(Found::Direct(machine))) if &*machine == HOST_MACHINE => Found::Outside,
             Some(Some(found @ (Found::Direct(_) | Found::Several))) => found,
             _ if may_be_outside || self.may_be_generated(host) => Found::Outside,
             Some(Some(found)) => found,
@@ -193,6 +293,14 @@ impl Network for Networks {
             None if port.is_some_and(|port| self.published.contains(&port)) => Found::Unlikely,
             None => Found::Nothing,
         }
+    }
+
+    fn outside(&self) -> &OutsideNames {
+        &self.outside
+    }
+
+    fn publishes(&self, port: i32) -> bool {
+        u16::try_from(port).is_ok_and(|port| self.published.contains(&port))
     }
 
     fn realm(&self, of: &Placement) -> &str {
@@ -204,6 +312,39 @@ impl Network for Networks {
     }
 
     fn unlikely(&self, _: &Placement, key: &str, host: &str) -> Problem {
-        problem::host_maybe_outside(key, host)
+        problem::host_not_given(key, host)
     }
+}
+
+/// Reads `NAME=ADDRESS`, `NAME:ADDRESS` or a map, and `CONTAINER[:NAME]`.
+fn extra_hosts(service: &Service, files: &Files<'_>) -> BTreeSet<String> {
+    let mut names = BTreeSet::new();
+    for entry in service.merged("extra_hosts") {
+        names.extend(entry.yaml.pairs().map(|(name, _)| name.to_lowercase()));
+    }
+    // The address may need a variable.
+    for entry in service
+        .items("extra_hosts")
+        .iter()
+        .filter_map(|entry| entry.text(files).ok())
+    {
+        names.extend(entry.text.split(['=', ':']).next().map(str::to_lowercase));
+    }
+    for link in service.names("external_links", files).into_keys() {
+        names.extend(link.rsplit(':').next().map(str::to_lowercase));
+    }
+    names
+}
+
+/// Reads `SERVICE[:NAME]`.
+fn links(service: &Service, files: &Files<'_>) -> BTreeMap<String, String> {
+    let link = |text: String| {
+        let (service, name) = text.split_once(':').unwrap_or((&text, &text));
+        (name.to_lowercase(), service.to_lowercase())
+    };
+    service
+        .names("links", files)
+        .into_keys()
+        .map(link)
+        .collect()
 }

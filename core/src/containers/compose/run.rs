@@ -6,15 +6,18 @@ use alloc::vec::Vec;
 use super::placement::Networks;
 use super::project::Project;
 use super::service::Service;
-use super::{consistency, recognition, structure};
+use super::{consistency, health, published, recognition, structure};
 use crate::check::cluster::Cluster;
+use crate::check::outside::OutsideNames;
 use crate::check::result::Checked;
 use crate::config::dialect::Dialect;
 use crate::config::providers::Sources;
 use crate::containers::files::{Files, split_path};
 use crate::containers::judge::{Candidate, Deployment, finish, shown_name};
+use crate::containers::member::Member;
 use crate::containers::network::{HOST_MACHINE, Placement};
-use crate::problems::configuration::compose as problem;
+use crate::containers::probes;
+use crate::problems::configuration::{compose as problem, deployment};
 use crate::rules::configuration::ConfigFinding;
 
 /// Returns whether a file is YAML by its name, or has a line that only a compose file has.
@@ -33,7 +36,25 @@ pub fn check_compose_file(
     dialect: Dialect,
     sources: &dyn Sources,
 ) -> Checked {
-    check(path, bytes, dialect, &mut Files::new(sources)).unwrap_or_else(|found| {
+    let outside = &OutsideNames::default();
+    check_compose(path, bytes, ComposeOptions { dialect, outside }, sources)
+}
+
+/// What the user has given beside the file.
+#[derive(Clone, Copy)]
+pub(crate) struct ComposeOptions<'a> {
+    /// The rules for an image whose tag names no release.
+    pub(crate) dialect: Dialect,
+    pub(crate) outside: &'a OutsideNames,
+}
+
+pub(crate) fn check_compose(
+    path: &str,
+    bytes: &[u8],
+    options: ComposeOptions<'_>,
+    sources: &dyn Sources,
+) -> Checked {
+    check(path, bytes, options, &mut Files::new(sources)).unwrap_or_else(|found| {
         let mut cluster = Cluster::default();
         cluster.add_found(&found);
         finish(cluster)
@@ -43,7 +64,7 @@ pub fn check_compose_file(
 fn check(
     path: &str,
     bytes: &[u8],
-    dialect: Dialect,
+    options: ComposeOptions<'_>,
     files: &mut Files<'_>,
 ) -> Result<Checked, ConfigFinding> {
     let file = files.add(path, bytes)?;
@@ -55,7 +76,7 @@ fn check(
     let mut services: Vec<&Service> = project.services.values().collect();
     services.sort_by_key(|service| (files.position(&service.place), &service.place));
     let mut reader = ServiceReader {
-        dialect,
+        dialect: options.dialect,
         is_fragment: services.iter().any(|service| !service.can_run()),
         networks: Networks::default(),
         deployment: Deployment::default(),
@@ -65,13 +86,14 @@ fn check(
     // Another file may add services and networks.
     let is_part = reader.is_fragment || notes.any(|found| found.code().is_note());
     reader.networks.has_other_names = project.has_external_network || is_part;
+    reader.networks.outside = options.outside.clone();
     for note in &project.notes {
         reader.deployment.add_unread(note);
     }
     for found in &refusals {
         reader.deployment.cluster.add_found(found);
     }
-    for service in services {
+    for service in &services {
         reader.add(service, files);
         // A limit holds for the whole file, whichever service reaches it.
         files.expansion.add(0, &service.place)?;
@@ -80,7 +102,25 @@ fn check(
         let note = ConfigFinding::new(&file.whole(), problem::no_node()).without_node();
         reader.deployment.add_unread(&note);
     }
-    Ok(reader.deployment.check(&reader.networks, &|_| Vec::new()))
+    let rules = |members: &[Member]| of_ports(members, &services, &reader.networks, files);
+    Ok(reader.deployment.check(&reader.networks, &rules))
+}
+
+/// Applies the rules about the ports and the health checks of a cluster's nodes.
+fn of_ports(
+    members: &[Member],
+    services: &[&Service],
+    networks: &Networks,
+    files: &Files<'_>,
+) -> Vec<ConfigFinding> {
+    let mut found = Vec::new();
+    for member in members {
+        found.extend(published::judge(member, members, networks));
+        if let Some(service) = services.get(member.placement.number) {
+            found.extend(health::judge(service, member, services, networks, files));
+        }
+    }
+    found
 }
 
 /// Returns what Compose refuses or may refuse, although all services can be read.
@@ -131,6 +171,8 @@ impl ServiceReader {
                 format!("{}#{replica}", attached.machine).into()
             };
             let instance = recognition::instance(service, &attached.host, self.is_fragment, files);
+            let other_ports = (instance.as_ref().ok())
+                .and_then(|instance| probes::other_ports(instance.as_ref()?));
             let reviewed = instance.and_then(|instance| match instance {
                 Some(instance) => instance.review(&machine, self.dialect, files),
                 None => Ok(None),
@@ -139,6 +181,10 @@ impl ServiceReader {
                 return;
             };
             self.has_candidate = true;
+            if attached.replicas.is_none() {
+                let gap = ConfigFinding::new(&service.place, deployment::replicas_not_known());
+                (self.deployment).add_unread(&gap.in_service(Some(&shown_name(&service.name))));
+            }
             self.deployment.add(Candidate {
                 name: shown_name(&service.name),
                 workload: service.name.as_str().into(),
@@ -151,6 +197,7 @@ impl ServiceReader {
                 },
                 reviewed,
                 first_voters: None,
+                other_ports,
             });
         }
     }

@@ -237,7 +237,8 @@ impl ImageTraits {
             return None;
         }
         Some(self.tools.is_some_and(|tools| {
-            let is_there = directory == tools.directory || (directory.is_empty() && tools.is_in_path);
+            let is_there =
+                directory == tools.directory || (directory.is_empty() && tools.is_in_path);
             is_there && name.strip_prefix(stem) == Some(tools.ending)
         }))
     }

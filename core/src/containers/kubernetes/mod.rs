@@ -7,11 +7,15 @@
 
 mod container;
 mod format;
+mod kustomize;
 mod mounts;
 mod names;
 mod objects;
+mod probes;
+mod refusals;
 mod run;
 mod secrets;
+mod services;
 mod traps;
 mod variables;
 mod workload;

@@ -6,11 +6,17 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::objects::{Kind, Lookup, MOST_WITH_NAME, Object, Objects};
-use super::workload::{Pod, Workload};
+use super::workload::{DOMAIN, POD_NAME, Pod, Workload, number};
+use crate::check::outside::OutsideNames;
+use crate::config::address::is_unknown_host;
 use crate::containers::network::{Found, Network, Placement};
 use crate::containers::yaml::Yaml;
 use crate::problems::Problem;
 use crate::problems::configuration::kubernetes as problem;
+use crate::voters::reach::is_own_machine;
+
+/// The domain of a cluster, unless the user declares another.
+const CLUSTER_DOMAIN: [&str; 2] = ["cluster", "local"];
 
 /// What a host stands for.
 #[derive(Clone, Copy)]
@@ -23,7 +29,67 @@ pub(super) enum Name<'a> {
     NoSuchReplica,
     /// It begins like the name of a pod or a Service, but is none.
     Unlikely,
+    /// Nothing in the files gives it.
     Outside,
+    /// It needs no DNS, or the files give it but do not show to which pod.
+    Elsewhere,
+}
+
+impl Name<'_> {
+    /// Returns whether only the DNS of the cluster has the name.
+    pub(super) const fn needs_dns(self) -> bool {
+        matches!(self, Self::Pod(_) | Self::Service(_))
+    }
+}
+
+/// A name in the zone of the Services: `[POD.]SERVICE.NAMESPACE`.
+#[derive(Clone, Copy)]
+struct Record<'h> {
+    pod: Option<&'h str>,
+    service: &'h str,
+    /// `None` for the namespace of a pod whose manifest names none.
+    namespace: Option<&'h str>,
+}
+
+impl<'h> Record<'h> {
+    /// Reads `[POD.]SERVICE`.
+    fn of(labels: &[&'h str], namespace: Option<&'h str>) -> Option<Self> {
+        let (service, before) = labels.split_last()?;
+        (before.len() <= 1).then(|| Self {
+            pod: before.first().copied(),
+            service,
+            namespace,
+        })
+    }
+
+    /// Reads `[POD.]SERVICE.NAMESPACE`.
+    fn in_namespace(labels: &[&'h str]) -> Option<Self> {
+        let (namespace, before) = labels.split_last()?;
+        Self::of(before, Some(namespace))
+    }
+
+    /// Reads `[POD.]SERVICE.NAMESPACE.svc.cluster.local`.
+    fn in_full(labels: &[&'h str]) -> Option<Self> {
+        Self::in_namespace(
+            labels
+                .strip_suffix(&CLUSTER_DOMAIN)?
+                .strip_suffix(&["svc"])?,
+        )
+    }
+
+    /// Returns what a pod asks for, in the order of its search path: `NAMESPACE.svc.cluster.local`,
+    /// `svc.cluster.local`, `cluster.local`, and then the name itself. A name that ends with a dot is
+    /// only asked for itself.
+    fn searched(host: &'h str, own: Option<&'h str>) -> impl Iterator<Item = Self> {
+        let labels: Vec<&str> = host.strip_suffix('.').unwrap_or(host).split('.').collect();
+        let relative = [
+            Self::of(&labels, own),
+            Self::in_namespace(&labels),
+            (labels.strip_suffix(&["svc"])).and_then(Self::in_namespace),
+        ];
+        let relative = relative.into_iter().filter(move |_| !host.ends_with('.'));
+        relative.chain([Self::in_full(&labels)]).flatten()
+    }
 }
 
 /// The pods that a Service leads to.
@@ -41,22 +107,61 @@ pub(super) struct Names<'a> {
     /// The workloads by the names of their pods. That of a `StatefulSet` lacks the ordinal.
     by_pod_name: BTreeMap<&'a str, Vec<&'a Workload<'a>>>,
     by_label: BTreeMap<[&'a str; 2], Vec<&'a Workload<'a>>>,
-    pub(super) has_services: bool,
+    /// The Services by the values in their selectors, and by their names.
+    services: BTreeMap<&'a str, Vec<&'a Object>>,
+    by_node_port: BTreeMap<i32, Vec<(&'a Object, &'a Yaml)>>,
+    by_address: BTreeMap<&'a str, &'a Object>,
+    outside: &'a OutsideNames,
 }
 
 pub(super) fn is_headless(service: &Object) -> bool {
     service.yaml.text_at(&["spec", "clusterIP"]) == Some("None")
 }
 
+/// Returns whether a Service may be applied together with a workload, in its namespace.
+fn is_near(service: &Object, workload: &Workload<'_>) -> bool {
+    workload.object.may_be_in(service.namespace.as_deref())
+        && workload.object.profiles.go_with(&service.profiles)
+}
+
+/// Returns whether the `/etc/hosts` of a pod has a name for the pod itself.
+fn is_own(pod: Pod<'_>, host: &str) -> bool {
+    let (workload, own) = (pod.workload, pod.host());
+    if [&own.name, &own.full_name]
+        .map(|name| name.known())
+        .contains(&Some(host))
+    {
+        return true;
+    }
+    // A manifest without a namespace may be applied in any.
+    let record = Record::in_full(&host.split('.').collect::<Vec<_>>());
+    record.is_some_and(|record| {
+        workload.object.namespace.is_none()
+            && record.pod.is_some()
+            && record.pod == own.name.known()
+            && Some(record.service) == workload.subdomain()
+    })
+}
+
 impl<'a> Names<'a> {
-    pub(super) fn new(objects: &'a Objects, workloads: &'a [Workload<'a>]) -> Self {
+    pub(super) fn new(
+        objects: &'a Objects,
+        workloads: &'a [Workload<'a>],
+        outside: &'a OutsideNames,
+    ) -> Self {
         let mut names = Self {
             objects,
             workloads,
             by_pod_name: BTreeMap::new(),
             by_label: BTreeMap::new(),
-            has_services: objects.of_kind(Kind::Service).next().is_some(),
+            services: BTreeMap::new(),
+            by_node_port: BTreeMap::new(),
+            by_address: BTreeMap::new(),
+            outside,
         };
+        for service in objects.of_kind(Kind::Service) {
+            names.add_service(service);
+        }
         for workload in workloads {
             let name = if workload.is_stateful {
                 Some(workload.object.name.as_str())
@@ -79,56 +184,166 @@ impl<'a> Names<'a> {
         Some(self.workloads.get(placement.number)?.pod(placement.replica))
     }
 
-    /// Resolves `[POD.]SERVICE[.NAMESPACE[.svc[.DOMAIN]]]`, as the search path of a pod does.
-    pub(super) fn resolve(&self, from: Pod<'a>, host: &str) -> Name<'a> {
-        let own = from.host();
-        if [own.name, own.full_name]
-            .iter()
-            .any(|it| it.known() == Some(host))
+    fn add_service(&mut self, service: &'a Object) {
+        let selector = service.yaml.at(&["spec", "selector"]).into_iter();
+        let values = selector.flat_map(Yaml::pairs).filter_map(|(label, value)| {
+            let value = value.text()?;
+            let set = value.rsplit_once('-').filter(|_| label == POD_NAME);
+            Some(set.map_or(value, |(set, _)| set))
+        });
+        // `kafka-headless` may be meant for `kafka`, whatever its selector has.
+        for word in values
+            .chain([&*service.name])
+            .chain(service.name.split('-'))
         {
+            self.services.entry(word).or_default().push(service);
+        }
+        for port in service.yaml.items_at(&["spec", "ports"]) {
+            if let Some(number) = number(port.text_at(&["nodePort"])) {
+                self.by_node_port
+                    .entry(number)
+                    .or_default()
+                    .push((service, port));
+            }
+        }
+        if let Some(address) = service.yaml.text_at(&["spec", "clusterIP"]) {
+            self.by_address.insert(address, service);
+        }
+    }
+
+    /// Returns the Services that may select the pods of a workload, or are named after it.
+    pub(super) fn services_near(
+        &self,
+        workload: &Workload<'a>,
+    ) -> impl Iterator<Item = &'a Object> + use<'a> {
+        let values = workload.labels().filter_map(|(_, value)| value.text());
+        let words = values
+            .chain([&*workload.object.name])
+            .chain(workload.subdomain());
+        let services = words.filter_map(|word| self.services.get(word));
+        let services = services.flat_map(|services| services.iter().take(MOST_WITH_NAME));
+        let near = services.filter(|service| is_near(service, workload));
+        let near = near.map(|service| ((&service.yaml.place, &service.name), *service));
+        near.collect::<BTreeMap<_, _>>().into_values()
+    }
+
+    /// Returns the Service beside a workload that has a `nodePort`, and its port.
+    pub(super) fn with_node_port(
+        &self,
+        number: i32,
+        workload: &Workload<'_>,
+    ) -> Option<(&'a Object, &'a Yaml)> {
+        let mut all = self.by_node_port.get(&number)?.iter().take(MOST_WITH_NAME);
+        all.find(|(service, _)| is_near(service, workload)).copied()
+    }
+
+    pub(super) fn has_service(&self, name: &str, user: &Object) -> bool {
+        let found = (self.objects).find(Kind::Service, name, user.namespace.as_deref(), user);
+        !matches!(found, Lookup::Missing) || self.outside.has(name)
+    }
+
+    /// Resolves a host in a pod: in its `/etc/hosts`, and then in the DNS of the cluster.
+    pub(super) fn resolve(&self, from: Pod<'a>, host: &str) -> Name<'a> {
+        let (spec, user) = (from.workload.spec, from.workload.object);
+        if host.is_empty() || is_own_machine(host) || is_unknown_host(host) {
+            return Name::Elsewhere;
+        }
+        if is_own(from, host) {
             return Name::Own;
         }
-        // The pod's `/etc/hosts` comes before the DNS.
-        let aliases = from.workload.spec.items_at(&["hostAliases"]).iter();
+        let aliases = spec.items_at(&["hostAliases"]).iter();
         let mut aliases = aliases.flat_map(|alias| alias.items_at(&["hostnames"]));
         if aliases.any(|alias| alias.text() == Some(host)) {
-            return Name::Outside;
+            return Name::Elsewhere;
         }
-        let labels = host.trim_end_matches('.').split('.');
-        let labels: Vec<&str> = labels.take_while(|label| *label != "svc").collect();
-        let namespace = from.workload.object.namespace.as_deref();
-        let user = from.workload.object;
-        let service =
-            |name, namespace| match self.objects.find(Kind::Service, name, namespace, user) {
-                Lookup::Found(service) => Some(Name::Service(service)),
-                Lookup::Ambiguous => Some(Name::Outside),
-                Lookup::Missing => None,
-            };
-        let is_full = host.contains(".svc");
-        let found = match *labels {
-            [name] => service(name, namespace),
-            [name, namespace] if is_full => service(name, Some(namespace)),
-            [first, second] => {
-                let of_pod = self.pod(first, Some(second), namespace, user);
-                of_pod.or_else(|| service(first, Some(second)))
+        if let Some(service) = self.by_address.get(host) {
+            return Name::Service(service);
+        }
+        let is_declared = self.outside.has(host);
+        let domains = spec.items_at(&["dnsConfig", "searches"]).iter();
+        let domains = domains.filter_map(Yaml::text).take(MOST_WITH_NAME);
+        let mut further: Vec<String> = domains.map(|domain| format!("{host}.{domain}")).collect();
+        // A declared domain behind `svc` is that of the cluster.
+        let in_domain = host.split_once(".svc.").filter(|_| is_declared);
+        further.extend(in_domain.map(|(before, _)| format!("{before}.{DOMAIN}")));
+        let further = further.iter().filter_map(|name| {
+            Record::in_full(&name.trim_end_matches('.').split('.').collect::<Vec<_>>())
+        });
+        let mut records = Record::searched(host, user.namespace.as_deref()).chain(further);
+        match records.find_map(|record| self.look_up(record, user)) {
+            Some(Name::Pod(pod)) if is_declared && self.service_of(pod, user).is_err() => {
+                Name::Elsewhere
             }
-            [pod, name, namespace] => self.pod(pod, Some(name), Some(namespace), user),
-            _ => None,
+            Some(name) => name,
+            None if self.seems_inside(host, user) => Name::Unlikely,
+            None => Name::Outside,
+        }
+    }
+
+    fn look_up(&self, record: Record<'_>, user: &Object) -> Option<Name<'a>> {
+        if let Some(pod) = record.pod {
+            return self.pod(pod, Some(record.service), record.namespace, user);
+        }
+        match (self.objects).find(Kind::Service, record.service, record.namespace, user) {
+            Lookup::Found(service) => Some(Name::Service(service)),
+            Lookup::Ambiguous => Some(Name::Elsewhere),
+            Lookup::Missing => None,
+        }
+    }
+
+    /// Returns the namespace that a host names for a pod or a Service whose manifest names none.
+    pub(super) fn named_namespace<'h>(&self, host: &'h str, user: &Object) -> Option<&'h str> {
+        let mut records = Record::searched(host, None);
+        let (record, name) =
+            records.find_map(|record| Some((record, self.look_up(record, user)?)))?;
+        let object = match name {
+            Name::Pod(pod) => pod.workload.object,
+            Name::Service(service) => service,
+            _ => return None,
         };
-        let spec = from.workload.spec;
-        let has_other_names = ["hostAliases", "dnsConfig"].map(|key| spec.at(&[key]).is_some());
-        let is_inside = (is_full || labels.len() <= 2) && !has_other_names.contains(&true);
-        let first = labels.first().copied().unwrap_or_default();
-        found.unwrap_or_else(|| {
-            let seems_own = self.pod(first, None, None, user).is_some()
-                || (labels.len() == 1 && self.has_services)
-                || (is_full && service(first, None).is_some());
-            if is_inside && seems_own {
-                Name::Unlikely
-            } else {
-                Name::Outside
+        record.namespace.filter(|_| object.namespace.is_none())
+    }
+
+    /// Returns whether a host that nothing gives has the form of a name inside the cluster.
+    fn seems_inside(&self, host: &str, user: &Object) -> bool {
+        let labels: Vec<&str> = host.trim_end_matches('.').split('.').collect();
+        let is_service = |name| {
+            let found = self.objects.find(Kind::Service, name, None, user);
+            !matches!(found, Lookup::Missing)
+        };
+        match *labels {
+            [_] => !host.contains(':'),
+            _ if labels.contains(&"svc") || labels.ends_with(&CLUSTER_DOMAIN) => true,
+            // Machines and ingresses often have such names.
+            [_, "local" | "localhost" | "internal" | "test"] => false,
+            [first, _] => self.pod(first, None, None, user).is_some() || is_service(first),
+            [pod, service, _] => self.pod(pod, Some(service), None, user).is_some(),
+            _ => false,
+        }
+    }
+
+    /// A pod has a name in the DNS only under a Service that selects it.
+    pub(super) fn service_of(
+        &self,
+        pod: Pod<'a>,
+        user: &Object,
+    ) -> Result<Option<&'a Object>, Problem> {
+        let (workload, name) = (pod.workload, pod.workload.subdomain().unwrap_or_default());
+        let namespace = workload.object.namespace.as_deref();
+        match self.objects.find(Kind::Service, name, namespace, user) {
+            Lookup::Found(service) => {
+                let has_selector = service.yaml.at(&["spec", "selector"]).is_some();
+                if has_selector && !pod.is_selected_by(service) {
+                    return Err(problem::selects_nothing(name));
+                }
+                Ok(Some(service))
             }
-        })
+            Lookup::Missing => Err(match self.headless_of(pod) {
+                Some(other) => problem::service_of_other_name(name, &other.name),
+                None => problem::service_missing(name),
+            }),
+            Lookup::Ambiguous => Ok(None),
+        }
     }
 
     /// Finds a pod under a Service, or under any if `subdomain` is `None`.
@@ -154,7 +369,7 @@ impl<'a> Names<'a> {
                 (workload.spec.text_at(&["hostname"]) == Some(name)).then_some(0)?
             };
             fits.then(|| match workload.replicas {
-                None => Name::Outside,
+                None => Name::Elsewhere,
                 Some(_) if workload.ordinals().contains(&ordinal) => {
                     Name::Pod(workload.pod(ordinal))
                 }
@@ -165,18 +380,13 @@ impl<'a> Names<'a> {
 
     /// Returns a headless Service that selects a pod. If the files have it, they are taken to have
     /// all Services that give the pod a name.
-    pub(super) fn headless_of(&self, pod: Pod<'_>) -> Option<&'a Object> {
-        let workload = pod.workload;
-        self.objects.of_kind(Kind::Service).find(|service| {
-            let selector = service.yaml.at(&["spec", "selector"]);
-            is_headless(service)
-                && workload.object.may_be_in(service.namespace.as_deref())
-                && workload.object.profiles.go_with(&service.profiles)
-                && selector.is_some_and(|it| workload.selected_by(it).contains(&pod.ordinal))
-        })
+    fn headless_of(&self, pod: Pod<'a>) -> Option<&'a Object> {
+        let mut services = self.services_near(pod.workload);
+        services.find(|service| is_headless(service) && pod.is_selected_by(service))
     }
 
-    /// Returns the right name of a pod, if `host` has it without its Service, or under another one.
+    /// Returns the right name of a pod, if `host` has it without its Service, under another one, or in
+    /// another zone of the cluster.
     fn right_name(&self, meant: Pod<'a>, host: &str) -> Option<String> {
         let (mut labels, user) = (host.split('.'), meant.workload.object);
         let first = labels.next()?;
@@ -187,30 +397,50 @@ impl<'a> Names<'a> {
         self.headless_of(pod)?;
         let is_wrong = labels.next().is_none_or(|second| {
             let service = self.objects.find(Kind::Service, second, None, user);
-            // Outside DNS may know any other domain, and a tool may yet change the namespace.
+            // Outside DNS may know any other domain.
             let is_inside =
                 host.contains(".svc") || second == user.name || matches!(service, Lookup::Found(_));
-            is_inside && second != subdomain
+            // The DNS of the cluster alone answers for these zones.
+            let is_in_zone = host.trim_end_matches('.').ends_with(".cluster.local")
+                || host.rsplit('.').next() == Some("svc");
+            (is_inside && second != subdomain) || is_in_zone
         });
         is_wrong.then(|| format!("{first}.{subdomain}"))
+    }
+
+    /// Returns whether a Service also leads to pods of another workload.
+    pub(super) fn selects_others(&self, service: &'a Object, workload: &Workload<'a>) -> bool {
+        let Some(selector) = service.yaml.at(&["spec", "selector"]) else {
+            return false;
+        };
+        self.candidates(selector).any(|other| {
+            !core::ptr::eq(other.object, workload.object)
+                && is_near(service, other)
+                && !other.selected_by(selector).is_empty()
+        })
+    }
+
+    /// Returns the workloads that have the rarest label of a selector.
+    fn candidates(&self, selector: &'a Yaml) -> impl Iterator<Item = &'a Workload<'a>> {
+        let with_label = |(label, value): (&'a str, &'a Yaml)| {
+            let value = value.text().unwrap_or_default();
+            let of_pod = value.rsplit_once('-').map(|(set, _)| set);
+            match label {
+                POD_NAME => self.by_pod_name.get(of_pod?),
+                _ => self.by_label.get(&[label, value]),
+            }
+        };
+        let candidates = selector.pairs().filter_map(with_label);
+        let rarest = candidates.min_by_key(|workloads| workloads.len());
+        rarest.into_iter().flatten().copied()
     }
 
     pub(super) fn selected(&self, service: &'a Object, user: &Object) -> Selected<'a> {
         let Some(selector) = service.yaml.at(&["spec", "selector"]) else {
             return Selected::Outside;
         };
-        let with_label = |(label, value): (&'a str, &'a Yaml)| {
-            let value = value.text().unwrap_or_default();
-            let of_pod = value.rsplit_once('-').map(|(set, _)| set);
-            match label {
-                "statefulset.kubernetes.io/pod-name" => self.by_pod_name.get(of_pod?),
-                _ => self.by_label.get(&[label, value]),
-            }
-        };
-        let candidates = selector.pairs().filter_map(with_label);
-        let candidates = candidates.min_by_key(|workloads| workloads.len());
         let mut selected = Selected::None;
-        for workload in candidates.into_iter().flatten() {
+        for workload in self.candidates(selector) {
             let is_near = workload.object.may_be_in(service.namespace.as_deref())
                 && workload.object.profiles.go_with(&user.profiles);
             let ordinals = workload.selected_by(selector);
@@ -238,12 +468,18 @@ impl Network for Names<'_> {
                 Selected::One(pod) if is_headless(service) => Found::Direct(pod.machine()),
                 Selected::One(pod) => Found::Forwarded(pod.machine()),
                 Selected::Several => Found::Several,
-                Selected::None | Selected::Outside => Found::Outside,
+                // The rules about Services report one that selects no pod.
+                Selected::None | Selected::Outside => Found::Elsewhere,
             },
             Name::NoSuchReplica => Found::NoSuchReplica,
             Name::Unlikely => Found::Unlikely,
             Name::Outside => Found::Outside,
+            Name::Elsewhere => Found::Elsewhere,
         }
+    }
+
+    fn outside(&self) -> &OutsideNames {
+        self.outside
     }
 
     fn realm(&self, of: &Placement) -> &str {

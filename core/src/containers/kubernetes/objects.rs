@@ -16,6 +16,8 @@ const DEFAULT_NAMESPACE: &str = "default";
 pub(super) enum Kind {
     /// Anything that runs pods. They have one space of names here, since the pods have one.
     Workload,
+    /// An object of another kind that has containers.
+    OtherWorkload,
     Service,
     ConfigMap,
     Secret,
@@ -36,7 +38,7 @@ impl Kind {
 
     pub(super) const fn name(self) -> &'static str {
         match self {
-            Self::Workload => "workload",
+            Self::Workload | Self::OtherWorkload => "workload",
             Self::Service => "Service",
             Self::ConfigMap => "ConfigMap",
             Self::Secret => "Secret",
@@ -51,7 +53,9 @@ pub(super) struct Object {
     /// `None` if the command that applies the file chooses it.
     pub(super) namespace: Option<String>,
     pub(super) yaml: Yaml,
-    path: Arc<str>,
+    pub(super) path: Arc<str>,
+    /// True if a kustomization lists it, which may add labels.
+    pub(super) is_kustomized: bool,
     pub(super) profiles: Profiles,
 }
 
@@ -64,6 +68,7 @@ impl Object {
             namespace: text("namespace").filter(|name| !name.is_empty()),
             yaml: yaml.clone(),
             path: Arc::clone(path),
+            is_kustomized: false,
             profiles: Profiles::default(),
         }
     }
@@ -101,6 +106,7 @@ struct Identity<'a> {
 
 impl Objects {
     pub(super) fn new(mut all: Vec<Object>) -> Self {
+        remove_owned(&mut all);
         let mut definitions = BTreeMap::<Identity<'_>, BTreeMap<&str, usize>>::new();
         for (index, object) in all.iter().enumerate() {
             let identity = Identity {
@@ -160,6 +166,43 @@ impl Objects {
             (Some(only), None) => Lookup::Found(only),
             (Some(_), Some(_)) => Lookup::Ambiguous,
         }
+    }
+}
+
+/// Removes the pods and the `ReplicaSet`s that another workload has made, as `kubectl get all` lists
+/// them.
+fn remove_owned(all: &mut Vec<Object>) {
+    let identity = |kind: Option<&str>, name: Option<&str>, object: &Object| {
+        [kind, name, object.namespace.as_deref()].map(|part| part.map(String::from))
+    };
+    let workloads = all.iter().filter(|object| object.kind == Kind::Workload);
+    let owners =
+        workloads.map(|owner| identity(owner.yaml.text_at(&["kind"]), Some(&owner.name), owner));
+    let owners: BTreeSet<_> = owners.collect();
+    all.retain(|object| {
+        let own_kind = object.yaml.text_at(&["kind"]);
+        let mut references = object
+            .yaml
+            .items_at(&["metadata", "ownerReferences"])
+            .iter();
+        !references.any(|owner| {
+            let kind = owner.text_at(&["kind"]);
+            let makes_it = match own_kind {
+                Some("Pod") => kind != Some("Pod"),
+                Some("ReplicaSet") => kind == Some("Deployment"),
+                _ => false,
+            };
+            makes_it && owners.contains(&identity(kind, owner.text_at(&["name"]), object))
+        })
+    });
+}
+
+/// Returns the value of a boolean, in each spelling of YAML 1.1, which `kubectl` follows.
+pub(super) fn switch(yaml: &Yaml, keys: &[&str]) -> Option<bool> {
+    match yaml.text_at(keys)? {
+        "true" | "y" | "Y" | "yes" | "Yes" | "YES" | "on" | "On" | "ON" => Some(true),
+        "false" | "n" | "N" | "no" | "No" | "NO" | "off" | "Off" | "OFF" => Some(false),
+        _ => None,
     }
 }
 

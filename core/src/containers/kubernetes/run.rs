@@ -6,22 +6,25 @@ use alloc::vec::Vec;
 
 use super::container::{Container, image_name};
 use super::format::{self, Format, Formatter, is_this_program};
+use super::kustomize::Kustomizations;
 use super::names::Names;
 use super::objects::{Kind, Object, Objects};
 use super::variables::InPod;
-use super::workload::{Pod, Workload, is_patch, names_kafka};
-use super::{secrets, traps};
+use super::workload::{Pod, Workload, has_containers, is_patch, names_kafka};
+use super::{refusals, secrets, traps};
 use crate::Code;
+use crate::check::outside::OutsideNames;
 use crate::check::result::Checked;
 use crate::config::dialect::Dialect;
 use crate::containers::files::Files;
-use crate::containers::instance::NotRunning;
+use crate::containers::instance::{NotRunning, are_of_a_node};
 use crate::containers::judge::{Candidate, Deployment, shown_name};
 use crate::containers::limits::MOST_REPLICAS;
 use crate::containers::network::Placement;
+use crate::containers::probes;
 use crate::containers::yaml::{self, RepeatedKeys, Yaml};
 use crate::problems::Problem;
-use crate::problems::configuration::kubernetes as problem;
+use crate::problems::configuration::{deployment, kubernetes as problem};
 use crate::rules::configuration::{ConfigFinding, Place};
 
 /// The resources from which an operator makes nodes.
@@ -35,18 +38,6 @@ const OF_OPERATORS: [&str; 5] = [
 
 /// The resources that install a chart.
 const OF_CHARTS: [&str; 3] = ["Application", "HelmChart", "HelmRelease"];
-
-/// The keys of a kustomization that change no node.
-const OF_PLAIN_KUSTOMIZATION: [&str; 8] = [
-    "apiVersion",
-    "kind",
-    "metadata",
-    "resources",
-    "namespace",
-    "labels",
-    "commonLabels",
-    "commonAnnotations",
-];
 
 /// Returns whether a file has the keys of an object of Kubernetes, in YAML or in JSON.
 pub fn is_manifest<'a>(lines: impl Iterator<Item = &'a [u8]>) -> bool {
@@ -79,8 +70,7 @@ pub struct Manifests {
     files: Files<'static>,
     objects: Vec<Object>,
     deployment: Deployment,
-    /// The notes that matter only if the files have a node.
-    if_any_node: Vec<ConfigFinding>,
+    kustomizations: Kustomizations,
     /// The first file, until something is said about a node.
     without_node: Option<Place>,
     is_empty: bool,
@@ -92,7 +82,7 @@ impl Default for Manifests {
             files: Files::new(&NotRunning),
             objects: Vec::new(),
             deployment: Deployment::default(),
-            if_any_node: Vec::new(),
+            kustomizations: Kustomizations::default(),
             without_node: None,
             is_empty: true,
         }
@@ -153,22 +143,30 @@ impl Manifests {
             None if OF_CHARTS.contains(&kind) && name.contains("kafka") => {
                 self.add_unread(&note(problem::of_chart(kind, name)));
             }
-            None if kind == "Kustomization" => {
-                let mut keys = document.pairs();
-                if keys.any(|(key, _)| !OF_PLAIN_KUSTOMIZATION.contains(&key)) {
-                    self.if_any_node.push(note(problem::kustomization()));
-                }
+            None if matches!(kind, "Kustomization" | "Component") => {
+                self.kustomizations.add(document, path);
+            }
+            None if has_containers(document) => {
+                (self.objects).push(Object::new(Kind::OtherWorkload, document, path));
             }
             None => {}
         }
     }
 
     /// Checks the nodes. `dialect` is for images whose tag names no release.
-    pub fn check(self, dialect: Dialect, formatter: &dyn Formatter) -> Checked {
+    pub fn check(
+        self,
+        dialect: Dialect,
+        formatter: &dyn Formatter,
+        outside: &OutsideNames,
+    ) -> Checked {
         let with_decoys = self.with_decoys();
-        let mut checked = self.check_objects(dialect, formatter);
+        let mut checked = self.check_objects(dialect, formatter, outside);
         if let Some(other) = with_decoys {
-            secrets::hide(&mut checked, &other.check_objects(dialect, formatter));
+            secrets::hide(
+                &mut checked,
+                &other.check_objects(dialect, formatter, outside),
+            );
         }
         checked
     }
@@ -179,13 +177,19 @@ impl Manifests {
             objects: secrets::with_decoys(&self.objects)?,
             files: Files::new(&NotRunning),
             deployment: self.deployment.with_same_findings(),
-            if_any_node: self.if_any_node.clone(),
+            kustomizations: self.kustomizations.clone(),
             without_node: self.without_node.clone(),
             is_empty: self.is_empty,
         })
     }
 
-    fn check_objects(mut self, dialect: Dialect, formatter: &dyn Formatter) -> Checked {
+    fn check_objects(
+        mut self,
+        dialect: Dialect,
+        formatter: &dyn Formatter,
+        outside: &OutsideNames,
+    ) -> Checked {
+        self.kustomizations.apply_namespaces(&mut self.objects);
         let objects = Objects::new(core::mem::take(&mut self.objects));
         let workloads = objects.of_kind(Kind::Workload);
         let workloads = workloads.filter_map(|object| Workload::of(object, &objects.namespace));
@@ -196,24 +200,26 @@ impl Manifests {
             dialect,
             formatter,
             formats: Vec::new(),
+            with_nodes: Vec::new(),
         };
         let mut numbered = workloads.iter().enumerate();
         let read = numbered.try_for_each(|(number, workload)| reader.add(number, workload));
-        let names = Names::new(&objects, &workloads);
-        for found in format::compare(reader.formats, &names) {
+        let mut others = objects.of_kind(Kind::OtherWorkload);
+        let read = read.and_then(|()| others.try_for_each(|object| reader.add_other(object)));
+        let names = Names::new(&objects, &workloads, outside);
+        let refused = refusals::find(&reader.with_nodes, &names);
+        for found in format::compare(reader.formats, &names)
+            .into_iter()
+            .chain(refused)
+        {
             self.deployment.cluster.add_found(&found);
         }
         if let Err(limit) = read {
             self.add_unread(&limit);
         }
-        let notes = match &self.without_node {
-            Some(first) => {
-                Vec::from([ConfigFinding::new(first, problem::no_node()).without_node()])
-            }
-            None => self.if_any_node,
-        };
-        for note in &notes {
-            self.deployment.add_unread(note);
+        if let Some(first) = &self.without_node {
+            let note = ConfigFinding::new(first, problem::no_node()).without_node();
+            self.deployment.add_unread(&note);
         }
         self.deployment
             .check(&names, &|members| traps::find(&names, members))
@@ -227,6 +233,7 @@ struct PodReader<'m, 'a> {
     dialect: Dialect,
     formatter: &'a dyn Formatter,
     formats: Vec<Format<'a>>,
+    with_nodes: Vec<&'a Workload<'a>>,
 }
 
 impl<'a> PodReader<'_, 'a> {
@@ -237,12 +244,56 @@ impl<'a> PodReader<'_, 'a> {
                 break;
             }
             self.manifests.without_node = None;
+            if pod.ordinal == workload.ordinals().start {
+                self.add_once(workload);
+            }
             if workload.replicas > Some(MOST_REPLICAS) {
                 let place = workload.object.yaml.at(&["spec", "replicas"]);
                 let place = &place.unwrap_or(workload.spec).place;
                 let most = usize::try_from(MOST_REPLICAS).unwrap_or(usize::MAX);
                 return Err(ConfigFinding::new(place, problem::too_many_replicas(most)));
             }
+        }
+        Ok(())
+    }
+
+    /// Adds the gaps that all pods of a workload with nodes share.
+    fn add_once(&mut self, workload: &'a Workload<'a>) {
+        self.with_nodes.push(workload);
+        let (yaml, name) = (&workload.object.yaml, shown_name(&workload.object.name));
+        let mut gaps = self.manifests.kustomizations.gaps(workload);
+        if workload.replicas.is_none() {
+            let place = &yaml.at(&["spec", "replicas"]).unwrap_or(yaml).place;
+            gaps.push(ConfigFinding::new(place, deployment::replicas_not_known()));
+        }
+        for gap in gaps {
+            self.manifests.add_unread(&gap.in_service(Some(&name)));
+        }
+    }
+
+    /// Adds the gap of an object of another kind, if it may run a node. A `Job` often runs a client.
+    fn add_other(&mut self, object: &Object) -> Result<(), ConfigFinding> {
+        let Some(workload) = Workload::of(object, &self.objects.namespace) else {
+            return Ok(());
+        };
+        let pod = InPod {
+            pod: workload.pod(0),
+            objects: self.objects,
+            expansion: &self.manifests.files.expansion,
+        };
+        let mut has_node = false;
+        for yaml in workload.containers() {
+            let container = Container::of(yaml, pod)?;
+            let mut words = container.arguments.iter();
+            has_node |= are_of_a_node(&container.environment.variables)
+                || words.any(|word| word.value.text.contains("kafka-server-start"))
+                || is_krabka(yaml)
+                || (container.may_run_kafka() && container.arguments.is_empty());
+        }
+        if has_node {
+            let kind = object.yaml.get("kind").unwrap_or(&object.yaml);
+            let problem = problem::kind_unknown(kind.text().unwrap_or_default(), &object.name);
+            (self.manifests).add_unread(&ConfigFinding::new(&kind.place, problem));
         }
         Ok(())
     }
@@ -316,6 +367,7 @@ impl<'a> PodReader<'_, 'a> {
         let (name, place) = (shown_name(&pod.shown_name()), &container.yaml.place);
         let refused = core::mem::take(&mut container.environment.findings);
         let instance = container.into_instance(self.in_pod(pod))?;
+        let other_ports = probes::other_ports(&instance);
         let reviewed = instance.review(&machine, self.dialect, &mut self.manifests.files);
         self.manifests.files.expansion.add(0, place)?;
         let Some(mut reviewed) = reviewed.transpose() else {
@@ -337,6 +389,7 @@ impl<'a> PodReader<'_, 'a> {
             },
             reviewed,
             first_voters: format.map(Format::first_voters),
+            other_ports,
         });
         Ok(true)
     }

@@ -5,28 +5,32 @@ use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
 use super::names::{Name, Names, Selected, is_headless};
-use super::objects::{Kind, Lookup, Object};
+use super::objects::{Object, switch};
+use super::probes;
+use super::services::{self, Services};
 use super::workload::{Pod, Workload};
-use crate::config::keys::LISTENERS;
 use crate::containers::member::{Member, NamedController};
 use crate::containers::yaml::Yaml;
 use crate::problems::Problem;
 use crate::problems::configuration::kubernetes as problem;
 use crate::rules::configuration::ConfigFinding;
 
-pub(super) fn find(names: &Names<'_>, members: &[Member]) -> Vec<ConfigFinding> {
+pub(super) fn find<'a>(names: &'a Names<'a>, members: &[Member]) -> Vec<ConfigFinding> {
     let controllers = members.iter().filter(|it| it.config().roles.is_controller);
     let traps = Traps {
         names,
         controllers: controllers.map(|it| (&*it.placement.machine, it)).collect(),
     };
-    let mut found = Vec::new();
+    let (mut services, mut found) = (Services::new(names, members), Vec::new());
     for member in members {
         let Some(pod) = names.pod_of(&member.placement) else {
             continue;
         };
-        found.extend(traps.of_controllers(member, pod));
-        found.extend(bound_to_service(names, member, pod));
+        let of_controllers = traps.of_controllers(member, pod);
+        let of_controllers = of_controllers.or_else(|| traps.in_two_namespaces(member, pod));
+        found.extend(services.judge(member, pod, of_controllers.is_some()));
+        found.extend(of_controllers);
+        found.extend(probes::judge(member, pod, names));
         found.extend(started_in_order(member, pod));
     }
     found
@@ -61,7 +65,11 @@ impl<'a> Traps<'a> {
         let mut ways = voters.into_iter().chain(servers);
         ways.find_map(|(named, obstacle)| {
             let problem = match obstacle? {
-                Obstacle::Always(_) if named.id.is_none() && !needs_servers => return None,
+                Obstacle::Always(problem)
+                    if named.id.is_none() && !needs_servers && !problem.code().is_note() =>
+                {
+                    problem::server_may_be_missed(&problem)
+                }
                 Obstacle::Always(problem) => problem,
                 Obstacle::UntilReady(service) if is_deadlock => {
                     problem::name_needs_readiness(&service.name)
@@ -72,16 +80,29 @@ impl<'a> Traps<'a> {
         })
     }
 
+    /// Manifests without a namespace may be applied in any, but all in the same one.
+    fn in_two_namespaces(&self, member: &Member, pod: Pod<'a>) -> Option<ConfigFinding> {
+        let mut named = member.controllers().filter_map(|named| {
+            let namespace =
+                (self.names).named_namespace(&named.address.host, pod.workload.object)?;
+            Some((named.key, namespace))
+        });
+        let (_, first) = named.next()?;
+        let (key, second) = named.find(|(_, namespace)| *namespace != first)?;
+        let problem = problem::namespaces_differ(first, second);
+        Some(ConfigFinding::new(&member.place(key), problem))
+    }
+
     fn on_the_way(&self, from: Pod<'a>, named: NamedController<'_>) -> Option<Obstacle<'a>> {
-        let NamedController { id, address, key } = named;
+        let address = named.address;
         let (host, user) = (address.host.as_str(), from.workload.object);
         let always = |problem| Some(Obstacle::Always(problem));
-        let (service, target) = match self.names.resolve(from, &host.to_lowercase()) {
-            // `/etc/hosts` has the pod's full name, whatever its namespace and domain turn out to be.
-            Name::Pod(pod) if host.contains(".svc.") && pod.machine() == from.machine() => {
-                return None;
-            }
-            Name::Pod(pod) => match self.service_of(pod, user) {
+        let name = self.names.resolve(from, &host.to_lowercase());
+        if name.needs_dns() && !from.workload.has_cluster_dns() {
+            return always(problem::no_cluster_dns(host));
+        }
+        let (service, target) = match name {
+            Name::Pod(pod) => match self.names.service_of(pod, user) {
                 Ok(service) => (service?, pod),
                 Err(problem) => return always(problem),
             },
@@ -91,9 +112,6 @@ impl<'a> Traps<'a> {
                     None => (service, pod),
                 },
                 Selected::None => return always(problem::selects_no_given_pod(&service.name)),
-                Selected::Several if id.is_some() => {
-                    return always(problem::voter_among_pods(key, host));
-                }
                 Selected::Several | Selected::Outside => return None,
             },
             _ => return None,
@@ -104,71 +122,23 @@ impl<'a> Traps<'a> {
         is_hidden.then_some(Obstacle::UntilReady(service))
     }
 
-    /// A pod has a name in the DNS only under a Service that selects it.
-    fn service_of(&self, pod: Pod<'_>, user: &Object) -> Result<Option<&'a Object>, Problem> {
-        let (workload, name) = (pod.workload, pod.workload.subdomain().unwrap_or_default());
-        let namespace = workload.object.namespace.as_deref();
-        match self
-            .names
-            .objects
-            .find(Kind::Service, name, namespace, user)
-        {
-            Lookup::Found(service) => {
-                let selector = service.yaml.at(&["spec", "selector"]);
-                if selector.is_some_and(|it| !workload.selected_by(it).contains(&pod.ordinal)) {
-                    return Err(problem::selects_nothing(name));
-                }
-                Ok(Some(service))
-            }
-            Lookup::Missing if self.names.has_services => Err(match self.names.headless_of(pod) {
-                Some(other) => problem::service_of_other_name(name, &other.name),
-                None => problem::service_missing(name),
-            }),
-            Lookup::Missing | Lookup::Ambiguous => Ok(None),
-        }
-    }
-
     /// A Service with an address forwards only the ports that it lists.
     fn port_mismatch(&self, service: &Object, pod: Pod<'_>, port: u16) -> Option<Problem> {
         if is_headless(service) {
             return None;
         }
-        let mut ports = service.yaml.items_at(&["spec", "ports"]).iter();
-        let Some(listed) = ports.find(|it| number(it.text_at(&["port"])) == Some(port.into()))
-        else {
+        let mut ports = services::ports(service);
+        let Some(listed) = ports.find(|listed| services::has(listed, "port", port.into())) else {
             return Some(problem::port_not_given(&service.name, port));
         };
-        let target = match listed.at(&["targetPort"]) {
-            Some(target) => port_of(target, pod.workload)?,
-            None => port.into(),
+        let Some(target) = services::target(listed, pod.workload) else {
+            let cause = problem::port_name_unknown(listed.text_at(&["targetPort"])?);
+            return Some(problem::target_not_known(&service.name, &cause));
         };
         let controller = self.controllers.get(&*pod.machine())?;
-        (!is_of_controller(controller, target))
+        (!controller.controller_listens_on(target))
             .then(|| problem::port_leads_elsewhere(&service.name, port, target))
     }
-}
-
-fn number(text: Option<&str>) -> Option<i32> {
-    text?.parse().ok()
-}
-
-fn containers<'a>(workload: &Workload<'a>) -> impl Iterator<Item = &'a Yaml> {
-    workload.spec.items_at(&["containers"]).iter()
-}
-
-/// Returns the number of a port of a pod, which may be given by its name.
-fn port_of(port: &Yaml, workload: &Workload<'_>) -> Option<i32> {
-    let mut ports = containers(workload).flat_map(|container| container.items_at(&["ports"]));
-    number(port.text()).or_else(|| {
-        let named = ports.find(|named| named.text_at(&["name"]) == port.text())?;
-        number(named.text_at(&["containerPort"]))
-    })
-}
-
-fn is_of_controller(member: &Member, port: i32) -> bool {
-    let listeners = &member.config().listeners;
-    let mut bound = listeners.bound.iter();
-    bound.any(|it| it.port == port && listeners.controller_names.contains(&it.name))
 }
 
 const fn lacks_majority(voters: usize, absent: usize) -> bool {
@@ -181,28 +151,24 @@ fn opens_late(member: &Member) -> bool {
 }
 
 fn publishes_unready(service: &Object) -> bool {
-    service.yaml.text_at(&["spec", "publishNotReadyAddresses"]) == Some("true")
+    switch(&service.yaml, &["spec", "publishNotReadyAddresses"]) == Some(true)
 }
 
 /// Returns whether a probe asks the broker of a pod, which answers only after it has registered with
 /// the leader (`BrokerServer.startup`).
 fn waits_for_quorum(member: &Member, workload: &Workload<'_>) -> bool {
     let config = member.config();
-    let probes = containers(workload).flat_map(|container| {
+    let probes = workload.containers().flat_map(|container| {
         ["readinessProbe", "startupProbe"].map(|probe| container.at(&[probe]))
     });
     // A script with an alternative may succeed without a broker.
     let needs_broker = |word: &str| word.contains("--bootstrap-server") && !word.contains("||");
     let asks_broker = |probe: &Yaml| {
         let port = probe.at(&["tcpSocket", "port"]);
-        let port = port.and_then(|port| port_of(port, workload));
+        let port = port.and_then(|port| workload.port_of(port));
         let words = probe.items_at(&["exec", "command"]).iter();
         let mut words = words.filter_map(Yaml::text);
-        let is_of_broker = |port| {
-            let mut bound = config.listeners.bound.iter();
-            bound.any(|it| it.port == port) && !is_of_controller(member, port)
-        };
-        port.is_some_and(is_of_broker) || words.any(needs_broker)
+        port.is_some_and(|port| member.broker_listens_on(port)) || words.any(needs_broker)
     };
     config.roles.is_broker && probes.flatten().any(asks_broker)
 }
@@ -226,17 +192,4 @@ fn started_in_order(member: &Member, pod: Pod<'_>) -> Option<ConfigFinding> {
     let place = workload.object.yaml.at(&["spec"])?.place.clone();
     let place = place.in_service(member.node.service.as_ref());
     is_stuck.then(|| ConfigFinding::new(&place, problem::started_in_order()))
-}
-
-/// The address of a Service belongs to no pod, so no listener can have it.
-fn bound_to_service<'a>(names: &Names<'a>, member: &Member, pod: Pod<'a>) -> Option<ConfigFinding> {
-    member.config().listeners.bound.iter().find_map(|listener| {
-        match names.resolve(pod, &listener.host.to_lowercase()) {
-            Name::Service(service) if !is_headless(service) => {
-                let problem = problem::listener_on_service(&listener.name, &listener.host);
-                Some(member.node.finding(LISTENERS, problem))
-            }
-            _ => None,
-        }
-    })
 }

@@ -5,13 +5,13 @@ use alloc::string::{String, ToString as _};
 use alloc::sync::Arc;
 use core::ops::Range;
 
-use super::objects::Object;
+use super::objects::{Object, switch};
 use crate::containers::shell::Host;
 use crate::containers::text::Text;
 use crate::containers::yaml::Yaml;
 
 /// The labels that Kubernetes gives to each pod of a `StatefulSet`.
-const POD_NAME: &str = "statefulset.kubernetes.io/pod-name";
+pub(super) const POD_NAME: &str = "statefulset.kubernetes.io/pod-name";
 const POD_INDEX: &str = "apps.kubernetes.io/pod-index";
 
 /// The end of the full name of a pod, unless the cluster has another domain.
@@ -24,7 +24,7 @@ pub(super) struct Workload<'a> {
     pub(super) spec: &'a Yaml,
     pub(super) namespace: &'a str,
     pub(super) is_stateful: bool,
-    is_pod: bool,
+    pub(super) is_pod: bool,
     /// The number of its pods, if that is known.
     pub(super) replicas: Option<u32>,
     first_ordinal: u32,
@@ -40,10 +40,20 @@ pub(super) struct Pod<'a> {
 
 /// Returns the `spec` of the pods of a workload. A patch may lack it.
 fn template_of(yaml: &Yaml) -> Option<&Yaml> {
-    if yaml.text_at(&["kind"]) == Some("Pod") {
+    if yaml.text_at(&["kind"]) == Some("Pod") || yaml.at(&["spec", "containers"]).is_some() {
         return Some(yaml);
     }
-    yaml.at(&["spec", "template"])
+    (yaml.at(&["spec", "template"]))
+        .or_else(|| yaml.at(&["spec", "jobTemplate", "spec", "template"]))
+}
+
+/// Returns whether an object of any kind has containers where a workload has them.
+pub(super) fn has_containers(yaml: &Yaml) -> bool {
+    template_of(yaml).is_some_and(|pod| !pod.items_at(&["spec", "containers"]).is_empty())
+}
+
+pub(super) fn number(text: Option<&str>) -> Option<i32> {
+    text?.parse().ok()
 }
 
 /// Returns whether a workload lacks what Kubernetes requires, as a patch of Kustomize does.
@@ -75,6 +85,7 @@ impl<'a> Workload<'a> {
             Some(number) => number.text()?.parse().ok(),
             None => Some(default),
         };
+        let first_ordinal = number(&["spec", "ordinals", "start"], 0);
         Some(Self {
             object,
             template,
@@ -84,9 +95,9 @@ impl<'a> Workload<'a> {
             is_pod: kind == "Pod",
             replicas: match kind {
                 "DaemonSet" => None,
-                _ => number(&["spec", "replicas"], 1),
+                _ => first_ordinal.and(number(&["spec", "replicas"], 1)),
             },
-            first_ordinal: number(&["spec", "ordinals", "start"], 0).unwrap_or(0),
+            first_ordinal: first_ordinal.unwrap_or(0),
         })
     }
 
@@ -127,6 +138,47 @@ impl<'a> Workload<'a> {
         labels.into_iter().flat_map(Yaml::pairs)
     }
 
+    pub(super) fn label(&self, name: &str) -> Option<&'a str> {
+        self.template.text_at(&["metadata", "labels", name])
+    }
+
+    pub(super) fn containers(&self) -> impl Iterator<Item = &'a Yaml> + use<'a> {
+        self.spec.items_at(&["containers"]).iter()
+    }
+
+    /// Returns the number of a port of its pods, which may be given by its name.
+    pub(super) fn port_of(&self, port: &Yaml) -> Option<i32> {
+        let sidecars = self.spec.items_at(&["initContainers"]).iter();
+        let containers = self.containers().chain(sidecars);
+        let mut ports = containers.flat_map(|container| container.items_at(&["ports"]));
+        number(port.text()).or_else(|| {
+            let named = ports.find(|named| named.text_at(&["name"]) == port.text())?;
+            number(named.text_at(&["containerPort"]))
+        })
+    }
+
+    /// Returns whether its pods have the addresses of their machines.
+    pub(super) fn is_on_host(&self) -> bool {
+        switch(self.spec, &["hostNetwork"]) == Some(true)
+    }
+
+    /// Returns whether one container has the addresses of a pod to itself.
+    pub(super) fn is_alone(&self) -> bool {
+        let mut first = self.spec.items_at(&["initContainers"]).iter();
+        let has_sidecar = first.any(|container| container.at(&["restartPolicy"]).is_some());
+        self.containers().nth(1).is_none() && !has_sidecar && !self.is_on_host()
+    }
+
+    /// Returns whether its pods ask the DNS of the cluster. On the host's network, the default
+    /// policy asks that of the machine.
+    pub(super) fn has_cluster_dns(&self) -> bool {
+        match self.spec.text_at(&["dnsPolicy"]) {
+            Some("ClusterFirstWithHostNet") => true,
+            None | Some("ClusterFirst") => !self.is_on_host(),
+            Some(_) => false,
+        }
+    }
+
     /// Returns the ordinals of the pods that a selector of a Service takes.
     pub(super) fn selected_by(&self, selector: &Yaml) -> Range<u32> {
         let mut ordinals = self.ordinals();
@@ -135,7 +187,7 @@ impl<'a> Workload<'a> {
             let ordinal = match label {
                 POD_NAME if self.is_stateful => self.ordinal_of(value),
                 POD_INDEX if self.is_stateful => value.parse().ok(),
-                _ if self.template.text_at(&["metadata", "labels", label]) == Some(value) => {
+                _ if self.label(label) == Some(value) => {
                     continue;
                 }
                 _ => None,
@@ -165,6 +217,11 @@ impl Pod<'_> {
         name.clone()
     }
 
+    pub(super) fn is_selected_by(self, service: &Object) -> bool {
+        let selector = service.yaml.at(&["spec", "selector"]);
+        selector.is_some_and(|labels| self.workload.selected_by(labels).contains(&self.ordinal))
+    }
+
     pub(super) fn machine(self) -> Arc<str> {
         let (namespace, name) = (self.workload.namespace, &self.workload.object.name);
         format!("{namespace}/{name}-{}", self.ordinal).into()
@@ -183,7 +240,7 @@ impl Pod<'_> {
             Some(name) if !workload.is_stateful => Text::of(name),
             _ => self.name(),
         };
-        if spec.text_at(&["hostNetwork"]) == Some("true") {
+        if workload.is_on_host() {
             name = Text::of_platform("the name of the pod's machine");
         }
         let mut full_name = name.clone();
@@ -191,7 +248,7 @@ impl Pod<'_> {
             let namespace = workload.namespace;
             full_name.append(Text::of(format!(".{subdomain}.{namespace}.{DOMAIN}")));
         }
-        if spec.text_at(&["setHostnameAsFQDN"]) == Some("true") {
+        if switch(spec, &["setHostnameAsFQDN"]) == Some(true) {
             name = full_name.clone();
         }
         Host { name, full_name }

@@ -24,6 +24,20 @@ rows! {
         => ListenerMismatch,
         "the listener {listener} has port {port}, but {other} has port {listed} for node {id}.";
 
+    voter_not_given(id: i32, host: &str) => NotChecked,
+        "not checked: voter {id}, which is no node of these files. Give its file too, or \
+         --outside-name {host}.";
+    more_servers_than_controllers(servers: usize, controllers: usize) => NotChecked,
+        "not checked: whether the cluster has all its nodes. The number of bootstrap servers is \
+         {servers}, and that of the controllers in these files is {controllers}. Give all files, or \
+         --outside-name for each other host.";
+    no_server_listens(host: &str, port: u16) => ListenerMismatch,
+        "no controller listens on {host}:{port} or on another bootstrap server, so the broker cannot \
+         register. Give the port of a controller listener.";
+    server_may_not_listen(host: &str, port: u16) => NotChecked,
+        "not checked: the bootstrap server {host}:{port}, whose port is that of no controller \
+         listener there. Give the port of a controller listener.";
+
     // Listeners
     controller_listener_missing(name: &str, other: Detail<'_>) => ListenerNamesDiffer,
         "the controller listener name is {name}, which {other} lacks. Give all nodes the same \

@@ -46,6 +46,9 @@ rows! {
     maybe_undefined(what: Words, name: &str) => NotChecked,
         "not checked: the file does not define the {what} {name}, so Compose takes it only together \
          with another file.";
+    dependency_in_profile(name: &str) => NotChecked,
+        "not checked: whether a profile of the service {name} is active. Without one, Compose refuses \
+         this dependency. Add required: false, or set COMPOSE_PROFILES.";
     dependency_cycle(name: &str) => ComposeFile,
         "Compose refuses services that wait for each other, and {name} is one. Remove an item of \
          depends_on.";

@@ -32,7 +32,25 @@ rows! {
     too_many_profiles(most: usize) => NotChecked,
         "not checked: the nodes of a cluster beyond its first {most} profiles or variants.";
 
+    replicas_not_known() => NotChecked,
+        "not checked: the further nodes, since the number of replicas is not known. Give a number.";
+
     // Hosts
+    host_not_given(key: &str, host: &str) => NotChecked,
+        "not checked: the host {host} in {key}, which nothing in these files gives. Correct it, or \
+         declare it with --outside-name.";
+    host_of_no_node(key: &str, host: &str) => NotChecked,
+        "not checked: the host {host} in {key}, whose container is no node of this cluster. Correct \
+         it, or declare a proxy with --outside-name.";
+    controller_not_given(host: &str) => NotChecked,
+        "not checked: the controllers, of which these files have none. Give their files too, or \
+         --outside-name {host}.";
+    voter_among_containers(key: &str, host: &str) => NotChecked,
+        "not checked: the host {host} in {key}, which stands for one voter, but leads to several \
+         containers. Give a name of that voter alone, such as POD.SERVICE.";
+    listener_host_not_given(name: &str, host: &str) => NotChecked,
+        "not checked: whether the node can open the listener {name}, whose host {host} nothing in \
+         these files gives to this container. Leave the host out.";
     host_unknown(key: &str, host: &str, meant: &str) => HostUnknown,
         "{key} has the host {host}, which is no name of a service. Write {meant}.";
     host_maybe_outside(key: &str, host: &str) => HostUnlikely,
@@ -54,6 +72,45 @@ rows! {
          {port}. Give both the same port.";
     all_first_ports_differ(first: &Problem) => ListenerMismatch,
         "no voter reaches another one: {first}";
+
+    // The ports of clients
+    clients_may_fail(cause: &Problem) => NotChecked,
+        "not checked: whether clients reach the broker, since {cause}";
+    advertised_port_differs(name: &str, advertised: i32, bound: i32) => ListenerMismatch,
+        "the listener {name} advertises port {advertised} of its own container, but listens on port \
+         {bound}. Give both the same port.";
+    published_elsewhere(name: &str, advertised: i32, target: i32, bound: i32) => ListenerMismatch,
+        "the listener {name} advertises port {advertised} of the machine, which leads to port \
+         {target} of the container. Publish {advertised}:{bound}.";
+    published_as_other(name: &str, advertised: i32, published: i32) => ListenerMismatch,
+        "the listener {name} advertises port {advertised} of the machine, but is published on port \
+         {published}. Advertise that port.";
+    not_published(name: &str, advertised: i32, bound: i32) => ListenerMismatch,
+        "the listener {name} advertises port {advertised} of the machine, which is not published. \
+         Publish {advertised}:{bound}.";
+    published_to_loopback(name: &str, host: &str) => ListenerMismatch,
+        "the listener {name} has the host {host}, to which no published port leads. Leave the host \
+         out of listeners.";
+    published_to_nothing(port: i32) => NotChecked,
+        "not checked: whether clients reach the broker, since no listener has port {port}, or \
+         another published one. Publish the port of a listener.";
+
+    // Probes and health checks. The first rows are causes, which the later ones quote.
+    probed_host_unknown(host: &str) => ProbeFails, "asks the host {host}, which is no name of a service";
+    probed_port_closed(port: i32) => ProbeFails, "asks port {port}, which no listener has";
+    probed_other_interface(name: &str, host: &str) => ProbeFails,
+        "asks another address than {host}, on which the listener {name} listens";
+    probed_with_http(name: &str) => ProbeFails, "speaks HTTP to the listener {name}";
+    probed_controller(name: &str) => ProbeFails,
+        "asks the controller listener {name} for what only a broker answers";
+    probed_for_outside(name: &str, port: i32) => ProbeFails,
+        "asks the listener {name}, whose advertised port {port} is closed inside the container";
+    never_healthy(cause: &Problem, waiting: &str) => ProbeFails,
+        "the healthcheck {cause}, so {waiting} never starts. Give it the address of a broker's \
+         listener.";
+    may_be_unhealthy(cause: &Problem) => NotChecked,
+        "not checked: whether the healthcheck passes. It {cause}. Give it the address of a broker's \
+         listener.";
 
     // Ids and directories
     replicas_share_id(id: i32) => NodeIdRepeated,

@@ -1,6 +1,7 @@
 //! Kubernetes manifests, and the init container of this program in them.
 
 use super::Words;
+use crate::problems::Problem;
 
 rows! {
     // What Kubernetes refuses, and the limit
@@ -8,6 +9,33 @@ rows! {
         "Kubernetes takes only text for {name}, and no number, boolean, list or map. Quote the value.";
     env_is_no_list() => ManifestFile,
         "Kubernetes refuses this env. Write a list whose items each have a name and a value.";
+    other_api_version(expected: Words) => ManifestFile,
+        "Kubernetes has this kind in no such apiVersion. Write {expected}.";
+    selector_missing() => ManifestFile,
+        "Kubernetes refuses a workload without selector.matchLabels. Give it the labels of the \
+         template.";
+    selector_misses_template(label: &str) => ManifestFile,
+        "Kubernetes refuses this selector, since the template lacks the label {label} with this \
+         value. Give both the same labels.";
+    policy_unknown() => ManifestFile,
+        "Kubernetes refuses this podManagementPolicy. Write Parallel or OrderedReady.";
+    port_name_malformed(name: &str, most: usize) => ManifestFile,
+        "Kubernetes refuses the port name {name}. Use at most {most} small letters, digits and \
+         hyphens.";
+    port_repeated() => ManifestFile,
+        "Kubernetes refuses this port, since an earlier one has its name or its number. Change one.";
+    port_name_missing() => ManifestFile,
+        "Kubernetes refuses a port without a name in a Service with several. Name each.";
+    ports_missing() => ManifestFile,
+        "Kubernetes refuses a Service with an address and no ports. Add them, or clusterIP: None.";
+    headless_with_node_ports() => ManifestFile,
+        "Kubernetes refuses clusterIP: None for a NodePort or a LoadBalancer. Write two Services.";
+    none_misspelt() => ManifestFile, "Kubernetes refuses this clusterIP. Write None.";
+    node_port_without_type() => ManifestFile,
+        "Kubernetes refuses a nodePort in a Service of the type ClusterIP. Set type: NodePort.";
+    node_port_unusual(port: i32) => NotChecked,
+        "not checked: whether the cluster allows the nodePort {port}. By default, they are 30000 to \
+         32767.";
     too_many_replicas(most: usize) => ManifestFile,
         "the workload has more than {most} replicas, which is the limit of this check.";
 
@@ -21,9 +49,12 @@ rows! {
          check -";
     patch(name: &str) => NotChecked,
         "not checked: {name} is only a patch. Run: kubectl kustomize DIR | krabka-format check -";
-    kustomization() => NotChecked,
-        "not checked: what this kustomization changes. Run: kubectl kustomize DIR | krabka-format \
-         check -";
+    kustomization(key: &str) => NotChecked,
+        "not checked: what {key} of this kustomization changes. Run: kubectl kustomize DIR | \
+         krabka-format check -";
+    kind_unknown(kind: &str, name: &str) => NotChecked,
+        "not checked: the nodes of {name}, whose kind {kind} is not known. The known ones are \
+         StatefulSet, Deployment, ReplicaSet, DaemonSet and Pod.";
     object_not_given(kind: Words, name: &str) => NotChecked,
         "not checked: the variables of the {kind} {name}. Give exactly one file that has it.";
     key_missing(kind: Words, name: &str, key: &str) => NotChecked,
@@ -37,26 +68,54 @@ rows! {
         "not checked: the node that starts after the format, since its image is not known.";
 
     // Services and names
-    name_not_given(key: &str, host: &str) => ServiceUnclear,
-        "{key} has the host {host}, which no Service in these files gives. A pod of a StatefulSet is \
-         POD.SERVICE, where SERVICE is its serviceName.";
+    name_not_given(key: &str, host: &str) => NotChecked,
+        "not checked: the host {host} in {key}, which no Service in these files gives. A pod of a \
+         StatefulSet is POD.SERVICE, where SERVICE is its serviceName. Declare another host with \
+         --outside-name.";
+    no_cluster_dns(host: &str) => NotChecked,
+        "not checked: the host {host}, since this pod does not ask the DNS of the cluster. Set \
+         dnsPolicy: ClusterFirstWithHostNet.";
+    namespaces_differ(first: &str, second: &str) => NotChecked,
+        "not checked: the controllers are named in the namespaces {first} and {second}, but their \
+         manifests name none. Give all the same one, or set metadata.namespace.";
     name_of_no_pod(key: &str, host: &str, name: &str) => ServiceMismatch,
         "{key} has the host {host}, which no Service in these files gives. That pod is {name}.";
-    service_missing(name: &str) => ServiceUnclear,
-        "the controllers have names under the Service {name}, which these files lack. Add it, with \
-         clusterIP: None.";
+    service_missing(name: &str) => NotChecked,
+        "not checked: the names of the pods under the Service {name}, which these files lack in the \
+         pods' namespace. Add it, with clusterIP: None.";
     service_of_other_name(name: &str, other: &str) => ServiceMismatch,
-        "the controllers have names under the Service {name}, but their headless Service is {other}. \
+        "the nodes have names under the Service {name}, but their headless Service is {other}. \
          Give both the same name.";
-    selects_no_given_pod(name: &str) => ServiceUnclear,
-        "the selector of the Service {name} fits no pod in these files. Give it the labels of the \
-         controller.";
+    selects_no_given_pod(name: &str) => NotChecked,
+        "not checked: the Service {name}, whose selector fits no pod in these files. Give it the \
+         labels of the node.";
     selects_nothing(name: &str) => ServiceMismatch,
-        "the selector of the Service {name} does not fit the labels of the controller that is named \
+        "the selector of the Service {name} does not fit the labels of the node that is named \
          under it. Give both the same labels.";
-    voter_among_pods(key: &str, host: &str) => ServiceUnclear,
-        "{key} has the host {host} for one voter, but that Service leads to several pods. Write \
-         POD.SERVICE.";
+    misses_advertiser(name: &str) => ServiceMismatch,
+        "the broker advertises the Service {name}, whose selector does not fit the labels of its \
+         pod. Give both the same labels.";
+    broker_among_pods(host: &str) => NotChecked,
+        "not checked: the host {host}, at which the other brokers fetch from this one, but which \
+         leads to several pods. Write POD.SERVICE.";
+    advertised_port_not_given(name: &str, port: i32) => ServiceMismatch,
+        "the broker advertises port {port} of the Service {name}, which lacks it. Add it to its ports.";
+    advertised_leads_elsewhere(name: &str, target: i32, listener: &str, bound: i32) => ServiceMismatch,
+        "the advertised port of the Service {name} leads to port {target}, but the listener \
+         {listener} has port {bound}. Change its targetPort.";
+    port_name_unknown(name: &str) => ServiceMismatch,
+        "asks for the port {name}, which is the name of no port of the pod";
+    target_not_known(name: &str, cause: &Problem) => NotChecked,
+        "not checked: the Service {name}, which {cause}. Correct its targetPort.";
+    no_port_leads_to_node(name: &str) => NotChecked,
+        "not checked: the Service {name}, of whose ports none leads to a listener of the node. \
+         Correct its targetPort.";
+    probe_fails(cause: &Problem, effect: Words) => ProbeFails,
+        "the probe {cause}, so Kubernetes {effect}. Give it the address of a broker's listener.";
+    probe_may_fail(cause: &Problem) => NotChecked,
+        "not checked: whether the probe passes. It {cause}. Give it the address of a broker's listener.";
+    server_may_be_missed(cause: &Problem) => NotChecked,
+        "not checked: whether the node finds the controllers, since {cause}";
     port_not_given(name: &str, port: u16) => ServiceMismatch,
         "the Service {name} lacks port {port} of the controller. Add it to its ports.";
     port_leads_elsewhere(name: &str, port: u16, target: i32) => ServiceMismatch,

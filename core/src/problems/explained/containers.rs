@@ -43,6 +43,12 @@ pub(super) const CONTAINERS: Section = Section {
                    the path of the `VOLUME`.",
         },
         Row {
+            codes: &[Code::ProbeFails],
+            meaning: "A probe, or a health check that a service waits for, asks an address at \
+                      which the node does not answer.",
+            help: "Give it the host and the port of a broker's listener.",
+        },
+        Row {
             codes: &[Code::ManifestFile],
             meaning: "Kubernetes refuses the manifest, or it is beyond the \
                       [limits](CONFIGURATION.md#limits) of `check`.",
@@ -55,9 +61,9 @@ pub(super) const CONTAINERS: Section = Section {
         },
         Row {
             codes: &[Code::ServiceUnclear],
-            meaning: "A note: the files do not show that this host leads to the node when it is \
-                      needed.",
-            help: "Give `check` the manifests of all Services. Then do what the note says.",
+            meaning: "A note: a Service leads to a controller only once its pod is ready, which \
+                      may be too late.",
+            help: "Set `publishNotReadyAddresses: true`.",
         },
         Row {
             codes: &[Code::NameNeedsReadiness],

@@ -4,7 +4,9 @@ mod flags;
 mod inputs;
 
 use clap::Parser;
-use krabka_format_core::check::{self, Checked, FileKind, MOST_FILE_BYTES, Program, Request};
+use krabka_format_core::check::{
+    self, Checked, FileKind, MOST_FILE_BYTES, OutsideName, Program, Request,
+};
 use krabka_format_core::config::Refusal;
 use krabka_format_core::filesystem::{ErrorKind, Fault, FsError};
 use krabka_format_core::format::{self, Failure};
@@ -57,6 +59,11 @@ pub struct CheckInvocation {
     /// Accept the findings with this code; repeatable, or separated by commas
     #[arg(long, value_name = "CODE", value_delimiter = ',', value_parser = ignored_code)]
     ignore: Vec<Code>,
+
+    /// Trust that this host leads to a node, although no file gives it; repeatable. *.DOMAIN stands for
+    /// all names in a domain
+    #[arg(long, value_name = "HOST")]
+    outside_name: Vec<OutsideName>,
 
     /// Also print the findings as annotations of GitHub Actions
     #[arg(long, conflicts_with = "json")]
@@ -123,6 +130,7 @@ pub(crate) fn run(
     request.is_each_alone = invocation.each;
     request.is_strict = invocation.strict;
     request.ignored.clone_from(&invocation.ignore);
+    request.outside = invocation.outside_name.iter().cloned().collect();
     let node = NodeOptions {
         kafka_version: invocation.kafka_version.clone(),
         ..NodeOptions::default()

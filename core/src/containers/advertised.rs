@@ -1,0 +1,141 @@
+//! Whether the address that a broker advertises for a listener leads to that listener.
+
+use super::member::Member;
+use super::network::{Found, HOST_MACHINE};
+use super::reach::Reach;
+use crate::config::keys::ADVERTISED;
+use crate::config::listeners::Listener;
+use crate::problems::Problem;
+use crate::problems::configuration::deployment as problem;
+use crate::rules::configuration::ConfigFinding;
+use crate::voters::reach::is_address;
+
+/// Who depends on an advertised address.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Users {
+    /// The other brokers, which fetch from it (`ReplicaFetcherManager`).
+    Followers,
+    /// All clients, since the broker has no other listener.
+    AllClients,
+    /// Some clients, and the sole broker itself for the markers of transactions.
+    OwnBroker,
+    /// Some clients, if there are any.
+    SomeClients,
+}
+
+impl Users {
+    pub(crate) fn of(member: &Member, listener: &Listener, has_other_brokers: bool) -> Self {
+        let config = member.config();
+        if listener.name != config.inter_broker_listener {
+            Self::SomeClients
+        } else if has_other_brokers {
+            Self::Followers
+        } else if config.listeners.of_broker().nth(1).is_none() {
+            Self::AllClients
+        } else {
+            Self::OwnBroker
+        }
+    }
+
+    /// Turns the fault of an address into a gap, if nothing shows that the address is used.
+    pub(crate) fn weigh(self, fault: Problem) -> Problem {
+        if self == Self::SomeClients {
+            return problem::clients_may_fail(&fault);
+        }
+        fault
+    }
+}
+
+/// Returns the first finding about the addresses of a broker. `follower` is another broker.
+pub(super) fn judge(
+    reach: &Reach<'_>,
+    member: &Member,
+    follower: Option<&Member>,
+) -> Option<ConfigFinding> {
+    let listeners = &member.config().listeners;
+    // Without this key, the rules about the bound hosts apply.
+    listeners.advertised.as_ref()?;
+    let problems = listeners.of_broker().filter_map(|listener| {
+        let users = Users::of(member, listener, follower.is_some());
+        let user = follower.filter(|_| users == Users::Followers);
+        let port = u16::try_from(listener.port).ok();
+        let found = (user.unwrap_or(member)).find(&listener.host, port, reach.network);
+        match found.machine() {
+            Some(machine) if machine == &*member.placement.machine => match found {
+                Found::Direct(_) => other_port(reach, member, listener, users),
+                Found::OtherNetwork(_) => {
+                    reach.misleads(ADVERTISED, &listener.host, &found, member)
+                }
+                _ => None,
+            },
+            _ => other_host(reach, member, listener, &found, users),
+        }
+    });
+    let gravest = problems.min_by_key(|problem| problem.code().is_note())?;
+    Some(member.node.finding(ADVERTISED, gravest))
+}
+
+fn other_host(
+    reach: &Reach<'_>,
+    member: &Member,
+    listener: &Listener,
+    found: &Found,
+    users: Users,
+) -> Option<Problem> {
+    let host = listener.host.as_str();
+    let other = found.machine().and_then(|machine| reach.on(machine));
+    // Two nodes with one address have a finding of their own.
+    if other.is_some_and(|other| advertises(other, listener)) {
+        return None;
+    }
+    let misleads = || reach.misleads(ADVERTISED, host, found, member);
+    let not_given = || problem::host_not_given(ADVERTISED, host);
+    if users == Users::Followers {
+        return misleads().or_else(|| reach.unproven(ADVERTISED, host, found));
+    }
+    match found {
+        Found::Nothing | Found::Unlikely if users == Users::AllClients => misleads(),
+        Found::Unlikely
+            if users == Users::SomeClients && reach.network.publishes(listener.port) =>
+        {
+            Some(problem::host_maybe_outside(ADVERTISED, host))
+        }
+        Found::Nothing | Found::Unlikely | Found::NoSuchReplica => Some(not_given()),
+        // Clients may know a public name, or one of the machine.
+        Found::Outside => {
+            let is_public = host.contains('.') || is_address(host);
+            let is_on_host = &*member.placement.machine == HOST_MACHINE;
+            (users != Users::SomeClients && !is_public && !is_on_host).then(not_given)
+        }
+        _ => Some(problem::clients_may_fail(&misleads()?)),
+    }
+}
+
+/// A client bootstraps at any port, and then connects to the advertised one.
+fn other_port(
+    reach: &Reach<'_>,
+    member: &Member,
+    listener: &Listener,
+    users: Users,
+) -> Option<Problem> {
+    let bound = member.bound_port(&listener.name)?;
+    // For port 0, the system chooses a free one.
+    if bound == listener.port || bound == 0 || listener.port == 0 {
+        return None;
+    }
+    let differs = problem::advertised_port_differs(&listener.name, listener.port, bound);
+    // The machine's `/etc/hosts` may lead the same name to a published port.
+    if users != Users::Followers && reach.network.publishes(listener.port) {
+        return (users != Users::SomeClients).then(|| problem::clients_may_fail(&differs));
+    }
+    // Another listener answers there, and may speak the same protocol.
+    if member.broker_listens_on(listener.port) {
+        return Some(problem::clients_may_fail(&differs));
+    }
+    Some(users.weigh(differs))
+}
+
+fn advertises(member: &Member, listener: &Listener) -> bool {
+    let mut own = member.config().listeners.of_broker();
+    own.any(|own| own.host == listener.host && own.port == listener.port)
+}

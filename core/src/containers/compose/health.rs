@@ -1,0 +1,48 @@
+//! Whether the `healthcheck` of a node can pass.
+
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use super::placement::Networks;
+use super::service::Service;
+use crate::containers::files::Files;
+use crate::containers::member::Member;
+use crate::containers::probes::Probe;
+use crate::problems::configuration::deployment as problem;
+use crate::rules::configuration::ConfigFinding;
+
+/// Returns the finding about the health check of `service`, which runs `member`.
+pub(super) fn judge(
+    service: &Service,
+    member: &Member,
+    services: &[&Service],
+    networks: &Networks,
+    files: &Files<'_>,
+) -> Option<ConfigFinding> {
+    let checks = service.merged("healthcheck");
+    let last = |key| checks.iter().rev().find_map(|check| check.get(key));
+    if last("disable").is_some_and(|disable| disable.switch(files) != Some(false)) {
+        return None;
+    }
+    let test = last("test")?;
+    let words = test.one_or_more().map(|word| word.known(files));
+    let words: Vec<String> = words.collect::<Option<_>>()?;
+    let probe = Probe::of_command(&words.join(" "))?;
+    let failure = probe.failure(member, networks.is_alone(&member.placement), networks)?;
+    let mut all = services.iter();
+    let waiting = all.find(|other| waits_for_health(other, &service.name, files));
+    let problem = match waiting {
+        Some(waiting) if failure.is_certain => {
+            problem::never_healthy(&failure.cause, &waiting.name)
+        }
+        _ => problem::may_be_unhealthy(&failure.cause),
+    };
+    let place = test.yaml.place.in_service(member.node.service.as_ref());
+    Some(ConfigFinding::new(&place, problem))
+}
+
+fn waits_for_health(service: &Service, name: &str, files: &Files<'_>) -> bool {
+    let mut lists = service.merged("depends_on").into_iter().rev();
+    let condition = lists.find_map(|list| list.get(name)?.get("condition")?.known(files));
+    condition.as_deref() == Some("service_healthy")
+}

@@ -1,0 +1,103 @@
+//! Whether the ports that a broker publishes lead the clients of the machine to its listeners.
+
+use alloc::vec::Vec;
+
+use super::placement::{Networks, Published};
+use crate::config::keys::ADVERTISED;
+use crate::config::listeners::Listener;
+use crate::containers::member::Member;
+use crate::containers::network::{Found, Network as _};
+use crate::problems::Problem;
+use crate::problems::configuration::deployment as problem;
+use crate::rules::configuration::ConfigFinding;
+use crate::voters::reach::{is_loopback, is_own_machine};
+
+/// The name that Docker gives to the machine.
+const MACHINE: &str = "host.docker.internal";
+
+pub(super) fn judge(
+    member: &Member,
+    members: &[Member],
+    networks: &Networks,
+) -> Option<ConfigFinding> {
+    let attached = networks.service(member.placement.number)?;
+    let published = attached.published.as_deref()?;
+    if !member.config().roles.is_broker || !networks.is_alone(&member.placement) {
+        return None;
+    }
+    let listeners = member.config().listeners.of_broker();
+    let problems = listeners
+        .filter_map(|listener| leads_astray(member, members, listener, published, networks));
+    if let Some(gravest) = problems.min_by_key(|problem| problem.code().is_note()) {
+        return Some(member.node.finding(ADVERTISED, gravest));
+    }
+    // Many a file publishes more ports than the node has, which does no harm.
+    let is_open = |port: &Published| member.listens_on(port.target) || member.may_open(port.target);
+    let first = published
+        .first()
+        .filter(|_| !published.iter().any(is_open))?;
+    let place = first.place.clone().in_service(member.node.service.as_ref());
+    let problem = problem::published_to_nothing(first.target);
+    Some(ConfigFinding::new(&place, problem))
+}
+
+/// A client bootstraps at any port, and then connects to the advertised one.
+fn leads_astray(
+    member: &Member,
+    members: &[Member],
+    listener: &Listener,
+    published: &[Published],
+    networks: &Networks,
+) -> Option<Problem> {
+    let Listener { name, host, port } = listener;
+    let is_machine = is_own_machine(host) || host == MACHINE;
+    let found = member.find(host, None, networks);
+    let is_outside = !host.is_empty() && !matches!(found, Found::Direct(_) | Found::Several);
+    let bound = member.bound(name).filter(|_| is_outside)?;
+    let to_listener = published.iter().find(|other| other.target == bound.port);
+    let advertised = published
+        .iter()
+        .filter(|other| other.on_host == Some(*port));
+    let advertised: Vec<&Published> = advertised.collect();
+    let (fault, is_certain) = match (advertised.first(), to_listener) {
+        _ if advertised.iter().any(|other| other.target == bound.port) => {
+            let fault = problem::published_to_loopback(name, &bound.host);
+            return is_loopback(&bound.host).then(|| problem::clients_may_fail(&fault));
+        }
+        (Some(other), _) => (
+            problem::published_elsewhere(name, *port, other.target, bound.port),
+            !member.broker_listens_on(other.target),
+        ),
+        // A router may forward the port of a public name.
+        (None, _) if !is_machine => return None,
+        (None, Some(other)) => match other.on_host {
+            // Another service may be a proxy.
+            Some(on_host) => (
+                problem::published_as_other(name, *port, on_host),
+                !networks.publishes(*port) || is_of_a_node(*port, members, networks),
+            ),
+            None => (problem::not_published(name, *port, bound.port), false),
+        },
+        (None, None) if networks.publishes(*port) || !may_be_needed(member, published) => {
+            return None;
+        }
+        (None, None) => (problem::not_published(name, *port, bound.port), false),
+    };
+    if is_certain && is_machine {
+        return Some(fault);
+    }
+    Some(problem::clients_may_fail(&fault))
+}
+
+fn is_of_a_node(port: i32, members: &[Member], networks: &Networks) -> bool {
+    let services = (members.iter()).filter_map(|member| networks.service(member.placement.number));
+    let mut published = services.flat_map(|service| service.published.iter().flatten());
+    published.any(|other| other.on_host == Some(port))
+}
+
+/// A listener for the machine may be left over in a file whose clients are all containers.
+fn may_be_needed(member: &Member, published: &[Published]) -> bool {
+    let mut listeners = member.config().listeners.of_broker();
+    let is_for_machine = |port: &Published| !member.may_open(port.target);
+    listeners.all(|listener| is_own_machine(&listener.host)) || published.iter().any(is_for_machine)
+}

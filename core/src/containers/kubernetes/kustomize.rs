@@ -1,0 +1,138 @@
+//! What kustomizations change in the files that they list. Only `namespace` is applied.
+
+use alloc::collections::{BTreeMap, BTreeSet};
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use super::objects::Object;
+use super::workload::Workload;
+use crate::containers::files::{resolve, split_path};
+use crate::containers::yaml::Yaml;
+use crate::problems::configuration::kubernetes as problem;
+use crate::rules::configuration::ConfigFinding;
+
+/// The keys that list files and folders.
+const LISTS: [&str; 3] = ["resources", "bases", "components"];
+
+/// The keys that change nothing that a node sees. Labels go into selectors and pods alike.
+const HARMLESS: [&str; 9] = [
+    "apiVersion",
+    "kind",
+    "metadata",
+    "labels",
+    "commonLabels",
+    "commonAnnotations",
+    "generatorOptions",
+    "buildMetadata",
+    "sortOptions",
+];
+
+#[derive(Clone)]
+struct Kustomization {
+    yaml: Yaml,
+    folder: String,
+}
+
+/// The kustomizations of one check.
+#[derive(Clone, Default)]
+pub(super) struct Kustomizations {
+    all: Vec<Kustomization>,
+    /// The numbers of those that list each file or folder.
+    listing: BTreeMap<String, Vec<usize>>,
+}
+
+impl Kustomizations {
+    pub(super) fn add(&mut self, yaml: &Yaml, path: &str) {
+        let (folder, number) = (resolve(split_path(path).0, "."), self.all.len());
+        let listed = LISTS.iter().flat_map(|list| yaml.items_at(&[list]));
+        let listed = listed.filter_map(Yaml::text);
+        let mut listed: Vec<String> = listed.map(|path| resolve(&folder, path)).collect();
+        // That of Flux has a `spec`, whose path is relative to a repository that is not known.
+        if yaml.get("spec").is_some() {
+            listed.push(folder.clone());
+        }
+        for path in listed {
+            self.listing.entry(path).or_default().push(number);
+        }
+        let yaml = yaml.clone();
+        self.all.push(Kustomization { yaml, folder });
+    }
+
+    /// Returns the kustomizations that list a file, or the folder of one that does.
+    fn above(&self, path: &str) -> Vec<&Kustomization> {
+        if self.all.is_empty() {
+            return Vec::new();
+        }
+        let path = resolve(".", path);
+        let (mut seen, mut found) = (BTreeSet::new(), Vec::new());
+        let mut waiting = Vec::from([path.as_str(), split_path(&path).0]);
+        while let Some(listed) = waiting.pop() {
+            let numbers = self.listing.get(listed).into_iter().flatten();
+            let new = numbers.filter(|number| seen.insert(**number));
+            for kustomization in new.filter_map(|number| self.all.get(*number)) {
+                waiting.push(&kustomization.folder);
+                found.push(kustomization);
+            }
+        }
+        found
+    }
+
+    fn namespaces(&self, path: &str) -> BTreeSet<&str> {
+        let above = self.above(path).into_iter();
+        (above.filter_map(|above| above.yaml.text_at(&["namespace"]))).collect()
+    }
+
+    /// Moves each object into the namespace of its kustomizations. If they differ, it may be in any.
+    pub(super) fn apply_namespaces(&self, objects: &mut [Object]) {
+        for in_file in objects.chunk_by_mut(|first, second| first.path == second.path) {
+            let path = in_file.first().map_or("", |object| &object.path);
+            let (namespaces, is_listed) = (self.namespaces(path), !self.above(path).is_empty());
+            let only = namespaces.first().filter(|_| namespaces.len() == 1);
+            for object in in_file {
+                object.is_kustomized = is_listed;
+                if !namespaces.is_empty() {
+                    object.namespace = only.map(|namespace| String::from(*namespace));
+                }
+            }
+        }
+    }
+
+    /// Returns a gap for each kustomization that may change the nodes of a workload.
+    pub(super) fn gaps(&self, workload: &Workload<'_>) -> Vec<ConfigFinding> {
+        let path = &workload.object.path;
+        let has_one_namespace = self.namespaces(path).len() < 2;
+        let gap = |kustomization: &Kustomization| {
+            let mut keys = kustomization.yaml.pairs();
+            let (key, value) = keys.find(|(key, value)| match *key {
+                "namespace" => !has_one_namespace,
+                _ => !value.is_null() && changes(key, value, workload),
+            })?;
+            Some(ConfigFinding::new(
+                &value.place,
+                problem::kustomization(key),
+            ))
+        };
+        self.above(path).into_iter().filter_map(gap).collect()
+    }
+}
+
+fn changes(key: &str, value: &Yaml, workload: &Workload<'_>) -> bool {
+    let mut items = value.items().iter();
+    let mut names = items.clone().filter_map(|item| item.text_at(&["name"]));
+    match key {
+        // A new object is missing among the files, which is a gap where a node uses it.
+        "configMapGenerator" | "secretGenerator" => {
+            items.any(|item| item.get("behavior").is_some())
+        }
+        "replicas" => names.any(|name| name == workload.object.name),
+        "images" => names.any(|name| {
+            let containers = workload.spec.items_at(&["initContainers"]).iter();
+            let containers = containers.chain(workload.containers());
+            let mut images = containers.filter_map(|container| container.text_at(&["image"]));
+            images.any(|image| image.starts_with(name))
+        }),
+        // A component may have patches, and is applied to all resources.
+        "components" => true,
+        _ => !HARMLESS.contains(&key) && !LISTS.contains(&key),
+    }
+}

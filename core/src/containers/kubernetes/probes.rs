@@ -1,0 +1,67 @@
+//! Whether the probes of a node can pass.
+
+use alloc::vec::Vec;
+
+use super::names::Names;
+use super::workload::Pod;
+use crate::containers::member::Member;
+use crate::containers::probes::{Failure, Probe, Speaks};
+use crate::containers::yaml::Yaml;
+use crate::problems::configuration::{Words, kubernetes as problem};
+use crate::rules::configuration::ConfigFinding;
+
+/// The probes, and what follows if one never passes.
+const PROBES: [(&str, Words); 3] = [
+    ("startupProbe", Words("restarts the node again and again")),
+    ("livenessProbe", Words("restarts the node again and again")),
+    ("readinessProbe", Words("never takes the pod for ready")),
+];
+
+pub(super) fn judge(member: &Member, pod: Pod<'_>, names: &Names<'_>) -> Vec<ConfigFinding> {
+    let mut containers = pod.workload.containers();
+    let Some(container) = containers.find(|yaml| yaml.place == member.config().places.whole) else {
+        return Vec::new();
+    };
+    let finding = |(key, effect): (&str, Words)| {
+        let probe = container.at(&[key])?;
+        let Failure { cause, is_certain } = failure(probe, member, pod, names)?;
+        let problem = if is_certain {
+            problem::probe_fails(&cause, effect)
+        } else {
+            problem::probe_may_fail(&cause)
+        };
+        let place = probe.place.clone().in_service(member.node.service.as_ref());
+        Some(ConfigFinding::new(&place, problem))
+    };
+    PROBES.into_iter().filter_map(finding).collect()
+}
+
+fn failure(probe: &Yaml, member: &Member, pod: Pod<'_>, names: &Names<'_>) -> Option<Failure> {
+    let workload = pod.workload;
+    let handlers = [("tcpSocket", Speaks::Nothing), ("httpGet", Speaks::Http)];
+    let mut handlers = handlers.into_iter();
+    let Some((handler, speaks)) =
+        handlers.find_map(|(key, speaks)| Some((probe.at(&[key])?, speaks)))
+    else {
+        let words = probe.items_at(&["exec", "command"]).iter();
+        let words: Vec<&str> = words.filter_map(Yaml::text).collect();
+        return Probe::of_command(&words.join(" "))?.failure(member, workload.is_alone(), names);
+    };
+    // kubelet connects from the machine, so another host is not the pod.
+    let port = handler
+        .at(&["port"])
+        .filter(|_| handler.at(&["host"]).is_none())?;
+    let Some(port) = workload.port_of(port) else {
+        return Some(Failure {
+            cause: problem::port_name_unknown(port.text()?),
+            is_certain: false,
+        });
+    };
+    let probe = Probe {
+        host: None,
+        port,
+        speaks,
+        is_decisive: true,
+    };
+    probe.failure(member, workload.is_alone(), names)
+}

@@ -1,0 +1,173 @@
+//! Whether a probe or a health check asks a port on which the node answers.
+
+use alloc::collections::BTreeSet;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use super::images::Image;
+use super::instance::Instance;
+use super::member::Member;
+use super::network::{Found, Network};
+use crate::config::address::{Address, is_unknown_host};
+use crate::problems::Problem;
+use crate::problems::configuration::deployment as problem;
+use crate::voters::reach::{is_loopback, is_own_machine};
+
+/// The parts of the names of the variables that open a port beside the listeners.
+const OPENING_A_PORT: [&str; 6] = ["JMX", "OPTS", "OPTIONS", "EXTRA_ARGS", "HTTP", "REST"];
+
+/// The port of the REST proxy in `confluent-local`, and that of the HTTP server in `cp-server`.
+const OF_CONFLUENT: [i32; 2] = [8082, 8090];
+
+/// Returns the ports on which a container may listen beside Kafka's listeners: each number in the
+/// options of Java and its agents. Returns `None` if such an option is not known.
+pub(crate) fn other_ports(instance: &Instance) -> Option<BTreeSet<i32>> {
+    let mut ports = BTreeSet::new();
+    let image = instance.reference.map(|reference| reference.image);
+    if matches!(image, Some(Image::ConfluentServer | Image::ConfluentLocal)) {
+        ports.extend(OF_CONFLUENT);
+    }
+    for (name, assigned) in &instance.variables {
+        if OPENING_A_PORT.iter().any(|part| name.contains(part)) && !name.contains("HOSTNAME") {
+            ports.extend(numbers(assigned.value.known()?));
+        }
+    }
+    for argument in &instance.command {
+        let lines = argument.value.text.lines();
+        let opening = lines.filter(|line| OPENING_A_PORT.iter().any(|part| line.contains(part)));
+        ports.extend(opening.flat_map(numbers));
+    }
+    Some(ports)
+}
+
+fn numbers(text: &str) -> impl Iterator<Item = i32> {
+    let digits = text.split(|next: char| !next.is_ascii_digit());
+    digits.filter_map(|number| Some(number.parse::<u16>().ok()?.into()))
+}
+
+/// What a probe says to the port.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Speaks {
+    /// It only connects.
+    Nothing,
+    Http,
+    /// It asks a broker, with one of Kafka's tools.
+    Kafka,
+}
+
+/// The connection that a probe makes.
+pub(crate) struct Probe {
+    /// The host, or `None` for the address of the container.
+    pub(crate) host: Option<String>,
+    pub(crate) port: i32,
+    pub(crate) speaks: Speaks,
+    /// True if the probe fails whenever this connection does.
+    pub(crate) is_decisive: bool,
+}
+
+/// Why a probe gets no answer.
+pub(crate) struct Failure {
+    pub(crate) cause: Problem,
+    pub(crate) is_certain: bool,
+}
+
+impl Probe {
+    /// Finds the connection in a command: `--bootstrap-server HOST:PORT`, `nc -z HOST PORT` or
+    /// `/dev/tcp/HOST/PORT`.
+    pub(crate) fn of_command(command: &str) -> Option<Self> {
+        let command = command.trim();
+        let command = command.strip_suffix("|| exit 1").unwrap_or(command);
+        if command.contains("|| true") || command.contains("|| exit 0") {
+            return None;
+        }
+        let words = command.split(|next: char| next.is_whitespace() || "'\";=<>".contains(next));
+        let words: Vec<&str> = words.filter(|word| !word.is_empty()).collect();
+        let (Address { host, port }, speaks) = connection(&words)?;
+        Some(Self {
+            host: Some(host),
+            port: port.into(),
+            speaks,
+            is_decisive: !command.contains(['|', ';', '!', '\n', '(', '`']),
+        })
+    }
+
+    /// Returns why the node does not answer. `is_alone` is false if another container may listen on
+    /// the same addresses.
+    pub(crate) fn failure(
+        &self,
+        member: &Member,
+        is_alone: bool,
+        network: &dyn Network,
+    ) -> Option<Failure> {
+        let failure = |cause, is_certain| {
+            Some(Failure {
+                cause,
+                is_certain: is_certain && self.is_decisive,
+            })
+        };
+        let is_local = self.host.as_deref().is_some_and(is_own_machine);
+        if let Some(host) = self.host.as_deref().filter(|_| !is_local) {
+            match member.find(host, None, network) {
+                Found::Direct(machine) if machine == member.placement.machine => {}
+                Found::Nothing => return failure(problem::probed_host_unknown(host), false),
+                _ => return None,
+            }
+        }
+        let listeners = &member.config().listeners;
+        let Some(listener) = (listeners.bound.iter()).find(|bound| bound.port == self.port) else {
+            let is_of_kafka = self.speaks == Speaks::Kafka;
+            if !is_of_kafka && (!is_alone || member.may_open(self.port)) {
+                return None;
+            }
+            return failure(problem::probed_port_closed(self.port), is_alone);
+        };
+        let (name, host) = (listener.name.as_str(), listener.host.as_str());
+        let is_on_own_address = !host.is_empty() && !is_own_machine(host) && !is_unknown_host(host);
+        if (is_local && is_on_own_address) || (!is_local && is_loopback(host)) {
+            return failure(problem::probed_other_interface(name, host), is_alone);
+        }
+        match self.speaks {
+            Speaks::Nothing => None,
+            Speaks::Http => failure(problem::probed_with_http(name), false),
+            Speaks::Kafka if !member.broker_listens_on(self.port) => {
+                failure(problem::probed_controller(name), true)
+            }
+            // The tool goes on to the advertised address, but not each tool needs an answer there.
+            Speaks::Kafka => {
+                let advertised = listeners.of_broker().find(|own| own.name == name)?;
+                if !is_alone
+                    || !is_own_machine(&advertised.host)
+                    || member.broker_listens_on(advertised.port)
+                {
+                    return None;
+                }
+                failure(problem::probed_for_outside(name, advertised.port), false)
+            }
+        }
+    }
+}
+
+fn connection(mut words: &[&str]) -> Option<(Address, Speaks)> {
+    let address = |host: &str, port: &str| Address::parse(&[host, ":", port].concat());
+    while let [word, rest @ ..] = words {
+        if let ("--bootstrap-server", [servers, ..]) = (*word, rest) {
+            // Any server of a list may answer, and a list does not parse.
+            return Some((Address::parse(servers)?, Speaks::Kafka));
+        }
+        if let Some(path) = word.strip_prefix("/dev/tcp/") {
+            let (host, port) = path.split_once('/')?;
+            return Some((address(host, port)?, Speaks::Nothing));
+        }
+        if *word == "nc" {
+            // `-w` has a number as its value.
+            let is_option = |word: &&&str| word.starts_with('-') || word.parse::<u16>().is_ok();
+            let mut operands = rest.iter().skip_while(is_option);
+            return Some((
+                address(operands.next()?, operands.next()?)?,
+                Speaks::Nothing,
+            ));
+        }
+        words = rest;
+    }
+    None
+}

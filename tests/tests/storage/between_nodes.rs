@@ -1,0 +1,312 @@
+//! `check` on the names and ports between nodes and their clients. Each case changes a sound
+//! deployment.
+
+use krabka_format_tests::storage::Home;
+
+const MANIFEST: &str = include_str!("../../data/manifests/kafka.yaml");
+
+/// One node for the clients of the machine, and a service that waits for it.
+const COMPOSE: &str = "\
+services:
+  kafka:
+    image: apache/kafka:4.3.1
+    ports: ['9092:9092']
+    healthcheck: {test: /opt/kafka/bin/kafka-topics.sh --list --bootstrap-server localhost:29092}
+    volumes: [/var/lib/kafka/data]
+    environment:
+      KAFKA_NODE_ID: 1
+      KAFKA_PROCESS_ROLES: broker,controller
+      KAFKA_LISTENERS: IN://:29092,OUT://:9092,CONTROLLER://:9093
+      KAFKA_ADVERTISED_LISTENERS: IN://kafka:29092,OUT://localhost:9092
+      KAFKA_LISTENER_SECURITY_PROTOCOL_MAP: IN:PLAINTEXT,OUT:PLAINTEXT,CONTROLLER:PLAINTEXT
+      KAFKA_INTER_BROKER_LISTENER_NAME: IN
+      KAFKA_CONTROLLER_LISTENER_NAMES: CONTROLLER
+      KAFKA_CONTROLLER_QUORUM_VOTERS: 1@kafka:9093
+      KAFKA_LOG_DIRS: /var/lib/kafka/data
+  app:
+    image: app
+    depends_on: {kafka: {condition: service_healthy}}
+";
+
+/// What `--strict` answers.
+#[derive(Clone, Copy)]
+pub(crate) enum Answer {
+    Green,
+    Gap(&'static str),
+    Fault(&'static str),
+}
+
+use Answer::{Fault, Gap, Green};
+
+/// Runs `sed` with `edit` on a file, and checks it with `arguments`.
+#[track_caller]
+pub(crate) fn assert_answer(home: &Home, edit: &str, arguments: &str, answer: Answer) {
+    home.write("edit", edit);
+    let script = format!("sed -i -f edit k.yaml; krabka-format check --strict {arguments} 2>&1");
+    let ran = home.bash(&script);
+    let is_right = match answer {
+        Green => ran.exit == 0,
+        Gap(text) => ran.exit == 4 && ran.stdout.contains(text),
+        Fault(text) => matches!(ran.exit, 2 | 3) && ran.stdout.contains(text),
+    };
+    assert!(is_right, "{edit}: {ran:?}");
+}
+
+#[track_caller]
+pub(crate) fn assert_answers(sound: &str, cases: &[(&str, Answer)]) {
+    for (edit, answer) in cases {
+        let home = Home::bare();
+        home.write("k.yaml", sound);
+        assert_answer(&home, edit, "k.yaml", *answer);
+    }
+}
+
+/// The forms are those of "DNS for Services and Pods" in Kubernetes' documentation.
+#[test]
+fn follows_the_search_path_of_a_pod() {
+    let in_prod = "s/^metadata: {/&namespace: prod, /";
+    let voters = |end: &str| format!(r"{in_prod}; 16s/\.nodes/.nodes{end}/g");
+    assert_answers(
+        MANIFEST,
+        &[
+            (&voters(""), Green),
+            (&voters(".prod"), Green),
+            (&voters(".prod.svc"), Green),
+            (&voters(".prod.svc.cluster.local"), Green),
+            (&voters(".prod.svc.cluster.local."), Green),
+            (&voters("."), Gap("kafka-0.nodes.")),
+            (&voters(".prod.svc.cluster"), Gap("no Service")),
+            (&voters(".other"), Gap("no Service")),
+            (&voters(".other.svc"), Fault("That pod is")),
+            (&voters(".svc.cluster.local"), Fault("That pod is")),
+            (&voters(".prod.cluster.local"), Fault("That pod is")),
+            (r"16s/\.nodes/.nodes.any.svc/g", Green),
+            (
+                r"16s/\.nodes/&.a/; 16s/2\.nodes/&.b/",
+                Gap("namespaces a and b"),
+            ),
+            (r"s/nodes/svc/g", Green),
+            ("6s/true/on/", Green),
+            ("6s/true/no/", Fault("publishNotReadyAddresses")),
+            ("34a\\      dnsPolicy: Default", Gap("DNS of the cluster")),
+            ("1,8d", Gap("the Service nodes")),
+        ],
+    );
+}
+
+#[test]
+fn trusts_the_declared_names() {
+    for (edit, arguments, answer) in [
+        (r"16s/\.nodes/.example.com/g", "", Gap("--outside-name")),
+        (
+            r"16s/\.nodes/.example.com/g",
+            "--outside-name '*.example.com'",
+            Green,
+        ),
+        (
+            r"16s/\.nodes/.myexample.com/g",
+            "--outside-name '*.example.com'",
+            Gap("myexample"),
+        ),
+        (
+            r"s/\.nodes/&.x.svc.corp/g",
+            "--outside-name '*.svc.corp'",
+            Green,
+        ),
+        ("16s/$/,7@far.example:9093/", "", Gap("voter 7")),
+        (
+            "16s/$/,7@far.example:9093/",
+            "--outside-name FAR.example.",
+            Green,
+        ),
+        ("", "--outside-name far:9093", Fault("without a port")),
+    ] {
+        let home = Home::bare();
+        home.write("k.yaml", MANIFEST);
+        assert_answer(&home, edit, &format!("{arguments} k.yaml"), answer);
+    }
+}
+
+#[test]
+fn a_file_that_names_other_controllers_is_no_whole_cluster() {
+    let home = Home::bare();
+    let keys = "process.roles=controller\nnode.id=1\nlisteners=C://a:9093\nlog.dirs=/d\n\
+                controller.listener.names=C\n";
+    for quorum in [
+        "voters=1@a:9093,2@b:9093",
+        "bootstrap.servers=a:9093,b:9093",
+    ] {
+        home.write("p", format!("{keys}controller.quorum.{quorum}\n"));
+        let check = |flags| home.bash(&format!("kafka-storage check --strict {flags} p"));
+        check("").says(4, "--outside-name");
+        check("--each").says(0, "no fault found");
+        check("--outside-name b").says(0, "no fault found");
+    }
+}
+
+/// A real broker of 4.3.1 ends if no controller listens on its only bootstrap server.
+#[test]
+fn compares_the_ports_of_bootstrap_servers() {
+    let home = Home::bare();
+    let shared = "controller.listener.names=C\nlog.dirs=/d\ncontroller.quorum.bootstrap.servers";
+    let controller = "process.roles=controller\nnode.id=1\nlisteners=C://a:9093";
+    home.write("c", format!("{controller}\n{shared}=a:9093\n"));
+    for (server, exit, text) in [
+        ("a:9093", 0, "no fault found"),
+        ("a:9092", 3, "no controller listens on a:9092"),
+        ("proxy:9092", 4, "the bootstrap server proxy:9092"),
+    ] {
+        let broker = "process.roles=broker\nnode.id=2\nlisteners=PLAINTEXT://b:9092";
+        home.write("b", format!("{broker}\n{shared}={server}\n"));
+        home.bash("kafka-storage check --strict b c")
+            .says(exit, text);
+    }
+}
+
+#[test]
+fn applies_only_the_namespace_of_a_kustomization() {
+    let in_prod = r"16s/\.nodes/&.prod.svc/g";
+    for (keys, answer) in [
+        ("resources: [k.yaml]\nnamespace: prod", Green),
+        ("resources: [k.yaml]\nnamespace: dev", Fault("That pod is")),
+        ("resources: [k.yaml]\nnamePrefix: a-", Gap("namePrefix")),
+        ("resources: [k.yaml]\npatches: [{path: p}]", Gap("patches")),
+        ("resources: [k.yaml]\nimages: [{name: web}]", Green),
+        (
+            "resources: [k.yaml]\nimages: [{name: confluentinc/cp-kafka}]",
+            Gap("images"),
+        ),
+        ("resources: [web.yaml]\nnamePrefix: a-", Green),
+    ] {
+        let home = Home::bare();
+        home.write("k.yaml", MANIFEST);
+        let head = "apiVersion: kustomize.config.k8s.io/v1beta1\nkind: Kustomization";
+        home.write("kustomization.yaml", format!("{head}\n{keys}\n"));
+        assert_answer(&home, in_prod, "k.yaml kustomization.yaml", answer);
+    }
+}
+
+/// The API server of Kubernetes 1.34.3 refuses each fault.
+#[test]
+fn refuses_selectors_and_ports_as_kubernetes_does() {
+    let port = |ports: &str| format!("37a\\          ports: [{ports}]");
+    assert_answers(
+        MANIFEST,
+        &[
+            (
+                "31s/kafka/other/",
+                Fault("the template lacks the label app"),
+            ),
+            ("31d", Fault("selector.matchLabels")),
+            ("24s,apps/v1,v1,", Fault("Write apps/v1")),
+            ("30s/Parallel/parallel/", Fault("podManagementPolicy")),
+            (&port("{name: kafka-internals, containerPort: 9092}"), Green),
+            (
+                &port("{name: kafka-controller, containerPort: 9093}"),
+                Fault("at most 15"),
+            ),
+            (
+                "7a\\  ports: [{port: 9092}, {port: 9093}]",
+                Fault("without a name"),
+            ),
+            (
+                "7a\\  type: NodePort",
+                Fault("clusterIP: None for a NodePort"),
+            ),
+            ("5s/None/none/", Fault("Write None")),
+            (
+                "25s/StatefulSet/Statefulset/",
+                Gap("whose kind Statefulset"),
+            ),
+            ("29s/3/${N}/", Gap("number of replicas")),
+        ],
+    );
+}
+
+#[test]
+fn follows_a_service_to_the_advertised_listener() {
+    let front = |spec: &str| {
+        format!(
+            "16s/,1@.*//; 29s/3/1/; 49s/$(POD).nodes/front/\n\
+             $a---\\napiVersion: v1\\nkind: Service\\nmetadata: {{name: front}}\\nspec: {{{spec}}}"
+        )
+    };
+    let ports = |ports: &str| front(&format!("selector: {{app: kafka}}, ports: [{ports}]"));
+    assert_answers(
+        MANIFEST,
+        &[
+            (&ports("{port: 9092}"), Green),
+            (&ports("{port: 9094}"), Fault("which lacks it")),
+            (
+                &ports("{port: 9092, targetPort: 9094}"),
+                Fault("leads to port 9094"),
+            ),
+            (
+                &ports("{port: 9092, targetPort: client}"),
+                Gap("name of no port"),
+            ),
+            (
+                &front("selector: {app: other}, ports: [{port: 9092}]"),
+                Fault("does not fit"),
+            ),
+            ("49s/9092/9094/", Fault("listens on port 9092")),
+            ("52s/9092/9099/", Fault("never takes the pod for ready")),
+            ("52s/tcpSocket/httpGet/", Gap("speaks HTTP")),
+            ("52s/9092/9099/; 17a\\  KAFKA_JMX_PORT: '9099'", Green),
+        ],
+    );
+}
+
+/// `kafka-topics` of 4.3.1 ends with 1 at a closed port, at a controller listener, at another address
+/// than the listener's, and at a listener whose advertised host or port leads nowhere.
+#[test]
+fn follows_published_ports_and_health_checks() {
+    assert_answers(
+        COMPOSE,
+        &[
+            ("", Green),
+            (
+                "4s/9092:9092/19092:9092/",
+                Fault("is published on port 19092"),
+            ),
+            ("4s/9092:9092/19092:9092/; 11s/:9092/:19092/", Green),
+            ("4s/9092:9092/9092:9093/", Fault("Publish 9092:9092")),
+            ("4s/9092:9092/9092:29092/", Gap("Publish 9092:9092")),
+            ("4s/9092:9092/9094:9094/", Gap("is not published")),
+            ("4d", Green),
+            ("11s/localhost:9092/kafka.example.com:443/", Green),
+            (
+                "11s/kafka:29092/kafka:29094/",
+                Fault("listens on port 29092"),
+            ),
+            ("11s/kafka:/kafak:/", Gap("the host kafak")),
+            ("5s/29092/9099/", Fault("so app never starts")),
+            ("5s/29092/9093/", Fault("the controller listener")),
+            (
+                "10s,//:29092,//kafka:29092,",
+                Fault("another address than kafka"),
+            ),
+            ("5s/29092/9099/; 19d", Gap("whether the healthcheck passes")),
+            ("5s/29092/9099 || true/", Green),
+        ],
+    );
+}
+
+#[test]
+fn knows_the_names_that_a_compose_file_gives() {
+    let address = "3a\\    networks: {default: {ipv4_address: 172.20.0.5}}";
+    assert_answers(
+        COMPOSE,
+        &[
+            ("15s/kafka/172.20.0.5/", Gap("the host 172.20.0.5")),
+            (&format!("15s/kafka/172.20.0.5/; {address}"), Green),
+            ("15s/kafka/k.example/", Gap("the host k.example")),
+            (
+                "15s/kafka/k.example/; 3a\\    extra_hosts: ['k.example:127.0.0.1']",
+                Green,
+            ),
+            ("15s/kafka/app/", Gap("no node of this cluster")),
+            ("3a\\    scale: ${N}", Gap("number of replicas")),
+        ],
+    );
+}
