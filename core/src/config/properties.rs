@@ -408,11 +408,11 @@ mod tests {
                  FileConfigProvider",
                 line,
             ];
-            file("4.3.1", &changes).text("path").unwrap().unwrap()
+            file("4.3.1", &changes).text("log.dirs").unwrap().unwrap()
         };
-        assert_eq!(value("path=${e:DATA}/1"), "/from/variable/1");
-        assert_eq!(value("path=${f:etc/paths:data}"), "/from/filé");
-        assert_eq!(value("path=${e:UNSET}"), "${e:UNSET}");
-        assert_eq!(value("path=${unlisted:DATA}"), "${unlisted:DATA}");
+        assert_eq!(value("log.dirs=${e:DATA}/1"), "/from/variable/1");
+        assert_eq!(value("log.dirs=${f:etc/paths:data}"), "/from/filé");
+        assert_eq!(value("log.dirs=${e:UNSET}"), "${e:UNSET}");
+        assert_eq!(value("log.dirs=${unlisted:DATA}"), "${unlisted:DATA}");
     }
 }

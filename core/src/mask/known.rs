@@ -13,8 +13,13 @@ const OTHER_KEYS: [&str; 5] = [
     "super.users",
 ];
 
-/// The ends of the keys of a config provider. Its other parameters may be credentials.
-const OF_PROVIDERS: [&str; 3] = [".class", ".param.allowed.paths", ".param.allowlist.pattern"];
+/// The ends of the keys of plugins that name a class, or limit a config provider.
+const OF_PLUGINS: [&str; 4] = [
+    ".class",
+    ".class.name",
+    ".param.allowed.paths",
+    ".param.allowlist.pattern",
+];
 
 /// The ends of the keys whose values have the [`Form::Free`].
 const FREE: [&str; 11] = [
@@ -124,8 +129,7 @@ impl Form {
         let has_end = |ends: &[&str]| ends.iter().any(|end| name.ends_with(end));
         let is_harmless = match kafkas_key(name) {
             Some(key) => !key.is_secret(),
-            None if name.starts_with("config.providers.") => has_end(&OF_PROVIDERS),
-            None => OTHER_KEYS.contains(&name),
+            None => OTHER_KEYS.contains(&name) || has_end(&OF_PLUGINS),
         };
         let form = if has_end(&FREE) {
             Self::Free

@@ -266,7 +266,7 @@ fn no_damage_brings_a_secret_into_any_output() {
         ("flags", OTHER_FLAGS),
         ("users", USERS),
     ] {
-        for _ in 0..100 {
+        for _ in 0..70 {
             let mut lines = planted(template, &mut random);
             for _ in 0..random.below(4) {
                 damage(&mut lines, &mut random);

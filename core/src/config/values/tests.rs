@@ -10,7 +10,6 @@ use crate::config::node::NodeConfig;
 use crate::config::properties::ServerProperties;
 use crate::config::surroundings::Surroundings;
 use crate::config::testing::file;
-use crate::definitions::{Key, Scope};
 
 const PROVIDER: [&str; 2] = [
     "config.providers=e",
