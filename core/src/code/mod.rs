@@ -457,6 +457,8 @@ codes! {
     ReplicaSetAside "replica-set-aside" Note;
     OpenTransaction "open-transaction" Note;
     CleanupHeld "cleanup-held" Note;
+    // The command of a container
+    CommandFails "command-fails" USAGE;
 }
 
 impl Code {

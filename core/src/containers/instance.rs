@@ -6,12 +6,16 @@ use alloc::vec::Vec;
 
 use zeroize::Zeroizing;
 
+use super::command::{self, Argument, Launch, Start};
 use super::files::Files;
 use super::hosts::known_value;
+use super::member::FirstVoters;
 use super::mounted;
 use super::mounts::{MountedText, Mounts};
+use super::preparation::{Preparation, path_in};
+use super::programs::is_bitnami;
 use super::reference::{Reference, Release};
-use super::shell::{self, Argument, Followed, Host, Scope, Start};
+use super::shell::{Host, Setting};
 use super::text::{Assigned, Text, Variables, has};
 use crate::Code;
 use crate::config::address::UNKNOWN_HOST;
@@ -21,12 +25,12 @@ use crate::config::identity::is_legacy;
 use crate::config::keys::ROLES;
 use crate::config::properties::ServerProperties;
 use crate::config::providers::Sources;
-use crate::config::review::Review;
+use crate::config::review::{FIRST_VOTERS, Review};
 use crate::config::slips;
 use crate::config::surroundings::{InContainer, JAVA_OPTIONS, Runner, Surroundings};
 use crate::containers::images::{Container, Image, Translation, Variable, run_script};
 use crate::filesystem::{ErrorKind, Fault, Operation};
-use crate::problems::configuration::{compose as problem, deployment, kubernetes};
+use crate::problems::configuration::{Words, compose as problem, deployment, kubernetes};
 use crate::rules::configuration::{ConfigFinding, Place};
 
 /// The file to which the image `apache/kafka` appends the variables.
@@ -60,7 +64,29 @@ pub(crate) struct Reviewed {
     pub(crate) cluster_id: Option<Variable>,
     /// True if the node is formatted with a random id of its own.
     pub(crate) generates_cluster_id: bool,
+    /// The voters with which its command formats it.
+    pub(super) first_voters: Option<FirstVoters>,
+    /// The gap for a node that only another container can format.
+    pub(super) unformatted: Option<ConfigFinding>,
     pub(crate) mounts: Mounts,
+}
+
+impl Reviewed {
+    /// Adds what the command in this line does to the log directories.
+    fn add_command(&mut self, launch: &Launch, preparation: &Preparation, place: &Place) {
+        let Some(config) = &self.review.config else {
+            return;
+        };
+        let found = preparation.judge(launch, config, &self.mounts, place);
+        self.review.findings.extend(found);
+        if preparation.format.is_some() {
+            self.first_voters = preparation.first_voters();
+            self.review.not_checked.remove(FIRST_VOTERS);
+        } else if let Start::Server(server) = &launch.start {
+            let gap = ConfigFinding::new(&server.place, deployment::nothing_formats());
+            self.unformatted = Some(gap);
+        }
+    }
 }
 
 /// A container that may run a node.
@@ -105,9 +131,16 @@ impl Instance {
                 self.variables.entry(name).or_insert(assigned);
             }
         }
-        let followed = self.follow(files)?;
-        let is_node = match (&followed.start, self.reference) {
-            (Start::Server { .. }, _) | (Start::Script, Some(_)) => true,
+        let launch = self.follow(files)?;
+        let is_node = match (&launch.start, self.reference) {
+            (Start::Server(_), _)
+            | (
+                Start::Script
+                | Start::Nothing {
+                    is_client: false, ..
+                },
+                Some(_),
+            ) => true,
             _ => are_of_a_node(&self.variables) || self.seems_a_server,
         };
         if !is_node {
@@ -120,28 +153,40 @@ impl Instance {
                 return Err(ConfigFinding::new(&self.place, problem::release_unknown()));
             }
         };
-        let keys = self.keys(&followed, dialect, files)?;
-        self.judge(keys, machine, dialect).map(Some)
+        let preparation = Preparation::of(&launch, &self.variables)?;
+        let keys = self.keys(&launch, &preparation, dialect, files)?;
+        let place = self.command_place.clone();
+        let mut reviewed = self.judge(keys, machine, dialect)?;
+        reviewed.add_command(&launch, &preparation, &place);
+        Ok(Some(reviewed))
     }
 
-    fn follow(&mut self, files: &Files<'_>) -> Result<Followed, ConfigFinding> {
-        let (host, place, expansion) = (&self.host, &self.command_place, &files.expansion);
-        let scope = Scope::new(&mut self.variables, host, place, expansion);
-        let followed = shell::follow(&self.command, scope, &|path| self.mounts.text_of(path))?;
-        // Bitnami's script runs this command itself.
-        let name = "KAFKA_NODE_ID_COMMAND";
-        if self.reference.is_some_and(|it| it.image == Image::Bitnami)
-            && let Some(Assigned { place, value }) = self.variables.get(name).cloned()
-            && let Some(command) = value.known()
-            && let scope = Scope::new(&mut self.variables, host, &place, expansion)
-            && let Some(value) = shell::output(command, &scope)
-        {
-            self.variables.remove(name);
-            self.variables.remove("KAFKA_NODE_ID");
-            let name = "KAFKA_CFG_NODE_ID".into();
-            self.variables.insert(name, Assigned { place, value });
+    fn setting(&self) -> Setting<'_> {
+        Setting {
+            reference: self.reference,
+            place: &self.command_place,
+            host: &self.host,
+            mounts: &self.mounts,
+            variables: &self.variables,
+            has_all_variables: self.gaps.is_empty(),
+            is_formatted: false,
         }
-        Ok(followed)
+    }
+
+    /// Follows the command, and leaves the variables as the node gets them.
+    fn follow(&mut self, files: &mut Files<'_>) -> Result<Launch, ConfigFinding> {
+        let mut launch = command::launch(&self.command, self.setting(), files)?;
+        if let Some(variables) = launch.variables.take() {
+            self.variables = variables;
+        }
+        if is_bitnami(self.reference)
+            && let Some(id) = command::node_id_of_bitnami(self.setting(), files)
+        {
+            self.variables.remove("KAFKA_NODE_ID_COMMAND");
+            self.variables.remove("KAFKA_NODE_ID");
+            self.variables.insert("KAFKA_CFG_NODE_ID".into(), id);
+        }
+        Ok(launch)
     }
 
     fn judge(
@@ -209,6 +254,8 @@ impl Instance {
             surroundings,
             cluster_id: keys.cluster_id,
             generates_cluster_id: keys.generates_cluster_id,
+            first_voters: None,
+            unformatted: None,
             mounts: self.mounts,
         })
     }
@@ -227,41 +274,35 @@ impl Instance {
 
     fn keys(
         &mut self,
-        followed: &Followed,
+        launch: &Launch,
+        preparation: &Preparation,
         dialect: Dialect,
         files: &mut Files<'_>,
     ) -> Result<Translation, ConfigFinding> {
         let image = self.reference.map(|reference| reference.image);
-        let unfollowed = followed.unfollowed.as_deref();
-        let replaced = match unfollowed {
-            Some(what) => deployment::command_not_followed(what),
-            None => problem::command_replaces_script(),
-        };
-        let replaced = ConfigFinding::new(&self.command_place, replaced);
-        let mut keys = match (&followed.start, image) {
+        self.gaps.extend(launch.gap.clone());
+        let mut keys = match (&launch.start, image) {
             (Start::Script, Some(Image::Bitnami)) if self.draft.is_some() => {
                 self.read_draft(files)?
             }
-            (Start::Script, Some(image)) => {
-                let note = unfollowed.map(deployment::command_before_script);
-                let note = note.map(|note| ConfigFinding::new(&self.command_place, note));
-                self.gaps.extend(note);
-                self.translate(image, dialect, files)?
-            }
-            (Start::Server { .. }, _) if unfollowed.is_some() => return Err(replaced),
-            (Start::Server { arguments, place }, _) => {
-                let (path, overrides) = arguments.split_first().ok_or_else(|| replaced.clone())?;
-                let mut keys = if followed.writes_variables {
+            (Start::Script, Some(image)) => self.translate(image, dialect, files)?,
+            (Start::Server(server), _) => {
+                let problem = deployment::command_not_followed(Words("an argument of the server"));
+                let gap = ConfigFinding::new(&server.place, problem);
+                let (path, overrides) =
+                    server.arguments.split_first().ok_or_else(|| gap.clone())?;
+                let mut keys = if preparation.writes_variables {
                     self.translate(Image::Apache, dialect, files)?
                 } else {
-                    self.read_as_it_is(&path.text, files)?
+                    let path = path_in(server, path).ok_or_else(|| gap.clone())?;
+                    self.read_as_it_is(&path, files)?
                 };
                 keys.script_faults.clear();
-                let overrides = self.overrides(overrides, place).ok_or(replaced)?;
-                keys.entries.extend(overrides);
+                keys.entries
+                    .extend(self.overrides(overrides, &server.place).ok_or(gap)?);
                 keys
             }
-            (Start::Nothing, Some(_)) => return Err(replaced),
+            (Start::Nothing { why, .. }, Some(_)) => return Err(why.clone()),
             (_, None) => {
                 return Err(ConfigFinding::new(
                     &self.place,
@@ -269,9 +310,13 @@ impl Instance {
                 ));
             }
         };
-        if unfollowed.is_some() || followed.formats {
+        if launch.gap.is_some() {
             keys.script_faults.clear();
             keys.generates_cluster_id = false;
+        }
+        if let Some(format) = &preparation.format {
+            keys.generates_cluster_id = false;
+            keys.cluster_id = format.cluster_id.clone().or(keys.cluster_id);
         }
         for (name, assigned) in &self.service_variables {
             let place = assigned.place.clone().of_key(name);
@@ -282,9 +327,6 @@ impl Instance {
                     *refused = ConfigFinding::new(&place, kubernetes::service_variable(name));
                 }
             }
-        }
-        if followed.names_cluster_id {
-            keys.cluster_id = None;
         }
         Ok(keys)
     }

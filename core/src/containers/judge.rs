@@ -77,7 +77,12 @@ impl Deployment {
             Ok(reviewed) => reviewed,
             Err(found) => return self.add_unread(&found.in_service(name.as_ref())),
         };
-        let (review, surroundings) = (reviewed.review, reviewed.surroundings);
+        let (mut review, surroundings) = (reviewed.review, reviewed.surroundings);
+        // Only a pod whose init container formats has first voters here.
+        let unformatted = reviewed
+            .unformatted
+            .filter(|_| candidate.first_voters.is_none());
+        review.findings.extend(unformatted);
         let dialect = review.dialect;
         let Some(mut node) = self.cluster.add_review(name, review, surroundings) else {
             self.has_unknown_nodes = true;
@@ -91,8 +96,8 @@ impl Deployment {
             placement: candidate.placement,
             cluster_id: reviewed.cluster_id,
             generates_cluster_id: reviewed.generates_cluster_id,
-            first_voters: candidate.first_voters,
             other_ports: candidate.other_ports,
+            first_voters: candidate.first_voters.or(reviewed.first_voters),
         });
     }
 

@@ -14,12 +14,29 @@ use crate::config::node::NodeConfig;
 use crate::containers::images::Variable;
 use crate::rules::configuration::Place;
 use crate::voters::reach::is_own_machine;
+use crate::voters::{ListenerName, Voter, parse_initial_controllers};
 
 /// The voters with which an init container formats a node of a dynamic quorum.
 #[derive(Clone)]
 pub(crate) struct FirstVoters {
     pub(crate) voters: BTreeMap<i32, Address>,
     pub(crate) place: Place,
+}
+
+impl FirstVoters {
+    /// Reads the value of `--initial-controllers`.
+    pub(super) fn parse(list: &str, place: &Place) -> Option<Self> {
+        let listener = ListenerName::parse("CONTROLLER").ok()?;
+        let voters = parse_initial_controllers(list, &listener).ok()?;
+        let address = |voter: &Voter| {
+            let (host, port) = (voter.endpoint.host.clone(), voter.endpoint.port);
+            (voter.node_id, Address { host, port })
+        };
+        Some(Self {
+            voters: voters.iter().map(address).collect(),
+            place: place.clone(),
+        })
+    }
 }
 
 /// A log directory on storage that another container may have too.

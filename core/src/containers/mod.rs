@@ -9,6 +9,7 @@
 //! start script or Kafka refuses. What cannot be resolved is a note.
 
 mod advertised;
+mod command;
 pub(crate) mod compose;
 mod file;
 pub(crate) mod files;
@@ -25,10 +26,13 @@ mod mounted;
 pub(crate) mod mounts;
 pub(crate) mod network;
 mod probes;
+mod preparation;
+mod programs;
 mod reach;
 pub(crate) mod reference;
 mod scalar;
 pub(crate) mod shell;
+mod skim;
 pub(crate) mod text;
 mod volumes;
 pub(crate) mod yaml;

@@ -1,7 +1,10 @@
-//! The keys of a `server.properties` that is mounted in a container.
+//! The keys of a `server.properties` that is mounted in a container, and the text of a script.
 
+use alloc::rc::Rc;
 use alloc::string::String;
 use alloc::vec::Vec;
+
+use zeroize::Zeroizing;
 
 use super::files::Files;
 use super::hosts::known_value;
@@ -25,6 +28,36 @@ pub(super) fn entries(
     }
     let mounted = mounts.text_of(path);
     mounted.map(|text| in_manifest(&text, files)).transpose()
+}
+
+/// Returns a mounted script, if it is among the files. One beside a compose file is taken to be
+/// executable.
+pub(super) fn script(
+    mounts: &Mounts,
+    path: &str,
+    named_in: &Place,
+    files: &mut Files<'_>,
+) -> Option<MountedText> {
+    let Some(path) = mounts.path_of(path) else {
+        return mounts.text_of(path);
+    };
+    let file = files.read(&path, named_in).ok()?;
+    // A shell takes a carriage return and a byte order mark for letters, which `file` has lost.
+    let bytes = Zeroizing::new(files.sources.file(&path).ok()?);
+    Some(MountedText {
+        text: Rc::new(Zeroizing::new(str::from_utf8(&bytes).ok()?.into())),
+        place: file.line(1),
+        first_line: Some(1),
+        is_executable: true,
+    })
+}
+
+/// Returns another line of the same file.
+pub(super) fn at(place: &Place, number: usize) -> Place {
+    let line = place
+        .in_file()
+        .map(|line| Place::line(line.path.clone(), number));
+    line.unwrap_or_else(|| place.clone())
 }
 
 pub(super) fn in_manifest(

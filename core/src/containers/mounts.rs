@@ -19,6 +19,8 @@ pub(crate) struct MountedText {
     pub(crate) place: Place,
     /// The line in which it begins, if its lines are those of the manifest.
     pub(crate) first_line: Option<usize>,
+    /// False if its mode certainly lets nobody run it.
+    pub(crate) is_executable: bool,
 }
 
 /// Where the files of a mount can be read.
@@ -91,6 +93,16 @@ impl Mounts {
             let is_below = below.is_empty() || below.starts_with('/');
             is_below.then(|| (mount, below.trim_start_matches('/').into()))
         })
+    }
+
+    /// Returns whether a mount gives the file at a path, or may do so.
+    pub(super) fn covers(&self, path: &str) -> bool {
+        path.starts_with('/') && self.find(path).is_some()
+    }
+
+    /// Returns whether a path is on a volume that outlasts the container.
+    pub(super) fn lasts(&self, path: &str) -> bool {
+        path.starts_with('/') && self.find(path).is_some_and(|(mount, _)| mount.lasts)
     }
 
     /// Returns the path beside the compose file of a file in the container.

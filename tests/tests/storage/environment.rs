@@ -154,5 +154,5 @@ fn checks_the_nodes_of_the_compose_example() {
     let repeated = example.replace("KAFKA_NODE_ID: \"3\"", "KAFKA_NODE_ID: \"2\"");
     assert_eq!(check(&repeated).exit, 3);
     let overridden = repeated.replace("--output", "--override node.id=9 --output");
-    check(&overridden).says(0, "its command starts is not among the files");
+    check(&overridden).says(0, "this kafka-storage, which has a further flag");
 }

@@ -130,9 +130,12 @@ fn names_what_it_does_not_follow() {
     for (edit, named) in [
         (
             "42s,export.*,/opt/ids.sh,",
-            "/opt/ids.sh before the start script",
+            "k.yaml:42: kafka-0, kafka-1, kafka-2: not checked: its command has a program",
         ),
-        ("43s,exec.*,start-my-kafka,", "has start-my-kafka"),
+        (
+            "43s,exec.*,start-my-kafka,",
+            "start script, and has a program",
+        ),
         (
             "37s,confluentinc/cp-,mine/,",
             "its image mine/kafka:8.0.0 is not known",

@@ -8,10 +8,11 @@ use super::mounts;
 use super::service::Service;
 use super::variables::Environment;
 use crate::config::surroundings::Runner;
+use crate::containers::command::Argument;
 use crate::containers::files::Files;
 use crate::containers::instance::{Instance, are_of_a_node};
 use crate::containers::reference::Reference;
-use crate::containers::shell::{Argument, Host};
+use crate::containers::shell::Host;
 use crate::containers::text::{Variables, has};
 use crate::mask::is_name_of_secret;
 use crate::problems::configuration::compose as problem;
@@ -98,13 +99,19 @@ impl Command {
 
 fn command(service: &Service, files: &Files<'_>) -> Result<Command, ConfigFinding> {
     let (mut arguments, mut place) = (Vec::new(), service.place.clone());
-    for part in ["entrypoint", "command"].map(|key| service.last(key)) {
-        let Some(part) = part else { continue };
+    for (key, is_entrypoint) in [("entrypoint", true), ("command", false)] {
+        let Some(part) = service.last(key) else {
+            continue;
+        };
         place = part.yaml.place.clone();
         for word in part.one_or_more() {
             let (value, first_line) = (word.text(files)?, word.yaml.first_line);
             if part.yaml.text().is_none() {
-                arguments.push(Argument { value, first_line });
+                arguments.push(Argument {
+                    value,
+                    first_line,
+                    is_entrypoint,
+                });
                 continue;
             }
             // Compose splits a text as a shell would, but takes `#` for a letter.
@@ -113,6 +120,7 @@ fn command(service: &Service, files: &Files<'_>) -> Result<Command, ConfigFindin
             arguments.extend(words.iter().map(|word| Argument {
                 value: value.part(&word.replace('\u{1}', "#")),
                 first_line: None,
+                is_entrypoint,
             }));
         }
     }

@@ -7,10 +7,11 @@ use super::names::is_headless;
 use super::objects::{Kind, Lookup};
 use super::variables::{Environment, InPod};
 use crate::config::surroundings::Runner;
+use crate::containers::command::Argument;
 use crate::containers::instance::{Instance, are_of_a_node};
 use crate::containers::mounts::{MountedText, Mounts};
+use crate::containers::programs::file_name;
 use crate::containers::reference::Reference;
-use crate::containers::shell::{Argument, file_name};
 use crate::containers::text::{Assigned, Text, Variables};
 use crate::containers::yaml::Yaml;
 use crate::rules::configuration::{ConfigFinding, Place};
@@ -50,6 +51,7 @@ impl<'a> Container<'a> {
                 arguments.push(Argument {
                     value: environment.expand(word, pod.expansion)?,
                     first_line: word.first_line,
+                    is_entrypoint: key == "command",
                 });
             }
         }

@@ -21,7 +21,7 @@ use crate::containers::images::Variable;
 use crate::containers::instance::Reviewed;
 use crate::containers::member::FirstVoters;
 use crate::containers::mounts::Mounts;
-use crate::containers::shell::file_name;
+use crate::containers::programs::file_name;
 use crate::containers::text::Text;
 use crate::containers::yaml::Yaml;
 use crate::format::{Quorum, Request};

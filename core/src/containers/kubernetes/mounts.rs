@@ -107,7 +107,8 @@ fn volume(name: &str, pod: InPod<'_>) -> Result<Option<Mount>, ConfigFinding> {
     let mut texts = BTreeMap::new();
     let mut is_known = sources.clone().next().is_some();
     for (kind, source) in sources.by_ref() {
-        is_known &= add_texts(kind, source, pod, &mut texts)?;
+        let modes = volume.get("projected").unwrap_or(source);
+        is_known &= add_texts(kind, source, may_execute(modes, source), pod, &mut texts)?;
     }
     if is_known {
         mount.source = Source::Texts(texts);
@@ -115,10 +116,19 @@ fn volume(name: &str, pod: InPod<'_>) -> Result<Option<Mount>, ConfigFinding> {
     Ok(Some(mount))
 }
 
+/// Returns whether a file of a volume may be executable. Without a mode, each has 0644.
+fn may_execute(volume: &Yaml, source: &Yaml) -> bool {
+    let mut items = source.items_at(&["items"]).iter();
+    let mode = volume.text_at(&["defaultMode"]);
+    !matches!(mode, None | Some("420" | "0644" | "0o644"))
+        || items.any(|item| item.get("mode").is_some())
+}
+
 /// Adds the files of a `ConfigMap` or a `Secret`, and returns whether it is among the manifests.
 fn add_texts(
     kind: Kind,
     source: &Yaml,
+    is_executable: bool,
     pod: InPod<'_>,
     into: &mut BTreeMap<String, MountedText>,
 ) -> Result<bool, ConfigFinding> {
@@ -151,6 +161,7 @@ fn add_texts(
             text,
             place,
             first_line,
+            is_executable,
         };
         into.insert(clean(path), mounted);
     }

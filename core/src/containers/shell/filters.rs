@@ -1,125 +1,115 @@
-//! The programs in a `$(…)` whose output can be known. They get one short line.
+//! What programs and `${NAME…}` make of one short line, such as a host name. Each function returns
+//! `None` for a form that is not followed.
 
 use alloc::string::{String, ToString as _};
-use alloc::vec::Vec;
-
-use super::arithmetic;
-use super::pattern::{Pattern, Syntax};
 
 /// The length of the longest host name.
-pub(super) const MOST_LINE: usize = 253;
+const MOST_LINE: usize = 253;
 
-/// Returns what a program prints without its last line break, if that is known. `input` is the line
-/// that the program before it has printed.
-pub(super) fn output(program: &str, arguments: &[&str], input: Option<&str>) -> Option<String> {
-    let Some(line) = input else {
-        return match (program, arguments) {
-            ("expr", _) => Some(arithmetic::evaluate(&arguments.join(" "), &|_| None)?.to_string()),
-            _ => None,
-        };
+pub(super) fn is_short_line(text: &str) -> bool {
+    text.len() <= MOST_LINE && text.bytes().all(|byte| byte.is_ascii_graphic())
+}
+
+/// The shell takes a number with a leading zero for an octal one, and other programs do not.
+pub(super) fn number(text: &str) -> Option<i64> {
+    let number: u32 = text.parse().ok()?;
+    (number.to_string() == text).then_some(number.into())
+}
+
+/// Evaluates sums and differences of products. `operand` gives the value of a number or a name.
+pub(super) fn sum(expression: &str, operand: &dyn Fn(&str) -> Option<i64>) -> Option<i64> {
+    let product = |term: &str| {
+        let mut factors = term.split('*').map(|text| operand(text.trim_matches(' ')));
+        factors.try_fold(1_i64, |product, factor| product.checked_mul(factor?))
     };
-    if line.len() > MOST_LINE || !line.is_ascii() || line.contains('\n') {
-        return None;
-    }
-    match (program, arguments) {
-        ("rev", []) => Some(line.chars().rev().collect()),
-        ("head" | "tail", ["-1" | "-n1"] | ["-n", "1"]) => Some(line.into()),
-        ("tr", ["-dc" | "-cd", "0-9" | "[:digit:]"]) => {
-            Some(line.chars().filter(char::is_ascii_digit).collect())
-        }
-        ("cut", _) => cut(arguments, line),
-        ("awk", [options @ .., script]) => awk(options, script, line),
-        ("sed", [script] | ["-e", script]) => sed(script, Syntax::Basic, line),
-        ("sed", ["-E" | "-r", script]) => sed(script, Syntax::Extended, line),
-        ("grep", ["-o", pattern]) => grep(pattern, Syntax::Basic, line),
-        ("grep", ["-oE" | "-Eo", pattern] | ["-o", "-E", pattern] | ["-E", "-o", pattern])
-        | ("egrep", ["-o", pattern]) => grep(pattern, Syntax::Extended, line),
-        _ => None,
-    }
-}
-
-/// Takes `-xVALUE` or `-x VALUE` from the beginning of the arguments.
-fn option<'a>(flag: &str, arguments: &mut &[&'a str]) -> Option<&'a str> {
-    let (first, rest) = arguments.split_first()?;
-    let joined = first.strip_prefix(flag)?;
-    let (value, rest) = if joined.is_empty() {
-        let (value, rest) = rest.split_first()?;
-        (*value, rest)
-    } else {
-        (joined, rest)
-    };
-    *arguments = rest;
-    Some(value)
-}
-
-fn field(line: &str, separator: &str, number: &str) -> Option<String> {
-    if separator.len() != 1 || separator == " " {
-        return None;
-    }
-    let index = number.parse::<usize>().ok()?.checked_sub(1)?;
-    Some(line.split(separator).nth(index).unwrap_or_default().into())
-}
-
-fn cut(mut arguments: &[&str], line: &str) -> Option<String> {
-    let early = option("-f", &mut arguments);
-    let separator = option("-d", &mut arguments)?;
-    let number = early.or_else(|| option("-f", &mut arguments))?;
-    if !arguments.is_empty() {
-        return None;
-    }
-    let field = field(line, separator, number)?;
-    // A line without the separator is printed whole.
-    Some(if line.contains(separator) {
-        field
-    } else {
-        line.into()
+    expression.split('+').try_fold(0_i64, |sum, difference| {
+        let mut terms = difference.split('-').map(product);
+        let first = sum.checked_add(terms.next()??)?;
+        terms.try_fold(first, |sum, term| sum.checked_sub(term?))
     })
 }
 
-fn awk(mut options: &[&str], script: &str, line: &str) -> Option<String> {
-    let separator = option("-F", &mut options)?;
-    let script: String = script.split_whitespace().collect();
-    let printed = script.strip_prefix("{print$")?.strip_suffix('}')?;
-    if !options.is_empty() {
-        return None;
-    }
-    let (number, added) = printed.split_once('+').unwrap_or((printed, ""));
-    let last = line.split(separator).count().to_string();
-    let field = field(line, separator, if number == "NF" { &last } else { number })?;
-    if added.is_empty() {
-        return Some(field);
-    }
-    let sum = field
-        .parse::<u32>()
-        .ok()?
-        .checked_add(added.parse().ok()?)?;
-    Some(sum.to_string())
+fn digits(line: &str) -> String {
+    line.chars().filter(char::is_ascii_digit).collect()
 }
 
-fn sed(script: &str, syntax: Syntax, line: &str) -> Option<String> {
-    let parts: Vec<&str> = script.split('/').collect();
-    let ["s", pattern, replacement, flags @ ("" | "g")] = *parts else {
-        return None;
+/// Applies what follows the name in `${…}`. A glob may have one `*`, at its outer end.
+pub(super) fn parameter(sign: &str, operand: &str, value: &str) -> Option<String> {
+    let starred = operand.strip_prefix('*').filter(|_| sign.starts_with('#'));
+    let starred = starred.or(operand.strip_suffix('*').filter(|_| sign.starts_with('%')));
+    let text = starred.unwrap_or(operand);
+    let is_plain = !text.is_empty() && !text.contains(['*', '?', '[', '\\']);
+    let kept = match (sign, starred.is_some()) {
+        ("//", _) if matches!(operand, "[!0-9]/" | "[^0-9]/") => return Some(digits(value)),
+        (":", _) if operand == " -1" => Some(value.get(value.len().checked_sub(1)?..)?),
+        (":", _) => Some(value.get(usize::try_from(number(operand)?).ok()?..)?),
+        _ if !is_plain => return None,
+        ("#" | "##", false) => value.strip_prefix(text),
+        ("%" | "%%", false) => value.strip_suffix(text),
+        ("#", true) => value.split_once(text).map(|(_, end)| end),
+        ("##", true) => value.rsplit_once(text).map(|(_, end)| end),
+        ("%", true) => value.rsplit_once(text).map(|(beginning, _)| beginning),
+        ("%%", true) => value.split_once(text).map(|(beginning, _)| beginning),
+        _ => return None,
     };
-    if replacement.replace("\\1", "").contains(['\\', '&']) || pattern.is_empty() {
-        return None;
-    }
-    let with = |group: &str| replacement.replace("\\1", group);
-    Pattern::parse(pattern, syntax)?.replace(line, flags == "g", &with)
+    Some(kept.unwrap_or(value).into())
 }
 
-/// Each match is a line of its own, so the output is only known for a single one.
-fn grep(pattern: &str, syntax: Syntax, line: &str) -> Option<String> {
-    let pattern = Pattern::parse(pattern, syntax)?;
-    let (mut matches, mut position) = (Vec::new(), 0);
-    while let Some(found) = pattern.find(line, position) {
-        position = found.whole.end.max(found.whole.start.saturating_add(1));
-        if !found.whole.is_empty() {
-            matches.push(line.get(found.whole)?);
+fn is_word(text: &str) -> bool {
+    let is_plain = |next: char| next.is_ascii_alphanumeric() || next == '-';
+    !text.is_empty() && text.chars().all(is_plain)
+}
+
+/// Returns the digits at the end of a line, if it has any.
+fn ordinal(line: &str) -> Option<&str> {
+    let digits = line.rsplit(|next: char| !next.is_ascii_digit()).next();
+    digits.filter(|digits| !digits.is_empty())
+}
+
+/// Returns what stands before the group in `-([0-9]+)$`, `.*-([0-9]+)$` or `^NAME-([0-9]+)$`.
+pub(super) fn before_ordinal(pattern: &str) -> Option<&str> {
+    let before = pattern.strip_suffix("([0-9]+)$")?;
+    if matches!(before, ".*-" | "^.*-") {
+        return Some("-");
+    }
+    let is_known = before.ends_with('-') && is_word(before.strip_prefix('^').unwrap_or(before));
+    (is_known || before.is_empty()).then_some(before)
+}
+
+/// Returns the group of such a pattern, if it matches.
+pub(super) fn matched_ordinal<'a>(before: &str, line: &'a str) -> Option<&'a str> {
+    let digits = ordinal(line)?;
+    let (name, whole) = (line.strip_suffix(digits)?, before.strip_prefix('^'));
+    (whole == Some(name) || (whole.is_none() && name.ends_with(before))).then_some(digits)
+}
+
+/// Returns what a program prints for a line, if it also succeeds.
+pub(super) fn output(words: &[&str], line: &str) -> Option<String> {
+    let field = |position: &str| {
+        let index = usize::try_from(number(position)?).ok()?.checked_sub(1)?;
+        line.split('-').nth(index).filter(|_| line.contains('-'))
+    };
+    let printed = match *words {
+        ["rev"] => return Some(line.chars().rev().collect()),
+        ["tr", "-dc" | "-cd", "0-9"] | ["sed", "s/[^0-9]//g"] => return Some(digits(line)),
+        ["grep", "-o", "[0-9]*$" | "[0-9]\\+$"] | ["grep", "-oE" | "-Eo", "[0-9]+$"] => {
+            ordinal(line)
         }
-    }
-    match *matches {
-        [only] if !pattern.is_exhausted() => Some(only.into()),
+        ["sed", "s/.*-//" | "s/^.*-//"] => line.rsplit('-').next(),
+        ["sed", script] => {
+            let text = script.strip_prefix("s/")?.strip_suffix("//")?;
+            return is_word(text).then(|| line.replacen(text, "", 1));
+        }
+        ["cut", "-d-", "-f", position] | ["cut", "-d", "-", "-f", position] => field(position),
+        ["cut", "-d-", option] | ["cut", "-d", "-", option] => field(option.strip_prefix("-f")?),
+        ["awk", "-F-", script] | ["awk", "-F", "-", script] => {
+            let inside = script.strip_prefix('{')?.strip_suffix('}')?;
+            match inside.trim_matches(' ').strip_prefix("print $")? {
+                "NF" => line.rsplit('-').next(),
+                position => field(position),
+            }
+        }
         _ => None,
-    }
+    };
+    printed.map(Into::into)
 }

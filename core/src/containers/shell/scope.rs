@@ -1,9 +1,28 @@
-//! The variables of a script that runs.
+//! The state of a container's command while it runs.
 
-use super::Stop;
-use crate::containers::limits::Expansion;
+use alloc::string::String;
+
+use super::outcome::{OWN_VARIABLE, Stop, Trace, UNSET};
+use super::syntax::{is_among, is_name};
+use crate::containers::files::Files;
+use crate::containers::images::traits::Sh;
+use crate::containers::mounts::Mounts;
+use crate::containers::reference::Reference;
 use crate::containers::text::{Assigned, Text, Variables};
 use crate::rules::configuration::Place;
+
+/// The variables that change what a shell does, or whose values a shell makes by itself.
+const OF_THE_SHELL: &str = "_ CDPATH DIRSTACK ENV EPOCHREALTIME EPOCHSECONDS EUID FUNCNAME GROUPS \
+    HISTCMD IFS LD_PRELOAD LINENO OPTIND PATH PIPESTATUS POSIXLY_CORRECT PPID PS4 PWD RANDOM SECONDS \
+    SHELLOPTS SHLVL SRANDOM UID";
+
+/// Parts of the names that an image, a shell or Kubernetes may set.
+const OF_OTHERS: &str = "_PORT _SERVICE_ ADVERTISED_LISTENERS BITNAMI CLASSPATH CLUSTER_ID COMPONENT \
+    HOME JAVA LANG LC_ OLDPWD OPTERR OS_ SHELL TERM TYPE VERSION ZOOKEEPER container";
+
+pub(super) fn is_of_the_shell(name: &str) -> bool {
+    name.starts_with("BASH") || is_among(name, OF_THE_SHELL)
+}
 
 /// The names of a container's machine.
 #[derive(Clone)]
@@ -13,87 +32,85 @@ pub(crate) struct Host {
     pub(crate) full_name: Text,
 }
 
-pub(crate) struct Scope<'a> {
-    /// The variables that a started program gets.
-    pub(super) exported: &'a mut Variables,
-    local: Variables,
-    /// `${BASH_REMATCH[1]}`, if it is known.
-    pub(super) matched_group: Option<Text>,
-    pub(super) host: &'a Host,
-    /// The line of the present command.
-    pub(super) place: Place,
-    expansion: &'a Expansion,
+/// What a command finds in its container.
+#[derive(Clone, Copy)]
+pub(crate) struct Setting<'a> {
+    pub(crate) reference: Option<Reference>,
+    /// The line of the command.
+    pub(crate) place: &'a Place,
+    pub(crate) host: &'a Host,
+    pub(crate) mounts: &'a Mounts,
+    pub(crate) variables: &'a Variables,
+    /// False if more variables may come from a place that was not read.
+    pub(crate) has_all_variables: bool,
+    /// True at a later start, when the log directories are formatted.
+    pub(crate) is_formatted: bool,
 }
 
-impl<'a> Scope<'a> {
-    pub(crate) fn new(
-        exported: &'a mut Variables,
-        host: &'a Host,
-        place: &Place,
-        expansion: &'a Expansion,
-    ) -> Self {
-        Self {
-            exported,
-            local: Variables::new(),
-            matched_group: None,
-            host,
-            place: place.clone(),
-            expansion,
-        }
-    }
+/// The state of one process.
+#[derive(Clone, Default)]
+pub(super) struct Scope {
+    pub(super) exported: Variables,
+    pub(super) local: Variables,
+    /// `${BASH_REMATCH[1]}`, if it is known.
+    pub(super) matched_group: Option<Text>,
+    /// The argument of `-c`, which tells why a part of it is not known.
+    pub(super) source: Text,
+    /// The line in which the script begins, if its lines are those of a file.
+    pub(super) first_line: Option<Place>,
+    pub(super) directory: Option<String>,
+    pub(super) sh: Option<Sh>,
+    pub(super) exits_on_error: bool,
+    pub(super) refuses_unset: bool,
+    pub(super) depth: usize,
+}
 
+pub(super) struct Run<'a, 'f> {
+    pub(super) setting: Setting<'a>,
+    pub(super) files: &'a mut Files<'f>,
+    pub(super) scope: Scope,
+    /// The line of the present command.
+    pub(super) place: Place,
+    pub(super) trace: Trace,
+}
+
+impl Run<'_, '_> {
     /// Counts work towards the limit of the check.
     pub(super) fn charge(&self, bytes: usize) -> Result<(), Stop> {
-        self.expansion.add(bytes, &self.place).map_err(Stop::Limit)
+        let added = self.files.expansion.add(bytes, &self.place);
+        added.map_err(Stop::Refused)
     }
 
     pub(super) fn get(&self, name: &str) -> Option<&Text> {
-        match self.local.get(name).or_else(|| self.exported.get(name)) {
-            Some(assigned) => Some(&assigned.value),
-            None => (name == "HOSTNAME").then_some(&self.host.name),
-        }
+        let assigned = self.scope.local.get(name).or(self.scope.exported.get(name));
+        let of_platform = (name == "HOSTNAME").then_some(&self.setting.host.name);
+        assigned.map(|assigned| &assigned.value).or(of_platform)
     }
 
-    /// A variable that the files do not set may be one of the image, or of the platform.
-    pub(super) fn value_of(&self, name: &str) -> Text {
-        let value = self.get(name).cloned();
-        value.unwrap_or_else(|| Text::lacking(name, true))
+    /// Returns whether a variable that the files do not set may be in the environment all the same.
+    pub(super) fn may_be_given(&self, name: &str) -> bool {
+        let is_of_others = OF_OTHERS.split(' ').any(|part| name.contains(part));
+        is_of_others || is_of_the_shell(name) || !self.setting.has_all_variables
     }
 
-    pub(super) fn set(&mut self, name: &str, value: Text) {
-        let place = self.place.clone();
-        let variables = if self.exported.contains_key(name) {
-            &mut *self.exported
-        } else {
-            &mut self.local
+    /// Applies `NAME=VALUE`, or exports a `NAME` that has a value.
+    pub(super) fn set(&mut self, word: &Text, exports: bool) -> Result<(), Stop> {
+        let (name, value) = match word.text.split_once('=') {
+            Some((name, value)) => (name, word.part(value)),
+            None => (&**word.text, self.get(&word.text).cloned().ok_or(UNSET)?),
         };
-        variables.insert(name.into(), Assigned { place, value });
-    }
-
-    pub(super) fn export(&mut self, name: &str) {
-        if let Some(assigned) = self.local.remove(name) {
-            self.exported.insert(name.into(), assigned);
+        if !is_name(name) || is_of_the_shell(name) {
+            return Err(OWN_VARIABLE);
         }
-    }
-
-    pub(super) fn unset(&mut self, name: &str) {
-        self.local.remove(name);
-        self.exported.remove(name);
-    }
-
-    /// Forgets the variables that differ from node to node, which is what a sourced file is there to set.
-    pub(super) fn forget_own_values(&mut self) {
-        const ENDS: [&str; 4] = ["_ID", "LISTENERS", "VOTERS", "ROLES"];
-        self.exported
-            .retain(|name, _| !ENDS.iter().any(|end| name.ends_with(end)));
-    }
-
-    /// Forgets the values of the variables that a text may assign. `$NAME` only reads one.
-    pub(super) fn forget_named_in(&mut self, text: &str) {
-        for name in text.split(|next: char| !super::is_of_name(next) && next != '$') {
-            if self.exported.contains_key(name) {
-                self.set(name, Text::unset("a script"));
-            }
+        let (scope, place) = (&mut self.scope, self.place.clone());
+        if exports || name == "HOSTNAME" || scope.exported.contains_key(name) {
+            scope.local.remove(name);
+            scope
+                .exported
+                .insert(name.into(), Assigned { place, value });
+        } else {
+            scope.local.insert(name.into(), Assigned { place, value });
         }
+        Ok(())
     }
 }

@@ -1,360 +1,148 @@
-//! Reads the commands of a script, and replaces what begins with `$` in their words.
+//! Replaces what begins with `$` in a word.
 
-use alloc::string::{String, ToString as _};
+use alloc::string::ToString as _;
 use alloc::vec::Vec;
-use core::mem;
 
-use zeroize::Zeroizing;
-
-use super::pattern::MOST_STEPS;
-use super::scope::Scope;
-use super::{Stop, arithmetic, file_name, filters, is_of_name, parameters};
-use crate::containers::limits::MOST_DEPTH;
+use super::filters::{self, is_short_line, number};
+use super::outcome::{EXPANSION, Stop, UNSET};
+use super::scope::Run;
+use super::syntax::{Part, Simple, Word};
+use crate::containers::images::traits::Sh;
 use crate::containers::text::Text;
 
-/// What ends a command.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Ending {
-    /// `;`, `&` or a new line.
-    Next,
-    And,
-    Or,
-    Pipe,
-    /// The `)` of a substitution.
-    Close,
-    Script,
-}
-
-pub(super) struct Word {
+/// An expanded word.
+#[derive(Default)]
+pub(super) struct Expanded {
     pub(super) value: Text,
-    /// The word as it is written, if that has quotes or expansions.
-    pub(super) written: Option<Zeroizing<String>>,
+    /// True if the shell may split it, or take it for a glob.
+    may_split: bool,
+    /// Whether its last `$(…)` has succeeded, if it has one.
+    pub(super) status: Option<bool>,
 }
 
-impl Word {
-    /// Returns whether it stands in the script as it is, so that a note may name it.
-    pub(super) const fn is_literal(&self) -> bool {
-        self.written.is_none()
-    }
-
-    pub(super) fn text(&self) -> &str {
-        &self.value.text
-    }
+pub(super) fn known(words: &[Text]) -> Option<Vec<&str>> {
+    words.iter().map(Text::known).collect()
 }
 
-pub(super) struct Command {
-    pub(super) words: Vec<Word>,
-    /// True if its output goes into a file.
-    pub(super) writes: bool,
-    pub(super) ending: Ending,
-}
+/// The characters at which a shell splits a value without quotes, or takes it for a glob.
+const SPECIAL: [char; 7] = [' ', '\t', '\n', '*', '?', '[', '\\'];
 
-/// The rest of a script.
-pub(super) struct Reader<'a> {
-    pub(super) rest: &'a str,
-    /// The last line of a here-document, which begins in the next line.
-    document_end: Option<String>,
-    depth: usize,
-}
+const OUTPUT: Stop = Stop::NotFollowed("the output of a program");
 
-/// The value of an expansion that is not followed.
-fn unknown() -> Text {
-    Text::unset("the output of a command")
-}
-
-impl<'a> Reader<'a> {
-    pub(super) const fn new(rest: &'a str) -> Self {
-        Self {
-            rest,
-            document_end: None,
-            depth: 0,
-        }
-    }
-
-    /// Returns a reader for a text inside this one.
-    fn inner<'b>(&self, rest: &'b str) -> Result<Reader<'b>, Stop> {
-        if self.depth >= MOST_DEPTH {
-            return Err(Stop::Syntax);
-        }
-        Ok(Reader {
-            depth: self.depth.saturating_add(1),
-            ..Reader::new(rest)
-        })
-    }
-
-    fn takes(&mut self, sign: &str) -> bool {
-        let after = self.rest.strip_prefix(sign);
-        self.rest = after.unwrap_or(self.rest);
-        after.is_some()
-    }
-
-    fn take_while(&mut self, is_taken: impl Fn(char) -> bool) -> &'a str {
-        let text = self.rest;
-        self.rest = text.trim_start_matches(is_taken);
-        text.strip_suffix(self.rest).unwrap_or_default()
-    }
-
-    fn take_until(&mut self, sign: char) -> Result<&'a str, Stop> {
-        let (before, after) = self.rest.split_once(sign).ok_or(Stop::Syntax)?;
-        self.rest = after;
-        Ok(before)
-    }
-
-    /// Takes the text up to the bracket that closes an open one.
-    fn take_enclosed(&mut self, open: char, close: char) -> Result<&'a str, Stop> {
-        let mut unclosed = 1_usize;
-        for (position, sign) in self.rest.char_indices() {
-            if sign == open {
-                unclosed = unclosed.saturating_add(1);
-            } else if sign == close && unclosed > 1 {
-                unclosed = unclosed.saturating_sub(1);
-            } else if sign == close {
-                let (inside, after) = self.rest.split_at_checked(position).ok_or(Stop::Syntax)?;
-                self.rest = after.strip_prefix(close).unwrap_or_default();
-                return Ok(inside);
+impl Run<'_, '_> {
+    /// Returns the words that a program gets. Splitting changes nothing for an `echo` that is only
+    /// shown, and `export` and `[[` do not split.
+    pub(super) fn arguments(&self, words: &[Word<'_>], is_shown: bool) -> Result<Vec<Text>, Stop> {
+        let program = words.first().map_or("", |first| first.written);
+        let mut arguments = Vec::new();
+        for word in words {
+            let expanded = self.expand(word)?;
+            let is_whole = program == "[[" || (program == "export" && word.is_assignment());
+            if expanded.may_split && !is_whole && !(is_shown && program == "echo") {
+                return Err(Stop::NotFollowed("a value without quotes"));
+            }
+            let has_quotes = word.parts.iter().any(|(_, is_quoted)| *is_quoted);
+            if is_whole || has_quotes || !expanded.value.text.is_empty() {
+                arguments.push(expanded.value);
             }
         }
-        Err(Stop::Syntax)
+        Ok(arguments)
     }
 
-    fn take_character(&mut self) -> Option<char> {
-        let mut characters = self.rest.chars();
-        let first = characters.next()?;
-        self.rest = characters.as_str();
-        Some(first)
-    }
-
-    fn skip_blanks(&mut self) {
-        while self.takes(" ") || self.takes("\t") || self.takes("\\\n") {}
-        if self.rest.starts_with('#') {
-            self.take_while(|next| next != '\n');
-        }
-    }
-
-    pub(super) fn command(&mut self, scope: &Scope<'_>) -> Result<Command, Stop> {
-        let (mut words, mut writes, mut is_in_test) = (Vec::<Word>::new(), false, false);
-        loop {
-            self.skip_blanks();
-            if is_in_test && self.takes("\n") {
-                continue;
-            }
-            if is_in_test && !self.rest.is_empty() {
-                // Between `[[` and `]]`, the signs of the shell are text.
-                let ends: &[char] = if self.rest.starts_with("]]") {
-                    &ENDS
-                } else {
-                    &BLANKS
-                };
-                words.push(self.word(ends, scope)?);
-            } else if let Some(ending) = self.ending() {
-                return Ok(Command {
-                    words,
-                    writes,
-                    ending,
-                });
-            } else if let Some(is_to_file) = self.redirection(scope)? {
-                writes |= is_to_file;
-            } else if self.rest.starts_with('(') {
-                return Err(Stop::Syntax);
-            } else {
-                words.push(self.word(&ENDS, scope)?);
-            }
-            match words.last().map(Word::text) {
-                Some("[[") => is_in_test = true,
-                Some("]]") => is_in_test = false,
-                _ => {}
-            }
-        }
-    }
-
-    fn ending(&mut self) -> Option<Ending> {
-        if self.takes("\n") {
-            if let Some(last) = mem::take(&mut self.document_end) {
-                while !self.rest.is_empty() && self.take_while(|next| next != '\n').trim() != last {
-                    self.takes("\n");
-                }
-            }
-            return Some(Ending::Next);
-        }
-        if self.rest.is_empty() {
-            return Some(Ending::Script);
-        }
-        if self.rest.starts_with("&>") {
-            return None;
-        }
-        let signs = [
-            ("&&", Ending::And),
-            ("||", Ending::Or),
-            ("|", Ending::Pipe),
-            (";", Ending::Next),
-            ("&", Ending::Next),
-            (")", Ending::Close),
-        ];
-        let mut signs = signs.into_iter();
-        signs.find_map(|(sign, ending)| self.takes(sign).then_some(ending))
-    }
-
-    /// Reads a redirection if one comes next, and returns whether it writes a file.
-    fn redirection(&mut self, scope: &Scope<'_>) -> Result<Option<bool>, Stop> {
-        let after = self.rest.strip_prefix(['&', '1', '2']).unwrap_or(self.rest);
-        if !after.starts_with(['<', '>']) {
-            return Ok(None);
-        }
-        self.rest = after;
-        let sign = self.take_while(|next| "<>&-".contains(next));
-        self.skip_blanks();
-        let target = self.word(&ENDS, scope)?;
-        if matches!(sign, "<<" | "<<-") {
-            self.document_end = Some(target.text().into());
-        }
-        let is_file = !sign.contains('&') && !target.text().starts_with("/dev/");
-        Ok(Some(sign.starts_with('>') && is_file))
-    }
-
-    /// Reads a word, up to one of the `ends` that is not quoted.
-    fn word(&mut self, ends: &[char], scope: &Scope<'_>) -> Result<Word, Stop> {
-        let (mut value, mut is_literal, mut is_quoted) = (Text::default(), true, false);
-        let from_start = self.rest;
-        while is_quoted || !self.rest.starts_with(ends) {
-            let Some(next) = self.take_character() else {
-                break;
+    pub(super) fn expand(&self, word: &Word<'_>) -> Result<Expanded, Stop> {
+        let mut result = Expanded::default();
+        for (part, is_quoted) in &word.parts {
+            let value = match part {
+                Part::Literal(text) => self.scope.source.part(text),
+                Part::Variable(name, sign, operand) => self.variable(name, sign, operand)?,
+                Part::Output(pipeline) => match self.output(pipeline) {
+                    // Such an error ends only the shell of the substitution.
+                    Err(Stop::Malformed) => return Err(EXPANSION),
+                    output => {
+                        let output = output?;
+                        result.status = output.status;
+                        output.value
+                    }
+                },
+                Part::Sum(expression) => self.sum(&self.inner(expression)?).ok_or(EXPANSION)?,
             };
-            is_literal &= !"\"'\\$`".contains(next);
-            match next {
-                '"' => is_quoted = !is_quoted,
-                '\'' if !is_quoted => value.text.push_str(self.take_until('\'')?),
-                '\\' if self.takes("\n") => {}
-                '\\' if !is_quoted || self.rest.starts_with(['$', '`', '"', '\\']) => {
-                    value.text.extend(self.take_character());
-                }
-                '`' => {
-                    let commands = self.take_until('`')?;
-                    value.append(self.inner(commands)?.output(scope)?);
-                }
-                '$' => {
-                    let expanded = self.expansion(is_quoted, scope)?;
-                    scope.charge(expanded.text.len())?;
-                    value.append(expanded);
-                }
-                other => value.text.push(other),
-            }
+            self.charge(value.text.len())?;
+            let is_open = !is_quoted && !matches!(part, Part::Literal(_));
+            result.may_split |= is_open && value.text.contains(SPECIAL);
+            result.value.append(value);
         }
-        if is_quoted {
-            return Err(Stop::Syntax);
-        }
-        if is_literal {
-            return Ok(Word {
-                value,
-                written: None,
-            });
-        }
-        let written = from_start.strip_suffix(self.rest).unwrap_or_default();
-        scope.charge(written.len())?;
-        let written = Some(Zeroizing::new(written.into()));
-        Ok(Word { value, written })
+        Ok(result)
     }
 
-    /// Reads what follows a `$`.
-    fn expansion(&mut self, is_quoted: bool, scope: &Scope<'_>) -> Result<Text, Stop> {
-        if self.takes("((") {
-            let inside = self.take_enclosed('(', ')')?;
-            if !self.takes(")") {
-                return Err(Stop::Syntax);
-            }
-            let expression = self.inner(inside)?.word(&[], scope)?;
-            let variable = |name: &str| Some(scope.get(name)?.known()?.into());
-            let value = arithmetic::evaluate(expression.text(), &variable);
-            return Ok(value.map_or_else(unknown, |value| Text::of(value.to_string())));
-        }
-        if self.takes("(") {
-            let mut inner = self.inner(self.rest)?;
-            let output = inner.output(scope)?;
-            self.rest = inner.rest;
-            return Ok(output);
-        }
-        if self.takes("{") {
-            let inside = self.take_enclosed('{', '}')?;
-            return self.inner(inside)?.parameter(scope);
-        }
-        let name = self.take_while(is_of_name);
-        if !name.is_empty() {
-            return Ok(scope.value_of(name));
-        }
-        let is_special = self.rest.starts_with(['@', '*', '#', '?', '$', '!', '-'])
-            || (!is_quoted && self.rest.starts_with(['\'', '"']));
-        Ok(if is_special { unknown() } else { Text::of("$") })
+    /// Expands a word inside an expansion, where the shells differ about the status.
+    fn inner(&self, word: &Word<'_>) -> Result<Text, Stop> {
+        let Expanded { value, status, .. } = self.expand(word)?;
+        status.unwrap_or(true).then_some(value).ok_or(EXPANSION)
     }
 
-    /// Reads what stands between `${` and `}`.
-    fn parameter(&mut self, scope: &Scope<'_>) -> Result<Text, Stop> {
-        let name = self.take_while(is_of_name);
-        if name == "BASH_REMATCH" && self.rest == "[1]" {
-            return Ok(scope.matched_group.clone().unwrap_or_else(unknown));
-        }
-        let value = scope.value_of(name);
-        if self.rest.is_empty() || self.takes(":?") || self.takes("?") {
-            return Ok(value);
-        }
-        let takes_default = if self.takes(":-") {
-            Some(value.text.is_empty())
-        } else if self.takes("-") {
-            Some(scope.get(name).is_none())
-        } else {
-            None
-        };
-        let operand = self.word(&[], scope)?.value;
-        scope.charge(MOST_STEPS / 16)?;
-        Ok(match (takes_default, value.known().zip(operand.known())) {
-            (Some(true), _) => operand,
-            (Some(false), _) => value,
-            (None, Some((value, operation))) => {
-                parameters::apply(operation, value).map_or_else(unknown, Text::of)
-            }
-            (None, None) => unknown(),
-        })
+    fn sum(&self, expression: &Text) -> Option<Text> {
+        let operand = |text: &str| number(text).or_else(|| number(self.get(text)?.known()?));
+        Some(expression.part(&filters::sum(&expression.text, &operand)?.to_string()))
     }
 
-    /// Reads the commands of a substitution, and returns what they print.
-    pub(super) fn output(&mut self, scope: &Scope<'_>) -> Result<Text, Stop> {
-        let (mut printed, mut is_one_pipeline) = (None, true);
-        loop {
-            let command = self.command(scope)?;
-            scope.charge(MOST_STEPS / 16)?;
-            printed = Some(printed_by(&command.words, printed.as_ref(), scope));
-            match command.ending {
-                Ending::Close | Ending::Script if is_one_pipeline => {
-                    return Ok(printed.unwrap_or_default());
+    fn variable(&self, name: &str, sign: &str, operand: &Word<'_>) -> Result<Text, Stop> {
+        let is_filled = |value: &Text| !value.text.is_empty() && !value.lacks_input();
+        match (sign, self.get(name), self.scope.sh) {
+            ("[1]", _, Some(Sh::Ash | Sh::Dash)) => Err(Stop::Malformed),
+            (":" | "//", _, Some(Sh::Dash)) if !operand.written.starts_with(['=', '+']) => {
+                Err(Stop::Malformed)
+            }
+            (":" | "//", _, None) => Err(EXPANSION),
+            ("[1]", ..) if name == "BASH_REMATCH" && operand.written.is_empty() => {
+                self.scope.matched_group.clone().ok_or(EXPANSION)
+            }
+            ("" | "-", Some(value), _) => Ok(value.clone()),
+            (":-" | ":?", Some(value), _) if is_filled(value) => Ok(value.clone()),
+            (":-", Some(value), _) if value.text.is_empty() => self.inner(operand),
+            (":-" | "-", None, _) if !self.may_be_given(name) => self.inner(operand),
+            // A pipeline may replace the name before the file is applied.
+            ("", None, _) if !self.scope.refuses_unset => Ok(Text::lacking(name, true)),
+            (_, None, _) => Err(UNSET),
+            (_, Some(value), _) => {
+                let operand = self.inner(operand)?;
+                let line = value.known().filter(|line| is_short_line(line));
+                let (line, operand) = line.zip(operand.known()).ok_or(EXPANSION)?;
+                Ok(value.part(&filters::parameter(sign, operand, line).ok_or(EXPANSION)?))
+            }
+        }
+    }
+
+    /// Returns what a pipeline prints.
+    fn output(&self, pipeline: &[Simple<'_>]) -> Result<Expanded, Stop> {
+        let (mut result, host) = (Expanded::default(), self.setting.host);
+        for command in pipeline {
+            let words = self.arguments(&command.words, false)?;
+            let texts = known(&words).filter(|_| !command.diverts_output);
+            let (texts, input) = (texts.ok_or(OUTPUT)?, &result.value);
+            let has_input = result.status.replace(true).is_some();
+            result.value = match (&*texts, &*words) {
+                _ if has_input => {
+                    let line = input.known().filter(|line| is_short_line(line));
+                    input.part(&filters::output(&texts, line.ok_or(OUTPUT)?).ok_or(OUTPUT)?)
                 }
-                Ending::Close | Ending::Script => return Ok(unknown()),
-                Ending::Pipe => {}
-                Ending::Next | Ending::And | Ending::Or => is_one_pipeline = false,
-            }
+                (["hostname"] | ["cat", "/etc/hostname"], _) => host.name.clone(),
+                (["hostname", "-s"], _) if !host.name.text.contains('.') => host.name.clone(),
+                (["hostname", "-f"], _) => host.full_name.clone(),
+                (["hostname", "-i"], _) => Text::of_platform("the container's address"),
+                (["echo", _], [_, word]) if is_plain_for_echo(&word.text) => word.clone(),
+                (["expr", left, "+", right], [_, word, ..]) if pipeline.len() == 1 => {
+                    let (left, right) = number(left).zip(number(right)).ok_or(OUTPUT)?;
+                    // `expr` fails if its result is 0.
+                    result.status = Some(left != 0 || right != 0);
+                    word.part(&left.saturating_add(right).to_string())
+                }
+                _ => return Err(OUTPUT),
+            };
         }
+        Ok(result)
     }
 }
 
-const BLANKS: [char; 3] = [' ', '\t', '\n'];
-const ENDS: [char; 10] = [' ', '\t', '\n', ';', '&', '|', '(', ')', '<', '>'];
-
-fn printed_by(words: &[Word], input: Option<&Text>, scope: &Scope<'_>) -> Text {
-    let texts: Vec<&str> = words.iter().map(Word::text).collect();
-    let Some((program, arguments)) = texts.split_first() else {
-        return unknown();
-    };
-    match (file_name(program), arguments, words) {
-        ("hostname", [] | ["-s"], _) | ("cat", ["/etc/hostname"], _) | ("uname", ["-n"], _) => {
-            scope.host.name.clone()
-        }
-        ("hostname", ["-f" | "--fqdn"], _) => scope.host.full_name.clone(),
-        ("hostname", ["-i" | "-I"], _) => Text::of_platform("the container's address"),
-        ("echo", [text], [_, word]) if !text.starts_with('-') => word.value.clone(),
-        (program, ..) => {
-            let mut all = words.iter().map(|word| &word.value).chain(input);
-            if all.any(|text| text.known().is_none()) {
-                return unknown();
-            }
-            let input = input.map(|input| input.text.as_str());
-            filters::output(program, arguments, input).map_or_else(unknown, Text::of)
-        }
-    }
+fn is_plain_for_echo(text: &str) -> bool {
+    !text.starts_with('-') && !text.contains(['\\', '\n'])
 }

@@ -19,10 +19,10 @@ rows! {
     too_large() => NotChecked, "not checked: the file is longer than 1 MiB.";
 
     // A node that is not checked
-    command_not_followed(what: &str) => NotChecked,
+    command_not_followed(what: Words) => NotChecked,
         "not checked: its command replaces the start script, and has {what}, which is not followed.";
-    command_before_script(what: &str) => NotChecked,
-        "not checked: its command has {what} before the start script, which may set more keys.";
+    command_before_script(what: Words) => NotChecked,
+        "not checked: its command has {what}, which is not followed and may set more keys.";
     file_not_given() => NotChecked,
         "not checked: the server.properties that its command starts is not among the files.";
     file_prepared() => NotChecked,
@@ -34,6 +34,37 @@ rows! {
 
     replicas_not_known() => NotChecked,
         "not checked: the further nodes, since the number of replicas is not known. Give a number.";
+    // The command of a container
+    image_lacks(program: &str) => CommandFails,
+        "its command runs {program}, which this image lacks. Give the path that the image has, or \
+         take another image.";
+    not_executable(script: &str) => CommandFails,
+        "its command runs {script}, which is mounted with mode 0644. Give its volume defaultMode: \
+         0755, or put bash before the path.";
+    bash_refuses() => CommandFails,
+        "bash ends with a syntax error in the command that begins here. Close each quote, if and \
+         brace, and put a command on both sides of each &&.";
+    sh_refuses() => CommandFails,
+        "sh ends with a syntax error in the command that begins here. It is not bash in this image: \
+         run bash if the script needs that, and close each quote, if and brace.";
+    command_ends() => CommandFails,
+        "its command ends here, before it starts the node. Correct the exit, exec or && in this \
+         line, or the command that fails under set -e.";
+    formats_only_once() => AlreadyFormatted,
+        "at the second start, this format refuses the formatted volume, and the command ends before \
+         the node. Add --ignore-formatted.";
+    format_without_voters() => FormatMismatch,
+        "the controller has no controller.quorum.voters, and this format names no first voters. Give \
+         --standalone or --initial-controllers.";
+    format_not_judged(what: Words) => NotChecked, "not checked: this kafka-storage, which has {what}.";
+    nothing_formats() => NotChecked,
+        "not checked: what formats the log directories, since kafka-server-start does not.";
+    tests_other_directory() => NotChecked,
+        "not checked: a later start, since its command looks for meta.properties outside the log \
+         directories.";
+    creates_in_log_directory() => NotChecked,
+        "not checked: the folder that its command creates in a log directory, on which a broker may \
+         stop.";
 
     // Hosts
     host_not_given(key: &str, host: &str) => NotChecked,

@@ -288,6 +288,12 @@ pub(super) const KAFKA_STORAGE: Section = Section {
             help: "Set or remove the variable that the message names.",
         },
         Row {
+            codes: &[Code::CommandFails],
+            meaning: "The command of a container ends before it starts its node.",
+            help: "Correct the line that the message names. In Apache's and Bitnami's images, `sh` is \
+                   not bash.",
+        },
+        Row {
             codes: &[Code::RefusalWaived],
             meaning: "A check has failed, but the command [continues](KAFKA.md#at-every-start), \
                       since Kafka's tool may accept this.",

@@ -1,0 +1,256 @@
+//! What the command of a container comes to: a node, a client, a fault or a gap.
+
+use alloc::collections::BTreeSet;
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use super::files::Files;
+use super::limits::MOST_DEPTH;
+use super::mounted;
+use super::programs::{BITNAMIS_ENTRYPOINT, is_bitnami};
+use super::shell::{self, Call, Followed, Setting, Stop, Trace};
+use super::skim::Skimmed;
+use super::text::{Assigned, Text, Variables};
+use crate::problems::configuration::{Words, compose, deployment as problem};
+use crate::rules::configuration::ConfigFinding;
+
+/// A word of the command of a container.
+#[derive(Clone)]
+pub(crate) struct Argument {
+    pub(crate) value: Text,
+    /// The first line of a word whose lines are those of the file.
+    pub(crate) first_line: Option<usize>,
+    /// True if it replaces the entrypoint of the image.
+    pub(crate) is_entrypoint: bool,
+}
+
+/// How a container starts its node.
+pub(super) enum Start {
+    /// With the start script of its image.
+    Script,
+    /// With `kafka-server-start`.
+    Server(Call),
+    /// Not at all, or not in a way that is followed. The finding is for a container with a node.
+    Nothing { why: ConfigFinding, is_client: bool },
+}
+
+/// What a command does.
+pub(super) struct Launch {
+    pub(super) start: Start,
+    /// The variables that the node gets, if the command changes them.
+    pub(super) variables: Option<Variables>,
+    /// The gap before the start script.
+    pub(super) gap: Option<ConfigFinding>,
+    pub(super) trace: Trace,
+    /// True if it ends before the node once its log directories are formatted.
+    pub(super) starts_only_once: bool,
+}
+
+impl Launch {
+    fn of(start: Start) -> Self {
+        Self {
+            start,
+            variables: None,
+            gap: None,
+            trace: Trace::default(),
+            starts_only_once: false,
+        }
+    }
+}
+
+/// Follows a command at the first start of its container, and at a later one. Fails for a program
+/// that the image lacks, and at a limit.
+pub(super) fn launch(
+    command: &[Argument],
+    setting: Setting<'_>,
+    files: &mut Files<'_>,
+) -> Result<Launch, ConfigFinding> {
+    if command.is_empty() {
+        return Ok(Launch::of(Start::Script));
+    }
+    let mut first = follow(command, setting, files);
+    // What an error has left out is not known.
+    if let (Stop::Script(_) | Stop::Server(_), Some(failure)) = (&first.stop, &first.trace.failure)
+    {
+        first.place = failure.place().clone();
+        first.stop = Stop::NotFollowed("a script that fails");
+    }
+    let mut starts_only_once = false;
+    let depends_on_disk =
+        !first.trace.storage_calls.is_empty() || !first.trace.tested_directories.is_empty();
+    if depends_on_disk && let Some(texts) = started_with(&first.stop) {
+        let later = follow(
+            command,
+            Setting {
+                is_formatted: true,
+                ..setting
+            },
+            files,
+        );
+        let formats = !first.trace.storage_calls.is_empty();
+        starts_only_once = formats && matches!(later.stop, Stop::Exited(_));
+        if !starts_only_once && started_with(&later.stop) != Some(texts) {
+            first.place = later.place;
+            first.stop = Stop::NotFollowed("another course at a later start");
+        }
+    }
+    let (start, variables) = match first.stop {
+        Stop::Script(variables) => (Start::Script, variables),
+        Stop::Server(ref call) => (Start::Server(call.clone()), call.variables.clone()),
+        Stop::Refused(finding) => return Err(finding),
+        _ => return Ok(without_start(command, &first, setting, files)),
+    };
+    Ok(Launch {
+        start,
+        variables: Some(variables),
+        gap: None,
+        trace: first.trace,
+        starts_only_once,
+    })
+}
+
+fn follow(command: &[Argument], setting: Setting<'_>, files: &mut Files<'_>) -> Followed {
+    let keeps_entrypoint = !command.iter().any(|word| word.is_entrypoint);
+    let entrypoint =
+        (keeps_entrypoint && is_bitnami(setting.reference)).then(|| Text::of(BITNAMIS_ENTRYPOINT));
+    let words = command.iter().map(|word| word.value.clone());
+    let words: Vec<Text> = entrypoint.into_iter().chain(words).collect();
+    let first_line = command.last().and_then(|word| word.first_line);
+    shell::follow(
+        &words,
+        first_line.map(|line| mounted::at(setting.place, line)),
+        setting,
+        files,
+    )
+}
+
+/// Returns the arguments and the variables of a started node, for a comparison.
+fn started_with(stop: &Stop) -> Option<Vec<&str>> {
+    let (arguments, variables) = match stop {
+        Stop::Script(variables) => (&[][..], variables),
+        Stop::Server(call) => (&*call.arguments, &call.variables),
+        _ => return None,
+    };
+    let pairs = variables
+        .iter()
+        .flat_map(|(name, assigned)| [name.as_str(), &assigned.value.text]);
+    Some(
+        arguments
+            .iter()
+            .map(|word| word.text.as_str())
+            .chain(pairs)
+            .collect(),
+    )
+}
+
+/// Decides by its words about a command that was not followed up to a node.
+fn without_start(
+    command: &[Argument],
+    followed: &Followed,
+    setting: Setting<'_>,
+    files: &mut Files<'_>,
+) -> Launch {
+    let mut skimmed = Skimmed::default();
+    command
+        .iter()
+        .for_each(|word| skimmed.add(&word.value.text));
+    followed
+        .trace
+        .scripts
+        .iter()
+        .for_each(|script| skimmed.add(&script.text));
+    let has_all_scripts = add_scripts(&mut skimmed, setting, files);
+    let found = |problem| ConfigFinding::new(&followed.place, problem);
+    let Stop::NotFollowed(what) = followed.stop else {
+        let is_client = !skimmed.names_a_start();
+        let why = match &followed.trace.failure {
+            Some(failure) => failure.clone(),
+            None if is_client => {
+                ConfigFinding::new(setting.place, compose::command_replaces_script())
+            }
+            None => {
+                let place = followed.trace.last_place.as_ref().unwrap_or(setting.place);
+                ConfigFinding::new(place, problem::command_ends())
+            }
+        };
+        return Launch::of(Start::Nothing { why, is_client });
+    };
+    if !skimmed.names_start_script() {
+        let is_client =
+            !skimmed.names_a_start() && has_all_scripts && skimmed.names_a_client_or_waits();
+        let why = found(problem::command_not_followed(Words(what)));
+        return Launch::of(Start::Nothing { why, is_client });
+    }
+    Launch {
+        variables: Some(unchanged_variables(setting.variables, &skimmed)),
+        gap: Some(found(problem::command_before_script(Words(what)))),
+        ..Launch::of(Start::Script)
+    }
+}
+
+/// Adds the words of the mounted scripts that a command names, and returns whether that were all.
+fn add_scripts(skimmed: &mut Skimmed, setting: Setting<'_>, files: &mut Files<'_>) -> bool {
+    let (mut seen, mut has_all) = (BTreeSet::<String>::new(), true);
+    while seen.len() < MOST_DEPTH {
+        let Some(path) = skimmed
+            .scripts()
+            .find(|path| !seen.contains(*path))
+            .map(String::from)
+        else {
+            return has_all;
+        };
+        match mounted::script(setting.mounts, &path, setting.place, files) {
+            Some(script)
+                if files
+                    .expansion
+                    .add(script.text.len(), setting.place)
+                    .is_ok() =>
+            {
+                skimmed.add(&script.text)
+            }
+            _ => has_all = false,
+        }
+        seen.insert(path);
+    }
+    false
+}
+
+/// Forgets the values that a command may change, so that they give no false fault.
+fn unchanged_variables(variables: &Variables, skimmed: &Skimmed) -> Variables {
+    // A sourced file is there to set what differs from node to node.
+    const OWN: [&str; 4] = ["_ID", "LISTENERS", "VOTERS", "ROLES"];
+    let mut variables = variables.clone();
+    if skimmed.may_source() {
+        variables.retain(|name, _| !OWN.iter().any(|end| name.ends_with(end)));
+    }
+    for (name, assigned) in &mut variables {
+        if skimmed.names.contains(name) {
+            assigned.value = Text::unset("a script");
+        }
+    }
+    variables
+}
+
+/// Returns what the command in `KAFKA_NODE_ID_COMMAND` prints, which Bitnami's script runs in bash.
+pub(super) fn node_id_of_bitnami(setting: Setting<'_>, files: &mut Files<'_>) -> Option<Assigned> {
+    let Assigned { place, value } = setting.variables.get("KAFKA_NODE_ID_COMMAND")?;
+    let script = format!(
+        "ID=$({}) && kafka-server-start \"$ID\"",
+        value.known()?.trim_end()
+    );
+    let words = ["bash", "-c", &script].map(Text::of);
+    let setting = Setting {
+        reference: None,
+        place,
+        ..setting
+    };
+    let Stop::Server(call) = shell::follow(&words, None, setting, files).stop else {
+        return None;
+    };
+    let value = call.arguments.into_iter().next()?;
+    Some(Assigned {
+        place: place.clone(),
+        value,
+    })
+}

@@ -1,0 +1,265 @@
+//! What a command does to the log directories before its node starts, against the keys of that node.
+
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use zeroize::Zeroizing;
+
+use super::command::{Launch, Start};
+use super::files::resolve;
+use super::images::Variable;
+use super::member::FirstVoters;
+use super::mounts::Mounts;
+use super::programs::is_below;
+use super::shell::Call;
+use super::text::{Text, Variables};
+use crate::config::node::NodeConfig;
+use crate::problems::Problem;
+use crate::problems::configuration::{Words, deployment as problem};
+use crate::rules::configuration::{ConfigFinding, Place};
+
+/// The flags of this program whose values no rule needs.
+const NOT_NEEDED: [&str; 3] = ["--found-until", "--replaced-nodes", "--add-scram-file"];
+
+/// The flag of a format about the first voters.
+enum Quorum {
+    Standalone,
+    Listed(FirstVoters),
+    Joins,
+}
+
+/// A run of `kafka-storage format`.
+pub(super) struct Format {
+    place: Place,
+    /// The id, unless it comes from the variables.
+    pub(super) cluster_id: Option<Variable>,
+    quorum: Option<Quorum>,
+}
+
+/// What the runs of `kafka-storage` in a command do.
+#[derive(Default)]
+pub(super) struct Preparation {
+    pub(super) format: Option<Format>,
+    /// True if `kafka-storage properties` writes the variables into the file of the node.
+    pub(super) writes_variables: bool,
+}
+
+/// Returns the path that a tool reads.
+pub(super) fn path_in(call: &Call, path: &Text) -> Option<String> {
+    let directory = call.directory.as_deref().unwrap_or(".");
+    Some(resolve(directory, path.known()?))
+}
+
+/// The flags of a tool that have not been taken yet.
+struct Flags(Vec<Text>);
+
+impl Flags {
+    fn of(arguments: &[Text]) -> Self {
+        let parts = |word: &Text| match word.text.split_once('=') {
+            Some((flag, value)) if flag.starts_with("--") => {
+                Vec::from([word.part(flag), word.part(value)])
+            }
+            _ => Vec::from([word.clone()]),
+        };
+        Self(arguments.iter().flat_map(parts).collect())
+    }
+
+    fn position(&self, names: &[&str]) -> Option<usize> {
+        self.0
+            .iter()
+            .position(|word| names.contains(&word.text.as_str()))
+    }
+
+    fn switch(&mut self, names: &[&str]) -> bool {
+        self.position(names).map(|at| self.0.remove(at)).is_some()
+    }
+
+    fn value(&mut self, names: &[&str]) -> Option<Text> {
+        let at = self.position(names)?;
+        self.0.get(at.checked_add(1)?)?;
+        self.0.remove(at);
+        Some(self.0.remove(at))
+    }
+}
+
+/// Returns the variables that become keys.
+fn of_kafka(variables: &Variables) -> impl Iterator<Item = [&str; 2]> {
+    let all = variables
+        .iter()
+        .map(|(name, assigned)| [name.as_str(), &assigned.value.text]);
+    all.filter(|[name, _]| name.starts_with("KAFKA_") || *name == "CLUSTER_ID")
+}
+
+impl Preparation {
+    /// Fails with a gap for a run that is not judged. `variables` are those of the node.
+    pub(super) fn of(launch: &Launch, variables: &Variables) -> Result<Self, ConfigFinding> {
+        let file = match &launch.start {
+            Start::Server(server) => server
+                .arguments
+                .first()
+                .and_then(|path| path_in(server, path)),
+            _ => None,
+        };
+        let (mut preparation, mut of_environment) = (Self::default(), None);
+        for call in &launch.trace.storage_calls {
+            let gap =
+                |what| ConfigFinding::new(&call.place, problem::format_not_judged(Words(what)));
+            let (command, arguments) = call
+                .arguments
+                .split_first()
+                .ok_or_else(|| gap("no command"))?;
+            let mut flags = Flags::of(arguments);
+            let reads_variables = flags.switch(&["--from-environment"]);
+            if reads_variables && !of_kafka(&call.variables).eq(of_kafka(variables)) {
+                return Err(gap("other variables than the node"));
+            }
+            let path = flags.value(if reads_variables {
+                &["--output"]
+            } else {
+                &["--config", "-c"]
+            });
+            let is_of_node =
+                file.is_some() && path.as_ref().and_then(|path| path_in(call, path)) == file;
+            match command.text.as_str() {
+                "properties" if reads_variables && is_of_node => {
+                    preparation.writes_variables = true
+                }
+                "format"
+                    if preparation.format.is_none()
+                        && (if reads_variables {
+                            path.is_none()
+                        } else {
+                            is_of_node
+                        }) =>
+                {
+                    let format = Format::of(&mut flags, &call.place, reads_variables);
+                    preparation.format = Some(format.map_err(gap)?);
+                    of_environment = reads_variables.then(|| gap("other keys than the node"));
+                }
+                _ => return Err(gap("another command or file than the node needs")),
+            }
+            if !flags.0.is_empty() {
+                return Err(gap("a further flag"));
+            }
+        }
+        match of_environment {
+            Some(gap) if file.is_some() && !preparation.writes_variables => Err(gap),
+            _ => Ok(preparation),
+        }
+    }
+
+    pub(super) fn first_voters(&self) -> Option<FirstVoters> {
+        match &self.format.as_ref()?.quorum {
+            Some(Quorum::Listed(voters)) => Some(voters.clone()),
+            _ => None,
+        }
+    }
+
+    /// Compares the command with the node. `place` is the line of the command.
+    pub(super) fn judge(
+        &self,
+        launch: &Launch,
+        config: &NodeConfig,
+        mounts: &Mounts,
+        place: &Place,
+    ) -> Vec<ConfigFinding> {
+        let (paths, trace, mut problems) = (config.storage.paths(), &launch.trace, Vec::new());
+        let is_log_directory = |path: &String| paths.contains(&resolve("/", path));
+        if !trace.tested_directories.iter().all(is_log_directory) {
+            problems.push(problem::tests_other_directory());
+        }
+        // A broker stops on a folder in its log directory that is no partition.
+        let is_inside =
+            |path: &String| !is_log_directory(path) && paths.iter().any(|log| is_below(path, log));
+        if trace.created_directories.iter().any(is_inside) {
+            problems.push(problem::creates_in_log_directory());
+        }
+        if let Some(format) = &self.format {
+            problems.extend(format.against_quorum(config));
+            if launch.starts_only_once && paths.iter().any(|path| mounts.lasts(path)) {
+                problems.push(problem::formats_only_once());
+            } else if launch.starts_only_once {
+                problems.push(problem::format_not_judged(Words("no --ignore-formatted")));
+            }
+            // The format does not get the overrides of the node.
+            let is_of_format = |word: &Text| {
+                [
+                    "node.id=",
+                    "broker.id=",
+                    "log.dir",
+                    "process.roles=",
+                    "controller.",
+                ]
+                .iter()
+                .any(|key| word.text.contains(key))
+            };
+            if matches!(&launch.start, Start::Server(server) if server.arguments.iter().skip(1).any(is_of_format))
+            {
+                problems.push(problem::format_not_judged(Words(
+                    "other keys than the node",
+                )));
+            }
+        }
+        let place = self.format.as_ref().map_or(place, |format| &format.place);
+        problems
+            .into_iter()
+            .map(|problem| ConfigFinding::new(place, problem))
+            .collect()
+    }
+}
+
+impl Format {
+    /// Fails with the subject of a gap.
+    fn of(flags: &mut Flags, place: &Place, reads_variables: bool) -> Result<Self, &'static str> {
+        const UNKNOWN_ID: &str = "a cluster id that the files do not give";
+        flags.switch(&["--ignore-formatted", "-g"]);
+        let cluster_id = match flags.value(&["--cluster-id", "-t"]) {
+            Some(id) => {
+                let id = id.known().filter(|id| !id.is_empty()).ok_or(UNKNOWN_ID)?;
+                let id = Some(Zeroizing::new(id.into()));
+                Some(Variable::at(place.clone(), "--cluster-id".into(), id))
+            }
+            None if reads_variables => None,
+            None => return Err(UNKNOWN_ID),
+        };
+        let quorum = if let Some(list) = flags.value(&["--initial-controllers", "-I"]) {
+            let voters = list
+                .known()
+                .and_then(|list| FirstVoters::parse(list, place));
+            Some(Quorum::Listed(
+                voters.ok_or("first voters that cannot be read")?,
+            ))
+        } else if flags.switch(&["--standalone", "-s"]) {
+            Some(Quorum::Standalone)
+        } else {
+            flags
+                .switch(&["--no-initial-controllers", "-N"])
+                .then_some(Quorum::Joins)
+        };
+        for name in NOT_NEEDED.into_iter().filter(|_| reads_variables) {
+            flags.value(&[name]);
+        }
+        Ok(Self {
+            place: place.clone(),
+            cluster_id,
+            quorum,
+        })
+    }
+
+    fn against_quorum(&self, config: &NodeConfig) -> Option<Problem> {
+        let (is_controller, is_static) = (config.roles.is_controller, config.quorum.is_static());
+        let fits = match &self.quorum {
+            None if is_controller && !is_static => return Some(problem::format_without_voters()),
+            None => true,
+            // Whether a tool takes a flag beside static voters depends on its release.
+            Some(_) if is_static => false,
+            Some(Quorum::Joins) => !is_controller,
+            Some(Quorum::Standalone) => is_controller && !config.quorum.names_several(),
+            Some(Quorum::Listed(first)) => {
+                is_controller && first.voters.contains_key(&config.node_id.get())
+            }
+        };
+        (!fits)
+            .then(|| problem::format_not_judged(Words("a flag about the quorum that may not fit")))
+    }
+}

@@ -1,0 +1,58 @@
+//! What a command is found to do.
+
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use crate::containers::mounts::MountedText;
+use crate::containers::text::{Text, Variables};
+use crate::rules::configuration::{ConfigFinding, Place};
+
+/// A run of a start script, or of one of Kafka's tools.
+#[derive(Clone)]
+pub(crate) struct Call {
+    pub(crate) arguments: Vec<Text>,
+    pub(crate) variables: Variables,
+    pub(crate) place: Place,
+    /// The working directory, if the command has chosen one.
+    pub(crate) directory: Option<String>,
+}
+
+/// What a command has done so far.
+#[derive(Default)]
+pub(crate) struct Trace {
+    /// Each run of `kafka-storage`.
+    pub(crate) storage_calls: Vec<Call>,
+    /// The directories in which it looks for `meta.properties`.
+    pub(crate) tested_directories: Vec<String>,
+    pub(crate) created_directories: Vec<String>,
+    pub(crate) scripts: Vec<MountedText>,
+    /// The line of the latest command.
+    pub(crate) last_place: Option<Place>,
+    /// The first error that a shell prints.
+    pub(crate) failure: Option<ConfigFinding>,
+}
+
+/// Why no further command runs.
+pub(crate) enum Stop {
+    /// The start script of the image runs.
+    Script(Variables),
+    /// `kafka-server-start` runs.
+    Server(Call),
+    /// The shell has ended, with or without success.
+    Exited(bool),
+    /// The shell refuses the text.
+    Malformed,
+    /// The subject of a gap.
+    NotFollowed(&'static str),
+    /// A fault, or a limit of the check.
+    Refused(ConfigFinding),
+}
+
+/// Whether a command succeeds.
+pub(super) type Status = Result<bool, Stop>;
+
+pub(super) const SYNTAX: Stop = Stop::NotFollowed("a form of the shell");
+pub(super) const EXPANSION: Stop = Stop::NotFollowed("an expansion");
+pub(super) const PROGRAM: Stop = Stop::NotFollowed("a program");
+pub(super) const OWN_VARIABLE: Stop = Stop::NotFollowed("a variable of the shell itself");
+pub(super) const UNSET: Stop = Stop::NotFollowed("a variable without a value");

@@ -1,0 +1,193 @@
+//! What the command of a container comes to. `shells.rs` compares the shell itself with real ones.
+
+use krabka_format_tests::storage::{Home, Ran};
+use serde_json::json;
+
+use crate::ID;
+
+const FILE: &str = "process.roles=broker,controller
+node.id=1
+listeners=PLAINTEXT://:9092,CONTROLLER://:9093
+advertised.listeners=PLAINTEXT://localhost:9092
+controller.listener.names=CONTROLLER
+controller.quorum.voters=1@localhost:9093
+offsets.topic.replication.factor=1
+transaction.state.log.replication.factor=1
+transaction.state.log.min.isr=1
+share.coordinator.state.topic.replication.factor=1
+share.coordinator.state.topic.min.isr=1
+log.dirs=/var/lib/kafka/data
+";
+
+const FORMAT: &str = "/opt/kafka/bin/kafka-storage.sh format -t $ID -c /c/node.properties";
+const SERVER: &str = "exec /opt/kafka/bin/kafka-server-start.sh /c/node.properties";
+
+fn home() -> Home {
+    let home = Home::bare();
+    home.write("c/node.properties", FILE);
+    home
+}
+
+/// Checks a service of Apache's image that runs a script.
+fn check(home: &Home, script: &str) -> Ran {
+    let script = script.replace("$ID", ID).replace('$', "$$");
+    let service = json!({
+        "image": "apache/kafka:4.1.1",
+        "command": ["bash", "-c", script],
+        "volumes": ["./c:/c", "data:/var/lib/kafka/data"],
+    });
+    home.write(
+        "compose.yaml",
+        format!("services:\n  node: {service}\nvolumes: {{data: }}\n"),
+    );
+    home.bash("krabka-format check --strict compose.yaml")
+}
+
+#[test]
+fn accepts_a_format_that_lets_the_second_start_pass() {
+    let guard = "[ ! -f /var/lib/kafka/data/meta.properties ]";
+    for script in [
+        format!("{FORMAT} --ignore-formatted && {SERVER}"),
+        format!("set -e\nif {guard}; then {FORMAT}; fi\n{SERVER}"),
+        format!("{FORMAT}; {SERVER}"),
+        format!("rm -rf /var/lib/kafka/data/lost+found && {FORMAT} || true\n{SERVER}"),
+    ] {
+        check(&home(), &script).says(0, "1 node checked: no fault");
+    }
+}
+
+#[test]
+fn refuses_a_format_that_stops_the_second_start() {
+    for script in [
+        format!("{FORMAT} && {SERVER}"),
+        format!("set -e; {FORMAT}; {SERVER}"),
+    ] {
+        check(&home(), &script).says(3, "Add --ignore-formatted. [already-formatted]");
+    }
+}
+
+#[test]
+fn reports_a_gap_for_a_format_that_may_not_fit_the_node() {
+    let format = format!("{FORMAT} -g");
+    let random = "$(/opt/kafka/bin/kafka-storage.sh random-uuid)";
+    for (before, gap) in [
+        ("true".into(), "what formats the log directories"),
+        (format.replace("$ID", random), "the output of a program"),
+        (
+            format.replace("node.prop", "other.prop"),
+            "another command or file",
+        ),
+        (format!("{format} --standalone"), "a flag about the quorum"),
+        (format!("{format} --release-version 9.9"), "a further flag"),
+        (
+            format!("[ -f /data/meta.properties ] || {FORMAT}"),
+            "outside the log directories",
+        ),
+        (
+            format!("{format}; mkdir -p /var/lib/kafka/data/logs"),
+            "creates in a log directory",
+        ),
+        (format!("{format} &\ntrue"), "in the background"),
+        (format!("{format} | true"), "a pipeline"),
+        (
+            format!("{format}; echo node.id=2 >>/c/node.properties"),
+            "a redirection",
+        ),
+    ] {
+        check(&home(), &format!("{before}\n{SERVER}")).says(4, gap);
+    }
+}
+
+#[test]
+fn follows_a_script_beside_a_compose_file() {
+    let (home, script) = (
+        home(),
+        format!("#!/bin/sh\n{FORMAT} -g\n{SERVER}\n").replace("$ID", ID),
+    );
+    home.write("c/start.sh", &script);
+    check(&home, "/c/start.sh").says(0, "1 node checked: no fault");
+    home.write("c/start.sh", script.replace("exec", "exit 0\nexec"));
+    check(&home, "sh /c/start.sh").says(2, "c/start.sh:3: node: its command ends here");
+    home.write("c/start.sh", script.replace('\n', "\r\n"));
+    check(&home, "/c/start.sh").says(4, "which is not followed");
+}
+
+#[test]
+fn refuses_a_program_that_the_image_lacks() {
+    for program in [
+        "/etc/confluent/docker/run",
+        "kafka-server-start.sh",
+        "/usr/bin/kafka-storage",
+    ] {
+        check(&home(), program).says(2, &format!("runs {program}, which this image lacks"));
+    }
+}
+
+#[test]
+fn takes_a_container_for_a_client_only_if_its_words_show_one() {
+    let topics = "/opt/kafka/bin/kafka-topics.sh --list";
+    for (script, is_client) in [
+        (format!("for n in 1 2; do {topics}; done"), true),
+        ("while true; do sleep 30; done".into(), true),
+        ("tail -f /dev/null".into(), true),
+        ("/start".into(), false),
+        (format!("/c/missing.sh & {topics}"), false),
+        (format!("/etc/kafka/docker/launch & {topics}"), false),
+    ] {
+        let ran = check(&home(), &script);
+        assert_eq!(
+            ran.stderr.contains("its command"),
+            !is_client,
+            "{script}: {ran:?}"
+        );
+    }
+}
+
+/// Checks a pod of Bitnami's image that has a script in a `ConfigMap`.
+fn check_pod(command: &str, mode: &str) -> Ran {
+    let home = Home::bare();
+    let pod = format!(
+        "apiVersion: v1
+kind: ConfigMap
+metadata: {{name: scripts}}
+data:
+  start.sh: |
+    #!/bin/bash
+    export KAFKA_CFG_NUM_PARTITIONS=x
+    exec /entrypoint.sh /run.sh
+---
+apiVersion: v1
+kind: Pod
+metadata: {{name: kafka-0}}
+spec:
+  volumes: [{{name: scripts, configMap: {{name: scripts{mode}}}}}]
+  containers:
+    - name: kafka
+      image: bitnami/kafka:3.9.0
+      {command}
+      volumeMounts: [{{name: scripts, mountPath: /scripts}}]
+"
+    );
+    home.write("pod.yaml", pod);
+    home.bash("krabka-format check --strict pod.yaml")
+}
+
+#[test]
+fn runs_a_script_of_a_config_map_only_if_its_mode_allows_that() {
+    let command = "command: [/scripts/start.sh]";
+    check_pod(command, "").says(2, "mounted with mode 0644");
+    check_pod(command, ", defaultMode: 0755").says(2, "pod.yaml:7: ");
+    check_pod("command: [bash, /scripts/start.sh]", "").says(2, "pod.yaml:7: ");
+}
+
+#[test]
+fn needs_the_entrypoint_before_the_start_script_of_bitnami() {
+    check_pod("command: [/run.sh]", "").says(4, "without its entrypoint");
+    check_pod("args: [bash, -c, 'export A=1; /run.sh']", "").says(4, "behind Bitnami's entrypoint");
+}
+
+#[test]
+fn stops_at_a_depth_of_substitutions() {
+    let script = format!("A={}\n/etc/kafka/docker/run", "$(".repeat(200_000));
+    check(&home(), &script).says(4, "has an expansion");
+}

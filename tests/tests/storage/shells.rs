@@ -1,0 +1,416 @@
+//! The shell of `check` against real ones. Whenever `check` claims that a command starts its node
+//! with a value, or that it ends before the node, the real shell has to agree.
+
+use std::os::unix::fs::{PermissionsExt as _, symlink};
+use std::{env, fs};
+
+use krabka_format_tests::random::Random;
+use krabka_format_tests::storage::Home;
+use serde_json::json;
+
+/// A shell, and an image in which `sh` is that shell.
+struct Shell {
+    program: &'static str,
+    /// The name under which the container runs it.
+    name: &'static str,
+    image: &'static str,
+    prefix: &'static str,
+    start: &'static str,
+}
+
+const BASH: Shell = Shell {
+    program: "bash",
+    name: "bash",
+    image: "apache/kafka:4.3.1",
+    prefix: "KAFKA_",
+    start: "/etc/kafka/docker/run",
+};
+const ASH: Shell = Shell {
+    program: "busybox",
+    name: "sh",
+    ..BASH
+};
+const BASH_AS_SH: Shell = Shell {
+    name: "sh",
+    image: "confluentinc/cp-kafka:7.9.0",
+    start: "/etc/confluent/docker/run",
+    ..BASH
+};
+const DASH: Shell = Shell {
+    program: "dash",
+    name: "sh",
+    image: "bitnami/kafka:3.9.0",
+    prefix: "KAFKA_CFG_",
+    start: "/entrypoint.sh /run.sh",
+};
+
+// A script has one letter for each of these, so that a mutation cannot cut it in two.
+const START: &str = "Ⓢ";
+const KEY: &str = "Ⓚ";
+const CHILD: &str = "Ⓒ";
+const HOSTNAME: &str = "Ⓗ";
+const NULL: &str = "Ⓝ";
+
+/// The values that each shell follows, on the host `my-kafka-10`.
+const VALUES: [&str; 31] = [
+    "${HOSTNAME##*-}",
+    "\"${POD#my-kafka-}\"",
+    "${POD#*-}",
+    "${POD%-*}",
+    "${POD%%-*}",
+    "${POD%-10}",
+    "${NOT_SET-7}${POD:-8}",
+    "${EMPTY:-$POD}",
+    "${POD:?no name}",
+    "$((${POD##*-} + 100))",
+    "$(( N * 2 - 1 + $N ))",
+    "$(($(Ⓗ | grep -o '[0-9]*$') + 1))",
+    "$(expr ${POD##*-} + 1)",
+    "$(expr $N + 0)",
+    "$(Ⓗ | awk -F'-' '{print $NF}')",
+    "`Ⓗ -s | awk -F - '{ print $3 }'`",
+    "$(echo $HOSTNAME | rev | cut -d'-' -f1 | rev)",
+    "$(echo \"$POD\" | cut -d - -f 3)",
+    "$(Ⓗ | sed 's/.*-//')",
+    "$(Ⓗ 2>Ⓝ | sed s/my-kafka-//)",
+    "$(Ⓗ | sed 's/[^0-9]//g')",
+    "$(Ⓗ | grep -oE \"[0-9]+$\")",
+    "$(Ⓗ | tr -dc 0-9)",
+    "'a'\"b\"\\c",
+    "\"a\\\nb\"",
+    "a#b",
+    "$N",
+    "\"$A\"",
+    "${A}1",
+    "$EMPTY",
+    "3",
+];
+
+/// Values that only some shells take, or that are not followed.
+const OTHER_VALUES: [&str; 12] = [
+    "${POD: -1}",
+    "${POD:9}",
+    "${POD//[!0-9]/}",
+    "${BASH_REMATCH[1]}",
+    "$(expr $N+0)",
+    "$((010 + 1))",
+    "$NOT_SET",
+    "${A:=4}",
+    "$(false)",
+    "$?",
+    "{1,2}",
+    "'a b'",
+];
+
+/// `¤` stands for a value.
+const COMMANDS: [&str; 32] = [
+    "A=¤",
+    "A=¤ N=¤",
+    "export A=¤",
+    "export A",
+    "export A=¤ Ⓚ=x$A",
+    "Ⓚ=x¤",
+    "export Ⓚ=x¤",
+    "export Ⓚ=\"x$A\"",
+    "unset A",
+    "unset Ⓚ",
+    "set -e",
+    "set -eux",
+    "set -euo pipefail",
+    "true",
+    "false",
+    ": ¤",
+    "echo ¤ >&2",
+    "echo \"it's\" >Ⓝ # fi",
+    "exit 1",
+    "[ ¤ = ¤ ]",
+    "[ -z \"$A\" ]",
+    "[ -n $A ]",
+    "[ \"$N\" != 0 ]",
+    "[ $N -eq 0 ]",
+    "[[ $POD == my-kafka-10 ]]",
+    "[[ $POD =~ -([0-9]+)$ ]]",
+    "[[ $(Ⓗ) =~ ^kafka-([0-9]+)$ ]]",
+    "Ⓒ",
+    "A=¤ sh Ⓒ",
+    ". Ⓒ",
+    "exec Ⓒ",
+    "bash -ec 'Ⓚ=x${A-none}; false'",
+];
+
+const STARTS: [&str; 8] = [
+    "exec Ⓢ",
+    "Ⓢ",
+    "Ⓚ=x$A Ⓢ",
+    "A=¤ Ⓚ=x$A exec Ⓢ",
+    "export Ⓚ=x$A; exec Ⓢ",
+    "export Ⓚ=x¤ && exec Ⓢ 2>&1",
+    "exec env Ⓚ=x¤ Ⓢ",
+    "sh -c 'export Ⓚ=x${A-none}; exec Ⓢ'",
+];
+
+/// What a mutation inserts.
+const SIGNS: [&str; 28] = [
+    " ", "\n", ";", "&", "|", "&&", "(", ")", "{ ", " }", "}", "'", "\"", "`", "\\", "\\\n", "$",
+    "#", "!", "! ", "=", "*", "-", "0", " fi", "if ", "exec ", "\r",
+];
+
+fn filled(random: &mut Random, form: &str) -> String {
+    let mut text = form.to_owned();
+    while text.contains('¤') {
+        let values: &[&str] = if random.below(8) == 0 {
+            &OTHER_VALUES
+        } else {
+            &VALUES
+        };
+        text = text.replacen('¤', random.pick(values), 1);
+    }
+    text
+}
+
+fn command(random: &mut Random, depth: usize) -> String {
+    let form = match random.below(if depth < 2 { 16 } else { 8 }) {
+        0 => random.pick(&STARTS),
+        1..8 => random.pick(&COMMANDS),
+        8..11 => random.pick(&COMMANDS[..12]),
+        _ => random.pick(&[
+            "§ && §",
+            "§ ||\n§",
+            "! §",
+            "{ §; §; }",
+            "if §; then §; fi",
+            "if §\nthen\n§\nelif §; then §; else §\nfi",
+        ]),
+    };
+    let mut text = filled(random, form);
+    while text.contains('§') {
+        text = text.replacen('§', &command(random, depth + 1), 1);
+    }
+    text
+}
+
+fn lines(random: &mut Random) -> String {
+    let line = |random: &mut Random| command(random, 0) + random.pick(&["\n", "; ", " && \\\n"]);
+    (0..=random.below(3)).map(|_| line(random)).collect()
+}
+
+fn mutated(random: &mut Random, script: &str) -> String {
+    let mut letters: Vec<char> = script.chars().collect();
+    let at = random.below(letters.len().try_into().unwrap());
+    if random.below(3) == 0 {
+        letters.remove(at);
+    } else {
+        letters.splice(at..at, random.pick(&SIGNS).chars());
+    }
+    letters.into_iter().collect()
+}
+
+/// What becomes of the node.
+#[derive(Debug, PartialEq, Eq)]
+enum Course {
+    Ends,
+    /// It starts with this value, which is no number. Texts that a message may change count as one.
+    Starts(Option<String>),
+}
+
+fn starts(value: &str) -> Course {
+    let is_plain = |next: char| next.is_ascii_alphanumeric() || "#-".contains(next);
+    Course::Starts((value.starts_with('x') && value.chars().all(is_plain)).then(|| value.into()))
+}
+
+struct Bench {
+    home: Home,
+    shell: &'static Shell,
+}
+
+impl Bench {
+    /// Creates a `PATH` with nothing but the shell, the filters, and stand-ins for the container's own.
+    fn new(shell: &'static Shell) -> Self {
+        let bench = Self {
+            home: Home::bare(),
+            shell,
+        };
+        let key = bench.key();
+        bench.write_program(
+            "real/start",
+            &format!("#!/bin/sh\nprintf '%s\\0' \"${key}\" >>started"),
+        );
+        bench.write_program("real/host", "#!/bin/sh\necho my-kafka-10");
+        let filters = [
+            "awk", "cut", "env", "expr", "grep", "rev", "sed", "tr", "false", "true", "echo",
+        ];
+        let of_filter = |name| {
+            [
+                name,
+                if shell.program == "busybox" {
+                    "busybox"
+                } else {
+                    name
+                },
+            ]
+        };
+        for [name, program] in filters
+            .map(of_filter)
+            .into_iter()
+            .chain([["sh", shell.program], ["bash", "bash"]])
+        {
+            let found = bench.home.bash(&format!("type -P {program}"));
+            assert_eq!(found.exit, 0, "install {program}");
+            symlink(
+                found.stdout.trim(),
+                bench.home.path().join("real").join(name),
+            )
+            .unwrap();
+        }
+        bench
+    }
+
+    fn key(&self) -> String {
+        format!("{}NUM_PARTITIONS", self.shell.prefix)
+    }
+
+    fn write_program(&self, name: &str, text: &str) {
+        self.home.write(name, text);
+        fs::set_permissions(
+            self.home.path().join(name),
+            fs::Permissions::from_mode(0o755),
+        )
+        .unwrap();
+    }
+
+    fn spelt(&self, script: &str, [start, child, hostname]: [&str; 3]) -> String {
+        let script = script
+            .replace(START, start)
+            .replace(CHILD, child)
+            .replace(HOSTNAME, hostname);
+        script.replace(KEY, &self.key()).replace(NULL, "/dev/null")
+    }
+
+    /// Returns what `check` claims, unless it reports a gap.
+    fn claimed(&self, script: &str, child: &str) -> Option<Course> {
+        let (shell, names) = (self.shell, [self.shell.start, "/child.sh", "hostname"]);
+        let keys = [
+            "NODE_ID=1",
+            "PROCESS_ROLES=broker,controller",
+            "LISTENERS=PLAINTEXT://:9092,CONTROLLER://:9093",
+            "ADVERTISED_LISTENERS=PLAINTEXT://localhost:9092",
+            "CONTROLLER_LISTENER_NAMES=CONTROLLER",
+            "CONTROLLER_QUORUM_VOTERS=1@localhost:9093",
+            "NUM_PARTITIONS=x",
+        ];
+        let mut environment = keys.map(|key| format!("{}{key}", shell.prefix)).to_vec();
+        environment.extend(
+            [
+                "POD=my-kafka-10",
+                "N=0",
+                "EMPTY=",
+                "CLUSTER_ID=4L6g3nShT-eMCtK--X86sw",
+            ]
+            .map(String::from),
+        );
+        let service = json!({
+            "image": shell.image,
+            "hostname": "my-kafka-10",
+            "entrypoint": [shell.name, "-c", self.spelt(script, names).replace('$', "$$")],
+            "environment": environment,
+            "volumes": ["./child.sh:/child.sh"],
+        });
+        self.home
+            .write("compose.yaml", format!("services:\n  node: {service}\n"));
+        self.home.write(
+            "child.sh",
+            format!("#!/bin/sh\n{}", self.spelt(child, names)),
+        );
+        let ran = self.home.bash("krabka-format check compose.yaml");
+        let said = ran.stdout + &ran.stderr;
+        let is_gap = |line: &str| {
+            line.contains("[not-checked]")
+                && (line.contains("command") || line.contains("num.partitions"))
+        };
+        let value = said
+            .split_once("value ")
+            .and_then(|(_, after)| after.split_once(" for configuration num.partitions"));
+        match value {
+            _ if said.lines().any(is_gap) || said.contains("which this image lacks") => None,
+            _ if said.contains("[command-fails]") => Some(Course::Ends),
+            Some((value, _)) => Some(starts(value)),
+            // A mutation may change another key, whose fault comes first.
+            None => {
+                (ran.exit == 0 && !said.contains("[not-checked]")).then_some(Course::Starts(None))
+            }
+        }
+    }
+
+    fn real(&self, script: &str, child: &str) -> Course {
+        let folder = self.home.path().display();
+        let names = ["start", &format!("{folder}/real/child"), "host"];
+        self.write_program(
+            "real/child",
+            &format!("#!{folder}/real/sh\n{}", self.spelt(child, names)),
+        );
+        self.home.write("script", self.spelt(script, names));
+        self.home.write("started", "");
+        let (name, key) = (self.shell.name, self.key());
+        self.home.bash(&format!(
+            "IFS= read -rd '' script <script
+             env -i PATH=$PWD/real HOSTNAME=my-kafka-10 POD=my-kafka-10 N=0 EMPTY= {key}=x {name} -c \"$script\""
+        ));
+        let started = fs::read_to_string(self.home.path().join("started")).unwrap();
+        started
+            .split_once('\0')
+            .map_or(Course::Ends, |(value, _)| starts(value))
+    }
+
+    /// Returns whether `check` claims anything.
+    fn compare(&self, script: &str, child: &str) -> bool {
+        let Some(claimed) = self.claimed(script, child) else {
+            return false;
+        };
+        let (real, program) = (self.real(script, child), self.shell.program);
+        assert_eq!(claimed, real, "{program}:\n{script}\nchild:\n{child}");
+        true
+    }
+}
+
+/// `KRABKA_FORMAT_SCRIPTS` asks for more scripts.
+fn compare_generated(shell: &'static Shell, seed: u64) {
+    let (bench, mut random) = (Bench::new(shell), Random::new(seed));
+    for value in VALUES {
+        let script = format!("A=1\nexport Ⓚ=x{value}\nexec Ⓢ");
+        assert!(bench.compare(&script, ""), "not followed: {value}");
+    }
+    let count = env::var("KRABKA_FORMAT_SCRIPTS").map_or(80, |count| count.parse().unwrap());
+    let (mut whole, mut changed) = (0, 0);
+    for _ in 0..count {
+        let start = random.pick(&STARTS);
+        let script = format!("A=5\n{}{}", lines(&mut random), filled(&mut random, start));
+        let child = lines(&mut random).replace(CHILD, "true") + "true\n";
+        whole += usize::from(bench.compare(&script, &child));
+        changed += usize::from(bench.compare(&mutated(&mut random, &script), &child));
+    }
+    println!(
+        "{}: claims for {whole} of {count} scripts, and for {changed} mutations",
+        shell.program
+    );
+    assert!(whole > count / 3 && changed > count / 8, "too few claims");
+}
+
+#[test]
+fn agrees_with_bash() {
+    compare_generated(&BASH, 1);
+}
+
+#[test]
+fn agrees_with_bash_under_the_name_sh() {
+    compare_generated(&BASH_AS_SH, 2);
+}
+
+#[test]
+fn agrees_with_the_shell_of_busybox() {
+    compare_generated(&ASH, 3);
+}
+
+#[test]
+fn agrees_with_dash() {
+    compare_generated(&DASH, 4);
+}
