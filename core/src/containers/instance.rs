@@ -7,18 +7,18 @@ use alloc::vec::Vec;
 use zeroize::Zeroizing;
 
 use super::command::{self, Argument, Launch, Start};
+use super::draft::Draft;
 use super::files::Files;
 use super::hosts::known_value;
 use super::member::FirstVoters;
 use super::mounted;
-use super::mounts::{MountedText, Mounts};
+use super::mounts::Mounts;
 use super::preparation::{Preparation, path_in};
 use super::programs::is_bitnami;
 use super::reference::{Reference, Release};
 use super::shell::{Host, Setting};
 use super::text::{Assigned, Text, Variables, has};
 use crate::Code;
-use crate::config::address::UNKNOWN_HOST;
 use crate::config::dialect::Dialect;
 use crate::config::entry::Entry;
 use crate::config::identity::is_legacy;
@@ -64,7 +64,7 @@ pub(crate) struct Reviewed {
     pub(crate) cluster_id: Option<Variable>,
     /// True if the node is formatted with a random id of its own.
     pub(crate) generates_cluster_id: bool,
-    /// The voters with which its command formats it.
+    /// The voters with which its command, or Bitnami's chart, formats it.
     pub(super) first_voters: Option<FirstVoters>,
     /// The gap for a node that only another container can format.
     pub(super) unformatted: Option<ConfigFinding>,
@@ -109,7 +109,7 @@ pub(crate) struct Instance {
     /// The variables that the platform adds for Services, unless the container sets them.
     pub(crate) service_variables: Variables,
     /// The file that an init container completes, and gives to the node in place of its variables.
-    pub(crate) draft: Option<MountedText>,
+    pub(crate) draft: Option<Draft>,
     /// The notes on places that may set more variables.
     pub(crate) gaps: Vec<ConfigFinding>,
     /// The other findings of the reader.
@@ -215,6 +215,17 @@ impl Instance {
         };
         let has_roles = file.has(ROLES);
         let mut review = Review::of(file, &surroundings);
+        if let Some((draft, config)) = self.draft.as_ref().zip(review.config.as_ref()) {
+            self.findings
+                .extend(draft.against(config, &self.variables, dialect));
+        }
+        let first_voters = self
+            .draft
+            .as_ref()
+            .and_then(|draft| draft.first_voters.clone());
+        if first_voters.is_some() {
+            review.not_checked.remove(FIRST_VOTERS);
+        }
         // So little is known that the node must not count as checked, even in part.
         let mut found = review.findings.iter().chain(&keys.script_faults);
         if !has_roles
@@ -254,7 +265,7 @@ impl Instance {
             surroundings,
             cluster_id: keys.cluster_id,
             generates_cluster_id: keys.generates_cluster_id,
-            first_voters: None,
+            first_voters,
             unformatted: None,
             mounts: self.mounts,
         })
@@ -282,9 +293,6 @@ impl Instance {
         let image = self.reference.map(|reference| reference.image);
         self.gaps.extend(launch.gap.clone());
         let mut keys = match (&launch.start, image) {
-            (Start::Script, Some(Image::Bitnami)) if self.draft.is_some() => {
-                self.read_draft(files)?
-            }
             (Start::Script, Some(image)) => self.translate(image, dialect, files)?,
             (Start::Server(server), _) => {
                 let problem = deployment::command_not_followed(Words("an argument of the server"));
@@ -310,6 +318,10 @@ impl Instance {
                 ));
             }
         };
+        if let Some(draft) = &self.draft {
+            keys.is_complete &= draft.is_complete;
+            self.gaps.extend(draft.findings.clone());
+        }
         if launch.gap.is_some() {
             keys.script_faults.clear();
             keys.generates_cluster_id = false;
@@ -329,29 +341,6 @@ impl Instance {
             }
         }
         Ok(keys)
-    }
-
-    /// The script of Bitnami's chart replaces the placeholders, and adds keys.
-    fn read_draft(&mut self, files: &Files<'_>) -> Result<Translation, ConfigFinding> {
-        let note = ConfigFinding::new(&self.place, deployment::file_prepared());
-        self.gaps.push(note);
-        let entries = self
-            .draft
-            .as_ref()
-            .map(|draft| mounted::in_manifest(draft, files));
-        let mut entries = entries.transpose()?.unwrap_or_default();
-        for entry in &mut entries {
-            let Some(value) = entry.value.take() else {
-                continue;
-            };
-            let value =
-                Zeroizing::new(value.replace("advertised-address-placeholder", UNKNOWN_HOST));
-            entry.value = (!value.contains("placeholder")).then_some(value);
-        }
-        Ok(Translation {
-            entries,
-            ..Translation::default()
-        })
     }
 
     /// Returns the keys of a mounted file that no script changes.
@@ -409,6 +398,9 @@ impl Instance {
             variables.push(Variable::at(place, name.clone(), value));
         }
         let mounted = match image {
+            Image::Bitnami if self.draft.is_some() => {
+                Ok(self.draft.as_ref().map(|draft| draft.entries.clone()))
+            }
             Image::Apache => mounted::entries(&self.mounts, APACHES_FILE, &self.place, files),
             Image::Bitnami => mounted::entries(&self.mounts, BITNAMIS_FILE, &self.place, files),
             _ => Ok(None),

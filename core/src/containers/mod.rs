@@ -11,6 +11,7 @@
 mod advertised;
 mod command;
 pub(crate) mod compose;
+mod draft;
 mod file;
 pub(crate) mod files;
 mod groups;
@@ -25,8 +26,8 @@ pub(crate) mod member;
 mod mounted;
 pub(crate) mod mounts;
 pub(crate) mod network;
-mod probes;
 mod preparation;
+mod probes;
 mod programs;
 mod reach;
 pub(crate) mod reference;

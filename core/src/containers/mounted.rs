@@ -8,6 +8,7 @@ use zeroize::Zeroizing;
 
 use super::files::Files;
 use super::hosts::known_value;
+use super::limits::Expansion;
 use super::mounts::{MountedText, Mounts};
 use super::text::Text;
 use crate::config::entry::Entry;
@@ -24,10 +25,12 @@ pub(super) fn entries(
 ) -> Result<Option<Vec<Entry>>, ConfigFinding> {
     if let Some(path) = mounts.path_of(path) {
         let file = files.read(&path, named_in)?;
-        return parse(&file.text, &|line| file.line(line), files).map(Some);
+        return parse(&file.text, &|line| file.line(line), &files.expansion).map(Some);
     }
     let mounted = mounts.text_of(path);
-    mounted.map(|text| in_manifest(&text, files)).transpose()
+    mounted
+        .map(|text| in_manifest(&text, &files.expansion))
+        .transpose()
 }
 
 /// Returns a mounted script, if it is among the files. One beside a compose file is taken to be
@@ -62,7 +65,7 @@ pub(super) fn at(place: &Place, number: usize) -> Place {
 
 pub(super) fn in_manifest(
     mounted: &MountedText,
-    files: &Files<'_>,
+    expansion: &Expansion,
 ) -> Result<Vec<Entry>, ConfigFinding> {
     let place_of = |line: usize| match (mounted.first_line, mounted.place.in_file()) {
         (Some(first), Some(key)) => {
@@ -71,21 +74,21 @@ pub(super) fn in_manifest(
         }
         _ => mounted.place.clone(),
     };
-    parse(&mounted.text, &place_of, files)
+    parse(&mounted.text, &place_of, expansion)
 }
 
 fn parse(
     text: &str,
     place_of: &dyn Fn(usize) -> Place,
-    files: &Files<'_>,
+    expansion: &Expansion,
 ) -> Result<Vec<Entry>, ConfigFinding> {
-    files.expansion.add(text.len(), &place_of(1))?;
+    expansion.add(text.len(), &place_of(1))?;
     let pairs = load_with_lines(text.as_bytes()).map_err(|(line, error)| {
         ConfigFinding::new(&place_of(line), problem::mounted_file_malformed(&error))
     })?;
     let entry = |(line, key, value): (usize, String, String)| {
         let place = place_of(line);
-        files.expansion.add(0, &place)?;
+        expansion.add(0, &place)?;
         let value = known_value(&key, &Text::of(value), &place, &mut Vec::new());
         Ok(Entry::at(place, key, value))
     };

@@ -8,7 +8,7 @@ use crate::ID;
 const FILE: &str = "process.roles=broker,controller
 node.id=1
 listeners=PLAINTEXT://:9092,CONTROLLER://:9093
-advertised.listeners=PLAINTEXT://localhost:9092
+advertised.listeners=PLAINTEXT://node:9092
 controller.listener.names=CONTROLLER
 controller.quorum.voters=1@localhost:9093
 offsets.topic.replication.factor=1

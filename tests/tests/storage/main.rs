@@ -8,6 +8,7 @@ mod adoption;
 mod advice;
 mod between_nodes;
 mod callers;
+mod chart;
 mod check;
 mod commands;
 mod compose;

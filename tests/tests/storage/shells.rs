@@ -293,7 +293,7 @@ impl Bench {
             "NODE_ID=1",
             "PROCESS_ROLES=broker,controller",
             "LISTENERS=PLAINTEXT://:9092,CONTROLLER://:9093",
-            "ADVERTISED_LISTENERS=PLAINTEXT://localhost:9092",
+            "ADVERTISED_LISTENERS=PLAINTEXT://node:9092",
             "CONTROLLER_LISTENER_NAMES=CONTROLLER",
             "CONTROLLER_QUORUM_VOTERS=1@localhost:9093",
             "NUM_PARTITIONS=x",
@@ -393,6 +393,14 @@ fn compare_generated(shell: &'static Shell, seed: u64) {
         shell.program
     );
     assert!(whole > count / 3 && changed > count / 8, "too few claims");
+}
+
+#[test]
+fn follows_a_pattern_in_bash_and_refuses_it_in_other_shells() {
+    let script = "[[ $(Ⓗ) =~ -([0-9]+)$ ]] || exit 1\nexport Ⓚ=x${BASH_REMATCH[1]}\nexec Ⓢ";
+    for shell in [&BASH, &BASH_AS_SH, &ASH, &DASH] {
+        assert!(Bench::new(shell).compare(script, ""), "{}", shell.program);
+    }
 }
 
 #[test]

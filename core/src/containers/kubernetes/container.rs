@@ -2,14 +2,16 @@
 
 use alloc::vec::Vec;
 
+use super::chart::{InitContainer, is_of_chart};
 use super::mounts;
 use super::names::is_headless;
 use super::objects::{Kind, Lookup};
 use super::variables::{Environment, InPod};
 use crate::config::surroundings::Runner;
 use crate::containers::command::Argument;
+use crate::containers::draft::Draft;
 use crate::containers::instance::{Instance, are_of_a_node};
-use crate::containers::mounts::{MountedText, Mounts};
+use crate::containers::mounts::Mounts;
 use crate::containers::programs::file_name;
 use crate::containers::reference::Reference;
 use crate::containers::text::{Assigned, Text, Variables};
@@ -82,6 +84,7 @@ impl<'a> Container<'a> {
     pub(super) fn into_instance(self, pod: InPod<'_>) -> Result<Instance, ConfigFinding> {
         let has_ports = !self.yaml.items_at(&["ports"]).is_empty();
         let reference = reference(self.yaml);
+        let draft = draft(&self.mounts, pod)?;
         Ok(Instance {
             place: self.yaml.place.clone(),
             image: self.yaml.text_at(&["image"]).unwrap_or_default().into(),
@@ -99,23 +102,27 @@ impl<'a> Container<'a> {
                 Runner::OtherWorkload
             },
             service_variables: service_variables(pod),
-            draft: draft(pod)?,
+            draft,
             gaps: self.environment.gaps,
             findings: Vec::new(),
         })
     }
 }
 
-/// Returns the file from which the init container of Bitnami's chart makes that of the node.
-fn draft(pod: InPod<'_>) -> Result<Option<MountedText>, ConfigFinding> {
+/// Returns the keys that the init container of Bitnami's chart gives a node with these mounts.
+fn draft(of_node: &Mounts, pod: InPod<'_>) -> Result<Option<Draft>, ConfigFinding> {
     let mut all = pod.pod.workload.spec.items_at(&["initContainers"]).iter();
-    let is_of_chart =
-        |it: &&Yaml| matches!(it.text_at(&["name"]), Some("prepare-config" | "kafka-init"));
-    let Some(container) = all.find(is_of_chart) else {
+    let Some(yaml) = all.find(|yaml| is_of_chart(yaml)) else {
         return Ok(None);
     };
-    let mounts = mounts::of(container, &mut Environment::default(), pod)?;
-    Ok(mounts.text_of("/configmaps/server.properties"))
+    let container = Container::of(yaml, pod)?;
+    let init = InitContainer {
+        yaml,
+        arguments: &container.arguments,
+        environment: &container.environment,
+        mounts: &container.mounts,
+    };
+    init.draft(of_node, pod)
 }
 
 /// Returns the variables that a pod gets from those Services with an address whose names a start

@@ -5,6 +5,7 @@
 //!                                           this program's init container --> against its node
 //! ```
 
+mod chart;
 mod container;
 mod format;
 mod kustomize;

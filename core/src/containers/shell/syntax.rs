@@ -243,7 +243,8 @@ impl<'a> Parser<'a> {
         loop {
             let is_end = |next| "\"'\\$`".contains(next) || (!is_quoted && ends.contains(next));
             let plain = self.take_until(is_end);
-            if plain.contains('\r') || (!is_quoted && plain.contains(['~', '{', '}'])) {
+            let is_exact = is_quoted || (plain == "=~" && parts.is_empty());
+            if plain.contains('\r') || (!is_exact && plain.contains(['~', '{', '}'])) {
                 return Err(SYNTAX);
             }
             parts.push((Part::Literal(plain), is_quoted));

@@ -25,8 +25,13 @@ rows! {
         "not checked: its command has {what}, which is not followed and may set more keys.";
     file_not_given() => NotChecked,
         "not checked: the server.properties that its command starts is not among the files.";
-    file_prepared() => NotChecked,
-        "not checked: the keys that the script of its init container adds, such as node.id.";
+    chart_script_unknown() => NotChecked,
+        "not checked: this init container, whose script is not that of Bitnami's chart 26 to 32, or has \
+         further steps.";
+    chart_needs(what: Words) => NotChecked, "not checked: this init container, which needs {what}.";
+    chart_ignores(name: &str) => NotChecked,
+        "not checked: {name}, which sets no key beside the file of Bitnami's chart. Put the key into \
+         that file.";
     host_needs(name: &str, variable: &str) => NotChecked,
         "not checked: a host in {name}, which needs {variable}.";
     too_many_profiles(most: usize) => NotChecked,

@@ -1,0 +1,81 @@
+//! The keys that the init container of Bitnami's chart gives a node, against the node's own container.
+
+use alloc::vec::Vec;
+
+use super::member::FirstVoters;
+use super::text::Variables;
+use crate::config::dialect::Dialect;
+use crate::config::entry::Entry;
+use crate::config::node::NodeConfig;
+use crate::problems::configuration::{Words, deployment as problem};
+use crate::rules::configuration::{ConfigFinding, Place};
+
+/// The file that the node reads. Where it exists, the image's script writes no variable into it.
+pub(super) const CHARTS_FILE: &str = "/opt/bitnami/kafka/config/server.properties";
+
+/// The variable by which the image's script decides how it formats.
+const ROLES: &str = "KAFKA_CFG_PROCESS_ROLES";
+
+/// The result of the init container.
+pub(crate) struct Draft {
+    pub(super) place: Place,
+    pub(super) entries: Vec<Entry>,
+    /// False if the file may get more keys.
+    pub(super) is_complete: bool,
+    /// True from chart 32 on, and `None` for a script that is not known.
+    pub(super) is_for_dynamic_quorum: Option<bool>,
+    /// The file with the first voters, if the node has it too.
+    pub(super) voters_file: Option<&'static str>,
+    pub(super) first_voters: Option<FirstVoters>,
+    pub(super) findings: Vec<ConfigFinding>,
+}
+
+impl Draft {
+    /// Returns a gap for each thing in which the container of the node differs from the chart's.
+    pub(super) fn against(
+        &self,
+        config: &NodeConfig,
+        variables: &Variables,
+        dialect: Dialect,
+    ) -> Vec<ConfigFinding> {
+        let mut found = Vec::new();
+        for (name, assigned) in variables {
+            if name.starts_with("KAFKA_CFG_") && name != ROLES {
+                found.push(ConfigFinding::new(
+                    &assigned.place,
+                    problem::chart_ignores(name),
+                ));
+            }
+        }
+        let Some(is_dynamic) = self.is_for_dynamic_quorum else {
+            return found;
+        };
+        let text = |name: &str| {
+            variables
+                .get(name)
+                .and_then(|assigned| assigned.value.known())
+        };
+        let is_controller = config.roles.is_controller;
+        let is_listed = |first: &FirstVoters| first.voters.contains_key(&config.node_id.get());
+        let formats_as_voter = text(ROLES).is_some_and(|roles| roles.contains("controller"))
+            && self
+                .voters_file
+                .is_some_and(|path| text("KAFKA_INITIAL_CONTROLLERS_FILE") == Some(path));
+        let needed = if is_dynamic != dialect.is_since("4.0") {
+            "the image of its own version, since the images format differently from 4.0 on"
+        } else if is_dynamic == config.quorum.is_static() {
+            "the kind of quorum that its version formats"
+        } else if is_dynamic && is_controller != formats_as_voter {
+            "the chart's variables for the roles and the first voters"
+        } else if is_controller && !self.first_voters.iter().all(is_listed) {
+            "controllers whose ids are their ordinals"
+        } else {
+            return found;
+        };
+        found.push(ConfigFinding::new(
+            &self.place,
+            problem::chart_needs(Words(needed)),
+        ));
+        found
+    }
+}

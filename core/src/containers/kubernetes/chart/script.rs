@@ -1,0 +1,186 @@
+//! Recognizes the init script of the chart by the digests of its parts, so that any change to it shows.
+
+use alloc::collections::BTreeSet;
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use sha2::{Digest as _, Sha256};
+
+/// A part of the script, in the order in which the chart writes them.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Step {
+    Helpers,
+    DefineExternal,
+    DefineTls,
+    OpenSasl,
+    BrokerPassword,
+    BrokerSecret,
+    ControllerPassword,
+    ControllerSecret,
+    ClientPasswords,
+    CloseSasl,
+    /// Copies the draft, and adds the node id. From chart 32 on, it also lists the first voters.
+    Identity,
+    Advertise,
+    External,
+    Tls,
+    Sasl,
+    /// Appends the keys of a Secret.
+    Finish,
+}
+
+/// The lines of a step in some versions of the chart.
+pub(super) struct Part {
+    step: Step,
+    lines: usize,
+    /// The first half of their SHA-256.
+    digest: u128,
+}
+
+pub(super) const fn part(step: Step, lines: usize, digest: u128) -> Part {
+    Part {
+        step,
+        lines,
+        digest,
+    }
+}
+
+/// What stands around a value that the chart fills in. `scripts/chart-digests` has the same list.
+const AROUND_VALUES: [[&str; 2]; 4] = [
+    ["i < ", "; "],
+    ["NAME}.", "-${POD_ROLE}"],
+    ["-headless.", "\""],
+    ["\\1,", "://"],
+];
+
+/// A script of the chart.
+#[derive(Debug, Default)]
+pub(super) struct Script {
+    steps: BTreeSet<Step>,
+    /// The number of controllers, from chart 32 on.
+    pub(super) controllers: Option<String>,
+    /// The name of the release, before chart 32.
+    pub(super) release: Option<String>,
+    /// The domain of the Services, before chart 32.
+    pub(super) domain: Option<String>,
+    /// The name of the listener for outside clients, before chart 32.
+    pub(super) external_listener: Option<String>,
+}
+
+impl Script {
+    /// Returns `None` unless the text consists of known parts that fit together.
+    pub(super) fn recognize(text: &str, parts: &[Part]) -> Option<Self> {
+        let (mut script, mut lines) = (Self::default(), Vec::<String>::new());
+        for line in text.split('\n').map(|line| line.trim_start_matches(' ')) {
+            let is_continued = lines.last().is_some_and(|last| last.ends_with("\\\n"));
+            if is_continued || !(line.is_empty() || line.starts_with('#')) {
+                lines.push(script.without_values(line)?);
+            }
+        }
+        let mut rest = lines.as_slice();
+        for part in parts {
+            if let Some((own, after)) = rest.split_at_checked(part.lines)
+                && script.steps.last() < Some(&part.step)
+                && digest(own) == Some(part.digest)
+            {
+                script.steps.insert(part.step);
+                rest = after;
+            }
+        }
+        (rest.is_empty() && script.is_whole()).then_some(script)
+    }
+
+    pub(super) fn has(&self, step: Step) -> bool {
+        self.steps.contains(&step)
+    }
+
+    /// Takes the values out of a line, and leaves a star for each. Fails for a line with such a star.
+    fn without_values(&mut self, line: &str) -> Option<String> {
+        let mut line = format!("{line}\n");
+        let values = [
+            &mut self.controllers,
+            &mut self.release,
+            &mut self.domain,
+            &mut self.external_listener,
+        ];
+        let is_plain = |next: char| next.is_ascii_alphanumeric() || "._-".contains(next);
+        for ([before, after], slot) in AROUND_VALUES.into_iter().zip(values) {
+            let Some((front, (value, back))) = line
+                .split_once(before)
+                .and_then(|(front, rest)| Some((front, rest.split_once(after)?)))
+            else {
+                continue;
+            };
+            if value == "*" {
+                return None;
+            } else if !value.is_empty() && value.chars().all(is_plain) {
+                *slot = Some(value.into());
+                line = [front, before, "*", after, back].concat();
+            }
+        }
+        Some(line)
+    }
+
+    /// Returns whether it defines each function that it calls, and has the steps that it always has.
+    fn is_whole(&self) -> bool {
+        let has_password = self
+            .steps
+            .range(Step::BrokerPassword..Step::CloseSasl)
+            .next()
+            .is_some();
+        let of_sasl = [Step::OpenSasl, Step::CloseSasl, Step::Sasl];
+        [Step::Helpers, Step::Identity, Step::Finish]
+            .iter()
+            .all(|step| self.has(*step))
+            && of_sasl.iter().all(|step| self.has(*step) == has_password)
+            && self.has(Step::DefineTls) == self.has(Step::Tls)
+            && (self.has(Step::DefineExternal) || !self.has(Step::External))
+    }
+}
+
+fn digest(lines: &[String]) -> Option<u128> {
+    let mut hash = Sha256::new();
+    lines.iter().for_each(|line| hash.update(line));
+    hash.finalize()
+        .first_chunk()
+        .copied()
+        .map(u128::from_be_bytes)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const TEXT: &str = "# A comment\none\n\n  two i < 3; x\nthree\n";
+
+    /// The digests are from `printf 'one\n' | sha256sum`, and so on.
+    const PARTS: [Part; 3] = [
+        part(Step::Helpers, 1, 0x2c8b08da_5ce60398_e1f19af0_e5dccc74),
+        part(Step::Identity, 1, 0xc8f3b26f_6d0784f5_2735a101_909a63da),
+        part(Step::Finish, 1, 0xf6936912_184481f5_edd4c304_ce27c5a1),
+    ];
+
+    #[test]
+    fn takes_the_values_out_of_a_known_script() {
+        let script = Script::recognize(TEXT, &PARTS).expect("a known script");
+        assert_eq!(script.controllers.as_deref(), Some("3"));
+    }
+
+    #[test]
+    fn refuses_each_change() {
+        for [old, new] in [
+            ["one\n", ""],
+            ["three", "three\nfour"],
+            ["3", "$N"],
+            ["3", "*"],
+            ["two", "Two"],
+            ["one", "three\none"],
+        ] {
+            assert!(
+                Script::recognize(&TEXT.replace(old, new), &PARTS).is_none(),
+                "{new}"
+            );
+        }
+    }
+}
