@@ -121,8 +121,9 @@ check-release:
 	packaging/check-release $(PART)
 
 troubleshooting:
-	$(CARGO) build $(SHARED) --example troubleshooting
+	$(CARGO) build $(SHARED) --example troubleshooting --example rules
 	$(TARGET)/debug/examples/troubleshooting > docs/TROUBLESHOOTING.md
+	$(TARGET)/debug/examples/rules > docs/RULES.md
 
 bench: build
 	tests/bench/run $(TARGET)/release/krabka-format $(SUITE)

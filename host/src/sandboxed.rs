@@ -21,7 +21,7 @@ mod with_guest {
     use krabka_format_cli::render::{self, Line, Stream};
     use krabka_format_cli::{
         Console, Ended, Form, FormatInvocation, Inputs, Invocation, Styled, Usage,
-        prepare_for_sandbox, print_usage, read_nodes, succeed,
+        prepare_for_sandbox, print_usage, succeed,
     };
     use krabka_format_core::Code;
     use krabka_format_core::format::{Report, RunOptions};
@@ -48,7 +48,7 @@ mod with_guest {
         form: &mut dyn Form,
         console: &mut dyn Console,
     ) -> Ended {
-        let ask = |job, console: &mut dyn Console| answer(inputs, job, caller, console);
+        let ask = |job: Job<'_>, console: &mut dyn Console| answer(inputs, job, caller, console);
         let ended = match invocation {
             Invocation::Format(_) if has_records => {
                 let usage = Usage::new("--sandbox takes no records from the caller");
@@ -76,17 +76,20 @@ mod with_guest {
             Invocation::Info(info) => ask(Job::Task(Task::Look(&info.paths)), console),
             Invocation::Doctor(doctor) => ask(Job::Examine(&doctor.question.paths), console),
             Invocation::Quorum(quorum) => ask(Job::Compare(&quorum.directories), console),
-            Invocation::Delegated(_) | Invocation::Configured(_) => {
-                Ok(refuse_configuration(invocation, console))
-            }
-            Invocation::Check(check) => match read_nodes(check, form, console) {
-                Ok(bytes) if !check.needs_only(&bytes) => {
-                    Ok(refuse_configuration(invocation, console))
+            Invocation::Delegated(_) => Ok(refuse_configuration(invocation, console)),
+            Invocation::Configured(configured) => match configured.shared(form) {
+                Some(Ok(shared)) => ask(Job::Read(&shared), console),
+                Some(Err(fault)) => {
+                    let (code, text) = (fault.code(), fault.at("-").to_string());
+                    if invocation.refuses_in_json() {
+                        console.print(&render::refused_json(code, text.clone()));
+                    }
+                    Ok(stopped(code, &text, console))
                 }
-                Ok(bytes) => {
-                    let inputs = reading_stdin(inputs, &check.file);
-                    answer(&inputs, Job::Task(Task::Answer(bytes)), caller, console)
-                }
+                None => Ok(refuse_configuration(invocation, console)),
+            },
+            Invocation::Check(check) => match check.shared(form, console) {
+                Ok(shared) => ask(Job::Read(&shared), console),
                 Err(code) => Ok(code.into()),
             },
             _ => ask(Job::Task(Task::Answer(Vec::new())), console),
@@ -100,27 +103,15 @@ mod with_guest {
         })
     }
 
-    /// A configuration names further files and variables, so the host cannot know what to grant.
+    /// These commands need all variables, or may change the directories that a file names.
     fn refuse_configuration(invocation: &Invocation, console: &mut dyn Console) -> Ended {
-        let text = "the sandbox reads no configuration: leave out --sandbox. With it, doctor and \
-                    info take log directories, and check takes one file of flags, without --github";
+        let text = "the sandbox runs neither kafka-storage nor --from-environment: leave out --sandbox. \
+                    With it, check, doctor -c and info -c read configurations";
         let usage = Usage {
             json: invocation.refuses_in_json(),
             ..Usage::new(text)
         };
         print_usage(&usage, console).into()
-    }
-
-    /// Returns the inputs of `check` with standard input in place of this file. The file may be a
-    /// pipe, which the guest cannot open.
-    fn reading_stdin(inputs: &Inputs, file: &str) -> Inputs {
-        let mut inputs = inputs.clone();
-        // A word before the file may be equal to it: `check check`.
-        let mut words = inputs.arguments.iter_mut();
-        if let Some(word) = words.rfind(|word| **word == *file) {
-            *word = "-".into();
-        }
-        inputs
     }
 
     /// Runs the guest, and prints its output.

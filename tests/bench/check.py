@@ -1,9 +1,11 @@
-"""`check` on clusters of 100 and 1,000 nodes, against one run of Kafka's tool on one node."""
+"""`check` on clusters of 100 and 1,000 nodes, against one run of Kafka's tool on one node and against
+the latest release. Also among unrelated files, against `grep`, and on a hostile script."""
 
 import re
 from pathlib import Path
 from statistics import median
 
+import released
 from inputs import KAFKAS_RERUN, kafkas_format
 from timing import Aim, in_turn, ratio
 
@@ -73,7 +75,7 @@ def manifests(folder: Path, nodes: int) -> list[str]:
             lines += [f"    - name: {variable(key)}", f"      value: '{value}'"]
         pods.append("\n".join(lines) + "\n")
     paths = []
-    # One file would be longer than its limit.
+    # One file would be longer than the latest release takes.
     for first in range(0, nodes, 100):
         path = folder / f"pods-{nodes}-{first}.yaml"
         path.write_text("---\n".join(pods[first : first + 100]))
@@ -81,7 +83,82 @@ def manifests(folder: Path, nodes: int) -> list[str]:
     return paths
 
 
+def unrelated(number: int, padding: int) -> tuple[str, str]:
+    """Returns the name and the text of a file whose name does not show that it is unrelated."""
+    name, lines = f"app{number}", range(padding)
+    head = f"metadata:\n  name: {name}\n"
+    notes = "".join(f"    note{line}: the text of line {line}\n" for line in lines)
+    kinds = [
+        ("yaml", f"apiVersion: v1\nkind: ConfigMap\n{head}data:\n{notes}"),
+        ("yml", f"apiVersion: v1\nkind: Service\n{head}  annotations:\n{notes}"),
+        ("json", '{"lines": [' + ",\n".join(f'"line {n} of a text"' for n in lines) + "]}"),
+        ("properties", notes.replace(": ", "=")),
+    ]
+    ending, text = kinds[number % len(kinds)]
+    return f"{name}.{ending}", text
+
+
+def repository(folder: Path, files: int, padding: int) -> str:
+    """Writes a cluster of six pods, and other files in directories of 100."""
+    root = folder / f"repository-{files}-{padding}"
+    (root / "kafka").mkdir(parents=True)
+    manifests(root / "kafka", 6)
+    (root / ".gitignore").write_text("target/\n*.log\n")
+    for number in range(files):
+        name, text = unrelated(number, padding)
+        path = root / f"team{number // 100}" / name
+        path.parent.mkdir(exist_ok=True)
+        path.write_text(text)
+    return str(root)
+
+
+def among_unrelated_files(binary: str, folder: Path) -> list[Aim]:
+    check = [binary, "check", "--kafka-version=4.3.1"]
+    many = repository(folder, 10_000, 30)
+    commands = {
+        "100 unrelated files": [*check, repository(folder, 100, 30)],
+        "10,000 unrelated files": [*check, many],
+        "10,000 files of ten times the size": [*check, repository(folder, 10_000, 300)],
+        # With -q or its output discarded, GNU grep would end at the first match.
+        "grep -r": ["sh", "-c", 'grep -r kafka "$0" >"$0.found"', many],
+    }
+    costs = in_turn(commands, 7, median)
+    few = costs["100 unrelated files"].mib
+    return [ratio(costs, "10,000 unrelated files", "grep -r", "<=", 3)] + [
+        Aim(f"MiB of {name} beyond 100", costs[name].mib - few, "<=", 2)
+        for name in commands
+        if name.startswith("10,000")
+    ]
+
+
+def unclosed_substitutions(binary: str, folder: Path) -> list[Aim]:
+    """Kubernetes reads `$(` in an argument as a variable, and then the shell as a command."""
+    commands = {}
+    for count in (100_000, 400_000):
+        (folder / f"unclosed-{count}").mkdir()
+        (path,) = manifests(folder / f"unclosed-{count}", 1)
+        script = f"    command: [sh, -c, '{'$(' * count}']\n    env:\n"
+        Path(path).write_text(Path(path).read_text().replace("    env:\n", script))
+        # A fault and a gap are both right, so only a crash fails.
+        tolerant = ["sh", "-c", '"$0" check "$1"; [ $? -le 5 ]']
+        commands[f"{count:,} unclosed $("] = [*tolerant, binary, path]
+    costs = in_turn(commands, 7, median)
+    return [ratio(costs, "400,000 unclosed $(", "100,000 unclosed $(", "<=", 5)]
+
+
+def against_the_release(binary: str, folder: Path) -> list[Aim]:
+    check = ["check", "--kafka-version=4.3.1", *manifests(folder, 1000)]
+    now, then = "1,000 pods", "1,000 pods, latest release"
+    commands = {now: [binary, *check], then: [released.binary(), *check]}
+    return [ratio(in_turn(commands, 11, min), now, then, "<=", 1)]
+
+
 def run(binary: str, folder: Path) -> list[Aim]:
+    parts = [clusters, against_the_release, among_unrelated_files, unclosed_substitutions]
+    return [aim for part in parts for aim in part(binary, folder)]
+
+
+def clusters(binary: str, folder: Path) -> list[Aim]:
     program = str(Path(binary).with_name("kafka-storage"))
     check = [program, "check", "--kafka-version=4.3.1"]
     commands = {KAFKAS_RERUN: [*kafkas_format(folder / "node"), "-g"]}

@@ -34,6 +34,15 @@ pub trait InputFiles {
     /// if it has more than `most_bytes`, and the errors of the platform.
     fn read_input_file(&self, path: &str, most_bytes: usize) -> Result<Vec<u8>, Fault>;
 
+    /// Does the same for `check`, which has to end in a pipeline that nobody watches.
+    ///
+    /// # Errors
+    /// The same, and `TimedOut` for a named pipe that no program writes to, if the platform shows it.
+    #[doc(hidden)]
+    fn read_checked_file(&self, path: &str, most_bytes: usize) -> Result<Vec<u8>, Fault> {
+        self.read_input_file(path, most_bytes)
+    }
+
     /// Returns whether every user of the machine can read a file. Returns false if the
     /// permissions of the file cannot be changed, as on a read-only mount, or if the platform
     /// does not show them.

@@ -34,6 +34,8 @@ pub use commands::format::{FormatInvocation, Prepared, prepare, prepare_for_sand
 pub use commands::info::InfoInvocation;
 pub use commands::quorum::QuorumInvocation;
 pub use commands::repair::RepairInvocation;
+#[doc(hidden)]
+pub use commands::shared::Shared;
 pub use console::{Console, ProcessStreams, Screen, Stdout, Styled};
 pub use ending::{Ended, print_usage};
 pub use errno::fault;

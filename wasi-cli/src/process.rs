@@ -13,8 +13,8 @@ use zeroize::Zeroizing;
 use crate::errno::fault;
 use crate::form::{InputFiles, Inputs};
 
-/// The maximum size of a file of credentials or command lines. This is enough for thousands
-/// of credentials or command lines.
+/// The maximum size of a file of credentials, of arguments or of the keys of a node. This is enough for
+/// thousands of them.
 pub(crate) const MOST_INPUT_BYTES: usize = 1 << 20;
 
 /// The size of the first buffer for a file. Each further one is twice as large.
@@ -76,6 +76,13 @@ impl<F: InputFiles> InputFiles for ThisProcess<F> {
         match path {
             "-" => read_bounded(StandardInput, most_bytes),
             path => self.filesystem.read_input_file(path, most_bytes),
+        }
+    }
+
+    fn read_checked_file(&self, path: &str, most_bytes: usize) -> Result<Vec<u8>, Fault> {
+        match path {
+            "-" => read_bounded(StandardInput, most_bytes),
+            path => self.filesystem.read_checked_file(path, most_bytes),
         }
     }
 

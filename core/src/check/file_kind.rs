@@ -3,6 +3,7 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use super::marks::{has, has_marks_of_a_node, searchable};
 use super::unread::Unread;
 use crate::containers::kubernetes::is_manifest;
 use crate::text_file::TextFile;
@@ -25,6 +26,13 @@ pub enum FileKind {
 
 const TEMPLATES: [&str; 7] = ["erb", "j2", "jinja", "jinja2", "template", "tmpl", "tpl"];
 
+/// The beginnings of the keys that only a node of `KRaft` has.
+const KRAFT_KEYS: [&str; 3] = [
+    "process.roles",
+    "controller.quorum.",
+    "controller.listener.names",
+];
+
 /// The beginnings of lines that only a script or a Dockerfile has.
 const COMMANDS: [&str; 7] = [
     "docker ", "podman ", "sudo ", "exec ", "export ", "FROM ", "cat ",
@@ -35,9 +43,11 @@ fn name_of(path: &str) -> String {
     path.rsplit('/').next().unwrap_or(path).to_ascii_lowercase()
 }
 
-fn has_ending(path: &str, endings: &[&str]) -> bool {
+pub(super) fn has_ending(path: &str, endings: &[&str]) -> bool {
     let ending = path.rsplit_once('.').map_or("", |(_, ending)| ending);
-    endings.iter().any(|one| one.eq_ignore_ascii_case(ending))
+    endings
+        .iter()
+        .any(|known| known.eq_ignore_ascii_case(ending))
 }
 
 pub(super) fn is_named_yaml(path: &str) -> bool {
@@ -48,7 +58,62 @@ pub(super) fn is_named_compose(path: &str) -> bool {
     is_named_yaml(path) && name_of(path).contains("compose")
 }
 
+pub(super) fn is_kustomization(path: &str) -> bool {
+    matches!(&*name_of(path), "kustomization.yaml" | "kustomization.yml")
+}
+
+/// Returns `server.properties` for `server.properties.j2`.
+pub(super) fn without_template_ending(path: &str) -> &str {
+    let stem = path
+        .rsplit_once('.')
+        .filter(|_| has_ending(path, &TEMPLATES));
+    stem.map_or(path, |(stem, _)| stem)
+}
+
 impl FileKind {
+    /// Returns the kind of a file that nobody has named, or `None` if it seems to have no node.
+    pub(super) fn of_found(path: &str, bytes: &[u8]) -> Option<Self> {
+        let (kind, text) = (Self::of(path, bytes), &*searchable(bytes));
+        if has_ending(path, &["properties"]) {
+            return Self::of_found_properties(kind, text);
+        }
+        if has_ending(path, &["nodes"]) {
+            return Some(Self::Flags);
+        }
+        match kind? {
+            // Other pipelines than those of GitHub have other `services`.
+            Self::Compose if name_of(path).starts_with(".gitlab-ci") => {
+                has_marks_of_a_node(text).then_some(Self::Unread(Unread::OtherYaml))
+            }
+            Self::Compose if is_named_yaml(path) => kind,
+            Self::Manifest => kind,
+            Self::Compose | Self::Unread(_) => kind.filter(|_| has_marks_of_a_node(text)),
+            Self::Flags | Self::Properties => None,
+        }
+    }
+
+    /// Clients, Connect and loggers have such files too.
+    fn of_found_properties(kind: Option<Self>, text: &[u8]) -> Option<Self> {
+        let sets = |key: &str| {
+            let mut lines = text.split(|byte| matches!(byte, b'\r' | b'\n' | 0x80..));
+            lines.any(|line| line.trim_ascii_start().starts_with(key.as_bytes()))
+        };
+        if !KRAFT_KEYS.into_iter().any(sets) {
+            let is_legacy = sets("zookeeper.connect") && sets("broker.id");
+            return is_legacy.then_some(Self::Unread(Unread::ZooKeeper));
+        }
+        // Without a provider, a script replaces `${…}` before Kafka reads the file.
+        let mut lines = text.split(|byte| matches!(byte, b'\r' | b'\n'));
+        let has_variable = lines.any(|line| !line.starts_with(b"#") && has(line, "${"));
+        let is_template = kind == Some(Self::Unread(Unread::Template))
+            || (has_variable && !sets("config.providers"));
+        Some(if is_template {
+            Self::Unread(Unread::Template)
+        } else {
+            Self::Properties
+        })
+    }
+
     /// Returns `None` if nothing shows the kind.
     pub fn of(path: &str, bytes: &[u8]) -> Option<Self> {
         let Ok(file) = TextFile::decode(bytes) else {
@@ -82,10 +147,26 @@ impl FileKind {
 
     fn of_yaml(path: &str, lines: &[&[u8]]) -> Option<Self> {
         let any = |holds: fn(&[u8]) -> bool| lines.iter().copied().any(holds);
-        if is_manifest(lines.iter().copied()) {
+        // All keys of a document may be indented.
+        let first = lines.iter().find(|line| !line.starts_with(b"---"));
+        let indent = first.map_or(0, |line| {
+            line.iter().take_while(|byte| **byte == b' ').count()
+        });
+        let has_key = |key: &[u8]| {
+            let mut lines = lines
+                .iter()
+                .filter_map(|line| line.split_at_checked(indent));
+            lines.any(|(before, rest)| before.trim_ascii().is_empty() && rest.starts_with(key))
+        };
+        let has_inner_services = |line: &[u8]| line.trim_ascii_start().starts_with(b"services:");
+        // A workflow of GitHub Actions has services as Compose does, and may have manifests in a script.
+        if has_key(b"jobs:") && any(has_inner_services) {
+            Some(Self::Compose)
+        } else if is_manifest(lines.iter().copied()) {
             Some(Self::Manifest)
         } else if is_named_compose(path)
-            || (any(begins_services) && !name_of(path).starts_with("values"))
+            || ((has_key(b"services:") || any(begins_services))
+                && !name_of(path).starts_with("values"))
         {
             Some(Self::Compose)
         } else if is_named_yaml(path) || any(begins_map) {
@@ -98,11 +179,10 @@ impl FileKind {
 
 /// JSON has the key in any line.
 fn begins_services(line: &[u8]) -> bool {
-    let has = |key: &[u8]| line.windows(key.len()).any(|part| part == key);
     line.starts_with(b"services:")
         || line.starts_with(b"include:")
-        || has(b"\"services\":")
-        || has(b"{services:")
+        || has(line, "\"services\":")
+        || has(line, "{services:")
 }
 
 /// A key of Kafka has dots.
@@ -113,14 +193,14 @@ fn begins_map(line: &[u8]) -> bool {
 
 /// Returns whether a line has `{{…}}`, `{%…%}` or `<%…%>`, or a value such as `{0}`.
 fn has_placeholder(line: &[u8]) -> bool {
-    let has = |sign: &[u8; 2]| line.windows(2).any(|pair| pair == sign);
+    let has_sign = |sign: &[u8; 2]| line.windows(2).any(|pair| pair == sign);
     if !line.contains(&b'{') && !line.contains(&b'<') {
         return false;
     }
     matches!(line.trim_ascii_end(), [.., b'=', b'{', b'0'..=b'9', b'}'])
         || [[b"{{", b"}}"], [b"{%", b"%}"], [b"<%", b"%>"]]
             .into_iter()
-            .any(|signs| signs.into_iter().all(has))
+            .any(|signs| signs.into_iter().all(has_sign))
 }
 
 fn has_flags(line: &[u8]) -> bool {

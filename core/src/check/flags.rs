@@ -83,6 +83,10 @@ impl Checked {
         let mut findings = refused;
         findings.extend(nodes.iter().filter_map(later_release));
         findings.extend(nodes.iter().filter_map(nested_log_directories));
+        // Any of these faults keeps the nodes from being compared.
+        for finding in &mut findings {
+            finding.stops_the_rules = !finding.code.is_note();
+        }
         if findings.is_empty() {
             findings = compare(nodes);
         }

@@ -3,15 +3,16 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use super::file_kind::FileKind;
 use super::outside::OutsideNames;
 use super::result::Checked;
-use crate::Code;
+use super::selector::Selector;
 use crate::config::providers::Sources;
 use crate::containers::kubernetes::Formatter;
 use crate::filesystem::{Fault, Filesystem};
 
 /// The maximum size of a file, and of standard input.
-pub const MOST_FILE_BYTES: usize = 1 << 20;
+pub const MOST_FILE_BYTES: usize = 64 << 20;
 
 /// What to check, and what counts as a success.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -24,9 +25,11 @@ pub struct Request {
     /// True if a gap is no success.
     pub is_strict: bool,
     /// The findings that the user accepts.
-    pub ignored: Vec<Code>,
+    pub ignored: Vec<Selector>,
     /// The hosts that the user declares to be outside the files.
     pub outside: OutsideNames,
+    /// The paths to leave out, as lines of a `.gitignore`.
+    pub excluded: Vec<String>,
     /// The program whose habits apply.
     pub program: Program,
 }
@@ -47,6 +50,15 @@ impl Request {
     pub(super) fn has_one_path(&self) -> bool {
         self.program == Program::KrabkaFormat && self.paths.len() == 1
     }
+
+    /// Returns the kind of a named file that shows none.
+    pub(super) fn default_kind(&self) -> FileKind {
+        if self.has_one_path() {
+            FileKind::Flags
+        } else {
+            FileKind::Properties
+        }
+    }
 }
 
 /// The I/O of a check, and the parser of this program's command line. [`Sources`] has the files and
@@ -57,6 +69,12 @@ pub trait Inputs: Sources + Formatter {
     /// # Errors
     /// Those of the platform. `FileTooLarge` beyond [`MOST_FILE_BYTES`].
     fn named_file(&self, path: &str) -> Result<Vec<u8>, Fault>;
+
+    /// Reads a regular file below such a path. Never waits for a pipe.
+    ///
+    /// # Errors
+    /// The same, and `NotARegularFile`.
+    fn found_file(&self, path: &str) -> Result<Vec<u8>, Fault>;
 
     /// Returns the file system of the directories.
     fn filesystem(&self) -> &dyn Filesystem;

@@ -1,18 +1,20 @@
 //! The result of a check: its findings, and what they mean for the exit code.
 
 use alloc::boxed::Box;
-use alloc::collections::BTreeSet;
+use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::format;
 use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 
 use serde::{Deserialize, Serialize};
 
+use super::verdict::{ClusterVerdict, Verdict};
 use crate::Code;
 use crate::exit_code::ExitCode;
 use crate::format::{FormatError, SCHEMA};
 use crate::json::encoded;
 use crate::mask::Quoting;
+use crate::problems::configuration::inputs::behind_ignored_fault;
 use crate::rules::configuration::{ConfigFinding, Place};
 
 /// The result of the check of all lines.
@@ -40,6 +42,12 @@ pub struct Checked {
     #[doc(hidden)]
     #[serde(skip)]
     pub releases: BTreeSet<String>,
+    /// The verdict on each cluster. A single file of flags has none.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub clusters: Vec<ClusterVerdict>,
+    /// The services and pods that were counted as nodes.
+    #[serde(skip)]
+    pub(crate) members: BTreeSet<String>,
 }
 
 #[expect(
@@ -59,6 +67,9 @@ pub struct Finding {
     pub line: usize,
     /// The code of the cause.
     pub code: Code,
+    /// The name of the one rule that has made the finding, if it has one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub rule: Option<String>,
     /// The text of the fault or note, with advice.
     pub message: String,
     /// The file, if several files are checked.
@@ -80,6 +91,9 @@ pub struct Finding {
     /// The end of the message, behind the names of services.
     #[serde(skip)]
     quoting: Option<Quoting>,
+    /// True for a fault that has kept the other rules from a node.
+    #[serde(skip)]
+    pub(crate) stops_the_rules: bool,
 }
 
 /// The second line of a [`Finding`] about two nodes.
@@ -109,6 +123,8 @@ impl Finding {
             other: None,
             hides_no_node: false,
             quoting: None,
+            stops_the_rules: false,
+            rule: None,
         }
     }
 
@@ -130,6 +146,7 @@ impl Finding {
             other: other.map(Box::new),
             hides_no_node: found.hides_no_node(),
             quoting: Some(found.quoting()),
+            rule: found.rule().map(|rule| rule.to_string()),
             ..Self::new(line.number, found.code(), found.text()).in_file(&line.path)
         }
     }
@@ -165,6 +182,24 @@ impl Finding {
         !self.ignored && !self.code.is_note()
     }
 
+    /// Returns whether this says that a node was not fully checked, and the user does not accept it.
+    pub const fn is_gap(&self) -> bool {
+        matches!(self.code, Code::NotChecked) && !self.ignored && !self.hides_no_node
+    }
+
+    pub(crate) const fn hides_no_node(&self) -> bool {
+        self.hides_no_node
+    }
+
+    /// Returns the gap that this fault leaves if the user accepts it.
+    fn gap_behind(&self) -> Self {
+        let place = Place::line(self.file.as_deref().unwrap_or_default(), self.line);
+        Self {
+            file: self.file.clone(),
+            ..Self::of_configuration(&ConfigFinding::new(&place, behind_ignored_fault()))
+        }
+    }
+
     /// Names the file that has the line.
     #[must_use]
     pub fn in_file(mut self, path: &str) -> Self {
@@ -191,39 +226,122 @@ impl Checked {
             findings,
             not_checked: Vec::new(),
             releases: BTreeSet::new(),
+            clusters: Vec::new(),
+            members: BTreeSet::new(),
         }
     }
 
-    /// Joins the results for files that are checked apart from each other.
+    /// Joins the results for files that are checked apart from each other. A finding about a file
+    /// that several of them have read is kept once.
     #[doc(hidden)]
     pub fn joined(parts: Vec<Self>) -> Self {
-        let (mut nodes, mut findings, mut not_checked) = (0_usize, Vec::new(), BTreeSet::new());
-        let (mut unread_files, mut releases) = (0_usize, BTreeSet::new());
-        let mut nodes_in_part = 0_usize;
+        let mut all = Self::with(0, Vec::new());
+        let (mut not_checked, mut earlier) = (BTreeSet::new(), BTreeMap::new());
         for part in parts {
-            nodes_in_part = nodes_in_part.saturating_add(part.nodes_in_part);
-            unread_files = unread_files.saturating_add(part.unread_files);
-            nodes = nodes.saturating_add(part.nodes);
-            releases.extend(part.releases);
-            findings.extend(part.findings);
+            all.nodes_in_part = all.nodes_in_part.saturating_add(part.nodes_in_part);
+            all.unread_files = all.unread_files.saturating_add(part.unread_files);
+            all.nodes = all.nodes.saturating_add(part.nodes);
+            all.releases.extend(part.releases);
             not_checked.extend(part.not_checked);
+            let mut positions = Vec::new();
+            for finding in part.findings {
+                let wording = (finding.file.clone(), finding.line, finding.message.clone());
+                let position = *earlier.entry(wording).or_insert(all.findings.len());
+                if position == all.findings.len() {
+                    all.findings.push(finding);
+                }
+                positions.push(position);
+            }
+            for mut cluster in part.clusters {
+                let moved = cluster.findings.iter().filter_map(|at| positions.get(*at));
+                cluster.findings = moved.copied().collect();
+                all.clusters.push(cluster);
+            }
         }
-        Self {
-            nodes_in_part,
-            unread_files,
-            releases,
-            not_checked: not_checked.into_iter().collect(),
-            ..Self::with(nodes, findings)
-        }
+        all.not_checked = not_checked.into_iter().collect();
+        all.judge();
+        all
     }
 
     /// Accepts the findings with these codes.
     #[doc(hidden)]
     pub fn ignore(&mut self, codes: &[Code]) {
-        for finding in &mut self.findings {
-            finding.ignored |= codes.contains(&finding.code);
+        self.accept(&mut |finding| codes.contains(&finding.code));
+    }
+
+    /// Accepts findings. A fault that has kept the other rules from a node leaves a gap.
+    pub(super) fn accept(&mut self, is_accepted: &mut dyn FnMut(&Finding) -> bool) {
+        let (count, mut gaps) = (self.findings.len(), Vec::new());
+        let mut gap_of = BTreeMap::new();
+        for (position, finding) in self.findings.iter_mut().enumerate() {
+            if finding.ignored || !is_accepted(finding) {
+                continue;
+            }
+            finding.ignored = true;
+            if finding.stops_the_rules {
+                let mut gap = finding.gap_behind();
+                gap.ignored = is_accepted(&gap);
+                gap_of.insert(position, count.saturating_add(gaps.len()));
+                gaps.push(gap);
+            }
         }
+        self.findings.append(&mut gaps);
+        for cluster in &mut self.clusters {
+            let gaps = cluster.findings.iter().filter_map(|at| gap_of.get(at));
+            let gaps: Vec<usize> = gaps.copied().collect();
+            cluster.findings.extend(gaps);
+        }
+        self.judge();
+    }
+
+    /// Sets the exit code and the verdicts by the findings.
+    pub(crate) fn judge(&mut self) {
         self.exit_code = exit_code(&self.findings);
+        for cluster in &mut self.clusters {
+            let own = || {
+                cluster
+                    .findings
+                    .iter()
+                    .filter_map(|at| self.findings.get(*at))
+            };
+            let has_looked = cluster.nodes > 0 || cluster.nodes_in_part > 0;
+            cluster.verdict = if own().any(Finding::counts) {
+                Verdict::Faulty
+            } else if own().any(Finding::is_gap) || !has_looked {
+                Verdict::Incomplete
+            } else {
+                Verdict::Sound
+            };
+        }
+    }
+
+    /// Makes the result for a file of flags one among several.
+    pub(super) fn name_file(&mut self, path: &str) {
+        for finding in &mut self.findings {
+            finding.file = Some(path.into());
+        }
+        self.clusters = Vec::from([ClusterVerdict {
+            name: path.into(),
+            nodes: self.nodes,
+            findings: (0..self.findings.len()).collect(),
+            ..ClusterVerdict::default()
+        }]);
+        self.judge();
+    }
+
+    /// Names the clusters after these files. A service still tells several apart.
+    pub(super) fn name_clusters(&mut self, files: &str) {
+        let has_several = self.clusters.len() > 1;
+        for cluster in &mut self.clusters {
+            let service = cluster.name.rfind(" (").filter(|_| has_several);
+            let service = service.and_then(|at| cluster.name.get(at..));
+            cluster.name = [files, service.unwrap_or_default()].concat();
+        }
+    }
+
+    /// Returns whether nothing was found that is a node, or may hide one.
+    pub(super) fn is_without_node(&self) -> bool {
+        !self.has_looked() && self.findings.iter().all(Finding::hides_no_node)
     }
 
     /// Returns whether any rule was applied to any node.
@@ -233,10 +351,7 @@ impl Checked {
 
     /// Returns whether a note says that a node was not fully checked, and the user does not accept it.
     pub fn has_gaps(&self) -> bool {
-        let mut findings = self.findings.iter();
-        findings.any(|finding| {
-            finding.code == Code::NotChecked && !finding.ignored && !finding.hides_no_node
-        })
+        self.findings.iter().any(Finding::is_gap)
     }
 
     /// Turns a success into exit code 4, since a verdict is missing.

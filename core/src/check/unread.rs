@@ -3,7 +3,7 @@
 use crate::check::cluster::Cluster;
 use crate::check::result::Checked;
 use crate::containers::judge::finish;
-use crate::problems::configuration::deployment as problem;
+use crate::problems::configuration::{compose, deployment as problem};
 use crate::rules::configuration::{ConfigFinding, Place};
 
 /// The kind of such a file.
@@ -20,24 +20,32 @@ pub enum Unread {
     OtherYaml,
     /// A file beyond the limit, which the user has not named by itself.
     TooLarge,
+    /// The file of a broker with `ZooKeeper`, which the user has not named by itself.
+    ZooKeeper,
 }
 
 impl Unread {
     /// Returns the result for such a file: one note with what to run instead.
     pub fn check(self, path: &str) -> Checked {
-        let mut cluster = Cluster::default();
-        cluster.add_found(&note(path, self));
-        finish(cluster)
+        alone(&self.gap(path))
+    }
+
+    pub(super) fn gap(self, path: &str) -> ConfigFinding {
+        let problem = match self {
+            Self::Template => problem::template(),
+            Self::Chart => problem::chart(),
+            Self::Script => problem::script(),
+            Self::OtherYaml => problem::other_yaml(),
+            Self::TooLarge => problem::too_large(),
+            Self::ZooKeeper => compose::needs_zookeeper(),
+        };
+        ConfigFinding::new(&Place::file(path), problem)
     }
 }
 
-fn note(path: &str, kind: Unread) -> ConfigFinding {
-    let problem = match kind {
-        Unread::Template => problem::template(),
-        Unread::Chart => problem::chart(),
-        Unread::Script => problem::script(),
-        Unread::OtherYaml => problem::other_yaml(),
-        Unread::TooLarge => problem::too_large(),
-    };
-    ConfigFinding::new(&Place::file(path), problem)
+/// Returns the result that has only this finding.
+pub(super) fn alone(found: &ConfigFinding) -> Checked {
+    let mut cluster = Cluster::default();
+    cluster.add_found(found);
+    finish(cluster)
 }

@@ -1,65 +1,238 @@
-//! The files that `check` takes from a directory.
+//! Finds the files below a directory that may describe a node.
+//!
+//! The name of a file decides first, and then a [`Glance`]. No file is kept or parsed here, and of an
+//! unrelated one at most the path and a few hashes stay.
 
-use alloc::format;
 use alloc::string::String;
+use alloc::vec;
 use alloc::vec::Vec;
 
-use super::file_kind::is_named_yaml;
-use crate::filesystem::{Directory, EntryKind, ErrorKind, Fault, Filesystem, Operation, join};
+use zeroize::Zeroizing;
 
-/// The maximum number of entries of all directories together, and their maximum depth.
-const MOST_ENTRIES: usize = 100_000;
-const MOST_DEPTH: usize = 32;
+use super::file_kind::{
+    has_ending, is_kustomization, is_named_compose, is_named_yaml, without_template_ending,
+};
+use super::glance::{BUFFER_BYTES, Glance};
+use super::manifests::NameIndex;
+use super::patterns::Patterns;
+use super::request::Inputs;
+use crate::filesystem::{Directory, Entry, EntryKind, ErrorKind, Fault, Operation, join};
+use crate::problems::configuration::{compose, inputs as problem};
+use crate::rules::configuration::{ConfigFinding, Place};
+use crate::text_file::TextFile;
 
-/// What a directory and those below it hold, each in the order of the names.
+/// The maximum depth of directories.
+pub const MOST_DEPTH: usize = 64;
+
+const IGNORE_FILE: &str = ".gitignore";
+const MOST_IGNORE_BYTES: usize = 1 << 20;
+
+/// The directories that tools fill.
+const OF_TOOLS: [&str; 9] = [
+    ".cache",
+    ".git",
+    ".hg",
+    ".jj",
+    ".svn",
+    ".terraform",
+    ".tox",
+    ".venv",
+    "node_modules",
+];
+
+/// What directories hold, each in the order of the names.
 #[derive(Default)]
-pub(super) struct Walk {
-    /// The files of YAML and JSON.
+pub(super) struct Found {
+    /// The files that mention Kafka, and the kustomizations.
     pub(super) files: Vec<String>,
-    /// The charts of Helm, whose files are templates.
-    pub(super) charts: Vec<String>,
-    entries: usize,
+    /// The compose files that do not mention Kafka. They may change or name one that does.
+    pub(super) other_compose_files: Vec<String>,
+    pub(super) charts: Vec<Chart>,
+    /// The gaps for what cannot be read.
+    pub(super) gaps: Vec<ConfigFinding>,
+    /// True if a file has the name of a configuration, whatever is in it.
+    pub(super) has_any: bool,
 }
 
-impl Walk {
-    /// Leaves out hidden entries, and follows no link to a directory.
-    pub(super) fn of(filesystem: &dyn Filesystem, path: &str) -> Result<Self, Fault> {
-        let mut walk = Self::default();
-        walk.add(&*filesystem.open(path)?.directory, path, 0)?;
-        Ok(walk)
+/// A chart of Helm, whose files are templates.
+pub(super) struct Chart {
+    pub(super) path: String,
+    /// Its files that mention Kafka.
+    pub(super) files: Vec<String>,
+}
+
+pub(super) struct Walk<'a> {
+    inputs: &'a dyn Inputs,
+    excluded: &'a Patterns,
+    /// Gets the manifests that do not mention Kafka.
+    index: &'a mut NameIndex,
+    /// The patterns of each `.gitignore` from the named directory down to the present one.
+    ignored: Vec<Ignored>,
+    /// The number of bytes that the named directory takes in each path.
+    root_bytes: usize,
+    is_in_chart: bool,
+    buffer: Zeroizing<Vec<u8>>,
+    found: Found,
+}
+
+struct Ignored {
+    /// The number of bytes that its directory takes in each path.
+    folder_bytes: usize,
+    patterns: Patterns,
+}
+
+impl<'a> Walk<'a> {
+    /// Searches a directory. Follows a link to a file, but none to a directory.
+    pub(super) fn search(
+        path: &str,
+        excluded: &'a Patterns,
+        index: &'a mut NameIndex,
+        inputs: &'a dyn Inputs,
+    ) -> Result<Found, Fault> {
+        let mut walk = Self {
+            inputs,
+            excluded,
+            index,
+            ignored: Vec::new(),
+            root_bytes: join(path, "").len(),
+            is_in_chart: false,
+            buffer: Zeroizing::new(vec![0; BUFFER_BYTES]),
+            found: Found::default(),
+        };
+        walk.add_directory(&*inputs.filesystem().open(path)?.directory, path, 0)?;
+        Ok(walk.found)
     }
 
-    fn add(&mut self, directory: &dyn Directory, path: &str, depth: usize) -> Result<(), Fault> {
-        let mut entries = directory.list(MOST_ENTRIES + 1)?;
-        self.entries = self.entries.saturating_add(entries.len());
-        if self.entries > MOST_ENTRIES || depth > MOST_DEPTH {
-            let why = format!(
-                "it has more than {MOST_ENTRIES} entries, or {MOST_DEPTH} levels of directories"
-            );
-            return Err(Fault::new(Operation::List, ErrorKind::Other(why)));
+    fn add_directory(
+        &mut self,
+        directory: &dyn Directory,
+        path: &str,
+        depth: usize,
+    ) -> Result<(), Fault> {
+        let mut entries = directory.list(usize::MAX)?;
+        // Some WASI runtimes list nothing else if one name is not UTF-8.
+        if matches!(&*entries, [only] if only.kind == EntryKind::Other && only.name == "\u{fffd}") {
+            return Err(Fault::new(Operation::List, ErrorKind::InvalidName));
         }
-        if entries.iter().any(|entry| entry.name == "Chart.yaml") {
-            self.charts.push(path.into());
-            return Ok(());
+        entries.sort_unstable();
+        let has = |name: &str| entries.iter().any(|entry| entry.name == name);
+        let outer = self.ignored.len();
+        if has(IGNORE_FILE) {
+            self.read_ignore_file(directory, path);
         }
-        entries.sort();
-        for entry in entries.iter().filter(|entry| !entry.name.starts_with('.')) {
-            let (name, below) = (&entry.name, join(path, &entry.name));
-            // Compose applies an override file to the file beside it.
-            let is_wanted = (is_named_yaml(name) && !name.contains(".override."))
-                || name.rsplit('.').next() == Some("json");
-            match entry.kind {
-                EntryKind::Directory => {
-                    self.add(
-                        &*directory.open_directory(name)?,
-                        &below,
-                        depth.saturating_add(1),
-                    )?;
-                }
-                EntryKind::File | EntryKind::SymbolicLink if is_wanted => self.files.push(below),
-                _ => {}
+        let begins_chart = !self.is_in_chart && has("Chart.yaml");
+        if begins_chart {
+            let (path, files) = (path.into(), Vec::new());
+            self.found.charts.push(Chart { path, files });
+            self.is_in_chart = true;
+        }
+        for entry in &entries {
+            self.add_entry(directory, entry, path, depth);
+        }
+        self.is_in_chart &= !begins_chart;
+        self.ignored.truncate(outer);
+        Ok(())
+    }
+
+    /// As in Git, a file that cannot be read excludes nothing.
+    fn read_ignore_file(&mut self, directory: &dyn Directory, path: &str) {
+        let bytes = directory.read(IGNORE_FILE, MOST_IGNORE_BYTES);
+        if let Some(file) = bytes.ok().and_then(|bytes| TextFile::decode(&bytes).ok()) {
+            self.ignored.push(Ignored {
+                folder_bytes: join(path, "").len(),
+                patterns: Patterns::of(file.lines().map(|(_, line)| line)),
+            });
+        }
+    }
+
+    fn add_entry(&mut self, directory: &dyn Directory, entry: &Entry, folder: &str, depth: usize) {
+        let name = entry.name.as_str();
+        let is_directory = entry.kind == EntryKind::Directory;
+        let is_wanted = match entry.kind {
+            // A mounted ConfigMap has its files a second time in a directory such as `..2026_01_01`.
+            EntryKind::Directory => !OF_TOOLS.contains(&name) && !name.starts_with(".."),
+            EntryKind::File | EntryKind::SymbolicLink => may_be_configuration(name),
+            _ => false,
+        };
+        if !is_wanted {
+            return;
+        }
+        let path = join(folder, name);
+        self.found.has_any |= !is_directory;
+        if self.is_excluded(&path, is_directory) {
+            return;
+        }
+        let added = if !is_directory {
+            self.add_file(directory, entry, &path)
+        } else if depth < MOST_DEPTH {
+            let below = directory.open_directory(name);
+            below.and_then(|below| self.add_directory(&*below, &path, depth.saturating_add(1)))
+        } else {
+            let gap = ConfigFinding::new(&Place::file(&*path), problem::too_deep(MOST_DEPTH));
+            return self.found.gaps.push(gap);
+        };
+        if let Err(fault) = added {
+            self.found.gaps.extend(gap_for(&path, &fault));
+        }
+    }
+
+    fn is_excluded(&self, path: &str, is_directory: bool) -> bool {
+        let below = |bytes: usize| path.get(bytes..).unwrap_or(path);
+        let by_git = |ignored: &Ignored| {
+            let path = below(ignored.folder_bytes);
+            ignored.patterns.excludes(path, is_directory)
+        };
+        let by_flag = |path| self.excluded.excludes(path, is_directory);
+        by_flag(path)
+            .or_else(|| by_flag(below(self.root_bytes)))
+            .or_else(|| self.ignored.iter().rev().find_map(by_git))
+            .unwrap_or(false)
+    }
+
+    fn add_file(
+        &mut self,
+        directory: &dyn Directory,
+        entry: &Entry,
+        path: &str,
+    ) -> Result<(), Fault> {
+        let name = entry.name.as_str();
+        let glance = if entry.kind == EntryKind::File {
+            Glance::at_file(&mut *directory.open_file(name)?, &mut self.buffer)?
+        } else {
+            let mut glance = Glance::default();
+            glance.add(&Zeroizing::new(self.inputs.found_file(path)?));
+            glance
+        };
+        // Much JSON mentions Kafka, and some of it is large.
+        let is_data = has_ending(name, &["json"]) && !glance.has_objects && !glance.has_services;
+        let is_about_kafka = glance.mentions_kafka && !is_data;
+        if self.is_in_chart {
+            if let Some(chart) = self.found.charts.last_mut().filter(|_| is_about_kafka) {
+                chart.files.push(path.into());
             }
+        } else if is_about_kafka || is_kustomization(name) {
+            self.found.files.push(path.into());
+        } else if glance.has_objects {
+            self.index.add(path, glance.names);
+        } else if is_named_compose(name) {
+            self.found.other_compose_files.push(path.into());
         }
         Ok(())
     }
+}
+
+fn may_be_configuration(name: &str) -> bool {
+    let name = without_template_ending(name);
+    is_named_yaml(name) || has_ending(name, &["json", "nodes", "properties"])
+}
+
+/// Returns the gap for a path that cannot be read, unless there is no file behind it.
+pub(super) fn gap_for(path: &str, fault: &Fault) -> Option<ConfigFinding> {
+    let is_no_file = matches!(
+        fault.kind,
+        ErrorKind::NotFound | ErrorKind::IsADirectory | ErrorKind::NotARegularFile
+    );
+    // A name that is not UTF-8 has lost bytes, so it is not found although its file is there.
+    (!is_no_file || path.contains('\u{fffd}'))
+        .then(|| ConfigFinding::new(&Place::file(path), compose::unreadable(path, &fault.kind)))
 }

@@ -8,11 +8,11 @@ use alloc::vec::Vec;
 
 use zeroize::Zeroizing;
 
-use super::file::File;
+use super::file::{File, Oddity};
 use super::limits::{Expansion, MOST_FILES};
 use super::yaml::{self, RepeatedKeys, Yaml};
 use crate::config::providers::Sources;
-use crate::filesystem::{Fault, clean, join};
+use crate::filesystem::{ErrorKind, Fault, clean, join};
 use crate::problems::configuration::compose as problem;
 use crate::rules::configuration::{ConfigFinding, Place};
 use crate::text_file::TextFile;
@@ -52,7 +52,9 @@ impl<'a> Files<'a> {
             path: path.into(),
             text,
             position: self.texts.len(),
+            oddity: Oddity::of(bytes),
         });
+        self.expansion.make_room(bytes.len());
         self.expansion.add(bytes.len(), &file.whole())?;
         self.texts.insert(path.into(), Rc::clone(&file));
         Ok(file)
@@ -74,6 +76,35 @@ impl<'a> Files<'a> {
             |fault: Fault| ConfigFinding::new(named_in, problem::unreadable(path, &fault.kind));
         let bytes = self.sources.file(path).map_err(unread)?;
         self.add(path, &Zeroizing::new(bytes))
+    }
+
+    /// Reads a file that Compose takes if it is there. One that is there, but cannot be read, gives a
+    /// note: it may change any value.
+    pub(crate) fn read_implied(
+        &mut self,
+        path: &str,
+        implied_by: &Place,
+    ) -> Result<Option<Rc<File>>, ConfigFinding> {
+        let read = self.read(path, implied_by);
+        if read.is_ok() {
+            return read.map(Some);
+        }
+        match self.sources.file(path).map(Zeroizing::new) {
+            Ok(_) => read.map(Some),
+            // A WASI program that gets standard input often has no directory.
+            Err(Fault {
+                kind:
+                    ErrorKind::NotFound
+                    | ErrorKind::IsADirectory
+                    | ErrorKind::NotADirectory
+                    | ErrorKind::NotPreopened { .. },
+                ..
+            }) => Ok(None),
+            Err(fault) => {
+                let problem = problem::implied_unreadable(path, &fault.kind);
+                Err(ConfigFinding::new(implied_by, problem))
+            }
+        }
     }
 
     /// Returns the number of files that were read before the one with this place.

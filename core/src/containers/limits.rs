@@ -18,6 +18,11 @@ pub(crate) const MOST_REPLICAS: u32 = 1_000;
 /// The maximum size of all text, in which aliases, variables and files count at each use.
 const MOST_EXPANDED_MIB: usize = 32;
 
+/// A larger file raises that maximum by [`EXPANSION_OF_LARGE_FILE`] times its size, since its own
+/// values are no expansion.
+const LARGE_FILE_BYTES: usize = 1 << 20;
+const EXPANSION_OF_LARGE_FILE: usize = 12;
+
 /// The size that a value has beside its text, so that empty values count too.
 pub(crate) const VALUE_BYTES: usize = 64;
 
@@ -34,14 +39,26 @@ pub(crate) fn check_depth(depth: usize, place: &Place, what: Words) -> Result<()
 
 /// The size of all text so far. A small file can name the same text billions of times.
 #[derive(Debug, Default)]
-pub(crate) struct Expansion(Cell<usize>);
+pub(crate) struct Expansion {
+    used: Cell<usize>,
+    /// What large files add to the limit.
+    granted: usize,
+}
 
 impl Expansion {
+    /// Makes room for a file of this size.
+    pub(crate) const fn make_room(&mut self, bytes: usize) {
+        if bytes > LARGE_FILE_BYTES {
+            let room = bytes.saturating_mul(EXPANSION_OF_LARGE_FILE);
+            self.granted = self.granted.saturating_add(room);
+        }
+    }
+
     /// Counts a value, or refuses the file in this line.
     pub(crate) fn add(&self, bytes: usize, place: &Place) -> Result<(), ConfigFinding> {
         let bytes = bytes.saturating_add(VALUE_BYTES);
-        self.0.set(self.0.get().saturating_add(bytes));
-        if self.0.get() <= MOST_EXPANDED_MIB << 20 {
+        self.used.set(self.used.get().saturating_add(bytes));
+        if self.used.get().saturating_sub(self.granted) <= MOST_EXPANDED_MIB << 20 {
             return Ok(());
         }
         Err(ConfigFinding::new(

@@ -192,12 +192,23 @@ pub(crate) fn parse(
             .text
             .lines()
             .nth(refused.place().number().saturating_sub(1));
-        let mut signs = ["{{ ", "{{-", "{% ", "{%-"].into_iter();
-        if line.is_some_and(|line| line.contains("{{")) || signs.any(|it| file.text.contains(it)) {
+        if line.is_some_and(|line| line.contains("{{")) || file.text.lines().any(has_action) {
             return ConfigFinding::new(&file.whole(), deployment::template());
         }
         refused
     })
+}
+
+/// Returns whether a line or its value begins with an action of a template. In quotes, in a comment
+/// or in the middle of a text, the same signs are no reason for a fault in another line.
+fn has_action(line: &str) -> bool {
+    let line = line.trim_start().trim_start_matches("- ");
+    let value = line.split_once(": ").filter(|_| !line.starts_with('#'));
+    let is_action = |text: &str| {
+        let mut signs = ["{{ ", "{{-", "{% ", "{%-"].into_iter();
+        signs.any(|sign| text.trim_start().starts_with(sign))
+    };
+    is_action(line) || value.is_some_and(|(_, value)| is_action(value))
 }
 
 fn read_all(

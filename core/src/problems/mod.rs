@@ -10,6 +10,7 @@
 //! | `quorum` | several nodes side by side |
 //! | `release` | sound disks that a release of Kafka refuses |
 //! | `configuration` | configurations, in a table of their own |
+//! | `rule`, `rule_list` | the names of those rows, and `docs/RULES.md` |
 //! | `effects` | endings that several problems share |
 //! | `parser_exception` | the lines with which Kafka refuses a small file |
 //! | `explained` | the explanation of every code, of which `document` makes `docs/TROUBLESHOOTING.md` |
@@ -34,6 +35,7 @@ macro_rules! problems {
                 text: alloc::fmt::format(format_args!($text)),
                 log_line: [$($line)?].first().map(|line: &&str| (*line).into()),
                 quoting: None,
+                rule: None,
             }
         })+
 
@@ -54,9 +56,14 @@ mod parser_exception;
 pub(crate) mod partitions;
 pub(crate) mod quorum;
 pub(crate) mod release;
+mod rule;
+mod rule_list;
 
 pub use document::troubleshooting;
 pub(crate) use parser_exception::ParserException;
+pub(crate) use rule::Rule;
+pub(crate) use rule_list::is_rule;
+pub use rule_list::rule_list;
 
 /// A part of a text that a row does not word itself, such as the fault of a batch.
 pub(crate) type Detail<'a> = &'a dyn Display;
@@ -69,6 +76,8 @@ pub(crate) struct Problem {
     log_line: Option<String>,
     /// The text with its quoted parts marked, for a row about configurations.
     quoting: Option<Quoting>,
+    /// Only the rows about configurations are rules with a name.
+    rule: Option<Rule>,
 }
 
 /// A part of a line that Kafka logs, and the code of its cause.
@@ -86,16 +95,18 @@ impl Problem {
             text: error.to_string(),
             log_line: None,
             quoting: None,
+            rule: None,
         }
     }
 
-    fn of_row(code: Code, marked: String) -> Self {
+    fn of_row(code: Code, rule: Rule, marked: String) -> Self {
         let quoting = Quoting::new(marked);
         Self {
             code,
             text: quoting.text(),
             log_line: None,
             quoting: Some(quoting),
+            rule: Some(rule),
         }
     }
 
@@ -107,6 +118,10 @@ impl Problem {
 
     pub(crate) const fn code(&self) -> Code {
         self.code
+    }
+
+    pub(crate) const fn rule(&self) -> Option<Rule> {
+        self.rule
     }
 
     pub(crate) fn text(&self) -> &str {

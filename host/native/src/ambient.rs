@@ -9,13 +9,17 @@
 
 use std::fs::{self, File, Metadata};
 use std::io;
-use std::os::unix::fs::{OpenOptionsExt as _, PermissionsExt as _};
+use std::os::unix::fs::{FileTypeExt as _, OpenOptionsExt as _, PermissionsExt as _};
 
 use cap_std::ambient_authority;
 use cap_std::fs::{Dir, MetadataExt};
 use krabka_format_cli::{fault, read_bounded};
 use krabka_format_core::filesystem::{ErrorKind, Fault, Identity, Operation, join_all, nearest};
-use rustix::fs::{Mode, OFlags, StatVfsMountFlags, statvfs};
+use rustix::event::{PollFd, PollFlags, Timespec, poll};
+use rustix::fs::{Mode, OFlags, StatVfsMountFlags, fcntl_setfl, statvfs};
+
+/// The time that a program has to open a named pipe that `check` reads.
+const WRITER_SECONDS: i64 = 2;
 
 /// A log directory that was opened, as far as it exists. It has the same fields as the core's
 /// `Opened`, but `directory` is the plain handle of cap-std.
@@ -62,6 +66,34 @@ pub fn read_input_file(path: &str, most_bytes: usize) -> Result<Vec<u8>, Fault> 
     let file = File::open(path);
     let file = file.map_err(|error| fault(Operation::Read, &error))?;
     read_bounded(file, most_bytes)
+}
+
+/// Does the same, but waits for the writer of a named pipe only for [`WRITER_SECONDS`]. Once there is
+/// one, it may take any time.
+///
+/// # Errors
+/// The same, and [`ErrorKind::TimedOut`].
+pub fn read_checked_file(path: &str, most_bytes: usize) -> Result<Vec<u8>, Fault> {
+    if !fs::metadata(path).is_ok_and(|seen| seen.file_type().is_fifo()) {
+        return read_input_file(path, most_bytes);
+    }
+    let cannot_read = |error: io::Error| fault(Operation::Read, &error);
+    let flags = OFlags::NONBLOCK.bits().cast_signed();
+    let pipe = File::options().read(true).custom_flags(flags).open(path);
+    let pipe = pipe.map_err(cannot_read)?;
+    let patience = Timespec {
+        tv_sec: WRITER_SECONDS,
+        tv_nsec: 0,
+    };
+    let events = poll(&mut [PollFd::new(&pipe, PollFlags::IN)], Some(&patience));
+    let events = events.map_err(|errno| cannot_read(errno.into()))?;
+    // Without a writer, a read ends at once. With one, it now waits.
+    fcntl_setfl(&pipe, OFlags::empty()).map_err(|errno| cannot_read(errno.into()))?;
+    let bytes = read_bounded(pipe, most_bytes)?;
+    if events == 0 && bytes.is_empty() {
+        return Err(Fault::new(Operation::Read, ErrorKind::TimedOut));
+    }
+    Ok(bytes)
 }
 
 /// Returns whether the permissions let every user of the machine read a file. The permissions

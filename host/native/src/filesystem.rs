@@ -29,6 +29,10 @@ impl InputFiles for NativeFilesystem {
         ambient::read_input_file(path, most_bytes)
     }
 
+    fn read_checked_file(&self, path: &str, most_bytes: usize) -> Result<Vec<u8>, Fault> {
+        ambient::read_checked_file(path, most_bytes)
+    }
+
     fn is_input_file_exposed(&self, path: &str) -> bool {
         ambient::is_exposed(path).unwrap_or(false)
     }

@@ -3,8 +3,8 @@
 //! The guest gets its arguments, two environment variables, a clock, entropy,
 //! standard output and standard error. It also gets handles on the log directories,
 //! and on the files that it only reads. If a flag names a file of credentials, the
-//! guest gets the content of this file as standard input. For `check`, the guest gets
-//! the content of the file to check in the same way.
+//! guest gets the content of this file as standard input. A command that reads
+//! configurations gets the named files and directories, and the few variables that name a Kafka.
 #![warn(
     clippy::arithmetic_side_effects,
     clippy::as_conversions,
@@ -22,11 +22,12 @@ mod handles;
 mod limits;
 mod runtime;
 
+use std::collections::BTreeMap;
 use std::io::{self, Cursor};
 use std::panic::{self, AssertUnwindSafe};
 use std::sync::Arc;
 
-use krabka_format_cli::{DumpInvocation, Inputs, Prepared};
+use krabka_format_cli::{DumpInvocation, Inputs, Prepared, Shared};
 use krabka_format_core::restore::Restore;
 use krabka_format_core::shown::Shown;
 use krabka_format_core::{Code, ExitCode};
@@ -138,6 +139,8 @@ pub enum Job<'a> {
     Restore(&'a Prepared, &'a str),
     /// To do the same, and to read the answers of the survivors.
     RestoreWith(&'a Prepared, &'a Restore),
+    /// To answer a question about configurations.
+    Read(&'a Shared),
 }
 
 /// The captured output of the guest.
@@ -215,6 +218,7 @@ struct Given {
     stdin: Option<Zeroizing<Vec<u8>>>,
     has_scram_file: bool,
     credentials: usize,
+    variables: BTreeMap<&'static str, Zeroizing<String>>,
 }
 
 impl Given {
@@ -223,6 +227,11 @@ impl Given {
             Job::Task(task) => Self::to_do(task),
             Job::Examine(paths) => Self::of(handles::open_to_examine(paths)),
             Job::Compare(paths) => Self::of(handles::open_to_compare(paths)),
+            Job::Read(shared) => Self {
+                stdin: shared.stdin.clone(),
+                variables: shared.variables.clone(),
+                ..Self::of(handles::shared::open(shared))
+            },
             Job::Restore(prepared, source) => Self::to_restore(prepared, source, None),
             Job::RestoreWith(prepared, restore) => {
                 Self::to_restore(prepared, &restore.source, restore.reports.as_deref())
@@ -260,6 +269,7 @@ impl Given {
             stdin: prepared.scram_file.clone(),
             has_scram_file: prepared.scram_file.is_some(),
             credentials: seed.credentials.len(),
+            variables: BTreeMap::new(),
         }
     }
 
@@ -269,6 +279,7 @@ impl Given {
             stdin: None,
             has_scram_file: false,
             credentials: 0,
+            variables: BTreeMap::new(),
         }
     }
 }
@@ -281,7 +292,10 @@ fn run_printing(inputs: &Inputs, given: Given, streams: Streams) -> Result<ExitC
         credentials: u64::try_from(given.credentials).unwrap_or(u64::MAX),
     });
     let arguments = arguments::for_the_guest(&inputs.arguments, given.has_scram_file)?;
-    let services = services(&arguments, inputs, given.opened, streams)?;
+    let mut services = services(&arguments, inputs, given.opened, streams)?;
+    for (name, value) in &given.variables {
+        services.wasi.push_env(name, value)?;
+    }
     if let Some(bytes) = given.stdin {
         // The guest gets the content, but no handle on the file.
         let stdin = ReadPipe::new(Cursor::new(bytes));

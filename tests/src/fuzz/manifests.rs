@@ -1,4 +1,4 @@
-//! `check` with any manifests.
+//! `check` with any manifests, and in a directory with any `.gitignore`.
 
 use serde_json::Value;
 
@@ -8,6 +8,17 @@ use crate::platform::MemoryPlatform;
 
 /// The files, which a zero byte separates in the input.
 const FILES: [&str; 2] = ["a/k.yaml", "b/k.yaml"];
+
+/// The files of a directory, which get those contents in turn.
+const FOUND: [&str; 7] = [
+    "/r/a/k.yaml",
+    "/r/b/k.json",
+    "/r/compose.yaml",
+    "/r/compose.prod.yaml",
+    "/r/a/server.properties",
+    "/r/b/server.properties",
+    "/r/a/.gitignore",
+];
 
 /// Checks that no run panics or prints a control character, that each finding is in one of the files,
 /// and that a strict success has looked at a node.
@@ -21,6 +32,7 @@ pub(super) fn check(bytes: &[u8]) {
         platform = platform.input(path, *content);
         arguments.push(path);
     }
+    in_directory(&files);
     let code = platform.run_storage(&arguments);
     let checked: Value = serde_json::from_str(&platform.stdout.concat()).expect("it is JSON");
     let has_looked = checked["nodes"] != 0 || !checked["nodesInPart"].is_null();
@@ -32,5 +44,28 @@ pub(super) fn check(bytes: &[u8]) {
         let line_ends = content.iter().filter(|byte| b"\r\n".contains(byte)).count();
         let line = finding["line"].as_u64().expect("a number");
         assert!((1..=line_ends as u64 + 2).contains(&line), "{finding}");
+    }
+}
+
+/// Checks that the walk, its patterns and the search for clusters take the same bytes as files of any
+/// kind, and that each cluster names only findings that exist.
+fn in_directory(files: &[(&str, &[u8])]) {
+    let contents = files.iter().map(|(_, content)| *content).cycle();
+    let named: Vec<(&str, &[u8])> = FOUND.into_iter().zip(contents).collect();
+    let mut disk = MemoryFilesystem::new();
+    for (path, content) in &named {
+        disk = disk.file(path, *content);
+    }
+    let mut platform = MemoryPlatform::new(&disk);
+    for (path, content) in &named {
+        platform = platform.input(path, *content);
+    }
+    platform.run_storage(&["check", "--json", "/r"]);
+    let checked: Value = serde_json::from_str(&platform.stdout.concat()).expect("it is JSON");
+    for cluster in checked["clusters"].as_array().into_iter().flatten() {
+        for position in cluster["findings"].as_array().expect("an array") {
+            let position = usize::try_from(position.as_u64().expect("a number")).expect("it fits");
+            assert!(checked["findings"][position].is_object(), "{checked}");
+        }
     }
 }

@@ -30,7 +30,7 @@ pub(crate) fn cases(suite: Suite) -> Suite {
             "door_answers_as_kafka_storage_does",
             same,
         )
-        .case("door_reads_configurations_outside_the_sandbox", configured)
+        .case("door_reads_configurations", configured)
         .case("door_reads_a_directory_of_manifests", manifests)
         .case("door_repeats_no_secret_in_its_advice", discreet)
         .case("door_begins_with_the_tasks", first_screen)
@@ -66,10 +66,6 @@ fn manifests(context: &Context) {
     context.create("k8s/kafka");
     context.write("k8s/kafka/all.yaml", golden::bytes("manifests/kafka.yaml"));
     let checked = run(context, "check --strict k8s");
-    if context.form() == Form::Sandboxed {
-        checked.assert_code(4);
-        return;
-    }
     assert!(checked.assert_code(0).stdout.starts_with("3 nodes checked"));
 }
 
@@ -160,9 +156,10 @@ fn configured(context: &Context) {
         let name = format!("KAFKA_{}", key.replace('.', "_").to_uppercase());
         from_variables = from_variables.variable(&name, value);
     }
+    for line in ["check s", "doctor -c s", "info -c s"] {
+        run(context, line).assert_code(0);
+    }
     let runs = [
-        run(context, "check s"),
-        run(context, "doctor -c s"),
         run(context, "kafka-storage info -c s"),
         from_variables.preopened(context.dir(), ".").run(),
     ];

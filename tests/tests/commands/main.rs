@@ -7,6 +7,7 @@
 mod advice;
 mod broker;
 mod check;
+mod confined;
 mod doctor;
 mod doctor_findings;
 mod elsewhere;
@@ -76,6 +77,7 @@ fn main() -> ExitCode {
         advice::cases,
         broker::cases,
         check::cases,
+        confined::cases,
         doctor::cases,
         doctor_findings::cases,
         quorum::cases,

@@ -261,8 +261,8 @@ fn refuses_a_file_beyond_the_limits() {
         ),
         (
             "compose.yaml",
-            format!("{COMPOSE}#{}", " ".repeat(1 << 20)),
-            "1 MiB",
+            format!("{COMPOSE}#{}", " ".repeat(64 << 20)),
+            "64 MiB",
         ),
     ] {
         let home = project();

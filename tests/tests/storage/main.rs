@@ -24,6 +24,7 @@ mod real_compose;
 mod release;
 mod released;
 mod releases;
+mod repository;
 mod secrets;
 mod shells;
 mod starts;

@@ -113,6 +113,10 @@ pub(crate) fn codes() {
         document == krabka_format_core::troubleshooting(),
         "run make troubleshooting"
     );
+    assert!(
+        text(Path::new("docs/RULES.md")) == krabka_format_core::rule_list(),
+        "run make troubleshooting, and rename no rule that a release has"
+    );
     let rows = document.lines().filter_map(|line| line.strip_prefix("| `"));
     let explained: BTreeSet<&str> = rows
         .filter_map(|row| row.split("` | ").next())

@@ -3,12 +3,14 @@
 use krabka_format_core::ExitCode;
 use krabka_format_core::config::{Refusal, Sources as _, Storage};
 use krabka_format_core::doctor::Question;
+use krabka_format_core::filesystem::Fault;
 
 use super::configuration::{Call, NodeOptions, environment, keys, release};
 use super::doctor::{self, DoctorInvocation};
 use super::info::{self, InfoInvocation};
 use super::kit::{self, KitInvocation};
 use super::repair::{self, RepairInvocation};
+use super::shared::Shared;
 use crate::console::Console;
 use crate::form::{Form, Inputs};
 use crate::render::{self, SourceFiles};
@@ -41,6 +43,18 @@ impl ConfiguredInvocation {
             task,
             json,
         })
+    }
+
+    /// Reads what the guest of the sandbox gets. Returns `None` if the command would change a node,
+    /// or needs all variables.
+    pub fn shared(&self, form: &dyn Form) -> Option<Result<Shared, Fault>> {
+        let examines = match self.task {
+            Task::Info => false,
+            Task::Doctor => true,
+            Task::Repair(_) | Task::Restore(_) => return None,
+        };
+        let shared = Shared::for_node(self.node.config.as_ref()?, &self.node, &self.inputs, form);
+        Some(shared.map(|shared| Shared { examines, ..shared }))
     }
 
     pub(crate) fn run(&self, form: &mut dyn Form, console: &mut dyn Console) -> ExitCode {

@@ -16,3 +16,4 @@ pub(crate) mod quorum;
 pub(crate) mod random_uuid;
 pub(crate) mod repair;
 pub(crate) mod restore;
+pub(crate) mod shared;

@@ -83,6 +83,17 @@ pub(crate) fn with_flags(command: Command) -> Command {
     RestoreArguments::augment_args(command).next_help_heading(None)
 }
 
+/// Parses the command line of a format, which may restore. Returns `None` for another command.
+pub(crate) fn parse(inputs: &Inputs) -> Result<Option<FormatInvocation>, Usage> {
+    let matches = format::matches(with_flags(format::command_alone()), with_flags, inputs)?;
+    if matches.subcommand().is_some() {
+        return Ok(None);
+    }
+    let mut invocation = FormatInvocation::new(&matches, inputs)?;
+    read(&mut invocation, &matches, inputs)?;
+    Ok(Some(invocation))
+}
+
 /// Adds the restore to an invocation, if the command line has one.
 pub(crate) fn read(
     invocation: &mut FormatInvocation,

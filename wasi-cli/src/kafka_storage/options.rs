@@ -7,6 +7,7 @@ use krabka_format_core::shown::Shown;
 use zeroize::Zeroizing;
 
 use super::arguments::{Arguments, Flag};
+use crate::commands::check::selector;
 use crate::commands::configuration::NodeOptions;
 use crate::commands::doctor::ignored_code;
 
@@ -52,13 +53,14 @@ pub(super) fn check(arguments: &Arguments) -> Result<Request, Refusal> {
     request.paths.clone_from(&arguments.files);
     request.is_each_alone = arguments.has(Flag::Each);
     request.is_strict = arguments.has(Flag::Strict);
-    request.ignored = ignored_codes(arguments)?;
     let outside = |name: &str| {
         let refusal = |why| format!("--outside-name {}: {why}", Shown(name));
         (name.parse::<OutsideName>()).map_err(|why| Refusal::new(Code::Usage, refusal(why)))
     };
     let names = arguments.all(Flag::OutsideName).map(outside);
     request.outside = names.collect::<Result<_, _>>()?;
+    request.ignored = ignored(arguments, selector)?;
+    request.excluded = arguments.all(Flag::Exclude).map(String::from).collect();
     request.program = Program::KafkaStorage;
     Ok(request)
 }

@@ -1,23 +1,56 @@
 //! The result of `check`.
 
-use krabka_format_core::check::{Checked, Finding};
+use krabka_format_core::check::{Checked, ClusterVerdict, Finding, Verdict};
 use krabka_format_core::shown::{Shown, counted};
 use krabka_format_core::{Code, ExitCode};
 
 use super::Line;
-use super::screen::{Diagnostic, SourceFiles, Spot, Weight, wrapped};
+use super::annotations::without_workflow_command;
+use super::screen::{Detail, Diagnostic, SourceFiles, Spot, Weight, wrapped};
 use crate::console::Screen;
 
 /// Returns a line for each finding that the user does not accept. If none is a fault, the last line
-/// has the verdict.
-pub(crate) fn checked(checked: &Checked) -> Vec<Line> {
+/// has the verdict. Scripts compare these lines, so they name the rules only if `names_rules` is true.
+pub(crate) fn checked(checked: &Checked, names_rules: bool) -> Vec<Line> {
     let shown = checked.findings.iter().filter(|finding| !finding.ignored);
-    let mut lines: Vec<Line> = shown.map(finding).collect();
+    let mut lines: Vec<Line> = shown.map(|found| finding(found, names_rules)).collect();
+    let ignored = checked.findings.len().saturating_sub(lines.len());
+    lines.extend(clusters(checked));
     if !checked.findings.iter().any(Finding::counts) {
-        let ignored = checked.findings.len().saturating_sub(lines.len());
         lines.push(Line::stdout(verdict(checked, ignored)));
     }
-    lines
+    lines.into_iter().map(without_workflow_command).collect()
+}
+
+/// Returns a line for each cluster, if there are several.
+fn clusters(checked: &Checked) -> Vec<Line> {
+    let line = |cluster: &ClusterVerdict| {
+        let findings = cluster.findings.iter();
+        let findings = findings.filter_map(|position| checked.findings.get(*position));
+        let faults = findings.filter(|finding| finding.counts()).count();
+        let nodes = checked_nodes(cluster.nodes, cluster.nodes_in_part);
+        let verdict = match cluster.verdict {
+            Verdict::Sound => format!("{nodes}, no fault found"),
+            Verdict::Faulty => counted(faults, "fault", "faults").to_string(),
+            _ if cluster.nodes == 0 && cluster.nodes_in_part == 0 => "not checked".into(),
+            _ => format!("{nodes}, but with gaps"),
+        };
+        Line::stdout(format!("Cluster {}: {verdict}.", Shown(&cluster.name)))
+    };
+    let several = checked
+        .clusters
+        .iter()
+        .filter(|_| checked.clusters.len() > 1);
+    several.map(line).collect()
+}
+
+fn checked_nodes(whole: usize, in_part: usize) -> String {
+    let nodes = |count| counted(count, "node", "nodes");
+    match (whole, in_part) {
+        (whole, 0) => format!("{} checked", nodes(whole)),
+        (0, in_part) => format!("{} checked in part", nodes(in_part)),
+        (whole, in_part) => format!("{} checked, and {in_part} in part", nodes(whole)),
+    }
 }
 
 /// Returns the findings as a terminal shows them, and a summary. The faults come last, since the end
@@ -51,8 +84,14 @@ pub(crate) fn checked_on_screen(
             details: Vec::new(),
         };
         diagnostic.split_off_advice();
+        let rule = finding.rule.clone();
+        (diagnostic.details).extend(rule.map(|text| Detail {
+            label: "rule",
+            text,
+        }));
         lines.push(Line::stderr(diagnostic.render(files, screen) + "\n"));
     }
+    lines.extend(clusters(checked));
     let releases: Vec<&str> = checked.releases.iter().map(String::as_str).collect();
     let rules = match &*releases.join(" and ") {
         "" => String::new(),
@@ -74,12 +113,7 @@ fn verdict(checked: &Checked, ignored: usize) -> String {
     if !checked.has_looked() {
         return "No node was checked.".into();
     }
-    let nodes = |count| counted(count, "node", "nodes");
-    let nodes = match (checked.nodes, checked.nodes_in_part) {
-        (whole, 0) => format!("{} checked", nodes(whole)),
-        (0, in_part) => format!("{} checked in part", nodes(in_part)),
-        (whole, in_part) => format!("{} checked, and {in_part} in part", nodes(whole)),
-    };
+    let nodes = checked_nodes(checked.nodes, checked.nodes_in_part);
     let is_all = checked.not_checked.is_empty();
     let mut sentences = vec![match ignored {
         _ if checked.exit_code != ExitCode::Success => {
@@ -102,13 +136,17 @@ fn verdict(checked: &Checked, ignored: usize) -> String {
     sentences.join(" ")
 }
 
-fn finding(finding: &Finding) -> Line {
+fn finding(finding: &Finding, names_rule: bool) -> Line {
     let Finding {
         line,
         code,
         message,
         ..
     } = finding;
+    let message = &match &finding.rule {
+        Some(rule) if names_rule => format!("{message} [{rule}]"),
+        _ => message.clone(),
+    };
     if let Some(path) = &finding.file {
         return located(path, *line, *code, message);
     }

@@ -95,6 +95,9 @@ impl Cluster {
         }
         self.report.not_checked.extend(review.not_checked);
         self.report.releases.insert(review.dialect.in_words());
+        if review.config.is_some() || !has_fault {
+            (self.report).add_counted(service.as_ref(), review.config.as_ref());
+        }
         let Some(config) = review.config else {
             if !has_fault {
                 self.count_node_in_part();
@@ -142,6 +145,7 @@ impl Cluster {
 
     /// Applies the rules between the nodes of one cluster. `is_whole` is true if it has no others.
     pub(crate) fn compare(&mut self, nodes: &[Node], is_whole: bool) {
+        self.report.add_group(nodes);
         for found in rules::all(nodes, is_whole) {
             self.report.add(&found);
         }

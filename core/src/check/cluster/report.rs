@@ -6,7 +6,10 @@ use alloc::string::String;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
+use super::node::Node;
 use crate::check::result::{Checked, Finding};
+use crate::check::verdict::ClusterVerdict;
+use crate::config::node::NodeConfig;
 use crate::rules::configuration::ConfigFinding;
 use crate::shown::joined;
 
@@ -27,6 +30,20 @@ pub(super) struct Report {
     rows: Vec<Row>,
     /// The row of each finding about a service. Services that share a line get one finding.
     shared: BTreeMap<Wording, usize>,
+    /// The services and pods that count as nodes, and the files of all nodes that do.
+    counted: BTreeSet<Arc<str>>,
+    counted_files: BTreeSet<Arc<str>>,
+    groups: Vec<Group>,
+}
+
+/// Nodes that were compared with each other.
+#[derive(Debug, Clone)]
+struct Group {
+    /// The file and the service of its first node.
+    file: String,
+    first: String,
+    services: BTreeSet<Arc<str>>,
+    nodes: usize,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
@@ -75,15 +92,126 @@ impl Report {
         });
     }
 
+    /// Notes that the rules were applied to a node, or those whose keys are known.
+    pub(super) fn add_counted(&mut self, service: Option<&Arc<str>>, node: Option<&NodeConfig>) {
+        self.counted.extend(service.cloned());
+        let line = node.and_then(|node| node.places.whole.in_file());
+        self.counted_files
+            .extend(line.map(|line| Arc::clone(&line.path)));
+    }
+
+    pub(super) fn add_group(&mut self, nodes: &[Node]) {
+        let Some(first) = nodes.first() else {
+            return;
+        };
+        let line = first.config.places.whole.in_file();
+        self.groups.push(Group {
+            file: line.map_or("", |line| &line.path).into(),
+            first: first.name().into(),
+            services: nodes
+                .iter()
+                .filter_map(|node| node.service.clone())
+                .collect(),
+            nodes: nodes.len(),
+        });
+    }
+
     pub(super) fn finish(mut self) -> Checked {
         self.rows.sort_by_key(|row| (row.file, row.finding.line));
+        let clusters = if self.groups.len() > 1 {
+            self.several_clusters()
+        } else {
+            Vec::from_iter(self.only_cluster())
+        };
+        for row in &mut self.rows {
+            let file = row.finding.file.as_deref().unwrap_or_default();
+            let is_counted = match &*row.services {
+                [] => self.counted_files.contains(file),
+                services => services.iter().all(|name| self.counted.contains(name)),
+            };
+            row.finding.stops_the_rules = !row.finding.code.is_note() && !is_counted;
+        }
         let findings = self.rows.into_iter().map(Row::finish);
-        Checked {
+        let mut checked = Checked {
             not_checked: self.not_checked.into_iter().collect(),
             releases: self.releases,
             nodes_in_part: self.nodes_in_part,
+            clusters,
+            members: self
+                .counted
+                .iter()
+                .map(|name| String::from(&**name))
+                .collect(),
             ..Checked::with(self.nodes, findings.collect())
+        };
+        checked.judge();
+        checked
+    }
+
+    /// Returns `None` if nothing is a node, or may hide one.
+    fn only_cluster(&self) -> Option<ClusterVerdict> {
+        let hiding = self.rows.iter().find(|row| !row.finding.hides_no_node());
+        if self.nodes == 0 && self.nodes_in_part == 0 && hiding.is_none() {
+            return None;
         }
+        let first_file = self.files.iter().find(|(_, position)| **position == 0);
+        let of_node = self.groups.first().map(|group| &group.file);
+        let name = of_node.or(hiding.and_then(|row| row.finding.file.as_ref()));
+        let name = name.or(first_file.map(|(path, _)| path));
+        Some(ClusterVerdict {
+            name: name.cloned().unwrap_or_default(),
+            nodes: self.nodes,
+            nodes_in_part: self.nodes_in_part,
+            findings: (0..self.rows.len()).collect(),
+            ..ClusterVerdict::default()
+        })
+    }
+
+    /// A finding about no service is about all clusters. The nodes that were compared with no others
+    /// have a verdict of their own.
+    fn several_clusters(&self) -> Vec<ClusterVerdict> {
+        let verdict = |group: &Group| ClusterVerdict {
+            name: format!("{} ({})", group.file, group.first),
+            nodes: group.nodes,
+            ..ClusterVerdict::default()
+        };
+        let mut clusters: Vec<ClusterVerdict> = self.groups.iter().map(verdict).collect();
+        let mut groups_of = BTreeMap::<&str, Vec<usize>>::new();
+        for (position, group) in self.groups.iter().enumerate() {
+            for service in &group.services {
+                groups_of.entry(service).or_default().push(position);
+            }
+        }
+        let compared = self.groups.iter().map(|group| group.nodes);
+        let mut rest = ClusterVerdict {
+            nodes: compared.fold(self.nodes, usize::saturating_sub),
+            nodes_in_part: self.nodes_in_part,
+            ..ClusterVerdict::default()
+        };
+        for (position, row) in self.rows.iter().enumerate() {
+            let mut own = BTreeSet::new();
+            for service in &row.services {
+                if let Some(groups) = groups_of.get(&**service) {
+                    own.extend(groups.iter().copied());
+                } else if rest.findings.last() != Some(&position) {
+                    rest.findings.push(position);
+                    if rest.name.is_empty() {
+                        let file = row.finding.file.as_deref().unwrap_or_default();
+                        rest.name = format!("{file} ({service})");
+                    }
+                }
+            }
+            if row.services.is_empty() {
+                own.extend(0..clusters.len());
+            }
+            for group in own {
+                if let Some(cluster) = clusters.get_mut(group) {
+                    cluster.findings.push(position);
+                }
+            }
+        }
+        clusters.extend(Some(rest).filter(|rest| !rest.findings.is_empty()));
+        clusters
     }
 }
 

@@ -59,7 +59,14 @@ impl JaasFile {
                     has_service_name: text.contains(SERVICE_NAME),
                 }
             }
-            Err(fault) if fault.kind == ErrorKind::FileTooLarge => Self::NotRead,
+            Err(fault)
+                if matches!(
+                    fault.kind,
+                    ErrorKind::FileTooLarge | ErrorKind::NotPreopened { .. }
+                ) =>
+            {
+                Self::NotRead
+            }
             Err(fault) => Self::Unreadable(fault.at(masked(path)).to_string()),
         }
     }

@@ -141,6 +141,9 @@ fn unreadable(listener: &ListenerSettings<'_>, key: &str, path: &str) -> Option<
     if fault.kind == ErrorKind::FileTooLarge {
         return None;
     }
+    if matches!(fault.kind, ErrorKind::NotPreopened { .. }) {
+        return Some(listener.finding(key, problem::store_not_granted(&listener.key(key))));
+    }
     // A key that is pasted in place of its path must not be printed.
     let path = if path.contains("-----BEGIN") {
         NOT_SHOWN

@@ -5,7 +5,7 @@ use alloc::string::String;
 use zeroize::Zeroizing;
 
 use super::interpolation::{Interpolation, Lookup, Text};
-use crate::containers::file::File;
+use crate::containers::file::{File, Oddity};
 use crate::containers::limits::Expansion;
 pub(super) use crate::containers::text::{Assigned, Variables};
 use crate::problems::configuration::compose as problem;
@@ -24,6 +24,21 @@ pub(super) struct EnvFile<'a> {
 impl EnvFile<'_> {
     /// Adds the variables of the file. A later line counts before an earlier one.
     pub(super) fn read(&self, variables: &mut Variables) -> Result<(), ConfigFinding> {
+        match self.file.oddity {
+            Some(Oddity::Utf16) => {
+                return Err(ConfigFinding::new(
+                    &self.file.whole(),
+                    problem::variables_in_utf16(),
+                ));
+            }
+            Some(Oddity::CarriageReturn(line)) => {
+                return Err(ConfigFinding::new(
+                    &self.file.line(line),
+                    problem::carriage_return(),
+                ));
+            }
+            None => {}
+        }
         let (mut rest, mut line) = (self.file.text.as_str(), 1_usize);
         self.expansion.add(rest.len(), &self.file.line(line))?;
         while !rest.is_empty() {

@@ -9,6 +9,7 @@ mod env_file;
 mod health;
 mod interpolation;
 mod mounts;
+mod outline;
 mod placement;
 mod project;
 mod published;
@@ -21,5 +22,7 @@ mod structure;
 mod tests;
 mod variables;
 
-pub(crate) use run::{ComposeOptions, check_compose};
+pub(crate) use outline::FileOutline;
+pub use project::implied_files;
+pub(crate) use run::{ComposeOptions, Overlay, check_compose};
 pub use run::{check_compose_file, is_compose_file};

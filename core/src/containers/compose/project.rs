@@ -49,15 +49,23 @@ pub(super) struct Project {
 }
 
 impl Project {
-    pub(super) fn load(file: &File, files: &mut Files<'_>) -> Result<Self, ConfigFinding> {
+    /// Merges the files as `-f` does. Without overlays, Compose looks for an override file.
+    pub(super) fn load(
+        file: &File,
+        overlays: &[Rc<File>],
+        files: &mut Files<'_>,
+    ) -> Result<Self, ConfigFinding> {
         let (folder, name) = split_path(&file.path);
-        let dotenv = optional(files.read(&resolve(folder, ".env"), &file.whole()))?;
+        let dotenv = files.read_implied(&resolve(folder, ".env"), &file.whole())?;
         let scope = scope_of(folder, dotenv.as_slice(), &Scope::default(), files)?;
         let mut project = Self::default();
         project.add(file, &scope, files, 0)?;
-        let has_default_name = DEFAULT_NAMES.contains(&name);
+        for overlay in overlays {
+            project.add(overlay, &scope, files, 0)?;
+        }
+        let has_default_name = is_default_name(name) && overlays.is_empty();
         for name in OVERRIDE_NAMES.iter().filter(|_| has_default_name) {
-            if let Some(file) = optional(files.read(&resolve(folder, name), &file.whole()))? {
+            if let Some(file) = files.read_implied(&resolve(folder, name), &file.whole())? {
                 project.add(&file, &scope, files, 0)?;
                 break;
             }
@@ -181,9 +189,7 @@ impl Project {
         };
         let dotenv = match include.get("env_file") {
             Some(paths) => read_all(paths, files)?,
-            None => Vec::from_iter(optional(
-                files.read(&resolve(&folder, ".env"), &include.place),
-            )?),
+            None => Vec::from_iter(files.read_implied(&resolve(&folder, ".env"), &include.place)?),
         };
         let scope = scope_of(&folder, &dotenv, outer, files)?;
         let mut all = included.iter();
@@ -191,12 +197,17 @@ impl Project {
     }
 }
 
-/// Returns `None` for a file that cannot be read.
-fn optional(read: Result<Rc<File>, ConfigFinding>) -> Result<Option<Rc<File>>, ConfigFinding> {
-    match read {
-        Err(note) if note.code() == Code::NotChecked => Ok(None),
-        other => other.map(Some),
-    }
+/// Returns whether Compose takes a file of this name if none is named.
+pub(super) fn is_default_name(name: &str) -> bool {
+    DEFAULT_NAMES.contains(&name)
+}
+
+/// Returns the paths of the files that Compose reads beside a compose file, if they are there.
+pub fn implied_files(path: &str) -> Vec<String> {
+    let (folder, name) = split_path(path);
+    let overrides = OVERRIDE_NAMES.into_iter().filter(|_| is_default_name(name));
+    let names = overrides.chain([".env"]);
+    names.map(|name| resolve(folder, name)).collect()
 }
 
 /// Returns the scope of a project. The variables of an including project count before its own.

@@ -37,7 +37,13 @@ pub fn check_compose_file(
     sources: &dyn Sources,
 ) -> Checked {
     let outside = &OutsideNames::default();
-    check_compose(path, bytes, ComposeOptions { dialect, outside }, sources)
+    check_compose(
+        path,
+        bytes,
+        &[],
+        ComposeOptions { dialect, outside },
+        sources,
+    )
 }
 
 /// What the user has given beside the file.
@@ -48,13 +54,20 @@ pub(crate) struct ComposeOptions<'a> {
     pub(crate) outside: &'a OutsideNames,
 }
 
+/// A file that changes those before it, as a further `-f` does.
+pub(crate) struct Overlay<'a> {
+    pub(crate) path: &'a str,
+    pub(crate) bytes: &'a [u8],
+}
+
 pub(crate) fn check_compose(
     path: &str,
     bytes: &[u8],
+    overlays: &[Overlay<'_>],
     options: ComposeOptions<'_>,
     sources: &dyn Sources,
 ) -> Checked {
-    check(path, bytes, options, &mut Files::new(sources)).unwrap_or_else(|found| {
+    check(path, bytes, overlays, options, &mut Files::new(sources)).unwrap_or_else(|found| {
         let mut cluster = Cluster::default();
         cluster.add_found(&found);
         finish(cluster)
@@ -64,11 +77,16 @@ pub(crate) fn check_compose(
 fn check(
     path: &str,
     bytes: &[u8],
+    overlays: &[Overlay<'_>],
     options: ComposeOptions<'_>,
     files: &mut Files<'_>,
 ) -> Result<Checked, ConfigFinding> {
     let file = files.add(path, bytes)?;
-    let project = Project::load(&file, files)?;
+    let overlays = overlays
+        .iter()
+        .map(|overlay| files.add(overlay.path, overlay.bytes));
+    let overlays = overlays.collect::<Result<Vec<_>, _>>()?;
+    let project = Project::load(&file, &overlays, files)?;
     let refusals = refusals(&project, split_path(path).1, files)?;
     if split_path(path).1.contains(".override.") {
         return Err(ConfigFinding::new(&file.whole(), problem::override_file()).without_node());

@@ -22,4 +22,5 @@ mod variables;
 mod workload;
 
 pub use format::Formatter;
+pub(crate) use run::parse_manifests;
 pub use run::{Manifests, is_manifest};

@@ -63,6 +63,13 @@ pub fn is_manifest<'a>(lines: impl Iterator<Item = &'a [u8]>) -> bool {
     false
 }
 
+/// Parses a file, within limits of its own.
+pub(crate) fn parse_manifests(path: &str, bytes: &[u8]) -> Result<Vec<Yaml>, ConfigFinding> {
+    let mut files = Files::new(&NotRunning);
+    let file = files.add(path, bytes)?;
+    yaml::parse(&file, &files.expansion, RepeatedKeys::LastCounts)
+}
+
 /// The manifests of one check. They are taken for all that is applied together.
 #[derive(derive_more::Debug)]
 #[debug("Manifests")]
@@ -92,22 +99,23 @@ impl Default for Manifests {
 impl Manifests {
     /// Adds the documents of a file.
     pub fn add(&mut self, path: &str, bytes: &[u8]) {
+        self.add_parsed(path, parse_manifests(path, bytes).as_deref());
+    }
+
+    /// Adds the result of [`parse_manifests`], or some of its documents.
+    pub(crate) fn add_parsed(&mut self, path: &str, documents: Result<&[Yaml], &ConfigFinding>) {
         self.deployment.cluster.name_file(path);
         if core::mem::take(&mut self.is_empty) {
             self.without_node = Some(Place::file(path));
         }
-        let documents = self
-            .files
-            .add(path, bytes)
-            .and_then(|file| yaml::parse(&file, &self.files.expansion, RepeatedKeys::LastCounts));
         match documents {
             Ok(documents) => {
                 let path = Arc::from(path);
-                for document in &documents {
+                for document in documents {
                     self.add_document(document, &path);
                 }
             }
-            Err(refused) => self.add_unread(&refused),
+            Err(refused) => self.add_unread(refused),
         }
     }
 

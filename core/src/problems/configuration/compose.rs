@@ -75,10 +75,17 @@ rows! {
         "Compose refuses this item. Write NAME=VALUE, and quote an item with `: `.";
     blank_in_name() => ComposeFile, "Compose refuses a blank before the =.";
     line_malformed() => ComposeFile, "Compose refuses this line. Write NAME=VALUE.";
+    variables_in_utf16() => ComposeFile, "Compose refuses a file of variables in UTF-16. Save it as UTF-8.";
     quote_not_closed() => ComposeFile, "the value has no closing quotation mark.";
 
     // A file that is not checked
     unreadable(path: &str, why: Detail<'_>) => NotChecked, "not checked: {path} cannot be read: {why}.";
+    implied_unreadable(path: &str, why: Detail<'_>) => NotChecked,
+        "not checked: Compose also reads {path}, which cannot be read: {why}. With --sandbox, name \
+         its directory.";
+    carriage_return() => NotChecked,
+        "not checked: the line ends with CR alone, so Compose may take the next line for a part of \
+         it. Save the file with LF or CR LF.";
     path_needs(variable: &str) => NotChecked,
         "not checked: a file whose path needs the variable {variable}.";
     often_not_yaml() => NotChecked,

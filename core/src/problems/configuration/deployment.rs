@@ -16,7 +16,7 @@ rows! {
     other_yaml() => NotChecked,
         "not checked: this is neither a compose file nor a manifest. For the values of a chart, run: \
          helm template CHART -f FILE | krabka-format check -";
-    too_large() => NotChecked, "not checked: the file is longer than 1 MiB.";
+    too_large() => NotChecked, "not checked: the file is longer than 64 MiB.";
 
     // A node that is not checked
     command_not_followed(what: Words) => NotChecked,

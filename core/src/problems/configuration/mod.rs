@@ -13,6 +13,7 @@
 //! | `kubernetes` | manifests, and the init container of this program in them |
 //! | `deployment` | the containers of both: their hosts, volumes and commands |
 //! | `images` | the start scripts of images |
+//! | `inputs` | the files and directories of a check as a whole |
 //! | `command` | the flags of `kafka-storage format`, and the release of Kafka |
 //!
 //! A row cannot print a text as it is given: see [`Filling`].
@@ -20,19 +21,28 @@
 use alloc::string::ToString as _;
 use core::fmt::Display;
 
+use super::rule::{Row, Rule};
 use super::{Detail, Problem};
 use crate::definitions::InvalidValue;
 use crate::mask::{Masked, Quoted};
 use crate::shown::Shown;
 
-/// Defines a function for each row. The text gets each field as its [`Filling`].
+/// Defines a function for each row. The text gets each field as its [`Filling`]. The names of the file
+/// and the row are that of a [`Rule`], which users write down: rename neither.
 macro_rules! rows {
     ($($name:ident($($field:ident: $kind:ty),*) => $code:ident, $text:literal;)+) => {
         $(pub(crate) fn $name($($field: $kind),*) -> crate::problems::Problem {
             $(let $field = super::Filling::filling($field);)*
             let marked = alloc::fmt::format(format_args!($text));
-            crate::problems::Problem::of_row(crate::Code::$code, marked)
+            let rule = super::Rule(concat!(module_path!(), "::", stringify!($name)));
+            crate::problems::Problem::of_row(crate::Code::$code, rule, marked)
         })+
+
+        pub(super) const ROWS: &[super::Row] = &[$(super::Row {
+            rule: super::Rule(concat!(module_path!(), "::", stringify!($name))),
+            code: crate::Code::$code,
+            text: $text,
+        }),+];
     };
 }
 
@@ -41,12 +51,29 @@ pub(crate) mod command;
 pub(crate) mod compose;
 pub(crate) mod deployment;
 pub(crate) mod images;
+pub(crate) mod inputs;
 pub(crate) mod kubernetes;
 pub(crate) mod listeners;
 pub(crate) mod node;
 pub(crate) mod reading;
 pub(crate) mod security;
 pub(crate) mod values;
+
+/// All rows.
+pub(super) const TABLES: &[&[Row]] = &[
+    cluster::ROWS,
+    command::ROWS,
+    compose::ROWS,
+    deployment::ROWS,
+    images::ROWS,
+    inputs::ROWS,
+    kubernetes::ROWS,
+    listeners::ROWS,
+    node::ROWS,
+    reading::ROWS,
+    security::ROWS,
+    values::ROWS,
+];
 
 /// Words of this program or of Kafka. They are constant, so they have nothing of a file.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -83,6 +83,8 @@ rows! {
         "the listener {listener} cannot use {key}: {why}.";
     store_without_path(listener: &str, key: &str) => TlsStore,
         "the listener {listener} has an empty {key}. Give it a path, or remove it.";
+    store_not_granted(key: &str) => NotChecked,
+        "not checked: the file of {key}, which the sandbox or the WASI runtime does not grant.";
     store_unreadable(listener: &str, key: &str, error: Detail<'_>) => NamedFileUnreadable,
         "the listener {listener} needs the file of {key}: {error}";
     no_key_for_nodes(listener: &str) => TlsKeyMissing,

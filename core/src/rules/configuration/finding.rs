@@ -7,7 +7,7 @@ use core::fmt::Display;
 use super::place::Place;
 use crate::Code;
 use crate::mask::Quoting;
-use crate::problems::Problem;
+use crate::problems::{Problem, Rule};
 use crate::rules::Consequence;
 
 /// A fault or a note about a configuration. Its problem and its consequence cannot be changed.
@@ -104,6 +104,10 @@ impl ConfigFinding {
     /// Returns the place to change.
     pub fn place(&self) -> &Place {
         &self.0.place
+    }
+
+    pub(crate) fn rule(&self) -> Option<Rule> {
+        self.0.problem.rule()
     }
 
     pub(crate) fn consequence(&self) -> Consequence {

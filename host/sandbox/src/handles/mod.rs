@@ -3,10 +3,12 @@
 pub(crate) mod arguments;
 mod bytes_to_dump;
 pub(crate) mod restore;
+pub(crate) mod shared;
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use cap_std::fs::Dir;
 use krabka_format_cli::fault;
 use krabka_format_core::doctor::node_user;
 use krabka_format_core::dump::Form;
@@ -16,11 +18,14 @@ use krabka_format_core::layout::Layout;
 use krabka_format_core::meta_properties::FILE_NAME;
 use krabka_format_native::directory::NativeDirectory;
 use wasi_common::{Error, WasiDir};
+use zeroize::Zeroizing;
 
+use crate::files::content::Content;
 use crate::files::directory::GuestDirectory;
 use crate::files::input_file::InputFile;
 use crate::files::locks::DirectoryLocks;
 use crate::files::refused::RefusedDirectory;
+use crate::files::tree::Tree;
 use crate::grant::{Grant, ToDump, formatted_log_directory, log_directory, to_compare};
 use crate::handles::bytes_to_dump::bytes_to_dump;
 use crate::limits::Allowances;
@@ -50,6 +55,10 @@ enum Preopened {
     Granted(Found, Grant),
     /// A file that is only read.
     Input(String),
+    /// A file that the host has read.
+    Content(Zeroizing<Vec<u8>>),
+    /// A directory of configurations.
+    Tree(Dir),
     Refused(RefusedDirectory),
 }
 
@@ -296,7 +305,7 @@ impl Opened {
     pub(crate) fn most_handles(&self) -> u64 {
         let granted = self.named.values().map(|opened| match opened {
             Preopened::Granted(_, grant) => grant.directories(),
-            Preopened::Input(_) | Preopened::Refused(_) => 0,
+            _ => 0,
         });
         let most = granted.fold(self.asked_for, usize::saturating_add);
         u64::try_from(most).unwrap_or(u64::MAX)
@@ -312,6 +321,8 @@ impl Opened {
         let handles = named.map(|(name, opened)| {
             let handle: Box<dyn WasiDir> = match opened {
                 Preopened::Refused(refused) => Box::new(refused),
+                Preopened::Content(bytes) => Box::new(Content::new(bytes, allowances)),
+                Preopened::Tree(directory) => Box::new(Tree::new(directory, allowances)?),
                 Preopened::Input(path) => Box::new(InputFile::new(path, allowances)),
                 Preopened::Granted(found, grant) => Box::new(
                     GuestDirectory::new(found.directory, found.above, grant, allowances)?
@@ -393,7 +404,7 @@ mod tests {
             .into_values();
         let grants = named.map(|opened| match opened {
             Preopened::Granted(_, grant) => grant,
-            Preopened::Input(_) | Preopened::Refused(_) => panic!("it is refused"),
+            _ => panic!("it is refused"),
         });
         grants.collect()
     }

@@ -6,6 +6,7 @@ use krabka_format_core::config::masked_arguments;
 use krabka_format_core::text_file::{EncodingFault, TextFile};
 
 use crate::commands::format::{FormatInvocation, prepare};
+use crate::commands::restore;
 use crate::form::{InputFiles, Inputs};
 
 /// Checks a file of command lines.
@@ -123,7 +124,7 @@ pub(super) fn node(
             .collect(),
         ..Inputs::default()
     };
-    let parsed = FormatInvocation::parse(&inputs);
+    let parsed = restore::parse(&inputs);
     inputs.wipe();
     let invocation = match parsed {
         Ok(Some(invocation)) => invocation,

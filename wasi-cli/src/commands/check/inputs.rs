@@ -4,11 +4,12 @@ use std::cell::RefCell;
 
 use krabka_format_core::check::{Checked, CheckedNode, Finding, Inputs, MOST_FILE_BYTES};
 use krabka_format_core::config::{Formatter, Sources, masked_arguments};
-use krabka_format_core::filesystem::{Fault, Filesystem};
+use krabka_format_core::filesystem::{ErrorKind, Fault, Filesystem};
 use zeroize::Zeroizing;
 
 use super::flags;
 use crate::commands::configuration::Call;
+use crate::process::MOST_INPUT_BYTES;
 use crate::render::SourceFiles;
 
 pub(super) struct CheckInputs<'a, 'c> {
@@ -23,6 +24,15 @@ impl<'a, 'c> CheckInputs<'a, 'c> {
         Self { call, sources }
     }
 
+    /// Reads a file that the user has not named. A pipe or a device might never end.
+    fn regular_file(&self, path: &str, most_bytes: usize) -> Result<Vec<u8>, Fault> {
+        let path = if path == "-" { "./-" } else { path };
+        match self.call.form.open_input_file(path) {
+            Err(fault) if fault.kind == ErrorKind::NotARegularFile => Err(fault),
+            _ => self.call.form.read_input_file(path, most_bytes),
+        }
+    }
+
     /// Returns the files whose lines a terminal shows.
     pub(super) fn into_sources(self, checked: &Checked) -> SourceFiles {
         let mut sources = self.sources.take();
@@ -30,7 +40,7 @@ impl<'a, 'c> CheckInputs<'a, 'c> {
             for finding in &checked.findings {
                 let other = finding.other.iter().flat_map(|other| &other.file);
                 for path in finding.file.iter().chain(other) {
-                    sources.add_missing(path, || self.file(path).ok());
+                    sources.add_missing(path, || self.found_file(path).ok());
                 }
             }
         }
@@ -40,11 +50,15 @@ impl<'a, 'c> CheckInputs<'a, 'c> {
 
 impl Inputs for CheckInputs<'_, '_> {
     fn named_file(&self, path: &str) -> Result<Vec<u8>, Fault> {
-        let bytes = self.call.form.read_input_file(path, MOST_FILE_BYTES)?;
+        let bytes = self.call.form.read_checked_file(path, MOST_FILE_BYTES)?;
         if self.call.console.screen().is_some() {
             self.sources.borrow_mut().add(path, &bytes);
         }
         Ok(bytes)
+    }
+
+    fn found_file(&self, path: &str) -> Result<Vec<u8>, Fault> {
+        self.regular_file(path, MOST_FILE_BYTES)
     }
 
     fn filesystem(&self) -> &dyn Filesystem {
@@ -62,7 +76,11 @@ impl Sources for CheckInputs<'_, '_> {
     }
 
     fn file(&self, path: &str) -> Result<Vec<u8>, Fault> {
-        self.call.file(path)
+        // Compose files name it to have no variables.
+        if path == "/dev/null" {
+            return Ok(Vec::new());
+        }
+        self.regular_file(path, MOST_INPUT_BYTES)
     }
 }
 

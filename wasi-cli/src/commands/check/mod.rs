@@ -4,17 +4,17 @@ mod flags;
 mod inputs;
 
 use clap::Parser;
+use krabka_format_core::ExitCode;
 use krabka_format_core::check::{
-    self, Checked, FileKind, MOST_FILE_BYTES, OutsideName, Program, Request,
+    self, Checked, MOST_FILE_BYTES, OutsideName, Program, Request, Selector,
 };
 use krabka_format_core::config::Refusal;
 use krabka_format_core::filesystem::{ErrorKind, Fault, FsError};
 use krabka_format_core::format::{self, Failure};
 use krabka_format_core::shown::Shown;
-use krabka_format_core::{Code, ExitCode};
 
 use super::configuration::{Call, NodeOptions, release};
-use super::doctor::ignored_code;
+use super::shared::Shared;
 use crate::console::{Console, Styled};
 use crate::ending::{close, end_with, print_usage};
 use crate::form::{Form, Inputs};
@@ -35,8 +35,8 @@ use inputs::CheckInputs;
 )]
 #[expect(clippy::struct_excessive_bools, reason = "each is a flag")]
 pub struct CheckInvocation {
-    /// A server.properties, a compose file, Kubernetes manifests or their directory, a file with the
-    /// flags of one node per line, or - for standard input
+    /// A directory, a server.properties, a compose file, Kubernetes manifests, a file with the flags
+    /// of one node per line, or - for standard input
     #[arg(value_name = "FILE")]
     pub file: String,
 
@@ -56,9 +56,13 @@ pub struct CheckInvocation {
     #[arg(long)]
     strict: bool,
 
-    /// Accept the findings with this code; repeatable, or separated by commas
-    #[arg(long, value_name = "CODE", value_delimiter = ',', value_parser = ignored_code)]
-    ignore: Vec<Code>,
+    /// Accept the findings with this code or of this rule; repeatable, or separated by commas
+    #[arg(long, value_name = "CODE", value_delimiter = ',', value_parser = selector)]
+    ignore: Vec<Selector>,
+
+    /// Leave out the files and directories that fit this line of a .gitignore; repeatable
+    #[arg(long, value_name = "PATTERN")]
+    exclude: Vec<String>,
 
     /// Trust that this host leads to a node, although no file gives it; repeatable. *.DOMAIN stands for
     /// all names in a domain
@@ -73,21 +77,24 @@ pub struct CheckInvocation {
     #[arg(long)]
     pub json: bool,
 
-    /// The name of the program. Kafka's jars may lie beside it.
+    /// The name of the program, beside which Kafka's jars may lie, and `--codes`.
     #[arg(skip)]
     program: Inputs,
 }
 
 const LONG_END: &str = "\
-The content of a file shows its kind. All server.properties are checked as one
-cluster, all manifests together, and each other file by itself. No log
-directory is read.
+The content of a file shows its kind, and each cluster gets one verdict. In a
+directory, .gitignore applies. No log directory is read.
+
+A comment in or above its line accepts a finding. --codes shows each rule:
+  # krabka-format: ignore RULE, CODE
 
 In a file of flags, a line has the arguments of krabka-format for one node,
 quoted as for a shell. A comment begins with #. A line that ends with \\
 continues on the next line. Files of credentials are not read.
 
 Examples:
+  krabka-format check --strict .
   krabka-format check --kafka-version 4.3.1 node-*.properties
   krabka-format check compose.yaml
   helm template CHART | krabka-format check --strict -
@@ -106,16 +113,31 @@ Exit codes, as for formatting:
 
 impl CheckInvocation {
     pub(crate) fn typed_to(self, inputs: &Inputs) -> Self {
-        let program = inputs.without_arguments();
+        let mut program = inputs.without_arguments();
+        (program.arguments).extend(inputs.has("--codes").then(|| "--codes".into()));
         Self { program, ..self }
     }
 
-    /// Returns whether the check reads nothing but these bytes of its file, and does not name it.
-    #[doc(hidden)]
-    pub fn needs_only(&self, bytes: &[u8]) -> bool {
-        let kind = FileKind::of(&self.file, bytes).unwrap_or(FileKind::Flags);
-        kind == FileKind::Flags && self.more_files.is_empty() && !self.github
+    fn paths(&self) -> Vec<String> {
+        let paths = [&self.file].into_iter().chain(&self.more_files);
+        paths.cloned().collect()
     }
+
+    /// Reads what the guest of the sandbox gets, or prints why standard input cannot be read.
+    ///
+    /// # Errors
+    /// The exit code of the run.
+    #[doc(hidden)]
+    pub fn shared(&self, form: &dyn Form, console: &mut dyn Console) -> Result<Shared, ExitCode> {
+        let shared = Shared::for_check(&self.paths(), &self.program, form);
+        shared.map_err(|fault| refuse_unread("-", fault, self.json, console))
+    }
+}
+
+/// Parses a value of `--ignore`.
+pub(crate) fn selector(name: &str) -> Result<Selector, &'static str> {
+    Selector::parse(name)
+        .ok_or("there is no such code or rule: --codes shows both for each finding")
 }
 
 /// Prints the findings, and returns the exit code.
@@ -125,12 +147,12 @@ pub(crate) fn run(
     console: &mut dyn Console,
 ) -> ExitCode {
     let mut request = Request::default();
-    request.paths.push(invocation.file.clone());
-    request.paths.extend_from_slice(&invocation.more_files);
+    request.paths = invocation.paths();
     request.is_each_alone = invocation.each;
     request.is_strict = invocation.strict;
     request.ignored.clone_from(&invocation.ignore);
     request.outside = invocation.outside_name.iter().cloned().collect();
+    request.excluded.clone_from(&invocation.exclude);
     let node = NodeOptions {
         kafka_version: invocation.kafka_version.clone(),
         ..NodeOptions::default()
@@ -164,13 +186,14 @@ pub(crate) fn answer(
     }
     if call.is_json {
         call.say(checked.to_json());
-    } else if let Some(screen) = call.console.screen() {
+    } else if let Some(screen) = call.console.screen().filter(|_| !annotates) {
         let lines = render::checked_on_screen(&checked, &sources, screen);
         call.console.print_all(&lines);
     } else {
         // `--ignore` takes the codes. A file of flags has them only with `--codes`, as a format does.
         let shows_codes = answer.has_configuration || request.program == Program::KafkaStorage;
-        Styled::new(call.console, shows_codes).print_all(&render::checked(&checked));
+        let lines = render::checked(&checked, call.inputs.has("--codes"));
+        Styled::new(call.console, shows_codes).print_all(&lines);
     }
     Ok(close(checked.exit_code, call.console))
 }
@@ -208,7 +231,7 @@ fn refuse_unread(file: &str, fault: Fault, json: bool, console: &mut dyn Console
     }
     if fault.kind == ErrorKind::IsADirectory {
         console.print(&render::tip(
-            "check takes files, or outside the sandbox a directory with manifests. For log \
+            "check takes files, or a directory with YAML, JSON or properties. For log \
              directories, run krabka-format doctor DIR...",
         ));
     }

@@ -4,13 +4,17 @@ use std::ffi::OsString;
 
 use krabka_format_core::ExitCode;
 use krabka_format_core::config::{Refusal, Sources};
-use krabka_format_core::filesystem::Fault;
+use krabka_format_core::filesystem::{ErrorKind, Fault, Operation};
 
 use super::arguments::NodeOptions;
 use crate::console::Console;
 use crate::form::{Form, Inputs};
 use crate::process::MOST_INPUT_BYTES;
 use crate::render;
+
+/// The variable in which the host of the sandbox names the installed Kafka. It is empty if there is
+/// none, and only the guest has it.
+pub(crate) const HOST_VERSION: &str = "KRABKA_FORMAT_HOST_KAFKA_VERSION";
 
 /// A function that returns an environment variable.
 pub type Variables<'a> = &'a dyn Fn(&str) -> Option<String>;
@@ -96,6 +100,14 @@ impl Sources for Call<'_> {
     }
 
     fn file(&self, path: &str) -> Result<Vec<u8>, Fault> {
+        // The sandbox says that another file is missing, which would be a fault of the node.
+        if self.variable(HOST_VERSION).is_some() && self.node.config.as_deref() != Some(path) {
+            let preopened = Vec::from_iter(self.node.config.clone());
+            return Err(Fault::new(
+                Operation::Read,
+                ErrorKind::NotPreopened { preopened },
+            ));
+        }
         self.form.read_input_file(path, MOST_INPUT_BYTES)
     }
 }

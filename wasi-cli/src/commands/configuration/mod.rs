@@ -8,4 +8,4 @@ pub(crate) mod release;
 
 pub(crate) use arguments::{ConfigurationArguments, NodeOptions};
 pub use call::Variables;
-pub(crate) use call::{Call, Syntax, variable};
+pub(crate) use call::{Call, HOST_VERSION, Syntax, variable};

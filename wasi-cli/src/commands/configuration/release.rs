@@ -9,7 +9,8 @@ use krabka_format_core::features::KafkaRelease;
 use krabka_format_core::filesystem::join;
 use krabka_format_core::shown::Shown;
 
-use super::call::Call;
+use super::call::{Call, HOST_VERSION, Variables};
+use crate::form::{Form, Inputs};
 
 /// The folders of the jars below the root of an installation: Apache's, and Confluent's.
 const LIBRARIES: [&str; 2] = ["libs", "share/java/kafka"];
@@ -33,52 +34,80 @@ pub(crate) fn find(call: &Call<'_>) -> Result<Kafka, Refusal> {
 }
 
 fn installed(call: &Call<'_>) -> Result<Dialect, Refusal> {
-    let roots = beside_program(call)
-        .into_iter()
-        .chain((call.variables)("KAFKA_HOME"));
-    for root in roots.filter(|root| !root.is_empty()) {
-        for folder in LIBRARIES.map(|folder| join(&root, folder)) {
-            let versions = jars(call, &folder);
-            let mut dialects = versions
-                .iter()
-                .map(|version| parse_version(version, &folder));
-            let Some(first) = dialects.next() else {
-                continue;
-            };
-            let first = first?;
-            let others: Vec<Dialect> = dialects.collect::<Result<_, _>>()?;
-            if others.iter().any(|other| other.release != first.release) {
-                let folder = Shown(&folder);
-                let text = format!("{folder} has the jars of several releases. {NOT_KNOWN}");
-                return Err(Refusal::new(Code::ReleaseRequired, text));
-            }
-            let is_certain = others.iter().all(|other| *other == first);
-            return Ok(if is_certain {
-                first
-            } else {
-                Dialect::new(first.release, None)
-            });
-        }
+    let variable = |name| (call.variables)(name).filter(|text| !text.is_empty());
+    if let Some(version) = variable(HOST_VERSION) {
+        return parse_version(&version, "the installed Kafka");
     }
-    match (call.variables)("KAFKA_VERSION").filter(|text| !text.is_empty()) {
+    if let Some(jars) = Jars::find(call.inputs, call.variables, call.form) {
+        return jars.dialect();
+    }
+    match variable("KAFKA_VERSION") {
         Some(version) => parse_version(&version, "KAFKA_VERSION"),
         None => Err(Refusal::new(Code::ReleaseRequired, NOT_KNOWN)),
     }
 }
 
+/// Returns the version of the installed jars, for a guest that cannot see them.
+pub(crate) fn installed_version(
+    inputs: &Inputs,
+    variables: Variables<'_>,
+    form: &dyn Form,
+) -> Option<String> {
+    let mut jars = Jars::find(inputs, variables, form)?;
+    if jars.versions.len() == 1 {
+        return jars.versions.pop_first();
+    }
+    jars.dialect().ok().map(|found| found.release.name().into())
+}
+
+/// The jars of one installation.
+struct Jars {
+    folder: String,
+    versions: BTreeSet<String>,
+}
+
+impl Jars {
+    fn find(inputs: &Inputs, variables: Variables<'_>, form: &dyn Form) -> Option<Self> {
+        let beside = beside_program(inputs, variables, form);
+        let roots = beside.into_iter().chain(variables("KAFKA_HOME"));
+        let roots = roots.filter(|root| !root.is_empty());
+        let mut folders = roots.flat_map(|root| LIBRARIES.map(|folder| join(&root, folder)));
+        folders.find_map(|folder| {
+            let versions = versions_in(&folder, form);
+            (!versions.is_empty()).then_some(Self { folder, versions })
+        })
+    }
+
+    fn dialect(&self) -> Result<Dialect, Refusal> {
+        let versions = self.versions.iter();
+        let dialects = versions.map(|version| parse_version(version, &self.folder));
+        match &*dialects.collect::<Result<Vec<Dialect>, _>>()? {
+            [first, others @ ..] if others.iter().all(|other| other == first) => Ok(*first),
+            [first, others @ ..] if others.iter().all(|other| other.release == first.release) => {
+                Ok(Dialect::new(first.release, None))
+            }
+            _ => {
+                let folder = Shown(&self.folder);
+                let text = format!("{folder} has the jars of several releases. {NOT_KNOWN}");
+                Err(Refusal::new(Code::ReleaseRequired, text))
+            }
+        }
+    }
+}
+
 /// Returns the folder above that of the program. A link to the program is not followed.
-fn beside_program(call: &Call<'_>) -> Option<String> {
-    let program = call.inputs.arguments.first()?.to_str()?;
+fn beside_program(inputs: &Inputs, variables: Variables<'_>, form: &dyn Form) -> Option<String> {
+    let program = inputs.arguments.first()?.to_str()?;
     if let Some((folder, _)) = program.rsplit_once('/') {
         return Some(format!("{folder}/.."));
     }
-    let has_program = |folder: &&str| call.form.open_input_file(&join(folder, program)).is_ok();
-    let path = (call.variables)("PATH")?;
+    let has_program = |folder: &&str| form.open_input_file(&join(folder, program)).is_ok();
+    let path = variables("PATH")?;
     Some(join(path.split(':').find(has_program)?, ".."))
 }
 
-fn jars(call: &Call<'_>, folder: &str) -> BTreeSet<String> {
-    let opened = call.form.filesystem().open(folder).ok();
+fn versions_in(folder: &str, form: &dyn Form) -> BTreeSet<String> {
+    let opened = form.filesystem().open(folder).ok();
     let opened = opened.filter(|opened| opened.missing.is_empty());
     let entries = opened.and_then(|opened| opened.directory.list(MOST_JARS).ok());
     let version = |name: &str| {

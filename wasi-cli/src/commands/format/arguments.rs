@@ -221,7 +221,7 @@ pub(crate) fn command() -> Command {
 }
 
 /// Builds a command line in which the other commands are hidden, and take any arguments.
-pub(super) fn command_alone() -> Command {
+pub(crate) fn command_alone() -> Command {
     let any = Arg::new("any").num_args(0..).allow_hyphen_values(true);
     let other = |name| Command::new(name).hide(true).disable_help_flag(true);
     let others = OTHER_COMMANDS.map(|name| other(name).arg(&any));

@@ -1,7 +1,5 @@
 //! The guest's handle on a directory.
 
-mod listing;
-
 use std::any::Any;
 use std::collections::BTreeSet;
 use std::ptr;
@@ -18,11 +16,10 @@ use wasi_common::file::{FdFlags, Filestat, OFlags};
 use wasi_common::snapshots::preview_1::types::Errno;
 use wasi_common::{Error, ErrorExt};
 
-use listing::{Entities, Listing};
-
 use crate::files::errno::{errno, error};
 use crate::files::file::GuestFile;
 use crate::files::filestat::{filestat, filestat_of_directory, identity};
+use crate::files::listing::{Entities, Listing};
 use crate::files::locks::DirectoryLocks;
 use crate::files::seal::Seal;
 use crate::grant::{ABOVE_ITSELF, Grant, ITSELF, Operation};

@@ -1,0 +1,7 @@
+//! Prints `docs/RULES.md`: see `make troubleshooting`.
+
+use std::io::{self, Write as _};
+
+fn main() -> io::Result<()> {
+    io::stdout().write_all(krabka_format_core::rule_list().as_bytes())
+}

@@ -1,0 +1,224 @@
+//! Tells apart the sets of manifests that are applied together.
+//!
+//! A file is never split. Files are one set if their nodes name each other, or share a Service. A set
+//! borrows the objects that its workloads name from other files.
+
+use alloc::collections::{BTreeMap, BTreeSet};
+use alloc::vec::Vec;
+
+use super::catalog::{Catalog, Workload};
+use super::file::{ManifestFile, Reason};
+use super::object::{Object, Role, without_ordinal};
+use crate::check::marks::ShortHash;
+use crate::check::partition::Partition;
+use crate::containers::files::{resolve, split_path};
+use crate::containers::yaml::Yaml;
+use crate::filesystem::components;
+
+/// The manifests of one check of Kubernetes.
+pub(super) struct Set {
+    /// The positions of the files that are taken as a whole.
+    pub(super) files: BTreeSet<usize>,
+    /// Single objects of files that have other workloads, by the positions of those files.
+    pub(super) borrowed: BTreeMap<usize, Vec<Yaml>>,
+    pub(super) is_named: bool,
+}
+
+pub(super) fn sets(files: &[ManifestFile]) -> Vec<Set> {
+    let catalog = Catalog::of(files);
+    // A single file needs no search.
+    let workloads = if files.len() > 1 {
+        catalog.workloads()
+    } else {
+        Vec::new()
+    };
+    let is_node = |workload: &&Workload<'_>| workload.references.has_marks_of_a_node;
+    let mut search = SetSearch {
+        files,
+        catalog: &catalog,
+        nodes: workloads
+            .iter()
+            .filter(is_node)
+            .map(|node| node.object)
+            .collect(),
+        partition: Partition::new(files.len()),
+        used: BTreeMap::new(),
+        selected: BTreeMap::new(),
+    };
+    for workload in &workloads {
+        search.used_by(workload.object).extend(&workload.data);
+    }
+    for node in workloads.iter().filter(is_node) {
+        search.follow_names(node);
+    }
+    search.add_unnamed_objects();
+    search.into_sets()
+}
+
+struct SetSearch<'a> {
+    files: &'a [ManifestFile],
+    catalog: &'a Catalog<'a>,
+    nodes: Vec<&'a Object<'a>>,
+    /// The sets of files.
+    partition: Partition,
+    /// The positions of the objects that the workloads of each file use.
+    used: BTreeMap<usize, BTreeSet<usize>>,
+    /// The nodes that each Service leads to, one for each file.
+    selected: BTreeMap<usize, Vec<&'a Object<'a>>>,
+}
+
+impl<'a> SetSearch<'a> {
+    fn used_by(&mut self, workload: &Object<'_>) -> &mut BTreeSet<usize> {
+        self.used.entry(workload.file).or_default()
+    }
+
+    /// Workloads of one name are alternatives, whatever they share.
+    fn join(&mut self, node: &Object<'_>, other: &Object<'_>) {
+        if node.name != other.name {
+            self.partition.join(node.file, other.file);
+        }
+    }
+
+    fn follow_names(&mut self, node: &Workload<'a>) {
+        let (catalog, object) = (self.catalog, node.object);
+        for host in &node.references.hosts {
+            let services = catalog.find(host, Role::Service, object);
+            let mut workloads = catalog.find(host, Role::Workload, object);
+            workloads.extend(catalog.find(without_ordinal(host), Role::Workload, object));
+            if services.is_empty() && workloads.is_empty() {
+                self.join_unparsed(host, object);
+                self.join_unparsed(without_ordinal(host), object);
+            }
+            for other in workloads.iter().filter_map(|at| catalog.objects.get(*at)) {
+                self.join(object, other);
+            }
+            for service in services {
+                if self.used_by(object).insert(service) {
+                    for other in self.selected_by(service) {
+                        self.join(object, other);
+                    }
+                }
+            }
+        }
+        for name in &node.references.data {
+            let mut data = node.data.iter().filter_map(|at| catalog.objects.get(*at));
+            if !data.any(|found| found.name == *name) {
+                self.join_unparsed(name, object);
+            }
+        }
+        // An autoscaler, or an object whose kind is misspelt.
+        let references = &node.references;
+        let names = references.hosts.iter().chain(&references.data);
+        for name in names.chain([&object.name]) {
+            let mut others = catalog.find(name, Role::Other, object);
+            others.retain(|at| {
+                let other = catalog.objects.get(*at);
+                other.is_some_and(|other| catalog.nearness(object.file, other.file).is_same_folder)
+            });
+            self.used_by(object).extend(others);
+        }
+    }
+
+    /// A file that does not parse may have what a node lacks. Its fault then explains the lack.
+    fn join_unparsed(&mut self, name: &str, node: &Object<'_>) {
+        let (hash, catalog) = (ShortHash::of(name.as_bytes()), self.catalog);
+        let files = self.files.iter().enumerate();
+        let having = files.filter(|(at, file)| {
+            file.unparsed_names.contains(&hash) && !catalog.is_of_twin(*at, node)
+        });
+        if let Some((at, _)) = having.max_by_key(|(at, _)| catalog.nearness(node.file, *at)) {
+            self.partition.join(node.file, at);
+        }
+    }
+
+    fn selected_by(&mut self, position: usize) -> Vec<&'a Object<'a>> {
+        let (catalog, nodes) = (self.catalog, &self.nodes);
+        let nearest = || {
+            let Some(service) = catalog.objects.get(position) else {
+                return Vec::new();
+            };
+            let nearness = |node: &Object<'_>| catalog.nearness(service.file, node.file);
+            let selected = nodes.iter().copied().filter(|node| service.selects(node));
+            let mut selected: Vec<&Object<'_>> = selected.collect();
+            let best = selected.iter().map(|node| nearness(node)).max();
+            selected.retain(|node| Some(nearness(node)) == best);
+            selected.dedup_by_key(|node| node.file);
+            selected
+        };
+        self.selected
+            .entry(position)
+            .or_insert_with(nearest)
+            .clone()
+    }
+
+    /// Adds the Services that select a node, and the kustomizations that take its file.
+    fn add_unnamed_objects(&mut self) {
+        let catalog = self.catalog;
+        let named: BTreeSet<usize> = self.used.values().flatten().copied().collect();
+        for (position, object) in catalog.objects.iter().enumerate() {
+            let nodes = match object.role {
+                Role::Service if !named.contains(&position) => {
+                    let mut nodes = self.selected_by(position);
+                    nodes.retain(|node| !catalog.is_of_twin(object.file, node));
+                    nodes
+                }
+                Role::Kustomization => self.taken_by(object),
+                _ => continue,
+            };
+            for node in nodes {
+                self.used_by(node).insert(position);
+            }
+        }
+    }
+
+    fn taken_by(&self, kustomization: &Object<'_>) -> Vec<&'a Object<'a>> {
+        let path_of = |object: &Object<'_>| self.files.get(object.file).map_or("", |own| &own.path);
+        let folder = split_path(path_of(kustomization)).0;
+        let resources = kustomization.resources().into_iter();
+        let resources: Vec<_> = resources.map(|path| resolve(folder, path)).collect();
+        let is_taken = |node: &&Object<'_>| {
+            let path = components(path_of(node));
+            (self.catalog.nearness(kustomization.file, node.file)).is_same_folder
+                || resources
+                    .iter()
+                    .any(|own| path.starts_with(&components(own)))
+        };
+        self.nodes.iter().copied().filter(is_taken).collect()
+    }
+
+    fn into_sets(mut self) -> Vec<Set> {
+        let objects = &self.catalog.objects;
+        let workloads = objects.iter().filter(|own| own.role == Role::Workload);
+        let with_workload: BTreeSet<usize> = workloads.map(|workload| workload.file).collect();
+        let with_node: BTreeSet<usize> = self.nodes.iter().map(|node| node.file).collect();
+        let reason = |file: &usize| self.files.get(*file).map(|file| file.reason);
+        let (mut sets, mut lent) = (BTreeMap::new(), BTreeSet::new());
+        for (first, files) in self.partition.sets() {
+            let reason = files.iter().filter_map(reason).max();
+            let has_node = files.iter().any(|file| with_node.contains(file));
+            if !has_node && reason == Some(Reason::MayBeUsed) {
+                continue;
+            }
+            let used = files.iter().filter_map(|file| self.used.get(file));
+            let used: BTreeSet<usize> = used.flatten().copied().collect();
+            let mut set = Set {
+                files: files.into_iter().collect(),
+                borrowed: BTreeMap::new(),
+                is_named: reason == Some(Reason::Named),
+            };
+            for object in used.into_iter().filter_map(|at| objects.get(at)) {
+                if !with_workload.contains(&object.file) {
+                    set.files.insert(object.file);
+                    lent.extend(has_node.then_some(object.file));
+                } else if !set.files.contains(&object.file) {
+                    let of_file = set.borrowed.entry(object.file).or_default();
+                    of_file.push(object.yaml.clone());
+                }
+            }
+            sets.insert(first, set);
+        }
+        // A file that is a part of another set needs none of its own.
+        sets.retain(|first, _| !lent.contains(first));
+        sets.into_values().collect()
+    }
+}

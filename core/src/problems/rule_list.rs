@@ -1,0 +1,41 @@
+//! The list of all rules about configurations, and `docs/RULES.md`, which is made of it.
+
+use alloc::collections::BTreeMap;
+use alloc::format;
+use alloc::string::{String, ToString as _};
+
+use super::configuration::TABLES;
+use super::rule::Row;
+
+const HEAD: &str = "\
+<!-- Generated from core/src/problems by `make troubleshooting`. -->
+# Names of rules
+
+[`check`](CHECK.md#accept-a-finding) accepts a finding by the name of its rule, or by its
+[code](TROUBLESHOOTING.md), which stands for a group of rules. Neither changes in a later release.
+
+| rule | code | message |
+|---|---|---|
+";
+
+fn rows() -> impl Iterator<Item = &'static Row> {
+    TABLES.iter().copied().flatten()
+}
+
+pub(crate) fn is_rule(name: &str) -> bool {
+    rows().any(|row| row.rule.to_string() == name)
+}
+
+/// Returns the page that lists every rule.
+#[doc(hidden)]
+pub fn rule_list() -> String {
+    let sorted: BTreeMap<String, &Row> = rows().map(|row| (row.rule.to_string(), row)).collect();
+    let line = |(name, row): (String, &Row)| {
+        let text = row.text.replace("{{", "{").replace("}}", "}");
+        let text = text.replace('|', "\\|").replace('`', "'");
+        format!("| `{name}` | `{}` | `{text}` |\n", row.code)
+    };
+    let mut page = String::from(HEAD);
+    page.extend(sorted.into_iter().map(line));
+    page
+}

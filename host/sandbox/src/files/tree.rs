@@ -1,0 +1,129 @@
+//! A directory that the user has named to `check`, as the guest sees it.
+
+use std::any::Any;
+use std::path::PathBuf;
+use std::sync::Arc;
+
+use async_trait::async_trait;
+use cap_fs_ext::OpenOptionsSyncExt as _;
+use cap_std::fs::{Dir, OpenOptions};
+use krabka_format_core::filesystem::ErrorKind;
+use wasi_common::dir::{OpenResult, ReaddirCursor, WasiDir};
+use wasi_common::file::{FdFlags, Filestat, OFlags};
+use wasi_common::{Error, ErrorExt};
+
+use crate::files::errno::{errno, error};
+use crate::files::file::GuestFile;
+use crate::files::filestat::filestat;
+use crate::files::listing::{Entities, Listing};
+use crate::limits::{Allowances, OpenHandle, PATH_LIMIT};
+
+/// A checkout in CI has a token there.
+const WITHHELD: &str = ".git";
+
+/// A directory below which the guest can list, inspect and read, and change nothing. cap-std follows
+/// a link or `..` only as long as it stays below the directory.
+pub(crate) struct Tree {
+    directory: Dir,
+    listing: Listing,
+    handle: OpenHandle,
+}
+
+impl Tree {
+    /// Creates a handle, which counts towards the limit on handles.
+    pub(crate) fn new(directory: Dir, allowances: &Arc<Allowances>) -> Result<Self, Error> {
+        Ok(Self {
+            directory,
+            listing: Listing::default(),
+            handle: allowances.open()?,
+        })
+    }
+
+    /// Returns the path without links, if the guest may open it.
+    fn resolve(&self, path: &str) -> Result<PathBuf, Error> {
+        let resolved = self.directory.canonicalize(short(path)?).map_err(error)?;
+        if resolved
+            .iter()
+            .any(|name| name.eq_ignore_ascii_case(WITHHELD))
+        {
+            return Err(errno(&ErrorKind::PermissionDenied).into());
+        }
+        Ok(resolved)
+    }
+
+    /// Opening a pipe or a device may have an effect, so its status is asked first.
+    fn open_regular(&self, path: &str) -> Result<GuestFile, Error> {
+        let not_regular = || Error::from(errno(&ErrorKind::NotARegularFile));
+        if !self
+            .directory
+            .metadata(short(path)?)
+            .map_err(error)?
+            .is_file()
+        {
+            return Err(not_regular());
+        }
+        let handle = self.handle.allowances().open()?;
+        let mut options = OpenOptions::new();
+        options.read(true).nonblock(true);
+        let file = self.directory.open_with(self.resolve(path)?, &options);
+        let file = file.map_err(error)?;
+        if !file.metadata().map_err(error)?.is_file() {
+            return Err(not_regular());
+        }
+        Ok(GuestFile::new(file, false, handle))
+    }
+}
+
+fn short(path: &str) -> Result<&str, Error> {
+    if path.len() > PATH_LIMIT {
+        return Err(errno(&ErrorKind::NameTooLong).into());
+    }
+    Ok(path)
+}
+
+#[async_trait]
+impl WasiDir for Tree {
+    fn as_any(&self) -> &dyn Any {
+        self
+    }
+
+    async fn open_file(
+        &self,
+        _symlink_follow: bool,
+        path: &str,
+        how: OFlags,
+        _read: bool,
+        write: bool,
+        flags: FdFlags,
+    ) -> Result<OpenResult, Error> {
+        if write || !OFlags::DIRECTORY.contains(how) || !FdFlags::NONBLOCK.contains(flags) {
+            return Err(Error::perm());
+        }
+        if how.is_empty() {
+            return Ok(OpenResult::File(Box::new(self.open_regular(path)?)));
+        }
+        let below = self
+            .directory
+            .open_dir(self.resolve(path)?)
+            .map_err(error)?;
+        let below = Self::new(below, self.handle.allowances())?;
+        Ok(OpenResult::Dir(Box::new(below)))
+    }
+
+    async fn readdir(&self, cursor: ReaddirCursor) -> Result<Box<Entities>, Error> {
+        self.listing.entities(&self.directory, cursor)
+    }
+
+    async fn get_filestat(&self) -> Result<Filestat, Error> {
+        Ok(filestat(&self.directory.dir_metadata().map_err(error)?))
+    }
+
+    async fn get_path_filestat(&self, path: &str, follow: bool) -> Result<Filestat, Error> {
+        let metadata = if follow {
+            self.directory.metadata(short(path)?)
+        } else {
+            self.directory.symlink_metadata(short(path)?)
+        };
+        Ok(filestat(&metadata.map_err(error)?))
+    }
+}

@@ -1,0 +1,553 @@
+//! `check .` in a repository: which files it finds, and which of them form a cluster.
+
+use std::collections::BTreeSet;
+use std::fmt::Write as _;
+
+use krabka_format_tests::random::Random;
+use krabka_format_tests::schema::assert_valid;
+use krabka_format_tests::storage::Home;
+use serde_json::{Value, json};
+
+const ONE_REPLICA: &str = "offsets.topic.replication.factor=1
+transaction.state.log.replication.factor=1
+transaction.state.log.min.isr=1
+share.coordinator.state.topic.replication.factor=1
+share.coordinator.state.topic.min.isr=1
+";
+
+/// Kafka refuses it: `Not a number of type INT`.
+const WRONG: &str = "num.partitions=many\n";
+
+/// Returns the file of node `id` among the voters 1 to `voters`, at `HOST1` and so on.
+fn properties(id: usize, voters: usize, host: &str) -> String {
+    let voters: Vec<String> = (1..=voters)
+        .map(|id| format!("{id}@{host}{id}:9093"))
+        .collect();
+    format!(
+        "process.roles=broker,controller\nnode.id={id}\ncontroller.quorum.voters={}\n\
+         listeners=PLAINTEXT://{host}{id}:9092,CONTROLLER://{host}{id}:9093\n\
+         controller.listener.names=CONTROLLER\nlog.dirs=/var/lib/kafka/data\n{ONE_REPLICA}",
+        voters.join(",")
+    )
+}
+
+fn variables(properties: &str, indent: &str) -> String {
+    let mut lines = String::new();
+    for (key, value) in properties.lines().filter_map(|line| line.split_once('=')) {
+        let name = key.replace('.', "_").to_uppercase();
+        writeln!(lines, "{indent}KAFKA_{name}: \"{value}\"").unwrap();
+    }
+    lines
+}
+
+fn compose(more_keys: &str) -> String {
+    format!(
+        "services:\n  k1:\n    image: apache/kafka:4.1.1\n    \
+         volumes: [\"data:/var/lib/kafka/data\"]\n    environment:\n{}volumes: {{data: {{}}}}\n",
+        variables(&(properties(1, 1, "k") + more_keys), "      ")
+    )
+}
+
+/// Returns a Service and a `ConfigMap` that do not mention Kafka, and a `StatefulSet` that needs both.
+fn manifests(name: &str, replicas: usize, more_keys: &str) -> [String; 3] {
+    let keys = format!(
+        "process.roles=broker,controller\nlisteners=PLAINTEXT://:9092,CONTROLLER://:9093\n\
+         controller.listener.names=CONTROLLER\nlog.dirs=/var/lib/kafka/data/node\n\
+         controller.quorum.voters=0@{name}-0.{name}-nodes:9093,1@{name}-1.{name}-nodes:9093\n\
+         {ONE_REPLICA}{more_keys}"
+    );
+    let variable = |line: &str| {
+        let (name, value) = line.split_once(": ").unwrap();
+        format!("        - {{name: {name}, value: {value}}}\n")
+    };
+    let env: String = variables(&keys, "").lines().map(variable).collect();
+    let index = "\"metadata.labels['apps.kubernetes.io/pod-index']\"";
+    [
+        format!(
+            "apiVersion: v1\nkind: Service\nmetadata:\n  name: {name}-nodes\nspec:\n  \
+             clusterIP: None\n  publishNotReadyAddresses: true\n  selector: {{app: {name}}}\n  \
+             ports: [{{name: controller, port: 9093}}]\n"
+        ),
+        format!(
+            "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: {name}-id\n\
+             data: {{CLUSTER_ID: 4L6g3nShT-eMCtK--X86sw}}\n"
+        ),
+        format!(
+            "apiVersion: apps/v1\nkind: StatefulSet\nmetadata:\n  name: {name}\nspec:
+  serviceName: {name}-nodes
+  replicas: {replicas}
+  podManagementPolicy: Parallel
+  selector: {{matchLabels: {{app: {name}}}}}
+  volumeClaimTemplates:
+  - metadata: {{name: data}}
+    spec: {{accessModes: [ReadWriteOnce], resources: {{requests: {{storage: 1Gi}}}}}}
+  template:
+    metadata: {{labels: {{app: {name}}}}}
+    spec:
+      securityContext: {{fsGroup: 1000}}
+      containers:
+      - name: kafka
+        image: apache/kafka:4.1.1
+        volumeMounts: [{{name: data, mountPath: /var/lib/kafka/data}}]
+        envFrom: [{{configMapRef: {{name: {name}-id}}}}]
+        env:
+        - {{name: KAFKA_NODE_ID, valueFrom: {{fieldRef: {{fieldPath: {index}}}}}}}\n{env}"
+        ),
+    ]
+}
+
+fn check(home: &Home, arguments: &str) -> Value {
+    let command = format!("timeout 100 krabka-format check --json {arguments}");
+    let checked = home.bash(&command).json();
+    assert_valid("check", &checked);
+    checked
+}
+
+/// Returns a line for each cluster, with its name, its verdict and its number of nodes.
+fn verdicts(home: &Home, arguments: &str) -> Vec<String> {
+    let checked = check(home, arguments);
+    let line = |cluster: &Value| {
+        let text = |key: &str| cluster[key].as_str().unwrap().to_owned();
+        format!("{} {} {}", text("name"), text("verdict"), cluster["nodes"])
+    };
+    let clusters = checked["clusters"].as_array().into_iter().flatten();
+    let mut lines: Vec<String> = clusters.map(line).collect();
+    lines.sort();
+    lines
+}
+
+#[test]
+fn finds_each_kind_of_file_and_gives_each_cluster_a_verdict() {
+    let home = Home::bare();
+    home.write("config/server.properties", properties(1, 1, "k") + WRONG);
+    home.write("config/client.properties", "bootstrap.servers=kafka:9092\n");
+    home.write(".devcontainer/compose.yaml", compose(""));
+    home.write("web/compose.yaml", "services: {db: {image: [}}");
+    home.write("web/Chart.yaml", "name: web");
+    let workflow = "jobs:\n  a:\n    steps:\n    - run: krabka-format check --strict .\n";
+    home.write(".github/workflows/ci.yml", workflow);
+    home.write("roles/server.properties.j2", "process.roles={{ roles }}\n");
+    let [service, map, pods] = manifests("bus", 2, "");
+    home.write("k8s/services/a.yaml", service);
+    home.write("k8s/maps/a.yaml", map);
+    home.write("k8s/pods/a.yaml", pods);
+    assert_eq!(
+        verdicts(&home, "."),
+        [
+            ".devcontainer/compose.yaml sound 1",
+            "config/server.properties faulty 1",
+            "k8s/pods/a.yaml sound 2",
+            "roles/server.properties.j2 incomplete 0",
+        ]
+    );
+    home.bash("krabka-format check .")
+        .says(2, "Cluster config/server.properties: 1 fault.\n")
+        .says(
+            2,
+            "Cluster k8s/pods/a.yaml: 2 nodes checked, no fault found.\n",
+        );
+    home.bash("kafka-storage check --strict --exclude config/ --exclude '*.j2' .")
+        .says(0, "3 nodes checked: no fault found.");
+}
+
+#[test]
+fn keys_that_nothing_runs_are_a_gap_beside_a_sound_cluster() {
+    let home = Home::bare();
+    home.write("compose.yaml", compose(""));
+    let map = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}\ndata:\n";
+    home.write(
+        "map.yaml",
+        map.to_owned() + &variables(&properties(1, 1, "k"), "  "),
+    );
+    assert_eq!(
+        verdicts(&home, "."),
+        ["compose.yaml sound 1", "map.yaml incomplete 0"]
+    );
+}
+
+#[test]
+fn tells_the_clusters_of_properties_apart() {
+    let home = Home::bare();
+    for stage in ["dev", "prod"] {
+        for id in 1..=3 {
+            let path = format!("{stage}/{id}/server.properties");
+            home.write(&path, properties(id, 3, "k"));
+        }
+    }
+    let sound = [
+        "dev/1/server.properties sound 3",
+        "prod/1/server.properties sound 3",
+    ];
+    assert_eq!(verdicts(&home, "."), sound);
+    assert_eq!(verdicts(&home, "*/*/server.properties"), sound);
+    home.write("prod/3/server.properties", properties(2, 3, "k"));
+    let one_faulty = [sound[0], "prod/1/server.properties faulty 3"];
+    assert_eq!(verdicts(&home, "."), one_faulty);
+}
+
+#[test]
+fn counts_a_file_once() {
+    let home = Home::bare();
+    home.write("a/server.properties", properties(1, 1, "k"));
+    home.bash("ln -s server.properties a/link.properties");
+    for paths in [
+        "a/* ./a/server.properties $PWD/a/server.properties",
+        ". a a/*",
+    ] {
+        let checked = check(&home, paths);
+        assert_eq!([&checked["nodes"], &checked["exitCode"]], [1, 0], "{paths}");
+    }
+}
+
+#[test]
+fn checks_an_overlay_together_with_its_base() {
+    let home = Home::bare();
+    let overlay = |keys| {
+        format!(
+            "services:\n  k1:\n    environment:\n{}",
+            variables(keys, "      ")
+        )
+    };
+    home.write("compose.yaml", compose(""));
+    home.write("compose.prod.yaml", overlay(WRONG));
+    home.write("compose.web.yaml", "services: {web: {image: nginx}}");
+    home.write("fix.yaml", overlay("num.partitions=3"));
+    assert_eq!(
+        verdicts(&home, "compose.yaml compose.prod.yaml"),
+        ["compose.yaml + compose.prod.yaml faulty 1"]
+    );
+    assert_eq!(
+        verdicts(&home, "compose.yaml compose.prod.yaml fix.yaml"),
+        ["compose.yaml + compose.prod.yaml + fix.yaml sound 1"]
+    );
+    assert_eq!(
+        verdicts(&home, "."),
+        [
+            "compose.yaml + compose.prod.yaml faulty 1",
+            "compose.yaml + fix.yaml sound 1",
+            "compose.yaml sound 1",
+        ]
+    );
+    home.bash("rm fix.yaml; mv compose.prod.yaml compose.override.yaml");
+    assert_eq!(verdicts(&home, "."), ["compose.yaml faulty 1"]);
+}
+
+#[test]
+fn leaves_out_what_git_leaves_out() {
+    let patterns = [
+        "a",
+        "/a",
+        "a/",
+        "a/b",
+        "a/*",
+        "a/**",
+        "**/b",
+        "a/**/c",
+        "*.properties",
+        "!a",
+        "!b/",
+        "!*/",
+        "!x.properties",
+        "?",
+        "[a-b]",
+        "[!a]",
+        "b*/x.*",
+        "\\!c",
+        "#a",
+        "c  ",
+        "/*",
+        "!/b",
+        "**",
+    ];
+    let (home, mut random) = (Home::bare(), Random::new(67));
+    for folder in [
+        "", "a/", "b/", "a/b/", "a/b/c/", "b/a/", "b/c/", "!c/", "bb/",
+    ] {
+        for name in ["x", "y"] {
+            let keys = properties(1, 1, "k") + WRONG;
+            home.write(&format!("r/{folder}{name}.properties"), keys);
+        }
+    }
+    home.bash("git init -q r").says(0, "");
+    for _ in 0..40 {
+        let mut shown = String::new();
+        for path in ["r/.gitignore", "r/a/.gitignore"] {
+            let lines = (0..random.below(4)).map(|_| random.pick(&patterns));
+            let lines = lines.collect::<Vec<_>>().join("\n");
+            writeln!(shown, "{path}:\n{lines}").unwrap();
+            home.write(path, lines);
+        }
+        let listed = home.bash("git -C r ls-files -z -o --exclude-standard -- '*.properties'");
+        let expected = listed.says(0, "").stdout.split_terminator('\0');
+        let expected: BTreeSet<String> =
+            expected.map(|path| format!("r/{path} faulty 1")).collect();
+        assert_eq!(
+            BTreeSet::from_iter(verdicts(&home, "r")),
+            expected,
+            "{shown}"
+        );
+    }
+}
+
+#[test]
+fn accepts_a_finding_by_its_rule_and_by_a_comment() {
+    let home = Home::bare();
+    let sound = properties(1, 1, "k");
+    home.write("a.properties", format!("{sound}{WRONG}"));
+    let rule = check(&home, "a.properties")["findings"][0]["rule"].clone();
+    let rule = rule.as_str().unwrap();
+    home.bash("krabka-format check --codes a.properties")
+        .says(2, &format!(" [{rule}] [server-properties]\n"));
+    home.bash(&format!(
+        "krabka-format check --strict --ignore {rule} a.properties"
+    ))
+    .says(0, "1 finding is ignored");
+    home.bash("kafka-storage check --ignore reading/missing a.properties")
+        .says(2, "num.partitions");
+    home.bash("kafka-storage check --ignore reading/nothing a.properties")
+        .says(2, "no such code or rule");
+    let comment = format!("# krabka-format: ignore no-volume, {rule} since it is a test");
+    for (path, text, exit) in [
+        ("a.properties", format!("{sound}{comment}\n{WRONG}"), 0),
+        ("a.properties", format!("{comment}\n{sound}{WRONG}"), 2),
+        (
+            "a.properties",
+            format!("{sound}num.partitions=1 {comment}"),
+            2,
+        ),
+        (
+            "compose.yaml",
+            compose(WRONG).replace("many\"", &format!("many\" {comment}")),
+            0,
+        ),
+        (
+            "compose.yaml",
+            compose(WRONG).replace("many\"", "many\" # krabka-format: ignore no-volume"),
+            2,
+        ),
+    ] {
+        home.write(path, &text);
+        assert_eq!(check(&home, path)["exitCode"], exit, "{text}");
+    }
+}
+
+#[test]
+fn an_ignored_fault_makes_no_unchecked_node_green() {
+    let home = Home::bare();
+    home.write("sound/compose.yaml", compose(""));
+    for (path, text, code) in [
+        (
+            "a.properties",
+            properties(1, 1, "k").replace("node.id=1\n", ""),
+            "server-properties",
+        ),
+        (
+            "compose.yaml",
+            compose("").replace("ID: \"1\"", "ID: x"),
+            "server-properties",
+        ),
+        ("compose.yaml", compose("") + "\t[", "compose-file"),
+        (
+            "k.yaml",
+            manifests("bus", 2, "").join("---\n") + "\t[",
+            "manifest-file",
+        ),
+    ] {
+        home.write(path, text);
+        home.bash(&format!(
+            "krabka-format check --strict --ignore {code} sound {path}"
+        ))
+        .says(4, "the ignored fault in this line keeps the other rules");
+    }
+}
+
+#[test]
+fn one_mistake_is_one_annotation() {
+    let home = Home::bare();
+    home.write("k.yaml", manifests("bus", 2, WRONG).join("---\n"));
+    for id in 1..=3 {
+        let voters = if id == 1 { 2 } else { 3 };
+        home.write(&format!("p/{id}.properties"), properties(id, voters, "k"));
+    }
+    for path in ["k.yaml", "p"] {
+        let ran = home.bash(&format!("krabka-format check --github {path}"));
+        assert_eq!(ran.stdout.matches("::error ").count(), 1, "{ran:?}");
+    }
+}
+
+#[test]
+fn a_file_name_is_no_command_for_the_runner() {
+    let home = Home::bare();
+    for name in ["::notice::x.yaml", " ::notice::y.yaml", "a##[error]b.yaml"] {
+        home.write(name, compose(WRONG));
+    }
+    let ran = home.bash("krabka-format check --github . 2>&1");
+    let is_ours = |line: &&str| line.starts_with("::error file=");
+    let (ours, others): (Vec<&str>, Vec<&str>) = ran.stdout.lines().partition(is_ours);
+    assert_eq!((ours.len(), others.len()), (3, 6), "{ran:?}");
+    for line in others {
+        assert!(
+            !line.trim_start().starts_with("::") && !line.contains("##["),
+            "{line}"
+        );
+    }
+}
+
+#[test]
+fn waits_for_no_pipe_that_nobody_writes_to() {
+    let home = Home::bare();
+    home.write("r/compose.yaml", compose(""));
+    home.bash("cd r; mkfifo pipe.yaml .gitignore; ln -s pipe.yaml link.yaml");
+    assert_eq!(verdicts(&home, "r"), ["r/compose.yaml sound 1"]);
+    home.bash("timeout 100 krabka-format check r/pipe.yaml")
+        .says(4, "timed out");
+    assert_eq!(check(&home, "<(sleep 3; cat r/compose.yaml)")["nodes"], 1);
+    home.bash("mkfifo r/.env");
+    assert_eq!(verdicts(&home, "r"), ["r/compose.yaml incomplete 0"]);
+}
+
+#[test]
+fn reads_a_long_stream_and_objects_of_json_in_a_row() {
+    let home = Home::bare();
+    let other = |number| {
+        let data = "x".repeat(100_000);
+        format!(
+            "apiVersion: v1\nkind: Secret\nmetadata: {{name: s{number}}}\ndata: {{a: {data}}}\n---\n"
+        )
+    };
+    let others: String = (0..400).map(other).collect();
+    home.write("long", others + &manifests("bus", 2, WRONG).join("---\n"));
+    let text = std::fs::read_to_string(home.path().join("long")).unwrap();
+    let line = text.lines().position(|line| line.contains("many")).unwrap() + 1;
+    let findings = &check(&home, "- <long")["findings"];
+    assert_eq!(findings.as_array().unwrap().len(), 1, "{findings}");
+    assert_eq!(findings[0]["line"], line);
+    home.bash("head -c 67108865 /dev/zero | krabka-format check -")
+        .says(2, "longer than 64 MiB");
+    let map = json!({"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "bus-id"},
+        "data": {"CLUSTER_ID": "4L6g3nShT-eMCtK--X86sw"}});
+    let other = json!({"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "}{\""}});
+    let [service, _, pods] = manifests("bus", 2, "");
+    home.write("k.yaml", [pods, service].join("---\n"));
+    for stream in [format!("{other}{map}"), format!("{other:#}\n{map:#}\n")] {
+        home.write("a.json", stream);
+        assert_eq!(verdicts(&home, "k.yaml a.json"), ["k.yaml sound 2"]);
+    }
+}
+
+#[test]
+fn reads_variables_only_as_compose_does() {
+    let home = Home::bare();
+    home.write("compose.yaml", compose("num.partitions=${B:-many}"));
+    // Compose 5.5.1 reads the first, takes the second for one line, and refuses the third.
+    for (bytes, verdict) in [
+        (&b"A=1\r\nB=2\r\n"[..], "sound 1"),
+        (b"A=1\rB=2\r", "incomplete 0"),
+        (b"\xff\xfeB\0=\x002\0\n\0", "faulty 0"),
+    ] {
+        home.write(".env", bytes);
+        assert_eq!(
+            verdicts(&home, "compose.yaml"),
+            [format!("compose.yaml {verdict}")]
+        );
+    }
+}
+
+/// Writes a cluster of a random kind, sound or not, whose files begin with `prefix`. `name` is that
+/// of its hosts and objects.
+fn write_cluster(home: &Home, prefix: &str, name: &str, nodes: usize, random: &mut Random) {
+    let more_keys = random.pick(&["", "", WRONG]);
+    match random.below(4) {
+        0 => {
+            for id in 1..=nodes {
+                let keys = properties(id, 2, name) + more_keys;
+                home.write(&format!("{prefix}{id}.properties"), keys);
+            }
+        }
+        1 => home.write(&format!("{prefix}compose.yaml"), compose(more_keys)),
+        2 => {
+            let objects = manifests(name, nodes, more_keys);
+            home.write(&format!("{prefix}all.yaml"), objects.join("---\n"));
+        }
+        _ => {
+            let objects = manifests(name, nodes, more_keys);
+            for (number, object) in objects.iter().enumerate().skip(random.below(3)) {
+                home.write(&format!("{prefix}{number}.yaml"), object);
+            }
+        }
+    }
+}
+
+#[test]
+fn an_unrelated_file_or_cluster_changes_no_verdict() {
+    let unrelated = [
+        [
+            "x.yaml",
+            "apiVersion: v1\nkind: Service\nmetadata: {name: web, namespace: web}\n",
+        ],
+        ["x.yaml", "apiVersion: v1\nkind: Pod\nmetadata:\n name: [\n"],
+        [
+            "x.yaml",
+            "apiVersion: v1\nkind: Pod\nmetadata: {name: ui, namespace: web}\nspec:\n  containers:\n  - {name: ui, image: ui, env: [{name: KAFKA, value: 'own-nodes:9092'}]}\n",
+        ],
+        [
+            "x.yaml",
+            "apiVersion: v1\nkind: Pod\nmetadata:\n  name: {{ .name }}-kafka-client\n",
+        ],
+        ["x.json", "{\"dependencies\": {\"kafkajs\": \"2\"}}"],
+        ["x.properties", "bootstrap.servers=kafka:9092\nnode.id=1\n"],
+        ["compose.web.yaml", "services: {web: {ports: [80]}}"],
+        ["web/Chart.yaml", "name: web\n"],
+        [
+            "web/kustomization.yaml",
+            "apiVersion: v1\nkind: Kustomization\npatches: []\n",
+        ],
+    ];
+    let (mut random, mut seen) = (Random::new(67), BTreeSet::new());
+    // Each cluster of the first files, with its findings in place of their positions.
+    let own = |home: &Home| {
+        let checked = check(home, ".");
+        let clusters = checked["clusters"].as_array().unwrap().iter();
+        let own = clusters.filter(|cluster| cluster["name"].as_str().unwrap().contains("own-"));
+        let with_findings = |cluster: &Value| {
+            let positions = cluster["findings"].as_array().unwrap().iter();
+            let finding =
+                |at: &Value| &checked["findings"][usize::try_from(at.as_u64().unwrap()).unwrap()];
+            let mut cluster = cluster.clone();
+            cluster["findings"] = positions.map(finding).cloned().collect();
+            cluster
+        };
+        (
+            own.map(with_findings).collect::<Vec<_>>(),
+            checked["exitCode"].clone(),
+        )
+    };
+    for round in 0..40 {
+        let home = Home::bare();
+        write_cluster(&home, "m/dev/own-", "own", 1 + random.below(2), &mut random);
+        let expected = own(&home);
+        assert_eq!(expected.0.len(), 1, "round {round}");
+        seen.insert(expected.0[0]["verdict"].to_string());
+        for number in 0..3 {
+            let [name, text] = unrelated[random.below(unrelated.len() as u64)];
+            let folder = random.pick(&["", "m/", "m/dev/", "z/"]);
+            home.write(&format!("{folder}{number}{name}"), text);
+        }
+        assert_eq!(own(&home), expected, "round {round}, with files");
+        for number in 0..2 {
+            let folder = random.pick(&["", "a/", "m/", "m/dev/", "m/dev/below/"]);
+            let name = format!("other{number}x");
+            write_cluster(
+                &home,
+                &format!("{folder}{name}-"),
+                &name,
+                1 + random.below(2),
+                &mut random,
+            );
+        }
+        // Another stage has the same names. If it lacked a voter too, it could be a wrong copy.
+        write_cluster(&home, "m/prod/twin-", "own", 2, &mut random);
+        assert_eq!(own(&home).0, expected.0, "round {round}, with clusters");
+    }
+    assert!(seen.len() >= 2, "{seen:?}");
+}

@@ -1,0 +1,132 @@
+//! What the host of the sandbox shares with its guest for a command that reads configurations.
+
+use std::collections::BTreeMap;
+
+use krabka_format_core::check::{MOST_FILE_BYTES, implied_files};
+use krabka_format_core::config::{
+    Entry, JAVA_OPTIONS, Kafka, ParsedConfig, Place, ServerProperties, Sources, parse_version,
+};
+use krabka_format_core::filesystem::{ErrorKind, Fault, Operation};
+use zeroize::Zeroizing;
+
+use super::configuration::{HOST_VERSION, NodeOptions, release, variable};
+use crate::form::{Form, Inputs};
+use crate::process::MOST_INPUT_BYTES;
+
+/// The files, directories and variables of a guest.
+#[derive(Clone, Default, derive_more::Debug)]
+#[debug("Shared {{ .. }}")]
+#[non_exhaustive]
+pub struct Shared {
+    /// The content of each named file, or the reason why it cannot be read.
+    pub files: BTreeMap<String, Result<Zeroizing<Vec<u8>>, ErrorKind>>,
+    /// Standard input, if it is named.
+    pub stdin: Option<Zeroizing<Vec<u8>>>,
+    /// The named directories, all of which the guest may read.
+    pub directories: Vec<String>,
+    /// The files that Compose would read beside a named one. The guest learns only if they are there.
+    pub implied: Vec<String>,
+    /// The log directories of a configuration.
+    pub log_directories: Vec<String>,
+    /// True if the guest reads in them what `doctor` does, and not only what `info` does.
+    pub examines: bool,
+    /// The variables.
+    pub variables: BTreeMap<&'static str, Zeroizing<String>>,
+}
+
+impl Shared {
+    /// Fails if standard input cannot be read.
+    pub(super) fn for_check(
+        paths: &[String],
+        inputs: &Inputs,
+        form: &dyn Form,
+    ) -> Result<Self, Fault> {
+        let mut shared = Self::with_variables(&[], inputs, form);
+        for path in paths {
+            if shared.files.contains_key(path) || (path == "-" && shared.stdin.is_some()) {
+                continue;
+            }
+            match form.read_checked_file(path, MOST_FILE_BYTES) {
+                Err(fault) if fault.kind == ErrorKind::IsADirectory && path != "-" => {
+                    shared.directories.push(path.clone());
+                }
+                read => {
+                    shared.add_file(path, read)?;
+                    shared.implied.extend(implied_files(path));
+                }
+            }
+        }
+        Ok(shared)
+    }
+
+    /// Does the same for the node of the file `path`.
+    pub(super) fn for_node(
+        path: &str,
+        node: &NodeOptions,
+        inputs: &Inputs,
+        form: &dyn Form,
+    ) -> Result<Self, Fault> {
+        let mut shared = Self::with_variables(&JAVA_OPTIONS, inputs, form);
+        let read = form.read_input_file(path, MOST_INPUT_BYTES);
+        if let Ok(bytes) = &read {
+            shared.log_directories = shared.log_directories_of(bytes.clone(), node);
+        }
+        shared.add_file(path, read)?;
+        Ok(shared)
+    }
+
+    fn with_variables(names: &[&'static str], inputs: &Inputs, form: &dyn Form) -> Self {
+        let (environment, mut shared) = (form.variables(), Self::default());
+        let value = |name: &str| variable(&environment, name);
+        for &name in names.iter().chain(&["KAFKA_VERSION"]) {
+            (shared.variables).extend(value(name).map(|text| (name, Zeroizing::new(text))));
+        }
+        let installed = release::installed_version(inputs, &value, form).unwrap_or_default();
+        shared.variables.insert(HOST_VERSION, installed.into());
+        shared
+    }
+
+    fn add_file(&mut self, path: &str, read: Result<Vec<u8>, Fault>) -> Result<(), Fault> {
+        let read = read.map(Zeroizing::new);
+        if path == "-" {
+            self.stdin = Some(read?);
+        } else {
+            let read = read.map_err(|fault| fault.kind);
+            self.files.insert(path.into(), read);
+        }
+        Ok(())
+    }
+
+    /// Returns the directories that the guest will find in a file. It reports the faults itself.
+    fn log_directories_of(&self, bytes: Vec<u8>, node: &NodeOptions) -> Vec<String> {
+        let versions = [HOST_VERSION, "KAFKA_VERSION"].into_iter();
+        let mut versions = versions.filter_map(|name| self.variable(name));
+        let version = node.kafka_version.clone();
+        let version = version.or_else(|| versions.find(|version| !version.is_empty()));
+        let dialect = Kafka::new(parse_version(&version.unwrap_or_default(), "")).dialect;
+        let Ok(mut file) = ServerProperties::of_file("", bytes, dialect, self) else {
+            return Vec::new();
+        };
+        for (key, value) in node
+            .overrides
+            .iter()
+            .filter_map(|pair| pair.split_once('='))
+        {
+            let value = Some(Zeroizing::new(value.into()));
+            file.set(Entry::at(Place::Override, key.into(), value));
+        }
+        let directories = ParsedConfig::of(&file).into_directories();
+        directories.map_or_else(|_| Vec::new(), |found| found.storage.paths())
+    }
+}
+
+/// A config provider gets no more in the host than it will in the guest.
+impl Sources for Shared {
+    fn variable(&self, name: &str) -> Option<String> {
+        self.variables.get(name).map(|text| String::clone(text))
+    }
+
+    fn file(&self, _path: &str) -> Result<Vec<u8>, Fault> {
+        Err(Fault::new(Operation::Read, ErrorKind::PermissionDenied))
+    }
+}
