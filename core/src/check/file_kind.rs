@@ -58,7 +58,7 @@ pub(super) fn is_named_compose(path: &str) -> bool {
     is_named_yaml(path) && name_of(path).contains("compose")
 }
 
-pub(super) fn is_kustomization(path: &str) -> bool {
+pub(super) fn is_named_kustomization(path: &str) -> bool {
     matches!(&*name_of(path), "kustomization.yaml" | "kustomization.yml")
 }
 
@@ -162,7 +162,7 @@ impl FileKind {
         // A workflow of GitHub Actions has services as Compose does, and may have manifests in a script.
         if has_key(b"jobs:") && any(has_inner_services) {
             Some(Self::Compose)
-        } else if is_manifest(lines.iter().copied()) {
+        } else if is_manifest(lines.iter().copied()) || is_named_kustomization(path) {
             Some(Self::Manifest)
         } else if is_named_compose(path)
             || ((has_key(b"services:") || any(begins_services))

@@ -10,7 +10,7 @@ use alloc::vec::Vec;
 use zeroize::Zeroizing;
 
 use super::file_kind::{
-    has_ending, is_kustomization, is_named_compose, is_named_yaml, without_template_ending,
+    has_ending, is_named_compose, is_named_kustomization, is_named_yaml, without_template_ending,
 };
 use super::glance::{BUFFER_BYTES, Glance};
 use super::manifests::NameIndex;
@@ -210,7 +210,7 @@ impl<'a> Walk<'a> {
             if let Some(chart) = self.found.charts.last_mut().filter(|_| is_about_kafka) {
                 chart.files.push(path.into());
             }
-        } else if is_about_kafka || is_kustomization(name) {
+        } else if is_about_kafka || is_named_kustomization(name) {
             self.found.files.push(path.into());
         } else if glance.has_objects {
             self.index.add(path, glance.names);

@@ -166,6 +166,18 @@ fn keys_that_nothing_runs_are_a_gap_beside_a_sound_cluster() {
 }
 
 #[test]
+fn finds_an_overlay_of_kustomize_through_another() {
+    let home = Home::bare();
+    home.write("base/all.yaml", manifests("bus", 2, "").join("---\n"));
+    home.write("base/kustomization.yaml", "resources: [all.yaml]");
+    home.write("stage/kustomization.yaml", "resources: [../base]");
+    assert_eq!(verdicts(&home, "."), ["base/all.yaml sound 2"]);
+    let fewer = "resources: [../stage]\nreplicas: [{name: bus, count: 1}]";
+    home.write("prod/kustomization.yaml", fewer);
+    assert_eq!(verdicts(&home, "."), ["base/all.yaml incomplete 2"]);
+}
+
+#[test]
 fn tells_the_clusters_of_properties_apart() {
     let home = Home::bare();
     for stage in ["dev", "prod"] {

@@ -4,6 +4,7 @@ use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
 
 use crate::check::marks::{has_marks_of_a_node, is_of_name};
+use crate::containers::kubernetes::is_kustomization;
 use crate::containers::reference::Reference;
 use crate::containers::yaml::Yaml;
 
@@ -62,7 +63,7 @@ impl<'a> Object<'a> {
             "ConfigMap" => Role::ConfigMap,
             "Secret" => Role::Secret,
             "PersistentVolumeClaim" => Role::Claim,
-            "Kustomization" => Role::Kustomization,
+            _ if is_kustomization(yaml) => Role::Kustomization,
             _ => Role::Other,
         };
         let scaled = yaml.text_at(&["spec", "scaleTargetRef", "name"]);

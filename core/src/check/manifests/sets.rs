@@ -4,6 +4,7 @@
 //! borrows the objects that its workloads name from other files.
 
 use alloc::collections::{BTreeMap, BTreeSet};
+use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::catalog::{Catalog, Workload};
@@ -13,7 +14,7 @@ use crate::check::marks::ShortHash;
 use crate::check::partition::Partition;
 use crate::containers::files::{resolve, split_path};
 use crate::containers::yaml::Yaml;
-use crate::filesystem::components;
+use crate::filesystem::clean;
 
 /// The manifests of one check of Kubernetes.
 pub(super) struct Set {
@@ -51,7 +52,8 @@ pub(super) fn sets(files: &[ManifestFile]) -> Vec<Set> {
     for node in workloads.iter().filter(is_node) {
         search.follow_names(node);
     }
-    search.add_unnamed_objects();
+    search.add_unnamed_services();
+    search.add_kustomizations();
     search.into_sets()
 }
 
@@ -151,39 +153,52 @@ impl<'a> SetSearch<'a> {
             .clone()
     }
 
-    /// Adds the Services that select a node, and the kustomizations that take its file.
-    fn add_unnamed_objects(&mut self) {
+    /// Adds the Services that select a node, although no node names them.
+    fn add_unnamed_services(&mut self) {
         let catalog = self.catalog;
         let named: BTreeSet<usize> = self.used.values().flatten().copied().collect();
         for (position, object) in catalog.objects.iter().enumerate() {
-            let nodes = match object.role {
-                Role::Service if !named.contains(&position) => {
-                    let mut nodes = self.selected_by(position);
-                    nodes.retain(|node| !catalog.is_of_twin(object.file, node));
-                    nodes
+            if object.role != Role::Service || named.contains(&position) {
+                continue;
+            }
+            for node in self.selected_by(position) {
+                if !catalog.is_of_twin(object.file, node) {
+                    self.used_by(node).insert(position);
                 }
-                Role::Kustomization => self.taken_by(object),
-                _ => continue,
-            };
-            for node in nodes {
-                self.used_by(node).insert(position);
             }
         }
     }
 
-    fn taken_by(&self, kustomization: &Object<'_>) -> Vec<&'a Object<'a>> {
-        let path_of = |object: &Object<'_>| self.files.get(object.file).map_or("", |own| &own.path);
-        let folder = split_path(path_of(kustomization)).0;
-        let resources = kustomization.resources().into_iter();
-        let resources: Vec<_> = resources.map(|path| resolve(folder, path)).collect();
-        let is_taken = |node: &&Object<'_>| {
-            let path = components(path_of(node));
-            (self.catalog.nearness(kustomization.file, node.file)).is_same_folder
-                || resources
-                    .iter()
-                    .any(|own| path.starts_with(&components(own)))
-        };
-        self.nodes.iter().copied().filter(is_taken).collect()
+    /// Adds the kustomizations that list the file of a node or its folder, and those that list them.
+    fn add_kustomizations(&mut self) {
+        let (files, objects) = (self.files, &self.catalog.objects);
+        let path_of = |object: &Object<'_>| files.get(object.file).map_or("", |file| &file.path);
+        let folder_of = |object: &Object<'_>| clean(split_path(path_of(object)).0);
+        let mut listing = BTreeMap::<String, Vec<usize>>::new();
+        for (position, object) in objects.iter().enumerate() {
+            if object.role == Role::Kustomization {
+                let folder = folder_of(object);
+                for path in object.resources().into_iter().chain(["."]) {
+                    listing
+                        .entry(resolve(&folder, path))
+                        .or_default()
+                        .push(position);
+                }
+            }
+        }
+        if listing.is_empty() {
+            return;
+        }
+        for node in self.nodes.clone() {
+            let mut waiting = Vec::from([clean(path_of(node)), folder_of(node)]);
+            while let Some(path) = waiting.pop() {
+                for position in listing.get(&path).into_iter().flatten() {
+                    if self.used_by(node).insert(*position) {
+                        waiting.extend(objects.get(*position).map(folder_of));
+                    }
+                }
+            }
+        }
     }
 
     fn into_sets(mut self) -> Vec<Set> {

@@ -41,6 +41,14 @@ pub(super) struct Kustomizations {
     listing: BTreeMap<String, Vec<usize>>,
 }
 
+/// Returns whether a document is a kustomization, which needs no `kind`.
+pub(crate) fn is_kustomization(yaml: &Yaml) -> bool {
+    match yaml.text_at(&["kind"]) {
+        Some(kind) => matches!(kind, "Kustomization" | "Component"),
+        None => LISTS.iter().any(|list| yaml.get(list).is_some()),
+    }
+}
+
 impl Kustomizations {
     pub(super) fn add(&mut self, yaml: &Yaml, path: &str) {
         let (folder, number) = (resolve(split_path(path).0, "."), self.all.len());

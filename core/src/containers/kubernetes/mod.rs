@@ -22,5 +22,6 @@ mod variables;
 mod workload;
 
 pub use format::Formatter;
+pub(crate) use kustomize::is_kustomization;
 pub(crate) use run::parse_manifests;
 pub use run::{Manifests, is_manifest};

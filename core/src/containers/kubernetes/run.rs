@@ -6,7 +6,7 @@ use alloc::vec::Vec;
 
 use super::container::{Container, image_name};
 use super::format::{self, Format, Formatter, is_this_program};
-use super::kustomize::Kustomizations;
+use super::kustomize::{Kustomizations, is_kustomization};
 use super::names::Names;
 use super::objects::{Kind, Object, Objects};
 use super::variables::InPod;
@@ -151,7 +151,7 @@ impl Manifests {
             None if OF_CHARTS.contains(&kind) && name.contains("kafka") => {
                 self.add_unread(&note(problem::of_chart(kind, name)));
             }
-            None if matches!(kind, "Kustomization" | "Component") => {
+            None if is_kustomization(document) => {
                 self.kustomizations.add(document, path);
             }
             None if has_containers(document) => {
