@@ -81,9 +81,8 @@ impl FileKind {
             return Some(Self::Flags);
         }
         match kind? {
-            // Other pipelines than those of GitHub have other `services`.
             Self::Compose if name_of(path).starts_with(".gitlab-ci") => {
-                has_marks_of_a_node(text).then_some(Self::Unread(Unread::OtherYaml))
+                has_marks_of_a_node(text).then_some(Self::Compose)
             }
             Self::Compose if is_named_yaml(path) => kind,
             Self::Manifest => kind,
@@ -159,8 +158,9 @@ impl FileKind {
             lines.any(|(before, rest)| before.trim_ascii().is_empty() && rest.starts_with(key))
         };
         let has_inner_services = |line: &[u8]| line.trim_ascii_start().starts_with(b"services:");
-        // A workflow of GitHub Actions has services as Compose does, and may have manifests in a script.
-        if has_key(b"jobs:") && any(has_inner_services) {
+        // A pipeline of GitHub or GitLab has services as Compose does, and may have manifests in a script.
+        let is_pipeline = has_key(b"jobs:") || name_of(path).starts_with(".gitlab-ci");
+        if is_pipeline && any(has_inner_services) {
             Some(Self::Compose)
         } else if is_manifest(lines.iter().copied()) || is_named_kustomization(path) {
             Some(Self::Manifest)

@@ -418,6 +418,17 @@ codes! {
     ServiceVariable "service-variable" USAGE;
     FormatMismatch "format-mismatch" Directory;
     FormatDiffers "format-differs" Note;
+    // One container
+    UserRefused "user-refused" USAGE;
+    NotWritable "not-writable" USAGE;
+    LostAndFound "lost-and-found" Note;
+    ImageHidden "image-hidden" USAGE;
+    FileNotMounted "file-not-mounted" USAGE;
+    JavaOptions "java-options" USAGE;
+    MemoryLimit "memory-limit" USAGE;
+    HeapAboveLimit "heap-above-limit" Note;
+    PortTaken "port-taken" Directory;
+    NeverHealthy "never-healthy" Note;
     // The start script of an image
     StartScriptVaries "start-script-varies" Note;
     VariableNotRead "variable-not-read" Note;

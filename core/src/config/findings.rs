@@ -7,12 +7,30 @@ use alloc::vec::Vec;
 use super::properties::ServerProperties;
 use crate::rules::configuration::{ConfigFinding, Place, Suspicion};
 
+/// The files that a node opens at its start, and that were not read.
+#[derive(Debug, Default)]
+pub(crate) struct NeededFiles {
+    pub(crate) stores: Vec<NeededStore>,
+    /// True if a login entry has to come from the JAAS file that the Java options name.
+    pub(crate) has_jaas_file: bool,
+}
+
+/// A key store or a trust store.
+#[derive(derive_more::Debug)]
+pub(crate) struct NeededStore {
+    pub(crate) place: Place,
+    /// A user may have written the key itself in its place.
+    #[debug(skip)]
+    pub(crate) path: String,
+}
+
 /// The findings about one node.
 #[derive(Debug, Default)]
 pub(crate) struct Findings {
     pub(crate) found: Vec<ConfigFinding>,
     pub(crate) suspicions: Vec<Suspicion>,
     pub(crate) not_checked: BTreeSet<String>,
+    pub(crate) needed_files: NeededFiles,
     /// Several rules may read one wrong value.
     seen: BTreeSet<(Place, String)>,
 }

@@ -10,24 +10,11 @@ use super::properties::ServerProperties;
 use super::storage::{NamedPath, Storage};
 use super::surroundings::{InContainer, Runner, Surroundings};
 use crate::containers::images::image::Image;
+use crate::containers::images::traits::DATA;
 use crate::filesystem::{components, join};
 use crate::problems::Problem;
 use crate::problems::configuration::{Words, deployment, node as problem};
 use crate::rules::configuration::ConfigFinding;
-
-/// The directory that Apache's and Confluent's images have for data. It belongs to their user, and so
-/// does a new volume of Docker there.
-const DATA: &str = "/var/lib/kafka/data";
-
-/// The same of Bitnami's image. Its `log.dirs` is `data` below it.
-const BITNAMIS_DATA: &str = "/bitnami/kafka";
-
-/// `apache/kafka-native` has no directory for data. A new volume of Docker here gets the mode of the
-/// image's directory, in which everybody may write.
-const NATIVES_DATA: &str = "/tmp";
-
-const SECRETS: &str = "/etc/kafka/secrets";
-const SHARED_CONFIG: &str = "/mnt/shared/config";
 
 /// Reports the first directory that does not last. Nothing empties `/tmp` in a container.
 pub(crate) fn review(
@@ -82,33 +69,21 @@ struct Container<'a> {
 }
 
 impl Container<'_> {
-    /// Returns the paths of the image's `VOLUME`. Docker and containerd give each container an empty
-    /// volume there, unless something is mounted at exactly that path.
     fn image_volumes(&self) -> &'static [&'static str] {
-        match self.own.image {
-            None | Some(Image::Bitnami) => &[],
-            Some(Image::Apache) if self.own.is_native => &[SECRETS, SHARED_CONFIG],
-            Some(Image::Apache) => &[DATA, SECRETS, SHARED_CONFIG],
-            Some(_) => &[DATA, SECRETS],
-        }
+        self.own.traits.map_or(&[], |traits| traits.volumes)
     }
 
     /// Returns the path at which a new volume of Docker is neither hidden nor closed to the node.
     fn data(&self) -> &'static str {
-        match self.own.image {
-            Some(Image::Bitnami) => BITNAMIS_DATA,
-            _ if self.own.is_native => NATIVES_DATA,
-            _ => DATA,
-        }
+        self.own.traits.map_or(DATA, |traits| traits.data.path)
     }
 
     /// Returns the setting that puts a directory on a volume at [`Self::data`].
     fn usual_setting(&self, key: &str) -> String {
-        match self.data() {
-            BITNAMIS_DATA => self.setting(key, &join(BITNAMIS_DATA, "data")),
-            NATIVES_DATA => self.setting(key, &join(NATIVES_DATA, "kafka-logs")),
-            data => self.setting(key, data),
-        }
+        self.setting(
+            key,
+            self.own.traits.map_or(DATA, |traits| traits.log_directory),
+        )
     }
 
     fn setting(&self, key: &str, value: &str) -> String {
@@ -192,7 +167,7 @@ impl Container<'_> {
             ["tmp", _, ..] | ["data" | "kafka", ..] => true,
             ["var", "lib", "kafka"] | ["var", "lib", "kafka", "data"] => self.data() != DATA,
             ["var", "lib", name, ..] => name.starts_with("kafka"),
-            ["bitnami", ..] => self.data() != BITNAMIS_DATA,
+            ["bitnami", ..] => self.own.image != Some(Image::Bitnami),
             _ => false,
         };
         is_missing

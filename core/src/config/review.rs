@@ -7,11 +7,12 @@ use alloc::vec::Vec;
 use core::mem;
 
 use super::dialect::Dialect;
-use super::findings::Findings;
+use super::findings::{Findings, NeededFiles};
 use super::known::{KnownParts, Outline};
 use super::node::NodeConfig;
 use super::numbered::{self, RefusedLine};
 use super::properties::ServerProperties;
+use super::storage::Storage;
 use super::surroundings::Surroundings;
 use super::{persistence, security, values};
 use crate::Code;
@@ -35,6 +36,9 @@ pub struct Review {
     /// What may still stop the node, but was not looked at.
     pub not_checked: BTreeSet<String>,
     pub(crate) dialect: Dialect,
+    /// The directories, also if other keys are not known.
+    pub(crate) storage: Option<Storage>,
+    pub(crate) needed_files: NeededFiles,
 }
 
 impl Review {
@@ -63,6 +67,7 @@ impl Review {
         let outline = outline.or_else(|| parts.as_ref().map(KnownParts::outline));
         values::review(&file, outline, surroundings, &mut findings);
         security::review(&file, outline, surroundings, &mut findings);
+        let storage = outline.and_then(|node| node.storage).cloned();
         if let Some(node) = outline {
             review_beyond_a_format(&file, node, surroundings, &mut findings);
         }
@@ -79,6 +84,8 @@ impl Review {
             suspicions: findings.suspicions,
             not_checked: findings.not_checked,
             dialect,
+            storage,
+            needed_files: findings.needed_files,
         }
     }
 }

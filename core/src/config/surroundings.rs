@@ -6,6 +6,7 @@ use alloc::vec::Vec;
 use zeroize::Zeroizing;
 
 use crate::containers::images::image::Image;
+use crate::containers::images::traits::ImageTraits;
 
 /// The variables from which Java and `kafka-run-class.sh` take options. A later option wins.
 pub const JAVA_OPTIONS: [&str; 10] = [
@@ -60,8 +61,8 @@ impl Runner {
 #[derive(Debug, Clone, Default)]
 pub(crate) struct InContainer {
     pub(crate) image: Option<Image>,
-    /// True for `apache/kafka-native`.
-    pub(crate) is_native: bool,
+    /// Its row of the table of images.
+    pub(crate) traits: Option<&'static ImageTraits>,
     pub(crate) runner: Runner,
     pub(crate) runs_as_root: bool,
     /// The paths of the mounts whose content goes with the container, or the pod.

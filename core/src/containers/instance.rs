@@ -1,8 +1,10 @@
 //! The keys of the node that a container runs, and what the rules about one node say to them.
 
+use alloc::collections::BTreeSet;
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
+use core::mem::take;
 
 use zeroize::Zeroizing;
 
@@ -12,25 +14,31 @@ use super::files::Files;
 use super::hosts::known_value;
 use super::member::FirstVoters;
 use super::mounted;
-use super::mounts::Mounts;
+use super::mounts::{Backing, Mounts, Source};
 use super::preparation::{Preparation, path_in};
 use super::programs::is_bitnami;
 use super::reference::{Reference, Release};
+use super::rules;
+use super::rules::subject::{KeySource, Subject};
+use super::runtime::Runtime;
 use super::shell::{Host, Setting};
 use super::text::{Assigned, Text, Variables, has};
+use super::unreplaced::References;
 use crate::Code;
 use crate::config::dialect::Dialect;
 use crate::config::entry::Entry;
 use crate::config::identity::is_legacy;
-use crate::config::keys::ROLES;
+use crate::config::keys::{ROLES, ZOOKEEPER};
 use crate::config::properties::ServerProperties;
 use crate::config::providers::Sources;
 use crate::config::review::{FIRST_VOTERS, Review};
 use crate::config::slips;
-use crate::config::surroundings::{InContainer, JAVA_OPTIONS, Runner, Surroundings};
+use crate::config::surroundings::{InContainer, JAVA_OPTIONS, Surroundings};
 use crate::containers::images::{Container, Image, Translation, Variable, run_script};
 use crate::filesystem::{ErrorKind, Fault, Operation};
-use crate::problems::configuration::{Words, compose as problem, deployment, kubernetes};
+use crate::problems::configuration::{
+    Words, compose as problem, container, deployment, kubernetes,
+};
 use crate::rules::configuration::{ConfigFinding, Place};
 
 /// The file to which the image `apache/kafka` appends the variables.
@@ -104,16 +112,23 @@ pub(crate) struct Instance {
     pub(crate) mounts: Mounts,
     /// True if it has an image of Kafka, and a port for others. A client needs none.
     pub(crate) seems_a_server: bool,
-    pub(crate) runs_as_root: bool,
-    pub(crate) runner: Runner,
+    pub(crate) runtime: Runtime,
     /// The variables that the platform adds for Services, unless the container sets them.
     pub(crate) service_variables: Variables,
+    pub(crate) references: References,
     /// The file that an init container completes, and gives to the node in place of its variables.
     pub(crate) draft: Option<Draft>,
     /// The notes on places that may set more variables.
     pub(crate) gaps: Vec<ConfigFinding>,
     /// The other findings of the reader.
     pub(crate) findings: Vec<ConfigFinding>,
+}
+
+/// What the command of a container has shown.
+struct Started<'a> {
+    key_source: KeySource,
+    is_followed: bool,
+    sources: &'a dyn Sources,
 }
 
 impl Instance {
@@ -125,11 +140,8 @@ impl Instance {
         dialect: Dialect,
         files: &mut Files<'_>,
     ) -> Result<Option<Reviewed>, ConfigFinding> {
-        // Without other variables, these would take the defaults of an image away.
-        if are_of_a_node(&self.variables) || !self.command.is_empty() {
-            for (name, assigned) in self.service_variables.clone() {
-                self.variables.entry(name).or_insert(assigned);
-            }
+        for (name, assigned) in self.service_variables.clone() {
+            self.variables.entry(name).or_insert(assigned);
         }
         let launch = self.follow(files)?;
         let is_node = match (&launch.start, self.reference) {
@@ -148,7 +160,7 @@ impl Instance {
         }
         let dialect = match self.reference.map(|reference| reference.release) {
             Some(Release::Known(dialect)) => dialect,
-            Some(Release::NotNamed) | None => dialect,
+            Some(Release::Latest | Release::NotNamed) | None => dialect,
             Some(Release::Other) => {
                 return Err(ConfigFinding::new(&self.place, problem::release_unknown()));
             }
@@ -156,7 +168,16 @@ impl Instance {
         let preparation = Preparation::of(&launch, &self.variables)?;
         let keys = self.keys(&launch, &preparation, dialect, files)?;
         let place = self.command_place.clone();
-        let mut reviewed = self.judge(keys, machine, dialect)?;
+        let started = Started {
+            key_source: match launch.start {
+                Start::Script => KeySource::Script,
+                _ if preparation.writes_variables => KeySource::Variables,
+                _ => KeySource::File,
+            },
+            is_followed: launch.gap.is_none(),
+            sources: files.sources,
+        };
+        let mut reviewed = self.judge(keys, &started, machine, dialect)?;
         reviewed.add_command(&launch, &preparation, &place);
         Ok(Some(reviewed))
     }
@@ -192,13 +213,24 @@ impl Instance {
     fn judge(
         mut self,
         mut keys: Translation,
+        started: &Started<'_>,
         machine: &str,
         dialect: Dialect,
     ) -> Result<Reviewed, ConfigFinding> {
         hide_provided(&mut keys.entries);
-        let file =
-            ServerProperties::of_keys(self.place.clone(), keys.entries, dialect, &NotRunning);
+        let file = ServerProperties::of_keys(
+            self.place.clone(),
+            keys.entries.clone(),
+            dialect,
+            &NotRunning,
+        );
         if is_legacy(&file) {
+            let is_latest = self
+                .reference
+                .is_some_and(|it| it.release == Release::Latest);
+            if is_latest && !dialect.is_known && keys.is_complete {
+                return Err(file.finding(ZOOKEEPER, container::zookeeper_removed()));
+            }
             return Err(ConfigFinding::new(&self.place, problem::needs_zookeeper()));
         }
         if !keys.is_complete && self.gaps.is_empty() {
@@ -245,10 +277,16 @@ impl Instance {
         let found = [
             keys.script_faults,
             keys.script_notes,
-            self.gaps,
-            self.findings,
+            take(&mut self.gaps),
+            take(&mut self.findings),
         ];
         review.findings.extend(found.into_iter().flatten());
+        self.judge_container(
+            &keys.entries,
+            keys.cluster_id.as_ref(),
+            started,
+            &mut review,
+        );
         let variables = self.variables.iter();
         let of_kafka =
             variables.filter(|(name, _)| name.starts_with("KAFKA_") || *name == "CLUSTER_ID");
@@ -271,13 +309,74 @@ impl Instance {
         })
     }
 
+    /// Adds the findings about the container beside the keys of its node.
+    fn judge_container(
+        &mut self,
+        entries: &[Entry],
+        cluster_id: Option<&Variable>,
+        started: &Started<'_>,
+        review: &mut Review,
+    ) {
+        self.references
+            .name_unreplaced(&self.variables, &mut review.findings);
+        // The platform's own variables have been judged by what the start script does with them.
+        for (name, of_service) in &self.service_variables {
+            if (self.variables.get(name)).is_some_and(|own| own.place == of_service.place) {
+                self.variables.remove(name);
+            }
+        }
+        let of_container = rules::all(&Subject {
+            place: &self.place,
+            reference: self.reference,
+            key_source: started.key_source,
+            is_followed: started.is_followed,
+            variables: &self.variables,
+            words: &|| self.words(entries),
+            mounts: &self.mounts,
+            runtime: &self.runtime,
+            entries,
+            cluster_id,
+            review,
+            sources: started.sources,
+        });
+        review.findings.extend(of_container);
+    }
+
+    /// Returns the words of all texts in the container that may name a variable.
+    fn words(&self, entries: &[Entry]) -> BTreeSet<String> {
+        let mut words = self.references.names.clone();
+        let mut add = |text: &str| {
+            let parts = text.split(|next: char| !next.is_ascii_alphanumeric() && next != '_');
+            words.extend(parts.filter(|part| !part.is_empty()).map(String::from));
+        };
+        self.command.iter().for_each(|word| add(&word.value.text));
+        self.runtime
+            .probes
+            .iter()
+            .for_each(|probe| add(&probe.command.value));
+        let values = self.variables.values().map(|own| own.value.text.as_str());
+        let of_keys = entries.iter().filter_map(|entry| entry.value.as_deref());
+        let values = values.chain(of_keys.map(String::as_str));
+        values
+            .filter(|value| value.contains('$'))
+            .for_each(&mut add);
+        for (_, mount) in self.mounts.all() {
+            if let Source::Texts(texts) = &mount.source {
+                texts.values().for_each(|file| add(&file.text));
+            }
+        }
+        words
+    }
+
     fn in_container(&self) -> InContainer {
-        let of_docker = self.mounts.targets_of(|mount| mount.is_volume_of_docker);
+        let of_docker = self
+            .mounts
+            .targets_of(|mount| mount.backing == Backing::DockerVolume);
         InContainer {
             image: self.reference.map(|reference| reference.image),
-            is_native: self.reference.is_some_and(|reference| reference.is_native),
-            runner: self.runner,
-            runs_as_root: self.runs_as_root,
+            traits: self.reference.map(Reference::traits),
+            runner: self.runtime.runner,
+            runs_as_root: self.runtime.security.may_be_root(),
             ephemeral: self.mounts.targets_of(|mount| !mount.lasts),
             volumes_of_docker: of_docker,
         }

@@ -10,7 +10,7 @@ use super::instance::Reviewed;
 use super::member::{FirstVoters, Member, NamedController};
 use super::network::{Network, Placement};
 use super::reach::Reach;
-use super::{advertised, volumes};
+use super::{advertised, neighbours, volumes};
 use crate::Code;
 use crate::check::cluster::{Cluster, Node};
 use crate::check::result::Checked;
@@ -106,7 +106,8 @@ impl Deployment {
         let (mut cluster, mut members) = (self.cluster, self.members);
         // A rule compares a node with the first one, which must not depend on the order in a file.
         members.sort_by(|one, other| order(&one.node).cmp(&order(&other.node)));
-        for found in volumes::shared(&members) {
+        let shared_ports = neighbours::shared_ports(&members);
+        for found in volumes::shared(&members).into_iter().chain(shared_ports) {
             cluster.add_found(&found);
         }
         let all = groups(members, network);

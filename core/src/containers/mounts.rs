@@ -34,15 +34,57 @@ pub(crate) enum Source {
     Texts(BTreeMap<String, MountedText>),
 }
 
-#[derive(Clone, Default)]
+/// What stands behind a mount. That decides whom it belongs to.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Backing {
+    /// It gets its first files and its owner from the image.
+    DockerVolume,
+    /// A directory or a file of the container's machine.
+    HostDirectory,
+    /// A claim of Kubernetes, which usually is a file system of its own.
+    Claim,
+    /// A directory that is empty at first, and in which everybody may write.
+    Empty,
+    /// The keys of objects, such as a `ConfigMap`.
+    Keys,
+    NotKnown,
+}
+
+#[derive(Clone)]
 pub(crate) struct Mount {
+    pub(crate) place: Place,
+    pub(crate) backing: Backing,
     pub(crate) source: Source,
     /// A name for the storage, which is the same in each container that has it.
     pub(crate) storage: Option<String>,
     /// True if its content outlasts the container, or the pod.
     pub(crate) lasts: bool,
-    /// True for a volume of Docker, which gets its owner from the image.
-    pub(crate) is_volume_of_docker: bool,
+    pub(crate) is_read_only: bool,
+    /// True if only a path below the root of the volume is mounted.
+    pub(crate) is_part: bool,
+}
+
+impl Mount {
+    /// Creates a mount that does not last, and whose files are not known.
+    pub(crate) fn at(place: &Place, backing: Backing) -> Self {
+        Self {
+            place: place.clone(),
+            backing,
+            source: Source::NotKnown,
+            storage: None,
+            lasts: false,
+            is_read_only: backing == Backing::Keys,
+            is_part: false,
+        }
+    }
+}
+
+/// The mount that has a path.
+pub(crate) struct Mounted<'a> {
+    pub(crate) target: &'a str,
+    pub(crate) mount: &'a Mount,
+    /// The rest of the path, which may be empty.
+    pub(crate) below: String,
 }
 
 /// The mounts of a container.
@@ -60,7 +102,7 @@ impl Mounts {
     }
 
     /// Returns the paths on which something is mounted. Of known files, it has each by itself.
-    pub(super) fn targets(&self) -> Vec<String> {
+    pub(crate) fn targets(&self) -> Vec<String> {
         let mut targets = Vec::new();
         for (target, mount) in &self.by_target {
             match &mount.source {
@@ -85,13 +127,22 @@ impl Mounts {
         meant.map(|(target, _)| target.clone()).collect()
     }
 
-    /// Returns the mount that has a path, and the path below it. The innermost one counts.
-    fn find(&self, path: &str) -> Option<(&Mount, String)> {
+    /// Returns each mount with its path in the container.
+    pub(crate) fn all(&self) -> impl Iterator<Item = (&str, &Mount)> {
+        (self.by_target.iter()).map(|(target, mount)| (target.as_str(), mount))
+    }
+
+    /// Returns the mount that has a path. The innermost one counts.
+    pub(crate) fn find(&self, path: &str) -> Option<Mounted<'_>> {
         let path = clean(path);
         self.by_target.iter().rev().find_map(|(target, mount)| {
             let below = path.strip_prefix(target.as_str())?;
             let is_below = below.is_empty() || below.starts_with('/');
-            is_below.then(|| (mount, below.trim_start_matches('/').into()))
+            is_below.then(|| Mounted {
+                target,
+                mount,
+                below: below.trim_start_matches('/').into(),
+            })
         })
     }
 
@@ -102,12 +153,12 @@ impl Mounts {
 
     /// Returns whether a path is on a volume that outlasts the container.
     pub(super) fn lasts(&self, path: &str) -> bool {
-        path.starts_with('/') && self.find(path).is_some_and(|(mount, _)| mount.lasts)
+        path.starts_with('/') && self.find(path).is_some_and(|found| found.mount.lasts)
     }
 
     /// Returns the path beside the compose file of a file in the container.
     pub(super) fn path_of(&self, path: &str) -> Option<String> {
-        let (mount, below) = self.find(path)?;
+        let Mounted { mount, below, .. } = self.find(path)?;
         match &mount.source {
             Source::Path(source) => Some(resolve(source, &below)),
             Source::NotKnown | Source::Texts(_) => None,
@@ -115,7 +166,7 @@ impl Mounts {
     }
 
     pub(crate) fn text_of(&self, path: &str) -> Option<MountedText> {
-        let (mount, below) = self.find(path)?;
+        let Mounted { mount, below, .. } = self.find(path)?;
         match &mount.source {
             Source::Texts(texts) => texts.get(&below).cloned(),
             Source::NotKnown | Source::Path(_) => None,
@@ -124,7 +175,7 @@ impl Mounts {
 
     /// Returns a name for the directory at a path, which is the same in each container that has it.
     pub(crate) fn storage_of(&self, path: &str) -> Option<String> {
-        let (mount, below) = self.find(path)?;
+        let Mounted { mount, below, .. } = self.find(path)?;
         Some(clean(&join(mount.storage.as_ref()?, &below)))
     }
 }

@@ -27,7 +27,9 @@ pub(crate) enum Release {
     Known(Dialect),
     /// A version that is older or newer than the known ones.
     Other,
-    /// `latest`, a digest, a major version alone, or a variable without a value.
+    /// `latest`, or no tag.
+    Latest,
+    /// A digest, a major version alone, or a variable without a value.
     NotNamed,
 }
 
@@ -63,6 +65,7 @@ impl Reference {
                 Release::Known(dialect)
             }
             _ if has_version => Release::Other,
+            _ if matches!(tag, "" | "latest") && name == text => Release::Latest,
             _ => Release::NotNamed,
         };
         Some(Self {

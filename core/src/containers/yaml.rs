@@ -95,6 +95,28 @@ impl Yaml {
         }
     }
 
+    /// Creates a text in the place of this value.
+    pub(crate) fn with_plain_text(&self, text: &str) -> Self {
+        Self::new(
+            self.place.clone(),
+            Content::Text(Zeroizing::new(text.into())),
+        )
+    }
+
+    /// Creates a list in the place of this value.
+    pub(crate) fn with_items(&self, items: Vec<Self>) -> Self {
+        Self::new(self.place.clone(), Content::List(items))
+    }
+
+    /// Creates a map in the place of this value. Of two values for a key, the later one counts.
+    pub(crate) fn with_pairs<K: Into<Rc<str>>>(
+        &self,
+        pairs: impl IntoIterator<Item = (K, Self)>,
+    ) -> Self {
+        let pairs = pairs.into_iter().map(|(key, value)| (key.into(), value));
+        Self::new(self.place.clone(), Content::Map(pairs.collect()))
+    }
+
     pub(crate) const fn bytes(&self) -> usize {
         self.bytes
     }
@@ -106,6 +128,13 @@ impl Yaml {
     /// Returns whether the value is `!reset`, which removes its key.
     pub(crate) fn is_reset(&self) -> bool {
         self.replaces && self.is_null()
+    }
+
+    /// Returns whether it is `true` in YAML 1.1, which `kubectl` follows.
+    pub(crate) fn is_on(&self) -> bool {
+        let words = ["true", "y", "yes", "on"];
+        let is_word = |text: &str| words.iter().any(|word| text.eq_ignore_ascii_case(word));
+        self.is_plain && self.text().is_some_and(is_word)
     }
 
     pub(crate) fn is_map(&self) -> bool {

@@ -51,4 +51,5 @@ spec:
               valueFrom: {secretKeyRef: {name: ids, key: cluster}}
           readinessProbe: {tcpSocket: {port: 9092}}
           volumeMounts: [{name: data, mountPath: /data}]
+      securityContext: {fsGroup: 1000}
   volumeClaimTemplates: [{metadata: {name: data}}]

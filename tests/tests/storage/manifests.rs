@@ -82,7 +82,7 @@ fn names_the_line_of_a_fault() {
             "3 nodes, k.yaml:51 cluster-id-mismatch, k.yaml:51 cluster-id-mismatch",
         ),
         (
-            "54s/.*/      volumes: [{name: data, persistentVolumeClaim: {claimName: one}}]/",
+            "55s/.*/      volumes: [{name: data, persistentVolumeClaim: {claimName: one}}]/",
             "3 nodes, k.yaml:17 directory-shared",
         ),
     ]);
@@ -185,7 +185,7 @@ fn finds_the_traps_of_kubernetes() {
     is_noted("16s/kafka-1.nodes/far/", "gives. A pod of a StatefulSet");
     is_noted("6d; s/8.0.0/7.4.0/", "may be too late for an election");
     is_noted(
-        "54s/.*/      volumes: [{name: data, emptyDir: {}}]/",
+        "55s/.*/      volumes: [{name: data, emptyDir: {}}]/",
         "on no persistent volume",
     );
     // `/etc/hosts` has these names.

@@ -67,7 +67,7 @@ const COMPOSE_LIST: &str = r#"services:
       - KAFKA_LISTENERS=PLAINTEXT://:9092,CONTROLLER://:9093
       - KAFKA_OPTS=-Djavax.net.ssl.keyStorePassword=%
       - KAFKA_CONTROLLER_LISTENER_NAMES=CONTROLLER
-      - KAFKA_LOG_DIRS=/d1
+      - KAFKA_LOG_DIRS=/tmp/d1
       - DATABASE_LOGIN=%
       - KAFKA_NUM_PARTITIONS=3
       - KAFKA_VENDOR_AUTH=%

@@ -356,6 +356,7 @@ fn entry_in_file(
         }
         JaasFile::Read { .. } | JaasFile::NotRead => {
             into.leave_out("the entries of the JAAS file");
+            into.needed_files.has_jaas_file = true;
             return None;
         }
     };

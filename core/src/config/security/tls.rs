@@ -3,7 +3,7 @@
 use zeroize::Zeroizing;
 
 use super::settings::{ListenerSettings, Unknown, read};
-use crate::config::findings::Findings;
+use crate::config::findings::{Findings, NeededStore};
 use crate::config::surroundings::Surroundings;
 use crate::filesystem::ErrorKind;
 use crate::problems::configuration::Words;
@@ -69,7 +69,13 @@ pub(super) fn review(
                 into.add(listener.finding(key, problem));
             }
             Some(path) if surroundings.reads_files => into.extend(unreadable(listener, key, path)),
-            Some(_) => into.leave_out("whether the named files exist"),
+            Some(path) => {
+                into.leave_out("whether the named files exist");
+                into.needed_files.stores.push(NeededStore {
+                    place: listener.file.places.of(&listener.key(key)),
+                    path: path.into(),
+                });
+            }
         }
     }
     Ok(())

@@ -5,16 +5,21 @@
 //! ```
 
 mod consistency;
+mod dockerfile;
 mod env_file;
+mod fields;
 mod health;
+mod host_ports;
 mod interpolation;
 mod mounts;
 mod outline;
+mod pipelines;
 mod placement;
 mod project;
 mod published;
 mod recognition;
 mod run;
+mod runtime;
 mod service;
 mod shape;
 mod structure;

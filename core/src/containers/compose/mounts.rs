@@ -2,68 +2,114 @@
 
 use alloc::format;
 use alloc::string::String;
+use alloc::vec::Vec;
 
 use super::interpolation::Text;
 use super::service::{Service, Written};
-use crate::containers::files::Files;
-use crate::containers::mounts::{Mount, Mounts, Source};
+use crate::containers::files::{Files, resolve};
+use crate::containers::mounts::{Backing, Mount, Mounts, Source};
+use crate::problems::configuration::{Words, container as problem};
 use crate::rules::configuration::ConfigFinding;
 
-pub(super) fn of(service: &Service, files: &Files<'_>) -> Result<Mounts, ConfigFinding> {
-    let mut mounts = Mounts::default();
+/// Adds the mounts of a service, and a gap for each whose paths are not known.
+pub(super) fn add_all(
+    service: &Service,
+    files: &Files<'_>,
+    mounts: &mut Mounts,
+    gaps: &mut Vec<ConfigFinding>,
+) -> Result<(), ConfigFinding> {
     mounts.has_others = service.last("volumes_from").is_some();
     // Swarm puts the containers on several machines, each with volumes of its own.
     let is_in_swarm = service.merged("deploy").iter().any(|deploy| {
         deploy.yaml.get("placement").is_some() || deploy.yaml.text_at(&["mode"]) == Some("global")
     });
+    let mut add = |target: &Text, source: &Text, mount: Mount| {
+        let needed = target.needed_variable("volumes");
+        if let Some(name) = needed.or_else(|| source.needed_variable("volumes")) {
+            let gap = problem::field_needs(Words("volumes"), &name);
+            gaps.push(ConfigFinding::new(&mount.place, gap));
+        }
+        match target.known() {
+            Some(target) => mounts.add(target, mount),
+            None => mounts.has_others = true,
+        }
+    };
     for volume in service.items("volumes") {
         let (source, target) = source_and_target(&volume, files)?;
         let mut mount = mount_of(&volume, source.known());
+        mount.is_read_only = is_read_only(&volume, files);
         if is_in_swarm {
             mount.storage = None;
         }
-        add(&mut mounts, &target, mount);
+        add(&target, &source, mount);
     }
-    let files_of_project = ["configs", "secrets"].map(|key| service.items(key));
-    for file in files_of_project.iter().flatten() {
-        if let Some(target) = file.get("target") {
-            add(&mut mounts, &target.text(files)?, Mount::default());
+    for item in service.items("tmpfs") {
+        let text = item.text(files)?;
+        let target = text.part(text.text.split(':').next().unwrap_or_default());
+        add(
+            &target,
+            &target,
+            Mount::at(&item.yaml.place, Backing::Empty),
+        );
+    }
+    for (key, folder) in [("configs", "/"), ("secrets", "/run/secrets")] {
+        for file in service.items(key) {
+            let name = file.get("target").or_else(|| file.get("source"));
+            let name = name.as_ref().unwrap_or(&file).text(files)?;
+            let target = name.part(&resolve(folder, &name.text));
+            add(&target, &target, Mount::at(&file.yaml.place, Backing::Keys));
         }
     }
-    Ok(mounts)
+    Ok(())
 }
 
-fn add(mounts: &mut Mounts, target: &Text, mount: Mount) {
-    match target.known() {
-        Some(target) => mounts.add(target, mount),
-        None => mounts.has_others = true,
+/// Returns the names of the volumes of Docker that a service mounts.
+pub(super) fn volume_names(service: &Service, files: &Files<'_>) -> Vec<String> {
+    let name = |volume: &Written| {
+        let (source, _) = source_and_target(volume, files).ok()?;
+        source.known().map(String::from)
+    };
+    service.items("volumes").iter().filter_map(name).collect()
+}
+
+fn is_read_only(volume: &Written, files: &Files<'_>) -> bool {
+    if let Some(switch) = volume.get("read_only") {
+        return switch.switch(files) == Some(true);
     }
+    let short = volume.yaml.text().unwrap_or_default();
+    let modes = short.rsplit_once(':').map_or("", |(_, modes)| modes);
+    modes.split(',').any(|mode| mode == "ro")
 }
 
 /// A source is a path beside the compose file, one on the machine of the containers, or the name of a
 /// volume. A volume without a name belongs to one container.
 fn mount_of(volume: &Written, source: Option<&str>) -> Mount {
+    let place = &volume.yaml.place;
     if volume.yaml.text_at(&["type"]) == Some("tmpfs") {
-        return Mount::default();
+        return Mount::at(place, Backing::Empty);
     }
-    let mut mount = Mount {
-        lasts: true,
-        ..Mount::default()
-    };
+    let mut mount = Mount::at(place, Backing::NotKnown);
+    mount.lasts = true;
     // `docker compose config` makes the relative paths absolute.
-    let is_piped = (volume.yaml.place.in_file()).is_some_and(|line| &*line.path == "-");
+    let is_piped = place.in_file().is_some_and(|line| &*line.path == "-");
     match source {
         None => {}
-        Some("") => mount.is_volume_of_docker = true,
+        Some("") => mount.backing = Backing::DockerVolume,
         Some(path) if path.starts_with('.') || (is_piped && path.starts_with('/')) => {
             let path = volume.scope.resolve(path);
+            mount.backing = Backing::HostDirectory;
             mount.storage = Some(path.clone());
             mount.source = Source::Path(path);
         }
-        Some(path) if path.contains(['/', '\\']) => mount.storage = Some(String::from(path)),
+        Some(path) if path.contains(['/', '\\']) => {
+            mount.backing = Backing::HostDirectory;
+            mount.storage = Some(String::from(path));
+        }
         Some(name) => {
             let below = volume.yaml.text_at(&["volume", "subpath"]);
-            mount.is_volume_of_docker = below.is_none();
+            if below.is_none() {
+                mount.backing = Backing::DockerVolume;
+            }
             let below = below.unwrap_or_default();
             mount.storage = (!below.contains('$')).then(|| format!("volume:{name}/{below}"));
         }

@@ -75,6 +75,17 @@ impl Project {
         Ok(project)
     }
 
+    /// Takes a document that names no other file, and has no `.env`.
+    pub(super) fn of_document(document: &Yaml, folder: &str) -> Self {
+        let (mut project, scope) = (Self::default(), Scope::default().in_folder(folder));
+        for (name, yaml) in document.get("services").into_iter().flat_map(Yaml::pairs) {
+            let mut service = Service::new(name, yaml.place.clone());
+            service.definitions.push(scope.with(yaml));
+            project.services.insert(name.into(), service);
+        }
+        project
+    }
+
     /// Returns the entries of a section such as `volumes`, each with its definitions in their order.
     pub(super) fn section(&self, key: &str) -> BTreeMap<&str, Vec<Written>> {
         let mut entries = BTreeMap::<_, Vec<_>>::new();

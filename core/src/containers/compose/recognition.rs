@@ -1,56 +1,94 @@
 //! The container that a service runs, and whether its keys can be known.
 
+use alloc::collections::BTreeMap;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use super::dockerfile::{self, Built};
 use super::interpolation::Text;
-use super::mounts;
-use super::service::Service;
+use super::service::{Service, Written};
 use super::variables::Environment;
-use crate::config::surroundings::Runner;
+use super::{fields, mounts, runtime};
 use crate::containers::command::Argument;
 use crate::containers::files::Files;
 use crate::containers::instance::{Instance, are_of_a_node};
+use crate::containers::mounts::Mounts;
 use crate::containers::reference::Reference;
 use crate::containers::shell::Host;
 use crate::containers::text::{Variables, has};
+use crate::containers::unreplaced::References;
+use crate::containers::yaml::Yaml;
 use crate::mask::is_name_of_secret;
 use crate::problems::configuration::compose as problem;
 use crate::rules::configuration::{ConfigFinding, Place};
 
-/// Returns the container of a service, unless it runs no node. `is_fragment` is true if Compose takes
-/// the file only together with another, which may set more variables.
+/// What the other parts of a project mean for a service.
+pub(super) struct InProject<'a> {
+    pub(super) host: &'a Host,
+    /// True if Compose takes the file only together with another, which may set more variables.
+    pub(super) is_fragment: bool,
+    /// True if another service starts only once this one is healthy.
+    pub(super) is_awaited: bool,
+    /// The definitions of the project's volumes.
+    pub(super) volumes: &'a BTreeMap<&'a str, Vec<Written>>,
+}
+
+/// Returns the container of a service, unless it runs no node.
 pub(super) fn instance(
     service: &Service,
-    host: &Host,
-    is_fragment: bool,
+    project: &InProject<'_>,
     files: &mut Files<'_>,
 ) -> Result<Option<Instance>, ConfigFinding> {
     let image = service.last("image").map(|image| image.text(files));
-    let reference = image
-        .transpose()?
-        .and_then(|image| Reference::parse(&image.text));
-    // What `build` makes only has the name of the image.
-    let reference = reference.filter(|_| service.last("build").is_none());
-    let command = command(service, files);
+    let image = image.transpose()?;
+    let build = service.last("build");
+    let built = build
+        .as_ref()
+        .and_then(|build| dockerfile::read(build, files));
+    let built = built.unwrap_or_default();
+    // What `build` makes only has the name of `image`.
+    let reference = match &image {
+        Some(image) if build.is_none() => Reference::parse(&image.text),
+        _ => built.base,
+    };
+    let command = command(service, &built, files);
     if reference.is_none() && !command.as_ref().is_ok_and(Command::starts_kafka) {
         return of_other_image(service, files).map_or(Ok(None), Err);
     }
-    let (command, environment) = (command?, Environment::of(service, files)?);
+    let (command, mut environment) = (command?, Environment::of(service, files)?);
     let mut gaps = environment.unread.clone();
     gaps.extend(service.unread_base.clone());
-    if is_fragment || is_template(service, &environment) {
+    if project.is_fragment || is_template(service, &environment) {
         gaps.push(ConfigFinding::new(&service.place, problem::only_a_part()));
     }
-    let with_dollar = environment
-        .variables
-        .iter()
-        .filter(|(name, assigned)| assigned.value.has_stray_dollar() && is_name_of_secret(name));
-    let findings = with_dollar
-        .map(|(name, it)| ConfigFinding::new(&it.place, problem::dollar_in_secret(name)))
-        .collect();
-    let user = service.last("user").map(|user| user.text(files));
-    let user = user.transpose()?;
+    let mut findings = left_over(service, project, &environment, files);
+    if let Some((name, written)) =
+        (image.and_then(|it| it.needed_variable("image"))).zip(service.last("image"))
+    {
+        findings.push(ConfigFinding::new(
+            &written.yaml.place,
+            problem::image_needs(&name),
+        ));
+    }
+    let mut runtime = runtime::of(service, project.is_awaited, files, &mut findings);
+    let mut mounts = Mounts::default();
+    for (target, copy) in built.copies {
+        mounts.add(&target, copy);
+    }
+    mounts::add_all(service, files, &mut mounts, &mut findings)?;
+    for (name, assigned) in built.variables {
+        environment.variables.entry(name).or_insert(assigned);
+    }
+    if runtime.security.user.is_none() {
+        runtime.security.user = built.security.user;
+        runtime.security.group = built.security.group;
+    }
+    runtime.has_changed_image = !built.gaps.is_empty();
+    if built.may_change_script {
+        gaps.extend(built.gaps);
+    } else {
+        findings.extend(built.gaps);
+    }
     Ok(Some(Instance {
         place: service.place.clone(),
         image: image_name(service),
@@ -58,16 +96,43 @@ pub(super) fn instance(
         command: command.arguments,
         command_place: command.place,
         variables: environment.variables,
-        host: host.clone(),
-        mounts: mounts::of(service, files)?,
+        host: project.host.clone(),
+        mounts,
         seems_a_server: reference.is_some() && service.last("ports").is_some(),
-        runs_as_root: user.is_some_and(|user| is_root(&user)),
-        runner: Runner::Compose,
+        runtime,
         service_variables: Variables::new(),
+        references: References::default(),
         draft: None,
         gaps,
         findings,
     }))
+}
+
+/// Returns the gaps among the fields, and the notes on secrets that Compose cuts short.
+fn left_over(
+    service: &Service,
+    project: &InProject<'_>,
+    environment: &Environment,
+    files: &Files<'_>,
+) -> Vec<ConfigFinding> {
+    let names = mounts::volume_names(service, files);
+    let volumes = names
+        .iter()
+        .filter_map(|name| project.volumes.get(name.as_str()));
+    let volumes: Vec<&Yaml> = volumes
+        .flatten()
+        .map(|definition| &definition.yaml)
+        .collect();
+    let mut found = fields::gaps(service, &volumes);
+    for (name, assigned) in &environment.variables {
+        if assigned.value.has_stray_dollar() && is_name_of_secret(name) {
+            found.push(ConfigFinding::new(
+                &assigned.place,
+                problem::dollar_in_secret(name),
+            ));
+        }
+    }
+    found
 }
 
 fn image_name(service: &Service) -> String {
@@ -77,11 +142,6 @@ fn image_name(service: &Service) -> String {
         }
         _ => "from build".into(),
     }
-}
-
-fn is_root(user: &Text) -> bool {
-    let name = user.known().and_then(|user| user.split(':').next());
-    matches!(name, None | Some("0" | "root"))
 }
 
 /// The entrypoint and the command of a service.
@@ -97,10 +157,24 @@ impl Command {
     }
 }
 
-fn command(service: &Service, files: &Files<'_>) -> Result<Command, ConfigFinding> {
+fn command(service: &Service, built: &Built, files: &Files<'_>) -> Result<Command, ConfigFinding> {
     let (mut arguments, mut place) = (Vec::new(), service.place.clone());
-    for (key, is_entrypoint) in [("entrypoint", true), ("command", false)] {
+    // An entrypoint of the service discards the command of the image.
+    let of_image = (built.command.as_ref()).filter(|_| service.last("entrypoint").is_none());
+    for (key, of_image) in [
+        ("entrypoint", built.entrypoint.as_ref()),
+        ("command", of_image),
+    ] {
+        let is_entrypoint = key == "entrypoint";
         let Some(part) = service.last(key) else {
+            if let Some(words) = of_image {
+                place = words.place.clone();
+                arguments.extend(words.value.iter().map(|word| Argument {
+                    value: Text::of(word.as_str()),
+                    first_line: None,
+                    is_entrypoint,
+                }));
+            }
             continue;
         };
         place = part.yaml.place.clone();
@@ -147,8 +221,10 @@ fn of_other_image(service: &Service, files: &mut Files<'_>) -> Option<ConfigFind
         None if has_image => problem::image_unknown(&image_name(service)),
         None => problem::no_image(),
     };
+    let mut mounts = Mounts::default();
+    let has_mounts = mounts::add_all(service, files, &mut mounts, &mut Vec::new()).is_ok();
     let is_node = Environment::of(service, files)
         .is_ok_and(|found| are_of_a_node(&found.variables))
-        || mounts::of(service, files).is_ok_and(|mounts| mounts.has_server_properties());
+        || (has_mounts && mounts.has_server_properties());
     is_node.then(|| ConfigFinding::new(&service.place, why))
 }

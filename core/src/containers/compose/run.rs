@@ -1,17 +1,22 @@
 //! The check of one compose file, from its bytes to the findings.
 
+use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::format;
+use alloc::string::String;
 use alloc::vec::Vec;
 
+use super::pipelines::{self, Job};
 use super::placement::Networks;
 use super::project::Project;
-use super::service::Service;
-use super::{consistency, health, published, recognition, structure};
+use super::recognition::InProject;
+use super::service::{Service, Written};
+use super::{consistency, health, host_ports, published, recognition, structure};
 use crate::check::cluster::Cluster;
 use crate::check::outside::OutsideNames;
 use crate::check::result::Checked;
 use crate::config::dialect::Dialect;
 use crate::config::providers::Sources;
+use crate::containers::file::File;
 use crate::containers::files::{Files, split_path};
 use crate::containers::judge::{Candidate, Deployment, finish, shown_name};
 use crate::containers::member::Member;
@@ -82,6 +87,11 @@ fn check(
     files: &mut Files<'_>,
 ) -> Result<Checked, ConfigFinding> {
     let file = files.add(path, bytes)?;
+    let documents = files.documents(&file)?;
+    let jobs = (documents.first()).and_then(|first| pipelines::jobs(first, split_path(path).1));
+    if let Some(jobs) = jobs {
+        return check_jobs(&jobs, &file, options, files);
+    }
     let overlays = overlays
         .iter()
         .map(|overlay| files.add(overlay.path, overlay.bytes));
@@ -91,16 +101,65 @@ fn check(
     if split_path(path).1.contains(".override.") {
         return Err(ConfigFinding::new(&file.whole(), problem::override_file()).without_node());
     }
+    let mut reader = read(&project, &refusals, options, files)?;
+    if reader.nodes.is_empty() {
+        reader.deployment.add_unread(&no_node(&file));
+    }
+    Ok(reader.check(files))
+}
+
+/// Checks each job of a pipeline by itself.
+fn check_jobs(
+    jobs: &[Job],
+    file: &File,
+    options: ComposeOptions<'_>,
+    files: &mut Files<'_>,
+) -> Result<Checked, ConfigFinding> {
+    let mut results = Vec::new();
+    for job in jobs {
+        let project = Project::of_document(&job.document, split_path(&file.path).0);
+        let mut reader = read(&project, &[], options, files)?;
+        for (_, gap) in job
+            .gaps
+            .iter()
+            .filter(|(name, _)| reader.nodes.contains(name))
+        {
+            reader.deployment.cluster.add_found(gap);
+        }
+        if !reader.nodes.is_empty() {
+            results.push(reader.check(files));
+        }
+    }
+    if results.is_empty() {
+        return Err(no_node(file));
+    }
+    Ok(Checked::joined(results))
+}
+
+fn no_node(file: &File) -> ConfigFinding {
+    ConfigFinding::new(&file.whole(), problem::no_node()).without_node()
+}
+
+/// Reads the services of a project, of which Compose refuses `refusals`.
+fn read<'a>(
+    project: &'a Project,
+    refusals: &[ConfigFinding],
+    options: ComposeOptions<'_>,
+    files: &mut Files<'_>,
+) -> Result<ServiceReader<'a>, ConfigFinding> {
     let mut services: Vec<&Service> = project.services.values().collect();
     services.sort_by_key(|service| (files.position(&service.place), &service.place));
     let mut reader = ServiceReader {
         dialect: options.dialect,
         is_fragment: services.iter().any(|service| !service.can_run()),
+        awaited: awaited(&services),
+        volumes: project.section("volumes"),
         networks: Networks::default(),
         deployment: Deployment::default(),
-        has_candidate: false,
+        nodes: BTreeSet::new(),
+        services: Vec::new(),
     };
-    let mut notes = project.notes.iter().chain(&refusals);
+    let mut notes = project.notes.iter().chain(refusals);
     // Another file may add services and networks.
     let is_part = reader.is_fragment || notes.any(|found| found.code().is_note());
     reader.networks.has_other_names = project.has_external_network || is_part;
@@ -108,7 +167,7 @@ fn check(
     for note in &project.notes {
         reader.deployment.add_unread(note);
     }
-    for found in &refusals {
+    for found in refusals {
         reader.deployment.cluster.add_found(found);
     }
     for service in &services {
@@ -116,12 +175,12 @@ fn check(
         // A limit holds for the whole file, whichever service reaches it.
         files.expansion.add(0, &service.place)?;
     }
-    if !reader.has_candidate {
-        let note = ConfigFinding::new(&file.whole(), problem::no_node()).without_node();
-        reader.deployment.add_unread(&note);
+    let is_node = |service: &Service| reader.nodes.contains(&service.name);
+    for found in host_ports::collisions(&services, &is_node, files) {
+        reader.deployment.cluster.add_found(&found);
     }
-    let rules = |members: &[Member]| of_ports(members, &services, &reader.networks, files);
-    Ok(reader.deployment.check(&reader.networks, &rules))
+    reader.services = services;
+    Ok(reader)
 }
 
 /// Applies the rules about the ports and the health checks of a cluster's nodes.
@@ -164,18 +223,43 @@ fn refusals(
     Ok(found)
 }
 
+fn awaited(services: &[&Service]) -> BTreeSet<String> {
+    let mut names = BTreeSet::new();
+    for dependencies in services
+        .iter()
+        .flat_map(|service| service.merged("depends_on"))
+    {
+        for (name, dependency) in dependencies.yaml.pairs() {
+            if dependency.text_at(&["condition"]) == Some("service_healthy") {
+                names.insert(name.into());
+            }
+        }
+    }
+    names
+}
+
 /// The services that have been read so far.
-struct ServiceReader {
+struct ServiceReader<'a> {
     /// The rules for an image whose tag names no release.
     dialect: Dialect,
     /// True if Compose takes the file only together with another.
     is_fragment: bool,
+    /// The services for whose health another one waits.
+    awaited: BTreeSet<String>,
+    volumes: BTreeMap<&'a str, Vec<Written>>,
+    services: Vec<&'a Service>,
     networks: Networks,
     deployment: Deployment,
-    has_candidate: bool,
+    /// The services that run a node, or may do so.
+    nodes: BTreeSet<String>,
 }
 
-impl ServiceReader {
+impl ServiceReader<'_> {
+    fn check(self, files: &Files<'_>) -> Checked {
+        let rules = |members: &[Member]| of_ports(members, &self.services, &self.networks, files);
+        self.deployment.check(&self.networks, &rules)
+    }
+
     fn add(&mut self, service: &Service, files: &mut Files<'_>) {
         let number = self.networks.add(service, files);
         let Some(attached) = self.networks.service(number) else {
@@ -188,7 +272,13 @@ impl ServiceReader {
             } else {
                 format!("{}#{replica}", attached.machine).into()
             };
-            let instance = recognition::instance(service, &attached.host, self.is_fragment, files);
+            let project = InProject {
+                host: &attached.host,
+                is_fragment: self.is_fragment,
+                is_awaited: self.awaited.contains(&service.name),
+                volumes: &self.volumes,
+            };
+            let instance = recognition::instance(service, &project, files);
             let other_ports = (instance.as_ref().ok())
                 .and_then(|instance| probes::other_ports(instance.as_ref()?));
             let reviewed = instance.and_then(|instance| match instance {
@@ -198,11 +288,11 @@ impl ServiceReader {
             let Some(reviewed) = reviewed.transpose() else {
                 return;
             };
-            self.has_candidate = true;
             if attached.replicas.is_none() {
                 let gap = ConfigFinding::new(&service.place, deployment::replicas_not_known());
                 (self.deployment).add_unread(&gap.in_service(Some(&shown_name(&service.name))));
             }
+            self.nodes.insert(service.name.clone());
             self.deployment.add(Candidate {
                 name: shown_name(&service.name),
                 workload: service.name.as_str().into(),

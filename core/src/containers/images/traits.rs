@@ -1,7 +1,11 @@
 //! The table of what each image is beside its start script: its user, its `VOLUME`s, the paths that
 //! it writes, its shell and its programs. The rows come from the images' Dockerfiles.
 
+use alloc::format;
+use alloc::string::String;
+
 use super::image::Image;
+use crate::filesystem::components;
 
 /// The program behind `/bin/sh`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -21,9 +25,10 @@ pub(crate) struct ImageUser {
     pub(crate) gid: u32,
 }
 
-/// Who may write to a directory of an image, beside root.
+/// Who may write to a directory of an image. Root may write to each.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Writers {
+    Root,
     /// The image's user.
     Owner,
     /// The image's user, and the members of the group 0.
@@ -71,7 +76,6 @@ pub(crate) struct ImageTraits {
     /// The directories that have Kafka itself.
     pub(crate) installation: &'static [&'static str],
     pub(crate) sh: Option<Sh>,
-    pub(crate) has_bash: bool,
     tools: Option<Tools>,
 }
 
@@ -113,7 +117,6 @@ const APACHE: ImageTraits = ImageTraits {
     scripts: "/etc/kafka/docker",
     installation: &["/opt/kafka/bin", "/opt/kafka/libs"],
     sh: Some(Sh::Ash),
-    has_bash: true,
     tools: Some(Tools {
         directory: "/opt/kafka/bin",
         ending: ".sh",
@@ -157,7 +160,6 @@ const CONFLUENT: ImageTraits = ImageTraits {
     scripts: "/etc/confluent/docker",
     installation: &["/usr/bin", "/usr/share/java/kafka"],
     sh: Some(Sh::Bash),
-    has_bash: true,
     tools: Some(Tools {
         directory: "/usr/bin",
         ending: "",
@@ -184,7 +186,6 @@ const BITNAMI: ImageTraits = ImageTraits {
     scripts: "/opt/bitnami/scripts",
     installation: &["/opt/bitnami/kafka/bin", "/opt/bitnami/kafka/libs"],
     sh: Some(Sh::Dash),
-    has_bash: true,
     tools: Some(Tools {
         directory: "/opt/bitnami/kafka/bin",
         ending: ".sh",
@@ -203,6 +204,26 @@ impl ImageTraits {
             Image::Bitnami => &BITNAMI,
             Image::Confluent | Image::ConfluentServer | Image::ConfluentLocal => &CONFLUENT,
         }
+    }
+
+    /// Returns who may write at a path, if it is in a directory that the image has opened.
+    pub(crate) fn writers(&self, path: &str) -> Option<Writers> {
+        let names = components(path);
+        let own = [&self.config, &self.data].into_iter().chain(&self.logs);
+        let all = own.chain(self.writable);
+        let above = all.filter(|directory| names.starts_with(&components(directory.path)));
+        let innermost = above.max_by_key(|directory| directory.path.len())?;
+        Some(innermost.writers)
+    }
+
+    /// Returns how a command has to name a tool of Kafka, unless the image has none.
+    pub(crate) fn tool(&self, name: &str) -> Option<String> {
+        let (tools, stem) = (self.tools?, name.strip_suffix(".sh").unwrap_or(name));
+        Some(if tools.is_in_path {
+            format!("{stem}{}", tools.ending)
+        } else {
+            format!("{}/{stem}{}", tools.directory, tools.ending)
+        })
     }
 
     /// Returns whether the image has a start script or a tool of Kafka, by its path or by its name in

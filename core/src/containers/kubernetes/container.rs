@@ -3,10 +3,11 @@
 use alloc::vec::Vec;
 
 use super::chart::{InitContainer, is_of_chart};
-use super::mounts;
+use super::init_containers::Preparation;
 use super::names::is_headless;
-use super::objects::{Kind, Lookup};
+use super::objects::{Kind, Lookup, MOST_WITH_NAME};
 use super::variables::{Environment, InPod};
+use super::{fields, mounts, resources, security};
 use crate::config::surroundings::Runner;
 use crate::containers::command::Argument;
 use crate::containers::draft::Draft;
@@ -14,8 +15,10 @@ use crate::containers::instance::{Instance, are_of_a_node};
 use crate::containers::mounts::Mounts;
 use crate::containers::programs::file_name;
 use crate::containers::reference::Reference;
+use crate::containers::runtime::{Probe, Runtime, Stated};
 use crate::containers::text::{Assigned, Text, Variables};
 use crate::containers::yaml::Yaml;
+use crate::problems::configuration::container as problem;
 use crate::rules::configuration::{ConfigFinding, Place};
 
 pub(super) struct Container<'a> {
@@ -25,6 +28,7 @@ pub(super) struct Container<'a> {
     pub(super) arguments: Vec<Argument>,
     pub(super) command_place: Place,
     pub(super) mounts: Mounts,
+    memory_limit: Option<Stated<u64>>,
 }
 
 /// Returns the name of the image of a container, without its registry, owner and tag.
@@ -50,6 +54,7 @@ impl<'a> Container<'a> {
             command_place = list.place.clone();
             for word in list.items() {
                 environment.require_text(word, key, &word.place);
+                environment.note_references(word, yaml, key, &word.place);
                 arguments.push(Argument {
                     value: environment.expand(word, pod.expansion)?,
                     first_line: word.first_line,
@@ -57,8 +62,11 @@ impl<'a> Container<'a> {
                 });
             }
         }
+        environment.findings.extend(fields::of_container(yaml));
+        let memory_limit = resources::memory_limit(yaml, &mut environment.findings);
         Ok(Self {
             yaml,
+            memory_limit,
             mounts: mounts::of(yaml, &mut environment, pod)?,
             environment,
             arguments,
@@ -84,7 +92,34 @@ impl<'a> Container<'a> {
     pub(super) fn into_instance(self, pod: InPod<'_>) -> Result<Instance, ConfigFinding> {
         let has_ports = !self.yaml.items_at(&["ports"]).is_empty();
         let reference = reference(self.yaml);
-        let draft = draft(&self.mounts, pod)?;
+        let (workload, draft) = (pod.pod.workload, draft(&self.mounts, pod)?);
+        let mut findings = self.environment.missing_objects.clone();
+        findings.extend(fields::of_workload(workload));
+        let mut preparation = Preparation::default();
+        for init in workload.spec.items_at(&["initContainers"]) {
+            let has_reader = is_this_program(init) || (draft.is_some() && is_of_chart(init));
+            if !has_reader && !preparation.add(init) {
+                preparation.changes_owners = true;
+                findings.push(ConfigFinding::new(
+                    &init.place,
+                    problem::init_container_not_judged(),
+                ));
+            }
+        }
+        let runtime = Runtime {
+            runner: if workload.is_stateful {
+                Runner::StatefulSet
+            } else {
+                Runner::OtherWorkload
+            },
+            security: security::of(self.yaml, workload.spec),
+            memory_limit: self.memory_limit.clone(),
+            probes: probes(self.yaml),
+            has_prepared_volumes: preparation.changes_owners,
+            removes_lost_and_found: preparation.removes_lost_and_found,
+            has_changed_image: false,
+        };
+        let service_variables = service_variables(&self.environment.variables, pod);
         Ok(Instance {
             place: self.yaml.place.clone(),
             image: self.yaml.text_at(&["image"]).unwrap_or_default().into(),
@@ -95,18 +130,43 @@ impl<'a> Container<'a> {
             variables: self.environment.variables,
             host: pod.pod.host(),
             mounts: self.mounts,
-            runs_as_root: false,
-            runner: if pod.pod.workload.is_stateful {
-                Runner::StatefulSet
-            } else {
-                Runner::OtherWorkload
-            },
-            service_variables: service_variables(pod),
+            runtime,
+            service_variables,
+            references: self.environment.references,
             draft,
             gaps: self.environment.gaps,
-            findings: Vec::new(),
+            findings,
         })
     }
+}
+
+/// Returns whether a container runs `krabka-format`.
+pub(super) fn is_this_program(container: &Yaml) -> bool {
+    const PROGRAM: &str = "krabka-format";
+    match container
+        .items_at(&["command"])
+        .first()
+        .and_then(Yaml::text)
+    {
+        Some(program) => file_name(program) == PROGRAM,
+        None => image_name(container).starts_with(PROGRAM),
+    }
+}
+
+fn probes(container: &Yaml) -> Vec<Probe> {
+    let probe = |name| {
+        let command = container.at(&[name, "exec", "command"])?;
+        let words: Vec<&str> = command.items().iter().filter_map(Yaml::text).collect();
+        Some(Probe {
+            command: Stated {
+                value: words.join(" "),
+                place: command.place.clone(),
+            },
+            is_vital: true,
+        })
+    };
+    let names = ["livenessProbe", "readinessProbe", "startupProbe"];
+    names.into_iter().filter_map(probe).collect()
 }
 
 /// Returns the keys that the init container of Bitnami's chart gives a node with these mounts.
@@ -127,23 +187,27 @@ fn draft(of_node: &Mounts, pod: InPod<'_>) -> Result<Option<Draft>, ConfigFindin
 
 /// Returns the variables that a pod gets from those Services with an address whose names a start
 /// script takes for its own. The platform adds more, which only become keys that Kafka ignores.
-fn service_variables(pod: InPod<'_>) -> Variables {
-    const NAMES: [[&str; 2]; 3] = [
-        ["kafka", "KAFKA_PORT"],
-        ["kafka-jmx", "KAFKA_JMX_PORT"],
-        ["kafka-rest", "KAFKA_REST_PORT"],
-    ];
-    if pod.pod.workload.spec.text_at(&["enableServiceLinks"]) == Some("false") {
+fn service_variables(own: &Variables, pod: InPod<'_>) -> Variables {
+    let links = pod.pod.workload.spec.at(&["enableServiceLinks"]);
+    if links.is_some_and(|links| !links.is_on()) {
         return Variables::new();
     }
-    let variable = |[service, variable]: [&str; 2]| {
-        let Lookup::Found(service) = pod.find(Kind::Service, service) else {
+    let mut names = Vec::from(["kafka", "kafka-jmx", "kafka-rest"]);
+    // In a container without keys, any of them takes the place of the image's default file.
+    if !own.keys().any(|name| name.starts_with("KAFKA_")) {
+        let services = pod.objects.of_kind(Kind::Service).take(MOST_WITH_NAME);
+        let services = services.map(|service| service.name.as_str());
+        names.extend(services.filter(|name| name.starts_with("kafka-")));
+    }
+    let variable = |name: &str| {
+        let Lookup::Found(service) = pod.find(Kind::Service, name) else {
             return None;
         };
         let is_alias = service.yaml.text_at(&["spec", "type"]) == Some("ExternalName");
         let place = service.yaml.at(&["metadata", "name"])?.place.clone();
         let value = Text::of("tcp://ADDRESS:PORT");
-        (!is_headless(service) && !is_alias).then(|| (variable.into(), Assigned { place, value }))
+        let variable = name.to_ascii_uppercase().replace('-', "_") + "_PORT";
+        (!is_headless(service) && !is_alias).then(|| (variable, Assigned { place, value }))
     };
-    NAMES.into_iter().filter_map(variable).collect()
+    names.into_iter().filter_map(variable).collect()
 }

@@ -7,7 +7,7 @@ use alloc::vec::Vec;
 
 use zeroize::Zeroizing;
 
-use super::container::{Container, image_name};
+use super::container::Container;
 use super::names::{Name, Names};
 use super::workload::Pod;
 use crate::Code;
@@ -21,9 +21,7 @@ use crate::containers::images::Variable;
 use crate::containers::instance::Reviewed;
 use crate::containers::member::FirstVoters;
 use crate::containers::mounts::Mounts;
-use crate::containers::programs::file_name;
 use crate::containers::text::Text;
-use crate::containers::yaml::Yaml;
 use crate::format::{Quorum, Request};
 use crate::ids::GivenClusterId;
 use crate::layout::Layout;
@@ -31,8 +29,6 @@ use crate::problems::Problem;
 use crate::problems::configuration::kubernetes as problem;
 use crate::rules::configuration::{ConfigFinding, Place};
 use crate::voters::Endpoint;
-
-const PROGRAM: &str = "krabka-format";
 
 /// The flags whose values no rule needs, each with an argument that stands in for it.
 const NOT_NEEDED: [[&str; 2]; 4] = [
@@ -52,17 +48,6 @@ pub trait Formatter {
     /// Returns what these arguments format, or `None` if they name another command. The line of the
     /// result is not used.
     fn parse(&self, arguments: &[String]) -> Option<Result<CheckedNode, Finding>>;
-}
-
-pub(super) fn is_this_program(container: &Yaml) -> bool {
-    match container
-        .items_at(&["command"])
-        .first()
-        .and_then(Yaml::text)
-    {
-        Some(program) => file_name(program) == PROGRAM,
-        None => image_name(container).starts_with(PROGRAM),
-    }
 }
 
 /// The format of one pod.

@@ -7,15 +7,19 @@
 
 mod chart;
 mod container;
+mod fields;
 mod format;
+mod init_containers;
 mod kustomize;
 mod mounts;
 mod names;
 mod objects;
 mod probes;
 mod refusals;
+mod resources;
 mod run;
 mod secrets;
+mod security;
 mod services;
 mod traps;
 mod variables;

@@ -5,14 +5,14 @@ use alloc::format;
 use alloc::rc::Rc;
 use alloc::string::String;
 
-use super::objects::{Kind, Lookup};
+use super::objects::Kind;
 use super::variables::{Environment, InPod, data, reference};
-use crate::containers::mounts::{Mount, MountedText, Mounts, Source};
+use crate::containers::mounts::{Backing, Mount, MountedText, Mounts, Source};
 use crate::containers::text::Text;
 use crate::containers::yaml::Yaml;
 use crate::filesystem::{clean, join};
-use crate::problems::configuration::kubernetes as problem;
-use crate::rules::configuration::ConfigFinding;
+use crate::problems::configuration::{container, kubernetes as problem};
+use crate::rules::configuration::{ConfigFinding, Place};
 
 /// The kinds of volumes whose content goes with the pod.
 const EPHEMERAL: [&str; 6] = [
@@ -36,17 +36,21 @@ pub(super) fn of(
             None => Text::of(item.text_at(&["subPath"]).unwrap_or_default()),
         };
         let name = item.text_at(&["name"]).unwrap_or_default();
-        match (
-            item.text_at(&["mountPath"]),
-            below.known(),
-            volume(name, pod)?,
-        ) {
-            (Some(target), Some(below), Some(mount)) => mounts.add(target, part(mount, below)),
-            (.., mount) => {
-                mounts.has_others = true;
-                let note = || ConfigFinding::new(&item.place, problem::volume_missing(name));
-                environment.findings.extend(mount.is_none().then(note));
-            }
+        let Some(mut mount) = volume(name, &item.place, environment, pod)? else {
+            mounts.has_others = true;
+            let fault = ConfigFinding::new(&item.place, problem::volume_missing(name));
+            environment.findings.push(fault);
+            continue;
+        };
+        mount.is_read_only |= item.at(&["readOnly"]).is_some_and(Yaml::is_on);
+        if let Some((target, below)) = item.text_at(&["mountPath"]).zip(below.known()) {
+            mounts.add(target, part(mount, below));
+        } else {
+            mounts.has_others = true;
+            let gap = container::field_not_judged("volumeMounts");
+            environment
+                .findings
+                .push(ConfigFinding::new(&item.place, gap));
         }
     }
     Ok(mounts)
@@ -57,6 +61,7 @@ fn part(mut mount: Mount, below: &str) -> Mount {
     if below.is_empty() {
         return mount;
     }
+    mount.is_part = true;
     let below = clean(below);
     mount.storage = mount.storage.map(|storage| join(&storage, &below));
     if let Source::Texts(texts) = &mut mount.source {
@@ -69,7 +74,12 @@ fn part(mut mount: Mount, below: &str) -> Mount {
 }
 
 /// A template of a claim counts before a volume with its name.
-fn volume(name: &str, pod: InPod<'_>) -> Result<Option<Mount>, ConfigFinding> {
+fn volume(
+    name: &str,
+    place: &Place,
+    environment: &mut Environment,
+    pod: InPod<'_>,
+) -> Result<Option<Mount>, ConfigFinding> {
     let (workload, machine) = (pod.pod.workload, pod.pod.machine());
     let claims = workload
         .object
@@ -81,7 +91,7 @@ fn volume(name: &str, pod: InPod<'_>) -> Result<Option<Mount>, ConfigFinding> {
     let mut mount = Mount {
         storage: Some(format!("pod:{machine}/{name}")),
         lasts: true,
-        ..Mount::default()
+        ..Mount::at(place, Backing::Claim)
     };
     if claims
         .iter()
@@ -98,9 +108,7 @@ fn volume(name: &str, pod: InPod<'_>) -> Result<Option<Mount>, ConfigFinding> {
     // A volume without a kind is an `emptyDir`.
     let is_ephemeral = |(key, _): (&str, _)| key == "name" || EPHEMERAL.contains(&key);
     mount.lasts = !volume.pairs().all(is_ephemeral);
-    if let Some(claim) = volume.text_at(&["persistentVolumeClaim", "claimName"]) {
-        mount.storage = Some(format!("claim:{}/{claim}", workload.namespace));
-    }
+    describe(volume, &mut mount, environment, pod);
     let projected = volume.items_at(&["projected", "sources"]).iter();
     let sources = projected.chain([volume]);
     let mut sources = sources.filter_map(|source| reference(source, ["configMap", "secret"]));
@@ -108,7 +116,14 @@ fn volume(name: &str, pod: InPod<'_>) -> Result<Option<Mount>, ConfigFinding> {
     let mut is_known = sources.clone().next().is_some();
     for (kind, source) in sources.by_ref() {
         let modes = volume.get("projected").unwrap_or(source);
-        is_known &= add_texts(kind, source, may_execute(modes, source), pod, &mut texts)?;
+        is_known &= add_texts(
+            kind,
+            source,
+            may_execute(modes, source),
+            environment,
+            pod,
+            &mut texts,
+        )?;
     }
     if is_known {
         mount.source = Source::Texts(texts);
@@ -124,18 +139,59 @@ fn may_execute(volume: &Yaml, source: &Yaml) -> bool {
         || items.any(|item| item.get("mode").is_some())
 }
 
+/// Sets what the kind of a volume means for its mount.
+fn describe(volume: &Yaml, mount: &mut Mount, environment: &mut Environment, pod: InPod<'_>) {
+    let workload = pod.pod.workload;
+    let Some((kind, source)) = volume.pairs().find(|(key, _)| *key != "name") else {
+        mount.backing = Backing::Empty;
+        return;
+    };
+    let text = |key| source.text_at(&[key]).unwrap_or_default();
+    mount.is_read_only = source.at(&["readOnly"]).is_some_and(Yaml::is_on);
+    mount.backing = match kind {
+        "emptyDir" => Backing::Empty,
+        "configMap" | "secret" | "projected" | "downwardAPI" => {
+            mount.is_read_only = true;
+            Backing::Keys
+        }
+        "ephemeral" => Backing::Claim,
+        "persistentVolumeClaim" => {
+            let claim = text("claimName");
+            mount.storage = Some(format!("claim:{}/{claim}", workload.namespace));
+            environment.require(Kind::Claim, claim, source, pod);
+            Backing::Claim
+        }
+        "nfs" => {
+            mount.storage = Some(format!("nfs:{}/{}", text("server"), text("path")));
+            Backing::NotKnown
+        }
+        "hostPath" => {
+            // Two pods on one machine have the same directory.
+            if workload.replicas > Some(1) {
+                let gap = container::field_not_judged(kind);
+                environment
+                    .findings
+                    .push(ConfigFinding::new(&source.place, gap));
+            }
+            Backing::HostDirectory
+        }
+        _ => Backing::NotKnown,
+    };
+}
+
 /// Adds the files of a `ConfigMap` or a `Secret`, and returns whether it is among the manifests.
 fn add_texts(
     kind: Kind,
     source: &Yaml,
     is_executable: bool,
+    environment: &mut Environment,
     pod: InPod<'_>,
     into: &mut BTreeMap<String, MountedText>,
 ) -> Result<bool, ConfigFinding> {
     let name = source
         .text_at(&["name"])
         .or(source.text_at(&["secretName"]));
-    let Lookup::Found(object) = pod.find(kind, name.unwrap_or_default()) else {
+    let Some(object) = environment.require(kind, name.unwrap_or_default(), source, pod) else {
         return Ok(false);
     };
     pod.expansion.add(object.yaml.bytes(), &source.place)?;

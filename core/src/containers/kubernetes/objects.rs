@@ -21,6 +21,7 @@ pub(super) enum Kind {
     Service,
     ConfigMap,
     Secret,
+    Claim,
 }
 
 impl Kind {
@@ -32,6 +33,7 @@ impl Kind {
             "Service" => Some(Self::Service),
             "ConfigMap" => Some(Self::ConfigMap),
             "Secret" => Some(Self::Secret),
+            "PersistentVolumeClaim" => Some(Self::Claim),
             _ => None,
         }
     }
@@ -42,6 +44,7 @@ impl Kind {
             Self::Service => "Service",
             Self::ConfigMap => "ConfigMap",
             Self::Secret => "Secret",
+            Self::Claim => "PersistentVolumeClaim",
         }
     }
 }

@@ -4,8 +4,8 @@ use alloc::format;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
-use super::container::{Container, image_name};
-use super::format::{self, Format, Formatter, is_this_program};
+use super::container::{Container, image_name, is_this_program};
+use super::format::{self, Format, Formatter};
 use super::kustomize::{Kustomizations, is_kustomization};
 use super::names::Names;
 use super::objects::{Kind, Object, Objects};

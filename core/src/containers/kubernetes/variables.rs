@@ -4,14 +4,15 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
+use base64::{DecodeError, Engine as _};
 use zeroize::Zeroizing;
 
 use super::objects::{Kind, Lookup, Object, Objects};
 use super::workload::Pod;
 use crate::containers::limits::Expansion;
 use crate::containers::text::{Assigned, Text, Variables};
+use crate::containers::unreplaced::{References, Unreplaced};
 use crate::containers::yaml::Yaml;
 use crate::mask::is_name_of_secret;
 use crate::problems::configuration::{Words, kubernetes as problem};
@@ -54,6 +55,19 @@ impl Datum<'_> {
         let encoded = Zeroizing::new(text.replace(['\r', '\n'], ""));
         let bytes = Zeroizing::new(STANDARD.decode(&*encoded).ok()?);
         Some(Zeroizing::new(str::from_utf8(&bytes).ok()?.into()))
+    }
+
+    /// Returns whether it should be base64, and is neither that nor a placeholder.
+    fn is_malformed(&self) -> bool {
+        let text = self.yaml.text().unwrap_or_default();
+        let encoded = Zeroizing::new(text.replace(['\r', '\n'], ""));
+        self.is_encoded
+            && !text.contains(['$', '{', '<'])
+            && match STANDARD.decode(&*encoded).map(Zeroizing::new) {
+                // Go ignores the unused bits of the last character.
+                Ok(_) | Err(DecodeError::InvalidLastSymbol { .. }) => false,
+                Err(_) => true,
+            }
     }
 
     fn value(&self, object: &Object) -> Text {
@@ -105,6 +119,16 @@ fn is_for_envsubst(value: &str) -> bool {
     name.is_some_and(is_name)
 }
 
+/// Returns whether a variable can take this field of its pod.
+fn is_field_path(path: &str) -> bool {
+    const FIELDS: &str = "metadata.name metadata.namespace metadata.uid spec.nodeName \
+        spec.serviceAccountName status.hostIP status.hostIPs status.podIP status.podIPs";
+    let is_in_map = |map: &str| path.starts_with(map) && path.ends_with("']");
+    FIELDS.split_ascii_whitespace().any(|field| field == path)
+        || is_in_map("metadata.labels['")
+        || is_in_map("metadata.annotations['")
+}
+
 fn is_name(text: &str) -> bool {
     let is_of_name = |next: char| next.is_ascii_alphanumeric() || next == '_';
     !text.is_empty() && text.chars().all(is_of_name)
@@ -118,6 +142,9 @@ pub(super) struct Environment {
     pub(super) gaps: Vec<ConfigFinding>,
     /// What Kubernetes refuses in the container, or may refuse.
     pub(super) findings: Vec<ConfigFinding>,
+    /// The gaps on the objects that it needs, but that the files lack.
+    pub(super) missing_objects: Vec<ConfigFinding>,
+    pub(super) references: References,
 }
 
 impl Environment {
@@ -135,6 +162,52 @@ impl Environment {
             environment.add(item, container, pod)?;
         }
         Ok(environment)
+    }
+
+    /// Returns the object that `source` names. The pod does not start without it, unless it is optional.
+    pub(super) fn require<'a>(
+        &mut self,
+        kind: Kind,
+        name: &str,
+        source: &Yaml,
+        pod: InPod<'a>,
+    ) -> Option<&'a Object> {
+        if let Lookup::Found(object) = pod.find(kind, name) {
+            return Some(object);
+        }
+        if !source.at(&["optional"]).is_some_and(Yaml::is_on) {
+            let gap = problem::object_missing(Words(kind.name()), name);
+            self.missing_objects
+                .push(ConfigFinding::new(&source.place, gap));
+        }
+        None
+    }
+
+    /// Notes the names in each `$(NAME)` of a value.
+    pub(super) fn note_references(
+        &mut self,
+        value: &Yaml,
+        container: &Yaml,
+        variable: &str,
+        place: &Place,
+    ) {
+        let text = value.text().unwrap_or_default().replace("$$", "");
+        let names = text
+            .split("$(")
+            .skip(1)
+            .filter_map(|rest| Some(rest.split_once(')')?.0));
+        for name in names.filter(|name| is_name(name)) {
+            let is_first = self.references.names.insert(name.into());
+            if is_first && self.value_of(name).is_none() && variable.starts_with("KAFKA_") {
+                let mut items = container.items_at(&["env"]).iter().take(1_000);
+                self.references.unreplaced.push(Unreplaced {
+                    name: name.into(),
+                    variable: variable.into(),
+                    place: place.clone(),
+                    is_set_later: items.any(|item| item.text_at(&["name"]) == Some(name)),
+                });
+            }
+        }
     }
 
     fn add_all(&mut self, source: &Yaml, pod: InPod<'_>) -> Result<(), ConfigFinding> {
@@ -171,6 +244,10 @@ impl Environment {
             _ => &datum.yaml.place,
         };
         self.require_text(datum.yaml, datum.key, place);
+        if datum.is_malformed() {
+            let fault = ConfigFinding::new(place, problem::not_base64(datum.key));
+            self.findings.push(fault);
+        }
         Assigned {
             place: place.clone(),
             value: datum.value(object),
@@ -195,6 +272,13 @@ impl Environment {
         let name = named.text().unwrap_or_default();
         let mut place = named.place.clone();
         let value = if let Some(source) = item.at(&["valueFrom"]) {
+            if item
+                .text_at(&["value"])
+                .is_some_and(|value| !value.is_empty())
+            {
+                let fault = ConfigFinding::new(&place, problem::value_beside_source(name));
+                self.findings.push(fault);
+            }
             match self.referred_to(source, pod) {
                 Some(assigned) if !is_name_of_secret(name) => {
                     place = assigned.place;
@@ -208,6 +292,7 @@ impl Environment {
                 place = value.place.clone();
             }
             self.require_text(value, name, &place);
+            self.note_references(value, container, name, &place);
             let expanded = self.expand(value, pod.expansion)?;
             without_templates(&expanded, container)
         } else {
@@ -222,13 +307,17 @@ impl Environment {
     fn referred_to(&mut self, source: &Yaml, pod: InPod<'_>) -> Option<Assigned> {
         let place = source.place.clone();
         if let Some(path) = source.text_at(&["fieldRef", "fieldPath"]) {
+            if !is_field_path(path) {
+                let fault = ConfigFinding::new(&place, problem::field_path_unknown());
+                self.findings.push(fault);
+            }
             let value = pod.pod.field(path);
             return Some(Assigned { place, value });
         }
         let (kind, named) = reference(source, ["configMapKeyRef", "secretKeyRef"])?;
         let (name, key) = (named.text_at(&["name"])?, named.text_at(&["key"])?);
         let value = unknown_key(kind, name);
-        let Lookup::Found(object) = pod.find(kind, name) else {
+        let Some(object) = self.require(kind, name, named, pod) else {
             return Some(Assigned { place, value });
         };
         if let Some(datum) = datum(object, key) {
@@ -273,7 +362,8 @@ impl Environment {
             return Some(assigned.value.clone());
         }
         // Kubernetes adds variables for each Service.
-        if name.contains("_SERVICE_") || name.contains("_PORT_") {
+        let is_of_port = name.contains("_PORT_") && name.contains("_TCP");
+        if name.ends_with("_SERVICE_HOST") || name.contains("_SERVICE_PORT") || is_of_port {
             return Some(Text::of_platform("a Service"));
         }
         let may_be_set = !self.gaps.is_empty() && name == name.to_ascii_uppercase();

@@ -36,6 +36,29 @@ rows! {
     node_port_unusual(port: i32) => NotChecked,
         "not checked: whether the cluster allows the nodePort {port}. By default, they are 30000 to \
          32767.";
+    field_misspelt(name: &str, meant: Words) => ManifestFile,
+        "Kubernetes refuses the field {name}. Did you mean {meant}?";
+    field_misplaced(name: &str) => ManifestFile,
+        "Kubernetes refuses the field {name} here. Check its indentation, and the kind of the workload.";
+    value_beside_source(name: &str) => ManifestFile,
+        "Kubernetes refuses both value and valueFrom for {name}. Keep only one.";
+    field_path_unknown() => ManifestFile,
+        "Kubernetes refuses this fieldPath. Write one such as metadata.name or status.podIP.";
+    not_base64(key: &str) => ManifestFile,
+        "Kubernetes refuses the key {key}, whose value is not base64. In a Secret, put plain text \
+         under stringData.";
+    volume_missing(name: &str) => ManifestFile,
+        "Kubernetes refuses this mount, since the pod lacks the volume {name}. Correct the name, or \
+         add the volume.";
+    mount_repeated() => ManifestFile,
+        "Kubernetes refuses a second mount at one mountPath. Keep only one.";
+    quantity_malformed(name: &str) => ManifestFile,
+        "Kubernetes refuses this amount of {name}. Write as in 500m, 512Mi or 2Gi.";
+    request_above_limit(name: &str) => ManifestFile,
+        "Kubernetes refuses a request of {name} above its limit. Lower the request.";
+    reference_too_early(name: &str, variable: &str) => ManifestFile,
+        "{variable} keeps $({name}) as it is, since Kubernetes replaces only earlier variables. \
+         Define {name} earlier in env.";
     too_many_replicas(most: usize) => ManifestFile,
         "the workload has more than {most} replicas, which is the limit of this check.";
 
@@ -60,9 +83,11 @@ rows! {
     key_missing(kind: Words, name: &str, key: &str) => NotChecked,
         "not checked: the {kind} {name} lacks the key {key} in these files. Without it, the container \
          does not start.";
-    volume_missing(name: &str) => NotChecked,
-        "not checked: the pod lacks the volume {name} in these files. Without it, Kubernetes refuses \
-         the pod.";
+    object_missing(kind: Words, name: &str) => NotChecked,
+        "not checked: the {kind} {name}, without which the pod does not start. Give exactly one file \
+         that has it.";
+    reference_not_replaced(name: &str, variable: &str) => NotChecked,
+        "not checked: {variable} keeps $({name}) as it is, since no earlier variable has that name.";
     format_needs(variable: &str) => NotChecked, "not checked: the format, which needs {variable}.";
     node_after_format_unknown() => NotChecked,
         "not checked: the node that starts after the format, since its image is not known.";

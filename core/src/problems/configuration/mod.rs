@@ -12,6 +12,7 @@
 //! | `compose` | a compose file, and what it leaves unknown |
 //! | `kubernetes` | manifests, and the init container of this program in them |
 //! | `deployment` | the containers of both: their hosts, volumes and commands |
+//! | `container` | one container: its fields, variables, user, mounts, JVM and ports |
 //! | `images` | the start scripts of images |
 //! | `inputs` | the files and directories of a check as a whole |
 //! | `command` | the flags of `kafka-storage format`, and the release of Kafka |
@@ -49,6 +50,7 @@ macro_rules! rows {
 pub(crate) mod cluster;
 pub(crate) mod command;
 pub(crate) mod compose;
+pub(crate) mod container;
 pub(crate) mod deployment;
 pub(crate) mod images;
 pub(crate) mod inputs;

@@ -43,10 +43,66 @@ pub(super) const CONTAINERS: Section = Section {
                    the path of the `VOLUME`.",
         },
         Row {
+            codes: &[Code::LostAndFound],
+            meaning: "A note: a log directory is the root of a claim. On ext4, a broker stops on \
+                      `lost+found` there.",
+            help: "For a new node, mount the claim with a `subPath`. For one that has run, change no \
+                   path, since it would start empty.",
+        },
+        Row {
+            codes: &[Code::NotWritable],
+            meaning: "The start script or the node cannot write: a mount or the root is read-only, or \
+                      the user is not the [image's](CONFIGURATION.md#the-images).",
+            help: "Run the container as the image's user, and mount a writable volume at the named \
+                   path.",
+        },
+        Row {
+            codes: &[Code::UserRefused],
+            meaning: "With `runAsNonRoot`, Kubernetes needs the number of a user other than root.",
+            help: "Set `runAsUser` to the number of the image's user.",
+        },
+        Row {
+            codes: &[Code::ImageHidden],
+            meaning: "A mount hides Kafka itself, or the start script.",
+            help: "Mount only the directory for data, or single files.",
+        },
+        Row {
+            codes: &[Code::FileNotMounted],
+            meaning: "The container lacks a key store, a JAAS file or an agent that the node opens.",
+            help: "Mount the file, and name its path in the container.",
+        },
+        Row {
+            codes: &[Code::JavaOptions],
+            meaning: "Java refuses its options, or their heap is too small for the node.",
+            help: "Correct the variable. In the list form of Compose, quotation marks behind the `=` \
+                   are a part of the value.",
+        },
+        Row {
+            codes: &[Code::MemoryLimit],
+            meaning: "The container's limit of memory is below what a node takes at its start.",
+            help: "Raise the limit. In Kubernetes, `512m` is half a byte: write `512Mi`.",
+        },
+        Row {
+            codes: &[Code::HeapAboveLimit],
+            meaning: "A note: the node starts, but its heap may grow beyond the container's limit.",
+            help: "Give the heap at most half of the limit.",
+        },
+        Row {
+            codes: &[Code::PortTaken],
+            meaning: "JMX, an agent, another node or another service has the port.",
+            help: "Give each its own port.",
+        },
+        Row {
             codes: &[Code::ProbeFails],
-            meaning: "A probe, or a health check that a service waits for, asks an address at \
-                      which the node does not answer.",
-            help: "Give it the host and the port of a broker's listener.",
+            meaning: "A probe, or a health check that a service waits for, asks an address at which \
+                      the node does not answer, or runs a tool that the image lacks.",
+            help: "Give it the host and the port of a broker's listener, and name the tool as [the \
+                   image](CONFIGURATION.md#the-images) has it.",
+        },
+        Row {
+            codes: &[Code::NeverHealthy],
+            meaning: "A note: a health check runs a tool that the image lacks, but nothing waits for it.",
+            help: "Name the tool as the image has it.",
         },
         Row {
             codes: &[Code::ManifestFile],

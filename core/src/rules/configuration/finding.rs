@@ -87,6 +87,11 @@ impl ConfigFinding {
         self
     }
 
+    /// Returns whether it says that something was not understood. `--strict` fails on each such gap.
+    pub(crate) fn is_gap(&self) -> bool {
+        self.code() == Code::NotChecked
+    }
+
     /// Returns the code of the cause.
     pub fn code(&self) -> Code {
         self.0.problem.code()

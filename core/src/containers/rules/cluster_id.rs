@@ -1,0 +1,38 @@
+//! What the image and its release demand of the cluster id with which the start script formats.
+
+use super::subject::{KeySource, Subject};
+use crate::containers::images::image::Image;
+use crate::ids::Uuid;
+use crate::problems::configuration::container as problem;
+use crate::rules::configuration::ConfigFinding;
+
+pub(super) fn review(subject: &Subject<'_>) -> Option<ConfigFinding> {
+    let (variable, image) = (subject.cluster_id?, subject.reference?.image);
+    let Some(id) = &variable.value else {
+        // The Secret of a chart gives it to all nodes, but a variable of the check is just missing.
+        let assigned = subject.variables.get(&variable.name)?;
+        let needed = assigned.value.needed_variable(&variable.name)?;
+        let problem = problem::value_needs(&variable.name, &needed);
+        return Some(ConfigFinding::new(&variable.place, problem));
+    };
+    if subject.key_source != KeySource::Script {
+        return None;
+    }
+    let is_of_confluent = !matches!(image, Image::Apache | Image::Bitnami);
+    let is_uuid = Uuid::parse(id.trim()).is_ok();
+    let problem = if is_of_confluent && id.trim().contains(char::is_whitespace) {
+        // Their script does not quote the variable.
+        problem::cluster_id_with_blank(&variable.name)
+    } else if !is_uuid && !subject.review.dialect.compares_ids() {
+        // Kafka's tool takes any text only from 3.7 on.
+        problem::cluster_id_no_uuid(&variable.name)
+    } else if !is_uuid && (image == Image::ConfluentServer || id.contains('$')) {
+        problem::cluster_id_not_known(&variable.name)
+    } else if image == Image::Bitnami && id.starts_with('-') {
+        // Some builds pass it as a word of its own, which the tool takes for a flag.
+        problem::cluster_id_not_known(&variable.name)
+    } else {
+        return None;
+    };
+    Some(ConfigFinding::new(&variable.place, problem))
+}

@@ -1,0 +1,141 @@
+//! Whether the container has the files that its node opens at the start.
+
+use alloc::format;
+use alloc::vec::Vec;
+
+use zeroize::Zeroizing;
+
+use super::java::Jvm;
+use super::subject::{KeySource, Subject};
+use crate::containers::files::resolve;
+use crate::containers::images::image::Image;
+use crate::containers::mounts::Source;
+use crate::filesystem::{ErrorKind, components};
+use crate::problems::Problem;
+use crate::problems::configuration::{Words, container as problem};
+use crate::rules::configuration::{ConfigFinding, Place};
+
+/// The variables that name a file with a password in `/etc/kafka/secrets`.
+const CREDENTIALS: [&str; 2] = [
+    "KAFKA_SSL_KEY_CREDENTIALS",
+    "KAFKA_SSL_KEYSTORE_CREDENTIALS",
+];
+
+/// What the files show of a path in the container.
+enum Presence {
+    /// It is there. The flag is false for a text that lacks the section of a server.
+    Present { may_have_section: bool },
+    /// Neither the image nor a mount has it.
+    NotMounted,
+    /// The objects that are mounted there lack it.
+    NotAmongKeys,
+    /// It is missing beside the compose file, but may be created before the start.
+    NotBeside,
+    /// The machine of the container decides, or something that was not read.
+    NotKnown,
+}
+
+pub(super) fn review(subject: &Subject<'_>, jvm: &Jvm<'_>, into: &mut Vec<ConfigFinding>) {
+    let mut need = |what: &'static str, path: &str, place: &Place| {
+        let found = missing(Words(what), path, subject).map(|why| ConfigFinding::new(place, why));
+        if let Some(found) = found.filter(|found| !into.contains(found)) {
+            into.push(found);
+        }
+    };
+    for file in &jvm.agent_files {
+        need("a file of an agent", file.value, &file.place);
+    }
+    let needed = &subject.review.needed_files;
+    if let Some(file) = jvm.jaas_file.as_ref().filter(|_| needed.has_jaas_file) {
+        need(JAAS_FILE, file.value, &file.place);
+    }
+    // Bitnami's script copies the stores to where its keys name them.
+    let is_script = subject.key_source == KeySource::Script;
+    if is_script
+        && subject
+            .reference
+            .is_some_and(|image| image.image == Image::Bitnami)
+    {
+        if let Some(store) = needed.stores.first()
+            && !subject
+                .mounts
+                .targets()
+                .iter()
+                .any(|path| path.contains("/certs"))
+        {
+            into.push(ConfigFinding::new(
+                &store.place,
+                problem::certificates_not_mounted(),
+            ));
+        }
+        return;
+    }
+    for store in &needed.stores {
+        need("the store", &store.path, &store.place);
+    }
+    let advertised = subject.value("KAFKA_ADVERTISED_LISTENERS");
+    if is_script && advertised.is_some_and(|listeners| listeners.contains("SSL://")) {
+        for name in CREDENTIALS {
+            if let Some(file) = subject.value(name) {
+                let path = format!("/etc/kafka/secrets/{file}");
+                need("the file with a password", &path, &subject.place_of(name));
+            }
+        }
+    }
+}
+
+const JAAS_FILE: &str = "the JAAS file";
+
+/// No message has the path, since a user may have written the secret in its place.
+fn missing(what: Words, path: &str, subject: &Subject<'_>) -> Option<Problem> {
+    match presence(path, subject) {
+        Presence::Present {
+            may_have_section: false,
+        } if what == Words(JAAS_FILE) => Some(problem::no_server_section()),
+        Presence::Present { .. } => None,
+        Presence::NotMounted => Some(problem::file_not_mounted(what)),
+        Presence::NotAmongKeys => Some(problem::file_not_among_keys(what)),
+        Presence::NotBeside => Some(problem::file_not_beside(what)),
+        Presence::NotKnown => Some(problem::file_not_known(what)),
+    }
+}
+
+fn presence(path: &str, subject: &Subject<'_>) -> Presence {
+    if !path.starts_with('/') || path.contains('$') {
+        return Presence::NotKnown;
+    }
+    let present = |bytes: &[u8]| Presence::Present {
+        may_have_section: bytes.windows(11).any(|word| word == b"KafkaServer"),
+    };
+    let Some(found) = subject.mounts.find(path) else {
+        // Java's own trust store and Confluent's agents are in the images.
+        let may_be_in_image = matches!(
+            components(path)[..],
+            ["usr", "lib" | "share" | "local", _, _, ..]
+                | ["opt", "java" | "bitnami", ..]
+                | ["etc", "ssl" | "pki", ..]
+        );
+        if subject.has_known_files() && !may_be_in_image {
+            return Presence::NotMounted;
+        }
+        return Presence::NotKnown;
+    };
+    match &found.mount.source {
+        Source::Texts(texts) => match texts.get(&found.below) {
+            // A key store has no text.
+            Some(file) if file.text.is_empty() => present(b"KafkaServer"),
+            Some(file) => present(file.text.as_bytes()),
+            None if subject.mounts.has_others => Presence::NotKnown,
+            None => Presence::NotAmongKeys,
+        },
+        Source::Path(source) => {
+            let bytes = subject.sources.file(&resolve(source, &found.below));
+            match bytes.map(Zeroizing::new) {
+                Ok(bytes) => present(&bytes),
+                Err(fault) if fault.kind == ErrorKind::FileTooLarge => present(b"KafkaServer"),
+                Err(_) => Presence::NotBeside,
+            }
+        }
+        Source::NotKnown => Presence::NotKnown,
+    }
+}

@@ -1,0 +1,82 @@
+//! Whether the heap and the container's limit hold a node.
+
+use alloc::vec::Vec;
+
+use super::java::Jvm;
+use super::subject::Subject;
+use crate::problems::configuration::container as problem;
+use crate::rules::configuration::ConfigFinding;
+
+const MIB: u64 = 1 << 20;
+
+/// The default of `log.cleaner.dedupe.buffer.size`. A broker fills it at its start (`LogCleaner`).
+const CLEANER_BUFFER: u64 = 128 * MIB;
+
+/// No node starts with a smaller heap.
+const LEAST_HEAP: u64 = 8 * MIB;
+
+/// The heap, beside that buffer, with which an idle node is known to run.
+const ENOUGH_HEAP: u64 = 64 * MIB;
+
+/// The memory beside that buffer without which the JVM of a node is killed at its start, and that
+/// with which an idle node is known to run.
+const LEAST_MEMORY: u64 = 64 * MIB;
+const ENOUGH_MEMORY: u64 = 256 * MIB;
+
+pub(super) fn review(subject: &Subject<'_>, jvm: &Jvm<'_>, into: &mut Vec<ConfigFinding>) {
+    if subject.reference.is_some_and(|image| image.is_native) {
+        let limit = subject.runtime.memory_limit.as_ref();
+        if let Some(limit) = limit.filter(|limit| limit.value < ENOUGH_MEMORY) {
+            into.push(ConfigFinding::new(&limit.place, problem::limit_small()));
+        }
+        return;
+    }
+    let buffer = cleaner_buffer(subject);
+    if let Some(heap) = &jvm.most_heap {
+        if heap.value < LEAST_HEAP {
+            into.push(ConfigFinding::new(&heap.place, problem::heap_tiny()));
+        } else if heap.value <= buffer {
+            into.push(ConfigFinding::new(
+                &heap.place,
+                problem::heap_below_buffer(),
+            ));
+        } else if heap.value < buffer.saturating_add(ENOUGH_HEAP) {
+            into.push(ConfigFinding::new(&heap.place, problem::heap_small()));
+        }
+    }
+    let Some(limit) = &subject.runtime.memory_limit else {
+        return;
+    };
+    let problem = if limit.value <= buffer.saturating_add(LEAST_MEMORY) {
+        problem::limit_too_small()
+    } else if limit.value < buffer.saturating_add(ENOUGH_MEMORY) {
+        problem::limit_small()
+    } else if (jvm.most_heap.as_ref()).is_some_and(|heap| heap.value > limit.value) {
+        problem::heap_above_limit()
+    } else {
+        return;
+    };
+    into.push(ConfigFinding::new(&limit.place, problem));
+}
+
+/// Returns the bytes that the node's cleaner is known to take.
+fn cleaner_buffer(subject: &Subject<'_>) -> u64 {
+    let is_default = |key| subject.entry(key).is_none();
+    if !subject.is_broker()
+        || !is_default("log.cleaner.enable")
+        || !is_default("log.cleaner.threads")
+    {
+        return 0;
+    }
+    match subject.entry("log.cleaner.dedupe.buffer.size") {
+        Some(entry) => {
+            let bytes = entry
+                .value
+                .as_ref()
+                .and_then(|text| text.trim().parse().ok());
+            // A cleaner takes at most 2 GiB.
+            bytes.unwrap_or(0).min(2047 * MIB)
+        }
+        None => CLEANER_BUFFER,
+    }
+}

@@ -1,0 +1,34 @@
+//! The rules about one container beside the keys of its node: what it may write, the files that it
+//! needs, its JVM, its ports, and the variables that nothing has judged.
+
+mod cluster_id;
+mod files;
+mod java;
+mod java_option;
+mod memory;
+mod mounts;
+mod ports;
+mod probes;
+pub(super) mod subject;
+mod variables;
+mod writes;
+
+use alloc::vec::Vec;
+
+use crate::rules::configuration::ConfigFinding;
+use subject::Subject;
+
+/// Applies every rule.
+pub(super) fn all(subject: &Subject<'_>) -> Vec<ConfigFinding> {
+    let mut found = Vec::new();
+    let jvm = java::review(subject, &mut found);
+    memory::review(subject, &jvm, &mut found);
+    ports::review(subject, &jvm, &mut found);
+    files::review(subject, &jvm, &mut found);
+    writes::review(subject, &mut found);
+    mounts::review(subject, &mut found);
+    probes::review(subject, &mut found);
+    found.extend(cluster_id::review(subject));
+    variables::review(subject, &mut found);
+    found
+}

@@ -1,0 +1,53 @@
+//! The ports that the JVM opens before Kafka opens its listeners.
+
+use alloc::vec::Vec;
+
+use super::java::Jvm;
+use super::subject::{KeySource, Subject};
+use crate::containers::images::image::Image;
+use crate::containers::runtime::Stated;
+use crate::problems::configuration::{Words, container as problem};
+use crate::rules::configuration::ConfigFinding;
+
+pub(super) fn review(subject: &Subject<'_>, jvm: &Jvm<'_>, into: &mut Vec<ConfigFinding>) {
+    let mut of_jmx = jvm.jmx_ports.clone();
+    // The scripts of Apache and Confluent put their own variable in the place of Kafka's.
+    let is_translated = subject.key_source == KeySource::Script
+        && (subject.reference).is_some_and(|reference| reference.image != Image::Bitnami);
+    let name = if is_translated && subject.variables.contains_key("KAFKA_JMX_PORT") {
+        "KAFKA_JMX_PORT"
+    } else {
+        "JMX_PORT"
+    };
+    // The address of a Service has a fault of its own.
+    if let Some(value) = subject.value(name).filter(|value| !value.contains("://")) {
+        let place = subject.place_of(name);
+        of_jmx.push(Stated { value, place });
+    }
+    let jmx = of_jmx.iter().map(|port| (Words("JMX"), port));
+    let agents = jvm.agent_ports.iter().map(|port| (Words("an agent"), port));
+    for (user, stated) in jmx.chain(agents) {
+        let Ok(port) = stated.value.trim().parse::<u16>() else {
+            into.push(ConfigFinding::new(
+                &stated.place,
+                problem::port_no_number(user),
+            ));
+            continue;
+        };
+        let listeners = subject.review.config.iter();
+        let mut listeners = listeners.flat_map(|config| &config.listeners.bound);
+        let is_of_jmx = |other: &Stated<&str>| other.value.trim().parse() == Ok(port);
+        let problem = match listeners.find(|listener| listener.port == i32::from(port)) {
+            _ if port == 0 => continue,
+            Some(listener) => problem::port_of_listener(user, port, &listener.name),
+            None if user != Words("JMX") && of_jmx.iter().any(is_of_jmx) => {
+                problem::port_of_jmx(port)
+            }
+            None => continue,
+        };
+        let found = ConfigFinding::new(&stated.place, problem);
+        if !into.contains(&found) {
+            into.push(found);
+        }
+    }
+}

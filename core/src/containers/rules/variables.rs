@@ -1,0 +1,125 @@
+//! INV-12 for variables: each is judged by another rule, is listed as harmless, or is a gap.
+
+use alloc::collections::BTreeSet;
+use alloc::string::String;
+use alloc::vec::Vec;
+use core::cell::LazyCell;
+
+use super::subject::{KeySource, Subject};
+use crate::config::surroundings::JAVA_OPTIONS;
+use crate::containers::images::image::Image;
+use crate::definitions::{Definitions, Key, Scope};
+use crate::problems::configuration::container as problem;
+use crate::rules::configuration::ConfigFinding;
+
+/// The variables beside keys that the rules about the JVM and the start scripts read. A name that ends
+/// with `*` stands for all with that beginning.
+const JUDGED: &str = "CLUSTER_ID JMX_PORT KAFKA_CLUSTER_ID KAFKA_JMX_PORT KAFKA_KRAFT_CLUSTER_ID \
+    KAFKA_SSL_KEYSTORE_CREDENTIALS KAFKA_SSL_KEYSTORE_FILENAME KAFKA_SSL_KEY_CREDENTIALS \
+    KAFKA_SSL_TRUSTSTORE_CREDENTIALS KAFKA_SSL_TRUSTSTORE_FILENAME LOG_DIR";
+
+/// The same for Bitnami's script.
+const JUDGED_FOR_BITNAMI: &str = "BROKER_ID_COMMAND KAFKA_BROKER_ID_COMMAND KAFKA_BROKER_PASSWORD \
+    KAFKA_BROKER_USER KAFKA_CERTIFICATE_PASSWORD* KAFKA_CLIENT_LISTENER_NAME KAFKA_CLIENT_PASSWORDS* \
+    KAFKA_CLIENT_SASL_MECHANISM KAFKA_CLIENT_USERS* KAFKA_CLUSTER_ID_FILE KAFKA_CONTROLLER_PASSWORD* \
+    KAFKA_CONTROLLER_QUORUM_* KAFKA_CONTROLLER_USER* KAFKA_INITIAL_CONTROLLERS* \
+    KAFKA_INTER_BROKER_PASSWORD* KAFKA_INTER_BROKER_USER* KAFKA_KRAFT_CLUSTER_ID_FILE \
+    KAFKA_KRAFT_BOOTSTRAP_SCRAM_USERS KAFKA_KRAFT_VERSION KAFKA_LOGS_DIRS KAFKA_MAX_MESSAGE_BYTES KAFKA_NODE_ID_COMMAND \
+    KAFKA_SEGMENT_BYTES KAFKA_SKIP_KRAFT_STORAGE_INIT KAFKA_TLS_*";
+
+/// The variables that change only the language, the time zone, or what is logged.
+const HARMLESS: &str = "BITNAMI_DEBUG KAFKA_JMX_HOSTNAME KAFKA_LOG4J_LOGGERS \
+    KAFKA_LOG4J_ROOT_LOGLEVEL KAFKA_TOOLS_LOG4J_LOGLEVEL KAFKA_VERSION LANG LANGUAGE LC_* TZ";
+
+/// The variables that examples hand on from earlier and other images. No known start script needs
+/// them, and Kafka ignores the keys that they become.
+const WITHOUT_EFFECT: &str = "ALLOW_ANONYMOUS_LOGIN ALLOW_PLAINTEXT_LISTENER KAFKA_ADVERTISED_HOST_NAME \
+    KAFKA_ALLOW_PLAINTEXT_LISTENER KAFKA_BROKERCONNECT KAFKA_CFG_CLUSTER_ID KAFKA_CFG_ENABLE_KRAFT \
+    KAFKA_CFG_KRAFT_CLUSTER_ID KAFKA_CFG_KRAFT_MODE KAFKA_AUTO_CREATE_TOPICS KAFKA_CREATE_TOPICS \
+    KAFKA_ENABLE_KRAFT KAFKA_KRAFT_MODE KRAFT_MODE KAFKA_SCHEMA_REGISTRY_URL";
+
+/// The keys of Confluent's own builds. Apache Kafka ignores them.
+const OF_CONFLUENT: &str = "CONFLUENT_METRICS_* CONFLUENT_SUPPORT_* KAFKA_CONFLUENT_* KAFKA_REST_*";
+
+/// The usual names for the fields of a pod, and the variables of the programs with which a node shares
+/// its `env_file`.
+const OF_OTHERS: &str = "COMPOSE_* DATABASE_* DB_* GF_* HOSTNAME HOST_IP MINIO_* MONGO_* MYSQL_* MY_* \
+    NAMESPACE NODE_IP NODE_NAME POD_* POSTGRES_* REDIS_* SCHEMA_REGISTRY_* SPRING_*";
+
+/// The variables that change the shell, the loader or Kafka's scripts. That a command names one does
+/// not explain it.
+const OF_SYSTEM: &str = "BASH* CLASSPATH DAEMON_MODE ENV IFS JAVA_HOME KAFKA_DEBUG LD_* PATH PYTHON* \
+    SHELLOPTS";
+
+/// The beginnings of the keys without which a node is another one, or is not reached.
+const VITAL: &str = "advertised.listeners* controller.* inter.broker.listener* listener* log.dir* \
+    metadata.log.dir node.id offsets.topic.replication.factor process.roles sasl.* ssl.*";
+
+fn is_listed(names: &str, name: &str) -> bool {
+    let mut listed = names.split_ascii_whitespace();
+    listed.any(|listed| match listed.strip_suffix('*') {
+        Some(start) => name.starts_with(start),
+        None => name == listed,
+    })
+}
+
+pub(super) fn review(subject: &Subject<'_>, into: &mut Vec<ConfigFinding>) {
+    let image = subject.reference.map(|reference| reference.image);
+    let words: LazyCell<BTreeSet<String>, _> = LazyCell::new(subject.words);
+    for name in subject.variables.keys() {
+        let key = key_of(name).filter(|_| subject.key_source != KeySource::File);
+        let is_settled = key.as_deref().is_some_and(is_of_kafka)
+            || JAVA_OPTIONS.contains(&name.as_str())
+            || (image == Some(Image::Bitnami) && is_listed(JUDGED_FOR_BITNAMI, name))
+            || [JUDGED, HARMLESS, WITHOUT_EFFECT, OF_CONFLUENT, OF_OTHERS]
+                .iter()
+                .any(|names| is_listed(names, name))
+            || (!is_listed(OF_SYSTEM, name) && words.contains(name));
+        if is_settled {
+            continue;
+        }
+        let place = subject.place_of(name);
+        let mut findings = subject.review.findings.iter();
+        let has_finding = findings.any(|found| *found.place() == place);
+        let problem = match key {
+            Some(key) if has_finding && !hides_vital_key(&key, subject) => continue,
+            Some(_) => problem::variable_of_no_key(name),
+            None if key_of(name).is_some() => problem::variable_beside_file(name),
+            None => problem::variable_not_known(name),
+        };
+        into.push(ConfigFinding::new(&place, problem));
+    }
+}
+
+/// Returns the key that a variable stands for in any of the images. A rule of its own finds those with
+/// the prefix of another image.
+fn key_of(name: &str) -> Option<String> {
+    let name = name.strip_prefix("KAFKA_")?;
+    let name = name.strip_prefix("CFG_").unwrap_or(name);
+    let dotted = name.to_ascii_lowercase().replace('_', ".");
+    Some(dotted.replace("...", "-").replace("..", "_"))
+}
+
+/// Returns whether a release of Kafka defines a key, by itself or for a listener.
+fn is_of_kafka(key: &str) -> bool {
+    let is_defined = |key: &str| Key::find(Scope::Broker, key).is_some();
+    if let Some(of_listener) = key.strip_prefix("listener.name.") {
+        let mut dots = of_listener.match_indices('.').take(8);
+        return dots.any(|(dot, _)| {
+            of_listener
+                .get(dot.saturating_add(1)..)
+                .is_some_and(is_defined)
+        });
+    }
+    // The authorizer and the providers define these themselves.
+    is_defined(key)
+        || matches!(key, "super.users" | "allow.everyone.if.no.acl.found")
+        || key.starts_with("config.providers")
+}
+
+/// A note says that Kafka ignores the key. That settles it, unless the node lacks a vital key for it.
+fn hides_vital_key(key: &str, subject: &Subject<'_>) -> bool {
+    let definitions = Definitions::of(subject.review.dialect.release);
+    let meant = definitions.and_then(|all| all.nearest(Scope::Broker, key));
+    meant.is_some_and(|meant| is_listed(VITAL, meant) && subject.entry(meant).is_none())
+}
