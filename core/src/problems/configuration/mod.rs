@@ -66,6 +66,7 @@ pub(super) const TABLES: &[&[Row]] = &[
     cluster::ROWS,
     command::ROWS,
     compose::ROWS,
+    container::ROWS,
     deployment::ROWS,
     images::ROWS,
     inputs::ROWS,
