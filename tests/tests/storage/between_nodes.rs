@@ -89,6 +89,7 @@ fn follows_the_search_path_of_a_pod() {
             ("6s/true/on/", Green),
             ("6s/true/no/", Fault("publishNotReadyAddresses")),
             ("34a\\      dnsPolicy: Default", Gap("DNS of the cluster")),
+            ("7d", Gap("has no selector")),
             ("1,8d", Gap("the Service nodes")),
         ],
     );
@@ -274,6 +275,18 @@ fn follows_published_ports_and_health_checks() {
             ("4s/9092:9092/9092:29092/", Gap("Publish 9092:9092")),
             ("4s/9092:9092/9094:9094/", Gap("is not published")),
             ("4d", Green),
+            (
+                "18a\\    environment: [BOOTSTRAP_SERVERS=kafka:29092]",
+                Green,
+            ),
+            (
+                "18a\\    environment: [BOOTSTRAP_SERVERS=kafka:9092]",
+                Gap("own container"),
+            ),
+            (
+                "18a\\    environment: {BROKERS: 'kafka:9093'}",
+                Gap("has its port 9093"),
+            ),
             ("11s/localhost:9092/kafka.example.com:443/", Green),
             (
                 "11s/kafka:29092/kafka:29094/",

@@ -4,6 +4,7 @@
 //! bytes --yaml--> Project --for each service--> Instance, Placement --> Deployment
 //! ```
 
+mod clients;
 mod consistency;
 mod dockerfile;
 mod env_file;

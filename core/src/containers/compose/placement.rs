@@ -211,6 +211,15 @@ impl Networks {
         self.services.get(number)
     }
 
+    /// Returns the machine that a name has for a service, unless it is its own.
+    pub(super) fn other_machine(&self, number: usize, host: &str) -> Option<Arc<str>> {
+        let from = self.services.get(number)?;
+        match self.among(self.names.get(&host.to_lowercase())?, from)? {
+            Found::Direct(machine) if machine != from.machine => Some(machine),
+            _ => None,
+        }
+    }
+
     /// Returns whether no other container has the addresses of this one.
     pub(super) fn is_alone(&self, placement: &Placement) -> bool {
         !self.shared.contains(&placement.machine)

@@ -95,9 +95,18 @@ fn is_of_a_node(port: i32, members: &[Member], networks: &Networks) -> bool {
     published.any(|other| other.on_host == Some(port))
 }
 
-/// A listener for the machine may be left over in a file whose clients are all containers.
+/// A listener for the machine may be left over in a file whose clients are all containers, or
+/// serve only the tools in the node's own container.
 fn may_be_needed(member: &Member, published: &[Published]) -> bool {
-    let mut listeners = member.config().listeners.of_broker();
+    let listeners = || member.config().listeners.of_broker();
+    let is_reached = |listener: &Listener| {
+        let bound = member.bound_port(&listener.name);
+        let leads_to_it =
+            |port: &Published| port.on_host == Some(listener.port) && Some(port.target) == bound;
+        is_own_machine(&listener.host) && published.iter().any(leads_to_it)
+    };
     let is_for_machine = |port: &Published| !member.may_open(port.target);
-    listeners.all(|listener| is_own_machine(&listener.host)) || published.iter().any(is_for_machine)
+    !listeners().any(is_reached)
+        && (listeners().all(|listener| is_own_machine(&listener.host))
+            || published.iter().any(is_for_machine))
 }

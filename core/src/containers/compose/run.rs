@@ -5,6 +5,7 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use super::clients::Clients;
 use super::pipelines::{self, Job};
 use super::placement::Networks;
 use super::project::Project;
@@ -187,12 +188,14 @@ fn read<'a>(
 fn of_ports(
     members: &[Member],
     services: &[&Service],
+    clients: &Clients<'_>,
     networks: &Networks,
     files: &Files<'_>,
 ) -> Vec<ConfigFinding> {
     let mut found = Vec::new();
     for member in members {
-        found.extend(published::judge(member, members, networks));
+        let of_machine = published::judge(member, members, networks);
+        found.extend(of_machine.or_else(|| clients.judge(member, networks)));
         if let Some(service) = services.get(member.placement.number) {
             found.extend(health::judge(service, member, services, networks, files));
         }
@@ -256,7 +259,9 @@ struct ServiceReader<'a> {
 
 impl ServiceReader<'_> {
     fn check(self, files: &Files<'_>) -> Checked {
-        let rules = |members: &[Member]| of_ports(members, &self.services, &self.networks, files);
+        let clients = Clients::of(&self.services, &self.networks, files);
+        let rules =
+            |members: &[Member]| of_ports(members, &self.services, &clients, &self.networks, files);
         self.deployment.check(&self.networks, &rules)
     }
 

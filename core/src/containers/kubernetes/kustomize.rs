@@ -39,6 +39,7 @@ pub(super) struct Kustomizations {
     all: Vec<Kustomization>,
     /// The numbers of those that list each file or folder.
     listing: BTreeMap<String, Vec<usize>>,
+    folders: BTreeSet<String>,
 }
 
 /// Returns whether a document is a kustomization, which needs no `kind`.
@@ -62,6 +63,7 @@ impl Kustomizations {
         for path in listed {
             self.listing.entry(path).or_default().push(number);
         }
+        self.folders.insert(folder.clone());
         let yaml = yaml.clone();
         self.all.push(Kustomization { yaml, folder });
     }
@@ -90,14 +92,24 @@ impl Kustomizations {
         (above.filter_map(|above| above.yaml.text_at(&["namespace"]))).collect()
     }
 
+    fn may_add_labels(&self, path: &str) -> bool {
+        let above = self.above(path);
+        // A file that no kustomization lists may be the patch of one.
+        if above.is_empty() {
+            return self.folders.contains(&resolve(split_path(path).0, "."));
+        }
+        let mut keys = above.iter().flat_map(|above| above.yaml.pairs());
+        keys.any(|(key, _)| matches!(key, "labels" | "commonLabels") || key.starts_with("patches"))
+    }
+
     /// Moves each object into the namespace of its kustomizations. If they differ, it may be in any.
     pub(super) fn apply_namespaces(&self, objects: &mut [Object]) {
         for in_file in objects.chunk_by_mut(|first, second| first.path == second.path) {
             let path = in_file.first().map_or("", |object| &object.path);
-            let (namespaces, is_listed) = (self.namespaces(path), !self.above(path).is_empty());
+            let (namespaces, is_kustomized) = (self.namespaces(path), self.may_add_labels(path));
             let only = namespaces.first().filter(|_| namespaces.len() == 1);
             for object in in_file {
-                object.is_kustomized = is_listed;
+                object.is_kustomized = is_kustomized;
                 if !namespaces.is_empty() {
                     object.namespace = only.map(|namespace| String::from(*namespace));
                 }

@@ -97,7 +97,9 @@ pub(super) enum Selected<'a> {
     None,
     One(Pod<'a>),
     Several,
-    /// Its endpoints are not pods of the files.
+    /// It has no selector, so that something else has to give it endpoints.
+    NoSelector,
+    /// It stands for a name outside the cluster.
     Outside,
 }
 
@@ -274,6 +276,11 @@ impl<'a> Names<'a> {
             Some(Name::Pod(pod)) if is_declared && self.service_of(pod, user).is_err() => {
                 Name::Elsewhere
             }
+            Some(Name::Service(service))
+                if is_declared && matches!(self.selected(service, user), Selected::NoSelector) =>
+            {
+                Name::Elsewhere
+            }
             Some(name) => name,
             None if self.seems_inside(host, user) => Name::Unlikely,
             None => Name::Outside,
@@ -332,8 +339,10 @@ impl<'a> Names<'a> {
         let namespace = workload.object.namespace.as_deref();
         match self.objects.find(Kind::Service, name, namespace, user) {
             Lookup::Found(service) => {
-                let has_selector = service.yaml.at(&["spec", "selector"]).is_some();
-                if has_selector && !pod.is_selected_by(service) {
+                if service.yaml.at(&["spec", "selector"]).is_none() {
+                    return Err(problem::no_selector(name));
+                }
+                if !pod.is_selected_by(service) {
                     return Err(problem::selects_nothing(name));
                 }
                 Ok(Some(service))
@@ -437,7 +446,10 @@ impl<'a> Names<'a> {
 
     pub(super) fn selected(&self, service: &'a Object, user: &Object) -> Selected<'a> {
         let Some(selector) = service.yaml.at(&["spec", "selector"]) else {
-            return Selected::Outside;
+            if service.yaml.at(&["spec", "externalName"]).is_some() {
+                return Selected::Outside;
+            }
+            return Selected::NoSelector;
         };
         let mut selected = Selected::None;
         for workload in self.candidates(selector) {
@@ -469,7 +481,7 @@ impl Network for Names<'_> {
                 Selected::One(pod) => Found::Forwarded(pod.machine()),
                 Selected::Several => Found::Several,
                 // The rules about Services report one that selects no pod.
-                Selected::None | Selected::Outside => Found::Elsewhere,
+                Selected::None | Selected::NoSelector | Selected::Outside => Found::Elsewhere,
             },
             Name::NoSuchReplica => Found::NoSuchReplica,
             Name::Unlikely => Found::Unlikely,

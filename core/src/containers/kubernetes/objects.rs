@@ -57,7 +57,7 @@ pub(super) struct Object {
     pub(super) namespace: Option<String>,
     pub(super) yaml: Yaml,
     pub(super) path: Arc<str>,
-    /// True if a kustomization lists it, which may add labels.
+    /// True if a kustomization may add labels and selectors to it, or may take it for a patch.
     pub(super) is_kustomized: bool,
     pub(super) profiles: Profiles,
 }
@@ -68,7 +68,7 @@ impl Object {
         Self {
             kind,
             name: text("name").or(text("generateName")).unwrap_or_default(),
-            namespace: text("namespace").filter(|name| !name.is_empty()),
+            namespace: text("namespace").filter(|name| is_namespace(name)),
             yaml: yaml.clone(),
             path: Arc::clone(path),
             is_kustomized: false,
@@ -80,6 +80,12 @@ impl Object {
         let both = self.namespace.as_deref().zip(namespace);
         both.is_none_or(|(own, other)| own == other)
     }
+}
+
+/// Returns false for a placeholder, which a pipeline replaces.
+fn is_namespace(name: &str) -> bool {
+    let is_of_name = |next: char| matches!(next, 'a'..='z' | '0'..='9' | '-');
+    !name.is_empty() && name.chars().all(is_of_name)
 }
 
 /// The answer to the search for an object.

@@ -33,7 +33,12 @@ pub(super) fn find<'a>(workloads: &[&'a Workload<'a>], names: &Names<'a>) -> Vec
     let (mut found, mut seen) = (Vec::new(), BTreeSet::new());
     for workload in workloads {
         found.extend(version(workload));
-        found.extend(selector(workload));
+        found.extend(selector(workload).map(|refused| {
+            if workload.object.is_kustomized {
+                return ConfigFinding::new(refused.place(), problem::kustomization("labels"));
+            }
+            refused
+        }));
         found.extend(policy(workload));
         found.extend(workload.containers().filter_map(port_name));
         for service in names.services_near(workload) {
@@ -58,7 +63,7 @@ fn version(workload: &Workload<'_>) -> Option<ConfigFinding> {
 
 fn selector(workload: &Workload<'_>) -> Option<ConfigFinding> {
     let spec = workload.object.yaml.at(&["spec"]);
-    let spec = spec.filter(|_| !workload.is_pod && !workload.object.is_kustomized)?;
+    let spec = spec.filter(|_| !workload.is_pod)?;
     let selector = spec.at(&["selector"]).unwrap_or(spec);
     if selector.at(&["matchExpressions"]).is_some() {
         return None;

@@ -125,6 +125,7 @@ impl<'a> Services<'a> {
             Name::Pod(named) => self.names.service_of(named, user).err(),
             Name::Service(service) => match self.names.selected(service, user) {
                 Selected::None => Some(problem::misses_advertiser(&service.name)),
+                Selected::NoSelector => Some(problem::no_selector(&service.name)),
                 Selected::Several if users == Users::Followers => {
                     Some(problem::broker_among_pods(&host))
                 }
@@ -165,6 +166,9 @@ impl<'a> Services<'a> {
             } else {
                 return None;
             };
+            if problem.code().is_note() {
+                return Some(problem);
+            }
             // The address may be that of a tunnel, or of a proxy.
             return Some(deployment::clients_may_fail(&problem));
         }

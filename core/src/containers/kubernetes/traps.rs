@@ -112,6 +112,7 @@ impl<'a> Traps<'a> {
                     None => (service, pod),
                 },
                 Selected::None => return always(problem::selects_no_given_pod(&service.name)),
+                Selected::NoSelector => return always(problem::no_selector(&service.name)),
                 Selected::Several | Selected::Outside => return None,
             },
             _ => return None,

@@ -127,6 +127,12 @@ rows! {
     published_to_loopback(name: &str, host: &str) => ListenerMismatch,
         "the listener {name} has the host {host}, to which no published port leads. Leave the host \
          out of listeners.";
+    client_port_closed(client: &str, port: i32) => NotChecked,
+        "not checked: whether {client} reaches the broker, since no listener for clients has its port \
+         {port}. Give it the port of one.";
+    client_sent_to_itself(client: &str, name: &str, host: &str) => NotChecked,
+        "not checked: whether {client} reaches the broker, since its listener {name} advertises {host}, \
+         which is the client's own container. Give it a listener that advertises the service.";
     published_to_nothing(port: i32) => NotChecked,
         "not checked: whether clients reach the broker, since no listener has port {port}, or \
          another published one. Publish the port of a listener.";

@@ -114,6 +114,9 @@ rows! {
     selects_no_given_pod(name: &str) => NotChecked,
         "not checked: the Service {name}, whose selector fits no pod in these files. Give it the \
          labels of the node.";
+    no_selector(name: &str) => NotChecked,
+        "not checked: where the Service {name} leads, since it has no selector. Give it the labels of \
+         the node.";
     selects_nothing(name: &str) => ServiceMismatch,
         "the selector of the Service {name} does not fit the labels of the node that is named \
          under it. Give both the same labels.";

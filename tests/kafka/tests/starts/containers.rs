@@ -65,14 +65,14 @@ const CASES: [Case; 18] = [
     fails(
         true,
         ["2@$2", "2@k2.other:9093"],
-        "service-unclear",
+        "not-checked",
         "UnknownHostException",
     ),
     fails(true, ["1@$1,2@$2", "1@$2,2@$1"], "host-unknown", NO_LEADER),
     fails(
         true,
         ["$HOST:$PORT", "k1.other:$PORT"],
-        "service-unclear",
+        "not-checked",
         "Unresolved address",
     ),
     fails(
@@ -158,7 +158,12 @@ impl Case {
     }
 
     fn manifest(&self) -> String {
-        let mut manifest = String::new();
+        let mut manifest = json!({
+            "apiVersion": "v1", "kind": "Service", "metadata": {"name": "k"},
+            "spec": {"clusterIP": "None", "selector": {"app": "k"}},
+        })
+        .to_string();
+        manifest.push('\n');
         for id in [1, 2] {
             let values = [
                 ("$ID", id.to_string()),
@@ -180,16 +185,17 @@ impl Case {
                 "data": {"file": self.words(KEYS, &values).join("\n")},
             });
             let pod = json!({
-                "apiVersion": "v1", "kind": "Pod", "metadata": {"name": name},
+                "apiVersion": "v1", "kind": "Pod", "metadata": {"name": name, "labels": {"app": "k"}},
                 "spec": {
                     "hostname": name, "subdomain": "k",
+                    "securityContext": {"runAsUser": 1000, "fsGroup": 1000},
                     "initContainers": [{
                         "image": "krabka-format", "args": self.words(FORMAT, &values),
                         "volumeMounts": mounts,
                     }],
                     "containers": [{
                         "image": "apache/kafka:4.3.1", "volumeMounts": mounts,
-                        "command": ["kafka-server-start.sh", "/keys/file"],
+                        "command": ["/opt/kafka/bin/kafka-server-start.sh", "/keys/file"],
                     }],
                     "volumes": [
                         {"name": "data", "persistentVolumeClaim": {"claimName": name}},
