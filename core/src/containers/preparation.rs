@@ -14,12 +14,31 @@ use super::programs::is_below;
 use super::shell::Call;
 use super::text::{Text, Variables};
 use crate::config::node::NodeConfig;
+use crate::definitions::near::is_within;
 use crate::problems::Problem;
 use crate::problems::configuration::{Words, deployment as problem};
 use crate::rules::configuration::{ConfigFinding, Place};
 
 /// The flags of this program whose values no rule needs.
 const NOT_NEEDED: [&str; 3] = ["--found-until", "--replaced-nodes", "--add-scram-file"];
+
+/// The flags of `kafka-storage format` that a node depends on.
+const OF_FORMAT: [&str; 14] = [
+    "--add-scram",
+    "--add-scram-file",
+    "--cluster-id",
+    "--config",
+    "--feature",
+    "--found-until",
+    "--from-environment",
+    "--ignore-formatted",
+    "--initial-controllers",
+    "--kafka-version",
+    "--no-initial-controllers",
+    "--release-version",
+    "--replaced-nodes",
+    "--standalone",
+];
 
 /// The flag of a format about the first voters.
 enum Quorum {
@@ -62,6 +81,20 @@ impl Flags {
             _ => Vec::from([word.clone()]),
         };
         Self(arguments.iter().flat_map(parts).collect())
+    }
+
+    /// Returns the flag of a format that a word is near to. The tool takes the beginning of a flag, and
+    /// that of a vendor may have others.
+    fn misspelt(&self) -> Option<Words> {
+        self.0.iter().filter_map(Text::known).find_map(|word| {
+            let mut known = OF_FORMAT.into_iter();
+            if !word.starts_with("--") || known.clone().any(|flag| flag.starts_with(word)) {
+                return None;
+            }
+            known
+                .find(|flag| is_within(word.as_bytes(), flag.as_bytes(), 2))
+                .map(Words)
+        })
     }
 
     fn position(&self, names: &[&str]) -> Option<usize> {
@@ -109,6 +142,12 @@ impl Preparation {
                 .split_first()
                 .ok_or_else(|| gap("no command"))?;
             let mut flags = Flags::of(arguments);
+            if let Some(meant) = flags.misspelt().filter(|_| *command.text == "format") {
+                return Err(ConfigFinding::new(
+                    &call.place,
+                    problem::format_flag_misspelt(meant),
+                ));
+            }
             let reads_variables = flags.switch(&["--from-environment"]);
             if reads_variables && !of_kafka(&call.variables).eq(of_kafka(variables)) {
                 return Err(gap("other variables than the node"));

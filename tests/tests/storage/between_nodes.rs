@@ -323,3 +323,11 @@ fn knows_the_names_that_a_compose_file_gives() {
         ],
     );
 }
+
+#[test]
+fn finds_a_misspelt_flag_of_a_format_in_a_script() {
+    let home = Home::bare();
+    home.write("k.yaml", include_str!("../../../deploy/compose.yaml"));
+    let edit = "s/--initial-controllers/--initial-controlers/";
+    assert_answer(&home, edit, "k.yaml", Fault("Write --initial-controllers."));
+}

@@ -55,6 +55,8 @@ rows! {
     command_ends() => CommandFails,
         "its command ends here, before it starts the node. Correct the exit, exec or && in this \
          line, or the command that fails under set -e.";
+    format_flag_misspelt(meant: Words) => FormatMismatch,
+        "kafka-storage format ends on a flag that it does not know. Write {meant}.";
     formats_only_once() => AlreadyFormatted,
         "at the second start, this format refuses the formatted volume, and the command ends before \
          the node. Add --ignore-formatted.";
