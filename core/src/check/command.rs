@@ -40,7 +40,12 @@ pub struct Answer {
 pub fn run(request: &Request, kafka: &Kafka, inputs: &dyn Inputs) -> Result<Answer, Fault> {
     let (mut files, dialect) = (Collection::of(request, inputs)?, kafka.dialect);
     let outside = &request.outside;
-    let projects = compose::check(&files.compose, ComposeOptions { dialect, outside }, inputs);
+    let options = ComposeOptions {
+        dialect,
+        outside,
+        formatter: Some(inputs),
+    };
+    let projects = compose::check(&files.compose, options, inputs);
     // A mounted file has been checked with the variables of its container.
     let is_mounted = |input: &Input| projects.read.contains(&clean(&input.path));
     (files.properties).retain(|file| file.input.is_named || !is_mounted(&file.input));

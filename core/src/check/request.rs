@@ -8,7 +8,7 @@ use super::outside::OutsideNames;
 use super::result::Checked;
 use super::selector::Selector;
 use crate::config::providers::Sources;
-use crate::containers::kubernetes::Formatter;
+use crate::containers::format::Formatter;
 use crate::filesystem::{Fault, Filesystem};
 
 /// The maximum size of a file, and of standard input.

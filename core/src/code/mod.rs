@@ -418,6 +418,7 @@ codes! {
     ServiceVariable "service-variable" USAGE;
     FormatMismatch "format-mismatch" Directory;
     FormatDiffers "format-differs" Note;
+    FoundingUnguarded "founding-unguarded" Note;
     // One container
     UserRefused "user-refused" USAGE;
     NotWritable "not-writable" USAGE;

@@ -59,7 +59,8 @@ pub use surroundings::{JAVA_OPTIONS, Surroundings};
 pub use crate::check::cluster::Cluster;
 pub use crate::check::unread::Unread;
 pub use crate::containers::compose::{check_compose_file, is_compose_file};
-pub use crate::containers::kubernetes::{Formatter, Manifests, is_manifest};
+pub use crate::containers::format::Formatter;
+pub use crate::containers::kubernetes::{Manifests, is_manifest};
 pub use crate::mask::{Masked, masked_arguments, masked_lines, without_value};
 pub use crate::rules::configuration::{ConfigFinding, FileLine, Place};
 

@@ -11,15 +11,18 @@
 mod advertised;
 mod command;
 pub(crate) mod compose;
+mod credentials;
 mod draft;
 mod fields;
 mod file;
 pub(crate) mod files;
+pub(crate) mod format;
 mod groups;
 mod hosts;
 pub(crate) mod images;
 pub(crate) mod instance;
 pub(crate) mod judge;
+mod krabka;
 pub(crate) mod kubernetes;
 mod leniency;
 pub(crate) mod limits;

@@ -6,6 +6,7 @@ use alloc::vec::Vec;
 use zeroize::Zeroizing;
 
 use super::command::{Launch, Start};
+use super::credentials;
 use super::files::resolve;
 use super::images::Variable;
 use super::member::FirstVoters;
@@ -16,11 +17,8 @@ use super::text::{Text, Variables};
 use crate::config::node::NodeConfig;
 use crate::definitions::near::is_within;
 use crate::problems::Problem;
-use crate::problems::configuration::{Words, deployment as problem};
+use crate::problems::configuration::{Words, deployment as problem, formatter};
 use crate::rules::configuration::{ConfigFinding, Place};
-
-/// The flags of this program whose values no rule needs.
-const NOT_NEEDED: [&str; 3] = ["--found-until", "--replaced-nodes", "--add-scram-file"];
 
 /// The flags of `kafka-storage format` that a node depends on.
 const OF_FORMAT: [&str; 14] = [
@@ -53,6 +51,10 @@ pub(super) struct Format {
     /// The id, unless it comes from the variables.
     pub(super) cluster_id: Option<Variable>,
     quorum: Option<Quorum>,
+    /// The value of `--add-scram-file`.
+    credentials: Option<Text>,
+    /// True if this program names first voters without `--found-until`.
+    is_unguarded: bool,
 }
 
 /// What the runs of `kafka-storage` in a command do.
@@ -215,6 +217,9 @@ impl Preparation {
         }
         if let Some(format) = &self.format {
             problems.extend(format.against_quorum(config));
+            let file = format.credentials.as_ref();
+            problems.extend(file.and_then(|path| credentials::judge(path, mounts)));
+            problems.extend(format.is_unguarded.then(formatter::founding_unguarded));
             if launch.starts_only_once && paths.iter().any(|path| mounts.lasts(path)) {
                 problems.push(problem::formats_only_once());
             } else if launch.starts_only_once {
@@ -275,13 +280,20 @@ impl Format {
                 .switch(&["--no-initial-controllers", "-N"])
                 .then_some(Quorum::Joins)
         };
-        for name in NOT_NEEDED.into_iter().filter(|_| reads_variables) {
-            flags.value(&[name]);
+        // Only this program has these flags, and `--from-environment` shows that it runs.
+        let (mut credentials, mut is_unguarded) = (None, false);
+        if reads_variables {
+            credentials = flags.value(&["--add-scram-file"]);
+            let founds = matches!(quorum, Some(Quorum::Standalone | Quorum::Listed(_)));
+            is_unguarded = flags.value(&["--found-until"]).is_none() && founds;
+            flags.value(&["--replaced-nodes"]);
         }
         Ok(Self {
             place: place.clone(),
             cluster_id,
             quorum,
+            credentials,
+            is_unguarded,
         })
     }
 

@@ -380,7 +380,7 @@ pub struct Request {
     pub(super) names_listener: bool,
     /// `--controller-listener-name`, if the quorum mode does not record it.
     pub(super) unrecorded_listener_name: Option<ListenerName>,
-    pub(super) ignore_formatted: bool,
+    pub(crate) ignore_formatted: bool,
     pub(super) layout: Layout,
     pub(super) like_kafka_storage: bool,
     /// True if the node joins only because the time for founding has passed.

@@ -19,6 +19,7 @@ mod habits;
 mod images;
 mod keys;
 mod manifests;
+mod own_container;
 mod passwords;
 mod real_compose;
 mod release;

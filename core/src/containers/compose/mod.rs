@@ -11,6 +11,7 @@ mod env_file;
 mod fields;
 mod health;
 mod host_ports;
+mod init;
 mod interpolation;
 mod mounts;
 mod outline;

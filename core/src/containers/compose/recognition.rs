@@ -145,9 +145,9 @@ fn image_name(service: &Service) -> String {
 }
 
 /// The entrypoint and the command of a service.
-struct Command {
-    arguments: Vec<Argument>,
-    place: Place,
+pub(super) struct Command {
+    pub(super) arguments: Vec<Argument>,
+    pub(super) place: Place,
 }
 
 impl Command {
@@ -157,7 +157,11 @@ impl Command {
     }
 }
 
-fn command(service: &Service, built: &Built, files: &Files<'_>) -> Result<Command, ConfigFinding> {
+pub(super) fn command(
+    service: &Service,
+    built: &Built,
+    files: &Files<'_>,
+) -> Result<Command, ConfigFinding> {
     let (mut arguments, mut place) = (Vec::new(), service.place.clone());
     // An entrypoint of the service discards the command of the image.
     let of_image = (built.command.as_ref()).filter(|_| service.last("entrypoint").is_none());

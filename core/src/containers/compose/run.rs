@@ -6,6 +6,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::clients::Clients;
+use super::init::Formats;
 use super::pipelines::{self, Job};
 use super::placement::Networks;
 use super::project::Project;
@@ -19,6 +20,7 @@ use crate::config::dialect::Dialect;
 use crate::config::providers::Sources;
 use crate::containers::file::File;
 use crate::containers::files::{Files, split_path};
+use crate::containers::format::{self, Format, Formatter};
 use crate::containers::judge::{Candidate, Deployment, finish, shown_name};
 use crate::containers::member::Member;
 use crate::containers::network::{HOST_MACHINE, Placement};
@@ -47,7 +49,11 @@ pub fn check_compose_file(
         path,
         bytes,
         &[],
-        ComposeOptions { dialect, outside },
+        ComposeOptions {
+            dialect,
+            outside,
+            formatter: None,
+        },
         sources,
     )
 }
@@ -58,6 +64,8 @@ pub(crate) struct ComposeOptions<'a> {
     /// The rules for an image whose tag names no release.
     pub(crate) dialect: Dialect,
     pub(crate) outside: &'a OutsideNames,
+    /// Without it, a service that runs this program is a gap.
+    pub(crate) formatter: Option<&'a dyn Formatter>,
 }
 
 /// A file that changes those before it, as a further `-f` does.
@@ -171,11 +179,16 @@ fn read<'a>(
     for found in refusals {
         reader.deployment.cluster.add_found(found);
     }
+    let mut formats = Formats::read(&services, options.formatter, files, &mut reader.deployment);
     for service in &services {
-        reader.add(service, files);
+        if formats.add_krabka(service, files, &mut reader.deployment) {
+            reader.nodes.insert(service.name.clone());
+        }
+        reader.add(service, &mut formats, files);
         // A limit holds for the whole file, whichever service reaches it.
         files.expansion.add(0, &service.place)?;
     }
+    formats.finish(files, &mut reader.deployment);
     let is_node = |service: &Service| reader.nodes.contains(&service.name);
     for found in host_ports::collisions(&services, &is_node, files) {
         reader.deployment.cluster.add_found(&found);
@@ -265,7 +278,7 @@ impl ServiceReader<'_> {
         self.deployment.check(&self.networks, &rules)
     }
 
-    fn add(&mut self, service: &Service, files: &mut Files<'_>) {
+    fn add(&mut self, service: &Service, formats: &mut Formats<'_>, files: &mut Files<'_>) {
         let number = self.networks.add(service, files);
         let Some(attached) = self.networks.service(number) else {
             return;
@@ -286,16 +299,24 @@ impl ServiceReader<'_> {
             let instance = recognition::instance(service, &project, files);
             let other_ports = (instance.as_ref().ok())
                 .and_then(|instance| probes::other_ports(instance.as_ref()?));
+            let user = (instance.as_ref().ok())
+                .and_then(|instance| format::user_of_node(instance.as_ref()?));
             let reviewed = instance.and_then(|instance| match instance {
                 Some(instance) => instance.review(&machine, self.dialect, files),
                 None => Ok(None),
             });
-            let Some(reviewed) = reviewed.transpose() else {
+            let Some(mut reviewed) = reviewed.transpose() else {
                 return;
             };
             if attached.replicas.is_none() {
                 let gap = ConfigFinding::new(&service.place, deployment::replicas_not_known());
                 (self.deployment).add_unread(&gap.in_service(Some(&shown_name(&service.name))));
+            }
+            let format = formats.before(service, files);
+            if let (Some(format), Ok(reviewed)) = (format, &mut reviewed) {
+                for found in format.against_kafka(reviewed, user) {
+                    self.deployment.cluster.add_found(&found);
+                }
             }
             self.nodes.insert(service.name.clone());
             self.deployment.add(Candidate {
@@ -309,7 +330,7 @@ impl ServiceReader<'_> {
                     is_counted: attached.replicas == Some(1),
                 },
                 reviewed,
-                first_voters: None,
+                first_voters: format.map(Format::first_voters),
                 other_ports,
             });
         }

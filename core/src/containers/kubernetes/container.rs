@@ -11,9 +11,9 @@ use super::{fields, mounts, resources, security};
 use crate::config::surroundings::Runner;
 use crate::containers::command::Argument;
 use crate::containers::draft::Draft;
+use crate::containers::format::{self, Build};
 use crate::containers::instance::{Instance, are_of_a_node};
 use crate::containers::mounts::Mounts;
-use crate::containers::programs::file_name;
 use crate::containers::reference::Reference;
 use crate::containers::runtime::{Probe, Runtime, Stated};
 use crate::containers::text::{Assigned, Text, Variables};
@@ -33,9 +33,7 @@ pub(super) struct Container<'a> {
 
 /// Returns the name of the image of a container, without its registry, owner and tag.
 pub(super) fn image_name(container: &Yaml) -> &str {
-    let image = container.text_at(&["image"]).unwrap_or_default();
-    let image = image.split('@').next().unwrap_or_default();
-    file_name(image).split(':').next().unwrap_or_default()
+    format::image_name(container.text_at(&["image"]).unwrap_or_default())
 }
 
 fn reference(container: &Yaml) -> Option<Reference> {
@@ -142,15 +140,12 @@ impl<'a> Container<'a> {
 
 /// Returns whether a container runs `krabka-format`.
 pub(super) fn is_this_program(container: &Yaml) -> bool {
-    const PROGRAM: &str = "krabka-format";
-    match container
+    let program = container
         .items_at(&["command"])
         .first()
-        .and_then(Yaml::text)
-    {
-        Some(program) => file_name(program) == PROGRAM,
-        None => image_name(container).starts_with(PROGRAM),
-    }
+        .and_then(Yaml::text);
+    Build::of(image_name(container)).is_some()
+        || program.is_some_and(|path| path.rsplit('/').next() == Some("krabka-format"))
 }
 
 fn probes(container: &Yaml) -> Vec<Probe> {

@@ -8,7 +8,7 @@
 mod chart;
 mod container;
 mod fields;
-mod format;
+mod init;
 mod init_containers;
 mod kustomize;
 mod mounts;
@@ -25,7 +25,6 @@ mod traps;
 mod variables;
 mod workload;
 
-pub use format::Formatter;
 pub(crate) use kustomize::is_kustomization;
 pub(crate) use run::parse_manifests;
 pub use run::{Manifests, is_manifest};

@@ -239,6 +239,10 @@ impl<'a> Names<'a> {
         all.find(|(service, _)| is_near(service, workload)).copied()
     }
 
+    pub(super) fn is_declared(&self, host: &str) -> bool {
+        self.outside.has(host)
+    }
+
     pub(super) fn has_service(&self, name: &str, user: &Object) -> bool {
         let found = (self.objects).find(Kind::Service, name, user.namespace.as_deref(), user);
         !matches!(found, Lookup::Missing) || self.outside.has(name)

@@ -21,6 +21,7 @@ pub(super) enum Kind {
     Service,
     ConfigMap,
     Secret,
+    RuntimeClass,
     Claim,
 }
 
@@ -34,6 +35,7 @@ impl Kind {
             "ConfigMap" => Some(Self::ConfigMap),
             "Secret" => Some(Self::Secret),
             "PersistentVolumeClaim" => Some(Self::Claim),
+            "RuntimeClass" => Some(Self::RuntimeClass),
             _ => None,
         }
     }
@@ -44,6 +46,7 @@ impl Kind {
             Self::Service => "Service",
             Self::ConfigMap => "ConfigMap",
             Self::Secret => "Secret",
+            Self::RuntimeClass => "RuntimeClass",
             Self::Claim => "PersistentVolumeClaim",
         }
     }

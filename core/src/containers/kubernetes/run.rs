@@ -5,26 +5,28 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use super::container::{Container, image_name, is_this_program};
-use super::format::{self, Format, Formatter};
+use super::init::{self, PodFormat};
 use super::kustomize::{Kustomizations, is_kustomization};
 use super::names::Names;
 use super::objects::{Kind, Object, Objects};
 use super::variables::InPod;
 use super::workload::{Pod, Workload, has_containers, is_patch, names_kafka};
-use super::{refusals, secrets, traps};
+use super::{fields, refusals, secrets, traps};
 use crate::Code;
 use crate::check::outside::OutsideNames;
 use crate::check::result::Checked;
 use crate::config::dialect::Dialect;
 use crate::containers::files::Files;
+use crate::containers::format::{self, Format, Formatter, OWN_USER};
 use crate::containers::instance::{NotRunning, are_of_a_node};
 use crate::containers::judge::{Candidate, Deployment, shown_name};
+use crate::containers::krabka;
 use crate::containers::limits::MOST_REPLICAS;
 use crate::containers::network::Placement;
 use crate::containers::probes;
 use crate::containers::yaml::{self, RepeatedKeys, Yaml};
 use crate::problems::Problem;
-use crate::problems::configuration::{deployment, kubernetes as problem};
+use crate::problems::configuration::{deployment, formatter, kubernetes as problem};
 use crate::rules::configuration::{ConfigFinding, Place};
 
 /// The resources from which an operator makes nodes.
@@ -216,7 +218,7 @@ impl Manifests {
         let read = read.and_then(|()| others.try_for_each(|object| reader.add_other(object)));
         let names = Names::new(&objects, &workloads, outside);
         let refused = refusals::find(&reader.with_nodes, &names);
-        for found in format::compare(reader.formats, &names)
+        for found in init::compare(reader.formats, &names)
             .into_iter()
             .chain(refused)
         {
@@ -240,7 +242,7 @@ struct PodReader<'m, 'a> {
     objects: &'a Objects,
     dialect: Dialect,
     formatter: &'a dyn Formatter,
-    formats: Vec<Format<'a>>,
+    formats: Vec<PodFormat<'a>>,
     with_nodes: Vec<&'a Workload<'a>>,
 }
 
@@ -318,42 +320,84 @@ impl<'a> PodReader<'_, 'a> {
         }
     }
 
+    /// Judges the init containers that run this program, and returns the format of the pod.
+    fn add_format(
+        &mut self,
+        pod: Pod<'a>,
+        name: &Arc<str>,
+    ) -> Result<Option<Format>, ConfigFinding> {
+        let mut first = None;
+        let containers = pod.workload.spec.items_at(&["initContainers"]).iter();
+        for yaml in containers.filter(|yaml| is_this_program(yaml)) {
+            let container = self.container(yaml, pod)?;
+            // Another image has a user of its own.
+            let of_image = format::Build::of(image_name(yaml)).map(|_| OWN_USER);
+            let process = init::process(&container, pod, of_image);
+            let mut found = init::judge(yaml, &process, self.in_pod(pod));
+            let has_fault = found.iter().any(|found| !found.code().is_note());
+            found.extend(container.environment.findings);
+            match Format::of(process, name, self.formatter) {
+                Ok(None) => {}
+                Ok(Some(second)) if first.is_some() => {
+                    found.extend(second.findings([formatter::other_command()]));
+                }
+                Ok(Some(format)) => {
+                    found.extend(format.judge());
+                    found.extend(init::volume_of_root(&format, pod));
+                    first = Some(format);
+                }
+                Err(_) if has_fault => {}
+                Err(refused) => self.manifests.add_unread(&refused),
+            }
+            self.add_found(&found, name);
+        }
+        Ok(first)
+    }
+
     /// Returns whether the pod has a node, or a format.
     fn add_pod(&mut self, number: usize, pod: Pod<'a>) -> Result<bool, ConfigFinding> {
         let (spec, name) = (pod.workload.spec, shown_name(&pod.shown_name()));
-        let mut format = None;
-        for yaml in spec.items_at(&["initContainers"]) {
-            if format.is_none() && is_this_program(yaml) {
-                let container = self.container(yaml, pod)?;
-                self.add_found(&container.environment.findings, &name);
-                match Format::of(container, pod, &name, self.formatter) {
-                    Ok(found) => format = found,
-                    Err(found) => self.manifests.add_unread(&found),
-                }
-            }
-        }
-        let mut has_node = false;
-        for yaml in spec.items_at(&["containers"]) {
+        let format = self.add_format(pod, &name)?;
+        let (mut has_node, mut is_for_krabka) = (false, false);
+        for yaml in pod.workload.containers() {
             let container = self.container(yaml, pod)?;
             if let Some(format) = format.as_ref().filter(|_| is_krabka(yaml)) {
-                self.add_found(&format.against_krabka(&container), &name);
-                let cluster = &mut self.manifests.deployment.cluster;
-                cluster.count_node();
-                cluster.leave_out("the other flags of krabka");
-                has_node = true;
+                let broker = init::process(&container, pod, None);
+                let environment = container.environment;
+                let of_flags = krabka::judge(format, &broker, &environment.variables);
+                let of_workload = fields::of_workload(pod.workload);
+                for found in [
+                    of_flags,
+                    of_workload,
+                    environment.findings,
+                    environment.gaps,
+                ] {
+                    self.add_found(&found, &name);
+                }
+                self.manifests.deployment.cluster.count_node();
+                (has_node, is_for_krabka) = (true, true);
             } else if container.may_run_kafka() {
                 has_node |= self.add_kafka(container, number, pod, format.as_ref())?;
             }
         }
-        if let Some(format) = format {
-            if !has_node {
-                let note = ConfigFinding::new(&spec.place, problem::node_after_format_unknown());
-                self.add_found(&[note], &name);
-            }
-            self.formats.push(format);
-            return Ok(true);
+        let mut beside = pod.workload.containers().filter(|_| has_node);
+        if let Some(yaml) = beside.find(|yaml| is_this_program(yaml)) {
+            let gap = ConfigFinding::new(&yaml.place, formatter::beside_the_node());
+            self.add_found(&[gap], &name);
         }
-        Ok(has_node)
+        let Some(format) = format else {
+            return Ok(has_node);
+        };
+        if !has_node {
+            let gap = ConfigFinding::new(&spec.place, formatter::node_after_format_unknown());
+            self.add_found(&[gap], &name);
+        }
+        self.formats.push(PodFormat {
+            pod,
+            format,
+            is_for_krabka,
+        });
+        Ok(true)
     }
 
     fn add_found(&mut self, findings: &[ConfigFinding], name: &Arc<str>) {
@@ -369,12 +413,13 @@ impl<'a> PodReader<'_, 'a> {
         mut container: Container<'a>,
         number: usize,
         pod: Pod<'a>,
-        format: Option<&Format<'a>>,
+        format: Option<&Format>,
     ) -> Result<bool, ConfigFinding> {
         let (workload, machine) = (pod.workload, pod.machine());
         let (name, place) = (shown_name(&pod.shown_name()), &container.yaml.place);
         let refused = core::mem::take(&mut container.environment.findings);
         let instance = container.into_instance(self.in_pod(pod))?;
+        let user = format::user_of_node(&instance);
         let other_ports = probes::other_ports(&instance);
         let reviewed = instance.review(&machine, self.dialect, &mut self.manifests.files);
         self.manifests.files.expansion.add(0, place)?;
@@ -383,7 +428,7 @@ impl<'a> PodReader<'_, 'a> {
         };
         self.add_found(&refused, &name);
         if let (Some(format), Ok(reviewed)) = (format, &mut reviewed) {
-            self.add_found(&format.against_kafka(reviewed), &name);
+            self.add_found(&format.against_kafka(reviewed, user), &name);
         }
         self.manifests.deployment.add(Candidate {
             name,
@@ -404,5 +449,5 @@ impl<'a> PodReader<'_, 'a> {
 }
 
 fn is_krabka(container: &Yaml) -> bool {
-    matches!(image_name(container), "krabka" | "krabka-broker")
+    krabka::is_krabka(image_name(container))
 }

@@ -142,6 +142,10 @@ impl<'a> Workload<'a> {
         self.template.text_at(&["metadata", "labels", name])
     }
 
+    pub(super) fn annotation(&self, name: &str) -> Option<&'a str> {
+        self.template.text_at(&["metadata", "annotations", name])
+    }
+
     pub(super) fn containers(&self) -> impl Iterator<Item = &'a Yaml> + use<'a> {
         self.spec.items_at(&["containers"]).iter()
     }

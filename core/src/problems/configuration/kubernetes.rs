@@ -1,4 +1,4 @@
-//! Kubernetes manifests, and the init container of this program in them.
+//! Kubernetes manifests.
 
 use super::Words;
 use crate::problems::Problem;
@@ -88,9 +88,6 @@ rows! {
          that has it.";
     reference_not_replaced(name: &str, variable: &str) => NotChecked,
         "not checked: {variable} keeps $({name}) as it is, since no earlier variable has that name.";
-    format_needs(variable: &str) => NotChecked, "not checked: the format, which needs {variable}.";
-    node_after_format_unknown() => NotChecked,
-        "not checked: the node that starts after the format, since its image is not known.";
 
     // Services and names
     name_not_given(key: &str, host: &str) => NotChecked,
@@ -164,38 +161,4 @@ rows! {
     service_variable(name: &str) => ServiceVariable,
         "Kubernetes gives the pod {name} for this Service, and the image's start script ends on \
          it. Set enableServiceLinks: false in the pod.";
-
-    // The format and its node
-    layout_of_krabka() => FormatDiffers,
-        "the init container formats for krabka, but the node is Apache Kafka. Add --kafka-version.";
-    seed_for_krabka() => FormatMismatch,
-        "the init container formats for krabka, so Apache Kafka starts without its release, features \
-         and users. Add --kafka-version.";
-    layout_of_kafka() => FormatMismatch,
-        "the init container formats for Apache Kafka, but the node is krabka. Remove --kafka-layout \
-         and --kafka-version.";
-    release_too_late(version: &str, release: &str) => FormatMismatch,
-        "the init container writes metadata.version {version}, on which the image's Kafka {release} \
-         stops. Give --release-version {release}.";
-    other_node_id(formatted: i32, id: i32) => FormatMismatch,
-        "the init container formats for node {formatted}, but the node has the id {id}. Derive both \
-         from one variable.";
-    other_cluster_id(formatted: &str, id: &str) => FormatMismatch,
-        "the init container formats for the cluster {formatted}, but the node starts with {id}. Give \
-         both the same id.";
-    directory_not_formatted(path: &str) => FormatMismatch,
-        "the init container does not format the node's log directory {path}. Give it that directory, \
-         on a volume that both containers mount.";
-    other_metadata_directory(path: &str) => FormatMismatch,
-        "the node has its metadata log in {path}, but the init container writes it elsewhere. Give \
-         that directory as --metadata-log-dir.";
-    no_first_voters() => FormatMismatch,
-        "the controller has no controller.quorum.voters, and the init container names no first \
-         voters, so no leader is elected. Give --initial-controllers.";
-    voter_is_broker(id: i32) => FormatMismatch,
-        "the init container makes node {id} a voter, but it is no controller. Give it \
-         --no-initial-controllers.";
-    other_listener_name(formatted: &str, name: &str) => FormatMismatch,
-        "the init container records the listener {formatted} for the voters, but the node has {name}. \
-         Give --controller-listener-name {name}.";
 }

@@ -10,7 +10,8 @@
 //! | `security` | SASL, TLS, the authorizer, and classes |
 //! | `cluster` | several nodes side by side |
 //! | `compose` | a compose file, and what it leaves unknown |
-//! | `kubernetes` | manifests, and the init container of this program in them |
+//! | `kubernetes` | manifests |
+//! | `formatter` | this program in a container, and the node after it |
 //! | `deployment` | the containers of both: their hosts, volumes and commands |
 //! | `container` | one container: its fields, variables, user, mounts, JVM and ports |
 //! | `images` | the start scripts of images |
@@ -52,6 +53,7 @@ pub(crate) mod command;
 pub(crate) mod compose;
 pub(crate) mod container;
 pub(crate) mod deployment;
+pub(crate) mod formatter;
 pub(crate) mod images;
 pub(crate) mod inputs;
 pub(crate) mod kubernetes;
@@ -68,6 +70,7 @@ pub(super) const TABLES: &[&[Row]] = &[
     compose::ROWS,
     container::ROWS,
     deployment::ROWS,
+    formatter::ROWS,
     images::ROWS,
     inputs::ROWS,
     kubernetes::ROWS,

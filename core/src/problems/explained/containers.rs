@@ -136,12 +136,19 @@ pub(super) const CONTAINERS: Section = Section {
         Row {
             codes: &[Code::FormatMismatch],
             meaning: "The init container formats for another broker, release, node, directory or \
-                      quorum than the node after it has.",
+                      quorum than the node after it has. Or its image, user, files or flags keep it \
+                      from formatting for that node.",
             help: "Correct the arguments of the init container.",
         },
         Row {
+            codes: &[Code::FoundingUnguarded],
+            meaning: "A note: the init container names first voters at each start, so a majority of \
+                      empty volumes founds a new cluster.",
+            help: "Add [`--found-until` and `--replaced-nodes`](KUBERNETES.md#lost-volumes).",
+        },
+        Row {
             codes: &[Code::FormatDiffers],
-            meaning: "A note: the same, but the node starts, and loses nothing that is seeded.",
+            meaning: "A note: the format differs from its node, which starts and loses nothing that is seeded.",
             help: "Correct them nevertheless.",
         },
     ],

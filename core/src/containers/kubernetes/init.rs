@@ -1,0 +1,141 @@
+//! This program as an init container: whether its image runs, and whether it runs before the node.
+
+use alloc::collections::BTreeMap;
+use alloc::string::ToString as _;
+use alloc::vec::Vec;
+
+use super::container::{Container, image_name};
+use super::names::{Name, Names};
+use super::objects::{Kind, Lookup, switch};
+use super::security;
+use super::variables::InPod;
+use super::workload::Pod;
+use crate::containers::format::{self, Build, Format, Process};
+use crate::containers::yaml::Yaml;
+use crate::problems::Problem;
+use crate::problems::configuration::{deployment, formatter as problem};
+use crate::rules::configuration::ConfigFinding;
+
+/// The annotation with which crun runs an entry point in `WasmEdge`.
+const VARIANT: &str = "module.wasm.image/variant";
+
+/// Returns a container as the rules about a format see it. `of_image` is the user of its image.
+pub(super) fn process(container: &Container<'_>, pod: Pod<'_>, of_image: Option<u32>) -> Process {
+    let security = security::of(container.yaml, pod.workload.spec);
+    let words = container.arguments.iter();
+    Process {
+        words: words.map(|argument| argument.value.clone()).collect(),
+        names_program: !container.yaml.items_at(&["command"]).is_empty(),
+        place: container.command_place.clone(),
+        mounts: container.mounts.clone(),
+        user: format::user(&security, of_image),
+    }
+}
+
+/// Returns what keeps an init container from ending before the node, with its own exit code.
+pub(super) fn judge(container: &Yaml, process: &Process, pod: InPod<'_>) -> Vec<ConfigFinding> {
+    let at =
+        |key, problem| ConfigFinding::new(&container.get(key).unwrap_or(container).place, problem);
+    let (mut found, build) = (Vec::new(), Build::of(image_name(container)));
+    let security = security::of(container, pod.pod.workload.spec);
+    if security.refuses_root.is_some() && process.user == Some(0) {
+        found.push(at("securityContext", problem::root_refused()));
+    }
+    if let Some(build) = build {
+        found.extend(build.lacks(process).map(|problem| at("command", problem)));
+        found.extend(under_runtime(build, pod).map(|problem| at("image", problem)));
+    }
+    found
+}
+
+/// `packaging/crun` has run each image in crun.
+fn under_runtime(build: Build, pod: InPod<'_>) -> Option<Problem> {
+    let workload = pod.pod.workload;
+    let class = workload.spec.text_at(&["runtimeClassName"]);
+    let handler = class.map(|name| match pod.find(Kind::RuntimeClass, name) {
+        Lookup::Found(class) => class.yaml.text_at(&["handler"]).unwrap_or(name),
+        Lookup::Missing | Lookup::Ambiguous => name,
+    });
+    let variant = workload.annotation(VARIANT);
+    let is_crun = handler.map_or(variant.is_some(), |handler| handler.contains("crun"));
+    let is_wasmtime = handler.is_some_and(|handler| handler.contains("wasmtime"));
+    match build {
+        Build::Native => None,
+        Build::Wasm if is_crun => Some(problem::exit_codes_lost()),
+        Build::Runwasi if is_crun => Some(problem::runwasi_in_crun()),
+        Build::Init if is_crun && variant == Some("compat-smart") => None,
+        Build::Init if is_crun => Some(problem::variant_missing()),
+        Build::Init | Build::Wasm | Build::Runwasi if is_wasmtime => None,
+        Build::Init | Build::Wasm | Build::Runwasi | Build::Other => {
+            Some(problem::runtime_unknown())
+        }
+    }
+}
+
+/// A new volume belongs to root, unless the pod has an `fsGroup`. Some drivers open it to everybody.
+pub(super) fn volume_of_root(format: &Format, pod: Pod<'_>) -> Vec<ConfigFinding> {
+    let has_group = pod
+        .workload
+        .spec
+        .at(&["securityContext", "fsGroup"])
+        .is_some();
+    let may_be_closed = !has_group && format.needs_a_group();
+    format.findings(may_be_closed.then(problem::no_volume_group))
+}
+
+/// The format of one pod.
+pub(super) struct PodFormat<'a> {
+    pub(super) pod: Pod<'a>,
+    pub(super) format: Format,
+    /// True if its node is krabka, to which the rules between nodes of Kafka do not apply.
+    pub(super) is_for_krabka: bool,
+}
+
+/// Applies the rules about a file of flags to the pods that share a cluster id, or else a workload.
+pub(super) fn compare<'a>(formats: Vec<PodFormat<'a>>, names: &Names<'a>) -> Vec<ConfigFinding> {
+    let (mut clusters, mut found) = (BTreeMap::<_, Vec<PodFormat<'_>>>::new(), Vec::new());
+    for of_pod in formats {
+        if of_pod.is_for_krabka {
+            found.extend(of_pod.format.findings(unreached_voter(&of_pod, names)));
+        }
+        let workload = of_pod.pod.workload;
+        let id = of_pod.format.request().cluster_id();
+        let id = id
+            .map(|given| given.id.to_string())
+            .ok_or(&workload.object.name);
+        let cluster = (id, workload.namespace, &workload.object.profiles.0);
+        clusters.entry(cluster).or_default().push(of_pod);
+    }
+    for formats in clusters.into_values() {
+        let lacks_a_replica = formats
+            .first()
+            .is_some_and(|PodFormat { pod, format, .. }| {
+                let mut voters = format.first_voters().voters.into_values();
+                voters.any(|voter| matches!(names.resolve(*pod, &voter.host), Name::NoSuchReplica))
+            });
+        let formats = formats.into_iter().map(|of_pod| of_pod.format);
+        found.extend(format::compare(formats, lacks_a_replica));
+    }
+    found
+}
+
+fn unreached_voter<'a>(of_pod: &PodFormat<'a>, names: &Names<'a>) -> Option<Problem> {
+    let PodFormat { pod, format, .. } = of_pod;
+    let mut voters = format.first_voters().voters.into_values();
+    voters.find_map(
+        |voter| match names.resolve(*pod, &voter.host.to_lowercase()) {
+            Name::Pod(named) => match names.service_of(named, pod.workload.object) {
+                Ok(service) => {
+                    let service = service?;
+                    let is_early = switch(&service.yaml, &["spec", "publishNotReadyAddresses"]);
+                    (is_early != Some(true)).then(|| problem::krabka_may_wait(&service.name))
+                }
+                Err(problem) => Some(problem),
+            },
+            Name::Unlikely | Name::Outside if !names.is_declared(&voter.host) => Some(
+                deployment::host_not_given("--initial-controllers", &voter.host),
+            ),
+            _ => None,
+        },
+    )
+}
