@@ -228,7 +228,7 @@ fn refuses_selectors_and_ports_as_kubernetes_does() {
 fn follows_a_service_to_the_advertised_listener() {
     let front = |spec: &str| {
         format!(
-            "16s/,1@.*//; 29s/3/1/; 49s/$(POD).nodes/front/\n\
+            "16s/,1@.*//; 29s/3/1/; 46,47d; 49s/$(POD).nodes/front/\n\
              $a---\\napiVersion: v1\\nkind: Service\\nmetadata: {{name: front}}\\nspec: {{{spec}}}"
         )
     };

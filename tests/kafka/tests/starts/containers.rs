@@ -164,6 +164,13 @@ impl Case {
         })
         .to_string();
         manifest.push('\n');
+        for name in ["k1", "k2", "shared"] {
+            let claim = json!({
+                "apiVersion": "v1", "kind": "PersistentVolumeClaim", "metadata": {"name": name},
+                "spec": {"accessModes": ["ReadWriteMany"]},
+            });
+            write!(manifest, "---\n{claim}\n").unwrap();
+        }
         for id in [1, 2] {
             let values = [
                 ("$ID", id.to_string()),
