@@ -21,7 +21,7 @@ use super::properties::ServerProperties;
 use super::surroundings::Surroundings;
 use crate::definitions::Definitions;
 use crate::problems::Problem;
-use crate::problems::configuration::values as problem;
+use crate::problems::configuration::{Words, values as problem};
 use crate::rules::configuration::{ConfigFinding, Place};
 use given::Given;
 use rules::{KeyFault, Rules};
@@ -36,13 +36,23 @@ pub(crate) fn review(
     surroundings: &Surroundings,
     into: &mut Findings,
 ) {
-    let Some(definitions) = file.dialect.definitions() else {
-        return into
-            .leave_out("other keys than those of roles, listeners, directories and the quorum");
+    let own = file.dialect.definitions();
+    let Some(definitions) = own.or_else(|| Definitions::of_all_releases().next()) else {
+        return;
     };
     let refused_lines = into.found.iter().map(|found| found.place().without_key());
     let refused_lines: BTreeSet<Place> = refused_lines.collect();
     let given = Given::read(file, node, surroundings, into);
+    if own.is_none() {
+        // The table begins after this release. What its first one refuses, this one may still take.
+        for KeyFault { key, problem } in faults(&given, definitions) {
+            if !refused_lines.contains(&file.places.of(&key).without_key()) {
+                let release = Words(definitions.release().name());
+                into.add(file.finding(&key, problem::refused_later(release, &problem)));
+            }
+        }
+        return;
+    }
     for verdict in verdicts(&given, definitions) {
         if !refused_lines.contains(&file.places.of(&verdict.key).without_key()) {
             into.add(file.finding(&verdict.key, verdict.fault_or_note()));

@@ -10,6 +10,8 @@ rows! {
         "Kafka refuses this value, so the node will not start: {fault}";
     refused_by_some(releases: &str, fault: &Problem) => ValueRefused,
         "Apache Kafka {releases} would refuse this value: {fault}";
+    refused_later(release: Words, fault: &Problem) => NotChecked,
+        "not checked: whether this early release takes the value. Kafka {release} does not: {fault}";
 
     // One value
     invalid(why: &InvalidValue) => ServerProperties, "{why}";
