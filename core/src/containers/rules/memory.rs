@@ -19,7 +19,7 @@ const LEAST_HEAP: u64 = 8 * MIB;
 const ENOUGH_HEAP: u64 = 64 * MIB;
 
 /// The memory beside that buffer without which the JVM of a node is killed at its start, and that
-/// with which an idle node is known to run.
+/// with which an idle node is known to run. A new node of 4.3 takes some 160 MiB beside the buffer.
 const LEAST_MEMORY: u64 = 64 * MIB;
 const ENOUGH_MEMORY: u64 = 256 * MIB;
 
@@ -47,7 +47,13 @@ pub(super) fn review(subject: &Subject<'_>, jvm: &Jvm<'_>, into: &mut Vec<Config
     let Some(limit) = &subject.runtime.memory_limit else {
         return;
     };
-    let problem = if limit.value <= buffer.saturating_add(LEAST_MEMORY) {
+    // Docker adds as much swap, if the machine has some.
+    let shares = if subject.runtime.runner.has_pods() {
+        1
+    } else {
+        2
+    };
+    let problem = if limit.value.saturating_mul(shares) <= buffer.saturating_add(LEAST_MEMORY) {
         problem::limit_too_small()
     } else if limit.value < buffer.saturating_add(ENOUGH_MEMORY) {
         problem::limit_small()

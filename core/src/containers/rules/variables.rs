@@ -10,7 +10,7 @@ use crate::config::surroundings::JAVA_OPTIONS;
 use crate::containers::images::image::Image;
 use crate::definitions::{Definitions, Key, Scope};
 use crate::problems::configuration::container as problem;
-use crate::rules::configuration::ConfigFinding;
+use crate::rules::configuration::{ConfigFinding, Place};
 
 /// The variables beside keys that the rules about the JVM and the start scripts read. A name that ends
 /// with `*` stands for all with that beginning.
@@ -44,7 +44,7 @@ const OF_CONFLUENT: &str = "CONFLUENT_METRICS_* CONFLUENT_SUPPORT_* KAFKA_CONFLU
 /// The usual names for the fields of a pod, and the variables of the programs with which a node shares
 /// its `env_file`.
 const OF_OTHERS: &str = "COMPOSE_* DATABASE_* DB_* GF_* HOSTNAME HOST_IP MINIO_* MONGO_* MYSQL_* MY_* \
-    NAMESPACE NODE_IP NODE_NAME POD_* POSTGRES_* REDIS_* SCHEMA_REGISTRY_* SPRING_*";
+    NAMESPACE NODE_IP NODE_NAME POD POD_* POSTGRES_* REDIS_* SCHEMA_REGISTRY_* SPRING_*";
 
 /// The variables that change the shell, the loader or Kafka's scripts. That a command names one does
 /// not explain it.
@@ -66,7 +66,13 @@ fn is_listed(names: &str, name: &str) -> bool {
 pub(super) fn review(subject: &Subject<'_>, into: &mut Vec<ConfigFinding>) {
     let image = subject.reference.map(|reference| reference.image);
     let words: LazyCell<BTreeSet<String>, _> = LazyCell::new(subject.words);
-    for name in subject.variables.keys() {
+    let with_finding: BTreeSet<&Place> = subject
+        .review
+        .findings
+        .iter()
+        .map(ConfigFinding::place)
+        .collect();
+    for (name, assigned) in subject.variables {
         let key = key_of(name).filter(|_| subject.key_source != KeySource::File);
         let is_settled = key.as_deref().is_some_and(is_of_kafka)
             || JAVA_OPTIONS.contains(&name.as_str())
@@ -75,13 +81,19 @@ pub(super) fn review(subject: &Subject<'_>, into: &mut Vec<ConfigFinding>) {
                 .iter()
                 .any(|names| is_listed(names, name))
             || (!is_listed(OF_SYSTEM, name) && words.contains(name));
-        if is_settled {
+        // A login entry has a form, unlike a password.
+        let needed = assigned
+            .value
+            .needed_variable(name)
+            .filter(|_| name.ends_with("_JAAS_CONFIG"));
+        if is_settled && needed.is_none() {
             continue;
         }
         let place = subject.place_of(name);
-        let mut findings = subject.review.findings.iter();
-        let has_finding = findings.any(|found| *found.place() == place);
+        let has_finding = with_finding.contains(&place);
         let problem = match key {
+            _ if is_settled && has_finding => continue,
+            _ if is_settled => problem::value_needs(name, &needed.unwrap_or_default()),
             Some(key) if has_finding && !hides_vital_key(&key, subject) => continue,
             Some(_) => problem::variable_of_no_key(name),
             None if key_of(name).is_some() => problem::variable_beside_file(name),
