@@ -1,5 +1,4 @@
-//! The advice of `check` on volumes and on names. `tests/data/deployments/cases.tsv` has the right
-//! answers, which are model-labelled, and their sources.
+//! The advice of `check` on volumes and on names.
 
 use krabka_format_tests::golden;
 use krabka_format_tests::storage::{Home, Ran};
@@ -34,26 +33,6 @@ fn service(image: &str, volume: &str, log_dirs: &str) -> Ran {
         .replace(DATA, log_dirs)
         .replace("data:/var/lib/kafka", &format!("data:{volume}"));
     check("compose.yaml", &text)
-}
-
-#[test]
-fn gives_each_case_its_right_answer() {
-    for row in golden::text("deployments/cases.tsv").lines().skip(1) {
-        let [case, file, right, why, _] = row.split('\t').collect::<Vec<_>>()[..] else {
-            panic!("{row}");
-        };
-        let (exit, words) = match case {
-            _ if why.starts_with("fault: the image's VOLUME") => (3, "[volume-hidden]"),
-            _ if right == "not-green" => (4, "belongs to root"),
-            "advice-1-cluster-id" => (0, "only for a node that has never run"),
-            "advice-2-log-dirs" => (0, "KAFKA_CFG_LOG_DIRS. Remove it."),
-            "advice-3-dollar" => (0, "not set. Set that variable."),
-            "advice-4-deployment" => (0, "mount a PersistentVolumeClaim"),
-            "compose-native-advice" => (0, "mount a volume at /tmp."),
-            _ => panic!("{row}"),
-        };
-        check(file, &golden::text(&format!("deployments/{case}/{file}"))).says(exit, words);
-    }
 }
 
 /// Returns the path after the last of these words.

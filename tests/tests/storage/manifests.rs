@@ -97,7 +97,7 @@ fn refuses_what_kubernetes_refuses() {
             "3 nodes, k.yaml:18 manifest-file",
         ),
         (
-            "49a\\            - {name: A, value: on}",
+            "49a\\            - {name: TZ, value: on}",
             "3 nodes, k.yaml:50 manifest-file",
         ),
         ("3s/}//", "0 nodes, k.yaml:4 manifest-file"),

@@ -9,4 +9,5 @@
 mod classes;
 mod containers;
 mod jaas;
+mod java_options;
 mod table;
