@@ -123,7 +123,16 @@ fn source_and_target(volume: &Written, files: &Files<'_>) -> Result<(Text, Text)
         let source = volume.get("source").map(|source| source.text(files));
         return Ok((source.transpose()?.unwrap_or_default(), target.text(files)?));
     }
-    let short = volume.text(files)?;
+    // Compose usually runs in the folder of its file, whichever one the check runs in.
+    let written = volume.yaml.text().unwrap_or_default();
+    let below = written
+        .strip_prefix("$PWD/")
+        .or(written.strip_prefix("${PWD}/"));
+    let relative = below.map(|below| volume.yaml.with_plain_text(&format!("./{below}")));
+    let short = volume
+        .scope
+        .with(relative.as_ref().unwrap_or(&volume.yaml))
+        .text(files)?;
     // The source may have the colon of a drive of Windows, and a mode has no slash.
     let without_mode = match short.text.rsplit_once(':') {
         Some((before, mode)) if mode.chars().all(is_of_mode) => before,
