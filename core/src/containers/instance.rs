@@ -190,6 +190,7 @@ impl Instance {
             mounts: &self.mounts,
             variables: &self.variables,
             has_all_variables: self.gaps.is_empty(),
+            has_further_files: self.runtime.has_changed_image || self.mounts.has_others,
             is_formatted: false,
         }
     }

@@ -33,7 +33,7 @@ pub(super) enum Program<'a> {
         is_bash: bool,
     },
     Mounted,
-    /// A start script or a tool that the image certainly lacks.
+    /// A start script or a tool that the image lacks.
     Lacking,
     /// The subject of a gap.
     NotFollowed(&'static str),
@@ -96,8 +96,8 @@ pub(super) fn recognize<'a>(
     };
     match reference.map(|reference| reference.traits().has_program(path)) {
         None | Some(Some(true)) => program,
-        Some(Some(false)) if !mounts.has_others => Program::Lacking,
-        Some(_) => Program::NotFollowed("a program that the image may lack"),
+        Some(Some(false)) => Program::Lacking,
+        Some(None) => Program::NotFollowed("a program that the image may lack"),
     }
 }
 

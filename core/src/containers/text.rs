@@ -122,3 +122,10 @@ pub(crate) fn has(variables: &Variables, name: &str) -> bool {
     let assigned = variables.get(name);
     assigned.is_some_and(|assigned| !assigned.value.text.is_empty())
 }
+
+/// Returns what stands before `rest`, which is an end of `text`. `strip_suffix` would compare all of
+/// that end, so a parser that calls it for each word would take quadratic time.
+pub(crate) fn before<'a>(text: &'a str, rest: &str) -> &'a str {
+    let length = text.len().saturating_sub(rest.len());
+    text.get(..length).unwrap_or_default()
+}

@@ -188,6 +188,6 @@ fn needs_the_entrypoint_before_the_start_script_of_bitnami() {
 
 #[test]
 fn stops_at_a_depth_of_substitutions() {
-    let script = format!("A={}\n/etc/kafka/docker/run", "$(".repeat(200_000));
+    let script = format!("A={}\n/etc/kafka/docker/run", "$(".repeat(300_000));
     check(&home(), &script).says(4, "has an expansion");
 }

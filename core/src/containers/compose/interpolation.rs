@@ -2,6 +2,7 @@
 
 use crate::containers::limits::{Expansion, check_depth};
 pub(super) use crate::containers::text::Text;
+use crate::containers::text::before;
 use crate::problems::configuration::{Words, compose as problem};
 use crate::rules::configuration::{ConfigFinding, Place};
 
@@ -92,7 +93,7 @@ fn split_name(text: &str) -> (&str, &str) {
         return ("", text);
     }
     let rest = text.trim_start_matches(|next: char| next.is_ascii_alphanumeric() || next == '_');
-    (text.strip_suffix(rest).unwrap_or_default(), rest)
+    (before(text, rest), rest)
 }
 
 /// Splits a text at the brace that closes an open one. If the braces inside are not balanced, the

@@ -53,9 +53,13 @@ impl<'a> Container<'a> {
             for word in list.items() {
                 environment.require_text(word, key, &word.place);
                 environment.note_references(word, yaml, key, &word.place);
+                let value = environment.expand(word, pod.expansion)?;
+                // A variable may bring lines that the file lacks.
+                let lines = |text: &str| text.matches('\n').count();
+                let has_own_lines = word.text().map(lines) == Some(lines(&value.text));
                 arguments.push(Argument {
-                    value: environment.expand(word, pod.expansion)?,
-                    first_line: word.first_line,
+                    value,
+                    first_line: word.first_line.filter(|_| has_own_lines),
                     is_entrypoint: key == "command",
                 });
             }

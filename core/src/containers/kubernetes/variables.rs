@@ -11,7 +11,7 @@ use zeroize::Zeroizing;
 use super::objects::{Kind, Lookup, Object, Objects};
 use super::workload::Pod;
 use crate::containers::limits::Expansion;
-use crate::containers::text::{Assigned, Text, Variables};
+use crate::containers::text::{self, Assigned, Text, Variables};
 use crate::containers::unreplaced::{References, Unreplaced};
 use crate::containers::yaml::Yaml;
 use crate::mask::is_name_of_secret;
@@ -340,7 +340,7 @@ impl Environment {
             let inside = after.strip_prefix('(').map(|inside| {
                 let is_of_name = |next: char| next.is_ascii_alphanumeric() || "_.-".contains(next);
                 let after = inside.trim_start_matches(is_of_name);
-                (inside.strip_suffix(after).unwrap_or_default(), after)
+                (text::before(inside, after), after)
             });
             let known = inside
                 .and_then(|(name, after)| Some((after.strip_prefix(')')?, self.value_of(name)?)));

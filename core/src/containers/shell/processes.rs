@@ -69,6 +69,7 @@ impl Run<'_, '_> {
             }
             Program::Shell { is_bash } => self.child(|run| run.shell(is_bash, rest)),
             Program::Mounted => self.executable(&path),
+            Program::Lacking if self.setting.has_further_files => Err(PROGRAM),
             Program::Lacking => {
                 let fault = ConfigFinding::new(&self.place, problem::image_lacks(&path));
                 Err(Stop::Refused(fault))

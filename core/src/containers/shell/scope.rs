@@ -43,6 +43,8 @@ pub(crate) struct Setting<'a> {
     pub(crate) variables: &'a Variables,
     /// False if more variables may come from a place that was not read.
     pub(crate) has_all_variables: bool,
+    /// True if the container may have programs that neither its image nor its mounts show.
+    pub(crate) has_further_files: bool,
     /// True at a later start, when the log directories are formatted.
     pub(crate) is_formatted: bool,
 }

@@ -5,6 +5,7 @@ use alloc::vec::Vec;
 
 use super::filters::before_ordinal;
 use super::outcome::{EXPANSION, SYNTAX, Stop};
+use crate::containers::text::before;
 
 /// The maximum depth of blocks and expansions.
 const MOST_NESTED: usize = 8;
@@ -279,7 +280,7 @@ impl<'a> Parser<'a> {
             parts.push((Part::Literal(literal.ok_or(SYNTAX)?), true));
             self.take(length);
         }
-        let written = from_start.strip_suffix(self.rest).unwrap_or_default();
+        let written = before(from_start, self.rest);
         Ok(Word { parts, written })
     }
 
