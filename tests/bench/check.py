@@ -64,7 +64,8 @@ def manifests(folder: Path, nodes: int) -> list[str]:
     """Writes a Pod for each node, which is the longest way to have that many."""
     pods = []
     for node in range(1, nodes + 1):
-        lines = ["apiVersion: v1", "kind: Pod", f"metadata: {{name: node{node}}}"]
+        lines = ["apiVersion: v1", "kind: Pod", f"metadata:\n  name: node{node}"]
+        lines += ["  labels: {app: k}"]
         lines += ["spec:", f"  hostname: node{node}", "  subdomain: k"]
         lines += ["  volumes: [{name: data, hostPath: {path: /data}}]"]
         lines += ["  containers:", "  - image: apache/kafka:4.3.1"]
@@ -74,6 +75,9 @@ def manifests(folder: Path, nodes: int) -> list[str]:
             value = re.sub(r"(node\d+):", r"\1.k:", value)
             lines += [f"    - name: {variable(key)}", f"      value: '{value}'"]
         pods.append("\n".join(lines) + "\n")
+    service = "apiVersion: v1\nkind: Service\nmetadata: {name: k}\nspec:\n"
+    service += "  clusterIP: None\n  publishNotReadyAddresses: true\n  selector: {app: k}\n"
+    pods[0] = f"{service}---\n{pods[0]}"
     paths = []
     # One file would be longer than the latest release takes.
     for first in range(0, nodes, 100):

@@ -1,12 +1,17 @@
 //! What one pass over the bytes of a file shows. The pass needs the same memory for any size.
 
 use alloc::collections::BTreeSet;
+use alloc::vec;
+use alloc::vec::Vec;
 
-use super::marks::{ShortHash, has, mentions_kafka, names, searchable};
+use memchr::memmem::Finder;
+use zeroize::Zeroizing;
+
+use super::marks::{MENTIONS, ShortHash, names, searchable};
 use crate::filesystem::{Fault, ReadFile, fill};
 
-/// The size of the buffer for [`Glance::at_file`].
-pub(super) const BUFFER_BYTES: usize = 32 << 10;
+/// The size of a block. Most files fit into one.
+const BUFFER_BYTES: usize = 32 << 10;
 
 /// The end of a block begins the next one, so that no word and no name is cut in both.
 const OVERLAP_BYTES: usize = 1 << 10;
@@ -22,32 +27,51 @@ pub(super) struct Glance {
     pub(super) names: BTreeSet<ShortHash>,
 }
 
-impl Glance {
-    pub(super) fn at_file(file: &mut dyn ReadFile, buffer: &mut [u8]) -> Result<Self, Fault> {
+/// The buffer and the searches, which are prepared once for all files.
+pub(super) struct Scanner {
+    buffer: Zeroizing<Vec<u8>>,
+    mentions: [Finder<'static>; MENTIONS.len()],
+    objects: Finder<'static>,
+    services: Finder<'static>,
+}
+
+impl Scanner {
+    pub(super) fn new() -> Self {
+        Self {
+            buffer: Zeroizing::new(vec![0; BUFFER_BYTES]),
+            mentions: MENTIONS.map(Finder::new),
+            objects: Finder::new("apiVersion"),
+            services: Finder::new("services"),
+        }
+    }
+
+    pub(super) fn glance_at_file(&mut self, file: &mut dyn ReadFile) -> Result<Glance, Fault> {
         let mut left = usize::try_from(file.size()).unwrap_or(usize::MAX);
-        let (mut glance, mut kept) = (Self::default(), 0_usize);
+        let (mut glance, mut kept) = (Glance::default(), 0_usize);
         loop {
-            let end = kept.saturating_add(left).min(buffer.len());
-            let read = fill(file, buffer.get_mut(kept..end).unwrap_or_default())?;
+            let end = kept.saturating_add(left).min(BUFFER_BYTES);
+            let read = fill(file, self.buffer.get_mut(kept..end).unwrap_or_default())?;
             let filled = kept.saturating_add(read);
-            glance.add(buffer.get(..filled).unwrap_or_default());
+            self.scan(self.buffer.get(..filled).unwrap_or_default(), &mut glance);
             left = left.saturating_sub(read);
-            if left == 0 || filled < end || filled <= OVERLAP_BYTES {
+            if left == 0 || filled < BUFFER_BYTES {
                 return Ok(glance);
             }
-            buffer.copy_within(filled.saturating_sub(OVERLAP_BYTES)..filled, 0);
+            self.buffer.copy_within(BUFFER_BYTES - OVERLAP_BYTES.., 0);
             kept = OVERLAP_BYTES;
         }
     }
 
-    pub(super) fn add(&mut self, block: &[u8]) {
+    /// Adds what a file, or a block of it, shows.
+    pub(super) fn scan(&self, block: &[u8], glance: &mut Glance) {
         let block = &*searchable(block);
-        self.mentions_kafka = self.mentions_kafka || mentions_kafka(block);
-        self.has_objects = self.has_objects || has(block, "apiVersion");
-        self.has_services = self.has_services || has(block, "services");
-        if self.has_objects && !self.mentions_kafka {
+        let has = |word: &Finder<'_>| word.find(block).is_some();
+        glance.mentions_kafka = glance.mentions_kafka || self.mentions.iter().any(has);
+        glance.has_objects = glance.has_objects || has(&self.objects);
+        glance.has_services = glance.has_services || has(&self.services);
+        if glance.has_objects && !glance.mentions_kafka {
             let names = names(block).into_iter();
-            self.names.extend(names.map(ShortHash::of));
+            glance.names.extend(names.map(ShortHash::of));
         }
     }
 }

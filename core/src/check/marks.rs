@@ -9,7 +9,7 @@ use memchr::memmem;
 use twox_hash::XxHash32;
 
 /// A file without any of these has no node of its own. `afka` stands for both `Kafka` and `kafka`.
-const MENTIONS: [&str; 11] = [
+pub(super) const MENTIONS: [&str; 11] = [
     "afka",
     "KAFKA",
     "krabka",

@@ -4,7 +4,6 @@
 //! unrelated one at most the path and a few hashes stay.
 
 use alloc::string::String;
-use alloc::vec;
 use alloc::vec::Vec;
 
 use zeroize::Zeroizing;
@@ -12,7 +11,7 @@ use zeroize::Zeroizing;
 use super::file_kind::{
     has_ending, is_named_compose, is_named_kustomization, is_named_yaml, without_template_ending,
 };
-use super::glance::{BUFFER_BYTES, Glance};
+use super::glance::{Glance, Scanner};
 use super::manifests::NameIndex;
 use super::patterns::Patterns;
 use super::request::Inputs;
@@ -71,7 +70,7 @@ pub(super) struct Walk<'a> {
     /// The number of bytes that the named directory takes in each path.
     root_bytes: usize,
     is_in_chart: bool,
-    buffer: Zeroizing<Vec<u8>>,
+    scanner: Scanner,
     found: Found,
 }
 
@@ -96,7 +95,7 @@ impl<'a> Walk<'a> {
             ignored: Vec::new(),
             root_bytes: join(path, "").len(),
             is_in_chart: false,
-            buffer: Zeroizing::new(vec![0; BUFFER_BYTES]),
+            scanner: Scanner::new(),
             found: Found::default(),
         };
         walk.add_directory(&*inputs.filesystem().open(path)?.directory, path, 0)?;
@@ -197,10 +196,12 @@ impl<'a> Walk<'a> {
     ) -> Result<(), Fault> {
         let name = entry.name.as_str();
         let glance = if entry.kind == EntryKind::File {
-            Glance::at_file(&mut *directory.open_file(name)?, &mut self.buffer)?
+            self.scanner
+                .glance_at_file(&mut *directory.open_file(name)?)?
         } else {
             let mut glance = Glance::default();
-            glance.add(&Zeroizing::new(self.inputs.found_file(path)?));
+            let bytes = Zeroizing::new(self.inputs.found_file(path)?);
+            self.scanner.scan(&bytes, &mut glance);
             glance
         };
         // Much JSON mentions Kafka, and some of it is large.

@@ -4,7 +4,7 @@ use alloc::collections::BTreeMap;
 use alloc::format;
 use alloc::string::{String, ToString as _};
 
-use super::configuration::TABLES;
+use super::configuration::{ROWS, RULES};
 use super::rule::Row;
 
 const HEAD: &str = "\
@@ -18,18 +18,16 @@ const HEAD: &str = "\
 |---|---|---|
 ";
 
-fn rows() -> impl Iterator<Item = &'static Row> {
-    TABLES.iter().copied().flatten()
-}
-
 pub(crate) fn is_rule(name: &str) -> bool {
-    rows().any(|row| row.rule.to_string() == name)
+    let mut rules = RULES.iter().copied().flatten();
+    rules.any(|rule| rule.to_string() == name)
 }
 
 /// Returns the page that lists every rule.
 #[doc(hidden)]
 pub fn rule_list() -> String {
-    let sorted: BTreeMap<String, &Row> = rows().map(|row| (row.rule.to_string(), row)).collect();
+    let rows = ROWS.iter().copied().flatten();
+    let sorted: BTreeMap<String, &Row> = rows.map(|row| (row.rule.to_string(), row)).collect();
     let line = |(name, row): (String, &Row)| {
         let text = row.text.replace("{{", "{").replace("}}", "}");
         let text = text.replace('|', "\\|").replace('`', "'");

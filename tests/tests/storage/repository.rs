@@ -198,6 +198,18 @@ fn tells_the_clusters_of_properties_apart() {
 }
 
 #[test]
+fn finds_a_node_at_any_place_in_a_long_file() {
+    let home = Home::bare();
+    // The file is searched in blocks, and this key is its only sign of Kafka.
+    let paddings = (32_750..32_772).chain([64_500, 100_000]);
+    for padding in paddings.clone() {
+        let text = format!("{}\nprocess.roles=x\n", "#".repeat(padding));
+        home.write(&format!("{padding}/a.properties"), text);
+    }
+    assert_eq!(verdicts(&home, ".").len(), paddings.count());
+}
+
+#[test]
 fn counts_a_file_once() {
     let home = Home::bare();
     home.write("a/server.properties", properties(1, 1, "k"));

@@ -36,12 +36,15 @@ macro_rules! rows {
         $(pub(crate) fn $name($($field: $kind),*) -> crate::problems::Problem {
             $(let $field = super::Filling::filling($field);)*
             let marked = alloc::fmt::format(format_args!($text));
-            let rule = super::Rule(concat!(module_path!(), "::", stringify!($name)));
+            let rule = super::Rule(&[module_path!(), stringify!($name)]);
             crate::problems::Problem::of_row(crate::Code::$code, rule, marked)
         })+
 
+        pub(super) const RULES: &[super::Rule] =
+            &[$(super::Rule(&[module_path!(), stringify!($name)])),+];
+
         pub(super) const ROWS: &[super::Row] = &[$(super::Row {
-            rule: super::Rule(concat!(module_path!(), "::", stringify!($name))),
+            rule: super::Rule(&[module_path!(), stringify!($name)]),
             code: crate::Code::$code,
             text: $text,
         }),+];
@@ -63,23 +66,18 @@ pub(crate) mod reading;
 pub(crate) mod security;
 pub(crate) mod values;
 
-/// All rows.
-pub(super) const TABLES: &[&[Row]] = &[
-    cluster::ROWS,
-    command::ROWS,
-    compose::ROWS,
-    container::ROWS,
-    deployment::ROWS,
-    formatter::ROWS,
-    images::ROWS,
-    inputs::ROWS,
-    kubernetes::ROWS,
-    listeners::ROWS,
-    node::ROWS,
-    reading::ROWS,
-    security::ROWS,
-    values::ROWS,
-];
+/// Lists the rules apart from the rows, so that a program does not contain each text twice.
+macro_rules! tables {
+    ($($file:ident),+) => {
+        pub(super) const RULES: &[&[Rule]] = &[$($file::RULES),+];
+        pub(super) const ROWS: &[&[Row]] = &[$($file::ROWS),+];
+    };
+}
+
+tables!(
+    cluster, command, compose, container, deployment, formatter, images, inputs, kubernetes,
+    listeners, node, reading, security, values
+);
 
 /// Words of this program or of Kafka. They are constant, so they have nothing of a file.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
