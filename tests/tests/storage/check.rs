@@ -1,6 +1,5 @@
 //! `kafka-storage check`.
 
-use krabka_format_tests::schema::assert_valid;
 use krabka_format_tests::storage::Home;
 use krabka_format_tests::tree::Tree;
 
@@ -38,55 +37,4 @@ fn accepts_a_sound_cluster_and_touches_nothing() {
     assert_eq!(checked["findings"], serde_json::json!([]));
     assert_eq!(checked["nodes"], 4);
     assert_eq!(before.differences(&Tree::of(home.path())), "");
-}
-
-#[test]
-fn gives_the_file_and_the_line_of_each_fault() {
-    for (change, exit, expected) in [
-        ("sed -i s/,3@c3:9093// n2", 3, "n2:5 voter-sets-differ"),
-        (
-            "sed -i s,//c3:9093,//c3:9094, n3",
-            3,
-            "n3:3 listener-mismatch",
-        ),
-        (
-            "sed -i s/CONTROLLER/QUORUM/ n4",
-            3,
-            "n4:4 listener-names-differ",
-        ),
-        ("sed -i s/b4/localhost/ n4", 3, "n4:3 localhost-among-hosts"),
-        (
-            "sed -i s,=data,=/tmp/kafka, n1",
-            0,
-            "n1:6 temporary-log-directory",
-        ),
-        ("cp n4 n5", 3, "n5:2 node-id-repeated"),
-        ("rm n3", 3, "n1:5 voter-without-node"),
-        (
-            "sed -i '5s/.*/controller.quorum.bootstrap.servers=c1:9093/' n2",
-            3,
-            "n2:5 quorum-modes-mixed",
-        ),
-        (
-            "sed -i s/=controller/=boss/ n2",
-            2,
-            "n2:1 server-properties",
-        ),
-    ] {
-        let home = cluster();
-        let checked = home
-            .bash(&format!("{change}; kafka-storage check --json n*"))
-            .json();
-        assert_valid("check", &checked);
-        let [one] = &checked["findings"].as_array().unwrap()[..] else {
-            panic!("{change}: {checked}")
-        };
-        let place = format!("{}:{}", one["file"].as_str().unwrap(), one["line"]);
-        assert_eq!(
-            format!("{place} {}", one["code"].as_str().unwrap()),
-            expected
-        );
-        home.bash("kafka-storage check n*")
-            .says(exit, &format!("{place}: "));
-    }
 }

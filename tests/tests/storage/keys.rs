@@ -33,9 +33,7 @@ const REFUSED: [(&str, &str); 4] = [
 fn check_refuses_a_value_in_kafkas_words() {
     for (line, message) in REFUSED {
         let ran = node(&[STATIC, line]).bash("kafka-storage check server.properties");
-        assert_ne!(ran.exit, 0);
-        ran.says(ran.exit, "server.properties:7")
-            .says(ran.exit, message);
+        ran.says(2, "server.properties:7").says(2, message);
     }
 }
 

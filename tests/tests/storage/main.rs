@@ -28,6 +28,7 @@ mod release;
 mod released;
 mod releases;
 mod repository;
+mod rules;
 mod secrets;
 mod shells;
 mod starts;

@@ -37,6 +37,7 @@ fn codes(checked: &Value) -> BTreeSet<&str> {
 #[test]
 fn gives_each_case_its_right_answer() {
     let (home, table) = (Home::bare(), fs::read_to_string(cases().join("cases.tsv")));
+    let mut answers = Vec::new();
     for row in table.unwrap().lines().skip(1) {
         let [case, right, ..] = row.split('\t').collect::<Vec<_>>()[..] else {
             panic!("{row}");
@@ -58,7 +59,12 @@ fn gives_each_case_its_right_answer() {
             is_right && !ran.stdout.contains("S3CRET"),
             "{case}: {ran:?}"
         );
+        answers.push(format!("{case}: {codes:?}"));
     }
+    // The table does not say which fault a case has.
+    insta::with_settings!({snapshot_path => cases(), prepend_module_to_snapshot => false}, {
+        insta::assert_snapshot!("codes", answers.join("\n"));
+    });
 }
 
 #[test]
@@ -103,7 +109,7 @@ fn strict_needs_each_node_fully_checked() {
     for program in ["krabka-format", "kafka-storage"] {
         let check = |flags: &str| home.bash(&format!("{program} check {flags}"));
         check("--strict compose.yaml db-compose.yaml").says(0, "2 nodes checked: no fault");
-        home.bash("sed 20s/:-2// compose.yaml >part.yaml");
+        home.bash("sed s/SECOND:-2/SECOND/ compose.yaml >part.yaml");
         check("part.yaml").says(0, "1 node checked, and 1 in part: no fault");
         check("--strict part.yaml").says(4, "--strict needs each node fully checked");
         check("--strict --ignore not-checked part.yaml").says(0, "1 finding is ignored");
@@ -191,11 +197,11 @@ fn a_name_that_something_else_may_resolve_is_no_fault() {
     for edit in [
         "s/@kafka-0/@kafka-0.example/",
         "s/@kafka-0/@project-kafka-1/",
-        "3a\\    extra_hosts: [\"kafka-0:10.0.0.1\"]",
-        "3a\\    container_name: kafka-0",
-        "3a\\    ports: [\"9093:9093\"]",
-        "3a\\    network_mode: host",
-        "1a\\  kafka-0: {image: haproxy}",
+        "/image:/a\\    extra_hosts: [\"kafka-0:10.0.0.1\"]",
+        "/image:/a\\    container_name: kafka-0",
+        "/image:/a\\    ports: [\"9093:9093\"]",
+        "/image:/a\\    network_mode: host",
+        "/^services:/a\\  kafka-0: {image: haproxy}",
     ] {
         home.bash(&format!(
             "sed '{edit}' compose.yaml | krabka-format check -"
