@@ -4,7 +4,7 @@ use alloc::vec::Vec;
 
 use super::properties::ServerProperties;
 
-/// A number of replicas that an internal topic needs.
+/// A number of replicas that such a topic needs.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Replication {
     pub(crate) key: &'static str,
@@ -50,7 +50,13 @@ impl Replication {
             "share groups",
         );
         let shares = shares.filter(|shares| !shares.is_default && file.dialect.is_since("4.1"));
-        [groups, transactions, in_sync, shares]
+        let topics = read(
+            "default.replication.factor",
+            1,
+            "new topics with that default",
+        );
+        let topics = topics.filter(|topics| !topics.is_default);
+        [groups, transactions, in_sync, shares, topics]
             .into_iter()
             .flatten()
             .collect()

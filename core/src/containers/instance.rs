@@ -340,7 +340,17 @@ impl Instance {
             review,
             sources: started.sources,
         });
-        review.findings.extend(of_container);
+        // A line that fails `--strict` already needs no further gap.
+        let failing =
+            (review.findings.iter()).filter(|found| found.is_gap() || !found.code().is_note());
+        let failing: BTreeSet<Place> = failing.map(|found| found.place().without_key()).collect();
+        let is_new = |found: &ConfigFinding| {
+            let line = found.place().without_key();
+            !found.is_gap() || line == self.place || !failing.contains(&line)
+        };
+        review
+            .findings
+            .extend(of_container.into_iter().filter(is_new));
     }
 
     /// Returns the words of all texts in the container that may name a variable.

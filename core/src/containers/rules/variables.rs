@@ -6,6 +6,7 @@ use alloc::vec::Vec;
 use core::cell::LazyCell;
 
 use super::subject::{KeySource, Subject};
+use crate::Code;
 use crate::config::surroundings::JAVA_OPTIONS;
 use crate::containers::images::image::Image;
 use crate::definitions::{Definitions, Key, Scope};
@@ -66,12 +67,10 @@ fn is_listed(names: &str, name: &str) -> bool {
 pub(super) fn review(subject: &Subject<'_>, into: &mut Vec<ConfigFinding>) {
     let image = subject.reference.map(|reference| reference.image);
     let words: LazyCell<BTreeSet<String>, _> = LazyCell::new(subject.words);
-    let with_finding: BTreeSet<&Place> = subject
-        .review
-        .findings
-        .iter()
-        .map(ConfigFinding::place)
-        .collect();
+    // The note that an image does not read a name leaves open whether the other name is a key.
+    let findings = subject.review.findings.iter();
+    let of_keys = findings.filter(|found| found.code() != Code::VariableNotRead);
+    let with_finding: BTreeSet<&Place> = of_keys.map(ConfigFinding::place).collect();
     for (name, assigned) in subject.variables {
         let key = key_of(name).filter(|_| subject.key_source != KeySource::File);
         let is_settled = key.as_deref().is_some_and(is_of_kafka)
@@ -92,7 +91,6 @@ pub(super) fn review(subject: &Subject<'_>, into: &mut Vec<ConfigFinding>) {
         let place = subject.place_of(name);
         let has_finding = with_finding.contains(&place);
         let problem = match key {
-            _ if is_settled && has_finding => continue,
             _ if is_settled => problem::value_needs(name, &needed.unwrap_or_default()),
             Some(key) if has_finding && !hides_vital_key(&key, subject) => continue,
             Some(_) => problem::variable_of_no_key(name),
