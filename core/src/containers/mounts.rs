@@ -127,6 +127,13 @@ impl Mounts {
         meant.map(|(target, _)| target.clone()).collect()
     }
 
+    /// Records that the mount at a path has no files.
+    pub(crate) fn mark_empty(&mut self, target: &str) {
+        if let Some(mount) = self.by_target.get_mut(target) {
+            mount.source = Source::Texts(BTreeMap::new());
+        }
+    }
+
     /// Returns each mount with its path in the container.
     pub(crate) fn all(&self) -> impl Iterator<Item = (&str, &Mount)> {
         (self.by_target.iter()).map(|(target, mount)| (target.as_str(), mount))

@@ -1,5 +1,6 @@
 //! What is mounted in the container of a service: `volumes`, `configs` and `secrets`.
 
+use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -70,6 +71,43 @@ pub(super) fn volume_names(service: &Service, files: &Files<'_>) -> Vec<String> 
         source.known().map(String::from)
     };
     service.items("volumes").iter().filter_map(name).collect()
+}
+
+/// Returns the source of the mount at a path.
+pub(super) fn volume_at(service: &Service, path: &str, files: &Files<'_>) -> Option<String> {
+    service.items("volumes").iter().rev().find_map(|volume| {
+        let (source, target) = source_and_target(volume, files).ok()?;
+        source
+            .known()
+            .filter(|_| target.known() == Some(path))
+            .map(String::from)
+    })
+}
+
+/// Returns the volumes without a definition of their own that exactly one service mounts.
+pub(super) fn unshared_volumes(
+    services: &[&Service],
+    definitions: &BTreeMap<&str, Vec<Written>>,
+    files: &Files<'_>,
+) -> BTreeSet<String> {
+    let mut is_shared = BTreeMap::new();
+    for name in services
+        .iter()
+        .flat_map(|service| volume_names(service, files))
+    {
+        is_shared
+            .entry(name)
+            .and_modify(|shared| *shared = true)
+            .or_insert(false);
+    }
+    let is_plain = |name: &str| {
+        let is_bare = |own: &Written| own.yaml.pairs().all(|(key, _)| key == "driver");
+        definitions
+            .get(name)
+            .is_some_and(|all| all.iter().all(is_bare))
+    };
+    is_shared.retain(|name, shared| !*shared && is_plain(name));
+    is_shared.into_keys().collect()
 }
 
 fn is_read_only(volume: &Written, files: &Files<'_>) -> bool {

@@ -108,26 +108,7 @@ impl Networks {
     pub(super) fn add(&mut self, service: &Service, files: &Files<'_>) -> usize {
         let text = |value: &Written| value.text(files).unwrap_or_else(|_| Text::unset(""));
         let number = self.services.len();
-        let mut networks = BTreeSet::new();
-        for written in service.merged("networks") {
-            for name in written.yaml.items() {
-                networks.insert(text(&written.scope.with(name)).text.as_str().into());
-            }
-            for (network, own) in written.yaml.pairs() {
-                networks.insert(network.into());
-                let addresses = ["ipv4_address", "ipv6_address"].map(|key| own.at(&[key]));
-                for alias in own
-                    .items_at(&["aliases"])
-                    .iter()
-                    .chain(addresses.into_iter().flatten())
-                {
-                    self.add_name(&text(&written.scope.with(alias)), number, Some(network));
-                }
-            }
-        }
-        if networks.is_empty() {
-            networks.insert("default".into());
-        }
+        let networks = self.attach(service, number, files);
         let own = ["container_name", "hostname"].map(|key| service.last(key).map(|it| text(&it)));
         for name in own.iter().flatten() {
             self.add_name(name, number, None);
@@ -191,6 +172,32 @@ impl Networks {
             networks: (mode.is_none() && is_known).then_some(networks),
         });
         number
+    }
+
+    /// Adds the names that a service has in each of its networks, and returns these networks.
+    fn attach(&mut self, service: &Service, number: usize, files: &Files<'_>) -> BTreeSet<String> {
+        let text = |value: &Written| value.text(files).unwrap_or_else(|_| Text::unset(""));
+        let mut networks = BTreeSet::new();
+        for written in service.merged("networks") {
+            for name in written.yaml.items() {
+                networks.insert(text(&written.scope.with(name)).text.as_str().into());
+            }
+            for (network, own) in written.yaml.pairs() {
+                networks.insert(network.into());
+                let addresses = ["ipv4_address", "ipv6_address"].map(|key| own.at(&[key]));
+                for alias in own
+                    .items_at(&["aliases"])
+                    .iter()
+                    .chain(addresses.into_iter().flatten())
+                {
+                    self.add_name(&text(&written.scope.with(alias)), number, Some(network));
+                }
+            }
+        }
+        if networks.is_empty() {
+            networks.insert("default".into());
+        }
+        networks
     }
 
     fn add_name(&mut self, name: &Text, service: usize, network: Option<&str>) {

@@ -1,6 +1,6 @@
 //! The container that a service runs, and whether its keys can be known.
 
-use alloc::collections::BTreeMap;
+use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::String;
 use alloc::vec::Vec;
 
@@ -11,8 +11,9 @@ use super::variables::Environment;
 use super::{fields, mounts, runtime};
 use crate::containers::command::Argument;
 use crate::containers::files::Files;
+use crate::containers::images::traits::SHARED_CONFIG;
 use crate::containers::instance::{Instance, are_of_a_node};
-use crate::containers::mounts::Mounts;
+use crate::containers::mounts::{Mount, Mounts};
 use crate::containers::reference::Reference;
 use crate::containers::shell::Host;
 use crate::containers::text::{Variables, has};
@@ -31,6 +32,8 @@ pub(super) struct InProject<'a> {
     pub(super) is_awaited: bool,
     /// The definitions of the project's volumes.
     pub(super) volumes: &'a BTreeMap<&'a str, Vec<Written>>,
+    /// The volumes that the project creates, and that only one service mounts.
+    pub(super) unshared_volumes: &'a BTreeSet<String>,
 }
 
 /// Returns the container of a service, unless it runs no node.
@@ -41,14 +44,12 @@ pub(super) fn instance(
 ) -> Result<Option<Instance>, ConfigFinding> {
     let image = service.last("image").map(|image| image.text(files));
     let image = image.transpose()?;
-    let build = service.last("build");
-    let built = build
-        .as_ref()
-        .and_then(|build| dockerfile::read(build, files));
+    let has_build = service.last("build").is_some();
+    let built = (service.last("build")).and_then(|section| dockerfile::read(&section, files));
     let built = built.unwrap_or_default();
     // What `build` makes only has the name of `image`.
     let reference = match &image {
-        Some(image) if build.is_none() => Reference::parse(&image.text),
+        Some(image) if !has_build => Reference::parse(&image.text),
         _ => built.base,
     };
     let command = command(service, &built, files);
@@ -71,11 +72,7 @@ pub(super) fn instance(
         ));
     }
     let mut runtime = runtime::of(service, project.is_awaited, files, &mut findings);
-    let mut mounts = Mounts::default();
-    for (target, copy) in built.copies {
-        mounts.add(&target, copy);
-    }
-    mounts::add_all(service, files, &mut mounts, &mut findings)?;
+    let mounts = all_mounts(service, built.copies, project, files, &mut findings)?;
     for (name, assigned) in built.variables {
         environment.variables.entry(name).or_insert(assigned);
     }
@@ -106,6 +103,28 @@ pub(super) fn instance(
         gaps,
         findings,
     }))
+}
+
+/// Returns the mounts of a service, above the files that its build has copied.
+fn all_mounts(
+    service: &Service,
+    copies: Vec<(String, Mount)>,
+    project: &InProject<'_>,
+    files: &Files<'_>,
+    findings: &mut Vec<ConfigFinding>,
+) -> Result<Mounts, ConfigFinding> {
+    let mut mounts = Mounts::default();
+    for (target, copy) in copies {
+        mounts.add(&target, copy);
+    }
+    mounts::add_all(service, files, &mut mounts, findings)?;
+    if let Some(name) = mounts::volume_at(service, SHARED_CONFIG, files)
+        && project.unshared_volumes.contains(&name)
+    {
+        // Nothing in the files writes a `server.properties` to it.
+        mounts.mark_empty(SHARED_CONFIG);
+    }
+    Ok(mounts)
 }
 
 /// Returns the gaps among the fields, and the notes on secrets that Compose cuts short.

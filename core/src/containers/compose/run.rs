@@ -12,7 +12,7 @@ use super::placement::Networks;
 use super::project::Project;
 use super::recognition::InProject;
 use super::service::{Service, Written};
-use super::{consistency, health, host_ports, published, recognition, structure};
+use super::{consistency, health, host_ports, mounts, published, recognition, structure};
 use crate::check::cluster::Cluster;
 use crate::check::outside::OutsideNames;
 use crate::check::result::Checked;
@@ -158,11 +158,13 @@ fn read<'a>(
 ) -> Result<ServiceReader<'a>, ConfigFinding> {
     let mut services: Vec<&Service> = project.services.values().collect();
     services.sort_by_key(|service| (files.position(&service.place), &service.place));
+    let volumes = project.section("volumes");
     let mut reader = ServiceReader {
         dialect: options.dialect,
         is_fragment: services.iter().any(|service| !service.can_run()),
         awaited: awaited(&services),
-        volumes: project.section("volumes"),
+        unshared_volumes: mounts::unshared_volumes(&services, &volumes, files),
+        volumes,
         networks: Networks::default(),
         deployment: Deployment::default(),
         nodes: BTreeSet::new(),
@@ -263,6 +265,7 @@ struct ServiceReader<'a> {
     /// The services for whose health another one waits.
     awaited: BTreeSet<String>,
     volumes: BTreeMap<&'a str, Vec<Written>>,
+    unshared_volumes: BTreeSet<String>,
     services: Vec<&'a Service>,
     networks: Networks,
     deployment: Deployment,
@@ -295,6 +298,7 @@ impl ServiceReader<'_> {
                 is_fragment: self.is_fragment,
                 is_awaited: self.awaited.contains(&service.name),
                 volumes: &self.volumes,
+                unshared_volumes: &self.unshared_volumes,
             };
             let instance = recognition::instance(service, &project, files);
             let other_ports = (instance.as_ref().ok())

@@ -86,10 +86,9 @@ const fn directory(path: &'static str, writers: Writers) -> ImageDirectory {
 /// The directory that Apache's and Confluent's images have for data.
 pub(crate) const DATA: &str = "/var/lib/kafka/data";
 const SECRETS: &str = "/etc/kafka/secrets";
-const SHARED_CONFIG: &str = "/mnt/shared/config";
+pub(crate) const SHARED_CONFIG: &str = "/mnt/shared/config";
 const TEMPORARY: ImageDirectory = directory("/tmp", Writers::Everybody);
 const VAR_TEMPORARY: ImageDirectory = directory("/var/tmp", Writers::Everybody);
-const HOME: ImageDirectory = directory("/home/appuser", Writers::Owner);
 
 const APPUSER: ImageUser = ImageUser {
     name: Some("appuser"),
@@ -107,7 +106,6 @@ const APACHE: ImageTraits = ImageTraits {
     writable: &[
         TEMPORARY,
         VAR_TEMPORARY,
-        HOME,
         directory("/opt/kafka", Writers::Owner),
         directory("/usr/logs", Writers::Owner),
         directory(SHARED_CONFIG, Writers::Owner),
@@ -134,7 +132,6 @@ const NATIVE: ImageTraits = ImageTraits {
     log_directory: "/tmp/kafka-logs",
     writable: &[
         VAR_TEMPORARY,
-        HOME,
         directory("/opt/kafka", Writers::OwnerAndRootGroup),
         directory("/etc/kafka", Writers::OwnerAndRootGroup),
         directory(SHARED_CONFIG, Writers::OwnerAndRootGroup),
@@ -154,7 +151,6 @@ const CONFLUENT: ImageTraits = ImageTraits {
     writable: &[
         TEMPORARY,
         VAR_TEMPORARY,
-        HOME,
         directory("/var/lib/kafka", Writers::OwnerAndRootGroup),
     ],
     scripts: "/etc/confluent/docker",

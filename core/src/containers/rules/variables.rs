@@ -44,7 +44,7 @@ const OF_CONFLUENT: &str = "CONFLUENT_METRICS_* CONFLUENT_SUPPORT_* KAFKA_CONFLU
 
 /// The usual names for the fields of a pod, and the variables of the programs with which a node shares
 /// its `env_file`.
-const OF_OTHERS: &str = "COMPOSE_* DATABASE_* DB_* GF_* HOSTNAME HOST_IP MINIO_* MONGO_* MYSQL_* MY_* \
+const OF_OTHERS: &str = "COMPOSE_* DATABASE_* DB_* GF_* HOSTNAME HOST_IP KAFKAJS_* MINIO_* MONGO_* MYSQL_* MY_* \
     NAMESPACE NODE_IP NODE_NAME POD POD_* POSTGRES_* REDIS_* SCHEMA_REGISTRY_* SPRING_*";
 
 /// The variables that change the shell, the loader or Kafka's scripts. That a command names one does
