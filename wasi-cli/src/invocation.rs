@@ -185,7 +185,7 @@ fn invocation(matches: &ArgMatches, inputs: &Inputs) -> Result<Invocation, Usage
             let repair = RepairInvocation::new(arguments, matches.get_flag("sandbox"))?;
             let json = repair.json;
             match node {
-                Some(node) => configured(node, Task::Repair(repair), json),
+                Some(node) => configured(node, Task::Repair(repair.into()), json),
                 None => Invocation::Repair(repair),
             }
         }
@@ -194,7 +194,7 @@ fn invocation(matches: &ArgMatches, inputs: &Inputs) -> Result<Invocation, Usage
             let step = KitInvocation::new(arguments, matches.get_flag("sandbox"))?;
             let json = step.json;
             match node {
-                Some(node) => configured(node, Task::Restore(step), json),
+                Some(node) => configured(node, Task::Restore(step.into()), json),
                 None => Invocation::Restore(step),
             }
         }

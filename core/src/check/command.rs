@@ -85,7 +85,8 @@ fn check_properties(
     let clusters = if request.is_each_alone {
         (0..files.len()).map(|file| Vec::from([file])).collect()
     } else {
-        properties::clusters(&Vec::from_iter(files.iter().map(|file| &file.input)))
+        let inputs: Vec<_> = files.iter().map(|file| &file.input).collect();
+        properties::clusters(&inputs)
     };
     let check = |members: Vec<usize>| {
         let (mut cluster, mut position) = (Cluster::default(), usize::MAX);

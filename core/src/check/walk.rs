@@ -151,7 +151,7 @@ impl<'a> Walk<'a> {
             // A mounted ConfigMap has its files a second time in a directory such as `..2026_01_01`.
             EntryKind::Directory => !OF_TOOLS.contains(&name) && !name.starts_with(".."),
             EntryKind::File | EntryKind::SymbolicLink => may_be_configuration(name),
-            _ => false,
+            EntryKind::Other => false,
         };
         if !is_wanted {
             return;

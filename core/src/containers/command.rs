@@ -97,7 +97,7 @@ pub(super) fn launch(
     }
     let (start, variables) = match first.stop {
         Stop::Script(variables) => (Start::Script, variables),
-        Stop::Server(ref call) => (Start::Server(call.clone()), call.variables.clone()),
+        Stop::Server(ref call) => (Start::Server(Call::clone(call)), call.variables.clone()),
         Stop::Refused(finding) => return Err(finding),
         _ => return Ok(without_start(command, &first, setting, files)),
     };
@@ -152,9 +152,9 @@ fn without_start(
     files: &mut Files<'_>,
 ) -> Launch {
     let mut skimmed = Skimmed::default();
-    command
-        .iter()
-        .for_each(|word| skimmed.add(&word.value.text));
+    for word in command {
+        skimmed.add(&word.value.text);
+    }
     followed
         .trace
         .scripts
@@ -207,7 +207,7 @@ fn add_scripts(skimmed: &mut Skimmed, setting: Setting<'_>, files: &mut Files<'_
                     .add(script.text.len(), setting.place)
                     .is_ok() =>
             {
-                skimmed.add(&script.text)
+                skimmed.add(&script.text);
             }
             _ => has_all = false,
         }

@@ -226,13 +226,7 @@ impl Instance {
             &NotRunning,
         );
         if is_legacy(&file) {
-            let is_latest = self
-                .reference
-                .is_some_and(|it| it.release == Release::Latest);
-            if is_latest && !dialect.is_known && keys.is_complete {
-                return Err(file.finding(ZOOKEEPER, container::zookeeper_removed()));
-            }
-            return Err(ConfigFinding::new(&self.place, problem::needs_zookeeper()));
+            return Err(self.without_kraft(&file, keys.is_complete));
         }
         if !keys.is_complete && self.gaps.is_empty() {
             let problem = problem::may_have_more_keys();
@@ -288,17 +282,7 @@ impl Instance {
             started,
             &mut review,
         );
-        let variables = self.variables.iter();
-        let of_kafka =
-            variables.filter(|(name, _)| name.starts_with("KAFKA_") || *name == "CLUSTER_ID");
-        let unset = of_kafka.filter_map(|(name, assigned)| assigned.value.needed_variable(name));
-        review
-            .not_checked
-            .extend(unset.map(|name| format!("values that need {name}")));
-        if !dialect.is_known {
-            let what = "the release of an image without a version (give --kafka-version)";
-            review.not_checked.insert(what.into());
-        }
+        self.name_unknown_values(&mut review);
         Ok(Reviewed {
             review,
             surroundings,
@@ -308,6 +292,30 @@ impl Instance {
             unformatted: None,
             mounts: self.mounts,
         })
+    }
+
+    /// Returns the finding about a node for `ZooKeeper`. The tag `latest` has lost that mode.
+    fn without_kraft(&self, file: &ServerProperties<'_>, is_complete: bool) -> ConfigFinding {
+        let is_latest = (self.reference).is_some_and(|image| image.release == Release::Latest);
+        if is_latest && !file.dialect.is_known && is_complete {
+            return file.finding(ZOOKEEPER, container::zookeeper_removed());
+        }
+        ConfigFinding::new(&self.place, problem::needs_zookeeper())
+    }
+
+    /// Adds what the user could still give to the verdict's list.
+    fn name_unknown_values(&self, review: &mut Review) {
+        let variables = self.variables.iter();
+        let of_kafka =
+            variables.filter(|(name, _)| name.starts_with("KAFKA_") || *name == "CLUSTER_ID");
+        let unset = of_kafka.filter_map(|(name, assigned)| assigned.value.needed_variable(name));
+        review
+            .not_checked
+            .extend(unset.map(|name| format!("values that need {name}")));
+        if !review.dialect.is_known {
+            let what = "the release of an image without a version (give --kafka-version)";
+            review.not_checked.insert(what.into());
+        }
     }
 
     /// Adds the findings about the container beside the keys of its node.
@@ -373,7 +381,9 @@ impl Instance {
             .for_each(&mut add);
         for (_, mount) in self.mounts.all() {
             if let Source::Texts(texts) = &mount.source {
-                texts.values().for_each(|file| add(&file.text));
+                for file in texts.values() {
+                    add(&file.text);
+                }
             }
         }
         words

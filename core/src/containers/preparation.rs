@@ -163,7 +163,7 @@ impl Preparation {
                 file.is_some() && path.as_ref().and_then(|path| path_in(call, path)) == file;
             match command.text.as_str() {
                 "properties" if reads_variables && is_of_node => {
-                    preparation.writes_variables = true
+                    preparation.writes_variables = true;
                 }
                 "format"
                     if preparation.format.is_none()

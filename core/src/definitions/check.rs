@@ -61,15 +61,15 @@ impl Value<'_> {
 /// The forms of Kafka's messages.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) enum Fault {
-    OfValue { value: String, why: String },
-    OfVersion(String),
-    OfList(String),
+    Value { value: String, why: String },
+    Version(String),
+    List(String),
 }
 
 impl Fault {
     pub(super) fn of(value: impl Display, why: String) -> Self {
         let value = value.to_string();
-        Self::OfValue { value, why }
+        Self::Value { value, why }
     }
 }
 
@@ -196,7 +196,7 @@ impl Check {
                  [partitionId]:[brokerId],[partitionId]:[brokerId],..."
             ),
             Self::Version(versions) if !versions.contains(&version_name(&text)) => {
-                return Err(Fault::OfVersion(text));
+                return Err(Fault::Version(text));
             }
             _ => return Ok(()),
         };
@@ -212,12 +212,12 @@ fn check_items(items: &[&str], words: Words, may_be_empty: bool) -> Result<(), F
         } else {
             format!("[{words}]")
         };
-        return Err(Fault::OfList(format!(
+        return Err(Fault::List(format!(
             "must not be empty. Valid values include: {valid}"
         )));
     }
     items.iter().try_for_each(|item| match *item {
-        "" => Err(Fault::OfList("values must not be empty.".into())),
+        "" => Err(Fault::List("values must not be empty.".into())),
         _ if is_free => Ok(()),
         item => words.require(item),
     })

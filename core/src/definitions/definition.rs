@@ -24,12 +24,12 @@ impl InvalidValue {
         // A line that ends with a backslash takes in the next one, with its password.
         let quoted = |value: &str| quote(&Refused(value).to_string());
         let (value, why) = match &self.fault {
-            Fault::OfValue { value, why } => (value, why.clone()),
-            Fault::OfVersion(value) => (
+            Fault::Value { value, why } => (value, why.clone()),
+            Fault::Version(value) => (
                 value,
                 format!("Version {} is not a valid version", quoted(value)),
             ),
-            Fault::OfList(why) => return format!("Configuration '{}' {why}", self.key),
+            Fault::List(why) => return format!("Configuration '{}' {why}", self.key),
         };
         format!(
             "Invalid value {} for configuration {}: {why}",

@@ -47,7 +47,7 @@ fn names(mut text: &str) -> impl Iterator<Item = Named<'_>> {
     iter::from_fn(move || {
         let from_name = text.get(text.find(is_of_name)?..)?;
         text = from_name.trim_start_matches(is_of_name);
-        let name = from_name.strip_suffix(text)?;
+        let name = from_name.get(..from_name.len().checked_sub(text.len())?)?;
         Some(Named { name, rest: text })
     })
 }
@@ -116,7 +116,7 @@ fn line_of_pem(text: &str) -> Option<&str> {
     loop {
         from_run = from_run.get(from_run.find(is_of_base64)?..)?;
         let rest = from_run.trim_start_matches(is_of_base64);
-        let run = from_run.strip_suffix(rest)?;
+        let run = from_run.get(..from_run.len().checked_sub(rest.len())?)?;
         let count = |is_counted: fn(&u8) -> bool| run.bytes().filter(is_counted).count();
         if run.len() >= PEM_LINE
             && count(u8::is_ascii_uppercase) >= run.len() / 6

@@ -74,7 +74,7 @@ fn lines(context: &Context) {
         "{text}"
     );
     assert_eq!(
-        marked(&text, "| log.retention.hour=3", '^'),
+        marked(&text, "| log.retention.hour=***", '^'),
         "log.retention.hour"
     );
     assert!(

@@ -20,8 +20,8 @@ use crate::render::{self, SourceFiles};
 pub(crate) enum Task {
     Info,
     Doctor,
-    Repair(RepairInvocation),
-    Restore(KitInvocation),
+    Repair(Box<RepairInvocation>),
+    Restore(Box<KitInvocation>),
 }
 
 /// A command of `krabka-format` whose node a configuration describes.

@@ -92,7 +92,7 @@ pub(super) fn run_with(
             (Ok(invocation), None) => repair::run(&invocation, call.form, call.console),
             (Ok(invocation), Some(node)) => {
                 (call.node, call.is_json) = (node, invocation.json);
-                call.run(|call| configured::run(&Task::Repair(invocation), call))
+                call.run(|call| configured::run(&Task::Repair(invocation.into()), call))
             }
         };
         return exit_code.number();

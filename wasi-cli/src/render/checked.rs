@@ -31,7 +31,7 @@ fn clusters(checked: &Checked) -> Vec<Line> {
         let nodes = checked_nodes(cluster.nodes, cluster.nodes_in_part);
         let verdict = match cluster.verdict {
             Verdict::Sound => format!("{nodes}, no fault found"),
-            Verdict::Faulty => counted(faults, "fault", "faults").to_string(),
+            Verdict::Faulty => counted(faults, "fault", "faults"),
             _ if cluster.nodes == 0 && cluster.nodes_in_part == 0 => "not checked".into(),
             _ => format!("{nodes}, but with gaps"),
         };

@@ -29,7 +29,8 @@ use shell::Shell;
 
 /// Does what the start script of an image does before it starts Kafka.
 ///
-/// Fails if no file can result: Java refuses an escape in a value, or a file cannot be read.
+/// # Errors
+/// If no file can result: Java refuses an escape in a value, or a file cannot be read.
 pub fn run_script(
     image: Image,
     dialect: Dialect,

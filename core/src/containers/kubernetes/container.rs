@@ -205,7 +205,7 @@ fn service_variables(own: &Variables, pod: InPod<'_>) -> Variables {
         let is_alias = service.yaml.text_at(&["spec", "type"]) == Some("ExternalName");
         let place = service.yaml.at(&["metadata", "name"])?.place.clone();
         let value = Text::of("tcp://ADDRESS:PORT");
-        let variable = name.to_ascii_uppercase().replace('-', "_") + "_PORT";
+        let variable = [&name.to_ascii_uppercase().replace('-', "_"), "_PORT"].concat();
         (!is_headless(service) && !is_alias).then(|| (variable, Assigned { place, value }))
     };
     names.into_iter().filter_map(variable).collect()

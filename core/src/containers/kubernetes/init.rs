@@ -124,7 +124,7 @@ fn unreached_voter<'a>(of_pod: &PodFormat<'a>, names: &Names<'a>) -> Option<Prob
     let mut voters = format.first_voters().voters.into_values();
     voters.find_map(
         |voter| match names.resolve(*pod, &voter.host.to_lowercase()) {
-            Name::Pod(named) => match names.service_of(named, pod.workload.object) {
+            Name::Pod(voter_pod) => match names.service_of(voter_pod, pod.workload.object) {
                 Ok(service) => {
                     let service = service?;
                     let is_early = switch(&service.yaml, &["spec", "publishNotReadyAddresses"]);

@@ -46,12 +46,11 @@ pub(super) fn review<'a>(subject: &Subject<'a>, into: &mut Vec<ConfigFinding>) -
             continue;
         };
         let place = subject.place_of(name);
-        let problem = match assigned.value.known() {
-            Some(options) => jvm.read(name, options, &place, subject),
-            None => {
-                let needed = assigned.value.needed_variable(name).unwrap_or_default();
-                Some(problem::value_needs(name, &needed))
-            }
+        let problem = if let Some(options) = assigned.value.known() {
+            jvm.read(name, options, &place, subject)
+        } else {
+            let needed = assigned.value.needed_variable(name).unwrap_or_default();
+            Some(problem::value_needs(name, &needed))
         };
         into.extend(problem.map(|problem| ConfigFinding::new(&place, problem)));
     }

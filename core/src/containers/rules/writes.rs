@@ -3,7 +3,7 @@
 use alloc::vec::Vec;
 
 use super::subject::{KeySource, Subject};
-use crate::config::storage::NamedPath;
+use crate::config::storage::{NamedPath, Storage};
 use crate::containers::files::resolve;
 use crate::containers::images::image::Image;
 use crate::containers::images::traits::{ImageTraits, Writers};
@@ -87,7 +87,7 @@ fn writes<'a>(subject: &'a Subject<'_>) -> Vec<Write<'a>> {
         }
     }
     let storage = subject.review.storage.iter();
-    for NamedPath { key, path } in storage.flat_map(|storage| storage.named_paths()) {
+    for NamedPath { key, path } in storage.flat_map(Storage::named_paths) {
         let place = subject
             .entry(key)
             .map_or(subject.place, |entry| &entry.place);

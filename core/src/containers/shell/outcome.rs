@@ -1,5 +1,6 @@
 //! What a command is found to do.
 
+use alloc::boxed::Box;
 use alloc::string::String;
 use alloc::vec::Vec;
 
@@ -37,7 +38,7 @@ pub(crate) enum Stop {
     /// The start script of the image runs.
     Script(Variables),
     /// `kafka-server-start` runs.
-    Server(Call),
+    Server(Box<Call>),
     /// The shell has ended, with or without success.
     Exited(bool),
     /// The shell refuses the text.

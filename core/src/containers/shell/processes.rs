@@ -55,7 +55,7 @@ impl Run<'_, '_> {
         };
         match recognize(&path, rest, self.setting.reference, self.setting.mounts) {
             Program::StartScript => Err(Stop::Script(self.call(rest)?.variables)),
-            Program::Server => Err(Stop::Server(self.call(rest)?)),
+            Program::Server => Err(Stop::Server(self.call(rest)?.into())),
             Program::Storage {
                 needs_empty_directories,
             } => self.child(|run| {

@@ -89,6 +89,9 @@ impl Formatter for CheckInputs<'_, '_> {
         let mut words = Zeroizing::new(masked_arguments(arguments));
         words.retain(|word| word != "--sandbox");
         let is_format = |first: &String| first.starts_with('-') || first == "format";
-        (words.first().is_none_or(is_format)).then(|| flags::node(&words, 1, self.call.form))
+        if !words.first().is_none_or(is_format) {
+            return None;
+        }
+        Some(flags::node(&words, 1, self.call.form))
     }
 }

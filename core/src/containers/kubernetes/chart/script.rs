@@ -141,7 +141,9 @@ impl Script {
 
 fn digest(lines: &[String]) -> Option<u128> {
     let mut hash = Sha256::new();
-    lines.iter().for_each(|line| hash.update(line));
+    for line in lines {
+        hash.update(line);
+    }
     hash.finalize()
         .first_chunk()
         .copied()
