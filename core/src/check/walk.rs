@@ -223,6 +223,10 @@ impl<'a> Walk<'a> {
 }
 
 fn may_be_configuration(name: &str) -> bool {
+    // These make a log directory, for which the user needs another command.
+    if matches!(name, "meta.properties" | "bootstrap.json") {
+        return false;
+    }
     let name = without_template_ending(name);
     is_named_yaml(name) || has_ending(name, &["json", "nodes", "properties"])
 }

@@ -76,6 +76,8 @@ fn documents(context: &Context) {
                 let bytes = golden::bytes(&format!("compose/{name}"));
                 context.write(&format!("{folder}/{name}"), bytes);
             }
+            let overlay = "services:\n  one:\n    mem_limit: 2g\n";
+            context.write(&format!("{folder}/compose.prod.yaml"), overlay);
         }
         // All examples run as one script, because an example may use the
         // variables of an earlier example.
