@@ -42,9 +42,15 @@ fn hides_a_value_from_that_of_another_key_on() {
 #[test]
 fn leaves_sound_values_whole() {
     for (key, value) in [
-        ("listeners", "TOKEN://a.secret:9092, PASSWORD://[::1]:9093"),
+        (
+            "listeners",
+            "TOKEN://secret.example:9092, PASSWORD://[::1]:9093",
+        ),
         ("listener.security.protocol.map", "A_TOKEN: sasl_ssl,B:SSL"),
-        ("controller.quorum.voters", "1@A://h.a:1,2@A://h.b:2"),
+        (
+            "controller.quorum.voters",
+            "1@A://a.example:1,2@A://b.example:2",
+        ),
         ("log.dirs", "/etc/kafka/secrets/password,/mnt/key=1,/a.b c"),
         (
             "log.dirs",

@@ -15,7 +15,13 @@ const README_LINES: usize = 150;
 /// The hosts that the web addresses in the repository may name. The servers
 /// that packages are fetched from depend on the machine, so no file may name
 /// them. `0.0.0.0` is no host: it stands for every interface of a listener.
-const HOSTS: [&str; 4] = ["0.0.0.0", "github.com", "json-schema.org", "semver.org"];
+const HOSTS: [&str; 5] = [
+    "0.0.0.0",
+    "github.com",
+    "json-schema.org",
+    "kafka-0.nodes",
+    "semver.org",
+];
 
 /// The folder of the suites that compare with Apache Kafka.
 const OF_KAFKA: &str = "tests/kafka/tests";
@@ -294,7 +300,7 @@ pub(crate) fn machines() {
     {
         let text = text(&file);
         for (number, line) in text.lines().enumerate() {
-            let hosts = hosts(line).filter(|host| !HOSTS.contains(host));
+            let hosts = hosts(line).filter(|host| !HOSTS.contains(host) && !is_for_examples(host));
             let paths = MACHINE_PATHS
                 .into_iter()
                 .filter(|path| has_absolute(line, path));
@@ -304,6 +310,11 @@ pub(crate) fn machines() {
         }
     }
     assert!(found.is_empty(), "{found:#?}");
+}
+
+/// No machine has these names and addresses (RFC 2606, RFC 5737).
+fn is_for_examples(host: &str) -> bool {
+    host.rsplit('.').next() == Some("example") || host.starts_with("192.0.2.")
 }
 
 /// Returns the hosts of the addresses in a line.
