@@ -7,12 +7,13 @@ use crate::memory::MemoryFilesystem;
 use crate::platform::MemoryPlatform;
 
 /// The files, which zero bytes separate in the input.
-const FILES: [&str; 5] = [
+const FILES: [&str; 6] = [
     "compose.yaml",
     ".env",
     "kafka.env",
     "other.yaml",
     "server.properties",
+    "Dockerfile",
 ];
 
 /// Checks that no run panics or prints a control character, and that each finding is in one of the
