@@ -65,7 +65,7 @@ pub(crate) fn assert_answers(sound: &str, cases: &[(&str, Answer)]) {
 #[test]
 fn follows_the_search_path_of_a_pod() {
     let in_prod = "s/^metadata: {/&namespace: prod, /";
-    let voters = |end: &str| format!(r"{in_prod}; 16s/\.nodes/.nodes{end}/g");
+    let voters = |end: &str| format!(r"{in_prod}; /VOTERS/s/\.nodes/.nodes{end}/g");
     assert_answers(
         MANIFEST,
         &[
@@ -80,17 +80,23 @@ fn follows_the_search_path_of_a_pod() {
             (&voters(".other.svc"), Fault("That pod is")),
             (&voters(".svc.cluster.local"), Fault("That pod is")),
             (&voters(".prod.cluster.local"), Fault("That pod is")),
-            (r"16s/\.nodes/.nodes.any.svc/g", Green),
+            (r"/VOTERS/s/\.nodes/.nodes.any.svc/g", Green),
             (
-                r"16s/\.nodes/&.a/; 16s/2\.nodes/&.b/",
+                r"/VOTERS/s/\.nodes/&.a/; /VOTERS/s/2\.nodes/&.b/",
                 Gap("namespaces a and b"),
             ),
             (r"s/nodes/svc/g", Green),
-            ("6s/true/on/", Green),
-            ("6s/true/no/", Fault("publishNotReadyAddresses")),
-            ("34a\\      dnsPolicy: Default", Gap("DNS of the cluster")),
-            ("7d", Gap("has no selector")),
-            ("1,8d", Gap("the Service nodes")),
+            ("/publishNotReady/s/true/on/", Green),
+            (
+                "/publishNotReady/s/true/no/",
+                Fault("publishNotReadyAddresses"),
+            ),
+            (
+                "/^    spec:/a\\      dnsPolicy: Default",
+                Gap("DNS of the cluster"),
+            ),
+            ("/selector: .app/d", Gap("has no selector")),
+            ("0,/^---/d", Gap("the Service nodes")),
         ],
     );
 }
@@ -98,14 +104,18 @@ fn follows_the_search_path_of_a_pod() {
 #[test]
 fn trusts_the_declared_names() {
     for (edit, arguments, answer) in [
-        (r"16s/\.nodes/.example.com/g", "", Gap("--outside-name")),
         (
-            r"16s/\.nodes/.example.com/g",
+            r"/VOTERS/s/\.nodes/.example.com/g",
+            "",
+            Gap("--outside-name"),
+        ),
+        (
+            r"/VOTERS/s/\.nodes/.example.com/g",
             "--outside-name '*.example.com'",
             Green,
         ),
         (
-            r"16s/\.nodes/.myexample.com/g",
+            r"/VOTERS/s/\.nodes/.myexample.com/g",
             "--outside-name '*.example.com'",
             Gap("myexample"),
         ),
@@ -114,9 +124,9 @@ fn trusts_the_declared_names() {
             "--outside-name '*.svc.corp'",
             Green,
         ),
-        ("16s/$/,7@far.example:9093/", "", Gap("voter 7")),
+        ("/VOTERS/s/$/,7@far.example:9093/", "", Gap("voter 7")),
         (
-            "16s/$/,7@far.example:9093/",
+            "/VOTERS/s/$/,7@far.example:9093/",
             "--outside-name FAR.example.",
             Green,
         ),
@@ -166,7 +176,7 @@ fn compares_the_ports_of_bootstrap_servers() {
 
 #[test]
 fn applies_only_the_namespace_of_a_kustomization() {
-    let in_prod = r"16s/\.nodes/&.prod.svc/g";
+    let in_prod = r"/VOTERS/s/\.nodes/&.prod.svc/g";
     for (keys, answer) in [
         ("resources: [k.yaml]\nnamespace: prod", Green),
         ("resources: [k.yaml]\nnamespace: dev", Fault("That pod is")),
@@ -190,36 +200,39 @@ fn applies_only_the_namespace_of_a_kustomization() {
 /// The API server of Kubernetes 1.34.3 refuses each fault.
 #[test]
 fn refuses_selectors_and_ports_as_kubernetes_does() {
-    let port = |ports: &str| format!("37a\\          ports: [{ports}]");
+    let port = |ports: &str| format!("/image:/a\\          ports: [{ports}]");
     assert_answers(
         MANIFEST,
         &[
             (
-                "31s/kafka/other/",
+                "/matchLabels/s/kafka/other/",
                 Fault("the template lacks the label app"),
             ),
-            ("31d", Fault("selector.matchLabels")),
-            ("24s,apps/v1,v1,", Fault("Write apps/v1")),
-            ("30s/Parallel/parallel/", Fault("podManagementPolicy")),
+            ("/matchLabels/d", Fault("selector.matchLabels")),
+            ("/apps.v1/s,apps/v1,v1,", Fault("Write apps/v1")),
+            (
+                "/podManagementPolicy/s/Parallel/parallel/",
+                Fault("podManagementPolicy"),
+            ),
             (&port("{name: kafka-internals, containerPort: 9092}"), Green),
             (
                 &port("{name: kafka-controller, containerPort: 9093}"),
                 Fault("at most 15"),
             ),
             (
-                "7a\\  ports: [{port: 9092}, {port: 9093}]",
+                "/selector: .app/a\\  ports: [{port: 9092}, {port: 9093}]",
                 Fault("without a name"),
             ),
             (
-                "7a\\  type: NodePort",
+                "/selector: .app/a\\  type: NodePort",
                 Fault("clusterIP: None for a NodePort"),
             ),
-            ("5s/None/none/", Fault("Write None")),
+            ("/clusterIP/s/None/none/", Fault("Write None")),
             (
-                "25s/StatefulSet/Statefulset/",
+                "/StatefulSet/s/StatefulSet/Statefulset/",
                 Gap("whose kind Statefulset"),
             ),
-            ("29s/3/${N}/", Gap("number of replicas")),
+            ("/replicas/s/3/${N}/", Gap("number of replicas")),
         ],
     );
 }
@@ -228,7 +241,7 @@ fn refuses_selectors_and_ports_as_kubernetes_does() {
 fn follows_a_service_to_the_advertised_listener() {
     let front = |spec: &str| {
         format!(
-            "16s/,1@.*//; 29s/3/1/; 46,47d; 49s/$(POD).nodes/front/\n\
+            "/VOTERS/s/,1@.*//; /replicas/s/3/1/; /name: POD$/,+1d; /value: PLAINTEXT/s/$(POD).nodes/front/\n\
              $a---\\napiVersion: v1\\nkind: Service\\nmetadata: {{name: front}}\\nspec: {{{spec}}}"
         )
     };
@@ -250,10 +263,19 @@ fn follows_a_service_to_the_advertised_listener() {
                 &front("selector: {app: other}, ports: [{port: 9092}]"),
                 Fault("does not fit"),
             ),
-            ("49s/9092/9094/", Fault("listens on port 9092")),
-            ("52s/9092/9099/", Fault("never takes the pod for ready")),
-            ("52s/tcpSocket/httpGet/", Gap("speaks HTTP")),
-            ("52s/9092/9099/; 17a\\  KAFKA_JMX_PORT: '9099'", Green),
+            (
+                "/value: PLAINTEXT/s/9092/9094/",
+                Fault("listens on port 9092"),
+            ),
+            (
+                "/readinessProbe/s/9092/9099/",
+                Fault("never takes the pod for ready"),
+            ),
+            ("/readinessProbe/s/tcpSocket/httpGet/", Gap("speaks HTTP")),
+            (
+                "/readinessProbe/s/9092/9099/; /LOG_DIRS/a\\  KAFKA_JMX_PORT: '9099'",
+                Green,
+            ),
         ],
     );
 }
@@ -267,59 +289,71 @@ fn follows_published_ports_and_health_checks() {
         &[
             ("", Green),
             (
-                "4s/9092:9092/19092:9092/",
+                "/ports:/s/9092:9092/19092:9092/",
                 Fault("is published on port 19092"),
             ),
-            ("4s/9092:9092/19092:9092/; 11s/:9092/:19092/", Green),
-            ("4s/9092:9092/9092:9093/", Fault("Publish 9092:9092")),
-            ("4s/9092:9092/9092:29092/", Gap("Publish 9092:9092")),
-            ("4s/9092:9092/9094:9094/", Gap("is not published")),
-            ("4d", Green),
             (
-                "18a\\    environment: [BOOTSTRAP_SERVERS=kafka:29092]",
+                "/ports:/s/9092:9092/19092:9092/; /ADVERTISED/s/:9092/:19092/",
+                Green,
+            ),
+            ("/ports:/s/9092:9092/9092:9093/", Fault("Publish 9092:9092")),
+            ("/ports:/s/9092:9092/9092:29092/", Gap("Publish 9092:9092")),
+            ("/ports:/s/9092:9092/9094:9094/", Gap("is not published")),
+            ("/ports:/d", Green),
+            (
+                "/image: app$/a\\    environment: [BOOTSTRAP_SERVERS=kafka:29092]",
                 Green,
             ),
             (
-                "18a\\    environment: [BOOTSTRAP_SERVERS=kafka:9092]",
+                "/image: app$/a\\    environment: [BOOTSTRAP_SERVERS=kafka:9092]",
                 Gap("own container"),
             ),
             (
-                "18a\\    environment: {BROKERS: 'kafka:9093'}",
+                "/image: app$/a\\    environment: {BROKERS: 'kafka:9093'}",
                 Gap("has its port 9093"),
             ),
-            ("11s/localhost:9092/kafka.example.com:443/", Green),
+            ("/ADVERTISED/s/localhost:9092/kafka.example.com:443/", Green),
             (
-                "11s/kafka:29092/kafka:29094/",
+                "/ADVERTISED/s/kafka:29092/kafka:29094/",
                 Fault("listens on port 29092"),
             ),
-            ("11s/kafka:/kafak:/", Gap("the host kafak")),
-            ("5s/29092/9099/", Fault("so app never starts")),
-            ("5s/29092/9093/", Fault("the controller listener")),
+            ("/ADVERTISED/s/kafka:/kafak:/", Gap("the host kafak")),
+            ("/healthcheck/s/29092/9099/", Fault("so app never starts")),
             (
-                "10s,//:29092,//kafka:29092,",
+                "/healthcheck/s/29092/9093/",
+                Fault("the controller listener"),
+            ),
+            (
+                "/KAFKA_LISTENERS/s,//:29092,//kafka:29092,",
                 Fault("another address than kafka"),
             ),
-            ("5s/29092/9099/; 19d", Gap("whether the healthcheck passes")),
-            ("5s/29092/9099 || true/", Green),
+            (
+                "/healthcheck/s/29092/9099/; /depends_on/d",
+                Gap("whether the healthcheck passes"),
+            ),
+            ("/healthcheck/s/29092/9099 || true/", Green),
         ],
     );
 }
 
 #[test]
 fn knows_the_names_that_a_compose_file_gives() {
-    let address = "3a\\    networks: {default: {ipv4_address: 172.20.0.5}}";
+    let address = "/image: apache/a\\    networks: {default: {ipv4_address: 172.20.0.5}}";
     assert_answers(
         COMPOSE,
         &[
-            ("15s/kafka/172.20.0.5/", Gap("the host 172.20.0.5")),
-            (&format!("15s/kafka/172.20.0.5/; {address}"), Green),
-            ("15s/kafka/k.example/", Gap("the host k.example")),
+            ("/VOTERS/s/kafka/172.20.0.5/", Gap("the host 172.20.0.5")),
+            (&format!("/VOTERS/s/kafka/172.20.0.5/; {address}"), Green),
+            ("/VOTERS/s/kafka/k.example/", Gap("the host k.example")),
             (
-                "15s/kafka/k.example/; 3a\\    extra_hosts: ['k.example:127.0.0.1']",
+                "/VOTERS/s/kafka/k.example/; /image: apache/a\\    extra_hosts: ['k.example:127.0.0.1']",
                 Green,
             ),
-            ("15s/kafka/app/", Gap("no node of this cluster")),
-            ("3a\\    scale: ${N}", Gap("number of replicas")),
+            ("/VOTERS/s/kafka/app/", Gap("no node of this cluster")),
+            (
+                "/image: apache/a\\    scale: ${N}",
+                Gap("number of replicas"),
+            ),
         ],
     );
 }

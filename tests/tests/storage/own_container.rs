@@ -129,17 +129,26 @@ fn compares_a_service_that_formats_with_its_node() {
         AS_SERVICE,
         &[
             ("", Green),
-            ("4d", Fault("runs as user 65532")),
-            ("5s/--node-id 1/--node-id 2/", Fault("formats for node 2")),
-            ("5s/--node-id/--node-di/", Fault("--node-di")),
-            ("5s/--ignore-formatted//", Fault("starts only once")),
-            ("5s,/data/node,/data/other,", Fault("does not format")),
+            ("/user:/d", Fault("runs as user 65532")),
             (
-                "5s,$, --add-scram-file /run/secrets/users,",
+                "/command:/s/--node-id 1/--node-id 2/",
+                Fault("formats for node 2"),
+            ),
+            ("/command:/s/--node-id/--node-di/", Fault("--node-di")),
+            (
+                "/command:/s/--ignore-formatted//",
+                Fault("starts only once"),
+            ),
+            (
+                "/command:/s,/data/node,/data/other,",
+                Fault("does not format"),
+            ),
+            (
+                "/command:/s,$, --add-scram-file /run/secrets/users,",
                 Fault("nothing is mounted"),
             ),
             (
-                "9s/completed_successfully/started/",
+                "/depends_on/s/completed_successfully/started/",
                 Gap("service_completed_successfully"),
             ),
         ],
