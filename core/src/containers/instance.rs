@@ -246,10 +246,8 @@ impl Instance {
             self.findings
                 .extend(draft.against(config, &self.variables, dialect));
         }
-        let first_voters = self
-            .draft
-            .as_ref()
-            .and_then(|draft| draft.first_voters.clone());
+        let draft = self.draft.as_mut();
+        let first_voters = draft.and_then(|draft| draft.first_voters.take());
         if first_voters.is_some() {
             review.not_checked.remove(FIRST_VOTERS);
         }

@@ -136,7 +136,7 @@ impl RepairArguments {
     pub(crate) fn configured(&self) -> Option<NodeOptions> {
         Some(NodeOptions {
             is_deep: self.deep,
-            kafka_version: self.kafka_version.map(|version| version.name()),
+            kafka_version: self.kafka_version.map(KafkaVersion::name),
             cluster_id: self.cluster_id.clone(),
             ignored: self.ignore.clone(),
             ..self.configuration.node()?

@@ -37,7 +37,7 @@ fn value(environment: &str, env_file: &str) -> Option<String> {
     let folder = Folder(env_file);
     let mut files = Files::new(&folder);
     let file = files.add("c.yaml", text.as_bytes()).unwrap();
-    let project = Project::load(&file, &mut files).unwrap();
+    let project = Project::load(&file, &[], &mut files).unwrap();
     let environment = Environment::of(&project.services["k"], &mut files).unwrap();
     environment.variables["V"].value.known().map(Into::into)
 }

@@ -158,9 +158,9 @@ mod tests {
 
     /// The digests are from `printf 'one\n' | sha256sum`, and so on.
     const PARTS: [Part; 3] = [
-        part(Step::Helpers, 1, 0x2c8b08da_5ce60398_e1f19af0_e5dccc74),
-        part(Step::Identity, 1, 0xc8f3b26f_6d0784f5_2735a101_909a63da),
-        part(Step::Finish, 1, 0xf6936912_184481f5_edd4c304_ce27c5a1),
+        part(Step::Helpers, 1, 0x2c8b_08da_5ce6_0398_e1f1_9af0_e5dc_cc74),
+        part(Step::Identity, 1, 0xc8f3_b26f_6d07_84f5_2735_a101_909a_63da),
+        part(Step::Finish, 1, 0xf693_6912_1844_81f5_edd4_c304_ce27_c5a1),
     ];
 
     #[test]
