@@ -103,7 +103,7 @@ fn maps(value: &Value, pointer: &str, into: &mut Vec<String>) {
 
 fn word(random: &mut Random) -> String {
     (0..12)
-        .map(|_| char::from(b'a' + random.below(26) as u8))
+        .map(|_| char::from(b"abcdefghijklmnopqrstuvwxyz"[random.below(26)]))
         .collect()
 }
 

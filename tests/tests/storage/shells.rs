@@ -397,10 +397,6 @@ fn compare_generated(shell: &'static Shell, seed: u64) {
         whole += usize::from(bench.compare(&script, &child));
         changed += usize::from(bench.compare(&mutated(&mut random, &script), &child));
     }
-    println!(
-        "{}: claims for {whole} of {count} scripts, and for {changed} mutations",
-        shell.program
-    );
     assert!(whole > count / 3 && changed > count / 8, "too few claims");
 }
 
