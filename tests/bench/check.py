@@ -76,7 +76,9 @@ def manifests(folder: Path, nodes: int) -> list[str]:
             lines += [f"    - name: {variable(key)}", f"      value: '{value}'"]
         pods.append("\n".join(lines) + "\n")
     service = "apiVersion: v1\nkind: Service\nmetadata: {name: k}\nspec:\n"
-    service += "  clusterIP: None\n  publishNotReadyAddresses: true\n  selector: {app: k}\n"
+    service += (
+        "  clusterIP: None\n  publishNotReadyAddresses: true\n  selector: {app: k}\n"
+    )
     pods[0] = f"{service}---\n{pods[0]}"
     paths = []
     # One file would be longer than the latest release takes.
@@ -95,7 +97,10 @@ def unrelated(number: int, padding: int) -> tuple[str, str]:
     kinds = [
         ("yaml", f"apiVersion: v1\nkind: ConfigMap\n{head}data:\n{notes}"),
         ("yml", f"apiVersion: v1\nkind: Service\n{head}  annotations:\n{notes}"),
-        ("json", '{"lines": [' + ",\n".join(f'"line {n} of a text"' for n in lines) + "]}"),
+        (
+            "json",
+            '{"lines": [' + ",\n".join(f'"line {n} of a text"' for n in lines) + "]}",
+        ),
         ("properties", notes.replace(": ", "=")),
     ]
     ending, text = kinds[number % len(kinds)]
@@ -158,7 +163,12 @@ def against_the_release(binary: str, folder: Path) -> list[Aim]:
 
 
 def run(binary: str, folder: Path) -> list[Aim]:
-    parts = [clusters, against_the_release, among_unrelated_files, unclosed_substitutions]
+    parts = [
+        clusters,
+        against_the_release,
+        among_unrelated_files,
+        unclosed_substitutions,
+    ]
     return [aim for part in parts for aim in part(binary, folder)]
 
 
