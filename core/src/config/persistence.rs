@@ -11,7 +11,7 @@ use super::storage::{NamedPath, Storage};
 use super::surroundings::{InContainer, Runner, Surroundings};
 use crate::containers::images::image::Image;
 use crate::containers::images::traits::DATA;
-use crate::filesystem::{components, join};
+use crate::filesystem::{components, is_below, join};
 use crate::problems::Problem;
 use crate::problems::configuration::{Words, deployment, node as problem};
 use crate::rules::configuration::ConfigFinding;
@@ -214,10 +214,6 @@ fn seems_meant_for_data(volume: &str) -> bool {
         ["bitnami"] => true,
         [.., last] => last == "kafka" || last.ends_with("data") || last.ends_with("-logs"),
     }
-}
-
-fn is_below(path: &str, directory: &str) -> bool {
-    components(path).starts_with(&components(directory))
 }
 
 /// Returns whether a path is an entry of a directory.

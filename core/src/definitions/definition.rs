@@ -104,6 +104,10 @@ pub struct Definition {
     check: Check,
 }
 
+pub(super) fn is_type_of_secret(value_type: &str) -> bool {
+    Type::named(value_type) == Some(Type::Password)
+}
+
 impl Definition {
     pub(super) fn of(row: &Row) -> Option<Self> {
         Some(Self {

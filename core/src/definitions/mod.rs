@@ -10,7 +10,6 @@ mod table;
 pub use definition::{Definition, InvalidValue};
 
 use alloc::string::{String, ToString as _};
-use alloc::vec::Vec;
 
 use crate::features::KafkaRelease;
 
@@ -46,17 +45,16 @@ pub(crate) enum Absence {
 
 /// A key that some release defines.
 #[derive(Debug)]
-pub(crate) struct Key(Vec<table::Row>);
+pub(crate) struct Key(table::Rows);
 
 impl Key {
     pub(crate) fn find(scope: Scope, name: &str) -> Option<Self> {
-        let rows = table::rows_of(scope.name(), name);
-        (!rows.is_empty()).then_some(Self(rows))
+        table::Rows::of(scope.name(), name).map(Self)
     }
 
     /// Returns the definition in one release.
     pub(crate) fn definition(&self, release: Definitions) -> Option<Definition> {
-        Definition::of(self.0.iter().find(|row| row.holds_for(release.numbers))?)
+        Definition::of(&self.0.parsed().find(|row| row.holds_for(release.numbers))?)
     }
 
     /// Returns why a version lacks the key. A patch release may bring a key of a later release.
@@ -67,10 +65,10 @@ impl Key {
         let own = own.numbers;
         let first = self
             .0
-            .iter()
+            .parsed()
             .map(|row| row.since)
             .find(|since| *since > own);
-        let ends = self.0.iter().filter_map(|row| row.until);
+        let ends = self.0.parsed().filter_map(|row| row.until);
         match (first, ends.filter(|until| *until <= own).max()) {
             (Some(first), _) => Some(Absence::ComesWith {
                 version: first.to_string(),
@@ -82,16 +80,13 @@ impl Key {
 
     /// Returns whether the value is a secret in some release.
     pub(crate) fn is_secret(&self) -> bool {
-        self.definitions().any(Definition::is_secret)
+        self.0.value_types().any(definition::is_type_of_secret)
     }
 
     /// Returns whether no release refuses any value by itself.
     pub(crate) fn accepts_any_text(&self) -> bool {
-        self.definitions().all(Definition::accepts_any_text)
-    }
-
-    fn definitions(&self) -> impl Iterator<Item = Definition> {
-        self.0.iter().filter_map(Definition::of)
+        let mut definitions = self.0.parsed().filter_map(|row| Definition::of(&row));
+        definitions.all(Definition::accepts_any_text)
     }
 }
 

@@ -1,6 +1,5 @@
 //! The rows of `table.tsv`. They are sorted, so a look-up reads only a dozen lines.
 
-use alloc::vec::Vec;
 use core::fmt;
 
 use memchr::{memchr, memchr_iter};
@@ -111,17 +110,41 @@ pub(super) fn names(scope: &str) -> impl Iterator<Item = &'static str> {
     rests.filter_map(|rest| rest.split('\t').nth(1))
 }
 
-/// Returns the rows of a key.
-pub(super) fn rows_of(scope: &str, key: &str) -> Vec<Row> {
-    let wanted = [scope, "\t", key, "\t"].concat();
-    let text_from = |start: &u16| TEXT.get(usize::from(*start)..).unwrap_or_default();
-    // The two lines of comments sort before all rows.
-    let first = LINE_STARTS.partition_point(|start| text_from(start) < wanted.as_str());
-    let rests = LINE_STARTS.iter().skip(first).map(text_from);
-    let rows = rests
-        .take_while(|rest| rest.starts_with(&wanted))
-        .filter_map(Row::parse);
-    rows.filter(|row| row.key == key).collect()
+/// The rows of one key, as the positions of their lines. Most look-ups only ask whether a key exists
+/// or is a password, so a line is parsed when it is asked for.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct Rows(&'static [u16]);
+
+impl Rows {
+    pub(super) fn of(scope: &str, key: &str) -> Option<Self> {
+        if key.contains('\t') {
+            return None;
+        }
+        let wanted = [scope, "\t", key, "\t"].concat();
+        // The two lines of comments sort before all rows.
+        let first = LINE_STARTS.partition_point(|start| text_from(*start) < wanted.as_str());
+        let rest = LINE_STARTS.get(first..)?;
+        let is_of_key = |start: &&u16| text_from(**start).starts_with(&wanted);
+        let starts = rest.get(..rest.iter().take_while(is_of_key).count())?;
+        (!starts.is_empty()).then_some(Self(starts))
+    }
+
+    pub(super) fn parsed(self) -> impl Iterator<Item = Row> {
+        (self.0.iter()).filter_map(|start| Row::parse(text_from(*start)))
+    }
+
+    /// Returns the column `value_type` of each row.
+    pub(super) fn value_types(self) -> impl Iterator<Item = &'static str> {
+        self.0.iter().filter_map(|start| {
+            let text = text_from(*start);
+            let mut tabs = memchr_iter(b'\t', text.as_bytes());
+            text.get(tabs.nth(3)?.saturating_add(1)..tabs.next()?)
+        })
+    }
+}
+
+fn text_from(start: u16) -> &'static str {
+    TEXT.get(usize::from(start)..).unwrap_or_default()
 }
 
 /// The position of each line. A check looks up each key of each node, and some dozen defaults.

@@ -28,6 +28,7 @@ pub use access::{Access, NodeUser};
 pub use fault::{ErrorKind, Fault, FsError, Operation};
 pub use holder::Holder;
 pub use nearest::{Nearest, nearest};
+pub(crate) use path::is_below;
 pub use path::{clean, components, join, join_all};
 pub use read_file::ReadFile;
 pub(crate) use read_file::fill;

@@ -53,6 +53,21 @@ pub fn components(path: &str) -> Vec<&str> {
     kept
 }
 
+/// Returns whether a path is a directory or lies in it, by their [`components`].
+pub(crate) fn is_below(path: &str, directory: &str) -> bool {
+    // A check asks this for each path and each mount of a node, and few of them have a dot.
+    if path.contains('.') || directory.contains('.') {
+        return components(path).starts_with(&components(directory));
+    }
+    let mut names = names_in(path);
+    names_in(directory).all(|name| names.next() == Some(name))
+}
+
+fn names_in(path: &str) -> impl Iterator<Item = &[u8]> {
+    let names = path.as_bytes().split(|byte| *byte == b'/');
+    names.filter(|name| !name.is_empty())
+}
+
 /// Cleans a path lexically: removes repeated and trailing slashes, `.`, and each `..` with
 /// the component before it. The empty path becomes `.`.
 ///

@@ -74,6 +74,10 @@ pub(super) fn split_scope(host: &str) -> (&str, Option<&str>) {
 /// fewer with `::`. An IPv4 literal in four parts may replace the last two
 /// groups.
 pub(super) fn parse_ipv6(text: &str) -> Option<Ipv6Addr> {
+    // Most hosts are names.
+    if !text.contains(':') {
+        return None;
+    }
     let groups = match text.split_once("::") {
         None => parse_groups(text, Tail::MayBeIpv4)?,
         Some((before, after)) => {

@@ -108,6 +108,14 @@ fn key(name: &str, dialect: Dialect) -> String {
     } else {
         name.replace(PREFIX, "")
     };
+    key_without_prefix(&name)
+}
+
+/// Returns the key for the name of a variable behind its prefix.
+pub(in crate::containers) fn key_without_prefix(name: &str) -> String {
     let dotted = name.to_lowercase().replace('_', ".");
+    if !dotted.contains("..") {
+        return dotted;
+    }
     dotted.replace("...", "-").replace("..", "_")
 }

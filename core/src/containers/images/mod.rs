@@ -19,6 +19,7 @@ mod tests;
 pub(crate) mod traits;
 mod translation;
 
+pub(super) use apache::key_without_prefix;
 pub use container::{Container, Variable};
 pub use image::Image;
 pub use translation::Translation;

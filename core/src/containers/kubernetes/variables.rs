@@ -191,7 +191,10 @@ impl Environment {
         variable: &str,
         place: &Place,
     ) {
-        let text = value.text().unwrap_or_default().replace("$$", "");
+        let Some(text) = value.text().filter(|text| text.contains('$')) else {
+            return;
+        };
+        let text = text.replace("$$", "");
         let names = text
             .split("$(")
             .skip(1)

@@ -9,6 +9,7 @@ use super::subject::{KeySource, Subject};
 use crate::Code;
 use crate::config::surroundings::JAVA_OPTIONS;
 use crate::containers::images::image::Image;
+use crate::containers::images::key_without_prefix;
 use crate::definitions::{Definitions, Key, Scope};
 use crate::problems::configuration::container as problem;
 use crate::rules::configuration::{ConfigFinding, Place};
@@ -106,8 +107,7 @@ pub(super) fn review(subject: &Subject<'_>, into: &mut Vec<ConfigFinding>) {
 fn key_of(name: &str) -> Option<String> {
     let name = name.strip_prefix("KAFKA_")?;
     let name = name.strip_prefix("CFG_").unwrap_or(name);
-    let dotted = name.to_ascii_lowercase().replace('_', ".");
-    Some(dotted.replace("...", "-").replace("..", "_"))
+    Some(key_without_prefix(name))
 }
 
 /// Returns whether a release of Kafka defines a key, by itself or for a listener.

@@ -9,7 +9,7 @@ use crate::containers::images::image::Image;
 use crate::containers::images::traits::{ImageTraits, Writers};
 use crate::containers::mounts::{Backing, Mounted, Source};
 use crate::containers::runtime::User;
-use crate::filesystem::{ErrorKind, components, join};
+use crate::filesystem::{ErrorKind, components, is_below, join};
 use crate::problems::Problem;
 use crate::problems::configuration::{Words, container as problem};
 use crate::rules::configuration::{ConfigFinding, Place};
@@ -220,8 +220,4 @@ fn root_of_file_system(subject: &Subject<'_>) -> Option<ConfigFinding> {
         let is_root = is_root && !(subject.words)().contains("found");
         is_root.then(|| ConfigFinding::new(&mount.place, problem::lost_and_found(path)))
     })
-}
-
-fn is_below(path: &str, directory: &str) -> bool {
-    components(path).starts_with(&components(directory))
 }
