@@ -165,7 +165,7 @@ fn invocation(matches: &ArgMatches, inputs: &Inputs) -> Result<Invocation, Usage
         return Err(usage(command().error(ErrorKind::ArgumentConflict, text)));
     }
     let configured = |node, task, json| {
-        Invocation::Configured(ConfiguredInvocation::new(inputs, node, task, json))
+        Invocation::Configured(ConfiguredInvocation::new(inputs, node, task, json).into())
     };
     Ok(match Other::from_arg_matches(matches).map_err(usage)? {
         Other::Dump(arguments) => match arguments.contradiction() {

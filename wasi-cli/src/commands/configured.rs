@@ -36,13 +36,13 @@ pub struct ConfiguredInvocation {
 }
 
 impl ConfiguredInvocation {
-    pub(crate) fn new(inputs: &Inputs, node: NodeOptions, task: Task, json: bool) -> Box<Self> {
-        Box::new(Self {
+    pub(crate) fn new(inputs: &Inputs, node: NodeOptions, task: Task, json: bool) -> Self {
+        Self {
             inputs: inputs.without_arguments(),
             node,
             task,
             json,
-        })
+        }
     }
 
     /// Reads what the guest of the sandbox gets. Returns `None` if the command would change a node,

@@ -109,9 +109,12 @@ fn lines(file: &TextFile) -> Vec<(usize, Vec<u8>)> {
 
 /// Checks the arguments in a line. A run that formats makes the same checks before it reads the log
 /// directories. Does not read a file of credentials.
-#[expect(
-    clippy::result_large_err,
-    reason = "a released type, which ends the check of its line"
+#[cfg_attr(
+    target_pointer_width = "64",
+    expect(
+        clippy::result_large_err,
+        reason = "a released type, which ends the check of its line"
+    )
 )]
 pub(super) fn node(
     words: &[String],
