@@ -68,7 +68,7 @@ pub fn read_input_file(path: &str, most_bytes: usize) -> Result<Vec<u8>, Fault> 
     read_bounded(file, most_bytes)
 }
 
-/// Does the same, but waits for the writer of a named pipe only for [`WRITER_SECONDS`]. Once there is
+/// Does the same, but waits for the writer of a named pipe only for two seconds. Once there is
 /// one, it may take any time.
 ///
 /// # Errors
