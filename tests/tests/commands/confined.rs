@@ -78,9 +78,13 @@ fn same(context: &Context) {
         let native = Invocation::new(Form::Native, context.dir()).stdin(NODE);
         let native = native.arguments(line.split(' ')).run();
         let own = run(context, line);
+        assert_eq!(own.code, native.code, "{line}");
+        // WASI alone does not show permissions, and `doctor` says so.
+        if line.starts_with("doctor") && !matches!(context.form(), Form::Native | Form::Sandboxed) {
+            continue;
+        }
         own.assert_stdout(&native.stdout)
             .assert_stderr(&native.stderr);
-        assert_eq!(own.code, native.code, "{line}");
     }
 }
 

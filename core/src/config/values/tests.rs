@@ -87,13 +87,11 @@ fn a_vendors_build_may_accept_what_another_release_does() {
 }
 
 #[test]
-fn says_that_it_lacks_the_keys_of_an_earlier_release() {
-    let findings = reviewed(
-        &file("3.4.1", &["num.partitions=0"]),
-        &Surroundings::default(),
-    );
-    assert!(findings.found.is_empty());
-    assert_eq!(findings.not_checked.len(), 1);
+fn a_value_that_a_later_release_refuses_is_a_gap_in_an_earlier_one() {
+    assert_silent("3.4.1", &["num.partitions=1"]);
+    let findings = found("3.4.1", &["num.partitions=0"]);
+    assert_eq!(findings.len(), 1, "{findings:?}");
+    assert!(findings[0].contains(" not-checked: "), "{findings:?}");
 }
 
 #[test]
