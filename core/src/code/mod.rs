@@ -76,6 +76,7 @@ macro_rules! codes {
     };
 }
 
+// A program may cast a code to its number, so a new one goes to the end.
 codes! {
     // Notes
     ClusterIdRespelled "cluster-id-respelled" Note;
@@ -418,18 +419,6 @@ codes! {
     ServiceVariable "service-variable" USAGE;
     FormatMismatch "format-mismatch" Directory;
     FormatDiffers "format-differs" Note;
-    FoundingUnguarded "founding-unguarded" Note;
-    // One container
-    UserRefused "user-refused" USAGE;
-    NotWritable "not-writable" USAGE;
-    LostAndFound "lost-and-found" Note;
-    ImageHidden "image-hidden" USAGE;
-    FileNotMounted "file-not-mounted" USAGE;
-    JavaOptions "java-options" USAGE;
-    MemoryLimit "memory-limit" USAGE;
-    HeapAboveLimit "heap-above-limit" Note;
-    PortTaken "port-taken" Directory;
-    NeverHealthy "never-healthy" Note;
     // The start script of an image
     StartScriptVaries "start-script-varies" Note;
     VariableNotRead "variable-not-read" Note;
@@ -471,6 +460,18 @@ codes! {
     CleanupHeld "cleanup-held" Note;
     // The command of a container
     CommandFails "command-fails" USAGE;
+    FoundingUnguarded "founding-unguarded" Note;
+    // One container
+    UserRefused "user-refused" USAGE;
+    NotWritable "not-writable" USAGE;
+    LostAndFound "lost-and-found" Note;
+    ImageHidden "image-hidden" USAGE;
+    FileNotMounted "file-not-mounted" USAGE;
+    JavaOptions "java-options" USAGE;
+    MemoryLimit "memory-limit" USAGE;
+    HeapAboveLimit "heap-above-limit" Note;
+    PortTaken "port-taken" Directory;
+    NeverHealthy "never-healthy" Note;
 }
 
 impl Code {
