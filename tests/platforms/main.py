@@ -8,6 +8,7 @@ import sys
 import time
 import traceback
 
+import compose_traps
 import guest
 import on_compose
 import on_kubernetes
@@ -20,6 +21,7 @@ PLATFORMS = {
     "kubernetes": on_kubernetes,
     "compose": on_compose,
     "traps": traps,
+    "compose-traps": compose_traps,
 }
 LOGS = """journalctl --no-pager
 tail -n 300 /var/log/pods/*/*/*.log /var/lib/docker/containers/*/*.log"""

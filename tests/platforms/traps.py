@@ -113,6 +113,30 @@ def listener_on_service() -> None:
     expect_no_start("listener", manifest, "Socket server failed to bind to front:9093")
 
 
+def crossed_service() -> None:
+    """The advertised port of a Service leads to a listener that advertises localhost."""
+    forward_services()
+    manifest = FORWARDED
+    for old, new in {
+        "[{port: 9093}]": "[{name: a, port: 9093}, {name: b, port: 9095}, "
+        "{name: c, port: 9096, targetPort: 9094}]",
+        "CONTROLLER://:9093": "CONTROLLER://:9093,LOCAL://:9094,SOUND://:9095,CROSSED://:9096",
+        "://kafka:9092": "://kafka:9092,LOCAL://localhost:9094,SOUND://front:9095,CROSSED://front:9096",
+        "CONTROLLER:PLAINTEXT": "CONTROLLER:PLAINTEXT,LOCAL:PLAINTEXT,SOUND:PLAINTEXT,CROSSED:PLAINTEXT",
+    }.items():
+        manifest = changed(manifest, old, new)
+    expect(starts("crossed", manifest), "the node has ended")
+    limits = "request.timeout.ms=20000\\ndefault.api.timeout.ms=30000\\n"
+    for port, expected in [(9095, "served"), (9096, "Timed out")]:
+        tool = f"/opt/kafka/bin/kafka-topics.sh --list --bootstrap-server front:{port}"
+        script = f'printf "{limits}" >/tmp/limits; {tool} --command-config /tmp/limits'
+        run(f"""kubectl run client-{port} --image apache/kafka:4.3.1 --restart Never \\
+                --command -- sh -c '{script} && echo served; true'
+            kubectl wait --for=jsonpath={{.status.phase}}=Succeeded pod/client-{port} --timeout 30m""")
+        expect_in(expected, run(f"kubectl logs client-{port}"))
+    remove()
+
+
 def service_variable() -> None:
     with_address = "apiVersion: v1\nkind: Service\nmetadata: {name: kafka}\nspec: {ports: [{port: 9092}]}"
     pod = (
@@ -185,6 +209,7 @@ SCENARIOS: dict[str, Callable[[], None]] = {
     "other-target-port": partial(
         not_forwarded, "other-port", "{port: 9093, targetPort: 9092}"
     ),
+    "crossed-service": crossed_service,
     "service-variable": service_variable,
     "no-volume": no_volume,
 }

@@ -8,13 +8,15 @@ use crate::config::listeners::Listener;
 use crate::problems::Problem;
 use crate::problems::configuration::deployment as problem;
 use crate::rules::configuration::ConfigFinding;
-use crate::voters::reach::is_address;
+use crate::voters::reach::{is_address, is_loopback};
 
 /// Who depends on an advertised address.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Users {
     /// The other brokers, which fetch from it (`ReplicaFetcherManager`).
     Followers,
+    /// Another container, which bootstraps at this listener.
+    Container,
     /// All clients, since the broker has no other listener.
     AllClients,
     /// Some clients, and the sole broker itself for the markers of transactions.
@@ -56,13 +58,18 @@ pub(super) fn judge(
     // Without this key, the rules about the bound hosts apply.
     listeners.advertised.as_ref()?;
     let problems = listeners.of_broker().filter_map(|listener| {
-        let users = Users::of(member, listener, follower.is_some());
+        let mut users = Users::of(member, listener, follower.is_some());
+        let has_client = |port| reach.network.has_client(&member.placement, port);
+        if users != Users::Followers && member.bound_port(&listener.name).is_some_and(has_client) {
+            users = Users::Container;
+        }
         let user = follower.filter(|_| users == Users::Followers);
         let port = u16::try_from(listener.port).ok();
         let found = (user.unwrap_or(member)).find(&listener.host, port, reach.network);
         match found.machine() {
             Some(machine) if machine == &*member.placement.machine => match found {
-                Found::Direct(_) => other_port(reach, member, listener, users),
+                Found::Direct(_) => other_port(reach, member, listener, users)
+                    .or_else(|| other_interface(member, listener, users)),
                 Found::OtherNetwork(_) => {
                     reach.misleads(ADVERTISED, &listener.host, &found, member)
                 }
@@ -94,7 +101,11 @@ fn other_host(
         return misleads().or_else(|| reach.unproven(ADVERTISED, host, found));
     }
     match found {
-        Found::Nothing | Found::Unlikely if users == Users::AllClients => misleads(),
+        Found::Nothing | Found::Unlikely
+            if matches!(users, Users::AllClients | Users::Container) =>
+        {
+            misleads()
+        }
         Found::Unlikely
             if users == Users::SomeClients && reach.network.publishes(listener.port) =>
         {
@@ -125,7 +136,8 @@ fn other_port(
     }
     let differs = problem::advertised_port_differs(&listener.name, listener.port, bound);
     // The machine's `/etc/hosts` may lead the same name to a published port.
-    if users != Users::Followers && reach.network.publishes(listener.port) {
+    let has_containers = matches!(users, Users::Followers | Users::Container);
+    if !has_containers && reach.network.publishes(listener.port) {
         return (users != Users::SomeClients).then(|| problem::clients_may_fail(&differs));
     }
     // Another listener answers there, and may speak the same protocol.
@@ -133,6 +145,13 @@ fn other_port(
         return Some(problem::clients_may_fail(&differs));
     }
     Some(users.weigh(differs))
+}
+
+/// The name of a container does not lead to its loopback interface. `reach` judges that for followers.
+fn other_interface(member: &Member, listener: &Listener, users: Users) -> Option<Problem> {
+    let bound = member.bound(&listener.name)?;
+    (is_loopback(&bound.host) && users != Users::Followers)
+        .then(|| users.weigh(problem::listener_on_loopback(&bound.name, &bound.host)))
 }
 
 fn advertises(member: &Member, listener: &Listener) -> bool {

@@ -170,7 +170,9 @@ pub(crate) fn finish(cluster: Cluster) -> Checked {
     let mut checked = cluster.check_alone();
     let mut codes = checked.findings.iter().map(|finding| finding.code);
     if codes.any(|code| code == Code::NotChecked) {
-        checked.not_checked.push("what the notes name".into());
+        checked
+            .not_checked
+            .push("the gaps listed in the notes".into());
     }
     checked
 }

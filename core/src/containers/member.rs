@@ -150,6 +150,18 @@ impl Member {
         self.listens_on(port) && !self.controller_listens_on(port)
     }
 
+    /// Returns what the broker advertises to a client that asks at this port of the container.
+    pub(crate) fn advertised_at(&self, port: i32) -> Option<&Listener> {
+        let listeners = &self.config().listeners;
+        let bound = listeners.bound.iter().find(|bound| bound.port == port)?;
+        listeners.of_broker().find(|own| own.name == bound.name)
+    }
+
+    /// Returns whether a client that asks at this port is sent to its own machine.
+    pub(crate) fn sends_to_localhost(&self, port: i32) -> bool {
+        (self.advertised_at(port)).is_some_and(|listener| is_own_machine(&listener.host))
+    }
+
     /// Returns whether JMX, an agent or the like may listen on a port.
     pub(crate) fn may_open(&self, port: i32) -> bool {
         (self.other_ports.as_ref()).is_none_or(|ports| ports.contains(&port))

@@ -84,6 +84,11 @@ pub(crate) trait Network {
         false
     }
 
+    /// Returns whether another container certainly bootstraps at this port of a container.
+    fn has_client(&self, _of: &Placement, _port: i32) -> bool {
+        false
+    }
+
     /// Returns a name for the containers that take an unresolved host for the same one.
     fn realm(&self, of: &Placement) -> &str;
 

@@ -72,8 +72,8 @@ pub(crate) struct Failure {
 }
 
 impl Probe {
-    /// Finds the connection in a command: `--bootstrap-server HOST:PORT`, `nc -z HOST PORT` or
-    /// `/dev/tcp/HOST/PORT`.
+    /// Finds the connection in a command: `--bootstrap-server HOST:PORT`, `nc -z HOST PORT`,
+    /// `/dev/tcp/HOST/PORT`, or `http://HOST:PORT` for `curl` or `wget`.
     pub(crate) fn of_command(command: &str) -> Option<Self> {
         let command = command.trim();
         let command = command.strip_suffix("|| exit 1").unwrap_or(command);
@@ -157,6 +157,10 @@ fn connection(mut words: &[&str]) -> Option<(Address, Speaks)> {
         if let Some(path) = word.strip_prefix("/dev/tcp/") {
             let (host, port) = path.split_once('/')?;
             return Some((address(host, port)?, Speaks::Nothing));
+        }
+        if matches!(*word, "curl" | "wget") {
+            let url = rest.iter().find_map(|word| word.strip_prefix("http://"))?;
+            return Some((Address::parse(url.split('/').next()?)?, Speaks::Http));
         }
         if *word == "nc" {
             // `-w` has a number as its value.

@@ -83,7 +83,8 @@ impl<'a> Reach<'a> {
             }));
             let mut bound = member.config().listeners.bound.iter();
             found.extend(bound.find_map(|listener| self.bound(member, listener)));
-            found.extend(self.bound_to_loopback(member, &brokers));
+            let on_loopback = self.bound_to_loopback(member, &brokers);
+            found.extend(on_loopback.or_else(|| self.misses_own_controller(member)));
             if member.config().roles.is_broker {
                 let mut others = brokers.iter().copied();
                 let follower = others.find(|other| !core::ptr::eq(*other, member));
@@ -284,6 +285,19 @@ impl<'a> Reach<'a> {
         }
         let problem = problem::listener_on_loopback(&listener.name, &listener.host);
         Some(member.node.finding(LISTENERS, problem))
+    }
+
+    /// The broker of a sole voter connects to the voter's host too, whose name has no loopback address.
+    fn misses_own_controller(&self, member: &Member) -> Option<ConfigFinding> {
+        let config = member.config();
+        let own = config.quorum.voters.get(&config.node_id.get())?;
+        let listener = member.bound(&config.listeners.of_quorum()?)?;
+        let is_by_name =
+            member.reach(own, self.network) == Found::Direct(member.placement.machine.clone());
+        let is_sole = self.by_machine.len() == 1 && config.roles.is_broker;
+        let problem = || problem::listener_on_loopback(&listener.name, &listener.host);
+        (is_sole && is_by_name && is_loopback(&listener.host))
+            .then(|| member.node.finding(LISTENERS, problem()))
     }
 
     /// Returns whether the other nodes connect to a port of this voter itself, not to a forwarded one.

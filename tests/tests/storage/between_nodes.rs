@@ -300,7 +300,10 @@ fn follows_published_ports_and_health_checks() {
                 Green,
             ),
             ("/ports:/s/9092:9092/9092:9093/", Fault("Publish 9092:9092")),
-            ("/ports:/s/9092:9092/9092:29092/", Gap("Publish 9092:9092")),
+            (
+                "/ports:/s/9092:9092/9092:29092/",
+                Fault("Publish 9092:9092"),
+            ),
             ("/ports:/s/9092:9092/9094:9094/", Gap("is not published")),
             ("/ports:/d", Green),
             (
@@ -309,11 +312,11 @@ fn follows_published_ports_and_health_checks() {
             ),
             (
                 "/image: app$/a\\    environment: [BOOTSTRAP_SERVERS=kafka:9092]",
-                Gap("own container"),
+                Fault("own container"),
             ),
             (
                 "/image: app$/a\\    environment: {BROKERS: 'kafka:9093'}",
-                Gap("has its port 9093"),
+                Gap("bootstraps at port 9093"),
             ),
             ("/ADVERTISED/s/localhost:9092/kafka.example.com:443/", Green),
             (

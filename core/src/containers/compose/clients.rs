@@ -1,6 +1,7 @@
-//! Whether the other services can use the listener at which they bootstrap.
+//! Whether the other services can use the address at which they bootstrap. The trap `clients` in
+//! `tests/platforms` shows each fault with Docker and a real client.
 
-use alloc::collections::BTreeMap;
+use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::String;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
@@ -11,68 +12,198 @@ use crate::config::address::Address;
 use crate::config::keys::ADVERTISED;
 use crate::containers::files::Files;
 use crate::containers::member::Member;
+use crate::containers::network::Found;
+use crate::problems::Problem;
 use crate::problems::configuration::deployment as problem;
-use crate::rules::configuration::ConfigFinding;
+use crate::rules::configuration::{ConfigFinding, Place};
 use crate::voters::reach::is_own_machine;
 
 /// The parts of the names of the variables in which clients get their brokers.
 const OF_CLIENTS: [&str; 2] = ["BOOTSTRAP", "BROKER"];
 
-/// The first service that names each port, by the machine that has the port.
-pub(super) struct Clients<'a>(BTreeMap<Arc<str>, BTreeMap<u16, &'a str>>);
+/// The parts of the names of variables that a service may only show, wait for, or use elsewhere.
+const OF_OTHER_USES: [&str; 6] = ["ADVERTISED", "EXTERNAL", "HOST", "LOCAL", "PUBLIC", "WAIT"];
 
-/// Returns the value of a variable, or its item in a list, if it is one of a client and is known.
-fn of_client(name: Option<&str>, value: &Written, files: &Files<'_>) -> Option<String> {
-    let name = name.or_else(|| value.yaml.text()?.split('=').next())?;
+/// An address in a variable of a service.
+struct Server<'a> {
+    client: &'a str,
+    address: Address,
+    place: Place,
+    /// True if a client of Kafka begins here, in the network that the file shows.
+    is_used: bool,
+    /// True if that client has no other address.
+    is_only_one: bool,
+}
+
+/// The first service that names each port.
+type ByPort<'a> = BTreeMap<u16, Server<'a>>;
+
+/// The addresses of all clients, by what their hosts lead to.
+#[derive(Default)]
+pub(super) struct Clients<'a> {
+    near: BTreeMap<Arc<str>, ByPort<'a>>,
+    in_other_network: BTreeMap<Arc<str>, ByPort<'a>>,
+    /// Those with `localhost`, or with a name that nothing has.
+    astray: ByPort<'a>,
+}
+
+/// Returns the addresses in a variable, or in its item of a list, if it is one of a client.
+fn servers_in<'a>(
+    client: &'a str,
+    name: Option<&str>,
+    value: &Written,
+    files: &Files<'_>,
+) -> Option<Vec<Server<'a>>> {
+    let written = value.yaml.text()?;
+    let name = name.or_else(|| written.split('=').next())?;
     let name = name.to_ascii_uppercase();
-    let is_of_client = OF_CLIENTS.iter().any(|part| name.contains(part));
-    (is_of_client && !name.contains("QUORUM") && !name.contains("CONTROLLER"))
-        .then(|| value.known(files))?
+    let has_part = |parts: &[&str]| parts.iter().any(|part| name.contains(part));
+    if !has_part(&OF_CLIENTS) || has_part(&["QUORUM", "CONTROLLER"]) {
+        return None;
+    }
+    // The environment may replace the default of a variable.
+    let is_used =
+        has_part(&["BOOTSTRAP", "KAFKA"]) && !has_part(&OF_OTHER_USES) && !written.contains('$');
+    let text: String = value.known(files)?;
+    let addresses = text.split(['=', ',', '/', ' ']).filter_map(Address::parse);
+    let server = |address| Server {
+        client,
+        address,
+        place: value.yaml.place.clone(),
+        is_used,
+        is_only_one: false,
+    };
+    Some(addresses.map(server).collect())
+}
+
+fn servers_of<'a>(service: &'a Service, files: &Files<'_>) -> Vec<Server<'a>> {
+    // A later definition takes the place of a variable, so only one list is certain.
+    let lists = service.merged("environment");
+    let mut servers = Vec::new();
+    for list in &lists {
+        let items = list.yaml.items().iter().map(|item| (None, item));
+        let pairs = list.yaml.pairs().map(|(name, value)| (Some(name), value));
+        for (name, value) in items.chain(pairs) {
+            let found = servers_in(&service.name, name, &list.scope.with(value), files);
+            servers.extend(found.into_iter().flatten());
+        }
+    }
+    let all = servers.iter().map(|server| &server.address);
+    let hosts: BTreeSet<&str> = all.clone().map(|address| address.host.as_str()).collect();
+    let addresses: BTreeSet<_> = all.map(Address::destination).collect();
+    // Of two ports of one broker, the client may use either.
+    let has_choice = hosts.len() < addresses.len() || hosts.iter().any(|host| is_own_machine(host));
+    let is_only_one = addresses.len() == 1;
+    for server in &mut servers {
+        server.is_used &= is_only_one || (!has_choice && lists.len() == 1);
+        server.is_only_one = is_only_one;
+    }
+    servers
 }
 
 impl<'a> Clients<'a> {
-    /// `services` are in the order in which `networks` has them.
-    pub(super) fn of(services: &[&'a Service], networks: &Networks, files: &Files<'_>) -> Self {
-        let mut by_machine = BTreeMap::<_, BTreeMap<_, _>>::new();
+    /// `services` are in the order in which `networks` has them. `nodes` may run a node.
+    pub(super) fn of(
+        services: &[&'a Service],
+        nodes: &BTreeSet<String>,
+        networks: &Networks,
+        files: &Files<'_>,
+    ) -> Self {
+        let mut clients = Self::default();
         for (number, service) in services.iter().enumerate() {
-            let mut values = Vec::new();
-            for list in service.merged("environment") {
-                let items = list.yaml.items().iter().map(|item| (None, item));
-                let all = items.chain(list.yaml.pairs().map(|(name, value)| (Some(name), value)));
-                values.extend(
-                    all.filter_map(|(name, value)| of_client(name, &list.scope.with(value), files)),
-                );
-            }
-            let words = values
-                .iter()
-                .flat_map(|value| value.split(['=', ',', '/', ' ']));
-            for Address { host, port } in words.filter_map(Address::<u16>::parse) {
-                if let Some(machine) = networks.other_machine(number, &host) {
-                    let ports = by_machine.entry(machine).or_default();
-                    ports.entry(port).or_insert(service.name.as_str());
+            for mut server in servers_of(service, files) {
+                server.is_used &= networks.shows_all_names(number);
+                let is_certain = server.is_used && server.is_only_one;
+                let may_stray = is_certain && !nodes.contains(&service.name);
+                let Address { host, port } = &server.address;
+                let ports = match networks.other_machine(number, host) {
+                    Some(machine) => clients.near.entry(machine).or_default(),
+                    None if may_stray && is_own_machine(host) => &mut clients.astray,
+                    None => match networks.find_from(number, host, None) {
+                        Found::OtherNetwork(machine) if is_certain => {
+                            clients.in_other_network.entry(machine).or_default()
+                        }
+                        Found::Nothing if may_stray => &mut clients.astray,
+                        _ => continue,
+                    },
+                };
+                if ports.get(port).is_none_or(|first| !first.is_used) {
+                    ports.insert(*port, server);
                 }
             }
         }
-        Self(by_machine)
+        clients
     }
 
-    /// A client bootstraps at one address, and then connects to the advertised one.
+    /// Returns the ports of each machine at which a client certainly begins.
+    pub(super) fn used_ports(&self) -> BTreeMap<Arc<str>, BTreeSet<u16>> {
+        let used = |ports: &ByPort<'_>| {
+            let servers = ports.values().filter(|server| server.is_used);
+            servers.map(|server| server.address.port).collect()
+        };
+        let near = self.near.iter();
+        near.map(|(machine, ports)| (Arc::clone(machine), used(ports)))
+            .collect()
+    }
+
+    /// Returns the gravest finding about the clients of a node.
     pub(super) fn judge(&self, member: &Member, networks: &Networks) -> Option<ConfigFinding> {
-        let listeners = &member.config().listeners;
         if !member.config().roles.is_broker || !networks.is_alone(&member.placement) {
             return None;
         }
-        let mut ports = self.0.get(&member.placement.machine)?.iter();
-        let problem = ports.find_map(|(port, client)| {
-            let port = i32::from(*port);
-            if !member.broker_listens_on(port) {
-                return (!member.may_open(port)).then(|| problem::client_port_closed(client, port));
+        let machine = &member.placement.machine;
+        let at_variable = |server: &Server<'_>, problem| {
+            let place = server.place.clone();
+            ConfigFinding::new(&place.in_service(member.node.service.as_ref()), problem)
+        };
+        let mut found = Vec::new();
+        for server in self.near.get(machine).into_iter().flat_map(ByPort::values) {
+            let port = i32::from(server.address.port);
+            if member.broker_listens_on(port) {
+                let problem = sent_on(server, member).map(|fault| weigh(fault, server.is_used));
+                found.extend(problem.map(|problem| member.node.finding(ADVERTISED, problem)));
+            } else if !member.may_open(port) {
+                let fault = problem::client_port_closed(server.client, port);
+                let is_certain = server.is_used && server.is_only_one;
+                found.push(at_variable(server, weigh(fault, is_certain)));
             }
-            let bound = listeners.bound.iter().find(|bound| bound.port == port)?;
-            let advertised = listeners.of_broker().find(|own| own.name == bound.name)?;
-            is_own_machine(&advertised.host)
-                .then(|| problem::client_sent_to_itself(client, &bound.name, &advertised.host))
-        })?;
-        Some(member.node.finding(ADVERTISED, problem))
+        }
+        let elsewhere = self.in_other_network.get(machine);
+        if let Some(server) = elsewhere.and_then(|ports| ports.values().next()) {
+            let fault = problem::client_in_other_network(server.client);
+            found.push(at_variable(server, fault));
+        }
+        // The port shows that this broker is meant.
+        let listeners = &member.config().listeners;
+        for listener in listeners.of_broker().chain(&listeners.bound) {
+            let port = u16::try_from(listener.port).ok();
+            if let Some(server) = port.and_then(|port| self.astray.get(&port)) {
+                let fault = if is_own_machine(&server.address.host) {
+                    problem::client_asks_itself(server.client)
+                } else {
+                    problem::client_host_unknown(server.client)
+                };
+                found.push(at_variable(server, fault));
+            }
+        }
+        found.into_iter().min_by_key(|found| found.code().is_note())
     }
+}
+
+/// A client bootstraps at one address, and then connects to the advertised one.
+fn sent_on(server: &Server<'_>, member: &Member) -> Option<Problem> {
+    let (listeners, port) = (&member.config().listeners, i32::from(server.address.port));
+    let bound = listeners.bound.iter().find(|bound| bound.port == port)?;
+    let Some(advertised) = member.advertised_at(port) else {
+        return Some(problem::not_advertised(&bound.name));
+    };
+    is_own_machine(&advertised.host)
+        .then(|| problem::client_sent_to_itself(server.client, &bound.name, &advertised.host))
+}
+
+fn weigh(fault: Problem, is_certain: bool) -> Problem {
+    if is_certain {
+        return fault;
+    }
+    problem::clients_may_fail(&fault)
 }

@@ -58,7 +58,37 @@ pub(super) fn check(project: &Project, is_whole: bool, files: &Files<'_>) -> Vec
             found.push(ConfigFinding::new(&place, problem::mount_malformed()));
         }
     }
+    found.extend(
+        services
+            .iter()
+            .flat_map(|own| refused_by_docker(own, files)),
+    );
     found.extend(cycle(&services, files));
+    found
+}
+
+/// Returns what Compose passes on, and Docker refuses when it creates the container.
+fn refused_by_docker(service: &Service, files: &Files<'_>) -> Vec<ConfigFinding> {
+    let mut found = Vec::new();
+    if let Some(restart) = service.last("restart")
+        && let Some(policy) = restart.known(files)
+        && let Some(name) = policy.split(':').next()
+        && !matches!(name, "" | "no" | "always" | "on-failure" | "unless-stopped")
+    {
+        let problem = problem::restart_unknown();
+        found.push(ConfigFinding::new(&restart.yaml.place, problem));
+    }
+    for item in service.items("volumes") {
+        // A path of Windows has colons of its own.
+        let is_plain = item.known(files).is_some_and(|text| {
+            is_mount(&text) && !text.contains('\\') && text.split(':').all(|part| part.len() != 1)
+        });
+        let is_relative = |mount: Mount| mount.target.starts_with(char::is_alphanumeric);
+        if is_plain && mount(&item, files).is_some_and(is_relative) {
+            let problem = problem::mount_target_relative();
+            found.push(ConfigFinding::new(&item.yaml.place, problem));
+        }
+    }
     found
 }
 

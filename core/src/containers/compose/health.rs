@@ -8,6 +8,7 @@ use super::service::Service;
 use crate::containers::files::Files;
 use crate::containers::member::Member;
 use crate::containers::probes::Probe;
+use crate::containers::reference::Reference;
 use crate::problems::configuration::deployment as problem;
 use crate::rules::configuration::ConfigFinding;
 
@@ -21,6 +22,17 @@ pub(super) fn judge(
 ) -> Option<ConfigFinding> {
     let checks = service.merged("healthcheck");
     let last = |key| checks.iter().rev().find_map(|check| check.get(key));
+    let waiting = || {
+        let mut all = services.iter();
+        all.find(|other| waits_for_health(other, &service.name, files))
+    };
+    // The known images have no health check, but a Dockerfile or another file may add one.
+    if checks.is_empty() && service.last("build").is_none() && !networks.has_other_names {
+        let place = (service.place.clone()).in_service(member.node.service.as_ref());
+        Reference::parse(&service.last("image")?.known(files)?)?;
+        let problem = problem::no_healthcheck(&waiting()?.name);
+        return Some(ConfigFinding::new(&place, problem));
+    }
     if last("disable").is_some_and(|disable| disable.switch(files) != Some(false)) {
         return None;
     }
@@ -29,9 +41,7 @@ pub(super) fn judge(
     let words: Vec<String> = words.collect::<Option<_>>()?;
     let probe = Probe::of_command(&words.join(" "))?;
     let failure = probe.failure(member, networks.is_alone(&member.placement), networks)?;
-    let mut all = services.iter();
-    let waiting = all.find(|other| waits_for_health(other, &service.name, files));
-    let problem = match waiting {
+    let problem = match waiting() {
         Some(waiting) if failure.is_certain => {
             problem::never_healthy(&failure.cause, &waiting.name)
         }

@@ -101,6 +101,8 @@ pub(super) struct Networks {
     pub(super) outside: OutsideNames,
     /// The machines that `network_mode` gives to further containers.
     shared: BTreeSet<Arc<str>>,
+    /// The ports of each machine at which another service certainly bootstraps.
+    pub(super) ports_of_clients: BTreeMap<Arc<str>, BTreeSet<u16>>,
 }
 
 impl Networks {
@@ -227,6 +229,13 @@ impl Networks {
         }
     }
 
+    /// Returns whether a service has its addresses for itself, and gets no names beside Docker's.
+    pub(super) fn shows_all_names(&self, number: usize) -> bool {
+        self.services.get(number).is_some_and(|service| {
+            !service.knows_other_hosts && !self.shared.contains(&service.machine)
+        })
+    }
+
     /// Returns whether no other container has the addresses of this one.
     pub(super) fn is_alone(&self, placement: &Placement) -> bool {
         !self.shared.contains(&placement.machine)
@@ -246,6 +255,39 @@ impl Networks {
         };
         is_service_after(host, &['_'])
             || numbered.is_some_and(|(name, _)| is_service_after(name, &['-', '_']))
+    }
+
+    /// Resolves a host for the service with this number.
+    pub(super) fn find_from(&self, number: usize, host: &str, port: Option<u16>) -> Found {
+        let Some(from) = self.services.get(number) else {
+            return Found::Outside;
+        };
+        let host = Destination::new(host, 0).host;
+        if from.extra_hosts.contains(&host) {
+            return Found::Elsewhere;
+        }
+        let linked = from.links.get(&host);
+        let is_own_name = from.host.name.known() == Some(&host) && &*from.machine != HOST_MACHINE;
+        if !from.is_in_dns && linked.is_none() && !is_own_name {
+            return Found::Outside;
+        }
+        let host = linked.unwrap_or(&host).as_str();
+        let named = self.names.get(host);
+        // Only Docker resolves a name without a dot, unless the machine has a search domain.
+        let may_be_outside = from.knows_other_hosts
+            || self.has_other_names
+            || host.contains('.')
+            || is_address(host);
+        match named.map(|named| self.among(named, from)) {
+            Some(Some(Found::Direct(machine))) if &*machine == HOST_MACHINE => Found::Outside,
+            Some(Some(found @ (Found::Direct(_) | Found::Several))) => found,
+            _ if may_be_outside || self.may_be_generated(host) => Found::Outside,
+            Some(Some(found)) => found,
+            // Another profile may start the service.
+            Some(None) => Found::Outside,
+            None if port.is_some_and(|port| self.published.contains(&port)) => Found::Unlikely,
+            None => Found::Nothing,
+        }
     }
 
     fn among(&self, named: &[Named], from: &Attached) -> Option<Found> {
@@ -280,35 +322,12 @@ impl Networks {
 
 impl Network for Networks {
     fn find(&self, from: &Placement, host: &str, port: Option<u16>) -> Found {
-        let Some(from) = self.services.get(from.number) else {
-            return Found::Outside;
-        };
-        let host = Destination::new(host, 0).host;
-        if from.extra_hosts.contains(&host) {
-            return Found::Elsewhere;
-        }
-        let linked = from.links.get(&host);
-        let is_own_name = from.host.name.known() == Some(&host) && &*from.machine != HOST_MACHINE;
-        if !from.is_in_dns && linked.is_none() && !is_own_name {
-            return Found::Outside;
-        }
-        let host = linked.unwrap_or(&host).as_str();
-        let named = self.names.get(host);
-        // Only Docker resolves a name without a dot, unless the machine has a search domain.
-        let may_be_outside = from.knows_other_hosts
-            || self.has_other_names
-            || host.contains('.')
-            || is_address(host);
-        match named.map(|named| self.among(named, from)) {
-            Some(Some(Found::Direct(machine))) if &*machine == HOST_MACHINE => Found::Outside,
-            Some(Some(found @ (Found::Direct(_) | Found::Several))) => found,
-            _ if may_be_outside || self.may_be_generated(host) => Found::Outside,
-            Some(Some(found)) => found,
-            // Another profile may start the service.
-            Some(None) => Found::Outside,
-            None if port.is_some_and(|port| self.published.contains(&port)) => Found::Unlikely,
-            None => Found::Nothing,
-        }
+        self.find_from(from.number, host, port)
+    }
+
+    fn has_client(&self, of: &Placement, port: i32) -> bool {
+        let ports = self.ports_of_clients.get(&of.machine);
+        ports.is_some_and(|ports| u16::try_from(port).is_ok_and(|port| ports.contains(&port)))
     }
 
     fn outside(&self) -> &OutsideNames {

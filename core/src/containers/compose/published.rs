@@ -31,6 +31,9 @@ pub(super) fn judge(
     if let Some(gravest) = problems.min_by_key(|problem| problem.code().is_note()) {
         return Some(member.node.finding(ADVERTISED, gravest));
     }
+    if let Some(problem) = serves_no_client_of_the_machine(member, published, networks) {
+        return Some(member.node.finding(ADVERTISED, problem));
+    }
     // Many a file publishes more ports than the node has, which does no harm.
     let is_open = |port: &Published| member.listens_on(port.target) || member.may_open(port.target);
     let first = published
@@ -39,6 +42,38 @@ pub(super) fn judge(
     let place = first.place.clone().in_service(member.node.service.as_ref());
     let problem = problem::published_to_nothing(first.target);
     Some(ConfigFinding::new(&place, problem))
+}
+
+/// Judges a broker whose only published listener is a further one, and so is meant for the machine.
+fn serves_no_client_of_the_machine(
+    member: &Member,
+    published: &[Published],
+    networks: &Networks,
+) -> Option<Problem> {
+    let config = member.config();
+    let is_published = |listener: &&Listener| {
+        member.broker_listens_on(listener.port)
+            && published.iter().any(|port| port.target == listener.port)
+    };
+    let mut listeners = config.listeners.bound.iter().filter(is_published);
+    let bound = listeners.next()?;
+    if listeners.next().is_some() || bound.name == config.inter_broker_listener {
+        return None;
+    }
+    let Some(advertised) = member.advertised_at(bound.port) else {
+        return Some(problem::not_advertised(&bound.name));
+    };
+    let is_for_containers = networks.has_client(&member.placement, bound.port);
+    (is_inner(member, advertised, networks) && !is_for_containers)
+        .then(|| problem::name_of_container(&bound.name, &advertised.host))
+}
+
+/// Returns whether a listener advertises a name that only Docker gives.
+fn is_inner(member: &Member, listener: &Listener, networks: &Networks) -> bool {
+    let found = member.find(&listener.host, None, networks);
+    matches!(found, Found::Direct(_))
+        && !listener.host.contains(['.', ':'])
+        && !networks.outside().has(&listener.host)
 }
 
 /// A client bootstraps at any port, and then connects to the advertised one.
@@ -61,13 +96,21 @@ fn leads_astray(
     let advertised: Vec<&Published> = advertised.collect();
     let (fault, is_certain) = match (advertised.first(), to_listener) {
         _ if advertised.iter().any(|other| other.target == bound.port) => {
-            let fault = problem::published_to_loopback(name, &bound.host);
-            return is_loopback(&bound.host).then(|| problem::clients_may_fail(&fault));
+            if !is_loopback(&bound.host) {
+                return None;
+            }
+            (problem::published_to_loopback(name, &bound.host), true)
         }
-        (Some(other), _) => (
-            problem::published_elsewhere(name, *port, other.target, bound.port),
-            !member.broker_listens_on(other.target),
-        ),
+        (Some(other), _) => {
+            // Another listener answers there, and may send the client to an address that works.
+            let is_dead_end = |answering: &Listener| {
+                is_inner(member, answering, networks) && !networks.publishes(answering.port)
+            };
+            (
+                problem::published_elsewhere(name, *port, other.target, bound.port),
+                member.advertised_at(other.target).is_none_or(is_dead_end),
+            )
+        }
         // A router may forward the port of a public name.
         (None, _) if !is_machine => return None,
         (None, Some(other)) => match other.on_host {

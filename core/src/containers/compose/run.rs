@@ -210,7 +210,10 @@ fn of_ports(
     let mut found = Vec::new();
     for member in members {
         let of_machine = published::judge(member, members, networks);
-        found.extend(of_machine.or_else(|| clients.judge(member, networks)));
+        let both = of_machine
+            .into_iter()
+            .chain(clients.judge(member, networks));
+        found.extend(both.min_by_key(|found| found.code().is_note()));
         if let Some(service) = services.get(member.placement.number) {
             found.extend(health::judge(service, member, services, networks, files));
         }
@@ -274,8 +277,9 @@ struct ServiceReader<'a> {
 }
 
 impl ServiceReader<'_> {
-    fn check(self, files: &Files<'_>) -> Checked {
-        let clients = Clients::of(&self.services, &self.networks, files);
+    fn check(mut self, files: &Files<'_>) -> Checked {
+        let clients = Clients::of(&self.services, &self.nodes, &self.networks, files);
+        self.networks.ports_of_clients = clients.used_ports();
         let rules =
             |members: &[Member]| of_ports(members, &self.services, &clients, &self.networks, files);
         self.deployment.check(&self.networks, &rules)

@@ -246,8 +246,10 @@ fn astray(
         return None;
     }
     let problem = problem::advertised_leads_elsewhere(&service.name, target, &listener.name, bound);
-    // Another listener answers there, or a proxy beside the node may.
-    if member.broker_listens_on(target) || !workload.is_alone() {
+    // Another listener answers there, or a proxy beside the node may. With `localhost`, that listener
+    // sends each other pod to itself.
+    let may_serve = member.broker_listens_on(target) && !member.sends_to_localhost(target);
+    if may_serve || !workload.is_alone() {
         return Some(deployment::clients_may_fail(&problem));
     }
     Some(problem)

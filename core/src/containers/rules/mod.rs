@@ -1,6 +1,7 @@
 //! The rules about one container beside the keys of its node: what it may write, the files that it
 //! needs, its JVM, its ports, and the variables that nothing has judged.
 
+mod classes;
 mod cluster_id;
 mod files;
 mod java;
@@ -25,6 +26,7 @@ pub(super) fn all(subject: &Subject<'_>) -> Vec<ConfigFinding> {
     memory::review(subject, &jvm, &mut found);
     ports::review(subject, &jvm, &mut found);
     files::review(subject, &jvm, &mut found);
+    classes::review(subject, &mut found);
     writes::review(subject, &mut found);
     mounts::review(subject, &mut found);
     probes::review(subject, &mut found);

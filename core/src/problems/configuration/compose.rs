@@ -11,7 +11,8 @@ rows! {
     too_deep(what: Words, most: usize) => ComposeFile,
         "{what} is nested more than {most} levels deep, or names itself.";
     too_large(mebibytes: usize) => ComposeFile,
-        "aliases, variables and other files expand the file to more than {mebibytes} MiB. Split it.";
+        "with their aliases and variables, the files of this cluster have more than {mebibytes} MiB. \
+         Give fewer files, or split this one.";
     mounted_file_malformed(error: Detail<'_>) => ServerProperties, "{error}";
 
     // YAML
@@ -59,6 +60,10 @@ rows! {
         "Compose refuses network_mode beside networks. Keep only one.";
     mount_malformed() => ComposeFile,
         "Compose refuses this mount, which has too many colons. Write SOURCE:TARGET[:MODE].";
+    mount_target_relative() => ComposeFile,
+        "Docker refuses a mount at a relative path. Write SOURCE:/TARGET.";
+    restart_unknown() => ComposeFile,
+        "Docker refuses this restart. Write always, unless-stopped, on-failure or \"no\".";
     port_malformed() => ComposeFile,
         "Compose refuses this port. Write [[IP:]HOST_PORT:]PORT, with numbers up to 65535.";
 

@@ -76,6 +76,9 @@ rows! {
     file_not_among_keys(what: Words) => FileNotMounted,
         "{what} that this line names is none of the keys that are mounted there. Correct the path, or \
          add the key.";
+    class_not_in_image(key: &str) => FileNotMounted,
+        "{key} names a class that is none of Kafka's, and the image has only Kafka's jars. Remove \
+         it, or mount the plugin's jar.";
     no_server_section() => FileNotMounted,
         "the JAAS file that this line names has no section KafkaServer. Add one.";
     file_not_beside(what: Words) => NotChecked,

@@ -100,8 +100,8 @@ rows! {
         "the listener {name} has the host {host}, which is no name of this container, so the node \
          cannot open it. Leave the host out.";
     listener_on_loopback(name: &str, host: &str) => LocalhostAmongHosts,
-        "the listener {name} has the host {host}, so the other nodes cannot connect to it. Leave the \
-         host out.";
+        "the listener {name} has the host {host}, so nothing can connect to it by the container's \
+         name. Leave the host out.";
     no_common_network(key: &str, host: &str) => NoCommonNetwork,
         "{key} has the host {host}, but the nodes have no common network with this name in it. Put \
          them into one network.";
@@ -129,12 +129,24 @@ rows! {
     published_to_loopback(name: &str, host: &str) => ListenerMismatch,
         "the listener {name} has the host {host}, to which no published port leads. Leave the host \
          out of listeners.";
-    client_port_closed(client: &str, port: i32) => NotChecked,
-        "not checked: whether {client} reaches the broker, since no listener for clients has its port \
-         {port}. Give it the port of one.";
-    client_sent_to_itself(client: &str, name: &str, host: &str) => NotChecked,
-        "not checked: whether {client} reaches the broker, since its listener {name} advertises {host}, \
-         which is the client's own container. Give it a listener that advertises the service.";
+    not_advertised(name: &str) => ListenerMismatch,
+        "the listener {name} is not advertised, so its clients get no address of the broker. Add it \
+         to advertised.listeners.";
+    name_of_container(name: &str, host: &str) => NotChecked,
+        "not checked: whether the machine resolves {host}, which the published listener {name} \
+         advertises. Advertise localhost there, or declare the name with --outside-name.";
+    client_port_closed(client: &str, port: i32) => ListenerMismatch,
+        "{client} bootstraps at port {port}, which no listener for clients has. Give it the port of one.";
+    client_sent_to_itself(client: &str, name: &str, host: &str) => LocalhostAmongHosts,
+        "{client} bootstraps at the listener {name}, which sends it to {host}, its own container. Give \
+         it a listener that advertises the service.";
+    client_asks_itself(client: &str) => LocalhostAmongHosts,
+        "{client} bootstraps at localhost, which is its own container. Give it the broker's service, \
+         with the port of a listener that advertises that name.";
+    client_host_unknown(client: &str) => HostUnknown,
+        "{client} bootstraps at a host that is no name of a service. Give it the broker's service.";
+    client_in_other_network(client: &str) => NoCommonNetwork,
+        "{client} bootstraps at a broker with which it has no common network. Put both into one network.";
     published_to_nothing(port: i32) => NotChecked,
         "not checked: whether clients reach the broker, since no listener has port {port}, or \
          another published one. Publish the port of a listener.";
@@ -152,6 +164,9 @@ rows! {
     never_healthy(cause: &Problem, waiting: &str) => ProbeFails,
         "the healthcheck {cause}, so {waiting} never starts. Give it the address of a broker's \
          listener.";
+    no_healthcheck(waiting: &str) => ProbeFails,
+        "{waiting} waits for service_healthy, but the node has no healthcheck, so it never starts. Add \
+         one, or wait for service_started.";
     may_be_unhealthy(cause: &Problem) => NotChecked,
         "not checked: whether the healthcheck passes. It {cause}. Give it the address of a broker's \
          listener.";

@@ -54,7 +54,7 @@ rows! {
         "the format runs before each start, and refuses a directory that it has formatted, so the \
          node starts only once. Add --ignore-formatted.";
     founding_unguarded() => FoundingUnguarded,
-        "the format names first voters at each start, so lost volumes found a new, empty cluster. Add \
+        "the format names first voters at each start, so lost volumes start a new, empty cluster. Add \
          --found-until and --replaced-nodes.";
 
     // Its credentials. No message has the path, since a user may have written a secret in its place.
