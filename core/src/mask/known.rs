@@ -5,11 +5,14 @@ use alloc::string::String;
 use crate::definitions::{Key, Scope};
 
 /// The keys that Kafka reads, but that its table of keys lacks.
-const OTHER_KEYS: [&str; 5] = [
+const OTHER_KEYS: [&str; 8] = [
     "advertised.host.name",
     "advertised.port",
     "allow.everyone.if.no.acl.found",
     "cluster.id",
+    "follower.replication.throttled.rate",
+    "leader.replication.throttled.rate",
+    "replica.alter.log.dirs.io.max.bytes.per.second",
     "super.users",
 ];
 
@@ -168,9 +171,13 @@ fn key_of(name: &str) -> String {
 
 /// Returns whether the value of a key or a variable is known to be no secret.
 pub(super) fn is_harmless(name: &str) -> bool {
-    let key = key_of(name);
+    VARIABLES.contains(&name) || is_harmless_key(&key_of(name))
+}
+
+/// Returns the same for a key.
+pub(crate) fn is_harmless_key(key: &str) -> bool {
     // The rules compare a URL, but its query may have a token.
-    VARIABLES.contains(&name) || (Form::of_key(&key).is_some() && !key.contains(".url"))
+    Form::of_key(key).is_some() && !key.contains(".url")
 }
 
 /// Returns whether a name is that of a key, or of its variable, whatever its value is.

@@ -30,7 +30,7 @@ use crate::shown::Shown;
 
 pub use arguments::masked_arguments;
 use known::Form;
-pub(crate) use known::{is_name_of_secret, is_unknown_setting};
+pub(crate) use known::{is_harmless_key, is_name_of_secret, is_unknown_setting};
 pub use lines::{masked_lines, without_value};
 pub(crate) use log_line::{Trust, masked_log_line};
 pub(crate) use quoting::{Quoted, Quoting};

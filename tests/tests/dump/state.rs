@@ -22,6 +22,7 @@ pub(crate) fn cases(suite: Suite) -> Suite {
         .case("the_state_includes_a_damaged_metadata_log", damaged_copy)
         .case("the_state_of_a_krabka_broker_is_in_observer", observer)
         .case("the_state_lacks_a_removed_secret", removed_secret)
+        .case("the_state_lacks_the_values_of_plugins", values_of_plugins)
         .case("a_compressed_batch_cannot_fill_the_memory", compressed)
 }
 
@@ -347,6 +348,25 @@ fn damaged_copy(context: &Context) {
     run.assert_code(3)
         .assert_stdout_contains("metadata.version")
         .assert_stderr_contains("Record is corrupt");
+}
+
+/// Kafka's `DescribeConfigs` takes each key of a broker that it does not know for sensitive.
+fn values_of_plugins(context: &Context) {
+    let config = |name, value| payload(4, 0, &[&[4], &string("1"), &string(name), &string(value)]);
+    let records = [
+        config("rsm.config.storage.aws.access.key", "hunter2"),
+        config("confluent.license", "hunter2"),
+        config("log.retention.ms", "123456"),
+        config("leader.replication.throttled.rate", "654321"),
+    ];
+    context.write(SEGMENT, batch_of(&records));
+    for flag in ["--state", "--redact"] {
+        let run = context.run(&["dump", flag, SEGMENT]);
+        run.assert_code(0)
+            .assert_stdout_contains("123456")
+            .assert_stdout_contains("654321");
+        assert!(!run.stdout.contains("hunter2"), "{}", run.stdout);
+    }
 }
 
 /// Checks a secret that was set and then removed. `--redact` shows that the second record has no

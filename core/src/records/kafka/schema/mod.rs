@@ -35,6 +35,8 @@ pub use control_type::ControlType;
 pub use payload::{METADATA_TYPES, PayloadError, decode_control, decode_metadata};
 pub use value::{Struct, Value};
 
+use crate::mask::is_harmless_key;
+
 /// The text in place of a secret.
 pub(crate) const REDACTED: &str = "***";
 
@@ -47,6 +49,9 @@ const SECRETS: [&str; 6] = [
     "keystore.key",
     "credential",
 ];
+
+/// `ConfigResource.Type.BROKER`. A broker stores any key, since a plugin may read it.
+const BROKER: i64 = 4;
 
 /// A message: its schema, its version and the values of its fields.
 #[derive(Debug, Clone)]
@@ -90,12 +95,15 @@ impl Message {
     }
 
     /// Replaces secrets with `***`. The secrets are the keys and the salt of a SCRAM
-    /// credential, and the value of a configuration whose name marks it as a secret. Null stays
-    /// null, since it removes a configuration.
+    /// credential, and the value of a configuration whose name marks it as a secret. For a
+    /// broker, so is each value of a key that is not known to be harmless, as in Kafka's
+    /// `DescribeConfigs`. Null stays null, since it removes a configuration.
     pub fn redact(&mut self) {
         let is_secret = |name: &str| {
-            let name = name.to_ascii_lowercase();
-            SECRETS.iter().any(|part| name.contains(part))
+            let is_of_broker = self.field("resourceType") == Some(&Value::Int(BROKER));
+            let lower = name.to_ascii_lowercase();
+            SECRETS.iter().any(|part| lower.contains(part))
+                || (is_of_broker && !is_harmless_key(name))
         };
         let secrets: &[&str] = match self.type_name() {
             "USER_SCRAM_CREDENTIAL_RECORD" => &["salt", "storedKey", "serverKey"],
