@@ -5,9 +5,8 @@ import re
 from pathlib import Path
 from statistics import median
 
-import released
 from inputs import KAFKAS_RERUN, kafkas_format
-from timing import Aim, in_turn, ratio
+from timing import Bound, in_turn, ratio
 
 
 def keys(node: int) -> dict[str, str]:
@@ -121,7 +120,7 @@ def repository(folder: Path, files: int, padding: int) -> str:
     return str(root)
 
 
-def among_unrelated_files(binary: str, folder: Path) -> list[Aim]:
+def among_unrelated_files(binary: str, folder: Path) -> list[Bound]:
     check = [binary, "check", "--kafka-version=4.3.1"]
     many = repository(folder, 10_000, 30)
     commands = {
@@ -134,13 +133,13 @@ def among_unrelated_files(binary: str, folder: Path) -> list[Aim]:
     costs = in_turn(commands, 7, median)
     few = costs["100 unrelated files"].mib
     return [ratio(costs, "10,000 unrelated files", "grep -r", "<=", 3)] + [
-        Aim(f"MiB of {name} beyond 100", costs[name].mib - few, "<=", 2)
+        Bound(f"MiB of {name} beyond 100", costs[name].mib - few, "<=", 2)
         for name in commands
         if name.startswith("10,000")
     ]
 
 
-def unclosed_substitutions(binary: str, folder: Path) -> list[Aim]:
+def unclosed_substitutions(binary: str, folder: Path) -> list[Bound]:
     """Kubernetes reads `$(` in an argument as a variable, and then the shell as a command."""
     commands = {}
     for count in (100_000, 400_000):
@@ -155,24 +154,16 @@ def unclosed_substitutions(binary: str, folder: Path) -> list[Aim]:
     return [ratio(costs, "400,000 unclosed $(", "100,000 unclosed $(", "<=", 5)]
 
 
-def against_the_release(binary: str, folder: Path) -> list[Aim]:
-    check = ["check", "--kafka-version=4.3.1", *manifests(folder, 1000)]
-    now, then = "1,000 pods", "1,000 pods, latest release"
-    commands = {now: [binary, *check], then: [released.binary(), *check]}
-    return [ratio(in_turn(commands, 11, min), now, then, "<=", 1)]
-
-
-def run(binary: str, folder: Path) -> list[Aim]:
+def run(binary: str, folder: Path) -> list[Bound]:
     parts = [
         clusters,
-        against_the_release,
         among_unrelated_files,
         unclosed_substitutions,
     ]
-    return [aim for part in parts for aim in part(binary, folder)]
+    return [bound for part in parts for bound in part(binary, folder)]
 
 
-def clusters(binary: str, folder: Path) -> list[Aim]:
+def clusters(binary: str, folder: Path) -> list[Bound]:
     program = str(Path(binary).with_name("kafka-storage"))
     check = [program, "check", "--kafka-version=4.3.1"]
     commands = {KAFKAS_RERUN: [*kafkas_format(folder / "node"), "-g"]}
@@ -181,13 +172,13 @@ def clusters(binary: str, folder: Path) -> list[Aim]:
         for nodes in (100, 1000):
             commands[f"{nodes:,} {kind}"] = check + files(folder, nodes)
     costs = in_turn(commands, 7, median)
-    aims = [ratio(costs, "1,000 pods", "1,000 services", "<=", 2)]
+    bounds = [ratio(costs, "1,000 pods", "1,000 services", "<=", 2)]
     for kind in kinds:
         small, large = f"100 {kind}", f"1,000 {kind}"
         memory = costs[large].mib / costs[small].mib
-        aims += [
+        bounds += [
             ratio(costs, KAFKAS_RERUN, small, ">=", 25),
             ratio(costs, large, small, "<=", 12),
-            Aim(f"memory of {large} / {small}", memory, "<=", 12),
+            Bound(f"memory of {large} / {small}", memory, "<=", 12),
         ]
-    return aims
+    return bounds

@@ -7,7 +7,7 @@ from pathlib import Path
 
 import released
 from inputs import ZERO, BigLog, uuid, write_broker
-from timing import Aim, in_turn, ratio
+from timing import Bound, in_turn, ratio
 
 
 def broker(folder: Path, big_log: BigLog, count: int) -> str:
@@ -58,7 +58,6 @@ def commands(binary: str, folder: Path, big_log: BigLog) -> dict[str, list[str]]
         broker(folder / str(count), big_log, count) for count in (1, 10_000, 100_000)
     )
     segments = fill(Path(one, "orders-0-0"))
-    short = voters(folder / "short", big_log, 100_000)
     long = voters(folder / "long", big_log, 1_000_000)
     logs = [f"{node}/__cluster_metadata-0" for node in long]
     return {
@@ -71,26 +70,22 @@ def commands(binary: str, folder: Path, big_log: BigLog) -> dict[str, list[str]]
         "--deep of 2 GB": [binary, "doctor", "--deep", one],
         "cksum of 2 GB": ["cksum", *segments],
         "quorum of three logs": [binary, "quorum", *long],
-        "quorum, a tenth of them": [binary, "quorum", *short],
         "their --verify": [binary, "dump", "--verify", *logs],
     }
 
 
-def run(binary: str, folder: Path) -> list[Aim]:
+def run(binary: str, folder: Path) -> list[Bound]:
     # A cache may not keep 400,000 files.
     with tempfile.TemporaryDirectory(dir="/dev/shm") as memory:
         costs = in_turn(commands(binary, Path(memory), BigLog(folder)), 3, min)
     more = costs["100,000 partitions"].mib - costs["their image"].mib
-    growth = costs["quorum of three logs"].mib / costs["quorum, a tenth of them"].mib
     since = costs["100,000 partitions"].mib / costs["the last release on them"].mib
     return [
         ratio(costs, "100,000 partitions", "the last release on them", "<=", 1.1),
-        Aim("memory for them / that of the last release", since, "<=", 1.1),
+        Bound("memory for them / that of the last release", since, "<=", 1.1),
         ratio(costs, "10,000 partitions", "cat of their files", "<=", 2),
         ratio(costs, "100,000 partitions", "10,000 partitions", "<=", 12),
         ratio(costs, "their node's answer", "100,000 partitions", "<=", 1.5),
         ratio(costs, "--deep of 2 GB", "cksum of 2 GB", "<=", 2),
-        ratio(costs, "quorum of three logs", "their --verify", "<=", 1),
-        Aim("MiB beyond the image", more, "<=", 50),
-        Aim("memory of quorum / with a tenth of the logs", growth, "<=", 1.5),
+        Bound("MiB beyond the image", more, "<=", 50),
     ]

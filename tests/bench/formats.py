@@ -5,10 +5,10 @@ from pathlib import Path
 from statistics import median
 
 from inputs import CLUSTER_ID, KAFKAS_DUMP, KAFKAS_RERUN, ZERO, kafkas_format, long_log
-from timing import Aim, in_turn
+from timing import Bound, in_turn
 
 
-def run(binary: str, folder: Path) -> list[Aim]:
+def run(binary: str, folder: Path) -> list[Bound]:
     node, users, log = folder / "node", folder / "users", folder / f"{ZERO}.log"
     ours = [binary, "--log-dir", str(node), "--node-id", "1", "-t", CLUSTER_ID]
     users.write_text(

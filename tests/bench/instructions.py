@@ -6,7 +6,7 @@ import shutil
 from pathlib import Path
 
 from inputs import ROOT, ZERO, long_log
-from timing import Aim, call
+from timing import Bound, call
 
 RECORDED = ROOT / "tests/data/instructions.tsv"
 TOLERANCE = 1.05
@@ -37,15 +37,15 @@ def counts(binary: str, folder: Path) -> dict[str, int]:
     return {name: number - start for name, number in found.items()}
 
 
-def compare(binary: str, folder: Path) -> list[Aim]:
+def compare(binary: str, folder: Path) -> list[Bound]:
     recorded = dict(line.split("\t") for line in RECORDED.read_text().splitlines())
     return [
-        Aim(name, number, "<=", round(int(recorded[name]) * TOLERANCE) + SLACK)
+        Bound(name, number, "<=", round(int(recorded[name]) * TOLERANCE) + SLACK)
         for name, number in counts(binary, folder).items()
     ]
 
 
-def record(binary: str, folder: Path) -> list[Aim]:
+def record(binary: str, folder: Path) -> list[Bound]:
     found = counts(binary, folder)
     RECORDED.write_text("".join(f"{name}\t{found[name]}\n" for name in found))
     return []

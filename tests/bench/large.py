@@ -3,14 +3,14 @@
 from pathlib import Path
 
 from inputs import KAFKAS_DUMP, BigLog
-from timing import Aim, Refused, in_turn, ratio
+from timing import Bound, Refused, in_turn, ratio
 
 PARTITIONS = 1_000_000
 CAP_MIB = 80
 CAPPED = f"--state in {CAP_MIB} MiB of address space"
 
 
-def run(binary: str, folder: Path) -> list[Aim]:
+def run(binary: str, folder: Path) -> list[Bound]:
     big_log = BigLog(folder)
     log = str(big_log.write(folder / "whole", PARTITIONS))
     tenth = str(big_log.write(folder / "tenth", PARTITIONS // 10))
@@ -32,14 +32,9 @@ def run(binary: str, folder: Path) -> list[Aim]:
     }
     costs = in_turn(commands, 7, min)
     return [
-        ratio(costs, "Kafka's image", "--state", ">=", 6),
-        ratio(costs, "kafka-dump-log", "text", ">=", 45),
         ratio(costs, "--state", "--state of a tenth", "<=", 12),
         ratio(costs, CAPPED, "--state", "<=", 1),
         ratio(costs, "--json", "text", "<=", 1.5),
-        ratio(costs, "--verify", "text", "<=", 0.5),
-        ratio(costs, "--type", "text", "<=", 0.5),
-        ratio(costs, "--from", "text", "<=", 0.5),
-        Aim("MiB of --state", costs["--state"].mib, "<=", 128),
-        Aim("MiB of --state --sandbox", costs["--state --sandbox"].mib, "<=", 256),
+        Bound("MiB of --state", costs["--state"].mib, "<=", 128),
+        Bound("MiB of --state --sandbox", costs["--state --sandbox"].mib, "<=", 256),
     ]

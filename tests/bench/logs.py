@@ -4,7 +4,7 @@ import tarfile
 from pathlib import Path
 
 from inputs import ROOT
-from timing import Aim, Refused, in_turn, ratio
+from timing import Bound, Refused, in_turn, ratio
 
 SIZE = 10**9
 KEPT = "processes-4.4.0/{}.log"
@@ -21,8 +21,8 @@ def repeated(path: Path, name: str, prefix: bytes = b"") -> str:
     return str(path)
 
 
-def run(binary: str, folder: Path) -> list[Aim]:
-    aims = []
+def run(binary: str, folder: Path) -> list[Bound]:
+    bounds = []
     for what, name, prefix in [
         ("healthy", "first-of-three.healthy", b""),
         ("no quorum, Compose", "voter-down.controller-unreachable", b"kafka-1  | "),
@@ -35,6 +35,6 @@ def run(binary: str, folder: Path) -> list[Aim]:
             "grep": ["sh", "-c", 'grep -c ERROR "$0" | cat', path],
         }
         costs = in_turn(commands, 3, min)
-        aims.append(ratio(costs, what, "grep", "<=", 5))
-        aims.append(Aim(f"MiB, {what}", costs[what].mib, "<=", 32))
-    return aims
+        bounds.append(ratio(costs, what, "grep", "<=", 5))
+        bounds.append(Bound(f"MiB, {what}", costs[what].mib, "<=", 32))
+    return bounds

@@ -13,7 +13,7 @@ from pathlib import Path
 import released
 from doctor import broker, fill
 from inputs import BROKERS, BigLog, write_broker
-from timing import Aim, call, in_turn, ratio
+from timing import Bound, call, in_turn, ratio
 
 # Here, each broker is a voter too.
 NODES = range(BROKERS)
@@ -56,7 +56,7 @@ def prepare(binary: str, old: str, folder: Path, survivor: Path) -> list[str]:
     return shlex.split(command)[1:]
 
 
-def applying(binary: str, folder: Path, memory: Path, big_log: BigLog) -> list[Aim]:
+def applying(binary: str, folder: Path, memory: Path, big_log: BigLog) -> list[Bound]:
     old, survivor = released.binary(), memory / "survivor"
     write_source(folder / "source", big_log, PARTITIONS)
     flags = prepare(binary, old, folder, survivor)
@@ -79,15 +79,15 @@ def applying(binary: str, folder: Path, memory: Path, big_log: BigLog) -> list[A
 
     costs = in_turn(commands, 3, min, begin_anew)
     shutil.rmtree(survivor)
-    aims = []
+    bounds = []
     for name in list(commands)[1:]:
         memory_ratio = costs[name].mib / costs["the last release"].mib
-        aims.append(ratio(costs, name, "the last release", "<=", 1.25))
-        aims.append(Aim(f"its memory ({name})", memory_ratio, "<=", 1.25))
-    return aims
+        bounds.append(ratio(costs, name, "the last release", "<=", 1.25))
+        bounds.append(Bound(f"its memory ({name})", memory_ratio, "<=", 1.25))
+    return bounds
 
 
-def collecting(binary: str, memory: Path, big_log: BigLog) -> list[Aim]:
+def collecting(binary: str, memory: Path, big_log: BigLog) -> list[Bound]:
     node, kit = broker(memory / "broker", big_log, 1_000), memory / "kit"
     fill(Path(node, "orders-0-0"))
     commands = {
@@ -98,8 +98,8 @@ def collecting(binary: str, memory: Path, big_log: BigLog) -> list[Aim]:
     return [ratio(costs, "collect", "cksum", "<=", 1.5)]
 
 
-def run(binary: str, folder: Path) -> list[Aim]:
+def run(binary: str, folder: Path) -> list[Bound]:
     big_log = BigLog(folder)
     with tempfile.TemporaryDirectory(dir="/dev/shm") as memory:
-        aims = applying(binary, folder, Path(memory), big_log)
-        return aims + collecting(binary, Path(memory), big_log)
+        bounds = applying(binary, folder, Path(memory), big_log)
+        return bounds + collecting(binary, Path(memory), big_log)

@@ -1,4 +1,4 @@
-"""Times whole processes, and compares the figures with their aims."""
+"""Times whole processes, and compares the figures with their bounds."""
 
 import resource
 import subprocess
@@ -25,19 +25,19 @@ class Cost:
 
 
 @dataclass(frozen=True)
-class Aim:
+class Bound:
     name: str
     figure: float
     sign: Literal["<=", ">="]
-    bound: float
+    limit: float
 
     def is_met(self) -> bool:
         if self.sign == "<=":
-            return self.figure <= self.bound
-        return self.figure >= self.bound
+            return self.figure <= self.limit
+        return self.figure >= self.limit
 
     def row(self) -> str:
-        figures = f"{self.figure:,.2f} | {self.sign} {self.bound:,}"
+        figures = f"{self.figure:,.2f} | {self.sign} {self.limit:,}"
         return f"| {self.name} | {figures} | {'yes' if self.is_met() else 'NO'} |"
 
 
@@ -103,8 +103,8 @@ def ratio(
     one: str,
     other: str,
     sign: Literal["<=", ">="],
-    bound: float,
-) -> Aim:
-    """Returns an aim for the elapsed time of one command, in times that of another."""
+    limit: float,
+) -> Bound:
+    """Returns a bound for the elapsed time of one command, in times that of another."""
     figure = costs[one].seconds / costs[other].seconds
-    return Aim(f"{one} / {other}", figure, sign, bound)
+    return Bound(f"{one} / {other}", figure, sign, limit)

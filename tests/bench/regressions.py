@@ -1,0 +1,46 @@
+"""Each kind of run, in this program and in the latest release. `doctor`, `restore` and `init` compare
+their own, since their inputs take long to make."""
+
+import shutil
+from pathlib import Path
+
+import released
+from check import compose, manifests, properties
+from doctor import voters
+from inputs import CLUSTER_ID, ZERO, BigLog
+from timing import Bound, in_turn
+
+
+def run(binary: str, folder: Path) -> list[Bound]:
+    node, users = folder / "node", folder / "users"
+    users.write_text(
+        "".join(f"SCRAM-SHA-256=[name=u{n},password=p{n}]\n" for n in range(100))
+    )
+    formats = ["--log-dir", str(node), "--node-id", "1", "-t", CLUSTER_ID]
+    nodes = voters(folder / "voters", BigLog(folder), 300_000)
+    dump = ["dump", f"{nodes[0]}/__cluster_metadata-0/{ZERO}.log"]
+    check = ["check", "--kafka-version=4.3.1"]
+    runs = {
+        "format": formats,
+        "format, 100 credentials": [*formats, "--add-scram-file", str(users)],
+        "rerun": [*formats, "--ignore-formatted"],
+        "dump": dump,
+        "dump --state": [*dump, "--state"],
+        "dump --verify": [*dump, "--verify"],
+        "quorum": ["quorum", *nodes],
+        "check, 1,000 files": check + properties(folder, 1000),
+        "check, 1,000 services": check + compose(folder, 1000),
+        "check, 1,000 pods": check + manifests(folder, 1000),
+    }
+
+    def empty_for_a_format(name: str) -> None:
+        if name.startswith("format"):
+            shutil.rmtree(node, ignore_errors=True)
+
+    old, commands = released.binary(), {}
+    for name, arguments in runs.items():
+        commands[name] = [binary, *arguments]
+        commands[f"{name}, latest release"] = [old, *arguments]
+    costs = in_turn(commands, 11, min, empty_for_a_format)
+    pairs = (released.no_worse(costs, name, f"{name}, latest release") for name in runs)
+    return [bound for pair in pairs for bound in pair]
