@@ -78,12 +78,11 @@ test-programs:
 
 test: test-programs
 	scripts/test-tools || test -z "$$CI"
-	$(CARGO) test $(TESTED) --no-fail-fast --exclude krabka-format-kafka-tests $(if $(SLOW),,-- --skip slow_)
-	@$(if $(SLOW),,echo "test: the tests named slow_* were NOT run: 'make test SLOW=yes' does that")
+	scripts/tally $(CARGO) test $(TESTED) --no-fail-fast --exclude krabka-format-kafka-tests $(if $(SLOW),,-- --skip slow_)
 
 test-kafka: test-programs
 	scripts/kafka
-	$(CARGO) test $(TESTED) --no-fail-fast --test conformance --test quorum --test doctor --test swap --test cluster --test keys --test starts
+	scripts/tally $(CARGO) test $(TESTED) --no-fail-fast --test conformance --test quorum --test doctor --test swap --test cluster --test keys --test starts
 
 test-nodes: test-programs
 	TEST_PROFILE=$(TEST_PROFILE) tests/kafka/nodes $(SUITE)

@@ -43,9 +43,6 @@ pub use sample::ALL_CASES_VARIABLE;
 /// The variable that names the forms to run, separated by commas.
 pub const FORMS_VARIABLE: &str = "KRABKA_FORMAT_FORMS";
 
-/// The kind of a trial that the sample leaves out, which is printed beside its name.
-const NOT_IN_THE_SAMPLE: &str = "not in the sample";
-
 /// Cases, and the forms in which they are run.
 #[derive(Debug)]
 pub struct Suite {
@@ -54,6 +51,8 @@ pub struct Suite {
     in_ci: bool,
     sample: Sample,
     trials: Vec<Trial>,
+    /// The number of trials that the sample leaves out.
+    left_out: usize,
 }
 
 impl Suite {
@@ -68,7 +67,7 @@ impl Suite {
     }
 
     /// Creates a suite that runs every case natively, and a sample of the cases in `forms`. The
-    /// other trials are listed as ignored. [`ALL_CASES_VARIABLE`] runs them too.
+    /// other trials are only counted. [`ALL_CASES_VARIABLE`] runs them too.
     ///
     /// # Panics
     /// If `forms` has the native form, or [`FORMS_VARIABLE`] names an unknown form.
@@ -97,6 +96,7 @@ impl Suite {
             in_ci,
             sample: Sample::default(),
             trials: Vec::new(),
+            left_out: 0,
         }
     }
 
@@ -145,9 +145,10 @@ impl Suite {
             let trial_name = format!("{form}::{name}");
             let run = move || failure::of(|| case(&Context::new(form)));
             let trial = match available.as_ref().and(needed.as_ref()) {
-                Ok(()) if self.sample.leaves_out(form, name, forms) => Trial::test(trial_name, run)
-                    .with_ignored_flag(true)
-                    .with_kind(NOT_IN_THE_SAMPLE),
+                Ok(()) if self.sample.leaves_out(form, name, forms) => {
+                    self.left_out += 1;
+                    continue;
+                }
                 Ok(()) => Trial::test(trial_name, run),
                 Err(unavailable) if self.in_ci => failing(trial_name, &unavailable.to_string()),
                 Err(unavailable) => ignored(trial_name, unavailable.missing),
@@ -190,7 +191,7 @@ impl Suite {
     /// Runs the cases that this process's arguments select. A case fails if it
     /// panics.
     pub fn run(self) -> ExitCode {
-        say_left_out(&self.trials);
+        say_left_out(self.left_out);
         libtest_mimic::run(&Arguments::from_args(), self.trials).exit_code()
     }
 }
@@ -242,13 +243,11 @@ fn say_skipped(forms: &BTreeMap<Form, Result<(), Unavailable>>) {
 }
 
 #[expect(clippy::print_stderr, reason = "a sample is always reported")]
-fn say_left_out(trials: &[Trial]) {
-    let is_left_out = |trial: &&Trial| trial.kind() == NOT_IN_THE_SAMPLE;
-    let (left_out, all) = (trials.iter().filter(is_left_out).count(), trials.len());
+fn say_left_out(left_out: usize) {
     if left_out > 0 {
         eprintln!(
-            "SAMPLED: {left_out} of the suite's {all} trials are left out, none of them native; \
-             {ALL_CASES_VARIABLE}=1 runs them"
+            "SAMPLED: {left_out} trials are left out, none of them native; {ALL_CASES_VARIABLE}=1 runs \
+             them"
         );
     }
 }
@@ -381,13 +380,12 @@ mod tests {
     }
 
     #[test]
-    fn lists_the_trials_that_the_sample_leaves_out() {
+    fn counts_the_trials_that_the_sample_leaves_out() {
         let suite = sampled(&Form::ALL);
-        let kinds: Vec<&str> = suite.trials.iter().map(Trial::kind).collect();
-        assert_eq!(kinds, ["", NOT_IN_THE_SAMPLE, NOT_IN_THE_SAMPLE, ""]);
-        assert_eq!(outcome(suite, &[]), (2, 0, 2));
-        let all = outcome(sampled(&Form::ALL), &["--include-ignored"]);
-        assert_eq!(all, (4, 0, 0));
+        let names: Vec<&str> = suite.trials.iter().map(Trial::name).collect();
+        assert_eq!(names, ["native::123456789", "wasmtime::123456789"]);
+        assert_eq!(suite.left_out, 2);
+        assert_eq!(outcome(suite, &[]), (2, 0, 0));
     }
 
     #[test]

@@ -51,6 +51,18 @@ impl Scratch {
     }
 }
 
+/// Runs a test of this program again, as a user whom permissions bind.
+fn pass_as_nobody(test: &str) {
+    use std::os::unix::process::CommandExt as _;
+    const NOBODY: u32 = 65534;
+    // That user may have no way to the program's path.
+    let mut again = std::process::Command::new("/proc/self/exe");
+    again.args(["--exact", test]).env_remove("TMPDIR");
+    let ended = again.uid(NOBODY).gid(NOBODY).output().expect("it starts");
+    let printed = String::from_utf8_lossy(&ended.stdout);
+    assert!(printed.contains("test result: ok. 1 passed"), "{printed}");
+}
+
 /// Returns the operation and the kind of a fault.
 fn fault_of<T: std::fmt::Debug>(result: Result<T, Fault>) -> (Operation, ErrorKind) {
     let fault = result.expect_err("a fault");
@@ -149,7 +161,7 @@ fn list_shows_a_name_that_is_not_utf8() {
 fn opens_a_directory_that_may_not_be_listed() {
     let scratch = Scratch::new();
     if scratch.user_is_root() {
-        return; // permissions do not bind root
+        return pass_as_nobody("directory::tests::opens_a_directory_that_may_not_be_listed");
     }
     let set = |mode| fs::set_permissions(scratch.at("directory"), PermissionsExt::from_mode(mode));
     set(0o311).expect("chmod");
