@@ -2,7 +2,7 @@
 # container formats its volume. If the volume is formatted already, this changes nothing. The ordinal
 # of the pod is the node id. docs/KUBERNETES.md lists what to replace.
 #
-# Run this once, just before the first apply. Empty volumes found the cluster only until that time:
+# Run this once, just before the first apply. After an hour, empty volumes cannot start a new cluster:
 #
 #   kubectl create configmap controller-founding --from-literal=until="$(date -u -d '+1 hour' +%FT%TZ)"
 #
@@ -62,7 +62,7 @@ spec:
             - --log-dir=/data/node
             - --cluster-id=5L6g3nShT-eMCtK--X86sw
             - --initial-controllers=0@controller-0.controller:9093:4znU-ou9Taa06bmEJxsjnw,1@controller-1.controller:9093:MvDxzVmcRsaTz33bUuRU6A,2@controller-2.controller:9093:07R5amHmR32VDA6jHkGbTA
-            # Later, an empty volume only joins. Two lost volumes would otherwise found a new cluster.
+            # Later, an empty volume only joins. Two lost volumes would otherwise start a new cluster.
             - --found-until=$(FOUND_UNTIL)
             # It also waits until you name its node: see "Lost volumes" in docs/KUBERNETES.md.
             - --replaced-nodes=$(REPLACED)

@@ -1,7 +1,7 @@
 # Runs one node of Apache Kafka. Its init container is the WASI program, in crun with WasmEdge.
 # docs/KUBERNETES.md lists what to replace, and what to change for runwasi.
 #
-# Run this once, just before the first apply. An empty volume founds the cluster only until that time:
+# Run this once, just before the first apply. After an hour, an empty volume cannot start a new cluster:
 #
 #   kubectl create configmap kafka-founding --from-literal=until="$(date -u -d '+1 hour' +%FT%TZ)"
 apiVersion: node.k8s.io/v1
@@ -103,7 +103,7 @@ spec:
             # The root of a volume may hold lost+found: use a directory below it.
             - --log-dir=/data/node
             - --cluster-id=4L6g3nShT-eMCtK--X86sw
-            # Not --standalone: with it, each further replica would found a cluster of its own.
+            # Not --standalone: with it, each further replica would start a cluster of its own.
             - --initial-controllers=0@kafka-0.kafka:9093:4znU-ou9Taa06bmEJxsjnw
             # Later, an empty volume does not start. It would otherwise serve clients an empty cluster.
             - --found-until=$(FOUND_UNTIL)

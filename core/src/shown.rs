@@ -70,6 +70,12 @@ pub fn counted(count: impl TryInto<u8> + Copy + fmt::Display, one: &str, several
     format!("{count} {}", noun(count, one, several))
 }
 
+/// Puts a noun with a regular plural before a list of numbers: `node 1`, or `nodes 1, 2`.
+pub(crate) fn with_noun(noun: &str, list: &str) -> String {
+    let ending = if list.contains(',') { "s" } else { "" };
+    format!("{noun}{ending} {list}")
+}
+
 /// Escapes texts, and separates them by commas.
 pub(crate) fn joined(texts: impl IntoIterator<Item: AsRef<str>>) -> String {
     let shown = texts.into_iter().map(|one| Shown(one.as_ref()).to_string());

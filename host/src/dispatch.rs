@@ -24,9 +24,9 @@ pub fn run(
         Caller::Library => &mut WithVariables::default(),
     };
     let console = &mut Styled::new(console, inputs.has("--codes"));
-    let inputs = &match understood(inputs, form) {
+    let inputs = &match understood(inputs, form, console) {
         Ok(inputs) => inputs,
-        Err(usage) => return print_usage(&usage, console).into(),
+        Err(exit_code) => return exit_code.into(),
     };
     match Typed::parse(inputs) {
         Err(usage) => print_usage(&version::with_details(usage, inputs), console).into(),

@@ -1,9 +1,10 @@
 //! Paths that a user gives in place of log directories. A verdict on them would be alarming and
-//! useless, so the answer is the command that was meant.
+//! useless, so the message has the command that was meant.
 
 use std::borrow::Cow;
 
 use clap::ArgMatches;
+use krabka_format_core::ExitCode;
 use krabka_format_core::check::FileKind;
 use krabka_format_core::filesystem::{Directory, EntryKind, join};
 use krabka_format_core::layout::METADATA_PARTITION;
@@ -12,10 +13,13 @@ use krabka_format_core::partition_name::PartitionName;
 use krabka_format_core::shown::Shown;
 
 use crate::commands::logs::{is_file_of_log, is_log};
+use crate::config_flag;
+use crate::console::Console;
+use crate::ending::print_usage;
 use crate::form::{Form, Inputs};
 use crate::habits::command_line;
 use crate::invocation::command;
-use crate::operands::{open, replace, split_lists};
+use crate::operands::{open, open_folders_of_reports, replace, split_lists};
 use crate::process::MOST_INPUT_BYTES;
 use crate::usage::Usage;
 
@@ -31,12 +35,28 @@ struct Guess {
     meant: Vec<String>,
 }
 
-/// Returns the command line with each list of log directories split at its commas.
+/// Returns the command line with plain paths in place of a list, a folder of reports, or a `-c` that
+/// the command lacks.
 ///
 /// # Errors
-/// [`Usage`] with the right command, if a path is plainly something else than a log directory.
-pub fn understood<'a>(inputs: &'a Inputs, form: &dyn Form) -> Result<Cow<'a, Inputs>, Usage> {
+/// The exit code, if a path is plainly something else than the command needs. The reason was printed.
+pub fn understood<'a>(
+    inputs: &'a Inputs,
+    form: &mut dyn Form,
+    console: &mut dyn Console,
+) -> Result<Cow<'a, Inputs>, ExitCode> {
     let mut inputs = Cow::Borrowed(inputs);
+    if let Some(words) = config_flag::replaced(&inputs, form, console)? {
+        inputs.to_mut().arguments = words;
+    }
+    with_plain_paths(inputs, form).map_err(|usage| print_usage(&usage, console))
+}
+
+/// Fails with the right command, if a path is plainly something else than a log directory.
+fn with_plain_paths<'a>(
+    mut inputs: Cow<'a, Inputs>,
+    form: &dyn Form,
+) -> Result<Cow<'a, Inputs>, Usage> {
     let Some(name) = COMMANDS
         .into_iter()
         .find(|name| inputs.command() == Some(name))
@@ -49,6 +69,9 @@ pub fn understood<'a>(inputs: &'a Inputs, form: &dyn Form) -> Result<Cow<'a, Inp
     };
     let mut words = inputs.arguments.clone();
     let paths = split_lists(&mut words, matches, form);
+    if name == "quorum" {
+        open_folders_of_reports(&mut words, &paths, form);
+    }
     if words != inputs.arguments {
         inputs.to_mut().arguments = words;
     }
@@ -136,7 +159,7 @@ fn guess(command: &str, path: &str, looks_below: bool, form: &dyn Form) -> Optio
 }
 
 fn configuration(command: &str, path: &str, form: &dyn Form) -> Option<Guess> {
-    // The files of `quorum` are its own answers.
+    // The files of `quorum` are its own reports.
     if command == "quorum" {
         return None;
     }

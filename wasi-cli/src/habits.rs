@@ -78,7 +78,7 @@ const INSTEAD_OF_KEYS: [&str; 9] = [
 ];
 
 const CONFIG: &str = "there is no --config: give --log-dir for log.dirs, --metadata-log-dir for \
-    metadata.log.dir, --node-id for node.id (only when formatting), and see --help for the rest";
+    metadata.log.dir, --node-id for node.id, and see --help for the rest";
 
 const DECODED: &str = "leave it out: dump decodes every metadata record";
 
@@ -93,6 +93,9 @@ const VOTERS: &str = "give --initial-controllers ID@HOST:PORT:DIRECTORY_ID,… f
 const WHICH_KAFKA: &str = "for Apache Kafka, give --kafka-version with the version that the nodes \
     run; --release-version and --feature choose other levels";
 
+const RELEASE_TOO: &str =
+    "--kafka-layout also needs --kafka-version, with the lowest version that the nodes run";
+
 const FLAG_AS_VALUE: &str = "the next flag was taken for the value: is a shell variable empty?";
 
 const VERB_FIRST: &str = "write 'format' before the flags, or leave it out";
@@ -101,7 +104,7 @@ const AFTER_DOUBLE_DASH: &str = "leave out '--': no flag is read after it";
 
 /// Finds the advice on a refused argument.
 pub(crate) fn advice(error: &clap::Error, inputs: &Inputs) -> Option<String> {
-    let fixed = fixed_advice(error, &inputs.arguments)?;
+    let fixed = fixed_advice(error, &inputs.arguments).or_else(|| on_missing(error, inputs))?;
     let formats = (inputs.command()).is_some_and(|word| word == FORMAT || word.starts_with('-'));
     if fixed == CONFIG && formats {
         let command = drop_in(inputs);
@@ -110,6 +113,20 @@ pub(crate) fn advice(error: &clap::Error, inputs: &Inputs) -> Option<String> {
         ));
     }
     Some(fixed.into())
+}
+
+/// Names the flag that would be refused next, after those that clap misses.
+fn on_missing(error: &clap::Error, inputs: &Inputs) -> Option<&'static str> {
+    let names_release = [
+        "-r",
+        "--release-version",
+        "--kafka-version",
+        "-f",
+        "--feature",
+    ];
+    let lacks_release = inputs.has("--kafka-layout")
+        && !names_release.into_iter().any(|flag| inputs.has_flag(flag));
+    (error.kind() == ErrorKind::MissingRequiredArgument && lacks_release).then_some(RELEASE_TOO)
 }
 
 /// Returns the command line that formats with a configuration. It repeats no secret.

@@ -9,6 +9,7 @@
 mod commands;
 #[cfg(all(target_os = "wasi", target_env = "p2"))]
 mod component_stdout;
+mod config_flag;
 mod console;
 mod ending;
 mod errno;

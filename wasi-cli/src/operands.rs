@@ -3,9 +3,12 @@
 use std::ffi::OsString;
 
 use clap::ArgMatches;
-use krabka_format_core::filesystem::Directory;
+use krabka_format_core::filesystem::{Directory, EntryKind, join};
 
 use crate::form::Form;
+
+/// The maximum number of files in a folder of reports. `quorum` refuses far fewer.
+const MOST_REPORTS: usize = 1000;
 
 /// Splits the lists among the paths that no flag names, and returns those paths. A script that says
 /// `--log-dir` gets a verdict on that path.
@@ -22,6 +25,31 @@ pub(crate) fn split_lists(
         paths.extend(listed);
     }
     paths
+}
+
+/// Replaces each folder that has nothing but reports by its files.
+pub(crate) fn open_folders_of_reports(
+    words: &mut Vec<OsString>,
+    paths: &[String],
+    form: &dyn Form,
+) {
+    for path in paths {
+        let entries = open(path, form).and_then(|folder| folder.list(MOST_REPORTS).ok());
+        let mut entries = entries.unwrap_or_default();
+        entries.sort_by(|left, right| left.name.cmp(&right.name));
+        // An interrupted format for krabka may have left only its `bootstrap.json`.
+        let is_report = |name: &str| {
+            let stem = name.strip_suffix(".json");
+            stem.is_some_and(|stem| stem != "bootstrap")
+        };
+        let mut all = entries.iter();
+        if !entries.is_empty()
+            && all.all(|entry| entry.kind != EntryKind::Directory && is_report(&entry.name))
+        {
+            let files: Vec<String> = entries.iter().map(|it| join(path, &it.name)).collect();
+            replace(words, path, &files);
+        }
+    }
 }
 
 /// Splits a value that is spelled as `log.dirs` is, unless something has that name.

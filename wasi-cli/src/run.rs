@@ -18,7 +18,11 @@ use crate::usage::Usage;
 /// Runs the program, and returns its exit code.
 pub fn run(inputs: &Inputs, form: &mut dyn Form, console: &mut dyn Console) -> ExitCode {
     let console = &mut Styled::new(console, inputs.has("--codes"));
-    match understood(inputs, form).and_then(|inputs| Invocation::parse(&inputs)) {
+    let inputs = match understood(inputs, form, console) {
+        Ok(inputs) => inputs,
+        Err(exit_code) => return exit_code,
+    };
+    match Invocation::parse(&inputs) {
         Ok(invocation) => execute(&invocation, Vec::new(), form, console).exit_code,
         Err(usage) => print_usage(&usage, console),
     }

@@ -57,7 +57,7 @@ impl Dialect {
     pub(crate) fn in_words(self) -> String {
         match self.version() {
             Some(version) => format!("Apache Kafka {}", version.name()),
-            None => "Apache Kafka, of no named release".into(),
+            None => "Apache Kafka of any version".into(),
         }
     }
 

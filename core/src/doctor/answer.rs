@@ -145,6 +145,10 @@ pub struct Entry {
     /// True if the user accepts these findings, so that they do not count for the exit code.
     #[serde(skip_serializing_if = "core::ops::Not::not")]
     pub ignored: bool,
+    /// The messages of some further findings about `path`, which the path alone would not tell apart.
+    #[doc(hidden)]
+    #[serde(skip)]
+    pub messages_of_path: Vec<String>,
     #[serde(skip)]
     pub(super) needs_only_a_format: bool,
     #[serde(skip)]
@@ -206,6 +210,7 @@ impl Entry {
             consequence,
             path: None,
             count: 1,
+            messages_of_path: Vec::new(),
             paths: Vec::new(),
             message,
             kafka_logs: None,
@@ -245,6 +250,7 @@ impl Entry {
             paths: path.iter().cloned().collect(),
             path,
             count: 1,
+            messages_of_path: Vec::new(),
             message: finding.message(),
             kafka_logs: finding.problem().log_line().map(Into::into),
             remedy: remedy.map(|remedy| remedy.advice().into()),

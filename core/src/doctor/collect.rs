@@ -16,6 +16,9 @@ use crate::{Code, ExitCode};
 /// The maximum number of paths and lines in an entry. Its repair covers all paths.
 const MOST_LISTED: usize = 1000;
 
+/// The maximum number of further messages about the first path of an entry.
+const MOST_MESSAGES: usize = 7;
+
 /// The entries so far, in the order in which a node meets their causes.
 #[derive(Default)]
 pub(super) struct Collector {
@@ -51,6 +54,10 @@ impl Collector {
         };
         remedies.extend(actions);
         entry.count = entry.count.saturating_add(1);
+        let says_more = new.path == entry.path && new.message != entry.message;
+        if says_more && entry.messages_of_path.len() < MOST_MESSAGES {
+            entry.messages_of_path.push(new.message);
+        }
         if entry.paths.len() >= MOST_LISTED {
             return;
         }

@@ -39,7 +39,6 @@ mod verify;
 mod work;
 
 use alloc::collections::BTreeSet;
-use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
@@ -47,7 +46,7 @@ use crate::node::Files;
 use crate::quorum::Circumstances;
 use crate::repair::Machine;
 use crate::rules::quorum::listed;
-use crate::shown::noun;
+use crate::shown::with_noun;
 
 pub use answer::{Answer, Next};
 
@@ -124,7 +123,5 @@ fn files<'a>(machine: &Machine<'a>) -> Files<'a> {
 
 /// Writes `node 1`, or `nodes 1, 2`.
 fn nodes(ids: impl IntoIterator<Item = i32>) -> String {
-    let ids: Vec<i32> = ids.into_iter().collect();
-    let noun = noun(ids.len(), "node", "nodes");
-    format!("{noun} {}", listed(ids.into_iter()))
+    with_noun("node", &listed(ids.into_iter()))
 }

@@ -74,7 +74,7 @@ problems! {
 
     // Partitions that no metadata log knows
     new_cluster(partitions: Detail<'_>, metadata: Shown<'_>) => NewClusterBesidePartitions,
-        "is {partitions}, but {metadata} founds an empty cluster with this node as its only voter. The \
+        "is {partitions}, but {metadata} starts an empty cluster with this node as its only voter. The \
          node will not serve these partitions: Kafka renames them to -stray";
     not_migrated(partitions: Detail<'_>) => NotMigrated,
         "is {partitions}, but it has the meta.properties of a ZooKeeper broker, and none of these \

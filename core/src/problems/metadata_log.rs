@@ -24,7 +24,7 @@ problems! {
          of the log";
     voters_changed(configured: &str, stored: &str) => VotersChanged,
         "the configuration has the voters {configured}, but this node last ran with {stored}. Voters \
-         without this log can elect a leader among themselves. They then found another cluster, and \
+         without this log can elect a leader among themselves. They then start another cluster, and \
          the topics of this one are lost";
 
     // Snapshots

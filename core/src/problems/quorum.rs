@@ -22,10 +22,10 @@ problems! {
     same_node_id(first: Detail<'_>, second: Detail<'_>) => NodeIdRepeated,
         "{first} and {second} have the same node id. Give one metadata log directory for each node";
     other_founders(first: Detail<'_>, second: Detail<'_>) => FoundedSeparately,
-        "{first} and {second} began with different voters: they were founded separately, as by two \
+        "{first} and {second} began with different voters: they began as separate clusters, as after two \
          runs with --standalone";
     no_common_voter(first: Detail<'_>, second: Detail<'_>) => FoundedSeparately,
-        "{first} and {second} have no voter in common: they were founded separately, or one is older \
+        "{first} and {second} have no voter in common: they began as separate clusters, or one is older \
          than every present voter";
     logs_conflict(first: Detail<'_>, second: Detail<'_>, offset: i64, epoch: i32) => LogsConflict,
         "{first} and {second} have different records at offset {offset} in epoch {epoch}. Raft does \
@@ -37,7 +37,7 @@ problems! {
          with the log of {best} cuts it";
     committed_log_replaced(node: Detail<'_>, best: Detail<'_>) => FoundedSeparately,
         "{node} has committed records from offset 0 on, which {best} lacks: voters without them have \
-         founded another cluster. If these nodes meet, those records and their topics are lost";
+         started another cluster. If these nodes meet, those records and their topics are lost";
     committed_tail_replaced(node: Detail<'_>, offset: i64, best: Detail<'_>) => LogsConflict,
         "{node} has committed records from offset {offset} on, which {best} lacks: voters without \
          them have elected a leader. If these nodes meet, those records and their topics are lost";
@@ -79,7 +79,7 @@ problems! {
         "voters {voters} have no records, and are a majority. They can elect one of themselves, which \
          erases or contradicts the log of {best}";
     brokers_without_disk(brokers: &str) => BrokerWithoutDisk,
-        "these brokers are registered, but their disks were not given, or have no metadata: {brokers}. \
+        "the log registers {brokers}, whose disks were not given, or have no metadata. \
          A broker that starts on an empty disk can become a leader, and the other replicas then drop \
          their records";
 }

@@ -79,7 +79,8 @@ pub(crate) fn start_twice() -> Remedy {
 
 pub(crate) fn stop_the_node() -> Remedy {
     Remedy::say(
-        "Stop it before any remedy, and run doctor again. Until then, it prints no commands.",
+        "For a repair of its disks, stop it, and run doctor again. Run the commands of Kafka's tools \
+         while it runs.",
     )
 }
 

@@ -56,7 +56,7 @@ const OTHERS_FIRST: &str = "Keep this node down. If the other nodes run, wait un
 
 /// Empty voters elect each other, and their logs then look as sound as the true one.
 const SAME_CLUSTER: &str = "Go on only if the cluster has every topic that it had: other voters \
-    may have founded a new one.";
+    may have started a new one.";
 
 const DROP_LOG: &str = "Then move __cluster_metadata-0 out of the log directory.";
 

@@ -6,6 +6,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::{Action, Remedy};
+use crate::shown::with_noun;
 
 /// What a node that gets a restored log still has.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -47,33 +48,34 @@ pub(crate) fn stop_without_restore() -> Remedy {
 }
 
 pub(crate) fn keep_lost_disks_away(nodes: &str) -> Remedy {
+    let nodes = with_noun("node", nodes);
     Remedy::say(format!(
-        "These nodes count as lost, with all their disks: {nodes}. If such a disk turns up, keep \
-         it away from the cluster: never start a node on it."
+        "All disks of {nodes} count as lost. If one turns up, never start a node on it."
     ))
 }
 
 pub(crate) fn keep_a_way_back(survivors: &str) -> Remedy {
+    let nodes = with_noun("node", survivors);
     Remedy::say(format!(
-        "For a way back, back up all log directories of these nodes: {survivors}. Their first \
-         start changes them."
+        "For a way back, back up all log directories of {nodes}. The first start changes them."
     ))
 }
 
 pub(crate) fn copy_the_source(source: i32, nodes: &str) -> Remedy {
+    let nodes = with_noun("node", nodes);
     Remedy::say(format!(
         "Copy meta.properties and __cluster_metadata-0 from the metadata log directory of node \
-         {source} into a private directory on each of these nodes: {nodes}. Set FROM to it, \
-         outside any log directory. The copy holds keys: SCRAM credentials, tokens and stored \
-         passwords."
+         {source} to {nodes}. Put the copy outside any log directory, and set FROM to it. Keep it \
+         private: it has SCRAM credentials, tokens and stored passwords."
     ))
 }
 
-pub(crate) fn copy_the_answers(brokers: &str) -> Remedy {
+pub(crate) fn copy_the_reports(brokers: &str) -> Remedy {
+    let brokers = with_noun("broker", brokers);
     Remedy::say(format!(
-        "Beside it, put the answers of these brokers into a directory, as files whose names end with \
-         .json, and set REPORTS to that directory: {brokers}. An answer is the output of \
-         krabka-format quorum --json for the directories of one node, the same as in this plan."
+        "Beside that copy, put a directory with this plan's reports of {brokers}, and set REPORTS to \
+         its path. A report is the output of krabka-format quorum --json for one node, in a file \
+         *.json."
     ))
 }
 
@@ -112,10 +114,10 @@ pub(crate) fn restore(node_id: i32, disks: Disks, needs_answers: bool, flags: &[
 }
 
 pub(crate) fn compare_the_logs(nodes: &str) -> Remedy {
+    let nodes = with_noun("node", nodes);
     Remedy::say(format!(
-        "Ask these nodes about their new directories, and give quorum their answers together with \
-         those of the other nodes: {nodes}. Go on only if it exits with 0, and says that they can \
-         elect a leader. That shows that all have the same restored log."
+        "Run quorum --json on the new directories of {nodes}. Then give quorum the reports of all \
+         nodes. Go on only if it exits with 0, and says that they can elect a leader."
     ))
 }
 
@@ -147,16 +149,17 @@ pub(crate) fn set_static_voters(voters: &str) -> Remedy {
 
 pub(crate) fn set_bootstrap_servers(voters: &str) -> Remedy {
     Remedy::say(format!(
-        "Configure each voter with its id and address, in listeners and advertised.listeners: \
-         {voters}. On every node, put these addresses into controller.quorum.bootstrap.servers."
+        "The voters are {voters}. Give each its id, and its address in listeners and \
+         advertised.listeners. On every node, put these addresses into \
+         controller.quorum.bootstrap.servers."
     ))
 }
 
 pub(crate) fn start(nodes: &str) -> Remedy {
+    let nodes = with_noun("node", nodes);
     Remedy::say(format!(
-        "Once the steps above have succeeded on every node, start these nodes, in any order: \
-         {nodes}. Wait until kafka-metadata-quorum describe --replication shows a leader, and all \
-         of them."
+        "Once the steps above have succeeded on every node, start {nodes}, in any order. Wait until \
+         kafka-metadata-quorum describe --replication shows a leader, and each of them."
     ))
 }
 

@@ -50,21 +50,20 @@ pub(crate) enum RestoreRefusal {
     #[error("--reports: {0}")]
     ReportsUnread(FsError),
     #[error(
-        "{} cannot be used as the answer of a node: {why}. Copy it again, or move it away.",
+        "{} cannot be used as the report of a node: {why}. Copy it again, or move it away.",
         Shown(path)
     )]
     AnswerUnusable { path: String, why: String },
     #[error(
-        "{} differs from another answer of node {node_id} in that directory. Keep only the one that \
+        "{} differs from another report of node {node_id} in that directory. Keep only the one that \
          the plan was made from.",
         Shown(path)
     )]
     AnswersDiffer { node_id: i32, path: String },
     #[error(
-        "This run would write another log than that of its plan. The source is that of node {node_id}, \
-         and the run has the answers of these brokers: {answered}. Give it the source that the plan \
-         names, and in --reports the answers of all surviving brokers for the directories that the \
-         plan was made from. Use the printed flags, and the version that printed them."
+        "This run would write another log than that of its plan. It has the source of node {node_id}, \
+         and the reports of {answered}. Give it the source, the reports and the flags of the plan, \
+         and use the version that printed the plan."
     )]
     OtherPlan { node_id: i32, answered: String },
     #[error(
@@ -75,8 +74,8 @@ pub(crate) enum RestoreRefusal {
     NoReports,
     #[error(
         "{} is formatted, but not by this restore, so it would get no log. An init container may have \
-         formatted it. Keep that and the node stopped, and give the node new, empty log directories, \
-         and keep these. If this node is a survivor, the command is another node's.",
+         formatted it. Keep both stopped, and keep these directories. Give the node new, empty ones. \
+         If this node is a survivor, the command is another node's.",
         Shown(.0)
     )]
     FormattedOtherwise(String),

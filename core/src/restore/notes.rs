@@ -12,7 +12,7 @@ use crate::rules::quorum::leaders::Loss;
 use crate::rules::quorum::listed;
 use crate::rules::quorum::losses::Group;
 use crate::rules::quorum::outlook::{Kept, Outlook, Stray, StrayCause};
-use crate::shown::{Shown, noun};
+use crate::shown::{Shown, noun, with_noun};
 
 /// The maximum number of notes of one kind. The JSON has all.
 const MOST_NOTES: usize = 200;
@@ -43,7 +43,7 @@ pub(super) fn of_settings(settings: &[UncleanElection]) -> Vec<Remark> {
 
 pub(crate) fn without_partitions(source: i32) -> Remark {
     let text = format!(
-        "the answer of node {source} does not list the partitions of its log, so this plan names no \
+        "the report of node {source} does not list the partitions of its log, so this plan names no \
          losses. Add --dry-run to a command to see them."
     );
     Remark::new(Code::ReplicasNotCompared, text)
@@ -73,11 +73,10 @@ fn unseen(brokers: &BTreeSet<i32>) -> Option<Remark> {
         return None;
     }
     let text = format!(
-        "not all partitions of these brokers were read: {}. If one has lost records, it may lead, and \
-         the other replicas then drop theirs. Topics that only they have become -stray. Ask each with \
-         this release's krabka-format quorum --json --log-dir and all its log directories, and plan \
-         again.",
-        listed(brokers.iter().copied())
+        "not all partitions of {} were read. If an unread replica has lost records, it may lead, and \
+         the others then drop theirs. Unread topics may become -stray. Run this release's \
+         krabka-format quorum --json --log-dir on all log directories there, and plan again.",
+        with_noun("broker", &listed(brokers.iter().copied()))
     );
     Some(Remark::new(Code::ReplicasNotCompared, text))
 }
@@ -97,7 +96,7 @@ fn loss(group: &Group<'_>) -> String {
         ),
         Loss::Undecided(ids) => format!(
             "the replicas on nodes {} are left, and none was in sync. There is no leader, since not \
-             all were read, and the wrong one would cut the others. Plan again with their answers.",
+             all were read, and the wrong one would cut the others. Plan again with their reports.",
             listed(ids.iter().copied())
         ),
     };

@@ -67,7 +67,7 @@ pub(crate) enum Unusable {
     CutOff,
     #[error("it is not one JSON object, or has other text around it")]
     NotJson,
-    #[error("it is not the answer of krabka-format quorum --json")]
+    #[error("it is not the output of krabka-format quorum --json")]
     OtherAnswer,
     #[error(
         "it lacks the facts for a plan. An earlier release wrote it, or a run that was not given \

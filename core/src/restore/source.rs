@@ -25,6 +25,7 @@ use crate::node::{Beginning, Files, Holdings, LoadedLog, Replica, Replicas};
 use crate::rules::quorum::inputs::Inputs;
 use crate::rules::quorum::restore::{Fates, Members, judge_fates, judge_source};
 use crate::rules::quorum::{Quorum, listed};
+use crate::shown::with_noun;
 use crate::voters::VoterSet;
 
 /// A log that is ready to be staged.
@@ -186,7 +187,9 @@ fn other_plan(restore: &Restore, inputs: &Inputs<'_>) -> RestoreRefusal {
         if restore.reports.as_ref() == Some(&restore.source) {
             return RestoreRefusal::NoReports;
         }
-        answered = "none".into();
+        answered = "no broker".into();
+    } else {
+        answered = with_noun("broker", &answered);
     }
     RestoreRefusal::OtherPlan {
         node_id: inputs.source.node_id(),

@@ -33,8 +33,8 @@ fn first_command(context: &Context) {
     let blocks = blocks(readme);
     let arguments = blocks[0]
         .strip_prefix("make run ARGS='")
-        .and_then(|rest| rest.strip_suffix("'\n"))
-        .expect("a fresh clone has no program, so `make run` comes first");
+        .and_then(|rest| rest.strip_suffix("'\nmake test\n"))
+        .expect("the README begins with the commands that run and test");
     context.create("clone");
     let output = Command::new(binary())
         .args(arguments.split(' '))

@@ -31,6 +31,9 @@ pub(crate) fn cases(suite: Suite) -> Suite {
             same,
         )
         .case("door_reads_configurations", configured)
+        .case("door_takes_a_configuration_for_its_paths", for_paths)
+        .case("door_takes_a_folder_of_reports", folder_of_reports)
+        .case("door_names_all_that_a_format_lacks", all_missing)
         .case("door_reads_a_directory_of_manifests", manifests)
         .case("door_repeats_no_secret_in_its_advice", discreet)
         .case("door_begins_with_the_tasks", first_screen)
@@ -266,4 +269,67 @@ fn topics(context: &Context) {
     on_disk.sort();
     assert!(on_disk.len() > 1, "{on_disk:?}");
     assert_eq!(listed, on_disk);
+}
+
+fn for_paths(context: &Context) {
+    context.write("server.properties", NODE);
+    format(context, 1, "d1,d2");
+    for (given, meant) in [
+        ("check -c server.properties", "check server.properties"),
+        (
+            "check --config=server.properties --json",
+            "check --json server.properties",
+        ),
+        ("dump -c server.properties", "dump d1"),
+        (
+            "dump --verify --config server.properties",
+            "dump --verify d1 d2",
+        ),
+        (
+            "quorum --json -c server.properties",
+            "quorum --json --log-dir d1,d2",
+        ),
+        ("quorum -c server.properties", "quorum --log-dir d1,d2"),
+    ] {
+        let expected = run(context, meant);
+        assert!(!expected.stdout.is_empty(), "{meant}");
+        run(context, given)
+            .assert_code(0)
+            .assert_stdout(&expected.stdout);
+    }
+    let missing = run(context, "dump -c missing.properties");
+    missing
+        .assert_code(4)
+        .assert_stderr_contains("missing.properties");
+}
+
+fn folder_of_reports(context: &Context) {
+    for node in [1, 2] {
+        format(context, node, &format!("n{node}"));
+        let report = run(context, &format!("quorum --json --log-dir n{node}"));
+        context.write(&format!("reports/{node}.json"), report.stdout);
+    }
+    let expected = run(context, "quorum reports/1.json reports/2.json");
+    let found = run(context, "quorum reports");
+    found.assert_code(0).assert_stdout(&expected.stdout);
+    // With anything else in it, it may be a log directory that has lost its `meta.properties`.
+    context.write("reports/orders-0/00000000000000000000.log", "");
+    run(context, "quorum reports").assert_code(3);
+}
+
+fn all_missing(context: &Context) {
+    let own = run(context, "--kafka-layout --standalone");
+    for flag in [
+        "--log-dir",
+        "--node-id",
+        "--controller-listener",
+        "--kafka-version",
+    ] {
+        own.assert_code(2).assert_stderr_contains(flag);
+    }
+    let voter = run(
+        context,
+        "--log-dir d1 --node-id 1 --initial-controllers 1@a:9093",
+    );
+    voter.assert_stderr_contains("ID@HOST:PORT:DIRECTORY_ID");
 }

@@ -1,7 +1,9 @@
 //! Files as editors and people write them. The names of the directories follow from the rules of
 //! `java.util.Properties`.
 
-use crate::{COMBINED, FORMAT, STATIC, node};
+use krabka_format_tests::storage::Home;
+
+use crate::{COMBINED, DYNAMIC, FORMAT, STATIC, node};
 
 #[test]
 fn gives_kafkas_result_with_a_note() {
@@ -53,4 +55,35 @@ fn takes_any_line_end_and_a_mark_before_a_comment() {
         home.bash(FORMAT)
             .says(0, "Formatting metadata directory d1 with");
     }
+}
+
+#[test]
+fn a_first_format_names_all_that_it_lacks() {
+    let home = Home::bare();
+    home.write("server.properties", [COMBINED, DYNAMIC].concat());
+    let needs = [
+        "--config FILE",
+        "--cluster-id ID",
+        "--kafka-version VERSION",
+        "--standalone,",
+    ];
+    let flags = [
+        "-c server.properties",
+        "-t my-cluster",
+        "--kafka-version 4.3.1",
+    ];
+    for count in 0..3 {
+        let ran = home.bash(&format!(
+            "kafka-storage format {}",
+            flags[..count].join(" ")
+        ));
+        let listed = ran.stderr.lines().filter(|line| line.starts_with("  --"));
+        assert_eq!(listed.count(), needs.len() - count, "{}", ran.stderr);
+        for need in &needs[count..] {
+            ran.says(1, need);
+        }
+    }
+    let all = flags.join(" ");
+    let whole = home.bash(&format!("kafka-storage format {all} --standalone"));
+    whole.says(0, "Formatting");
 }

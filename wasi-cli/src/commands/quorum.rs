@@ -25,12 +25,12 @@ use crate::usage::Usage;
 )]
 #[non_exhaustive]
 pub struct QuorumInvocation {
-    /// A log directory of a node, a copy of it, or a file with the output of --json for one node; at
-    /// most 100
+    /// A log directory of a node, a copy of it, a report (the output of --json for one node), or a
+    /// folder of reports; at most 100
     #[arg(value_name = "DIR", required_unless_present = "log_dir", value_parser = NonEmptyStringValueParser::new())]
     pub directories: Vec<String>,
 
-    /// Answer for one node, and take these for all log directories that it has left, metadata.log.dir
+    /// Report on one node, and take these for all log directories that it has left, metadata.log.dir
     /// too; repeatable, or several separated by commas
     #[arg(long, value_name = "DIR", conflicts_with = "directories")]
     log_dir: Vec<String>,
@@ -64,6 +64,7 @@ const LONG_END: &str = "\
 This command changes nothing, and opens no connection. Give it the directories
 of all controllers that still have one, and those of brokers. It compares their
 metadata logs and their replicas, and says if the cluster needs a restore.
+-c FILE stands for the log directories of that server.properties.
 
 Examples:
   krabka-format quorum controller-1 controller-2 broker-4

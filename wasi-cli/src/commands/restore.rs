@@ -57,7 +57,7 @@ struct RestoreArguments {
     #[arg(long, value_name = "IDS", value_delimiter = ',', value_parser = value_parser!(i32).range(0..), requires = "restore_from")]
     replaced_logs: Vec<i32>,
 
-    /// A directory with the answers of the surviving brokers, from `quorum --json`, as `*.json`
+    /// A directory with the reports of the surviving brokers, from `quorum --json`, as `*.json`
     #[arg(long, value_name = "DIR", value_parser = NonEmptyStringValueParser::new(), requires = "plan")]
     reports: Option<String>,
 

@@ -246,6 +246,8 @@ pub(super) enum Parsed {
     /// `--help`, of a command or of the program.
     Help(Option<Command>),
     Version,
+    /// A format without a required flag, and Kafka's message.
+    Incomplete(Arguments, String),
     Refused(Option<Command>, String),
 }
 
@@ -300,13 +302,20 @@ impl Parser<'_> {
                 }
             }
         }
-        self.check_required()?;
+        let required = self.check_required();
+        if self.command != Some(Command::Format) {
+            required.clone()?;
+        }
         let is_whole = |command: &Command| *command != Command::Check || !self.named.is_empty();
-        Ok(Parsed::Command(Arguments {
+        let arguments = Arguments {
             command: self.command.filter(is_whole).ok_or("too few arguments")?,
             given: std::mem::take(&mut self.given),
             files: std::mem::take(&mut self.named),
-        }))
+        };
+        Ok(match required {
+            Ok(()) => Parsed::Command(arguments),
+            Err(text) => Parsed::Incomplete(arguments, text),
+        })
     }
 
     /// Parses what follows the word `help`.

@@ -12,7 +12,7 @@ use krabka_format_core::shown::Shown;
 use krabka_format_core::{Code, ExitCode, doctor};
 
 use super::arguments::{Arguments, Flag};
-use super::java;
+use super::{java, missing};
 use crate::commands::configuration::{Call, environment, keys, release};
 use crate::commands::format::{FormatInvocation, Prepared, found_until, prepare};
 use crate::ending::close;
@@ -114,6 +114,22 @@ fn waive(
     })
 }
 
+/// Prints what a format without a required flag lacks. A later run reports all other faults.
+pub(super) fn name_missing(arguments: &Arguments, call: &mut Call<'_>) {
+    let Ok(kafka) = release::find(call) else {
+        return;
+    };
+    // A pipe may never end.
+    let is_file = |path: &str| call.form.open_input_file(path).is_ok();
+    let reading = (arguments.get(Flag::Config).is_some_and(is_file))
+        .then(|| keys::config(call, kafka.dialect).ok())
+        .flatten();
+    let config = reading.and_then(|reading| reading.config.ok());
+    let command = FormatCommand::new(flags(arguments, ""), &kafka, call);
+    let missing = missing::list(arguments, &command, config.as_ref());
+    missing::print(&missing, call);
+}
+
 pub(super) fn run(arguments: &Arguments, call: &mut Call<'_>) -> Result<ExitCode, Refusal> {
     let kafka = release::find(call)?;
     let reading = keys::config(call, kafka.dialect)?;
@@ -121,13 +137,16 @@ pub(super) fn run(arguments: &Arguments, call: &mut Call<'_>) -> Result<ExitCode
     let cluster_id = environment::required_cluster_id(call, kafka.dialect)?;
     let command = FormatCommand::new(flags(arguments, &cluster_id), &kafka, call);
     let config = reading.config.as_ref().map_err(Refusal::clone);
+    let known = reading.config.as_ref().ok();
+    let missing = known.map(|config| missing::list(arguments, &command, Some(config)));
+    let accepted = config
+        .and_then(|config| accept(arguments, call, &command, config))
+        .or_else(|refusal| waive(&command, &refusal, &reading).ok_or(refusal));
     let Accepted {
         prepared,
         has_levels,
         waived,
-    } = config
-        .and_then(|config| accept(arguments, call, &command, config))
-        .or_else(|refusal| waive(&command, &refusal, &reading).ok_or(refusal))?;
+    } = accepted.inspect_err(|_| missing::print(&missing.unwrap_or_default(), call))?;
     let Prepared {
         request,
         mut options,

@@ -36,7 +36,7 @@ const fn effect(flag: Flag) -> &'static str {
         Flag::NoInitialControllers => "This controller joins a dynamic quorum later",
         Flag::InitialControllers => "The first voters: ID@HOST:PORT:DIRECTORY_ID,…",
         Flag::AddScramFile => "A file of credentials, one per line; - for standard input",
-        Flag::FoundUntil => "After this time, an empty directory joins instead of founding",
+        Flag::FoundUntil => "After this time, an empty directory joins, and starts no cluster",
         Flag::ReplacedNodes => "After that time, format an empty directory only on these nodes",
         Flag::FromEnvironment => {
             "Take the keys and the cluster id from variables, not from --config"

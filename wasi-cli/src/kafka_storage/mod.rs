@@ -9,6 +9,7 @@ mod help;
 mod info;
 mod java;
 mod marker;
+mod missing;
 mod options;
 mod program;
 mod properties;

@@ -25,6 +25,17 @@ fn answer(text: String, console: &mut dyn Console) -> u8 {
     close(ExitCode::Success, console).number().min(1)
 }
 
+/// Prints the usage and what is wrong, and returns the exit code.
+fn refuse(command: Option<Command>, text: &str, console: &mut dyn Console) -> u8 {
+    let text = format!("{}\nkafka-storage: error: {text}", help::usage(command));
+    console.print_all(&render::ending(Code::Usage, &text));
+    if command.is_none_or(Command::is_kafkas) {
+        1
+    } else {
+        2
+    }
+}
+
 /// Runs the program, and returns its exit code. Kafka's commands end with 0 or 1, as in Kafka.
 ///
 /// `--from-environment` is refused, since it needs all names: see [`run_in`].
@@ -101,15 +112,12 @@ pub(super) fn run_with(
         Parsed::Command(arguments) => arguments,
         Parsed::Help(command) => return answer(help::help(command), call.console),
         Parsed::Version => return answer(help::VERSION.into(), call.console),
-        Parsed::Refused(command, text) => {
-            let text = format!("{}\nkafka-storage: error: {text}", help::usage(command));
-            call.console.print_all(&render::ending(Code::Usage, &text));
-            return if command.is_none_or(Command::is_kafkas) {
-                1
-            } else {
-                2
-            };
+        Parsed::Incomplete(arguments, text) => {
+            call.node = options::node(&arguments);
+            format::name_missing(&arguments, &mut call);
+            return refuse(Some(arguments.command), &text, call.console);
         }
+        Parsed::Refused(command, text) => return refuse(command, &text, call.console),
     };
     (call.node, call.is_json) = (options::node(&arguments), arguments.has(Flag::Json));
     if arguments.command.is_kafkas() {

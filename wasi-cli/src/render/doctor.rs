@@ -1,7 +1,10 @@
 //! The lines of `doctor`.
 
+use std::collections::BTreeSet;
+
 use krabka_format_core::Code;
 use krabka_format_core::doctor::{Assumed, Effect, Entry, Examination, SourceLine, Verdict};
+use krabka_format_core::layout::Layout;
 use krabka_format_core::shown::{Shown, counted};
 
 use super::Line;
@@ -98,7 +101,8 @@ fn summary(answer: &Examination) -> String {
     let broker = node.broker.owner();
     match &node.kafka_version {
         Some(version) => format!("{counts} Judged for {broker} {version}."),
-        None => format!("{counts} Judged for {broker}, of no named release."),
+        None if node.broker == Layout::Krabka => format!("{counts} Judged for {broker}."),
+        None => format!("{counts} Kafka's version is unknown."),
     }
 }
 
@@ -132,10 +136,15 @@ fn entry_on_screen(entry: &Entry, files: &SourceFiles, screen: Screen) -> String
         diagnostic.other = source.other.as_ref().and_then(spot_of);
         diagnostic.split_off_advice();
     }
+    let also = |text: &String| Detail {
+        label: "also",
+        text: text.clone(),
+    };
+    (diagnostic.details).extend(entry.messages_of_path.iter().map(also));
     let logged = entry.kafka_logs.as_ref().map(|line| line.trim().into());
     for (label, text) in [
         ("note", others(entry)),
-        ("Kafka logs", logged),
+        (label_of_log(entry), logged),
         ("remedy", entry.remedy.clone()),
     ] {
         diagnostic
@@ -160,12 +169,13 @@ pub(super) fn entry(entry: &Entry) -> Vec<Line> {
 }
 
 fn details(entry: &Entry) -> Vec<String> {
-    let mut lines = Vec::new();
+    let messages = entry.messages_of_path.iter();
+    let mut lines: Vec<String> = messages.map(|text| format!("  Also: {text}")).collect();
     if let Some(others) = others(entry) {
         lines.push(format!("  {others}"));
     }
     if let Some(line) = &entry.kafka_logs {
-        lines.push(format!("  Kafka logs: {}", line.trim()));
+        lines.push(format!("  {}: {}", label_of_log(entry), line.trim()));
     }
     if let Some(remedy) = &entry.remedy {
         lines.push(format!("  Remedy: {remedy}"));
@@ -174,15 +184,24 @@ fn details(entry: &Entry) -> Vec<String> {
     lines
 }
 
-/// Names the further findings of an entry.
-fn others(entry: &Entry) -> Option<String> {
-    if entry.count <= 1 {
-        return None;
+/// A finding about a log has the whole line, and one about a disk only some words of it.
+const fn label_of_log(entry: &Entry) -> &'static str {
+    if entry.line.is_some() {
+        "Kafka logs"
+    } else {
+        "Search Kafka's log for"
     }
-    let others = entry.paths.iter().skip(1).take(MOST_PATHS);
-    let mut others: Vec<String> = others.map(|path| Shown(path).to_string()).collect();
-    others.extend((entry.paths.len() > MOST_PATHS + 1).then(|| "…".into()));
-    let more = entry.count - 1;
+}
+
+/// Names the further findings of an entry whose messages are not printed.
+fn others(entry: &Entry) -> Option<String> {
+    let printed = 1 + entry.messages_of_path.len() as u64;
+    let more = entry.count.checked_sub(printed).filter(|more| *more > 0)?;
+    let mut seen = BTreeSet::from_iter(&entry.path);
+    let mut paths = entry.paths.iter().filter(|path| seen.insert(path));
+    let listed = paths.by_ref().take(MOST_PATHS);
+    let mut others: Vec<String> = listed.map(|path| Shown(path).to_string()).collect();
+    others.extend(paths.next().map(|_| "…".into()));
     Some(if others.is_empty() {
         format!("And {more} more of this kind.")
     } else {

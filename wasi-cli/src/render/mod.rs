@@ -239,6 +239,13 @@ pub fn ending(code: Code, error: &dyn Display) -> Vec<Line> {
     lines.chain(retry.map(Line::stderr)).collect()
 }
 
+/// Returns the list of the flags that a format lacks.
+pub(crate) fn missing_flags(flags: &[&str]) -> Vec<Line> {
+    let title = flags.first().map(|_| Line::stderr("This format needs:"));
+    let items = flags.iter().map(|flag| Line::stderr(format!("  {flag}")));
+    title.into_iter().chain(items).collect()
+}
+
 /// Returns the lines of a run, from its report alone. The report of a failed run does not show
 /// which directories were begun. So the lines name all planned directories if the run changed
 /// anything, and otherwise none. The lines of each stream are in the order in which a run prints

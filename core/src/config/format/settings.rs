@@ -76,6 +76,34 @@ impl FormatCommand<'_> {
         })
     }
 
+    /// Returns whether a controller gets no voters from a flag or the file, and so would never be
+    /// elected. Without a configuration, any node may be such a controller.
+    #[doc(hidden)]
+    pub fn lacks_quorum_flag(&self, config: Option<&NodeConfig>) -> bool {
+        self.flags.quorum == QuorumFlag::Absent
+            && config.map_or(self.kafka.dialect.is_since("3.9"), |config| {
+                config.roles.is_controller && !config.quorum.is_static()
+            })
+    }
+
+    /// Returns whether nothing names the release: no Kafka, no flag, no key and no formatted directory.
+    #[doc(hidden)]
+    pub fn lacks_release(&self, config: Option<&NodeConfig>) -> bool {
+        let name = Feature::MetadataVersion.name();
+        let has_level = self
+            .flags
+            .features
+            .iter()
+            .any(|level| level.starts_with(name));
+        let is_of_node = config.is_some_and(|config| {
+            config.protocol_version.is_some() || self.default_version(config).is_ok()
+        });
+        self.kafka.why_not_known.is_some()
+            && self.flags.release.is_none()
+            && !has_level
+            && !is_of_node
+    }
+
     /// Refuses the flags that came after the release. Its nodes stop on what these flags write.
     fn refuse_later_flags(&self) -> Result<(), Refusal> {
         let (flags, dialect) = (&self.flags, self.kafka.dialect);
@@ -146,8 +174,7 @@ impl FormatCommand<'_> {
     fn choose_quorum(&self, config: &NodeConfig, settings: &mut Settings) -> Result<(), Refusal> {
         let is_by_flag = !self.kafka.dialect.has_quorum_in_config();
         match self.flags.quorum {
-            // Without voters from a flag or the file, this controller would never be elected.
-            QuorumFlag::Absent if config.roles.is_controller && !config.quorum.is_static() => {
+            QuorumFlag::Absent if self.lacks_quorum_flag(Some(config)) => {
                 return Err(problem::quorum_flag_missing().into());
             }
             QuorumFlag::Absent if is_by_flag => settings.quorum = QuorumSettings::Static,

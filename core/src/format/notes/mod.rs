@@ -201,6 +201,12 @@ pub enum Note {
         KrabkaRelease::FIRST_WITH_4_4
     )]
     StableInLaterKrabka,
+    /// A voter lacks its directory id.
+    #[display(
+        "each voter needs a directory id, as in ID@HOST:PORT:DIRECTORY_ID. krabka-format random-uuid \
+         prints a new one."
+    )]
+    VoterWithoutDirectoryId,
 }
 
 impl Note {
@@ -227,6 +233,7 @@ impl Note {
             Self::Restore(remark) => remark.code,
             Self::FormattedFor(_) => Code::FormattedFor,
             Self::StableInLaterKrabka => Code::StableInLaterKrabka,
+            Self::VoterWithoutDirectoryId => Code::RefusedValue,
             Self::ModesNotSet => Code::ModesNotSet,
             Self::ScramFileExposed { .. } => Code::ScramFileExposed,
             Self::Refused(value) => value.code(),

@@ -14,7 +14,7 @@ use crate::format::error::FormatError;
 use crate::format::request::{QuorumSettings, Settings};
 use crate::layout::Layout;
 use crate::shown::{Refused, Shown, looks_like_a_credential};
-use crate::voters::refused_voter;
+use crate::voters::{VoterError, refused_voter};
 
 /// The value of the command line that was refused.
 #[derive(Debug, Clone, PartialEq, Eq, Display)]
@@ -106,9 +106,13 @@ pub fn note_on_refusal(settings: &Settings, error: &FormatError) -> Option<Note>
     Some(Note::Refused(refused))
 }
 
-/// Returns the note on refused features that a later krabka would accept.
+/// Returns the advice after a refusal: on a voter without a directory id, or on features that a later
+/// krabka would accept.
 #[doc(hidden)]
 pub fn note_after_refusal(settings: &Settings, error: &FormatError) -> Option<Note> {
+    if matches!(error, FormatError::Voters(VoterError::NoColonAfterPort)) {
+        return Some(Note::VoterWithoutDirectoryId);
+    }
     if settings.layout != Layout::Krabka || !matches!(error, FormatError::Feature(_)) {
         return None;
     }

@@ -143,7 +143,7 @@ pub(super) const CONTAINERS: Section = Section {
         Row {
             codes: &[Code::FoundingUnguarded],
             meaning: "A note: the init container names first voters at each start, so a majority of \
-                      empty volumes founds a new cluster.",
+                      empty volumes starts a new cluster.",
             help: "Add [`--found-until` and `--replaced-nodes`](KUBERNETES.md#lost-volumes).",
         },
         Row {

@@ -103,10 +103,10 @@ pub(super) const A_RESTORE: Section = Section {
         },
         Row {
             codes: &[Code::OtherPlan],
-            meaning: "The source, the answers in `--reports`, the flags or the version of the \
+            meaning: "The source, the reports in `--reports`, the flags or the version of the \
                       program are not those of the plan. The run would write another log than \
                       the other nodes get.",
-            help: "Copy the source and all answers again. If you plan anew, begin again on every \
+            help: "Copy the source and all reports again. If you plan anew, begin again on every \
                    node, with empty directories.",
         },
         Row {

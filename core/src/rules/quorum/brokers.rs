@@ -9,6 +9,7 @@ use crate::problems::quorum::brokers_without_disk;
 use crate::remedy::peers;
 use crate::rules::Consequence::Note;
 use crate::rules::Finding;
+use crate::shown::with_noun;
 
 /// Lists the registered brokers of which no given directory has records.
 pub(super) fn without_disk(quorum: &Quorum<'_>) -> Vec<i32> {
@@ -40,7 +41,10 @@ pub(super) fn judge(quorum: &Quorum<'_>) -> Option<Finding> {
         peers::keep_the_empty_brokers_down()
     };
     Some(
-        Note.of(brokers_without_disk(&listed(brokers.into_iter())))
-            .with(remedy),
+        Note.of(brokers_without_disk(&with_noun(
+            "broker",
+            &listed(brokers.into_iter()),
+        )))
+        .with(remedy),
     )
 }

@@ -40,7 +40,7 @@ const SENTENCES: [(&str, Step); 23] = [
         Step::Nothing,
     ),
     (
-        "Go on only if the cluster has every topic that it had: other voters may have founded a \
+        "Go on only if the cluster has every topic that it had: other voters may have started a \
          new one",
         Step::CheckTopics,
     ),

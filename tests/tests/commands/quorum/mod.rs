@@ -182,7 +182,9 @@ fn without_disk(context: &Context) {
         assert_eq!(answer["canElect"], true);
         assert!(codes.contains("broker-without-disk"), "{answer:#}");
         assert!(
-            answer.to_string().contains("have no metadata: 3."),
+            answer
+                .to_string()
+                .contains("the log registers broker 3, whose"),
             "{answer:#}"
         );
     }

@@ -47,13 +47,13 @@ fn other_inputs(context: &Context) {
     );
     context.write("short.json", quorum(context, &["--json", "short"]).stdout);
     for (change, why) in [
-        ("rm reports/5.json", "answers of these brokers: 4, 6."),
-        ("rm reports/*", "answers of these brokers: none."),
+        ("rm reports/5.json", "reports of brokers 4, 6."),
+        ("rm reports/*", "reports of no broker."),
         (
             "cp short.json reports/5.json",
             "another log than that of its plan",
         ),
-        ("cp short.json reports", "another answer of node 5"),
+        ("cp short.json reports", "another report of node 5"),
         ("truncate -s 900 reports/5.json", "ends in the middle"),
         ("sed -i s/,20,/,21,/ reports/5.json", "it was changed"),
     ] {
@@ -93,7 +93,7 @@ fn formatted(context: &Context) {
     let id = &context.meta_properties("n1")["cluster.id"];
     let init = format!("krabka-format --kafka-layout -r 3.9 --node-id 2 --log-dir init -t {id}");
     run(context, &init, "", "").assert_code(0);
-    let (code, why) = ("formatted-not-restored", "give the node new, empty log");
+    let (code, why) = ("formatted-not-restored", "Give the node new, empty ones");
     assert_refused(context, command, "init", code, why);
     // Node 2 is from an earlier restore.
     assert_refused(context, command, "n2", code, why);
@@ -197,7 +197,7 @@ fn released(context: &Context) {
     assert!(!followed.commands.contains("REPORTS"));
     let notes: Vec<&Value> = followed.plan["notes"].as_array().unwrap().iter().collect();
     assert!(notes[0].to_string().contains("this plan names no losses"));
-    assert!(notes[1].to_string().contains("brokers were read: 3."));
+    assert!(notes[1].to_string().contains("of broker 3 were read."));
 }
 
 /// The same disaster. These commands name their plan, so they must write the released log.

@@ -177,7 +177,7 @@ fn two_directories(context: &Context) {
 fn unseen(context: &Context) {
     two_directories(context);
     let followed = follow(context, &["n1/d1"]);
-    let expected = ["not all partitions of these brokers were read: 1. If one has lost"];
+    let expected = ["not all partitions of broker 1 were read. If an unread replica has lost"];
     assert_notes(&followed, "replicas-not-compared", &expected);
     let answer = quorum(context, &["--json", "n1/d2", "n1/d1"]).stdout;
     context.write("n1/d1.json", answer);

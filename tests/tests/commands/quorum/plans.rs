@@ -59,7 +59,7 @@ fn lost_majority(context: &Context) {
     let before = assert_quorum(context, &ALL);
     let plan = follow(context, &["n1", "n4"]);
     assert_eq!((plan.source, &*plan.restored), (1, &[2, 3][..]));
-    assert!(plan.texts.contains("The copy holds keys"));
+    assert!(plan.texts.contains("Keep it private"));
     let after = assert_quorum(context, &["n1", "new2", "new3", "n4"]);
     assert_eq!(after[0], before[0]);
     for lost in [1, 2] {
@@ -104,7 +104,12 @@ fn lost_brokers(context: &Context) {
         assert!(plan.texts.contains("unclean.leader.election.enable"));
     }
     disks(context, "three-leader-killed");
-    assert_refused(context, &["n1"], 0, "no survivor has: 4.");
+    assert_refused(
+        context,
+        &["n1"],
+        0,
+        "of broker 4 may have records that no survivor has",
+    );
     assert_eq!(
         follow(context, &["n1", "--lost-brokers=4"]).restored,
         [2, 3, 4]

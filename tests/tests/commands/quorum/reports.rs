@@ -120,7 +120,7 @@ fn unusable(context: &Context) {
         (text[..text.len() / 2].into(), "ends in the middle"),
         (format!("Welcome\n{text}"), "other text around it"),
         (text.repeat(2), "other text around it"),
-        ("{}".into(), "not the answer of"),
+        ("{}".into(), "not the output of"),
         (earlier.to_string(), "An earlier release"),
         (
             quorum(context, &["--json", "n1", "n2"]).stdout,

@@ -48,11 +48,6 @@ fn advised(context: &Context) {
             "--node-id for node.id",
         ),
         (
-            &["quorum", "-c", "server.properties"],
-            "'-c'",
-            "--node-id for node.id (only when formatting)",
-        ),
-        (
             &["--json", "format", node, &directory],
             "'format'",
             "write 'format' before the flags",

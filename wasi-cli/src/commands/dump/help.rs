@@ -8,6 +8,7 @@ pub(crate) const LONG_END: &str = "\
 This command reads segments, snapshots, and log directories that contain them.
 Standard output has the lines of kafka-dump-log of Kafka 4.4. Standard error
 lists the damage and its position. After a damaged part, reading continues.
+-c FILE stands for the metadata log directory of that server.properties.
 
 Examples:
   A single file, which can be a segment or a snapshot:

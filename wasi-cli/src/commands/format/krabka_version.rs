@@ -37,7 +37,7 @@ impl Inputs {
     }
 
     /// Returns whether a flag is given. Its value may be joined to it.
-    fn has_flag(&self, flag: &str) -> bool {
+    pub(crate) fn has_flag(&self, flag: &str) -> bool {
         let is_flag = |word: &OsString| word.as_encoded_bytes().starts_with(flag.as_bytes());
         self.arguments.iter().any(is_flag)
     }

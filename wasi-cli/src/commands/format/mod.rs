@@ -166,7 +166,7 @@ pub fn prepare_for_sandbox(
 }
 
 /// Refuses an invocation. If the error does not name the wrong flag, a note before the error
-/// names the flag. Only the advice to name a later krabka follows the error.
+/// names the flag. Advice follows the error.
 pub(super) fn refuse_invocation(
     invocation: &FormatInvocation,
     error: &FormatError,

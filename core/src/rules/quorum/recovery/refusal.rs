@@ -3,6 +3,7 @@
 use alloc::string::String;
 
 use crate::rules::quorum::restore::Unsafe;
+use crate::shown::with_noun;
 use crate::voters::VoterSetError;
 
 #[derive(Debug, thiserror::Error)]
@@ -23,8 +24,9 @@ pub(crate) enum PlanRefusal {
     #[error("The log of {0} cannot be replayed.")]
     NotReplayed(String),
     #[error(
-        "These brokers may have records that no survivor has: {0}. Give their answers or their log \
-         directories too. Name a broker in --lost-brokers only if all its disks are lost."
+        "The disks of {} may have records that no survivor has. Give their reports or their log \
+         directories too. Name a broker in --lost-brokers only if all its disks are lost.",
+        with_noun("broker", .0)
     )]
     UnseenBrokers(String),
     #[error(

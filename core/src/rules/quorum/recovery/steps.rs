@@ -85,7 +85,7 @@ pub(super) fn of_restore(
         let brokers = listed(plan.answers.keys().copied());
         steps.push(Step {
             nodes: plan.answers.keys().copied().collect(),
-            ..Step::saying(&advice::copy_the_answers(&brokers))
+            ..Step::saying(&advice::copy_the_reports(&brokers))
         });
     }
     let flags = flags(plan);

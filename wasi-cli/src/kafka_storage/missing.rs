@@ -1,0 +1,38 @@
+//! All that a first `kafka-storage format` lacks. Kafka's tool names one thing in each try.
+
+use krabka_format_core::config::{FormatCommand, NodeConfig};
+
+use super::arguments::{Arguments, Flag};
+use crate::commands::configuration::Call;
+use crate::render;
+
+const CONFIG: &str = "--config FILE, with the node's server.properties";
+const CLUSTER_ID: &str = "--cluster-id ID, the same on all nodes. random-uuid prints a new one";
+const RELEASE: &str = "--kafka-version VERSION, with the lowest that the nodes run";
+const QUORUM: &str = "--standalone, --initial-controllers or --no-initial-controllers, on a controller \
+                      without controller.quorum.voters";
+
+/// Lists the missing flags, unless the refusal that follows names the only one.
+pub(super) fn list(
+    arguments: &Arguments,
+    command: &FormatCommand<'_>,
+    config: Option<&NodeConfig>,
+) -> Vec<&'static str> {
+    let lacks = |flag| !arguments.has(flag) && !arguments.has(Flag::FromEnvironment);
+    let all = [
+        lacks(Flag::Config).then_some(CONFIG),
+        lacks(Flag::ClusterId).then_some(CLUSTER_ID),
+        command.lacks_release(config).then_some(RELEASE),
+        command.lacks_quorum_flag(config).then_some(QUORUM),
+    ];
+    let missing: Vec<&str> = all.into_iter().flatten().collect();
+    if missing.len() > 1 {
+        missing
+    } else {
+        Vec::new()
+    }
+}
+
+pub(super) fn print(missing: &[&str], call: &mut Call<'_>) {
+    call.console.print_all(&render::missing_flags(missing));
+}
