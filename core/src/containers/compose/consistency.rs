@@ -12,6 +12,17 @@ use crate::containers::files::Files;
 use crate::problems::configuration::{Words, compose as problem};
 use crate::rules::configuration::{ConfigFinding, Place};
 
+/// Some versions of Compose may translate `any` and `none`, which are words of `deploy.restart_policy`.
+const RESTART_POLICIES: [&str; 7] = [
+    "",
+    "always",
+    "any",
+    "no",
+    "none",
+    "on-failure",
+    "unless-stopped",
+];
+
 /// Names, each with a line that has it.
 type Names = BTreeMap<String, Place>;
 
@@ -73,7 +84,7 @@ fn refused_by_docker(service: &Service, files: &Files<'_>) -> Vec<ConfigFinding>
     if let Some(restart) = service.last("restart")
         && let Some(policy) = restart.known(files)
         && let Some(name) = policy.split(':').next()
-        && !matches!(name, "" | "no" | "always" | "on-failure" | "unless-stopped")
+        && !RESTART_POLICIES.contains(&name)
     {
         let problem = problem::restart_unknown();
         found.push(ConfigFinding::new(&restart.yaml.place, problem));
