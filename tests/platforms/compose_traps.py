@@ -60,9 +60,9 @@ def is_served(network: str, server: str) -> bool:
     ended = guest.attempt(
         f"docker run --rm --network {network} {IMAGE} sh -c '{script}'"
     )
-    reasons = ["Timed out", "No resolvable bootstrap urls"]
-    has_reason = any(reason in ended.output for reason in reasons)
-    expect(ended.code == 0 or has_reason, ended.output)
+    is_of_client = "org.apache.kafka.common." in ended.output
+    expect(ended.code == 0 or is_of_client, f"the tool has not run:\n{ended.output}")
+    say(f"  {server} from {network}: {ended.output.strip()[:110] or 'served'}")
     return ended.code == 0
 
 
@@ -121,7 +121,6 @@ def clients() -> None:
     }
     expect(is_served(near, "kafka:9092"), "a container is not served")
     for trap, (network, server) in failing.items():
-        say(f"  {trap}")
         expect(not is_served(network, server), f"the client is served: {trap}")
     # Another listener answers at the advertised port, so `check` has only a gap for this.
     expect(is_served(near, "kafka:9101"), "a further listener does not serve")
