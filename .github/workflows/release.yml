@@ -8,7 +8,7 @@ jobs:
   release:
     # docs/RELEASING.md names this system.
     runs-on: ubuntu-24.04
-    timeout-minutes: 60
+    timeout-minutes: 120
     steps:
       - uses: actions/checkout@v7
       - name: Compare the tag with the version in Cargo.toml
