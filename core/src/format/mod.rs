@@ -35,7 +35,7 @@ pub use notes::{
     notes_on_plan, notes_on_request,
 };
 #[doc(hidden)]
-pub use notes::{note_after_refusal, note_on_broker};
+pub use notes::{note_after_refusal, note_on_broker, note_on_voter};
 pub(crate) use plan::voter_record;
 pub use plan::{IdSource, Plan, PlannedDirectory, PlannedFile, plan};
 pub use remark::Remark;

@@ -43,9 +43,9 @@ use listed::Listed;
 pub use lists::ListNote;
 pub(super) use on_plan::note_on_modes;
 pub use on_plan::notes_on_plan;
-#[doc(hidden)]
-pub use on_refusal::note_after_refusal;
 pub use on_refusal::{RefusedValue, note_on_refusal};
+#[doc(hidden)]
+pub use on_refusal::{note_after_refusal, note_on_voter};
 pub use on_request::notes_on_request;
 pub use seed::SeedNote;
 pub use voters::VoterNote;

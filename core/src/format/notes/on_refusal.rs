@@ -106,13 +106,16 @@ pub fn note_on_refusal(settings: &Settings, error: &FormatError) -> Option<Note>
     Some(Note::Refused(refused))
 }
 
-/// Returns the advice after a refusal: on a voter without a directory id, or on features that a later
-/// krabka would accept.
+/// Returns the advice on a voter without a directory id. Kafka's message only misses a colon.
+#[doc(hidden)]
+pub fn note_on_voter(error: &FormatError) -> Option<Note> {
+    matches!(error, FormatError::Voters(VoterError::NoColonAfterPort))
+        .then_some(Note::VoterWithoutDirectoryId)
+}
+
+/// Returns the note on refused features that a later krabka would accept.
 #[doc(hidden)]
 pub fn note_after_refusal(settings: &Settings, error: &FormatError) -> Option<Note> {
-    if matches!(error, FormatError::Voters(VoterError::NoColonAfterPort)) {
-        return Some(Note::VoterWithoutDirectoryId);
-    }
     if settings.layout != Layout::Krabka || !matches!(error, FormatError::Feature(_)) {
         return None;
     }

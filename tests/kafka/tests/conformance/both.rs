@@ -156,14 +156,18 @@ impl Both {
     }
 
     /// Returns the line of standard error that says why the product refused the node. Listed: a
-    /// note before this line names the flag whose value was refused. Lines after it say whether a
-    /// later krabka takes the value, and whether a retry can help.
+    /// note before this line names the flag whose value was refused, and another gives the form of a
+    /// voter. Lines after it say whether a later krabka takes the value, and whether
+    /// a retry can help.
     pub(crate) fn our_message(&self) -> &str {
-        let said = self.ours.stderr.trim_end_matches('\n');
-        let said = match said.split_once('\n') {
-            Some((note, said)) if note.starts_with("Note: ") => said,
-            _ => said,
-        };
+        let mut said = self.ours.stderr.trim_end_matches('\n');
+        for addition in ["Note: ", "Note: each voter needs a directory id"] {
+            if let Some((first, rest)) = said.split_once('\n')
+                && first.starts_with(addition)
+            {
+                said = rest;
+            }
+        }
         let mut message = said;
         for addition in ["A retry ", "Note: this format is for krabka: "] {
             if let Some((before, last)) = message.rsplit_once('\n')

@@ -166,7 +166,7 @@ pub fn prepare_for_sandbox(
 }
 
 /// Refuses an invocation. If the error does not name the wrong flag, a note before the error
-/// names the flag. Advice follows the error.
+/// names the flag. Only the advice to name a later krabka follows the error.
 pub(super) fn refuse_invocation(
     invocation: &FormatInvocation,
     error: &FormatError,
@@ -175,7 +175,8 @@ pub(super) fn refuse_invocation(
     if invocation.json {
         console.print(&render::refused_json(error.code(), error.to_string()));
     }
-    if let Some(note) = note_on_refusal(&invocation.settings, error) {
+    let on_value = note_on_refusal(&invocation.settings, error);
+    for note in on_value.into_iter().chain(format::note_on_voter(error)) {
         console.print(&render::note(&note));
     }
     let exit_code = refuse(error, console);
