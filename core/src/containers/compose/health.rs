@@ -1,5 +1,6 @@
 //! Whether the `healthcheck` of a node can pass.
 
+use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::String;
 use alloc::vec::Vec;
 
@@ -12,25 +13,45 @@ use crate::containers::reference::Reference;
 use crate::problems::configuration::deployment as problem;
 use crate::rules::configuration::ConfigFinding;
 
+/// For each node, the first service that waits for its health.
+pub(super) struct Waiting<'a>(BTreeMap<&'a str, &'a Service>);
+
+impl<'a> Waiting<'a> {
+    pub(super) fn of(
+        services: &[&'a Service],
+        nodes: &'a BTreeSet<String>,
+        files: &Files<'_>,
+    ) -> Self {
+        let mut waiting = BTreeMap::new();
+        for service in services {
+            for list in service.merged("depends_on") {
+                for node in list.yaml.pairs().filter_map(|(name, _)| nodes.get(name)) {
+                    if waits_for_health(service, node, files) {
+                        waiting.entry(node.as_str()).or_insert(*service);
+                    }
+                }
+            }
+        }
+        Self(waiting)
+    }
+}
+
 /// Returns the finding about the health check of `service`, which runs `member`.
 pub(super) fn judge(
     service: &Service,
     member: &Member,
-    services: &[&Service],
+    waiting: &Waiting<'_>,
     networks: &Networks,
     files: &Files<'_>,
 ) -> Option<ConfigFinding> {
     let checks = service.merged("healthcheck");
     let last = |key| checks.iter().rev().find_map(|check| check.get(key));
-    let waiting = || {
-        let mut all = services.iter();
-        all.find(|other| waits_for_health(other, &service.name, files))
-    };
+    let waiting = waiting.0.get(service.name.as_str());
     // The known images have no health check, but a Dockerfile or another file may add one.
     if checks.is_empty() && service.last("build").is_none() && !networks.has_other_names {
         let place = (service.place.clone()).in_service(member.node.service.as_ref());
         Reference::parse(&service.last("image")?.known(files)?)?;
-        let problem = problem::no_healthcheck(&waiting()?.name);
+        let problem = problem::no_healthcheck(&waiting?.name);
         return Some(ConfigFinding::new(&place, problem));
     }
     if last("disable").is_some_and(|disable| disable.switch(files) != Some(false)) {
@@ -41,7 +62,7 @@ pub(super) fn judge(
     let words: Vec<String> = words.collect::<Option<_>>()?;
     let probe = Probe::of_command(&words.join(" "))?;
     let failure = probe.failure(member, networks.is_alone(&member.placement), networks)?;
-    let problem = match waiting() {
+    let problem = match waiting {
         Some(waiting) if failure.is_certain => {
             problem::never_healthy(&failure.cause, &waiting.name)
         }

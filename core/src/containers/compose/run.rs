@@ -6,6 +6,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::clients::Clients;
+use super::health::Waiting;
 use super::init::Formats;
 use super::pipelines::{self, Job};
 use super::placement::Networks;
@@ -204,6 +205,7 @@ fn of_ports(
     members: &[Member],
     services: &[&Service],
     clients: &Clients<'_>,
+    waiting: &Waiting<'_>,
     networks: &Networks,
     files: &Files<'_>,
 ) -> Vec<ConfigFinding> {
@@ -215,7 +217,7 @@ fn of_ports(
             .chain(clients.judge(member, networks));
         found.extend(both.min_by_key(|found| found.code().is_note()));
         if let Some(service) = services.get(member.placement.number) {
-            found.extend(health::judge(service, member, services, networks, files));
+            found.extend(health::judge(service, member, waiting, networks, files));
         }
     }
     found
@@ -280,9 +282,11 @@ impl ServiceReader<'_> {
     fn check(mut self, files: &Files<'_>) -> Checked {
         let clients = Clients::of(&self.services, &self.nodes, &self.networks, files);
         self.networks.ports_of_clients = clients.used_ports();
+        let (services, networks) = (&self.services, &self.networks);
+        let waiting = Waiting::of(services, &self.nodes, files);
         let rules =
-            |members: &[Member]| of_ports(members, &self.services, &clients, &self.networks, files);
-        self.deployment.check(&self.networks, &rules)
+            |members: &[Member]| of_ports(members, services, &clients, &waiting, networks, files);
+        self.deployment.check(networks, &rules)
     }
 
     fn add(&mut self, service: &Service, formats: &mut Formats<'_>, files: &mut Files<'_>) {
