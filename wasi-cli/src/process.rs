@@ -159,6 +159,10 @@ pub fn read_bounded(mut stream: impl Read, most_bytes: usize) -> Result<Vec<u8>,
         let mut part = stream.by_ref().take(room as u64);
         let read = part.read_to_end(&mut bytes);
         if read.map_err(|error| fault(Operation::Read, &error))? < room {
+            // `check` keeps thousands of small files, each of which would hold a whole buffer.
+            if bytes.len() < FIRST_READ_BYTES {
+                return Ok(bytes.to_vec());
+            }
             return Ok(std::mem::take(&mut *bytes));
         }
     }
