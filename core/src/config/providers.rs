@@ -89,3 +89,83 @@ fn from_directory(
         },
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use alloc::format;
+    use core::cell::RefCell;
+
+    use super::*;
+    use crate::config::properties::ServerProperties;
+    use crate::config::release::parse_version;
+    use crate::config::review::Review;
+    use crate::config::surroundings::Surroundings;
+    use crate::filesystem::Operation;
+
+    /// Notes the variables that are asked for.
+    #[derive(Default)]
+    struct Asked(RefCell<Vec<String>>);
+
+    impl Sources for Asked {
+        fn variable(&self, name: &str) -> Option<String> {
+            self.0.borrow_mut().push(name.into());
+            Some("data".into())
+        }
+
+        fn file(&self, _: &str) -> Result<Vec<u8>, Fault> {
+            Err(Fault::new(Operation::Open, ErrorKind::NotFound))
+        }
+    }
+
+    const NODE: &str = "process.roles=broker,controller
+node.id=1
+controller.quorum.voters=1@localhost:9093
+listeners=SASL_SSL://localhost:9092,CONTROLLER://localhost:9093
+controller.listener.names=CONTROLLER
+listener.security.protocol.map=SASL_SSL:SASL_SSL,CONTROLLER:SSL
+inter.broker.listener.name=SASL_SSL
+sasl.enabled.mechanisms=PLAIN
+sasl.mechanism.inter.broker.protocol=PLAIN
+config.providers=env
+config.providers.env.class=org.apache.kafka.common.config.provider.EnvVarConfigProvider
+log.dirs=${env:DATA}
+";
+
+    /// Keys of the type `PASSWORD` in Kafka 4.3.1.
+    const SECRETS: [&str; 8] = [
+        "delegation.token.secret.key",
+        "sasl.jaas.config",
+        "ssl.key.password",
+        "ssl.keystore.certificate.chain",
+        "ssl.keystore.key",
+        "ssl.keystore.password",
+        "ssl.truststore.certificates",
+        "ssl.truststore.password",
+    ];
+
+    #[test]
+    fn no_provider_is_asked_for_a_secret() {
+        let on_the_node = Surroundings {
+            reads_files: true,
+            ..Surroundings::default()
+        };
+        let dialect = parse_version("4.3.1", "test").unwrap();
+        for prefix in [
+            "",
+            "listener.name.sasl_ssl.",
+            "listener.name.sasl_ssl.plain.",
+        ] {
+            for key in SECRETS {
+                let (asked, text) = (
+                    Asked::default(),
+                    format!("{NODE}{prefix}{key}=${{env:SECRET}}"),
+                );
+                let file = ServerProperties::of_file("test", text.into(), dialect, &asked);
+                assert!(Review::of(file.unwrap(), &on_the_node).config.is_some());
+                let mut names = asked.0.into_inner();
+                names.dedup();
+                assert_eq!(names, ["DATA"], "{prefix}{key}");
+            }
+        }
+    }
+}

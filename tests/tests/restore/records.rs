@@ -184,3 +184,25 @@ fn a_partition_without_a_replica_waits_for_no_lost_directory() {
         assert_eq!(id, "AAAAAAAAAAAAAAAAAAAAAQ");
     }
 }
+
+#[test]
+fn no_object_has_the_keys_of_a_credential() {
+    let site = Site::of("settings-3.9.1");
+    let records = site.shell("krabka-format dump --json n3 | grep storedKey");
+    let mut keys = Vec::new();
+    for line in records.lines() {
+        let record: Value = serde_json::from_str(line).unwrap();
+        let key = |name| record["data"][name].as_str().unwrap().to_owned();
+        keys.extend(["salt", "storedKey", "serverKey"].map(key));
+    }
+    let printed = site.shell(
+        "for command in 'info n3' 'doctor --deep n3' 'quorum --log-dir n3' 'dump --verify n3' \
+            'dump --state n3' 'restore collect kit n3' 'restore plan kit'; do
+            krabka-format $command --json >answer || true
+            grep -q '\"schema\"' answer; cat answer
+        done",
+    );
+    assert!(printed.contains("leaver"), "{printed}");
+    keys.retain(|key| printed.contains(key));
+    assert_eq!(keys, [""; 0]);
+}

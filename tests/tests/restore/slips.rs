@@ -188,3 +188,19 @@ fn a_broker_or_a_directory_that_is_left_out_is_asked_for() {
     site.refuses("collect kit n1/d1", "node-unfit", "not given");
     site.shell("restore collect kit n1/d2 n1/d1; restore plan kit; restore apply kit --node-id 1 n1/d1 n1/d2");
 }
+
+#[test]
+fn the_sandbox_refuses_each_step() {
+    let site = planned();
+    let before = site.shell("find . -printf '%p %s %T@\\n' | sort");
+    for step in [
+        "collect kit n0",
+        "plan kit",
+        "apply kit --node-id 0 n0",
+        "verify kit",
+    ] {
+        let ran = (site.0).bash(&format!("krabka-format restore {step} --sandbox"));
+        ran.says(2, "restore works only in the native program");
+    }
+    assert_eq!(site.shell("find . -printf '%p %s %T@\\n' | sort"), before);
+}

@@ -494,3 +494,19 @@ fn hides_a_secret_in_a_variable_and_in_an_override() {
         home.bash(command).says(2, "1 KAFKA_A_PASSWORD=*** for");
     }
 }
+
+#[test]
+fn the_report_of_a_format_has_only_the_user_of_a_credential() {
+    let home = node(&[STATIC]);
+    let ran = home.bash(&format!(
+        "krabka-format -t {ID} --log-dir d1 --node-id 1 --json \
+         -S 'SCRAM-SHA-256=[name=alice,password=hunter2]'"
+    ));
+    let report = &ran.says(0, "").stdout;
+    assert!(report.contains("alice") && !report.contains("hunter2"));
+    let dumped = home.bash("krabka-format dump --json d1 | grep -m1 storedKey");
+    for name in ["salt", "storedKey", "serverKey"] {
+        let record = dumped.json();
+        assert!(!report.contains(record["data"][name].as_str().unwrap()));
+    }
+}
