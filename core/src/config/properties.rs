@@ -307,7 +307,9 @@ impl<'a> ServerProperties<'a> {
     /// Replaces each `${PROVIDER:[PATH:]NAME}` that has a value (`ConfigTransformer`).
     fn resolve(&self, key: &str, value: &str) -> Result<Secret, ConfigFinding> {
         let (mut resolved, mut rest) = (Zeroizing::new(String::new()), value);
-        while let Some((before, after)) = rest.split_once("${")
+        // Few values have a variable, and the search for one character is much faster.
+        while rest.contains('$')
+            && let Some((before, after)) = rest.split_once("${")
             && let Some((variable, after)) = after.split_once('}')
         {
             let found = self.provide(key, variable)?;

@@ -54,12 +54,12 @@ impl Key {
 
     /// Returns the definition in one release.
     pub(crate) fn definition(&self, release: Definitions) -> Option<Definition> {
-        Definition::of(&self.0.parsed().find(|row| row.holds_for(release.numbers))?)
+        Definition::of(&self.0.of_release(release.numbers)?)
     }
 
     /// Returns why a version lacks the key. A patch release may bring a key of a later release.
     pub(crate) fn absence(&self, own: Definitions) -> Option<Absence> {
-        if self.definition(own).is_some() {
+        if self.0.has_release(own.numbers) {
             return None;
         }
         let own = own.numbers;

@@ -46,6 +46,10 @@ impl Numbers {
         })
     }
 
+    fn is_in(self, since: Self, until: Option<Self>) -> bool {
+        since <= self && until.is_none_or(|until| self < until)
+    }
+
     pub(super) const fn without_patch(self) -> Self {
         Self { patch: 0, ..self }
     }
@@ -88,7 +92,7 @@ impl Row {
     }
 
     pub(super) fn holds_for(&self, release: Numbers) -> bool {
-        self.since <= release && self.until.is_none_or(|until| release < until)
+        release.is_in(self.since, self.until)
     }
 }
 
@@ -142,6 +146,17 @@ impl Rows {
         (self.0.iter()).filter_map(|start| Row::parse(text_from(*start)))
     }
 
+    /// Returns whether a row holds for a release. It reads only the columns `since` and `until`.
+    pub(super) fn has_release(self, release: Numbers) -> bool {
+        self.0.iter().any(|start| holds(text_from(*start), release))
+    }
+
+    /// Returns the row that holds for a release, and parses no other.
+    pub(super) fn of_release(self, release: Numbers) -> Option<Row> {
+        let mut texts = self.0.iter().map(|start| text_from(*start));
+        Row::parse(texts.find(|text| holds(text, release))?)
+    }
+
     /// Returns the column `value_type` of each row.
     pub(super) fn value_types(self) -> impl Iterator<Item = &'static str> {
         self.0.iter().filter_map(|start| {
@@ -150,6 +165,16 @@ impl Rows {
             text.get(tabs.nth(3)?.saturating_add(1)..tabs.next()?)
         })
     }
+}
+
+/// Returns whether the row in the first line of a text holds for a release.
+fn holds(text: &str, release: Numbers) -> bool {
+    let mut tabs = memchr_iter(b'\t', text.as_bytes());
+    let (Some(first), Some(second), Some(third)) = (tabs.nth(1), tabs.next(), tabs.next()) else {
+        return false;
+    };
+    let between = |tab: usize, end| Numbers::parse(text.get(tab.saturating_add(1)..end)?);
+    between(first, second).is_some_and(|since| release.is_in(since, between(second, third)))
 }
 
 fn text_from(start: u16) -> &'static str {

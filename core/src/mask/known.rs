@@ -201,6 +201,7 @@ pub(crate) fn is_name_of_secret(name: &str) -> bool {
     let lower = name.to_ascii_lowercase();
     let last_word = lower.rsplit(['.', '_', '-']).next().unwrap_or_default();
     OF_PASSWORDS.contains(&last_word)
-        || lower.replace('_', ".").ends_with("jaas.config")
+        || lower.ends_with("jaas.config")
+        || lower.ends_with("jaas_config")
         || kafkas_key(&key_of(name)).is_some_and(|key| key.is_secret())
 }

@@ -30,8 +30,9 @@ pub(super) fn shown(text: &str, form: Form) -> Cow<'_, str> {
 /// Returns the end of a text that no sound value of this form has.
 pub(super) fn foreign_part(text: &str, form: Form) -> Option<&str> {
     // Most values are one short word or number.
-    let is_of_word = |next: char| next.is_ascii_alphanumeric() || "._,/".contains(next);
-    if text.len() < PEM_LINE && text.chars().all(is_of_word) {
+    let is_of_word =
+        |next: u8| next.is_ascii_alphanumeric() || matches!(next, b'.' | b'_' | b',' | b'/');
+    if text.len() < PEM_LINE && text.bytes().all(is_of_word) {
         return None;
     }
     let assigned = names(text).find_map(|named| {

@@ -75,21 +75,30 @@ impl<'a> Catalog<'a> {
             let is_inside = user.may_share_namespace(object);
             (is_inside || is_host).then(|| (is_inside, self.nearness(user.file, object.file)))
         };
-        let best = self
-            .named(name, role)
-            .filter_map(|(_, object)| rank(object))
-            .max();
-        let nearest = self.named(name, role).filter(|(_, object)| {
-            best.is_some() && rank(object) == best && !self.is_of_twin(object.file, user)
+        let (mut best, mut nearest) = (None, Vec::new());
+        for (position, object) in self.named(name, role) {
+            let rank = rank(object);
+            if rank > best {
+                best = rank;
+                nearest.clear();
+            }
+            if rank.is_some() && rank == best {
+                nearest.push(position);
+            }
+        }
+        nearest.retain(|position| {
+            let object = self.objects.get(*position);
+            object.is_some_and(|object| !self.is_of_twin(object.file, user))
         });
-        nearest.map(|(position, _)| position).collect()
+        nearest
     }
 
     /// Returns whether a file is nearer to another workload with the name of `user`.
     pub(super) fn is_of_twin(&self, file: usize, user: &Object<'_>) -> bool {
-        let own = self.nearness(user.file, file);
-        let mut twins = self.named(user.name, Role::Workload);
-        !own.is_same_file && twins.any(|(_, twin)| self.nearness(twin.file, file) > own)
+        let own = || self.nearness(user.file, file);
+        let twins = self.named(user.name, Role::Workload);
+        let mut elsewhere = twins.filter(|(_, twin)| twin.file != user.file);
+        user.file != file && elsewhere.any(|(_, twin)| self.nearness(twin.file, file) > own())
     }
 
     pub(super) fn workloads(&'a self) -> Vec<Workload<'a>> {

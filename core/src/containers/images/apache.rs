@@ -114,7 +114,7 @@ fn key(name: &str, dialect: Dialect) -> String {
 /// Returns the key for the name of a variable behind its prefix.
 pub(in crate::containers) fn key_without_prefix(name: &str) -> String {
     let dotted = name.to_lowercase().replace('_', ".");
-    if !dotted.contains("..") {
+    if !dotted.as_bytes().windows(2).any(|pair| pair == b"..") {
         return dotted;
     }
     dotted.replace("...", "-").replace("..", "_")
