@@ -105,7 +105,8 @@ fn file_and_pipe(context: &Context) {
         .position(|line| line.contains("Stored node id"))
         .unwrap()
         + 1;
-    let run = context.run(&["doctor", &context.path("server.log")]);
+    let invocation = context.invocation(&["doctor", "server.log"]);
+    let run = invocation.preopened(context.dir(), ".").run();
     run.assert_code(3)
         .assert_stdout_contains(&format!(
             "Line {number}: java.lang.RuntimeException: Stored node id 2"
