@@ -5,6 +5,7 @@ import re
 import shutil
 from pathlib import Path
 
+from check import compose, manifests
 from inputs import ROOT, ZERO, long_log
 from timing import Bound, call
 
@@ -32,6 +33,9 @@ def counts(binary: str, folder: Path) -> dict[str, int]:
     found["format, one credential"] = count([*ours, scram])
     found["dump of 1 MB"] = count([binary, "dump", str(log)])
     found["dump --verify of 1 MB"] = count([binary, "dump", "--verify", str(log)])
+    check = [binary, "check", "--kafka-version=4.3.1"]
+    found["check, 1,000 services"] = count(check + compose(folder, 1000))
+    found["check, 1,000 pods"] = count(check + manifests(folder, 1000))
     # The instructions that start the program depend on the system.
     start = count([binary, "--version"])
     return {name: number - start for name, number in found.items()}
