@@ -8,7 +8,7 @@ import released
 from check import compose, manifests, properties
 from doctor import voters
 from inputs import CLUSTER_ID, ZERO, BigLog
-from timing import Bound, in_turn
+from timing import Bound, in_turn, ratio
 
 
 def run(binary: str, folder: Path) -> list[Bound]:
@@ -43,4 +43,7 @@ def run(binary: str, folder: Path) -> list[Bound]:
         commands[f"{name}, latest release"] = [old, *arguments]
     costs = in_turn(commands, 11, min, empty_for_a_format)
     pairs = (released.no_worse(costs, name, f"{name}, latest release") for name in runs)
-    return [bound for pair in pairs for bound in pair]
+    # Manifests have a bound of their own: they may be no slower at all.
+    pods = "check, 1,000 pods"
+    no_slower = ratio(costs, pods, f"{pods}, latest release", "<=", 1)
+    return [no_slower, *(bound for pair in pairs for bound in pair)]
