@@ -17,6 +17,9 @@ use crate::records::kafka::control;
 /// The size of one read. It fits into the processor's cache.
 const PART_BYTES: usize = 256 << 10;
 
+/// The size of a line of that cache. A buffer has this much to spare, for [`Bytes::margin`].
+const LINE_BYTES: usize = 64;
+
 /// The checksum of the formats before Kafka 0.11 covers the magic and what follows.
 const OLD_UNCHECKED_LENGTH: usize = 16;
 
@@ -83,7 +86,7 @@ pub(crate) fn walk(
     visit: &mut dyn FnMut(&Visited<'_>) -> ControlFlow<()>,
 ) -> Result<Walk, Fault> {
     let size = file.size();
-    buffer.resize(PART_BYTES, 0);
+    buffer.resize(PART_BYTES + LINE_BYTES, 0);
     if (1..size).contains(&from) {
         file.skip(from)?;
     }
@@ -176,9 +179,10 @@ impl Steps {
     pub(crate) fn new(file: Box<dyn ReadFile>) -> Self {
         let unread = file.size();
         let most = usize::try_from(unread).unwrap_or(PART_BYTES);
+        let room = most.clamp(HEADER_LENGTH, PART_BYTES);
         Self {
             file,
-            buffer: alloc::vec![0; most.clamp(HEADER_LENGTH, PART_BYTES)],
+            buffer: alloc::vec![0; room.saturating_add(LINE_BYTES)],
             held: 0..0,
             unread,
         }
@@ -216,19 +220,30 @@ impl Bytes<'_> {
     /// Returns the held bytes: at least `least`, or all that are left.
     fn peek(&mut self, least: usize) -> Result<&[u8], Fault> {
         while self.held.len() < least && self.unread > 0 {
-            self.buffer.copy_within(self.held.clone(), 0);
-            let kept = self.held.len();
-            let room = self.buffer.get_mut(kept..).unwrap_or_default();
+            let margin = self.margin();
+            self.buffer.copy_within(self.held.clone(), margin);
+            let filled = margin.saturating_add(self.held.len());
+            let end = (self.buffer.len().saturating_sub(LINE_BYTES)).saturating_add(margin);
+            let room = self.buffer.get_mut(filled..end).unwrap_or_default();
             let most = usize::try_from(self.unread).unwrap_or(usize::MAX);
             let (room, _) = room.split_at_mut(most.min(room.len()));
             let read = self.file.read(room)?;
-            self.held = 0..kept.saturating_add(read);
+            self.held = margin..filled.saturating_add(read);
             self.unread = match read {
                 0 => 0,
                 _ => self.unread.saturating_sub(to_u64(read)),
             };
         }
         Ok(self.buffer.get(self.held.clone()).unwrap_or_default())
+    }
+
+    /// Returns the index at which the held bytes lie in a line of the cache as they do in the file.
+    /// On AMD's Zen 3, a read takes four times as long if it moves them by 1 to 31 bytes.
+    fn margin(&self) -> usize {
+        let read_to = self.file.size().wrapping_sub(self.unread);
+        let position = read_to.wrapping_sub(to_u64(self.held.len()));
+        let distance = position.wrapping_sub(to_u64(self.buffer.as_ptr().addr()));
+        usize::try_from(distance.rem_euclid(to_u64(LINE_BYTES))).unwrap_or_default()
     }
 
     /// Returns whether the next batch, a control batch, is the marker of an aborted transaction.
