@@ -15,9 +15,12 @@ const SPARE_BYTES: usize = 16 << 20;
 #[derive(Debug)]
 pub(crate) struct Window<'a> {
     file: &'a mut dyn ReadFile,
+    /// It never gets shorter, since each read would then have to fill its room with zeros first.
     buffer: Vec<u8>,
     /// The index of `position` in the buffer.
     start: usize,
+    /// The index behind the last byte that was read.
+    filled: usize,
     position: u64,
     /// The position at which reading ends: the file's size, or less.
     end: u64,
@@ -55,6 +58,7 @@ impl<'a> Window<'a> {
             has_shrunk: false,
             buffer: Vec::new(),
             start: 0,
+            filled: 0,
             position: 0,
             end,
         }
@@ -142,9 +146,9 @@ impl<'a> Window<'a> {
     #[cold]
     fn fill(&mut self, length: usize) -> Result<(), Fault> {
         if to_u64(self.held().len()) < self.left() {
-            self.buffer.drain(..self.start);
-            self.start = 0;
-            while self.buffer.len() < length && self.read_part()? {}
+            self.buffer.copy_within(self.start..self.filled, 0);
+            (self.start, self.filled) = (0, self.held().len());
+            while self.filled < length && self.read_part()? {}
         }
         Ok(())
     }
@@ -173,24 +177,23 @@ impl<'a> Window<'a> {
     }
 
     fn held(&self) -> &[u8] {
-        self.buffer.get(self.start..).unwrap_or_default()
+        self.buffer.get(self.start..self.filled).unwrap_or_default()
     }
 
     /// Reads one more part. If the file ends early, the end of the window moves there.
     fn read_part(&mut self) -> Result<bool, Fault> {
-        let held = self.buffer.len();
+        let held = self.filled;
         let read_to = self.position.saturating_add(to_u64(held));
         let most = usize::try_from(self.end.saturating_sub(read_to)).unwrap_or(usize::MAX);
         let most = most.min(PART_BYTES);
         if most == 0 {
             return Ok(false);
         }
-        self.buffer.resize(held.saturating_add(most), 0);
-        let part = self.buffer.get_mut(held..).unwrap_or_default();
-        let read = self.file.read(part);
-        let length = *read.as_ref().unwrap_or(&0);
-        self.buffer.truncate(held.saturating_add(length));
-        read?;
+        let end_of_part = held.saturating_add(most);
+        self.buffer.resize(self.buffer.len().max(end_of_part), 0);
+        let part = self.buffer.get_mut(held..end_of_part).unwrap_or_default();
+        let length = self.file.read(part)?.min(most);
+        self.filled = held.saturating_add(length);
         if length == 0 {
             self.end = read_to;
             self.has_shrunk = self.has_known_size();
