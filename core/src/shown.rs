@@ -27,6 +27,9 @@ impl Shown<'_> {
 
 impl fmt::Display for Shown<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        if !self.0.contains(is_harmful) {
+            return f.write_str(self.0);
+        }
         for character in self.0.chars() {
             if is_harmful(character) {
                 write!(f, "{}", character.escape_default())?;

@@ -3,6 +3,7 @@
 use alloc::vec::Vec;
 use core::iter;
 
+use memchr::memchr2;
 use zeroize::Zeroizing;
 
 /// The mark that some editors write at the beginning of a file, in UTF-8.
@@ -105,7 +106,7 @@ impl TextFile {
         let mut unread = Some(self.0.as_slice());
         (1..).zip(iter::from_fn(move || {
             let text = unread?;
-            let line = text.split(|byte| matches!(byte, b'\r' | b'\n')).next()?;
+            let line = text.get(..memchr2(b'\r', b'\n', text).unwrap_or(text.len()))?;
             unread = match text.get(line.len()..)? {
                 [] => None,
                 [b'\r', b'\n', rest @ ..] | [_, rest @ ..] => Some(rest),

@@ -285,7 +285,7 @@ impl<'a> ServerProperties<'a> {
         if value.starts_with(['"', '\'']) {
             self.note(key, problem::quotation_marks);
         }
-        if value.contains(" #") || value.contains("\t#") {
+        if value.contains('#') && (value.contains(" #") || value.contains("\t#")) {
             self.note(key, problem::trailing_comment);
         }
         // Almost no file has such bytes, and each key would read all lines before its own.

@@ -317,6 +317,8 @@ struct Reader<'a> {
     /// The text without the error that has ended the reading, if that is none for Go.
     mended: Option<Zeroizing<String>>,
     anchors: BTreeMap<usize, Yaml>,
+    /// The latest key for each sum of bytes.
+    keys: Vec<Option<Rc<str>>>,
     /// The line of the latest event.
     place: Place,
     line: usize,
@@ -337,6 +339,7 @@ impl<'a> Reader<'a> {
             text,
             mended: None,
             anchors: BTreeMap::new(),
+            keys: alloc::vec![None; 256],
             place: file.whole(),
             line: usize::MAX,
             file,
@@ -431,12 +434,22 @@ impl<'a> Reader<'a> {
         {
             check_depth(depth, &self.place, YAML)?;
             self.expansion.add(0, &self.place)?;
-            return Ok(Rc::from(&**value));
+            return Ok(self.shared_key(value));
         }
         let place = self.place.clone();
         let key = self.value(event, depth)?;
         let text = key.text().map(Rc::from);
         text.ok_or_else(|| ConfigFinding::new(&place, problem::key_not_text()))
+    }
+
+    /// Returns a key, and keeps it for later maps. A long file has the same few keys over and over.
+    fn shared_key(&mut self, text: &str) -> Rc<str> {
+        let sum = text.bytes().fold(0, u8::wrapping_add);
+        match self.keys.get_mut(usize::from(sum)) {
+            Some(Some(key)) if **key == *text => Rc::clone(key),
+            Some(slot) => Rc::clone(slot.insert(Rc::from(text))),
+            None => Rc::from(text),
+        }
     }
 
     fn alias(&self, anchor: usize, depth: usize) -> Result<Yaml, ConfigFinding> {

@@ -219,15 +219,13 @@ const SLOTS: usize = 2048;
 /// The rows of a key are adjacent, so a search meets the first one first.
 static SLOT_LINES: [u16; SLOTS + 64] = slot_lines();
 
-/// Hashes a text up to its first tab.
-const fn slot_of(mut text: &[u8]) -> usize {
-    let mut hash = 0_usize;
-    while let [byte, rest @ ..] = text
-        && *byte != b'\t'
-    {
-        #[expect(clippy::as_conversions, reason = "`From` is not const")]
-        let byte = *byte as usize;
-        (hash, text) = (hash.wrapping_mul(31).wrapping_add(byte), rest);
+/// Hashes a key, four bytes at a time. The last few bytes count only for the length.
+#[expect(clippy::as_conversions, reason = "`From` is not const")]
+const fn slot_of(mut key: &[u8]) -> usize {
+    let mut hash = key.len();
+    while let Some((word, rest)) = key.split_first_chunk() {
+        let mixed = u32::from_le_bytes(*word).wrapping_mul(0x9e37_79b1) >> 16;
+        (hash, key) = (hash.wrapping_mul(31).wrapping_add(mixed as usize), rest);
     }
     hash % SLOTS
 }
@@ -246,7 +244,11 @@ const fn slot_lines<const LENGTH: usize>() -> [u16; LENGTH] {
         while TEXT.as_bytes()[behind_scope - 1] != b'\t' {
             behind_scope += 1;
         }
-        let mut slot = slot_of(TEXT.as_bytes().split_at(behind_scope).1);
+        let (from_key, mut length) = (TEXT.as_bytes().split_at(behind_scope).1, 0);
+        while from_key[length] != b'\t' {
+            length += 1;
+        }
+        let mut slot = slot_of(from_key.split_at(length).0);
         while slots[slot] != 0 {
             slot += 1;
         }

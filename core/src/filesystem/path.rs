@@ -1,7 +1,6 @@
 //! Paths as text: joining and cleaning them.
 
 use alloc::borrow::ToOwned;
-use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
@@ -18,7 +17,7 @@ pub fn join(directory: &str, name: &str) -> String {
     let mut path = match (trimmed, directory.is_empty()) {
         ("." | "", true) | (".", false) => String::new(),
         ("", false) => "/".to_owned(),
-        (trimmed, _) => format!("{trimmed}/"),
+        (trimmed, _) => [trimmed, "/"].concat(),
     };
     path.push_str(name);
     path
@@ -82,7 +81,7 @@ fn names_in(path: &str) -> impl Iterator<Item = &[u8]> {
 pub fn clean(path: &str) -> String {
     let kept = components(path).join("/");
     match (path.starts_with('/'), kept.is_empty()) {
-        (true, _) => format!("/{kept}"),
+        (true, _) => ["/", &kept].concat(),
         (false, true) => ".".to_owned(),
         (false, false) => kept,
     }

@@ -24,8 +24,10 @@ pub fn is_own_machine(host: &str) -> bool {
     if let Some(address) = parse_ip(split_scope(host).0) {
         return address.is_loopback() || IpAddr::is_unspecified(&address);
     }
-    let name = host.strip_suffix('.').unwrap_or(host).to_ascii_lowercase();
-    name == "localhost" || name == "localhost.localdomain" || name.ends_with(".localhost")
+    let name = host.strip_suffix('.').unwrap_or(host).as_bytes();
+    let last_label = name.rsplit(|byte| *byte == b'.').next().unwrap_or(name);
+    last_label.eq_ignore_ascii_case(b"localhost")
+        || name.eq_ignore_ascii_case(b"localhost.localdomain")
 }
 
 /// Returns whether a listener with this host is open only to its own machine.

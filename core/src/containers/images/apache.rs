@@ -103,12 +103,11 @@ fn default_node(shell: &mut Shell<'_>) {
 /// Returns the key of a variable (`KafkaDockerWrapper.getServerConfigsFromEnv`). Before 4.0, the
 /// prefix is also removed from the middle of a name.
 fn key(name: &str, dialect: Dialect) -> String {
-    let name = if dialect.is_since("4.0") {
-        name.replacen(PREFIX, "", 1)
+    if dialect.is_since("4.0") {
+        key_without_prefix(name.strip_prefix(PREFIX).unwrap_or(name))
     } else {
-        name.replace(PREFIX, "")
-    };
-    key_without_prefix(&name)
+        key_without_prefix(&name.replace(PREFIX, ""))
+    }
 }
 
 /// Returns the key for the name of a variable behind its prefix.

@@ -105,7 +105,7 @@ fn secret(
         Secret::Store => ("FILENAME", "LOCATION"),
         Secret::Password => ("CREDENTIALS", "PASSWORD"),
     };
-    let given = format!("KAFKA_SSL_{subject}_{given}");
+    let given = ["KAFKA_SSL_", subject, "_", given].concat();
     if is_needed == Some(true) {
         let reason = " for a listener with TLS: the name of a file in /etc/kafka/secrets";
         shell.ensure(&given, reason);

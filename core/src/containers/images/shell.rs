@@ -1,5 +1,6 @@
 //! The state of a start script: its variables, and the file that it writes.
 
+use alloc::borrow::Cow;
 use alloc::collections::BTreeMap;
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -12,7 +13,7 @@ use crate::config::dialect::Dialect;
 use crate::config::entry::Entry;
 use crate::config::surroundings::JAVA_OPTIONS;
 use crate::filesystem::ErrorKind;
-use crate::java::properties::load_with_lines;
+use crate::java::properties::{load_with_lines, loads_unchanged};
 use crate::mask::masked;
 use crate::problems::Problem;
 use crate::problems::configuration::{Words, images as problem};
@@ -31,12 +32,12 @@ pub(super) struct Shell<'a> {
     pub(super) container: &'a Container<'a>,
     pub(super) dialect: Dialect,
     pub(super) result: Translation,
-    variables: BTreeMap<String, Variable>,
+    variables: BTreeMap<Cow<'a, str>, Cow<'a, Variable>>,
 }
 
 impl<'a> Shell<'a> {
     pub(super) fn new(container: &'a Container<'a>, dialect: Dialect) -> Self {
-        let named = |variable: &Variable| (variable.name.clone(), variable.clone());
+        let named = |variable: &'a Variable| (Cow::from(&variable.name), Cow::Borrowed(variable));
         let mut shell = Self {
             container,
             dialect,
@@ -58,11 +59,11 @@ impl<'a> Shell<'a> {
     pub(super) fn with_prefix(&self, prefix: &str) -> Vec<Variable> {
         let variables = self.variables.values();
         let chosen = variables.filter(|variable| variable.name.starts_with(prefix));
-        chosen.cloned().collect()
+        chosen.map(|variable| Variable::clone(variable)).collect()
     }
 
     pub(super) fn get(&self, name: &str) -> Option<&Variable> {
-        self.variables.get(name)
+        self.variables.get(name).map(Cow::as_ref)
     }
 
     /// Returns `${NAME-}`, if it is known.
@@ -96,14 +97,19 @@ impl<'a> Shell<'a> {
     /// Sets a variable. It gets the place of the variable `source`, from which its value comes.
     pub(super) fn export(&mut self, name: &str, value: Value, source: &str) {
         let variable = Variable::at(self.place(source).clone(), name.into(), value);
-        self.variables.insert(name.into(), variable);
+        self.insert(variable);
+    }
+
+    fn insert(&mut self, variable: Variable) {
+        let name = Cow::Owned(variable.name.clone());
+        self.variables.insert(name, Cow::Owned(variable));
     }
 
     /// Does what `NAME=${NAME:-default}` does.
     pub(super) fn default(&mut self, name: &str, default: &str) {
         if self.is_empty(name) {
             let variable = Variable::at(self.container.place.clone(), name.into(), known(default));
-            self.variables.insert(name.into(), variable);
+            self.insert(variable);
         }
     }
 
@@ -200,6 +206,11 @@ impl<'a> Shell<'a> {
             self.set(key, None, &variable.name);
             return Ok(());
         };
+        if loads_unchanged(key, value) {
+            let entry = Entry::at(variable.place.clone(), key.into(), Some(value.clone()));
+            self.result.entries.push(entry);
+            return Ok(());
+        }
         let text = Zeroizing::new([key, "=", value.as_str(), "\n"].concat());
         let keys = self.load(&variable.place, &variable.name, text.as_bytes())?;
         let backslashes = value.bytes().rev().take_while(|byte| *byte == b'\\');

@@ -52,6 +52,13 @@ pub fn load_with_lines(bytes: &[u8]) -> Result<Vec<NumberedPair>, (usize, Proper
     Ok(pairs)
 }
 
+/// Returns whether the line `key=value` is certainly loaded as just this pair. Almost all are.
+pub(crate) fn loads_unchanged(key: &str, value: &str) -> bool {
+    let is_of_key = |byte: u8| byte.is_ascii_alphanumeric() || matches!(byte, b'.' | b'_' | b'-');
+    let is_of_value = |byte: u8| byte.is_ascii_graphic() && byte != b'\\';
+    key.bytes().all(is_of_key) && value.bytes().all(is_of_value)
+}
+
 /// The lines that have a key and a value. Blank lines and comments are left out. A line
 /// that ends in a backslash is joined with the next line.
 struct LogicalLines<'a> {
@@ -232,6 +239,24 @@ mod tests {
         env!("CARGO_MANIFEST_DIR"),
         "/../tests/data/java-properties/java17.tsv"
     ));
+
+    #[test]
+    fn a_pair_that_loads_unchanged_is_loaded_so() {
+        let signs = (0..=u8::MAX).map(char::from);
+        let texts = signs.flat_map(|sign| [[sign, 'a'], ['a', sign]].map(String::from_iter));
+        let mut unchanged = 0;
+        for text in texts.chain([String::new()]) {
+            for (key, value) in [(&*text, "v"), ("k", &*text)] {
+                if loads_unchanged(key, value) {
+                    let pairs = load_with_lines([key, "=", value, "\n"].concat().as_bytes());
+                    assert_eq!(pairs.unwrap(), [(1, key.into(), value.into())]);
+                    unchanged += 1;
+                }
+            }
+        }
+        // 65 signs of a key and 93 of a value, in two positions, and the two empty texts.
+        assert_eq!(unchanged, 2 * (65 + 93) + 2);
+    }
 
     #[test]
     fn files_are_read_as_java_reads_them() {
