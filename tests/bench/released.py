@@ -27,8 +27,8 @@ def tree() -> Path:
 
 
 def binary() -> str:
-    """Builds it without the sandbox, which no timed command uses."""
-    build = ["cargo", "build", "--release", "--locked", "--no-default-features"]
+    """Builds it as `make build` does. The sandbox counts, since a larger program starts later."""
+    build = ["cargo", "build", "--release", "--locked", "--workspace"]
     build += ["--bin", "krabka-format", "--target-dir", "target"]
     subprocess.run(build, cwd=tree(), check=True)
     return str(tree() / "target/release/krabka-format")
