@@ -30,6 +30,7 @@ pub(crate) fn cases(suite: Suite) -> Suite {
             kept,
         )
         .case_in(&native, why, "log_is_read_in_each_layout", layouts)
+        .case_in(&native, why, "log_names_the_fault_behind_a_sum", sums)
         .case_in(&native, why, "log_is_judged_by_its_last_start", last_start)
         .case_in(
             &native,
@@ -126,6 +127,26 @@ fn kept(context: &Context) {
         assert!(score.failed > 0);
         score.assert_sound();
     }
+}
+
+/// One thread of Kafka says that a log directory has failed, and another says why.
+fn sums(context: &Context) {
+    unpack(context);
+    let read = |name| fs::read_to_string(context.path(&format!("disks-4.3.1/{name}.log"))).unwrap();
+    let fault_after = read("states-foreign-log-in-partition.foreign-name");
+    let fault_before = read("more-partition-is-file.not-a-directory");
+    assert_says(&ask(context, &*fault_after), "fails", "foreign-name");
+    assert_says(&ask(context, &*fault_before), "fails", "not-a-directory");
+
+    // An error of the shutdown explains nothing.
+    let unknown = fault_after.replace("NumberFormatException", "OtherException");
+    let late = "ERROR kafka.log.LogManager - java.io.IOException: Not a directory\n";
+    assert_says(&ask(context, unknown + late), "fails", "damaged-files");
+    // Nor does one that the node has survived.
+    let last_line = fault_before.find("Shutdown broker because").unwrap();
+    let (run, end) = fault_before.split_at(fault_before[..last_line].rfind('\n').unwrap());
+    let later = [run, &"\nINFO kafka.log.LogManager - idle".repeat(3000), end].concat();
+    assert_says(&ask(context, later), "fails", "damaged-files");
 }
 
 fn layouts(context: &Context) {

@@ -79,8 +79,12 @@ pub(super) struct Start {
     /// `None` until a line says either.
     has_leader: Option<bool>,
     end: Option<End>,
+    /// The number of the entry with which the process has begun to die.
+    fatal_entry: Option<u64>,
     has_exited: bool,
     cause: Option<Timed>,
+    /// The cause that the node had when it came up. Another thread may still end the node for it.
+    before_up: Option<Timed>,
     of_script: Option<Hit>,
     /// The latest entry of each thing that the node waits for.
     waits: Vec<Timed>,
@@ -155,7 +159,8 @@ impl Start {
             Mark::Signalled => self.end = self.end.or(Some(End::Signalled(number))),
         }
         if self.is_up() && !was_up {
-            (self.cause, self.error, self.gave_up, self.waits_since) = (None, None, None, None);
+            self.before_up = self.cause.take().filter(|it| it.hit.kind == Kind::Ends);
+            (self.error, self.gave_up, self.waits_since) = (None, None, None);
             self.waits.clear();
         }
     }
@@ -168,6 +173,7 @@ impl Start {
     fn die(&mut self) {
         self.forget_survived();
         self.end = self.end.or(Some(End::Died));
+        self.fatal_entry.get_or_insert(self.now.entries);
     }
 
     fn forget_survived(&mut self) {
@@ -179,6 +185,12 @@ impl Start {
     /// A shutdown has errors of its own.
     const fn is_signalled(&self) -> bool {
         matches!(self.end, Some(End::Signalled(_)))
+    }
+
+    /// Returns whether this entry may still explain a sum. Those after the fatal one show its effects.
+    fn has_only_a_sum(&self) -> bool {
+        let is_in_time = (self.fatal_entry).is_none_or(|fatal| fatal == self.now.entries);
+        is_in_time && (self.cause.as_ref()).is_some_and(|it| it.hit.kind == Kind::Sums)
     }
 
     pub(super) fn add_error(&mut self, error: Quote) {
@@ -196,7 +208,13 @@ impl Start {
         match hit.kind {
             // Clients of a node that is up are refused too.
             Kind::Refuses | Kind::Waits if self.is_up() => {}
-            Kind::Ends | Kind::Quotes | Kind::Refuses => {
+            Kind::Sums if self.cause.is_none() => {
+                let recent = self.before_up.take().filter(|it| !at.is_long_after(it.at));
+                let hit = recent.map_or(hit, |it| it.hit);
+                self.cause = Some(Timed { hit, at });
+            }
+            Kind::Ends if self.has_only_a_sum() => self.cause = Some(Timed { hit, at }),
+            Kind::Ends | Kind::Quotes | Kind::Sums | Kind::Refuses => {
                 self.cause.get_or_insert(Timed { hit, at });
             }
             Kind::GivesUp => {

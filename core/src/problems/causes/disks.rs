@@ -81,7 +81,8 @@ causes! {
         "A log, or the file quorum-state, has a leader epoch that cannot be.", ASK_DISKS, KEEP_FILES;
     Ends EpochCheckpoint,
         "leader-epoch-checkpoint…Malformed line" | "leader-epoch-checkpoint…entries in checkpoint file"
-            | "leader-epoch-checkpoint…Unrecognised version",
+            | "leader-epoch-checkpoint…Unrecognised version"
+            | "LeaderEpochCheckpointFile$Formatter…NumberFormatException",
         "The leader-epoch-checkpoint of a log is damaged.", ASK_DISKS, KEEP_FILES;
     Ends OffsetCheckpoint | EpochCheckpoint,
         "Malformed line in checkpoint file" | "entries in checkpoint file" | "Unrecognised version"

@@ -5,7 +5,7 @@ use super::{ASK_DISKS, KEEP_FILES};
 causes! {
     Ends NoAccess | VolumeOfRoot, "Error while writing meta.properties",
         "Kafka cannot write to a log directory.", "Check that it belongs to the node's user.", ASK_DISKS;
-    Ends DamagedFiles,
+    Sums DamagedFiles,
         "Shutdown broker because" | "Error while loading log dir" | "LogLoader.load…Exception"
             | "There was an error in one of the threads during logs loading",
         "Kafka cannot load or use a log directory.", ASK_DISKS, KEEP_FILES;

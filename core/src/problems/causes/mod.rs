@@ -63,6 +63,8 @@ pub(crate) enum Kind {
     Ends,
     /// Likewise. The line repeats a word of a command, which may be a part of a secret.
     Quotes,
+    /// Likewise, but it only sums up. The entry with the fault comes shortly before it, or after it.
+    Sums,
     /// At any level: another node refuses this one for good.
     Refuses,
     /// At any level, but a sound start logs it for a while. So it counts only if the start is stuck.
