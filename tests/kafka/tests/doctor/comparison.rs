@@ -70,7 +70,7 @@ impl Comparison {
         let remedy = match (report.commands().is_empty(), remedies) {
             (true, _) => Remedy::None,
             (false, false) => Remedy::Untried,
-            (false, true) => remedied(judge, state, &node).map_or_else(
+            (false, true) => remedied(judge, release, state, &node).map_or_else(
                 |why| {
                     disagree(format!("after the remedy for {report}: {why}"));
                     Remedy::Failed
@@ -118,13 +118,24 @@ fn loss(before: &Survey, disk: &Disk) -> Option<Fault> {
 }
 
 /// Returns what the node does after the remedy, or else what is wrong with the remedy.
-fn remedied(judge: &mut Judge, state: &State, before: &Outcome) -> Result<Verdict, String> {
+fn remedied(
+    judge: &mut Judge,
+    release: Release,
+    state: &State,
+    before: &Outcome,
+) -> Result<Verdict, String> {
     let disk = Disk::of(state);
     // The other disks have peers, which the model of a sole node does not know.
     let survey = (state.disk == "base").then(|| survey(&disk));
     let report = remedy::apply(&disk)?;
     let loss = survey.and_then(|before| loss(&before, &disk));
     let after = judge.trial(&disk);
+    if report.verdict() != Some(after.verdict) {
+        // A trial counts once, so only these logs can show why it went that way.
+        let kept = KeptLogs::of(&format!("remedies-{release}"));
+        kept.keep(&state.to_string(), &["node"], &after.log);
+        kept.keep(&state.to_string(), &["peers"], &after.log_of_peers);
+    }
     if let Some(loss) = loss.filter(|_| after.read < PARTITIONS.len() * RECORDS) {
         return Err(format!("the node {after}, and {loss}"));
     }

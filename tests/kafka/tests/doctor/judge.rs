@@ -60,6 +60,7 @@ pub(crate) struct Outcome {
     pub(crate) fatal_line: String,
     /// The log, in which paths are relative to the disk.
     pub(crate) log: String,
+    pub(crate) log_of_peers: String,
     /// The number of the disk's records that were read.
     pub(crate) read: usize,
 }
@@ -159,6 +160,7 @@ impl Judge {
             _ if services.iter().all(Service::is_whole) => (Verdict::Starts, "-".to_owned()),
             _ => (Verdict::Degraded, log::with_cause(&log, &losses(&services))),
         };
+        let log_of_peers = self.peers.log();
         if phase == Phase::Starting {
             self.host.kill();
         }
@@ -168,6 +170,7 @@ impl Judge {
             verdict,
             fatal_line,
             log,
+            log_of_peers,
             read: services.iter().map(|service| service.read).sum(),
         }
     }
