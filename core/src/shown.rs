@@ -27,6 +27,7 @@ impl Shown<'_> {
 
 impl fmt::Display for Shown<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        // One write is much faster than one for each character.
         if !self.0.contains(is_harmful) {
             return f.write_str(self.0);
         }

@@ -285,6 +285,7 @@ impl<'a> ServerProperties<'a> {
         if value.starts_with(['"', '\'']) {
             self.note(key, problem::quotation_marks);
         }
+        // Few values have the sign, and the search for one character is much faster.
         if value.contains('#') && (value.contains(" #") || value.contains("\t#")) {
             self.note(key, problem::trailing_comment);
         }

@@ -134,6 +134,7 @@ fn parse_group(text: &str) -> Option<u16> {
 /// Reads an IPv4 literal as Java does: one to four decimal numbers, the last of
 /// which fills the remaining bytes (`127.1`, `2130706433`).
 fn parse_ipv4(text: &str) -> Option<Ipv4Addr> {
+    // Most hosts are names, which their first character shows.
     if text.len() > LONGEST_IPV4 || !text.starts_with(|first: char| first.is_ascii_digit()) {
         return None;
     }
