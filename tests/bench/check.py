@@ -171,7 +171,7 @@ def clusters(binary: str, folder: Path) -> list[Bound]:
     for kind, files in kinds.items():
         for nodes in (100, 1000):
             commands[f"{nodes:,} {kind}"] = check + files(folder, nodes)
-    costs = in_turn(commands, 7, median)
+    costs = in_turn(commands, 21, median)
     bounds = [ratio(costs, "1,000 pods", "1,000 services", "<=", 2)]
     for kind in kinds:
         small, large = f"100 {kind}", f"1,000 {kind}"
