@@ -180,9 +180,11 @@ pub(crate) fn is_harmless_key(key: &str) -> bool {
     Form::of_key(key).is_some() && !key.contains(".url")
 }
 
-/// Returns whether a name is that of a key, or of its variable, whatever its value is.
+/// Returns whether a name is that of a key, or of its variable, whatever its value is. The keys of
+/// plugins do not count: only their ends are known, and a secret may be joined to the front.
 pub(super) fn is_known(name: &str) -> bool {
-    is_harmless(name) || kafkas_key(&key_of(name)).is_some()
+    let key = key_of(name);
+    VARIABLES.contains(&name) || OTHER_KEYS.contains(&key.as_str()) || kafkas_key(&key).is_some()
 }
 
 pub(super) fn is_harmless_field(name: &str) -> bool {

@@ -42,16 +42,30 @@ const FIELDS: [&str; 10] = [
     "size",
 ];
 
-/// The beginnings of words that are no secrets: classes, programs, variables and the usual paths.
-const BEGINNINGS: [&str; 17] = [
-    "java.",
+/// The beginnings of classes and of the usual paths. A shorter one, such as `kafka.`, also begins passwords.
+const BEGINNINGS: [&str; 31] = [
+    "java.io.",
+    "java.lang.",
+    "java.net.",
+    "java.nio.",
+    "java.security.",
+    "java.time.",
+    "java.util.",
     "javax.",
     "org.apache.",
     "io.confluent.",
-    "kafka.",
-    "sun.",
-    "kafka-",
-    "KAFKA_",
+    "kafka.cluster.",
+    "kafka.common.",
+    "kafka.docker.",
+    "kafka.log.",
+    "kafka.network.",
+    "kafka.raft.",
+    "kafka.security.",
+    "kafka.server.",
+    "kafka.tools.",
+    "kafka.utils.",
+    "sun.nio.",
+    "sun.security.",
     "/etc/",
     "/opt/",
     "/var/",
@@ -63,7 +77,22 @@ const BEGINNINGS: [&str; 17] = [
     "/srv/",
 ];
 
-const WORDS: [&str; 15] = [
+/// The tools that the command of a container may call.
+const TOOLS: [&str; 8] = [
+    "kafka-acls",
+    "kafka-configs",
+    "kafka-features",
+    "kafka-metadata-quorum",
+    "kafka-run-class",
+    "kafka-server-start",
+    "kafka-storage",
+    "kafka-topics",
+];
+
+/// These are also passwords of test clusters.
+const ROLES: [&str; 2] = ["broker", "controller"];
+
+const WORDS: [&str; 16] = [
     "ERROR",
     "WARN",
     "INFO",
@@ -75,8 +104,9 @@ const WORDS: [&str; 15] = [
     "main",
     "Error",
     "line",
-    "broker",
-    "controller",
+    "kafka.Kafka",
+    "kafka.Kafka$",
+    "KAFKA_OPTS",
     "lost+found",
     "metadata.version",
 ];
@@ -126,6 +156,7 @@ pub(crate) fn masked_log_line(line: &str, texts: &[&str], trust: Trust) -> Strin
                 true
             }
             Trust::None => false,
+            _ if ROLES.contains(&word) => true,
             _ if quote.is_some() => trust == Trust::Known && is_number(word),
             Trust::Known => true,
             Trust::Unknown => is_plain(word),
@@ -210,6 +241,7 @@ fn may_have_secret(line: &str) -> bool {
 fn is_name(word: &str) -> bool {
     let word = word.trim_end_matches('.');
     WORDS.contains(&word)
+        || TOOLS.contains(&word.strip_suffix(".sh").unwrap_or(word))
         || is_known(word)
         || BEGINNINGS.iter().any(|start| word.starts_with(start))
 }

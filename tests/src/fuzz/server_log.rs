@@ -31,6 +31,7 @@ pub(super) fn check(bytes: &[u8]) {
     for byte in bytes {
         match byte {
             1 => log.extend(format!(" password={SECRET}").bytes()),
+            2 => log.extend(format!(" password=kafka-{SECRET}").bytes()),
             _ => log.push(*byte),
         }
     }

@@ -317,7 +317,7 @@ fn running(context: &Context) {
 
 fn secrets(context: &Context) {
     let error = "12:00:00 ERROR Exiting Kafka\njava.lang.IllegalArgumentException:";
-    for line in [
+    let lines = [
         "Value not specified for key 'hunter' in JAAS config",
         "Invalid login module control flag 'hunter' in JAAS config",
         "Invalid value hunter for configuration my.plugin.auth: Not a number",
@@ -332,7 +332,18 @@ fn secrets(context: &Context) {
         "Error: Could not find or load main class hunter",
         "run: line 3: hunter: command not found",
         "Permission denied: \x1b]0;title\x07 \u{202e} \x00 \x1b[2J \u{9b}",
-    ] {
+    ];
+    // These begin like a tool, a class or a variable, or end like the key of a plugin.
+    let passwords = [
+        "hunter",
+        "kafka-hunter",
+        "kafka.hunter",
+        "KAFKA_hunter",
+        "sun.hunter",
+        "hunter.class.name",
+    ];
+    let with_each = |line: &'static str| passwords.map(|password| line.replace("hunter", password));
+    for line in lines.into_iter().flat_map(with_each) {
         let run = piped(context, format!("{error} {line}\n"));
         let is_harmful = |next: char| next != '\n' && (next.is_control() || next == '\u{202e}');
         assert!(
@@ -341,6 +352,9 @@ fn secrets(context: &Context) {
         );
         assert!(!run.stdout.contains(is_harmful), "{run:?}");
     }
+    let role = piped(context, format!("{error} password=\"controller\"\n"));
+    role.assert_stdout_contains("Line 2: ");
+    assert!(!role.stdout.contains("controller\""), "{role:?}");
     let long = format!(
         "{error} password={} hunter Permission denied",
         "x ".repeat(900)

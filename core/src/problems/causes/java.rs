@@ -56,7 +56,7 @@ causes! {
         "Add it to /etc/hosts, or give each listener a host.";
     Ends JavaOptions, "processing of -javaagent failed" | "Exception thrown by the agent",
         "A Java agent, or JMX, refuses its configuration.", OPTIONS;
-    Ends ImageHidden,
+    Quotes ImageHidden,
         "Could not find or load main class kafka." | "Classpath is empty",
         "The start script does not find Kafka's jars.",
         "Use a binary release, in a path without blanks. No mount may hide its folder libs.";
