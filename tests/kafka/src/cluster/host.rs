@@ -54,6 +54,11 @@ impl Host {
         self.user = Some(user);
     }
 
+    /// Returns whether the next node gets a new JVM, in which it has to load all its classes.
+    pub fn is_cold(&self) -> bool {
+        self.jvm.is_none()
+    }
+
     /// Starts a node with these settings beside those that run, and does not wait for it.
     pub fn start(&mut self, properties: &BTreeMap<String, String>) {
         self.demand(&json!({"call": "start", "properties": properties}));

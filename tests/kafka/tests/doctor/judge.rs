@@ -27,6 +27,7 @@ pub(crate) const RECORDS: usize = 30;
 pub(crate) const USER: u32 = 65_534;
 
 const WRITTEN: &str = "written after the start";
+const LISTENS: &str = "Awaiting socket connections";
 const PAUSE: Duration = Duration::from_millis(100);
 
 /// The time in which a ready node writes its checkpoints and runs its first periodic tasks.
@@ -178,17 +179,37 @@ impl Judge {
     /// Starts the nodes of a disk, and returns their settings.
     pub(crate) fn start(&mut self, disk: &Disk) -> Vec<Properties> {
         let mut nodes = disk.nodes();
-        for (index, node) in nodes.iter_mut().enumerate().rev() {
+        for node in &mut nodes {
             node.extend(LIMITS.map(|(key, limit)| (key.to_owned(), limit.to_string())));
-            if index == 0 {
-                self.host.start(node);
-            } else {
-                // A peer waits for the node under judgement, however long that takes.
-                node.insert(LIMITS[0].0.to_owned(), "600000".to_owned());
-                self.peers.start(node);
-            }
         }
+        let (judged, peers) = nodes.split_first_mut().expect("a disk has a node");
+        let are_cold = self.peers.is_cold();
+        for peer in peers.iter_mut().rev() {
+            // A peer waits for the node under judgement, however long that takes.
+            peer.insert(LIMITS[0].0.to_owned(), "600000".to_owned());
+            self.peers.start(peer);
+        }
+        // On a busy machine, a new JVM can take longer than the node has for its registration.
+        if are_cold {
+            self.wait_for_controllers(peers);
+        }
+        self.host.start(judged);
         nodes
+    }
+
+    /// Waits until the controllers among the peers listen. A broker listens only after it has registered.
+    fn wait_for_controllers(&self, peers: &[Properties]) {
+        let is_controller = |peer: &&Properties| peer["process.roles"].contains("controller");
+        let controllers = peers.iter().filter(is_controller).count();
+        let deadline = Instant::now() + START;
+        while self.peers.log().matches(LISTENS).count() < controllers {
+            assert!(
+                Instant::now() < deadline,
+                "the peers do not listen:\n{}",
+                self.peers.log()
+            );
+            sleep(PAUSE);
+        }
     }
 
     /// Waits for a node that must become ready.
