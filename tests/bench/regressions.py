@@ -41,8 +41,7 @@ def run(binary: str, folder: Path) -> list[Bound]:
     for name, arguments in runs.items():
         commands[name] = [binary, *arguments]
         commands[f"{name}, latest release"] = [old, *arguments]
-    # A virtual core can be slow for half a minute. The rounds have to outlast that, so that each
-    # program has a run at full speed.
+    # The speed of a virtual core varies. Many rounds give each program a run at full speed.
     costs = in_turn(commands, 41, min, empty_for_a_format)
     pairs = (released.no_worse(costs, name, f"{name}, latest release") for name in runs)
     # Manifests have a bound of their own: they may be no slower at all.
