@@ -147,12 +147,25 @@ impl Typed {
                 sandbox: inputs.has("--sandbox"),
             });
         }
-        let matches = format::matches(command(), restore::with_flags, inputs).map_err(styled)?;
+        let matches = matches(inputs).map_err(styled)?;
         Ok(Self {
             invocation: invocation(&matches, inputs).map_err(styled)?,
             sandbox: matches.get_flag("sandbox"),
         })
     }
+}
+
+/// Matches the arguments. Each start of a pod formats, and building the flags of the other commands
+/// would be a third of its work. So a correct format does without them. A help or an error may
+/// name them.
+fn matches(inputs: &Inputs) -> Result<ArgMatches, Usage> {
+    let against = |command| format::matches(command, restore::with_flags, inputs);
+    if !format::may_name_another_command(inputs)
+        && let Ok(matches) = against(restore::with_flags(format::command()))
+    {
+        return Ok(matches);
+    }
+    against(command())
 }
 
 fn invocation(matches: &ArgMatches, inputs: &Inputs) -> Result<Invocation, Usage> {
@@ -247,6 +260,7 @@ mod tests {
                     arguments: words.iter().map(Into::into).collect(),
                     ..Inputs::default()
                 };
+                assert!(format::may_name_another_command(&inputs), "{words:?}");
                 let parsed = FormatInvocation::parse(&inputs);
                 assert!(matches!(parsed, Ok(None)), "{words:?}: {parsed:?}");
             }

@@ -210,6 +210,12 @@ const OTHER_COMMANDS: [&str; 13] = [
     "help",
 ];
 
+/// Returns whether any word is the name of another command. It may also be the value of a flag.
+pub(crate) fn may_name_another_command(inputs: &Inputs) -> bool {
+    let mut words = inputs.arguments.iter().skip(1);
+    words.any(|word| OTHER_COMMANDS.iter().any(|name| word == name))
+}
+
 /// Builds the top level of the command line. With a subcommand, no flag of `format` is required.
 pub(crate) fn command() -> Command {
     // Without `term_width`, clap uses the width of the terminal, up to the maximum.

@@ -18,7 +18,7 @@ use crate::ending::{Ended, close, refuse};
 use crate::form::Form;
 use crate::render;
 
-pub(crate) use arguments::{command, command_alone, matches};
+pub(crate) use arguments::{command, command_alone, matches, may_name_another_command};
 pub use invocation::FormatInvocation;
 pub use prepare::{Prepared, prepare};
 
