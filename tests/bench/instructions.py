@@ -36,8 +36,9 @@ def counts(binary: str, folder: Path) -> dict[str, int]:
     check = [binary, "check", "--kafka-version=4.3.1"]
     found["check, 1,000 services"] = count(check + compose(folder, 1000))
     found["check, 1,000 pods"] = count(check + manifests(folder, 1000))
-    # The instructions that start the program depend on the system.
-    start = count([binary, "--version"])
+    # The instructions that start the program depend on the system. `help` parses no flags, so
+    # their cost stays in each count.
+    start = count([binary, "help"])
     return {name: number - start for name, number in found.items()}
 
 
