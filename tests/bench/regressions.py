@@ -8,7 +8,7 @@ import released
 from check import compose, manifests, properties
 from doctor import voters
 from inputs import CLUSTER_ID, ZERO, BigLog
-from timing import Bound, in_turn, ratio
+from timing import Bound, call, in_turn, ratio
 
 
 def run(binary: str, folder: Path) -> list[Bound]:
@@ -33,16 +33,20 @@ def run(binary: str, folder: Path) -> list[Bound]:
         "check, 1,000 pods": check + manifests(folder, 1000),
     }
 
-    def empty_for_a_format(name: str) -> None:
-        if name.startswith("format"):
-            shutil.rmtree(node, ignore_errors=True)
-
     old, commands = released.binary(), {}
     for name, arguments in runs.items():
         commands[name] = [binary, *arguments]
         commands[f"{name}, latest release"] = [old, *arguments]
+
+    def prepare(name: str) -> None:
+        if name.startswith("format"):
+            shutil.rmtree(node, ignore_errors=True)
+        # The first run after a format takes longer, whichever program it is.
+        if name.startswith("rerun"):
+            call(commands[name])
+
     # The speed of a virtual core varies. Many rounds give each program a run at full speed.
-    costs = in_turn(commands, 41, min, empty_for_a_format)
+    costs = in_turn(commands, 41, min, prepare)
     pairs = (released.no_worse(costs, name, f"{name}, latest release") for name in runs)
     # Manifests have a bound of their own: they may be no slower at all.
     pods = "check, 1,000 pods"
