@@ -3,7 +3,7 @@ the latest release. Also among unrelated files, against `grep`, and on a hostile
 
 import re
 from pathlib import Path
-from statistics import median
+from statistics import mean, median
 
 from inputs import KAFKAS_RERUN, kafkas_format
 from timing import Bound, in_turn, ratio
@@ -171,7 +171,9 @@ def clusters(binary: str, folder: Path) -> list[Bound]:
     for kind, files in kinds.items():
         for nodes in (100, 1000):
             commands[f"{nodes:,} {kind}"] = check + files(folder, nodes)
-    costs = in_turn(commands, 21, median)
+    # A virtual core changes between two speeds. A short run has one of them, so its median jumps,
+    # while a run of Kafka's tool has a mix. Only their means have the same mix.
+    costs = in_turn(commands, 21, mean)
     bounds = [ratio(costs, "1,000 pods", "1,000 services", "<=", 2)]
     for kind in kinds:
         small, large = f"100 {kind}", f"1,000 {kind}"

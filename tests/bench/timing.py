@@ -67,7 +67,7 @@ def in_turn(
     before: Callable[[str], None] = lambda _: None,
 ) -> dict[str, Cost]:
     """Runs the commands in turn, so that a slow minute of the machine hits them all, and prints
-    their costs. `pick` is `min` or `median`. `before` gets the name of the next command."""
+    their costs. `pick` is `min`, `median` or `mean`. `before` gets the next command's name."""
     # The first round fills the caches.
     for name, command in commands.items():
         before(name)
