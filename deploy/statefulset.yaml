@@ -56,7 +56,11 @@ spec:
           # `kubectl describe pod` then shows why a format was refused.
           terminationMessagePolicy: FallbackToLogsOnError
           args:
+            # The lowest version of krabka that the nodes run.
+            - --krabka-version=1.0
             - --ignore-formatted
+            # Refuses likely mistakes, such as an unexpanded variable. It never blocks a restart.
+            - --strict
             - --node-id=$(ORDINAL)
             # The root of a volume may hold lost+found: use a directory below it.
             - --log-dir=/data/node

@@ -99,6 +99,8 @@ spec:
             - --kafka-layout
             - --release-version=4.3
             - --ignore-formatted
+            # Refuses likely mistakes, such as an unexpanded variable. It never blocks a restart.
+            - --strict
             - --node-id=$(ORDINAL)
             # The root of a volume may hold lost+found: use a directory below it.
             - --log-dir=/data/node

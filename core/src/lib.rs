@@ -98,6 +98,7 @@ pub mod features;
 pub mod filesystem;
 pub mod ids;
 pub mod partition_name;
+mod unexpanded;
 pub mod voters;
 
 // shared

@@ -11,7 +11,9 @@ use core::fmt;
 use super::result::{Checked, Finding};
 use crate::Code;
 use crate::features::Feature;
-use crate::format::{Note, Quorum, Request, note_on_sample_id, notes_on_request};
+use crate::format::{
+    Note, Quorum, Request, RunOptions, note_on_sample_id, notes_on_request, warnings,
+};
 use crate::layout::Layout;
 use crate::log_directories::refuse_nested_paths;
 use crate::shown::Shown;
@@ -27,6 +29,9 @@ pub struct CheckedNode {
     pub request: Request,
     /// True if the arguments name a file of credentials. This file is not read.
     pub has_scram_file: bool,
+    /// The options of the run, which say whether it is strict.
+    #[doc(hidden)]
+    pub options: Option<RunOptions>,
     /// The name of its pod, which messages have in place of the line.
     pub(crate) name: Option<Arc<str>>,
 }
@@ -38,6 +43,7 @@ impl CheckedNode {
             line,
             request,
             has_scram_file: false,
+            options: None,
             name: None,
         }
     }
@@ -56,6 +62,16 @@ impl CheckedNode {
 
     fn finding(&self, code: Code, message: impl Into<String>) -> Finding {
         Finding::new(self.line, code, message)
+    }
+
+    /// Returns the error of a first format that has `--strict` and does not accept this note.
+    fn strict_refusal(&self, note: &Note) -> Option<Finding> {
+        let code = note.code();
+        self.options.as_ref()?.refuses(code).then(|| {
+            let message =
+                format!("the format has --strict, and refuses the warning {code}: {note}");
+            self.finding(Code::StrictRefusal, message)
+        })
     }
 
     fn release(&self) -> String {
@@ -101,7 +117,13 @@ impl Checked {
         };
         for node in nodes {
             for note in notes_on_request(&node.request) {
-                findings.push(told(node.line, note));
+                let refusal = node.strict_refusal(&note);
+                findings.push(refusal.unwrap_or_else(|| told(node.line, note)));
+            }
+            if let Some(options) = &node.options {
+                let warnings =
+                    warnings::on_first_format(&node.request, options, node.has_scram_file);
+                findings.extend(warnings.iter().filter_map(|note| node.strict_refusal(note)));
             }
         }
         // One note is enough, since all nodes need the same cluster id.

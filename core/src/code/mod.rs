@@ -478,12 +478,25 @@ codes! {
     NoLeader "no-leader" Finding;
     TlsHandshake "tls-handshake" Finding;
     JavaUnfit "java-unfit" Finding;
+    // Likely mistakes in a format
+    ClusterIdMalformed "cluster-id-malformed" Note;
+    UnexpandedVariable "unexpanded-variable" Note;
+    NewDirectory "new-directory" Note;
+    OwnerMismatch "owner-mismatch" Note;
+    CredentialsIgnored "credentials-ignored" Note;
+    StrictRefusal "strict-refusal" Directory;
 }
 
 impl Code {
     /// Returns the code with this text, if there is one.
     pub fn from_name(name: &str) -> Option<Self> {
         Self::ALL.iter().copied().find(|code| code.name() == name)
+    }
+
+    /// Returns the code that a format's `--ignore` names. A refusal cannot be ignored.
+    #[doc(hidden)]
+    pub fn of_format_note(name: &str) -> Option<Self> {
+        Self::from_name(name).filter(|code| code.is_warning() || code.is_note())
     }
 
     /// Returns the exit code of a run that ends for this cause: [`ExitCode::Success`]
@@ -513,6 +526,30 @@ impl Code {
     /// Returns whether this is the code of a note, after which the run continues.
     pub const fn is_note(self) -> bool {
         matches!(self.meaning(), Note)
+    }
+
+    /// Returns whether a format reports this code as a warning, which `--strict` refuses.
+    pub const fn is_warning(self) -> bool {
+        matches!(
+            self,
+            Self::FormattedFor
+                | Self::ClusterIdMalformed
+                | Self::UnexpandedVariable
+                | Self::NewDirectory
+                | Self::InsideLogDirectory
+                | Self::LogDirectoryBelow
+                | Self::LogDirectorySpelledTwice
+                | Self::ForeignName
+                | Self::OwnerMismatch
+                | Self::CredentialsIgnored
+                | Self::CredentialWithoutUser
+                | Self::PrincipalWithoutType
+                | Self::EntryForNoHost
+                | Self::EntryForNoCluster
+                | Self::VotersSameAddress
+                | Self::VoterWithoutHost
+                | Self::VoterWithoutPort
+        )
     }
 
     /// Returns whether this is the code of a refusal. The run then ends before it changes anything.

@@ -124,6 +124,9 @@ impl NodeConfig {
         if !self.quorum.is_static() {
             settings.quorum = QuorumSettings::NoInitialControllers;
         }
+        if self.quorum.is_static() || !self.roles.is_controller {
+            settings.is_initial_controller = Some(self.roles.is_controller);
+        }
         settings
     }
 }

@@ -14,14 +14,16 @@ use super::mounts::Mounts;
 use super::programs::is_below;
 use super::shell::Call;
 use super::text::{Text, Variables};
+use crate::Code;
 use crate::config::node::NodeConfig;
 use crate::definitions::near::is_within;
+use crate::format::RunOptions;
 use crate::problems::Problem;
 use crate::problems::configuration::{Words, deployment as problem, formatter};
 use crate::rules::configuration::{ConfigFinding, Place};
 
 /// The flags of `kafka-storage format` that a node depends on.
-const OF_FORMAT: [&str; 14] = [
+const OF_FORMAT: [&str; 15] = [
     "--add-scram",
     "--add-scram-file",
     "--cluster-id",
@@ -36,6 +38,7 @@ const OF_FORMAT: [&str; 14] = [
     "--release-version",
     "--replaced-nodes",
     "--standalone",
+    "--strict",
 ];
 
 /// The flag of a format about the first voters.
@@ -55,6 +58,8 @@ pub(super) struct Format {
     credentials: Option<Text>,
     /// True if this program names first voters without `--found-until`.
     is_unguarded: bool,
+    /// True if `--strict` refuses credentials that would have no effect.
+    refuses_ignored_credentials: bool,
 }
 
 /// What the runs of `kafka-storage` in a command do.
@@ -219,6 +224,9 @@ impl Preparation {
             problems.extend(format.against_quorum(config));
             let file = format.credentials.as_ref();
             problems.extend(file.and_then(|path| credentials::judge(path, mounts)));
+            if file.is_some() && format.refuses_ignored_credentials && !config.roles.is_controller {
+                problems.push(formatter::credentials_on_broker());
+            }
             problems.extend(format.is_unguarded.then(formatter::founding_unguarded));
             if launch.starts_only_once && paths.iter().any(|path| mounts.lasts(path)) {
                 problems.push(problem::formats_only_once());
@@ -282,11 +290,21 @@ impl Format {
         };
         // Only this program has these flags, and `--from-environment` shows that it runs.
         let (mut credentials, mut is_unguarded) = (None, false);
+        let mut options = RunOptions::default();
         if reads_variables {
             credentials = flags.value(&["--add-scram-file"]);
             let founds = matches!(quorum, Some(Quorum::Standalone | Quorum::Listed(_)));
             is_unguarded = flags.value(&["--found-until"]).is_none() && founds;
             flags.value(&["--replaced-nodes"]);
+            options.strict = flags.switch(&["--strict"]);
+            while let Some(list) = flags.value(&["--ignore"]) {
+                for name in list.known().unwrap_or_default().split(',') {
+                    let code = Code::of_format_note(name);
+                    options
+                        .ignored
+                        .push(code.ok_or("an --ignore that names no warning")?);
+                }
+            }
         }
         Ok(Self {
             place: place.clone(),
@@ -294,6 +312,7 @@ impl Format {
             quorum,
             credentials,
             is_unguarded,
+            refuses_ignored_credentials: options.refuses(Code::CredentialsIgnored),
         })
     }
 

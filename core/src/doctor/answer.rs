@@ -194,7 +194,7 @@ impl Entry {
     pub fn remark(&self, then: &str) -> Remark {
         let message = alloc::format!("{}. {then}", self.message.trim_end_matches('.'));
         let code = self.code;
-        Remark { code, message }
+        Remark::new(code, message)
     }
 
     /// Returns the place of a finding about a line of the configuration.

@@ -78,7 +78,7 @@ impl Verified {
     /// Adds a message to the findings.
     pub fn add_finding(&mut self, diagnosis: &Diagnosis) {
         let (code, message) = (diagnosis.code, diagnosis.text.clone());
-        self.findings.push(Remark { code, message });
+        self.findings.push(Remark::new(code, message));
     }
 
     /// Returns the verdicts as JSON, on one line and without control characters.

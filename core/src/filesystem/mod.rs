@@ -17,6 +17,7 @@ mod path;
 mod read_file;
 mod repairable;
 mod room;
+mod volume_owner;
 
 use alloc::boxed::Box;
 use alloc::string::String;
@@ -36,6 +37,8 @@ pub(crate) use read_file::fill;
 pub use read_file::in_blocks;
 pub use repairable::{Owner, Repairable};
 pub use room::Room;
+#[doc(hidden)]
+pub use volume_owner::VolumeOwner;
 
 /// A file system that opens log directories by the path that the user gave.
 pub trait Filesystem {
@@ -57,6 +60,13 @@ pub trait Filesystem {
     /// that writes credentials says so in a note.
     fn sets_modes(&self) -> bool {
         true
+    }
+
+    /// Returns the owner of the directory that [`open`](Self::open) finds for `path`, if that owner
+    /// could not write the files of this process. Returns `None` if the platform hides owners.
+    #[doc(hidden)]
+    fn other_owner(&self, _path: &str) -> Option<VolumeOwner> {
+        None
     }
 }
 

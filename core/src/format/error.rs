@@ -2,6 +2,7 @@
 
 use alloc::format;
 use alloc::string::String;
+use alloc::vec::Vec;
 
 use super::restore_report::RestoreError;
 use crate::features::FeatureError;
@@ -224,6 +225,17 @@ pub enum FormatError {
     /// A restore is refused, or its result is not sound.
     #[error(transparent)]
     Restore(RestoreError),
+    /// A strict run has warnings that the user has not accepted. The report has their messages.
+    #[error(
+        "--strict refuses this format, and nothing was written. Fix the warnings, or accept them \
+         with --ignore {}.",
+        codes.iter().map(|code| code.name()).collect::<Vec<_>>().join(",")
+    )]
+    #[non_exhaustive]
+    Strict {
+        /// The codes of the warnings, each once.
+        codes: Vec<Code>,
+    },
 }
 
 impl From<&FormatError> for ExitCode {
@@ -292,6 +304,7 @@ impl FormatError {
             Self::Entropy(_) => Code::NoEntropy,
             Self::Step(error) => error.code(),
             Self::Restore(error) => error.code,
+            Self::Strict { .. } => Code::StrictRefusal,
         }
     }
 

@@ -6,9 +6,10 @@
 //! the time can tell the first start from a later one.
 
 use super::error::FormatError;
+use super::options::RunOptions;
 use super::plan::Plan;
 use super::request::{Quorum, Request};
-use super::run::{Platform, RunOptions};
+use super::run::Platform;
 
 impl Request {
     /// Returns the request of a joiner in place of that of a founder, if the time has passed.

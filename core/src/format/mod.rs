@@ -9,7 +9,8 @@
 //! | `restoration` | what differs in a run that restores a metadata log |
 //! | `plan` | the steps of a run, as a value |
 //! | `notes` | the notes that a run prints besides its result |
-//! | `run` | one run, from the request to the report |
+//! | `warnings` | the likely mistakes that a strict run refuses |
+//! | `run`, `options` | one run, from the request to the report |
 //! | `report` | the result of a run, as a value |
 //! | `planned_file`, `remark`, `restore_report` | parts of a report |
 //! | `error` | the reasons why a run fails |
@@ -17,6 +18,7 @@
 mod error;
 mod founding;
 mod notes;
+mod options;
 mod plan;
 mod planned_file;
 mod remark;
@@ -26,6 +28,7 @@ mod restoration;
 mod restore_report;
 mod restored;
 mod run;
+pub(crate) mod warnings;
 
 pub use crate::log_directories::DirectoryState;
 pub use error::FormatError;
@@ -35,7 +38,8 @@ pub use notes::{
     notes_on_plan, notes_on_request,
 };
 #[doc(hidden)]
-pub use notes::{note_after_refusal, note_on_broker, note_on_voter};
+pub use notes::{note_after_refusal, note_on_voter};
+pub use options::RunOptions;
 pub(crate) use plan::voter_record;
 pub use plan::{IdSource, Plan, PlannedDirectory, PlannedFile, plan};
 pub use remark::Remark;
@@ -48,5 +52,5 @@ pub(crate) use restoration::Restoration;
 pub use restore_report::{
     KeptTopic, LossCause, PartitionLoss, RestoreError, Restored, StrayTopic, UncleanElection,
 };
-pub use run::{Event, Platform, RunOptions, check_outside, run};
+pub use run::{Event, Platform, check_outside, run};
 pub(crate) use run::{check_outside_restoring, run_restoring};

@@ -14,12 +14,19 @@ pub struct Remark {
     pub code: Code,
     /// The text.
     pub message: String,
+    /// True for a likely mistake in a format, which a strict run refuses.
+    #[serde(default, skip_serializing_if = "core::ops::Not::not")]
+    pub warning: bool,
 }
 
 impl Remark {
     /// Creates a remark.
     #[doc(hidden)]
     pub const fn new(code: Code, message: String) -> Self {
-        Self { code, message }
+        Self {
+            code,
+            message,
+            warning: false,
+        }
     }
 }

@@ -347,10 +347,8 @@ impl Report {
 
     /// Adds the reason why a log directory cannot be read.
     pub(super) fn add_unreadable(&mut self, cause: &Unreadable) {
-        self.notes.push(Remark {
-            code: Code::LogDirectoryUnreadable,
-            message: cause.to_string(),
-        });
+        let remark = Remark::new(Code::LogDirectoryUnreadable, cause.to_string());
+        self.notes.push(remark);
     }
 
     /// Ends the report on a run that succeeded.
@@ -405,8 +403,11 @@ impl Report {
 }
 
 fn remark(note: &Note) -> Remark {
-    let (code, message) = (note.code(), note.to_string());
-    Remark { code, message }
+    Remark {
+        code: note.code(),
+        message: note.to_string(),
+        warning: note.code().is_warning(),
+    }
 }
 
 impl DirectoryReport {

@@ -64,6 +64,9 @@ pub struct Settings {
     /// it would found an empty cluster.
     #[doc(hidden)]
     pub restores: bool,
+    /// Whether the node is one of the cluster's initial controllers, if its configuration decides
+    /// that regardless of the quorum flags.
+    pub(crate) is_initial_controller: Option<bool>,
 }
 
 /// The requested kind of quorum (KIP-853).
@@ -124,6 +127,7 @@ impl Settings {
             is_only_controller: false,
             like_kafka_storage: false,
             restores: false,
+            is_initial_controller: None,
         }
     }
 
@@ -220,6 +224,7 @@ impl Settings {
             like_kafka_storage: self.like_kafka_storage && self.layout == Layout::Kafka,
             is_late_founder: false,
             restores: self.restores,
+            is_initial_controller: self.is_initial_controller,
             seed: Seed::default(),
         };
         request.check_directory_id()?;
@@ -334,7 +339,12 @@ pub struct Seed {
 impl Seed {
     /// Returns whether nothing is to be seeded.
     pub(super) fn is_empty(&self) -> bool {
-        self.records.is_empty() && self.credentials.is_empty() && self.acls.is_empty()
+        self.records.is_empty() && !self.has_users()
+    }
+
+    /// Returns whether SCRAM credentials or ACLs are requested.
+    pub(super) fn has_users(&self) -> bool {
+        !self.credentials.is_empty() || !self.acls.is_empty()
     }
 
     /// Returns the credentials that count. If a user has several credentials for one mechanism,
@@ -387,6 +397,8 @@ pub struct Request {
     pub(super) is_late_founder: bool,
     /// True if a restored log takes the place of the first records.
     pub(super) restores: bool,
+    /// See [`Settings::is_initial_controller`].
+    pub(super) is_initial_controller: Option<bool>,
     pub(super) seed: Seed,
 }
 

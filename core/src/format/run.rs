@@ -1,17 +1,18 @@
 //! One run, from the request to the report.
 
 use alloc::boxed::Box;
-use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::error::FormatError;
 use super::notes::{Note, note_on_modes, notes_on_plan, notes_on_request};
+use super::options::RunOptions;
 use super::plan::{Plan, plan_with};
 use super::report::{FailedRun, Report, RunResult};
 use super::request::Request;
 use super::restoration::Restoration;
+use super::warnings;
 use crate::filesystem::{Durability, Filesystem};
-use crate::ids::{Entropy, NodeId};
+use crate::ids::Entropy;
 use crate::layout::Layout;
 use crate::log_directories::{
     Adoption, EnsembleError, Journal, Outer, Progress, Survey, SurveyError, Unreadable, Walk,
@@ -19,26 +20,6 @@ use crate::log_directories::{
 };
 use crate::node::{Depth, NodeFacts};
 use crate::rules::partitions::removal;
-
-/// The options of a run that do not depend on what it formats.
-#[derive(Debug, Clone, Default, PartialEq, Eq)]
-#[non_exhaustive]
-pub struct RunOptions {
-    /// True if the run only reports what it would do.
-    pub dry_run: bool,
-    /// The time to use instead of the clock's, in milliseconds since the epoch.
-    pub source_date_ms: Option<i64>,
-    /// For tests: the run fails after it has written the file with this name.
-    pub fail_after: Option<String>,
-    /// The notes on the input of the request, such as a file of credentials. These notes are
-    /// reported first.
-    pub notes: Vec<Note>,
-    /// The last time at which the run records first voters, in milliseconds since the epoch. Later,
-    /// it formats a node that joins, with a new directory id. The platform's clock decides.
-    pub found_until_ms: Option<i64>,
-    /// If this is set, the only nodes whose empty directories are formatted after that time.
-    pub replaced_nodes: Option<Vec<NodeId>>,
-}
 
 /// The system that a run uses: entropy, a clock and a file system.
 pub trait Platform: Entropy {
@@ -101,11 +82,11 @@ pub(crate) fn run_restoring(
     })
 }
 
-/// Checks what a run in a sandbox cannot see from its handles. These are the directories above the
-/// log directories, and the processes that have locked a log directory.
+/// Checks what a run in a sandbox cannot see from its handles. These are the directories above and
+/// below the log directories, and the processes that have locked a log directory.
 ///
-/// If another process has locked a log directory, this function makes the same checks as the run
-/// itself, up to the first error. Otherwise, it parses no `meta.properties`.
+/// If a log directory is locked, or is one level above a node's data, this function makes the same
+/// checks as the run itself, up to the first error. Otherwise, it parses no `meta.properties`.
 ///
 /// # Errors
 /// [`FailedRun`], if the run is refused.
@@ -139,8 +120,10 @@ pub(crate) fn check_outside_restoring(
         if let Some(restoration) = &mut restoration {
             restoration.enter(survey);
         }
-        let broker = survey.foreign().and_then(|foreign| foreign.in_use);
-        broker.is_none() && claim(survey, options).is_ok()
+        let is_hidden_from_guest = survey.foreign().is_some_and(|foreign| {
+            foreign.in_use.is_some() || foreign.log_directory_below().is_some()
+        });
+        !is_hidden_from_guest && claim(survey, options).is_ok()
     };
     if observed.as_mut().is_ok_and(is_free) {
         return Ok(());
@@ -287,24 +270,10 @@ impl<'a> Run<'a> {
         let planned = plan_with(self.request, survey, platform, now_ms, restoration);
         let planned = planned.and_then(|plan| {
             self.request.require_named(&plan, self.options, platform)?;
+            self.review(&plan, survey, platform.filesystem())?;
+            self.report.add_plan(self.request, &plan);
             Ok(plan)
         });
-        if let Ok(plan) = &planned {
-            self.report.add_plan(self.request, plan);
-            for mut note in notes_on_plan(self.request, survey, plan) {
-                if self.options.dry_run {
-                    note = note.of_a_dry_run();
-                }
-                self.note(&note);
-            }
-            if let Some(note) = note_on_modes(plan, platform.filesystem()) {
-                self.note(&note);
-            }
-            let remarks = self.restoration.as_ref().map(|log| log.notes());
-            for remark in remarks.unwrap_or_default() {
-                self.note(&Note::Restore(remark));
-            }
-        }
         // Kafka's text for this refusal speaks of removing all data.
         if let Err(FormatError::Ensemble(EnsembleError::NodeId { .. })) = &planned
             && let Some(finding) = removal(&NodeFacts::observe(survey, Depth::Names))
@@ -313,6 +282,35 @@ impl<'a> Run<'a> {
         }
         claimed?;
         Ok(planned)
+    }
+
+    /// Reports the notes and warnings about a plan.
+    ///
+    /// # Errors
+    /// [`FormatError::Strict`].
+    fn review(
+        &mut self,
+        plan: &Plan,
+        survey: &Survey,
+        filesystem: &dyn Filesystem,
+    ) -> Result<(), FormatError> {
+        let mut notes = warnings::on_plan(self.request, self.options, survey, plan, filesystem);
+        notes.extend(notes_on_plan(self.request, survey, plan));
+        notes.extend(note_on_modes(plan, filesystem));
+        if let Some(restoration) = &self.restoration {
+            notes.extend(restoration.notes().into_iter().map(Note::Restore));
+        }
+        let reported = self.report.notes.iter().map(|note| note.code);
+        let codes = reported.chain(notes.iter().map(Note::code));
+        let accepted = warnings::enforce(self.options, plan, codes);
+        for mut note in notes {
+            // An id that is never written must not be given to other nodes.
+            if self.options.dry_run || accepted.is_err() {
+                note = note.of_a_dry_run();
+            }
+            self.note(&note);
+        }
+        accepted
     }
 
     fn carry_out(

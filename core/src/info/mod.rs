@@ -179,7 +179,7 @@ impl Info {
     fn add_finding(&mut self, finding: &Finding) {
         let (code, message) = (finding.code(), finding.to_string());
         let result = match finding.consequence() {
-            Consequence::Note => return self.notes.push(Remark { code, message }),
+            Consequence::Note => return self.notes.push(Remark::new(code, message)),
             Consequence::NeedsFormat => InfoResult::NotFormatted,
             Consequence::Unknown => InfoResult::Unreadable,
             Consequence::Degraded | Consequence::MayNotStart | Consequence::Fails => {

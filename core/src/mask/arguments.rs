@@ -27,7 +27,7 @@ const COMMANDS: [&str; 14] = [
 ];
 
 /// The flags of a format whose value is no secret.
-const HARMLESS: [&str; 26] = [
+const HARMLESS: [&str; 27] = [
     "--add-acl",
     "--add-scram-file",
     "--cluster-id",
@@ -37,6 +37,7 @@ const HARMLESS: [&str; 26] = [
     "--earlier-restores",
     "--feature",
     "--found-until",
+    "--ignore",
     "--initial-controllers",
     "--kafka-version",
     "--krabka-version",

@@ -1,7 +1,9 @@
 //! The file system of a native run: the operating system's own.
 
+use cap_std::fs::MetadataExt as _;
 use krabka_format_cli::{InputFiles, OpenFile, OpenStream};
-use krabka_format_core::filesystem::{Fault, Filesystem, Opened, ReadFile};
+use krabka_format_core::filesystem::{Fault, Filesystem, Opened, Owner, ReadFile, VolumeOwner};
+use rustix::process::geteuid;
 
 use crate::ambient;
 use crate::directory::NativeDirectory;
@@ -21,6 +23,12 @@ impl Filesystem for NativeFilesystem {
             found.missing,
             found.above,
         ))
+    }
+
+    fn other_owner(&self, path: &str) -> Option<VolumeOwner> {
+        let status = ambient::open(path).ok()?.directory.dir_metadata().ok()?;
+        let owner = Owner::new(status.uid(), status.gid());
+        VolumeOwner::other_than(geteuid().as_raw(), owner, status.mode())
     }
 }
 

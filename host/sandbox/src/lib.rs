@@ -28,9 +28,11 @@ use std::panic::{self, AssertUnwindSafe};
 use std::sync::Arc;
 
 use krabka_format_cli::{DumpInvocation, Inputs, Prepared, Shared};
+use krabka_format_core::filesystem::Filesystem as _;
 use krabka_format_core::restore::Restore;
 use krabka_format_core::shown::Shown;
 use krabka_format_core::{Code, ExitCode};
+use krabka_format_native::NativeFilesystem;
 use rustix::io::Errno;
 use wasi_common::pipe::{ReadPipe, WritePipe};
 use wasi_common::sync::clocks::clocks_ctx;
@@ -277,7 +279,10 @@ impl Given {
             streams_stdin: false,
             has_scram_file: prepared.scram_file.is_some(),
             credentials: seed.credentials.len(),
-            variables: BTreeMap::new(),
+            variables: BTreeMap::from([(
+                "KRABKA_FORMAT_HOST_OWNERS",
+                other_owners(request.log_directories()).into(),
+            )]),
         }
     }
 
@@ -291,6 +296,13 @@ impl Given {
             variables: BTreeMap::new(),
         }
     }
+}
+
+/// Lists the log directories whose owner could not write new files, as lines of `OWNER:PATH`. WASI
+/// does not show owners to the guest.
+fn other_owners(paths: &[String]) -> String {
+    let line = |path: &String| Some(format!("{}:{path}\n", NativeFilesystem.other_owner(path)?));
+    paths.iter().filter_map(line).collect()
 }
 
 fn run_printing(inputs: &Inputs, given: Given, streams: Streams) -> Result<ExitCode, SandboxError> {

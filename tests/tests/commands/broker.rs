@@ -1,7 +1,6 @@
 //! A format for one broker, and a node that runs the other. `layouts.rs` in `tests/kafka` shows what
 //! real nodes do, and asks `doctor` after their start.
 
-use krabka_format_tests::forms::Form;
 use krabka_format_tests::schema::assert_valid;
 use krabka_format_tests::suite::{Context, Suite};
 use serde_json::Value;
@@ -17,12 +16,6 @@ pub(crate) fn cases(suite: Suite) -> Suite {
         .case(
             "broker_kafka_is_asked_about_when_the_flag_comes_late",
             late_flag,
-        )
-        .case_in(
-            &[Form::Native, Form::Sandboxed],
-            "the tests run a foreign runtime without a terminal",
-            "broker_of_a_first_format_is_named_on_a_terminal",
-            terminal,
         )
 }
 
@@ -105,46 +98,4 @@ fn late_flag(context: &Context) {
     typed(context, &format!("{format} --kafka-layout"))
         .assert_code(0)
         .assert_stderr_contains("doctor --broker kafka");
-}
-
-fn terminal(context: &Context) {
-    let notes = |directories: &str, flags: &[&str]| -> Vec<String> {
-        let directories = directories.replace("@/", &context.path(""));
-        let common = [
-            "--codes",
-            "-g",
-            "--node-id=1",
-            "-t",
-            CLUSTER,
-            "--log-dir",
-            &directories,
-        ];
-        let on_terminal = ["sh", "-c", r#"script -qec "$*" /dev/null"#, "sh"];
-        let run = context
-            .invocation(&[&common, flags].concat())
-            .under(on_terminal)
-            .run();
-        let lines = run.assert_code(0).stdout.lines();
-        lines
-            .filter(|line| line.contains("[formatted-for]"))
-            .map(Into::into)
-            .collect()
-    };
-    let says = |notes: Vec<String>, words: &str| {
-        assert!(
-            matches!(&notes[..], [one] if one.contains(words)),
-            "{notes:?}"
-        );
-    };
-    assert_eq!(notes("@/a", &["--dry-run"]), [""; 0]);
-    says(
-        notes("@/a", &[]),
-        "for krabka. Apache Kafka needs --kafka-version",
-    );
-    assert_eq!(notes("@/a", &[]), [""; 0]);
-    assert_eq!(notes("@/a,@/added", &[]), [""; 0]);
-    says(
-        notes("@/b", &["--kafka-layout", "-r4.1"]),
-        "for Apache Kafka. For krabka, leave out --kafka-layout",
-    );
 }

@@ -33,6 +33,7 @@ mod scripts;
 mod tasks;
 mod terminal;
 mod used_disks;
+mod warnings;
 
 use std::process::ExitCode;
 
@@ -104,6 +105,7 @@ fn main() -> ExitCode {
         tasks::cases,
         terminal::cases,
         used_disks::cases,
+        warnings::cases,
     ]
     .into_iter()
     .fold(Suite::sampled_in(&Form::FOREIGN), |suite, cases| {

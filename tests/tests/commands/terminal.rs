@@ -142,7 +142,10 @@ fn readme(context: &Context) {
     );
     assert_shows("check server.properties");
 
-    context.write("server.properties", NODE);
+    context.write(
+        "server.properties",
+        NODE.replace("voters=1@", "bootstrap.servers="),
+    );
     let mut commands = README
         .lines()
         .filter_map(|line| line.strip_prefix("    $ krabka-format "));

@@ -34,6 +34,7 @@ mod shells;
 mod starts;
 mod verdicts;
 mod voters;
+mod warnings;
 
 use krabka_format_tests::storage::Home;
 

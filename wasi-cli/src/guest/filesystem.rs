@@ -5,7 +5,8 @@ use std::os::fd::OwnedFd;
 
 use krabka_format_cli::{InputFiles, OpenFile, fault, read_bounded};
 use krabka_format_core::filesystem::{
-    ErrorKind, Fault, Filesystem, Identity, Opened, Operation, ReadFile, clean, join_all, nearest,
+    ErrorKind, Fault, Filesystem, Identity, Opened, Operation, ReadFile, VolumeOwner, clean,
+    join_all, nearest,
 };
 use rustix::fs::{AtFlags, FileType, Mode, OFlags, fstat, openat, statat};
 use rustix::io::Errno;
@@ -21,6 +22,10 @@ const MOST_ABOVE: usize = 256;
 
 /// The variable by which the sandbox's host says that it sets the modes of new files.
 const HOST_SETS_MODES: &str = "KRABKA_FORMAT_HOST_SETS_MODES";
+
+/// The variable in which the sandbox's host lists the owners that WASI hides, as lines of
+/// `OWNER:PATH`.
+const HOST_OWNERS: &str = "KRABKA_FORMAT_HOST_OWNERS";
 
 /// The directories that the runtime preopened. A path outside of them does not
 /// exist for the guest.
@@ -109,6 +114,13 @@ impl Filesystem for PreopenedFilesystem {
 
     fn sets_modes(&self) -> bool {
         std::env::var_os(HOST_SETS_MODES).is_some()
+    }
+
+    fn other_owner(&self, path: &str) -> Option<VolumeOwner> {
+        let owners = std::env::var(HOST_OWNERS).ok()?;
+        let mut entries = owners.split('\n').filter_map(|line| line.split_once(':'));
+        let (owner, _) = entries.find(|(_, owned)| *owned == path)?;
+        VolumeOwner::parse(owner)
     }
 }
 

@@ -74,6 +74,8 @@ const OF_FORMAT: &[Flag] = &[
     Flag::AddScramFile,
     Flag::FoundUntil,
     Flag::ReplacedNodes,
+    Flag::Strict,
+    Flag::Ignore,
     Flag::DryRun,
     Flag::Json,
     Flag::KafkaVersion,
@@ -373,6 +375,15 @@ impl Parser<'_> {
         Ok(None)
     }
 
+    fn value_follows(&mut self) -> Result<bool, String> {
+        let Some(word) = self.next()? else {
+            return Ok(false);
+        };
+        let is_value = !self.is_flag(&word);
+        self.words.push_front(word);
+        Ok(is_value)
+    }
+
     fn is_flag(&self, word: &str) -> bool {
         let name = word.strip_prefix('-').unwrap_or_default();
         let is_number = name.bytes().all(|byte| byte.is_ascii_digit());
@@ -388,6 +399,11 @@ impl Parser<'_> {
         let find =
             |name: &str| flags().find(|flag| [flag.names().0, flag.names().1].contains(&name));
         if let Some(flag) = find(name) {
+            // In Kafka's tool, `--ignore` without a value abbreviates `--ignore-formatted`.
+            let may_abbreviate = flag == Flag::Ignore && self.command == Some(Command::Format);
+            if may_abbreviate && value.is_none() && !self.value_follows()? {
+                return self.take(Flag::IgnoreFormatted, None);
+            }
             return self.take(flag, value);
         }
         if word.starts_with("--") {

@@ -12,9 +12,10 @@ use krabka_format_core::shown::Shown;
 use krabka_format_core::{Code, ExitCode, doctor};
 
 use super::arguments::{Arguments, Flag};
+use super::options::ignored;
 use super::{java, missing};
 use crate::commands::configuration::{Call, environment, keys, release};
-use crate::commands::format::{FormatInvocation, Prepared, found_until, prepare};
+use crate::commands::format::{FormatInvocation, Prepared, found_until, parse_warning, prepare};
 use crate::ending::close;
 use crate::render;
 
@@ -86,8 +87,8 @@ fn limit(arguments: &Arguments, options: &mut RunOptions) -> Result<(), Refusal>
     }
     if let Some(ids) = arguments.get(Flag::ReplacedNodes) {
         let refuse = |why| usage(format!("argument --replaced-nodes: {why}"));
-        if options.found_until_ms.is_none() {
-            return Err(refuse("it needs --found-until"));
+        if options.found_until_ms.is_none() && !arguments.has(Flag::Strict) {
+            return Err(refuse("it needs --found-until or --strict"));
         }
         options.replaced_nodes = Some(found_until::parse_replaced(ids).map_err(refuse)?.0);
     }
@@ -157,6 +158,8 @@ pub(super) fn run(arguments: &Arguments, call: &mut Call<'_>) -> Result<ExitCode
         limit(arguments, &mut options)?;
     }
     options.dry_run = arguments.has(Flag::DryRun);
+    options.strict = arguments.has(Flag::Strict);
+    options.ignored = ignored(arguments, parse_warning)?;
     let (mut report, error) = match format::run(&request, &options, call.form, &mut |_| ()) {
         Ok(report) => (report, None),
         Err(failed) => (failed.report, Some(failed.error)),
@@ -174,7 +177,8 @@ pub(super) fn run(arguments: &Arguments, call: &mut Call<'_>) -> Result<ExitCode
             .iter()
             .any(|note| note.code == Code::ForeignKept)
     {
-        report.notes.extend(warnings(call, config));
+        let findings = further_findings(call, config, &report);
+        report.notes.extend(findings);
     }
     for note in &report.notes {
         call.console.print(&render::remark(note));
@@ -198,14 +202,22 @@ pub(super) fn run(arguments: &Arguments, call: &mut Call<'_>) -> Result<ExitCode
     })
 }
 
-/// Returns what `doctor` finds on a node that was formatted around foreign entries.
-fn warnings(call: &mut Call<'_>, config: &NodeConfig) -> Vec<Remark> {
+/// Returns what `doctor` finds on a node that was formatted around foreign entries, unless a
+/// warning has said it.
+fn further_findings(call: &mut Call<'_>, config: &NodeConfig, report: &Report) -> Vec<Remark> {
     let answer = crate::commands::doctor::ask(&config.question(), call.form, call.console);
     let alarms = answer
         .findings
         .iter()
         .filter(|one| one.consequence != doctor::Effect::Note);
+    let is_warned = |code| {
+        report
+            .notes
+            .iter()
+            .any(|note| note.warning && note.code == code)
+    };
     alarms
+        .filter(|finding| !is_warned(finding.code))
         .map(|one| one.remark("kafka-storage doctor has the remedy."))
         .collect()
 }

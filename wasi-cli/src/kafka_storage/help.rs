@@ -23,8 +23,13 @@ const fn purpose(command: Command) -> &'static str {
     }
 }
 
-const fn effect(flag: Flag) -> &'static str {
+const fn effect(command: Option<Command>, flag: Flag) -> &'static str {
+    let is_format = matches!(command, Some(Command::Format));
     match flag {
+        Flag::Strict if is_format => {
+            "Refuse a format that has warnings, before anything is written"
+        }
+        Flag::Ignore if is_format => "Let --strict accept the warning with this code; repeatable",
         Flag::Help => "Print this help",
         Flag::Config => "The node's server.properties",
         Flag::ClusterId => "The cluster id, which is kept as typed",
@@ -37,7 +42,9 @@ const fn effect(flag: Flag) -> &'static str {
         Flag::InitialControllers => "The first voters: ID@HOST:PORT:DIRECTORY_ID,…",
         Flag::AddScramFile => "A file of credentials, one per line; - for standard input",
         Flag::FoundUntil => "After this time, an empty directory joins, and starts no cluster",
-        Flag::ReplacedNodes => "After that time, format an empty directory only on these nodes",
+        Flag::ReplacedNodes => {
+            "The nodes that may get a new disk under --strict, or after --found-until"
+        }
         Flag::FromEnvironment => {
             "Take the keys and the cluster id from variables, not from --config"
         }
@@ -109,7 +116,7 @@ pub(super) fn help(command: Option<Command>) -> String {
             text,
             "\n  {}\n      {}",
             names.trim_start_matches(", "),
-            effect(*flag)
+            effect(command, *flag)
         )
         .ok();
     }

@@ -32,7 +32,7 @@ pub(super) fn ignored_codes(arguments: &Arguments) -> Result<Vec<Code>, Refusal>
 }
 
 /// Parses the lists of `--ignore`.
-fn ignored<T>(
+pub(super) fn ignored<T>(
     arguments: &Arguments,
     parse: fn(&str) -> Result<T, &'static str>,
 ) -> Result<Vec<T>, Refusal> {

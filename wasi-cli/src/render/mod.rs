@@ -135,6 +135,9 @@ impl Line {
         if let Some(rest) = text.strip_prefix("Note:") {
             return format!("\x1b[36mNote:\x1b[0m{rest}");
         }
+        if let Some(rest) = text.strip_prefix("Warning:") {
+            return format!("\x1b[33mWarning:\x1b[0m{rest}");
+        }
         match text.split_once('\n') {
             Some((first, rest)) if self.is_fault => format!("\x1b[1;31m{first}\x1b[0m\n{rest}"),
             _ => text.into_owned(),
@@ -171,7 +174,12 @@ pub fn usage(usage: &Usage) -> Line {
 
 /// Returns the line for a note.
 pub fn note(note: &Note) -> Line {
-    Line::of(note.code(), format_args!("Note: {note}"))
+    let label = label(note.code().is_warning());
+    Line::of(note.code(), format_args!("{label} {note}"))
+}
+
+const fn label(is_warning: bool) -> &'static str {
+    if is_warning { "Warning:" } else { "Note:" }
 }
 
 /// Returns the line that names the command which the user may have meant.
@@ -186,7 +194,7 @@ pub(crate) fn remark(remark: &Remark) -> Line {
     let message = Shown(message);
     match code {
         Code::LogDirectoryUnreadable => Line::of(*code, message),
-        _ => Line::of(*code, format_args!("Note: {message}")),
+        _ => Line::of(*code, format_args!("{} {message}", label(remark.warning))),
     }
 }
 

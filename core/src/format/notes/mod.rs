@@ -1,13 +1,13 @@
 //! The notes of a run, one for each cause. A note tells the user something to check or to
-//! do. It changes neither the exit code nor the files that are written. Most runs print no
-//! notes.
+//! do. It changes neither the exit code nor the files that are written, unless it is a warning in a
+//! strict run. Most runs print no notes.
 //!
 //! | module | owns |
 //! |---|---|
 //! | `on_request` | the notes that need only the request |
 //! | `on_plan` | the notes that also need the survey and the plan |
 //! | `on_refusal` | the facts that Kafka's refusals leave out |
-//! | `broker`, `cluster_id`, `voters`, `seed`, `lists`, `differences` | the notes about these subjects, and their texts |
+//! | `cluster_id`, `voters`, `seed`, `lists`, `differences` | the notes about these subjects, and their texts |
 //! | `listed` | names in a sentence |
 
 use alloc::format;
@@ -23,7 +23,6 @@ use crate::shown::{Shown, noun};
 use crate::voters::{Endpoint, ListenerName};
 use crate::{Code, Finding};
 
-mod broker;
 mod cluster_id;
 mod differences;
 mod listed;
@@ -34,8 +33,6 @@ mod on_request;
 mod seed;
 mod voters;
 
-#[doc(hidden)]
-pub use broker::note_on_broker;
 pub use cluster_id::ClusterIdNote;
 pub(crate) use cluster_id::note_on_sample_id;
 pub use differences::Difference;
@@ -128,7 +125,8 @@ pub enum Note {
     /// A directory to be formatted is inside a log directory.
     #[display(
         "a directory to be formatted lies inside {path}, {}. A Kafka broker on {path} does not \
-         start if a subdirectory is not a partition.",
+         start if a subdirectory is not a partition. A node on the new directory starts empty: to \
+         keep that node's data, use {path} itself.",
         outer.node_id
             .map_or("a node's log directory".into(), |id| format!("a log directory of node {id}")),
         path = Shown(&outer.path)
@@ -207,6 +205,9 @@ pub enum Note {
          prints a new one."
     )]
     VoterWithoutDirectoryId,
+    /// A note or a warning that has only a code and a message.
+    #[display("{}", _0.message)]
+    Other(super::remark::Remark),
 }
 
 impl Note {
@@ -230,7 +231,7 @@ impl Note {
             Self::SeedWithoutEffect => Code::SeedWithoutEffect,
             Self::InsideLogDirectory { .. } => Code::InsideLogDirectory,
             Self::DirectoriesNotSynced => Code::DirectoriesNotSynced,
-            Self::Restore(remark) => remark.code,
+            Self::Restore(remark) | Self::Other(remark) => remark.code,
             Self::FormattedFor(_) => Code::FormattedFor,
             Self::StableInLaterKrabka => Code::StableInLaterKrabka,
             Self::VoterWithoutDirectoryId => Code::RefusedValue,
@@ -256,8 +257,8 @@ impl Note {
 const fn formatted_for(layout: Layout) -> &'static str {
     match layout {
         Layout::Krabka => {
-            "this format is for krabka. Apache Kafka needs --kafka-version, or it may lose the users \
-             and features."
+            "this format is for krabka. Apache Kafka needs --kafka-version, or it may ignore the SCRAM \
+             users, ACLs and feature levels. For krabka, --krabka-version silences this warning."
         }
         Layout::Kafka => {
             "this format is for Apache Kafka. For krabka, leave out --kafka-layout and \

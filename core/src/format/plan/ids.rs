@@ -90,10 +90,7 @@ pub(super) fn choose(
     let mut taken = taken(request, survey);
     let mut directories = Vec::new();
     for (index, directory) in survey.directories.iter().enumerate() {
-        if !matches!(
-            directory.state,
-            State::Absent | State::Empty | State::Interrupted(_)
-        ) {
+        if !directory.is_new() {
             continue;
         }
         let given = if index == 0 {

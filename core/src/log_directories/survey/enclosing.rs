@@ -24,9 +24,13 @@ pub struct EnclosingLogDirectory {
 impl Survey {
     /// Finds the log directories that contain a directory that is to be formatted, as far up as
     /// this process may look. Each log directory is listed once, even if it contains several
-    /// directories that are to be formatted.
+    /// directories that are to be formatted. The search ends at a log directory of this run, since
+    /// the survey has accepted that nesting.
     pub fn enclosing(&self) -> Vec<EnclosingLogDirectory> {
         let mut seen = BTreeSet::new();
+        for (directory, _) in self.formatted() {
+            seen.extend(directory.opened.as_ref().map(|(identity, _)| *identity));
+        }
         let mut found = Vec::new();
         for directory in &self.directories {
             if let (

@@ -98,6 +98,9 @@ pub struct ForeignDirectory {
     /// True if the entries have the names of an unfinished restore. Its half of a log must not get a
     /// `meta.properties`.
     may_be_restore: bool,
+    /// The index in `entries` of a subdirectory that is itself a log directory. A path here would
+    /// enlarge every `Result` of a format.
+    log_directory_below: Option<u8>,
 }
 
 impl ForeignDirectory {
@@ -121,7 +124,23 @@ impl ForeignDirectory {
             in_use,
             broker_data: BrokerData::among(entries, more).filter(|_| !may_be_restore),
             may_be_restore,
+            log_directory_below: None,
         }
+    }
+
+    /// Records that the subdirectory `name` is itself a log directory.
+    pub(super) fn set_log_directory_below(&mut self, name: &String) {
+        if !self.entries.contains(name) {
+            self.entries.push(name.clone());
+        }
+        let index = self.entries.iter().position(|entry| entry == name);
+        self.log_directory_below = index.and_then(|index| u8::try_from(index).ok());
+    }
+
+    /// Returns the path of a subdirectory that is itself a log directory.
+    pub(crate) fn log_directory_below(&self) -> Option<String> {
+        let name = self.entries.get(usize::from(self.log_directory_below?))?;
+        Some(join(&self.path, name))
     }
 
     /// Returns the stable code of the cause.
@@ -162,6 +181,20 @@ impl fmt::Display for ForeignDirectory {
         if self.more {
             f.write_str(" and more")?;
         }
+        // A directory with a metadata log of its own has only lost its `meta.properties`.
+        let has_metadata_log = self
+            .broker_data
+            .as_ref()
+            .is_some_and(|data| data.metadata_log);
+        if let Some(below) = &self.log_directory_below()
+            && !has_metadata_log
+        {
+            return write!(
+                f,
+                ". A node's data is one level below, in {}. If that is this node, use that path.",
+                Shown(below)
+            );
+        }
         if self.may_be_unfinished {
             return f.write_str(
                 ". If an interrupted run with --kafka-layout left this file, add --kafka-layout to \
@@ -173,7 +206,8 @@ impl fmt::Display for ForeignDirectory {
         }
         f.write_str(", which krabka-format did not write. ")?;
         match &self.broker_data {
-            None => f.write_str("Check the path, or move these entries away.")?,
+            // A node's data may be anywhere below these entries, so no advice moves them.
+            None => f.write_str("Check the path. A new node needs an empty directory.")?,
             Some(broker_data) => write!(f, "It looks like {broker_data}. {RESTORE}")?,
         }
         if let Some(holder) = &self.in_use {

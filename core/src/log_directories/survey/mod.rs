@@ -28,6 +28,7 @@ mod error;
 mod misplaced;
 mod nesting;
 pub(crate) mod restoring;
+mod subdirectories;
 mod unmarked;
 
 pub(crate) use adopt::{Adoption, Kept};
@@ -303,12 +304,32 @@ impl Survey {
             foreign.may_be_unfinished = self.layout == Layout::Krabka
                 && matches!(entries.as_slice(), [entry]
                     if entry.name == BOOTSTRAP_CHECKPOINT && entry.kind == EntryKind::File);
+            if let Some(name) = self.log_directory_below(directory) {
+                foreign.set_log_directory_below(&name);
+            }
             Some(foreign)
         })
     }
 }
 
 impl SurveyedDirectory {
+    /// Returns the handle of a directory that exists and could be opened.
+    fn handle(&self) -> Option<&dyn Directory> {
+        let (_, opened) = self.opened.as_ref()?;
+        opened
+            .missing
+            .is_empty()
+            .then_some(opened.directory.as_ref())
+    }
+
+    /// Returns whether a run formats this directory.
+    pub(crate) const fn is_new(&self) -> bool {
+        matches!(
+            self.state,
+            State::Absent | State::Empty | State::Interrupted(_)
+        )
+    }
+
     /// Returns whether `meta.properties` is a symbolic link. No other entry with this name is
     /// foreign.
     pub(crate) fn has_linked_marker(&self) -> bool {

@@ -66,6 +66,9 @@ rows! {
          both the same name.";
     credentials_not_known() => NotChecked,
         "not checked: the file of --add-scram-file, which is not among these files.";
+    credentials_on_broker() => StrictRefusal,
+        "the format has --strict, and refuses credentials on a node that is not a controller, where \
+         they have no effect. Remove --add-scram-file from this node.";
     credentials_refused(cause: Detail<'_>) => FormatMismatch,
         "the format refuses the file of --add-scram-file: {cause}";
 

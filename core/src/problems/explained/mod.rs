@@ -9,6 +9,7 @@ mod repair;
 mod restore;
 mod runs;
 mod security;
+mod warnings;
 
 use crate::Code;
 
@@ -28,6 +29,7 @@ pub(super) struct Row {
 
 pub(super) const SECTIONS: &[Section] = &[
     notes::NOTES,
+    warnings::WARNINGS,
     runs::THE_COMMAND_LINE,
     runs::LOG_DIRECTORIES,
     runs::NODES_THAT_DO_NOT_FORM_ONE_CLUSTER,

@@ -5,7 +5,8 @@ use crate::Code;
 
 pub(super) const NOTES: Section = Section {
     title: "Notes",
-    introduction: "A note does not change the exit code or the written files. But `info` reports\n\
+    introduction: "A note does not change the exit code or the written files, unless\n\
+                   [`--strict`](CLI.md#warnings-and---strict) refuses it as a warning. But `info` reports\n\
                    `metadata-log-elsewhere` and `not-migrated` as problems, and ends with exit \
                    code 3.\n\
                    With `--ignore-formatted`, `bootstrap-records` and `files-disagree` are notes \
@@ -166,11 +167,6 @@ pub(super) const NOTES: Section = Section {
                    again.",
         },
         Row {
-            codes: &[Code::FormattedFor],
-            meaning: "A first format on a terminal names the broker that it was for.",
-            help: "If the node runs the other broker, format new directories before it starts.",
-        },
-        Row {
             codes: &[Code::LayoutDiffers],
             meaning: "The directory was formatted for krabka, and the command has \
                       `--kafka-layout`, or the other way round.",
@@ -245,7 +241,8 @@ pub(super) const NOTES: Section = Section {
             meaning: "The log directory lies inside another log directory. A Kafka broker does \
                       not start on the outer directory if a subdirectory of it is not a \
                       partition.",
-            help: "Move one of the two directories.",
+            help: "For the same node, use the outer directory. For a new node, use a directory \
+                   outside it.",
         },
         Row {
             codes: &[Code::DirectoriesNotSynced],

@@ -21,6 +21,7 @@ use crate::java::base64 as java_base64;
 use crate::java::base64::Alphabet;
 use crate::java::number::parse_i32;
 use crate::records::{ScramCredential, ScramMechanism};
+use crate::unexpanded;
 use components::{Components, split_components, split_mechanism};
 
 /// The keys of a specification.
@@ -167,6 +168,11 @@ impl ScramSpecification {
     /// Returns the user and the mechanism. A cluster has one credential for each pair.
     pub(crate) fn whose(&self) -> (&str, ScramMechanism) {
         (&self.user, self.mechanism)
+    }
+
+    /// Returns whether the password contains a variable reference that was not expanded.
+    pub(crate) fn has_unexpanded_password(&self) -> bool {
+        matches!(&self.secret, Secret::Password(password, _) if unexpanded::in_password(password))
     }
 
     /// Returns the first key that was given with different values.

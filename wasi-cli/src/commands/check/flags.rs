@@ -162,5 +162,6 @@ pub(super) fn node(
         .request;
     let mut node = CheckedNode::new(line, request);
     node.has_scram_file = has_scram_file;
+    node.options = Some(invocation.options);
     Ok(node)
 }

@@ -3,6 +3,7 @@
 use std::ffi::OsString;
 
 use clap::{Arg, ArgAction, ArgGroup, ArgMatches, Command, CommandFactory as _, Parser};
+use krabka_format_core::Code;
 use krabka_format_core::config::NamedKafka;
 use krabka_format_core::features::{KrabkaRelease, parse_feature_argument};
 use krabka_format_core::ids::{DirectoryId, GivenClusterId, NodeId};
@@ -26,6 +27,7 @@ use crate::usage::Usage;
     after_help = help::SHORT_END,
     after_long_help = help::LONG_END,
     group(ArgGroup::new("quorum").args(["standalone", "initial_controllers", "no_initial_controllers"])),
+    group(ArgGroup::new("new_disk_guard").args(["found_until", "strict"]).multiple(true)),
 )]
 #[expect(
     clippy::struct_excessive_bools,
@@ -117,9 +119,9 @@ pub(crate) struct Arguments {
     #[arg(long, value_name = "TIME", value_parser = found_until::parse, conflicts_with = "directory_id", help_heading = "Quorum")]
     pub(crate) found_until: Option<i64>,
 
-    /// After that time, format an empty directory only on these nodes, and otherwise exit with 3.
-    /// The list may be empty
-    #[arg(long, value_name = "IDS", value_parser = found_until::parse_replaced, requires = "found_until", help_heading = "Quorum")]
+    /// The nodes that may get a new disk under --strict, or after --found-until. Any other node
+    /// exits with 3. The list may be empty
+    #[arg(long, value_name = "IDS", value_parser = found_until::parse_replaced, requires = "new_disk_guard", help_heading = "Quorum")]
     pub(crate) replaced_nodes: Option<found_until::ReplacedNodes>,
 
     /// The address of this node's controller listener, as HOST:PORT or [IPv6]:PORT; recorded by
@@ -164,6 +166,15 @@ pub(crate) struct Arguments {
     #[arg(short = 'g', long, help_heading = "Behaviour")]
     pub(crate) ignore_formatted: bool,
 
+    /// Refuse a format that has warnings, before anything is written. A run that has nothing to
+    /// format is never refused
+    #[arg(long, help_heading = "Behaviour")]
+    pub(crate) strict: bool,
+
+    /// Let --strict accept the warning with this code; repeatable, or separated by commas
+    #[arg(long, value_name = "CODE", value_delimiter = ',', value_parser = parse_warning, help_heading = "Behaviour")]
+    pub(crate) ignore: Vec<Code>,
+
     /// Print what would be done, and change nothing; the exit code is that of
     /// the real run
     #[arg(long, help_heading = "Behaviour")]
@@ -173,7 +184,7 @@ pub(crate) struct Arguments {
     #[arg(short = 'q', long, help_heading = "Behaviour")]
     pub(crate) quiet: bool,
 
-    /// Print the result as one JSON object, which docs/CLI.md describes; notes and errors
+    /// Print the result as one JSON object, which docs/JSON.md describes; notes and errors
     /// stay on standard error
     #[arg(long, help_heading = "Behaviour")]
     pub(crate) json: bool,
@@ -270,6 +281,11 @@ fn without_verb(arguments: &[OsString]) -> Option<impl Iterator<Item = &OsString
         .enumerate()
         .filter(move |(index, _)| *index != at);
     Some(others.map(|(_, word)| word))
+}
+
+/// Parses a value of `--ignore`.
+pub(crate) fn parse_warning(name: &str) -> Result<Code, &'static str> {
+    Code::of_format_note(name).ok_or("it must be the code of a warning, which --codes shows")
 }
 
 /// Parses a node id. A negative id is accepted here. It is refused with Kafka's message after

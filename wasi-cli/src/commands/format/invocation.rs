@@ -78,6 +78,8 @@ impl FormatInvocation {
             Arguments::from_arg_matches(matches).map_err(|error| Usage::of_clap(error, inputs))?;
         let mut options = options(inputs)?;
         options.dry_run = arguments.dry_run;
+        options.strict = arguments.strict;
+        options.ignored = mem::take(&mut arguments.ignore);
         options.found_until_ms = arguments.found_until;
         options.replaced_nodes = arguments.replaced_nodes.take().map(|nodes| nodes.0);
         if arguments.found_until.is_some() {

@@ -18,7 +18,9 @@ use crate::ending::{Ended, close, refuse};
 use crate::form::Form;
 use crate::render;
 
-pub(crate) use arguments::{command, command_alone, matches, may_name_another_command};
+pub(crate) use arguments::{
+    command, command_alone, matches, may_name_another_command, parse_warning,
+};
 pub use invocation::FormatInvocation;
 pub use prepare::{Prepared, prepare};
 
@@ -76,23 +78,8 @@ fn run_prepared(
         console.show_progress("");
     }
     match run {
-        Ok(report) => {
-            let ended = succeed(report, is_json, console);
-            tell_broker(invocation, &ended, console);
-            ended
-        }
+        Ok(report) => succeed(report, is_json, console),
         Err(failed) => fail(*failed, is_json, console),
-    }
-}
-
-/// Says on a terminal which broker a first format was for.
-fn tell_broker(invocation: &FormatInvocation, ended: &Ended, console: &mut dyn Console) {
-    if let Some(report) = &ended.report
-        && ended.exit_code == ExitCode::Success
-        && console.is_terminal()
-        && let Some(note) = format::note_on_broker(invocation.settings.layout, report)
-    {
-        console.print(&render::note(&note));
     }
 }
 

@@ -1,0 +1,41 @@
+//! The options of a run.
+
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use super::notes::Note;
+use crate::Code;
+use crate::ids::NodeId;
+
+/// The options of a run that do not depend on what it formats.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct RunOptions {
+    /// True if the run only reports what it would do.
+    pub dry_run: bool,
+    /// The time to use instead of the clock's, in milliseconds since the epoch.
+    pub source_date_ms: Option<i64>,
+    /// For tests: the run fails after it has written the file with this name.
+    pub fail_after: Option<String>,
+    /// The notes on the input of the request, such as a file of credentials. These notes are
+    /// reported first.
+    pub notes: Vec<Note>,
+    /// The last time at which the run records first voters, in milliseconds since the epoch. Later,
+    /// it formats a node that joins, with a new directory id. The platform's clock decides.
+    pub found_until_ms: Option<i64>,
+    /// If this is set, the only nodes whose empty directories are formatted after that time. At
+    /// any time, these nodes get no warning about a new directory.
+    pub replaced_nodes: Option<Vec<NodeId>>,
+    /// True if a [warning](Code::is_warning) refuses the run before anything is written. A run that
+    /// has nothing to format is never refused for a warning.
+    pub strict: bool,
+    /// The warnings that a strict run accepts. They are still reported.
+    pub ignored: Vec<Code>,
+}
+
+impl RunOptions {
+    /// Returns whether a note with this code refuses a run that would write.
+    pub(crate) fn refuses(&self, code: Code) -> bool {
+        self.strict && code.is_warning() && !self.ignored.contains(&code)
+    }
+}

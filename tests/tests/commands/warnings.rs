@@ -1,0 +1,296 @@
+//! The warnings of a format with flags, and `--strict`. `storage/warnings.rs` has `kafka-storage`.
+
+use std::fs;
+use std::os::unix::fs::{MetadataExt as _, PermissionsExt as _, chown};
+
+use krabka_format_tests::forms::{Form, Run, Unavailable};
+use krabka_format_tests::golden::{shell, unpack};
+use krabka_format_tests::schema::assert_valid;
+use krabka_format_tests::suite::{Context, Suite};
+use serde_json::Value;
+
+use crate::{CLUSTER, typed};
+
+const KAFKA: &str = "--kafka-version 4.3.1 --node-id 1 -g";
+const USER: &str = "-S SCRAM-SHA-256=[name=alice,password=example]";
+const OTHER_VOTER: &str = "-I 2@c2:9093:MvDxzVmcRsaTz33bUuRU6A";
+
+pub(crate) fn cases(suite: Suite) -> Suite {
+    suite
+        .case("warnings_about_an_unnamed_broker", unnamed_broker)
+        .case("warnings_about_arguments", arguments)
+        .case("warnings_spare_correct_arguments", correct_arguments)
+        .case("warnings_never_print_a_password", password)
+        .case("warnings_about_a_new_directory", new_directory)
+        .case("warnings_about_a_path_inside_the_node", inside)
+        .case("warnings_name_the_data_one_level_below", above)
+        .case("warnings_are_accepted_one_by_one", ignore)
+        .case("warnings_let_an_interrupted_format_finish", interrupted)
+        .case("warnings_are_predicted_by_check", check)
+        .case_where(
+            &may_chown(),
+            &[Form::Native, Form::Sandboxed],
+            "WASI shows no owners",
+            "warnings_about_the_owner_of_a_volume",
+            owner,
+        )
+}
+
+/// Returns the codes of the warnings, and asserts that JSON and standard error agree on them.
+#[track_caller]
+fn warnings(run: &Run) -> Vec<String> {
+    let report: Value = serde_json::from_str(&run.stdout).expect("JSON");
+    assert_valid("report", &report);
+    let notes = report["notes"].as_array().expect("notes").iter();
+    let in_json: Vec<String> = notes
+        .filter(|note| note["warning"] == true)
+        .map(|note| note["code"].as_str().unwrap().into())
+        .collect();
+    let lines = run
+        .stderr
+        .lines()
+        .filter(|line| line.starts_with("Warning: "));
+    let on_stderr: Vec<&str> = lines
+        .map(|line| line.rsplit_once('[').unwrap().1.trim_end_matches(']'))
+        .collect();
+    assert_eq!(in_json, on_stderr, "{run}");
+    in_json
+}
+
+/// Asserts that `--strict` refuses a command line without writing, that `--ignore` accepts it, that a
+/// plain run only warns, and that `--strict` then lets the node restart.
+#[track_caller]
+fn assert_mistake(context: &Context, line: &str, code: &str) {
+    let run = |flags: &str| typed(context, &format!("{line} --json {flags}"));
+    let before = context.tree();
+    for flags in ["--strict", "--strict --dry-run"] {
+        let refused = run(flags);
+        refused
+            .assert_code(3)
+            .assert_stderr_contains(&format!("--ignore {code}. [strict-refusal]"));
+        assert_eq!(warnings(&refused), [code], "{refused}");
+    }
+    run(&format!("--strict --dry-run --ignore {code}")).assert_code(0);
+    context.assert_unchanged(&before);
+    assert_eq!(warnings(run("").assert_code(0)), [code]);
+    run("--strict")
+        .assert_code(0)
+        .assert_stdout_contains("\"result\":\"unchanged\"");
+}
+
+#[track_caller]
+fn assert_correct(context: &Context, line: &str) {
+    let run = typed(context, &format!("{line} --json --strict"));
+    run.assert_code(0)
+        .assert_stdout_contains("\"result\":\"formatted\"");
+    assert_eq!(warnings(&run), [""; 0], "{run}");
+}
+
+fn unnamed_broker(context: &Context) {
+    let line = format!("--node-id 1 -g -r 4.1 {USER} --log-dir");
+    assert_mistake(context, &format!("{line} @/a"), "formatted-for");
+    assert_correct(context, &format!("{line} @/a,@/added"));
+    assert_correct(context, &format!("{line} @/b --krabka-version 1.0"));
+    assert_correct(context, &format!("{line} @/c --kafka-layout"));
+}
+
+fn arguments(context: &Context) {
+    let acl = "--add-acl host=*,operation=All,permission=Allow,resource=Topic:t,principal=";
+    let rows = [
+        ("-t prod-$(ENV)", "unexpanded-variable"),
+        ("-t {{cluster_id}}", "unexpanded-variable"),
+        (&format!("-t \"{CLUSTER}\""), "cluster-id-malformed"),
+        ("--log-dir @/$(DATA)", "unexpanded-variable"),
+        ("--metadata-log-dir @/${META}", "unexpanded-variable"),
+        (
+            "-S SCRAM-SHA-256=[name=$USER,password=example]",
+            "unexpanded-variable",
+        ),
+        (&format!("{acl}User:$(ADMIN)"), "unexpanded-variable"),
+        (
+            "-s --controller-listener $(POD).kafka:9093",
+            "voter-without-host",
+        ),
+        (&format!("-N {USER}"), "credentials-ignored"),
+        (&format!("-N {acl}User:alice"), "credentials-ignored"),
+        (&format!("{OTHER_VOTER} {USER}"), "credentials-ignored"),
+        (
+            &format!("{USER} -S SCRAM-SHA-256=[name=alice,password=other]"),
+            "credentials-ignored",
+        ),
+        (
+            "-S SCRAM-SHA-256=[name=,password=example]",
+            "credential-without-user",
+        ),
+    ];
+    for (number, (flags, code)) in rows.into_iter().enumerate() {
+        assert_mistake(
+            context,
+            &format!("{KAFKA} --log-dir @/{number} {flags}"),
+            code,
+        );
+    }
+}
+
+fn correct_arguments(context: &Context) {
+    let rows = [
+        "-t my-cluster",
+        "-t 4L6g3nShT-eMCtK--X86sw -N",
+        "-S SCRAM-SHA-256=[name=alice,password=pa$$w0rd$Yz]",
+        &format!("{USER} -S SCRAM-SHA-512=[name=alice,password=other]"),
+        // The pods of a StatefulSet share their arguments.
+        &format!("{USER} {OTHER_VOTER} --found-until 2999-01-01T00:00:00Z"),
+        &format!("{USER} {OTHER_VOTER} --found-until 2000-01-01T00:00:00Z --replaced-nodes 1"),
+        "--replaced-nodes $(REPLACED)",
+    ];
+    for (number, flags) in rows.into_iter().enumerate() {
+        assert_correct(context, &format!("{KAFKA} --log-dir @/{number} {flags}"));
+    }
+}
+
+fn password(context: &Context) {
+    let credential = "SCRAM-SHA-256=[name=alice,password=hunter$(SUFFIX)]";
+    context.write("users", credential);
+    for flag in [&format!("-S {credential}"), "--add-scram-file @/users"] {
+        let run = typed(
+            context,
+            &format!("{KAFKA} --log-dir @/d --strict --json {flag}"),
+        );
+        assert_eq!(warnings(run.assert_code(3)), ["unexpanded-variable"]);
+        let printed = format!("{}{}", run.stdout, run.stderr);
+        assert!(
+            !printed.contains("hunter") && !printed.contains("SUFFIX"),
+            "{run}"
+        );
+    }
+}
+
+fn new_directory(context: &Context) {
+    unpack("node-states/base.tar.gz", context.dir());
+    context.create("mount-point");
+    let data_disk = format!("{KAFKA} --log-dir @/d1,@/mount-point");
+    typed(context, &format!("{data_disk} --strict --replaced-nodes 2")).assert_code(3);
+    assert_mistake(context, &data_disk, "new-directory");
+    assert_mistake(
+        context,
+        &format!("{KAFKA} --log-dir @/metadata,@/d2"),
+        "new-directory",
+    );
+    assert_correct(
+        context,
+        &format!("{KAFKA} --log-dir @/d1,@/d2,@/d3 --replaced-nodes 1"),
+    );
+
+    // A controller leaves nothing but its metadata log.
+    shell(
+        "mkdir c; cp -r d1/meta.properties d1/__cluster_metadata-0 c",
+        context.dir(),
+    );
+    assert_mistake(
+        context,
+        &format!("{KAFKA} --log-dir @/c,@/c2"),
+        "new-directory",
+    );
+}
+
+fn inside(context: &Context) {
+    unpack("node-states/base.tar.gz", context.dir());
+    let line = format!("{KAFKA} --log-dir @/d1/node");
+    typed(context, &format!("{line} --dry-run")).assert_stderr_contains("starts empty");
+    assert_mistake(context, &line, "inside-log-directory");
+
+    // Kafka starts with data directories inside a separate metadata log directory.
+    let nested = format!("{KAFKA} --metadata-log-dir @/m --log-dir @/m/a");
+    assert_correct(context, &nested);
+    assert_correct(context, &format!("{nested},@/m/b"));
+}
+
+fn above(context: &Context) {
+    unpack("node-states/base.tar.gz", context.dir());
+    // The second name looks like that of a partition.
+    shell(
+        "mkdir -p a/lost+found b; mv d1 a/kafka; mv d2 b/kafka-0",
+        context.dir(),
+    );
+    for (volume, data) in [("a", "a/kafka"), ("b", "b/kafka-0")] {
+        let run = typed(context, &format!("{KAFKA} --log-dir @/{volume}"));
+        let place = format!("one level below, in {}.", context.path(data));
+        run.assert_code(3).assert_stderr_contains(&place);
+        assert!(!run.stderr.contains("move "), "{run}");
+    }
+}
+
+fn ignore(context: &Context) {
+    let run = |flags| {
+        typed(
+            context,
+            &format!("--node-id 1 --log-dir @/$DATA --strict {flags}"),
+        )
+    };
+    run("--ignore formatted-for")
+        .assert_code(3)
+        .assert_stderr_contains("--ignore unexpanded-variable.");
+    run("--ignore formated-for").assert_code(2);
+    run("--ignore already-formatted").assert_code(2);
+    run("--ignore formatted-for,unexpanded-variable").assert_code(0);
+}
+
+/// INV-2: a directory that the first attempt has published is not that of a node that has run.
+fn interrupted(context: &Context) {
+    let line = format!("{KAFKA} --log-dir @/d1,@/d2 -s --controller-listener c1:9093");
+    assert_correct(context, &line);
+    shell(
+        "mv d1/meta.properties d1/meta.properties.tmp",
+        context.dir(),
+    );
+    assert_correct(context, &line);
+}
+
+fn check(context: &Context) {
+    for (flags, exit_code) in [
+        ("--log-dir /d", 0),
+        ("--log-dir /d --strict", 3),
+        ("--log-dir /d --strict --ignore formatted-for", 0),
+        ("--log-dir /d --strict --kafka-version 4.3.1", 0),
+        ("--log-dir '/$(DATA)' --strict --kafka-version 4.3.1", 3),
+    ] {
+        context.write("nodes", format!("--node-id 1 {flags}\n"));
+        let run = typed(context, "check --json @/nodes");
+        run.assert_code(exit_code);
+        assert_eq!(
+            run.stdout.contains("strict-refusal"),
+            exit_code == 3,
+            "{run}"
+        );
+    }
+}
+
+fn may_chown() -> Result<(), Unavailable> {
+    let directory = tempfile::tempdir().unwrap();
+    chown(directory.path(), Some(12345), None).map_err(|_| Unavailable {
+        missing: "no chown",
+        remedy: "run the test as root".into(),
+    })
+}
+
+fn owner(context: &Context) {
+    for (volume, user, mode) in [("of-user", 1000, 0o755), ("of-group", 0, 0o2775)] {
+        context.create(volume);
+        chown(context.path(volume), Some(user), Some(1000)).unwrap();
+        fs::set_permissions(context.path(volume), fs::Permissions::from_mode(mode)).unwrap();
+        assert_mistake(
+            context,
+            &format!("{KAFKA} --log-dir @/{volume}/node"),
+            "owner-mismatch",
+        );
+        let created = fs::metadata(context.path(&format!("{volume}/node"))).unwrap();
+        assert!(created.uid() == 0 && created.mode() & 0o022 == 0);
+    }
+    assert_correct(context, &format!("{KAFKA} --log-dir @/d1"));
+    shell("chown -R 1000 d1", context.dir());
+    assert_mistake(
+        context,
+        &format!("{KAFKA} --log-dir @/d1,@/d2"),
+        "owner-mismatch",
+    );
+}

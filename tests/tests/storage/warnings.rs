@@ -1,0 +1,119 @@
+//! The warnings of `kafka-storage format`, and `--strict`.
+
+use krabka_format_tests::golden::unpack;
+use krabka_format_tests::storage::Home;
+use krabka_format_tests::tree::Tree;
+
+use crate::{DYNAMIC, FORMAT, ID, STATIC, node};
+
+const USER: &str = "-S 'SCRAM-SHA-256=[name=alice,password=example]'";
+
+/// Asserts that `--strict` refuses a format without writing, that `--ignore` accepts it, that a plain
+/// run only warns, and that `--strict` then lets the node restart.
+#[track_caller]
+fn assert_mistake(home: &Home, flags: &str, code: &str) {
+    let run = |more: &str| home.bash(&format!("{FORMAT} -g --codes {flags} {more}"));
+    let before = Tree::of(home.path());
+    for more in ["--strict", "--strict --dry-run"] {
+        run(more).says(1, &format!("--ignore {code}. [strict-refusal]"));
+    }
+    run(&format!("--strict --ignore {code} --dry-run")).says(0, "Warning: ");
+    assert_eq!(before.differences(&Tree::of(home.path())), "");
+    let report = run("--json").says(0, &format!("[{code}]")).json();
+    let notes = report["notes"].as_array().unwrap().iter();
+    let matching: Vec<_> = notes.filter(|note| note["code"] == code).collect();
+    assert!(
+        matches!(matching[..], [note] if note["warning"] == true),
+        "{report}"
+    );
+    run("--strict").says(0, "already formatted");
+}
+
+#[test]
+fn warns_about_an_accidental_cluster_id() {
+    for (id, code) in [
+        ("\"$UNSET\"", "cluster-id-malformed"),
+        (&format!("$'{ID}\\n'"), "cluster-id-malformed"),
+        (&format!("$'{ID}\\r'"), "cluster-id-malformed"),
+        ("'$(CLUSTER_ID)'", "unexpanded-variable"),
+        ("'${CLUSTER_ID}'", "unexpanded-variable"),
+    ] {
+        assert_mistake(&node(&[STATIC]), &format!("-t {id}"), code);
+    }
+}
+
+#[test]
+fn warns_about_a_path_that_only_a_shell_expands() {
+    for line in ["log.dirs=~/kafka", "log.dirs=$DATA/kafka"] {
+        assert_mistake(&node(&[STATIC, line]), "", "unexpanded-variable");
+    }
+}
+
+#[test]
+fn warns_about_lost_and_found_only_where_a_broker_loads_partitions() {
+    let with_lost_and_found = |keys| {
+        let home = node(&[STATIC, keys]);
+        home.write("d1/lost+found/#12", "");
+        home
+    };
+    assert_mistake(&with_lost_and_found(""), "", "foreign-name");
+    for keys in [
+        "process.roles=controller\nlisteners=CONTROLLER://:9093",
+        "metadata.log.dir=d1\nlog.dirs=d2",
+    ] {
+        with_lost_and_found(keys)
+            .bash(&format!("{FORMAT} --strict"))
+            .says(0, "Formatting");
+    }
+}
+
+#[test]
+fn warns_about_a_path_above_the_data() {
+    let home = node(&[STATIC]);
+    home.bash(&format!("{FORMAT} --override log.dirs=d1/kafka"))
+        .says(0, "Formatting");
+    home.bash(&format!("{FORMAT} --dry-run"))
+        .says(0, "in d1/kafka.");
+    assert_mistake(&home, "", "log-directory-below");
+}
+
+#[test]
+fn warns_about_credentials_that_no_leader_reads() {
+    let broker = "process.roles=broker\nnode.id=4\nlisteners=PLAINTEXT://:9092";
+    assert_mistake(&node(&[STATIC, broker]), USER, "credentials-ignored");
+    assert_mistake(
+        &node(&[DYNAMIC]),
+        &format!("-N {USER}"),
+        "credentials-ignored",
+    );
+    node(&[STATIC])
+        .bash(&format!("{FORMAT} --strict {USER}"))
+        .says(0, "Formatting");
+}
+
+#[test]
+fn warns_about_a_new_directory_also_if_a_refusal_is_waived() {
+    for waived in ["", "--kafka-version 4.5 --feature mirror.version=1"] {
+        let home = node(&[STATIC, "log.dirs=d1,d2,d3"]);
+        unpack("node-states/base.tar.gz", home.path());
+        let flags = format!("-t gTBb85_WRXu6oQgq-brTQw {waived}");
+        home.bash(&format!(
+            "{FORMAT} {flags} -g --strict --replaced-nodes 1 --dry-run"
+        ))
+        .says(0, "d3");
+        assert_mistake(&home, &flags, "new-directory");
+    }
+}
+
+/// argparse4j accepts any unique prefix of a flag.
+#[test]
+fn ignore_without_a_value_abbreviates_ignore_formatted() {
+    let home = node(&[STATIC]);
+    home.bash(FORMAT).says(0, "Formatting");
+    for flags in ["--ignore", "--ignore -r 4.3"] {
+        home.bash(&format!("{FORMAT} {flags}"))
+            .says(0, "already formatted");
+    }
+    home.bash(&format!("{FORMAT} --ignore new-directory"))
+        .says(1, "Use --ignore-formatted");
+}
