@@ -123,10 +123,11 @@ spec:
             - {name: first-users, mountPath: /run/secrets/first-users, readOnly: true}
         # An optional gate: the pod does not start on a disk on which the node would fail, or lose
         # data. `kubectl logs POD -c doctor` then has the remedy. `--ignore CODE` accepts a loss.
+        # newer-format passes the files and records of a Kafka that is newer than this image knows.
         # - name: doctor
         #   image: krabka-format:0.4.0
         #   terminationMessagePolicy: FallbackToLogsOnError
-        #   args: [doctor, "--roles=broker,controller", /data/node]
+        #   args: [doctor, "--roles=broker,controller", --ignore=newer-format, /data/node]
         #   securityContext:
         #     allowPrivilegeEscalation: false
         #     readOnlyRootFilesystem: true

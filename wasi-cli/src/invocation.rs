@@ -221,7 +221,14 @@ fn invocation(matches: &ArgMatches, inputs: &Inputs) -> Result<Invocation, Usage
         Other::Explain(arguments) => Invocation::Explain(arguments.code),
         Other::RandomUuid(arguments) => Invocation::RandomUuid(arguments.count),
         Other::VersionMapping(arguments) => {
-            Invocation::Features(FeatureQuestion::Levels(arguments.release_version))
+            let release = arguments.release_version;
+            Invocation::Features(match arguments.kafka_version {
+                Some(version) => FeatureQuestion::KafkaLevels {
+                    kafka: version.release,
+                    release,
+                },
+                None => FeatureQuestion::Levels(release),
+            })
         }
         Other::FeatureDependencies(arguments) => {
             Invocation::Features(FeatureQuestion::Dependencies(arguments.feature))

@@ -139,10 +139,10 @@ impl Checked {
     }
 }
 
-/// Returns the fault of a node whose first run would be refused for its release.
+/// Returns the fault of a node whose first run would be refused for its release or its features.
 fn later_release(node: &CheckedNode) -> Option<Finding> {
-    let error = node.request.later_release.clone()?;
-    Some(Finding::refused(node.line, &error.into()))
+    let error = node.request.deferred.error.as_ref()?;
+    Some(Finding::refused(node.line, error))
 }
 
 /// Returns the fault of a node with a log directory inside another.

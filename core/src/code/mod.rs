@@ -485,6 +485,8 @@ codes! {
     OwnerMismatch "owner-mismatch" Note;
     CredentialsIgnored "credentials-ignored" Note;
     StrictRefusal "strict-refusal" Directory;
+    // Files and records of a newer Kafka
+    NewerFormat "newer-format" Note;
 }
 
 impl Code {

@@ -53,10 +53,15 @@ pub(crate) fn for_later_kafka() -> String {
 
 /// Parses `4.1`, `4.1.1` or `7.9.0-ccs`. `source` names the place of the version in a refusal.
 pub fn parse_version(version: &str, source: &str) -> Result<Dialect, Refusal> {
-    dialect_of(version).ok_or_else(|| {
+    dialect_of(without_tag_prefix(version)).ok_or_else(|| {
         let latest = KafkaRelease::LATEST.name();
         problem::version_unknown(source, version, latest, &for_later_kafka()).into()
     })
+}
+
+/// Removes the `v` of a version that is spelled like a tag, as in `v4.3.1`.
+pub(crate) fn without_tag_prefix(version: &str) -> &str {
+    version.strip_prefix('v').unwrap_or(version)
 }
 
 pub(crate) fn dialect_of(version: &str) -> Option<Dialect> {

@@ -228,8 +228,10 @@ impl Entry {
 
     /// A node that stops is no loss to accept.
     pub(super) fn is_accepted(&self, ignored: &[Code]) -> bool {
+        // Released gates accept the records of a newer Kafka with the wider code.
+        let is_included = self.code == Code::NewerFormat && ignored.contains(&Code::FilesNotRead);
         matches!(self.consequence, Effect::Degraded | Effect::Unknown)
-            && ignored.contains(&self.code)
+            && (ignored.contains(&self.code) || is_included)
     }
 
     /// Adds a line to the command, unless it has that one.

@@ -24,7 +24,7 @@ use crate::features::KafkaVersion;
 use crate::filesystem::Filesystem;
 use crate::layout::{BROKER_FILES, CLEAN_SHUTDOWN, Layout, PARTITION_FILES, TEMPORARY_MARKER};
 use crate::log::{Output, order};
-use crate::log_directories::{Nesting, Outer, observe_nested};
+use crate::log_directories::{Nesting, Outer, Survey, SurveyError, observe_nested};
 use crate::node::search::Search;
 use crate::node::{Depth, Files, NodeFacts, OpenNode, Scope, SegmentReader};
 use crate::remedy::Offers;
@@ -116,12 +116,7 @@ pub(crate) fn examine_for_repair(
     open_linked: OpenLinked<'_>,
     output: &mut dyn Output,
 ) -> Examined {
-    let survey = match observe_nested(
-        filesystem,
-        &question.paths,
-        Layout::Kafka,
-        nesting(question),
-    ) {
+    let survey = match survey(question, filesystem) {
         Ok(survey) => survey,
         Err(error) => return ended(question, &identity::not_surveyed(&error, question.broker)),
     };
@@ -186,6 +181,20 @@ pub(crate) fn examine_for_repair(
         answer: found.finish(&question.ignored, Some(assumed), not_read),
         offers: repairs::offers(start, offered.unwrap_or_default()),
     }
+}
+
+/// Surveys the log directories. Unless a known Kafka is named, the node may run a newer one.
+fn survey(question: &Question, filesystem: &dyn Filesystem) -> Result<Survey, SurveyError> {
+    let mut survey = observe_nested(
+        filesystem,
+        &question.paths,
+        Layout::Kafka,
+        nesting(question),
+    )?;
+    if question.kafka.is_none() {
+        survey.accept_newer_versions();
+    }
+    Ok(survey)
 }
 
 /// Returns the answer if a finding ends the examination before the directories are read.

@@ -5,6 +5,7 @@
 //! | module | owns |
 //! |---|---|
 //! | `request` | the settings, checked against each other |
+//! | `deferred` | the errors that refuse a first format, but not a rerun |
 //! | `restored` | the records that a caller hands in |
 //! | `restoration` | what differs in a run that restores a metadata log |
 //! | `plan` | the steps of a run, as a value |
@@ -15,6 +16,7 @@
 //! | `planned_file`, `remark`, `restore_report` | parts of a report |
 //! | `error` | the reasons why a run fails |
 
+mod deferred;
 mod error;
 mod founding;
 mod notes;

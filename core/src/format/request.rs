@@ -4,11 +4,11 @@ use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use super::deferred::Deferred;
 use super::error::FormatError;
 use super::restored;
 use crate::features::{
-    self, Feature, FeatureError, FeatureSettings, FinalizedFeatures, KafkaRelease, MetadataVersion,
-    QuorumKind,
+    self, Feature, FeatureError, FeatureSettings, FinalizedFeatures, MetadataVersion, QuorumKind,
 };
 use crate::ids::{DirectoryId, GivenClusterId, InvalidDirectoryId, NodeId};
 use crate::layout::{DirectoryKind, Layout};
@@ -67,6 +67,8 @@ pub struct Settings {
     /// Whether the node is one of the cluster's initial controllers, if its configuration decides
     /// that regardless of the quorum flags.
     pub(crate) is_initial_controller: Option<bool>,
+    /// True if the node runs a version of Apache Kafka that this program knows.
+    pub(crate) is_kafka_known: bool,
 }
 
 /// The requested kind of quorum (KIP-853).
@@ -128,6 +130,7 @@ impl Settings {
             like_kafka_storage: false,
             restores: false,
             is_initial_controller: None,
+            is_kafka_known: false,
         }
     }
 
@@ -150,22 +153,22 @@ impl Settings {
         }
     }
 
-    /// Replaces a release that is later than the known ones, if the run may find it written already.
-    /// Returns the error for a run that has to write it.
-    fn defer_later_release(&mut self) -> Option<FeatureError> {
-        let given = self.features.release.as_deref()?;
-        let may_restart = self.layout == Layout::Kafka && self.ignore_formatted;
-        if !may_restart || !KafkaRelease::is_later(given) {
-            return None;
+    /// Returns whether this may be a rerun on a node whose Kafka is newer than the known versions.
+    fn accepts_newer_kafka(&self) -> bool {
+        self.layout == Layout::Kafka && self.ignore_formatted && !self.is_kafka_known
+    }
+
+    /// Takes the release and the features of a newer Kafka out of the settings of a rerun.
+    fn defer_newer_levels(&mut self) -> Deferred {
+        let mut deferred = Deferred::default();
+        if self.layout == Layout::Kafka && self.ignore_formatted {
+            deferred.newer_release(&mut self.features, self.quorum.kind());
         }
-        match features::resolve_for_kafka(&self.features, self.quorum.kind()) {
-            Err(error @ FeatureError::UnknownRelease { .. }) => {
-                let known = self.features.kafka.unwrap_or(KafkaRelease::LATEST);
-                self.features.release = Some(known.name().into());
-                Some(error)
-            }
-            _ => None,
+        // `kafka-storage format` words this refusal as Kafka does, and then waives it itself.
+        if self.accepts_newer_kafka() && !self.like_kafka_storage {
+            deferred.newer_features(&mut self.features, self.quorum.kind());
         }
+        deferred
     }
 
     /// Checks the settings, in the order of docs/CLI.md: the release and the features, the voter
@@ -182,7 +185,9 @@ impl Settings {
         {
             return Err(FormatError::InvalidClusterId(error));
         }
-        let (nesting, later_release) = (self.nesting(), self.defer_later_release());
+        let nesting = self.nesting();
+        let accepts_newer_kafka = self.accepts_newer_kafka();
+        let deferred = self.defer_newer_levels();
         let (quorum_kind, asked_features) = (self.quorum.kind(), self.features.asked());
         let features = resolve_features(&self.features, quorum_kind, self.layout)?;
         let listener_name = self.listener_name();
@@ -212,7 +217,8 @@ impl Settings {
             directory_id: self.directory_id,
             features,
             asked_features,
-            later_release,
+            deferred,
+            accepts_newer_kafka,
             feature_settings: self.features,
             quorum_kind,
             quorum,
@@ -377,9 +383,9 @@ pub struct Request {
     pub(super) features: FinalizedFeatures,
     /// The features whose level was requested.
     pub(super) asked_features: BTreeSet<Feature>,
-    /// The refusal of a release that is later than the known ones. It does not hold if the metadata
-    /// log directory is formatted: a start script runs the same command after an upgrade.
-    pub(crate) later_release: Option<FeatureError>,
+    pub(crate) deferred: Deferred,
+    /// True if a `meta.properties` of a newer Kafka counts as formatted.
+    pub(super) accepts_newer_kafka: bool,
     /// The features as the settings have them, without the levels of the seed.
     pub(super) feature_settings: FeatureSettings,
     pub(super) quorum_kind: QuorumKind,
@@ -503,6 +509,13 @@ impl Request {
             acls,
         };
         Ok(self)
+    }
+
+    /// Lets a rerun do without its credentials file. A run that has to format the metadata log
+    /// directory fails with `error`.
+    #[doc(hidden)]
+    pub fn defer_scram_file(&mut self, error: FormatError) {
+        self.deferred.scram_file(error);
     }
 
     /// Checks that the metadata log may hold SCRAM credentials: from

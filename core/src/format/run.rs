@@ -4,7 +4,10 @@ use alloc::boxed::Box;
 use alloc::vec::Vec;
 
 use super::error::FormatError;
-use super::notes::{Note, note_on_modes, notes_on_plan, notes_on_request};
+use super::notes::{
+    Note, note_on_modes, note_on_other_ids, notes_on_newer_versions, notes_on_plan,
+    notes_on_request,
+};
 use super::options::RunOptions;
 use super::plan::{Plan, plan_with};
 use super::report::{FailedRun, Report, RunResult};
@@ -15,11 +18,9 @@ use crate::filesystem::{Durability, Filesystem};
 use crate::ids::Entropy;
 use crate::layout::Layout;
 use crate::log_directories::{
-    Adoption, EnsembleError, Journal, Outer, Progress, Survey, SurveyError, Unreadable, Walk,
-    confirm, observe_nested, observe_unmarked_nested, rehearse,
+    Adoption, Journal, Outer, Progress, Survey, SurveyError, Unreadable, Walk, confirm,
+    observe_nested, observe_unmarked_nested, rehearse,
 };
-use crate::node::{Depth, NodeFacts};
-use crate::rules::partitions::removal;
 
 /// The system that a run uses: entropy, a clock and a file system.
 pub trait Platform: Entropy {
@@ -215,6 +216,9 @@ impl<'a> Run<'a> {
             request.layout(),
             request.nesting,
         )?;
+        if request.accepts_newer_kafka {
+            survey.accept_newer_versions();
+        }
         if request.like_kafka_storage {
             survey.adopt_foreign(Adoption::All);
         } else if request.nesting.outer != Outer::None {
@@ -260,6 +264,9 @@ impl<'a> Run<'a> {
             self.report.add_unreadable(cause);
             (self.tell)(Event::Unreadable(cause));
         }
+        for note in notes_on_newer_versions(self.request, survey) {
+            self.note(&note);
+        }
         let now_ms = self.options.source_date_ms;
         let now_ms = now_ms.unwrap_or_else(|| platform.now_ms());
         let credentials = self.request.seed().credentials.len();
@@ -274,11 +281,10 @@ impl<'a> Run<'a> {
             self.report.add_plan(self.request, &plan);
             Ok(plan)
         });
-        // Kafka's text for this refusal speaks of removing all data.
-        if let Err(FormatError::Ensemble(EnsembleError::NodeId { .. })) = &planned
-            && let Some(finding) = removal(&NodeFacts::observe(survey, Depth::Names))
+        if let Err(FormatError::Ensemble(error)) = &planned
+            && let Some(note) = note_on_other_ids(error, survey)
         {
-            self.note(&Note::Finding(finding));
+            self.note(&note);
         }
         claimed?;
         Ok(planned)

@@ -30,6 +30,10 @@ pub(super) fn read(
         return Ok(None);
     }
     sink.event(Event::Properties(&bytes), report);
+    if MetaProperties::parse_for_kafka(&bytes).is_err_and(|error| error.is_newer()) {
+        report.tally.not_read(NotRead::LaterFile);
+        return Ok(None);
+    }
     Ok(contents(&bytes)
         .map_err(|text| report.file_damage(&Damage::Properties(text)))
         .ok())

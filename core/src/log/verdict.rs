@@ -199,9 +199,23 @@ pub enum NotRead {
         /// The version.
         version: i16,
     },
+    /// The file has a higher version than any known Kafka writes.
+    #[error("its version is not known: a later Kafka may have written it")]
+    LaterFile,
 }
 
 impl NotRead {
+    /// Returns whether a newer Kafka may have written the unread part.
+    pub(crate) const fn is_newer(&self) -> bool {
+        matches!(
+            self,
+            Self::LaterType(_)
+                | Self::LaterControlType(_)
+                | Self::LaterVersion { .. }
+                | Self::LaterFile
+        )
+    }
+
     /// Returns the stable code of the cause.
     pub const fn code(&self) -> Code {
         match self {
@@ -217,6 +231,7 @@ impl NotRead {
             Self::OtherRecord(_) | Self::LaterType(_) => Code::RecordType,
             Self::LaterControlType(_) => Code::ControlRecordType,
             Self::LaterVersion { .. } => Code::RecordVersion,
+            Self::LaterFile => Code::NewerFormat,
             Self::NotCompared => Code::NotCompared,
             Self::Files { .. } => Code::FilesNotRead,
         }
@@ -242,6 +257,7 @@ impl NotRead {
             | Self::LaterType(_)
             | Self::LaterControlType(_)
             | Self::LaterVersion { .. }
+            | Self::LaterFile
             | Self::NotCompared => true,
         }
     }

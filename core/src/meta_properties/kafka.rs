@@ -85,16 +85,41 @@ impl KafkaMetaProperties {
                 directory_id: directory_id(&pairs)?,
                 cluster_id: pairs.remove(CLUSTER_ID),
             }),
-            1 => Ok(Self::V1 {
-                node_id: integer(&pairs, NODE_ID)?.ok_or(KafkaMetaPropertiesError::NoNodeId)?,
-                directory_id: directory_id(&pairs)?,
-                cluster_id: pairs
-                    .remove(CLUSTER_ID)
-                    .ok_or(KafkaMetaPropertiesError::NoClusterId)?,
-            }),
+            1 => Self::version_1(pairs),
             unknown => Err(KafkaMetaPropertiesError::UnknownVersion(unknown)),
         }
     }
+
+    /// Reads the ids from a file whose version is newer than 1. Returns `None` for any other
+    /// version, or if the file lacks the ids of version 1.
+    #[doc(hidden)]
+    pub fn parse_newer(bytes: &[u8]) -> Option<NewerMetaProperties> {
+        let pairs = properties::load(bytes).ok()?;
+        let version = u8::try_from(version(&pairs).ok()?).ok()?;
+        let ids = Self::version_1(pairs).ok()?;
+        (version > 1).then_some(NewerMetaProperties { version, ids })
+    }
+
+    fn version_1(mut pairs: Pairs) -> Result<Self, KafkaMetaPropertiesError> {
+        Ok(Self::V1 {
+            node_id: integer(&pairs, NODE_ID)?.ok_or(KafkaMetaPropertiesError::NoNodeId)?,
+            directory_id: directory_id(&pairs)?,
+            cluster_id: pairs
+                .remove(CLUSTER_ID)
+                .ok_or(KafkaMetaPropertiesError::NoClusterId)?,
+        })
+    }
+}
+
+/// The known part of a file that a newer Kafka has written.
+#[doc(hidden)]
+#[derive(Debug)]
+#[non_exhaustive]
+pub struct NewerMetaProperties {
+    /// The version of the file.
+    pub version: u8,
+    /// The ids, as version 1 has them.
+    pub ids: KafkaMetaProperties,
 }
 
 type Pairs = BTreeMap<String, String>;

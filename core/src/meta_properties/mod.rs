@@ -16,6 +16,8 @@ use alloc::vec::Vec;
 
 use thiserror::Error;
 
+#[doc(hidden)]
+pub use kafka::NewerMetaProperties;
 pub use kafka::{KafkaMetaProperties, KafkaMetaPropertiesError};
 pub use start::StartError;
 pub use stored::{Comparison, StoreError};
@@ -76,6 +78,16 @@ pub enum MetaPropertiesError {
     /// Kafka reads the file, but no node starts with it.
     #[error("{0}: restore the file")]
     Start(StartError),
+}
+
+impl MetaPropertiesError {
+    /// Returns whether the file has a higher version than any known Kafka writes.
+    pub(crate) const fn is_newer(&self) -> bool {
+        matches!(
+            self,
+            Self::Kafka(KafkaMetaPropertiesError::UnknownVersion(2..))
+        )
+    }
 }
 
 /// The reason why the `meta.properties` of a log directory cannot be read.
@@ -159,7 +171,25 @@ impl MetaProperties {
     }
 
     pub(crate) fn parse_for_kafka(bytes: &[u8]) -> Result<Self, MetaPropertiesError> {
-        let read = KafkaMetaProperties::parse(bytes)?;
+        Self::of_kafka(&KafkaMetaProperties::parse(bytes)?)
+    }
+
+    /// Reads the ids from a file whose version is newer than the known ones.
+    pub(crate) fn parse_newer(bytes: &[u8]) -> Option<Self> {
+        let NewerMetaProperties { version, ids } = KafkaMetaProperties::parse_newer(bytes)?;
+        Some(Self {
+            version,
+            ..Self::of_kafka(&ids).ok()?
+        })
+    }
+
+    /// Returns whether a newer Kafka has written the file. It may have fields that are not known,
+    /// so it must never be written again.
+    pub(crate) const fn is_newer(&self) -> bool {
+        self.version > 1
+    }
+
+    fn of_kafka(read: &KafkaMetaProperties) -> Result<Self, MetaPropertiesError> {
         let (node_id, text) = read.required_ids().map_err(MetaPropertiesError::Start)?;
         Ok(Self {
             cluster_id: ClusterId::of_text(text),
@@ -174,6 +204,9 @@ impl MetaProperties {
     pub(crate) fn check_for_krabka(&self) -> Result<(), MetaPropertiesError> {
         if self.version == 0 {
             return Err(MetaPropertiesError::Version0);
+        }
+        if self.is_newer() {
+            return Err(KafkaMetaPropertiesError::UnknownVersion(self.version.into()).into());
         }
         let text = &self.cluster_id_text;
         Uuid::parse(text)

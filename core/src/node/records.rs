@@ -142,6 +142,8 @@ pub(crate) struct Records {
     /// The offset up to which the log goes, if its last segment is empty and begins before that.
     pub(crate) hidden_to: Option<i64>,
     pub(crate) not_known: Option<UnknownFile>,
+    /// The first file with a record of a newer Kafka. All other records were read.
+    pub(crate) newer: Option<UnknownFile>,
     pub(crate) topics: TopicHistory,
     pub(crate) history: History,
     pub(crate) demands: Demands,
@@ -267,8 +269,13 @@ impl Records {
             self.cut_here(true);
         }
         if let State::NotRead(why) = &state {
+            let first = if why.is_newer() {
+                &mut self.newer
+            } else {
+                &mut self.not_known
+            };
             let why = why.to_string();
-            self.not_known.get_or_insert(UnknownFile { path, why });
+            first.get_or_insert(UnknownFile { path, why });
         }
         let has_length_zero = matches!(&state, State::Damaged(found)
             if matches!(found.code, crate::Code::Zeros | crate::Code::BatchLength));

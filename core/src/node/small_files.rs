@@ -46,8 +46,10 @@ fn checkpoint<'a, T>(
             .next()
             .map(|line| parse_i32(line).ok_or(ParserException::CHECKPOINT_LINE))
     };
-    if number().transpose()?.is_some_and(|version| version != 0) {
-        return Err(ParserException::CHECKPOINT_VERSION);
+    match number().transpose()? {
+        None | Some(0) => {}
+        Some(1..) => return Err(ParserException::CHECKPOINT_VERSION.of_newer_file()),
+        Some(_) => return Err(ParserException::CHECKPOINT_VERSION),
     }
     let count = usize::try_from(number().transpose()?.unwrap_or(0));
     let count = count.map_err(|_| ParserException::NEGATIVE_COUNT)?;
@@ -142,6 +144,12 @@ struct StaticVoter {
     voter_id: i32,
 }
 
+/// The field that every version of `quorum-state` has.
+#[derive(Deserialize)]
+struct Versioned {
+    data_version: i16,
+}
+
 impl QuorumState {
     /// Returns whether the node has run with `kraft.version` 1 (`KRaftVersion.quorumStateVersion`).
     pub(crate) const fn is_dynamic(&self) -> bool {
@@ -158,6 +166,10 @@ impl QuorumState {
         let is_object = line.trim_start().starts_with('{');
         if !is_object || IgnoredAny::deserialize(&mut json()).is_err() {
             return Err(ParserException::NOT_JSON);
+        }
+        // A newer version may have other fields, so the version is read first.
+        if Versioned::deserialize(&mut json()).is_ok_and(|file| file.data_version > 1) {
+            return Err(ParserException::UNUSABLE_ELECTION.of_newer_file());
         }
         let state = Self::deserialize(&mut json()).or(Err(ParserException::UNUSABLE_ELECTION))?;
         let is_whole = match (state.version, &state.voted_directory_id) {

@@ -46,6 +46,12 @@ impl Problem {
         self
     }
 
+    /// Describes a refused file as newer than this Kafka, and not as damaged.
+    pub(crate) fn newer_than(mut self, kafka: &str) -> Self {
+        self.text = format!("has a newer format version than Kafka {kafka} reads");
+        self
+    }
+
     pub(crate) fn stopping_the_node(self) -> Self {
         self.followed_by(", so the node stops")
     }

@@ -5,17 +5,27 @@
 pub(crate) struct ParserException {
     /// True for an `IOException`, which Kafka takes for a failed disk.
     pub(crate) is_io: bool,
+    /// True if the file has a higher version than any known Kafka writes.
+    pub(crate) is_newer: bool,
     pub(super) line: Option<&'static str>,
 }
 
 const fn io(line: &'static str) -> ParserException {
     let line = Some(line);
-    ParserException { is_io: true, line }
+    ParserException {
+        is_io: true,
+        is_newer: false,
+        line,
+    }
 }
 
 const fn other(line: &'static str) -> ParserException {
     let line = Some(line);
-    ParserException { is_io: false, line }
+    ParserException {
+        is_io: false,
+        is_newer: false,
+        line,
+    }
 }
 
 impl ParserException {
@@ -45,6 +55,15 @@ impl ParserException {
     /// The line depends on the field and on the release, or there is none.
     pub(crate) const UNUSABLE_ELECTION: Self = Self {
         is_io: false,
+        is_newer: false,
         line: None,
     };
+
+    /// Marks the exception as that for a file of a newer Kafka.
+    pub(crate) const fn of_newer_file(self) -> Self {
+        Self {
+            is_newer: true,
+            ..self
+        }
+    }
 }

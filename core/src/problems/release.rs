@@ -7,6 +7,9 @@ problems! {
         "{version} So it cannot say whether that Kafka accepts the feature levels, records and \
          settings of this node. Use a later krabka-format, or ask about a known release with \
          --kafka-version.";
+    newer_file() => NewerFormat,
+        "has a newer format version than this program knows. Only a newer Kafka can read it";
+    newer_records(why: Detail<'_>) => NewerFormat, "was not fully checked: {why}";
     level_too_new(level: &str, kafka: &str) => LevelNotSupported,
         "has {level}, which Kafka {kafka} does not support. The node stops, or never serves";
     level_too_old(level: &str, kafka: &str) => LevelNotSupported,

@@ -66,7 +66,10 @@ pub(crate) fn check_the_ids() -> Remedy {
 }
 
 pub(crate) fn keep_the_directories() -> Remedy {
-    Remedy::say("Check the mounts and --node-id. Give a new node new directories, and keep these.")
+    Remedy::say(
+        "Do not remove them, although Kafka's message suggests it. Check the mounts and --node-id. Give \
+         a new node new directories, and keep these.",
+    )
 }
 
 pub(crate) fn check_the_path() -> Remedy {

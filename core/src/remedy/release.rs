@@ -68,3 +68,14 @@ pub(crate) fn change_topic_setting() -> Remedy {
 pub(crate) fn change_broker_setting() -> Remedy {
     Remedy::say("Give it a value that both releases accept, with kafka-configs.")
 }
+
+pub(crate) fn keep_the_newer_file() -> Remedy {
+    Remedy::say("Keep the file, and run the Kafka version that wrote it.")
+}
+
+pub(crate) fn accept_the_newer_format() -> Remedy {
+    Remedy::say(
+        "Keep the file. If the node runs a newer Kafka, add --ignore newer-format, or use a newer \
+         krabka-format. Otherwise, name its version with --kafka-version.",
+    )
+}

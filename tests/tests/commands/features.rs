@@ -25,6 +25,11 @@ fn version_mapping(context: &Context) {
         (&["version-mapping"][..], of_4_3),
         (&["version-mapping", "-r", "3.9"], of_3_9),
         (&["version-mapping", "-r", "4.4"], of_4_4),
+        (&["version-mapping", "--kafka-version", "v4.3.1"], of_4_3),
+        (
+            &["version-mapping", "--kafka-version", "4.4.0", "-r", "4.4"],
+            of_4_4,
+        ),
     ] {
         context.run(arguments).assert_code(0).assert_stdout(lines);
     }

@@ -23,11 +23,13 @@ mod kafka_version;
 mod krabka_version;
 mod logs;
 mod net;
+mod newer_kafka;
 mod one_answer;
 mod pasted;
 mod quorum;
 mod released;
 mod repair;
+mod reruns;
 mod restoring;
 mod scripts;
 mod tasks;
@@ -95,10 +97,12 @@ fn main() -> ExitCode {
         krabka_version::cases,
         logs::cases,
         net::cases,
+        newer_kafka::cases,
         one_answer::cases,
         pasted::cases,
         released::cases,
         repair::cases,
+        reruns::cases,
         elsewhere::cases,
         restoring::cases,
         scripts::cases,

@@ -3,10 +3,11 @@
 use clap::{ArgAction, Parser};
 use krabka_format_core::ExitCode;
 use krabka_format_core::features::{
-    FeatureError, MetadataVersion, feature_dependency, version_mapping,
+    FeatureError, KafkaRelease, KafkaVersion, MetadataVersion, feature_dependency, version_mapping,
 };
 use krabka_format_core::shown::Shown;
 
+use super::doctor::kafka_version;
 use crate::console::Console;
 use crate::ending::{close, end_with, refuse};
 use crate::render;
@@ -16,7 +17,7 @@ use crate::render;
 #[command(
     name = "version-mapping",
     bin_name = "krabka-format version-mapping",
-    override_usage = "krabka-format version-mapping [--release-version <RELEASE>]",
+    override_usage = "krabka-format version-mapping [OPTIONS]",
     about = "Prints the feature levels of a release",
     after_long_help = "Example:\n  krabka-format version-mapping --release-version 4.1",
     disable_version_flag = true
@@ -25,6 +26,11 @@ pub(crate) struct VersionMappingArguments {
     /// The release, such as 4.1 or 4.1-IV1 [default: the latest stable release]
     #[arg(short = 'r', long, value_name = "RELEASE", allow_hyphen_values = true)]
     pub(crate) release_version: Option<String>,
+
+    /// The version of Apache Kafka, such as 4.3.1. It sets the default release, and leaves out the
+    /// features that this Kafka lacks
+    #[arg(long, value_name = "VERSION", value_parser = kafka_version)]
+    pub(crate) kafka_version: Option<KafkaVersion>,
 }
 
 /// The arguments of `feature-dependencies`.
@@ -52,6 +58,14 @@ pub enum FeatureQuestion {
     Levels(Option<String>),
     /// The dependencies of these levels.
     Dependencies(Vec<String>),
+    /// The levels of a release in one version of Apache Kafka.
+    #[non_exhaustive]
+    KafkaLevels {
+        /// The version of Kafka.
+        kafka: KafkaRelease,
+        /// The release, by default that of this Kafka.
+        release: Option<String>,
+    },
 }
 
 /// Prints the answer, and returns the exit code.
@@ -59,6 +73,10 @@ pub(crate) fn run(question: &FeatureQuestion, console: &mut dyn Console) -> Exit
     match question {
         FeatureQuestion::Levels(release) => levels(release.as_deref(), console),
         FeatureQuestion::Dependencies(features) => dependencies(features, console),
+        FeatureQuestion::KafkaLevels { kafka, release } => {
+            kafka_levels(*kafka, release.as_deref(), console)
+                .unwrap_or_else(|error| refuse(&error.into(), console))
+        }
     }
 }
 
@@ -84,6 +102,27 @@ fn levels(release: Option<&str>, console: &mut dyn Console) -> ExitCode {
         console.print(&render::answer(format!("{feature}={level}")));
     }
     close(ExitCode::Success, console)
+}
+
+/// Prints the levels as the tool of this Kafka does.
+pub(crate) fn kafka_levels(
+    kafka: KafkaRelease,
+    release: Option<&str>,
+    console: &mut dyn Console,
+) -> Result<ExitCode, FeatureError> {
+    let name = release.unwrap_or(kafka.latest(false).name());
+    let version = kafka.version(name, true)?;
+    let level = version.feature_level();
+    console.print(&render::answer(format!(
+        "metadata.version={level} ({})",
+        Shown(name)
+    )));
+    for (feature, level) in version_mapping(version) {
+        if let Some(highest) = kafka.highest_level(feature) {
+            console.print(&render::answer(format!("{feature}={}", level.min(highest))));
+        }
+    }
+    Ok(close(ExitCode::Success, console))
 }
 
 fn dependencies(features: &[String], console: &mut dyn Console) -> ExitCode {

@@ -2,11 +2,11 @@
 
 use krabka_format_core::config::Refusal;
 use krabka_format_core::features::{self, DependencyError, Feature, KafkaRelease};
-use krabka_format_core::shown::Shown;
 use krabka_format_core::{Code, ExitCode};
 
 use super::arguments::{Arguments, Flag};
 use crate::commands::configuration::{Call, release};
+use crate::commands::features::kafka_levels;
 use crate::ending::close;
 use crate::render;
 
@@ -15,22 +15,12 @@ pub(super) fn version_mapping(
     call: &mut Call<'_>,
 ) -> Result<ExitCode, Refusal> {
     let found = release::find(call)?;
-    let kafka = found.dialect.release;
-    let name = match (arguments.get(Flag::Release), found.why_not_known) {
-        (Some(given), _) => given.to_owned(),
-        (None, None) => kafka.latest(false).name().to_owned(),
-        (None, Some(refusal)) => return Err(refusal),
-    };
-    let version = kafka.version(&name, true);
-    let version = version.map_err(|error| Refusal::new(Code::UnknownRelease, error))?;
-    let level = version.feature_level();
-    call.say(format!("metadata.version={level} ({})", Shown(&name)));
-    for (feature, level) in features::version_mapping(version) {
-        if let Some(highest) = kafka.highest_level(feature) {
-            call.say(format!("{feature}={}", level.min(highest)));
-        }
+    let given = arguments.get(Flag::Release);
+    if let (None, Some(refusal)) = (given, found.why_not_known) {
+        return Err(refusal);
     }
-    Ok(close(ExitCode::Success, call.console))
+    kafka_levels(found.dialect.release, given, call.console)
+        .map_err(|error| Refusal::new(Code::UnknownRelease, error))
 }
 
 pub(super) fn dependencies(

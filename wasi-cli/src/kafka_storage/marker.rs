@@ -1,4 +1,5 @@
 //! The `meta.properties` of a directory as Kafka's tool reads it, which follows a symbolic link.
+//! The tool of a newer Kafka also reads that Kafka's version of the file.
 
 use krabka_format_core::Code;
 use krabka_format_core::config::{Disks, StoredIds};
@@ -9,26 +10,44 @@ use krabka_format_core::info::Info;
 use krabka_format_core::log_directories::DirectoryState;
 use krabka_format_core::meta_properties::{FILE_NAME, KafkaMetaProperties, MOST_BYTES};
 
-use crate::commands::configuration::Call;
+use crate::commands::configuration::{Call, release};
 
 /// Reads the state of one directory.
 pub(super) fn look(call: &Call<'_>, path: &str) -> Info {
     let mut info = Info::look(call.form.filesystem(), &[path.to_owned()]);
-    let mut problems = info.problems.iter();
-    if problems.any(|problem| problem.code == Code::MetaPropertiesLinked)
-        && let Some(directory) = info.directories.first_mut()
-        && let Ok(bytes) = call
-            .form
-            .read_input_file(&join(path, FILE_NAME), MOST_BYTES)
-        && let Ok(properties) = KafkaMetaProperties::parse(&bytes)
+    let is_unread = |code| matches!(code, Code::MetaPropertiesLinked | Code::MetaProperties);
+    if !info.problems.iter().any(|problem| is_unread(problem.code)) {
+        return info;
+    }
+    let is_linked = info
+        .problems
+        .iter()
+        .any(|problem| problem.code == Code::MetaPropertiesLinked);
+    let Ok(bytes) = call
+        .form
+        .read_input_file(&join(path, FILE_NAME), MOST_BYTES)
+    else {
+        return info;
+    };
+    if is_linked && let Ok(properties) = KafkaMetaProperties::parse(&bytes) {
+        let version = matches!(properties, KafkaMetaProperties::V1 { .. }).into();
+        set_formatted(&mut info, &properties, version);
+    } else if let Some(newer) = KafkaMetaProperties::parse_newer(&bytes)
+        && release::find(call).is_ok_and(|kafka| kafka.why_not_known.is_some())
     {
+        set_formatted(&mut info, &newer.ids, newer.version);
+    }
+    info
+}
+
+fn set_formatted(info: &mut Info, properties: &KafkaMetaProperties, version: u8) {
+    if let Some(directory) = info.directories.first_mut() {
         directory.state = DirectoryState::Formatted;
         directory.cluster_id = properties.cluster_id().map(Into::into);
         directory.node_id = properties.node_id();
         directory.directory_id = properties.directory_id().map(DirectoryId);
-        directory.version = Some(matches!(properties, KafkaMetaProperties::V1 { .. }).into());
+        directory.version = Some(version);
     }
-    info
 }
 
 impl Disks for Call<'_> {

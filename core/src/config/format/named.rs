@@ -5,7 +5,7 @@ use core::str::FromStr;
 
 use crate::config::dialect::Dialect;
 use crate::config::refusal::Refusal;
-use crate::config::release::{dialect_of, for_later_kafka};
+use crate::config::release::{dialect_of, for_later_kafka, without_tag_prefix};
 use crate::features::{Feature, KafkaRelease, QuorumKind, resolve_for_kafka};
 use crate::format::Settings;
 use crate::layout::Layout;
@@ -25,6 +25,7 @@ impl FromStr for NamedKafka {
     type Err = &'static str;
 
     fn from_str(text: &str) -> Result<Self, Self::Err> {
+        let text = without_tag_prefix(text);
         match dialect_of(text) {
             Some(dialect) => Ok(Self::Known(dialect)),
             None if KafkaRelease::is_later(text) => Ok(Self::Later(text.into())),
@@ -64,6 +65,7 @@ fn hold_to(dialect: Dialect, settings: &mut Settings) -> Result<(), Refusal> {
     {
         *given = dialect.cluster_id(&given.kafka_text())?;
     }
+    settings.is_kafka_known = true;
     let features = &mut settings.features;
     features.kafka = Some(dialect.release);
     features.default_version = Some(dialect.default_version(features.unstable));

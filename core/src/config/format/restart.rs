@@ -41,6 +41,7 @@ impl FormatCommand<'_> {
         let mut settings = storage.settings(node_id);
         settings.cluster_id = Some(GivenClusterId::as_typed(&cluster_id));
         settings.ignore_formatted = true;
+        settings.is_kafka_known = self.kafka.dialect.is_known;
         let version = self.stored_version(&storage.metadata_log_dir, false)?;
         settings.features.release = Some(version.name().into());
         Some(settings)

@@ -67,6 +67,7 @@ impl FormatCommand<'_> {
             Some(release.map_or_else(|| self.default_version(config), Ok)?)
         };
         settings.features.kafka = Some(self.kafka.dialect.release);
+        settings.is_kafka_known = self.kafka.dialect.is_known;
         settings.features.release = version.map(|version| version.name().into());
         settings.features.features = features.into_iter().collect();
         self.compare_unread_ids(&config.storage, &settings)?;

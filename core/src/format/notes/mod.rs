@@ -5,6 +5,7 @@
 //! | module | owns |
 //! |---|---|
 //! | `on_request` | the notes that need only the request |
+//! | `on_survey` | the notes about the stored `meta.properties` |
 //! | `on_plan` | the notes that also need the survey and the plan |
 //! | `on_refusal` | the facts that Kafka's refusals leave out |
 //! | `cluster_id`, `voters`, `seed`, `lists`, `differences` | the notes about these subjects, and their texts |
@@ -30,6 +31,7 @@ mod lists;
 mod on_plan;
 mod on_refusal;
 mod on_request;
+mod on_survey;
 mod seed;
 mod voters;
 
@@ -44,6 +46,7 @@ pub use on_refusal::{RefusedValue, note_on_refusal};
 #[doc(hidden)]
 pub use on_refusal::{note_after_refusal, note_on_voter};
 pub use on_request::notes_on_request;
+pub(super) use on_survey::{note_on_other_ids, notes_on_newer_versions};
 pub use seed::SeedNote;
 pub use voters::VoterNote;
 

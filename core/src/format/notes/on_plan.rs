@@ -18,6 +18,7 @@ use crate::rules::{Consequence, Finding, bootstrap, placement};
 pub fn notes_on_plan(request: &Request, survey: &Survey, plan: &Plan) -> Vec<Note> {
     let node = NodeFacts::observe(survey, Depth::Seed);
     let mut notes = Vec::new();
+    notes.extend(request.deferred.notes.iter().cloned().map(Note::Other));
     let is_late = request.is_late_founder && plan.formats_metadata();
     notes.extend(is_late.then_some(Note::FoundingOver));
     notes.extend(cluster_id::spelled_twice(survey, plan));

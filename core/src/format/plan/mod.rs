@@ -79,7 +79,7 @@ pub(super) fn plan_with(
     {
         restoration.refuse_other_format(survey)?;
     }
-    refuse_later_release(request, survey)?;
+    refuse_deferred(request, survey)?;
     refuse_foreign(request, survey)?;
     if let Some((path, _)) = survey.unreadable_metadata() {
         return Err(FormatError::MetadataLogDirectory { path });
@@ -142,12 +142,10 @@ fn is_marked(directory: &SurveyedDirectory) -> bool {
     matches!(directory.state, State::Formatted(_)) || directory.has_linked_marker()
 }
 
-/// Refuses a release whose levels are not known, if the run would have to write them.
-fn refuse_later_release(request: &Request, survey: &Survey) -> Result<(), FormatError> {
-    match &request.later_release {
-        Some(error) if !survey.directories.first().is_some_and(is_marked) => {
-            Err(error.clone().into())
-        }
+/// Refuses the arguments that only a rerun can do without, if the run would have to write them.
+fn refuse_deferred(request: &Request, survey: &Survey) -> Result<(), FormatError> {
+    match &request.deferred.error {
+        Some(error) if !survey.directories.first().is_some_and(is_marked) => Err(error.clone()),
         _ => Ok(()),
     }
 }

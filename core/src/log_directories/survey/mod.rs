@@ -27,6 +27,7 @@ mod enclosing;
 mod error;
 mod misplaced;
 mod nesting;
+mod newer;
 pub(crate) mod restoring;
 mod subdirectories;
 mod unmarked;

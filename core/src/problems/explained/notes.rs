@@ -230,6 +230,13 @@ pub(super) const NOTES: Section = Section {
             help: "Add them with Kafka's tools. In `check`, give them to the first controllers.",
         },
         Row {
+            codes: &[Code::NewerFormat],
+            meaning: "A file or a record has a newer version or type than this program knows. A \
+                      [newer Kafka](UPGRADE-KAFKA.md#a-kafka-newer-than-this-program) may have \
+                      written it. The verdict of `doctor` is then `unknown`.",
+            help: "Keep the file. Use a newer krabka-format, or `doctor --ignore newer-format`.",
+        },
+        Row {
             codes: &[Code::NeedsLaterKafka],
             meaning: "A node of the release in `--release-version` does not start with a \
                       requested feature level. A dynamic quorum is kraft.version 1.",

@@ -296,7 +296,7 @@ pub(super) const KAFKA_STORAGE: Section = Section {
         Row {
             codes: &[Code::RefusalWaived],
             meaning: "A check has failed, but the command [continues](KAFKA.md#at-every-start), \
-                      since Kafka's tool may accept this.",
+                      since Kafka's tool may accept this, or a rerun does not need it.",
             help: "Correct what the note names before you format a new node.",
         },
         Row {

@@ -92,7 +92,7 @@ fn flawed_file(replica: &Replica) -> Option<String> {
     });
     let name = if log.lacks_beginning() {
         return Some(log.path.clone());
-    } else if matches!(log.quorum_state, Some(Err(_))) {
+    } else if matches!(log.quorum_state, Some(Err(refusal)) if !refusal.is_newer) {
         QUORUM_STATE
     } else if is_snapshot_damaged {
         &log.snapshots.last()?.name

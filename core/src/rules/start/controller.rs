@@ -3,7 +3,7 @@
 
 use alloc::vec::Vec;
 
-use super::{Listed, Start, raft, seed};
+use super::{Listed, Start, newer, raft, seed};
 use crate::filesystem::{ErrorKind, join};
 use crate::layout::{BOOTSTRAP_CHECKPOINT, METADATA_PARTITION, ZERO_CHECKPOINT};
 use crate::log::verdict::State;
@@ -144,6 +144,7 @@ fn first_records(start: &Start<'_>, on: Listed<'_>, file: &Replayed) -> Option<F
     });
     let is_needed = !start.is_observer() && !is_superseded;
     let finding = match &file.state {
+        State::NotRead(why) if why.is_newer() => return Some(newer::records(path, why)),
         State::NotRead(why) => return Some(Unknown.at(path, problem::bootstrap_not_read(why))),
         State::Unreadable(fault) if fault.kind == ErrorKind::IsADirectory => {
             Fails.at(path, problem::bootstrap_is_a_directory())

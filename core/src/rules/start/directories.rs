@@ -1,6 +1,6 @@
 //! The top level of the log directories (`LogManager`, `ReplicaManager`).
 
-use super::{Listed, Start};
+use super::{Listed, Start, newer};
 use crate::filesystem::{ErrorKind, join};
 use crate::layout::{
     CLEAN_SHUTDOWN, CLEANER_OFFSETS, HIGH_WATERMARKS, LOG_START_OFFSETS, METADATA_PARTITION,
@@ -54,6 +54,16 @@ pub(super) fn checkpoints(start: &Start<'_>, on: Listed<'_>) -> impl Iterator<It
         .iter()
         .map(move |&RefusedFile { name, refusal }| {
             let path = &join(on.path, name);
+            if refusal.is_newer {
+                let refused = problem::offsets_damaged().refused_with(refusal);
+                return newer::file(start, path, refused, |problem| {
+                    if name == HIGH_WATERMARKS && !on.disk.has_partitions() {
+                        Note.at(path, problem.not_logged())
+                    } else {
+                        start.offline(on.number, path, problem)
+                    }
+                });
+            }
             let finding = match name {
                 // Kafka reads the high watermarks when it opens a partition.
                 HIGH_WATERMARKS if !on.disk.has_partitions() => {

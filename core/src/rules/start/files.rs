@@ -128,6 +128,16 @@ fn epochs(start: &Start<'_>, place: &Place<'_>) -> Option<Finding> {
     let Some(Err(refusal)) = place.files.first_epoch else {
         return None;
     };
+    if refusal.is_newer {
+        let path = place.file(LEADER_EPOCHS).path();
+        let refused = |problem| place.refused(start, LEADER_EPOCHS, problem, refusal);
+        return Some(super::newer::file(
+            start,
+            &path,
+            problem::epochs_damaged(),
+            refused,
+        ));
+    }
     let dropped = || remedy::drop_epochs(place.file(LEADER_EPOCHS));
     let remedy = match place.replica.map(|replica| replica.peers) {
         _ if place.is_metadata_log() && start.is_alone_with_its_log() => dropped(),

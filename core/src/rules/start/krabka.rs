@@ -113,7 +113,8 @@ fn election(start: &Start<'_>, log: &LoadedLog) -> Option<Finding> {
 fn records(log: &LoadedLog) -> Option<Finding> {
     let records = &log.records;
     let snapshot = log.snapshot.as_ref().map(|file| &file.state);
-    let fault = if log.obstacles.hide_something() || records.not_known.is_some() {
+    let has_unread = records.not_known.is_some() || records.newer.is_some();
+    let fault = if log.obstacles.hide_something() || has_unread {
         "could not be read to its end".into()
     } else if let Err(cause) = records.replay.image() {
         cause.to_string()

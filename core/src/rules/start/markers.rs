@@ -4,7 +4,7 @@
 use alloc::vec::Vec;
 
 use super::census::Assigned;
-use super::{Start, directories};
+use super::{Start, directories, newer};
 use crate::Code;
 use crate::filesystem::{ErrorKind, FsError, join};
 use crate::ids::{NodeId, Uuid};
@@ -13,7 +13,7 @@ use crate::meta_properties::{FILE_NAME, MetaProperties, MetaPropertiesError};
 use crate::node::DirectoryFacts;
 use crate::problems::{Problem, directories as problem};
 use crate::remedy::directories::{self as remedy, Marker};
-use crate::remedy::{Remedy, peers};
+use crate::remedy::{Remedy, peers, release};
 use crate::rules::Consequence::{Fails, NeedsFormat, Note, Unknown};
 use crate::rules::{Finding, bootstrap, identity};
 
@@ -31,7 +31,9 @@ pub(super) fn judge(start: &Start<'_>, assigned: &Assigned) -> Vec<Finding> {
     } else {
         findings.extend(identity::ensemble(start.node));
     }
-    if findings.is_empty() && !start.is_running {
+    let has_all_ids = start.node.formatted().count() == start.node.directories.len();
+    let is_only_newer = |finding: &Finding| has_all_ids && finding.code() == Code::NewerFormat;
+    if findings.iter().all(is_only_newer) && !start.is_running {
         findings.extend((0..start.disks.len()).filter_map(|disk| markers.changed_id(disk)));
         findings.extend(start.loaded().find_map(|on| markers.cloned(on.number)));
     }
@@ -109,6 +111,14 @@ impl Markers<'_> {
     /// Returns the remedy that writes `meta.properties` with this directory id.
     fn write(&self, disk: usize, directory_id: Option<Uuid>) -> Remedy {
         let start = self.start;
+        if start
+            .node
+            .directories
+            .get(disk)
+            .is_some_and(|facts| facts.state.is_newer())
+        {
+            return release::keep_the_newer_file();
+        }
         // Other characters would need the escapes of a properties file.
         let is_literal = |id: &&str| {
             id.bytes()
@@ -138,6 +148,11 @@ impl Markers<'_> {
     /// failed disk (`MetaPropertiesEnsemble`).
     fn state(&self, disk: usize, facts: &DirectoryFacts) -> Option<Finding> {
         let (path, marker) = (&facts.path, &join(&facts.path, FILE_NAME));
+        if facts.state.is_newer() {
+            let refusal = problem::marker_damaged(&"");
+            let offline = |problem| self.start.offline(disk, marker, problem);
+            return Some(newer::file(self.start, marker, refusal, offline));
+        }
         let rewritten = |finding: Finding| finding.with(self.write(disk, self.former_id(disk)));
         Some(match &facts.state {
             State::Formatted(_) => return None,

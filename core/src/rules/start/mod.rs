@@ -14,6 +14,7 @@ mod gaps;
 pub(crate) mod kafka;
 pub(crate) mod krabka;
 mod markers;
+mod newer;
 mod raft;
 mod reach;
 mod release;

@@ -4,7 +4,7 @@ use alloc::format;
 use alloc::vec::Vec;
 
 use super::files::{self, Place};
-use super::{Start, directories, fresh_log, voters};
+use super::{Start, directories, fresh_log, newer, voters};
 use crate::Code;
 use crate::filesystem::join;
 use crate::layout::{METADATA_PARTITION, QUORUM_STATE};
@@ -28,6 +28,10 @@ pub(super) fn judge(start: &Start<'_>, log: &LoadedLog) -> Vec<Finding> {
     }));
     findings.extend(directories::obstacles(start, 0, &log.obstacles));
     if !log.obstacles.hide_something() {
+        // This is a finding of its own, so that accepting it hides no damage.
+        if let Some(file) = &log.records.newer {
+            findings.push(newer::records(&file.path, &file.why));
+        }
         findings.extend(Loading { start, log }.first_fault());
     }
     findings
@@ -38,10 +42,13 @@ fn election(start: &Start<'_>, log: &LoadedLog) -> Option<Finding> {
         return None;
     };
     let file = start.in_log(QUORUM_STATE);
-    let finding = Fails.at(
-        &file.path(),
-        problem::election_damaged().refused_with(refusal),
-    );
+    let path = &file.path();
+    let problem = problem::election_damaged().refused_with(refusal);
+    if refusal.is_newer {
+        let stops = |problem: Problem| Fails.at(path, problem.stopping_the_node());
+        return Some(newer::file(start, path, problem, stops));
+    }
+    let finding = Fails.at(path, problem);
     Some(finding.with(if start.is_alone_with_its_log() {
         remedy::drop_election(file)
     } else {
@@ -194,7 +201,9 @@ impl Loading<'_> {
         let from = self.log.snapshot_end();
         let gap = self.log.gap_after(from);
         let gap = gap.map(|gap| problem::gap(gap.start.max(from), gap.end.saturating_sub(1)));
-        let Some(record) = &self.log.records.rejected else {
+        // A record may depend on an earlier one of an unknown type.
+        let rejected = self.log.records.rejected.as_ref();
+        let Some(record) = rejected.filter(|_| self.log.records.newer.is_none()) else {
             let finding = Degraded.at(&self.log.path, gap?.going_on_without_them());
             return Some(finding.with(fresh_log(self.start)));
         };

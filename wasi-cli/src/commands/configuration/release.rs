@@ -4,8 +4,7 @@
 use std::collections::BTreeSet;
 
 use krabka_format_core::Code;
-use krabka_format_core::config::{Dialect, Kafka, Refusal, parse_version};
-use krabka_format_core::features::KafkaRelease;
+use krabka_format_core::config::{Dialect, Kafka, NamedKafka, Refusal, parse_version};
 use krabka_format_core::filesystem::join;
 use krabka_format_core::shown::Shown;
 
@@ -26,7 +25,9 @@ const NOT_KNOWN: &str = "Cannot tell which Kafka this is for, and a release that
 /// Finds the Kafka. Fails if the user has named a release that does not exist.
 pub(crate) fn find(call: &Call<'_>) -> Result<Kafka, Refusal> {
     let found = match call.node.kafka_version.as_deref() {
-        Some(given) if KafkaRelease::is_later(given) => parse_version(given, "--kafka-version"),
+        Some(given) if matches!(given.parse(), Ok(NamedKafka::Later(_))) => {
+            parse_version(given, "--kafka-version")
+        }
         Some(given) => Ok(parse_version(given, "--kafka-version")?),
         None => installed(call),
     };

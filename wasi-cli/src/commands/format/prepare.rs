@@ -1,7 +1,10 @@
 //! The conversion of an invocation to a request: it checks the settings, and reads and
 //! parses the records that seed the metadata log.
 
+use krabka_format_core::Code;
+use krabka_format_core::filesystem::join;
 use krabka_format_core::format::{FormatError, Note, Request, RunOptions};
+use krabka_format_core::meta_properties::FILE_NAME;
 use krabka_format_core::records::MetadataRecord;
 use krabka_format_core::seed::{AclSpecification, ScramSpecification, parse_scram_file};
 use krabka_format_core::shown::NOT_SHOWN;
@@ -49,7 +52,7 @@ pub(crate) fn prepare_flags(
     invocation: &FormatInvocation,
     files: &dyn InputFiles,
 ) -> Result<Prepared, FormatError> {
-    let request = invocation.settings.clone().check()?;
+    let mut request = invocation.settings.clone().check()?;
     if !invocation.scram.is_empty() || invocation.scram_file.is_some() {
         // Like Kafka, this checks the release before any credential is parsed.
         request.check_scram()?;
@@ -59,14 +62,22 @@ pub(crate) fn prepare_flags(
         let parsed = ScramSpecification::parse(text.reveal());
         credentials.push(parsed.map_err(|cause| FormatError::Scram { number, cause })?);
     }
-    let scram_file = match &invocation.scram_file {
-        Some(path) => Some(read_scram_file(path, files)?),
-        None => None,
-    };
-    if let (Some(path), Some(bytes)) = (&invocation.scram_file, &scram_file) {
-        let path = shown_path(path).to_owned();
-        let parsed = parse_scram_file(bytes);
-        credentials.extend(parsed.map_err(|cause| FormatError::ScramFileContent { path, cause })?);
+    let mut scram_file = None;
+    if let Some(path) = &invocation.scram_file {
+        let parsed = read_scram_file(path, files).and_then(|bytes| {
+            let path = shown_path(path).to_owned();
+            parse_scram_file(scram_file.insert(bytes))
+                .map_err(|cause| FormatError::ScramFileContent { path, cause })
+        });
+        match parsed {
+            Ok(parsed) => credentials.extend(parsed),
+            Err(error) if is_gone(&error) && is_rerun(invocation, &request, files) => {
+                request.defer_scram_file(error);
+                // The sandbox's guest gets an empty file, and so makes the same decision.
+                scram_file = Some(Zeroizing::default());
+            }
+            Err(error) => return Err(error),
+        }
     }
     let mut acls = Vec::new();
     for (number, text) in (1..).zip(&invocation.acls) {
@@ -86,6 +97,22 @@ pub(crate) fn prepare_flags(
         options,
         scram_file,
     })
+}
+
+/// Returns whether the credentials were removed or locked away, as is common after the first start.
+fn is_gone(error: &FormatError) -> bool {
+    matches!(
+        error.code(),
+        Code::ScramFileUnreadable | Code::ScramFileEmpty
+    )
+}
+
+/// Returns whether the run will leave the metadata log directory as it is. A first format thus
+/// reports a missing file before it looks at any directory. The plan checks this again.
+fn is_rerun(invocation: &FormatInvocation, request: &Request, files: &dyn InputFiles) -> bool {
+    let is_formatted = |path: &String| files.open_input_file(&join(path, FILE_NAME)).is_ok();
+    invocation.settings.ignore_formatted
+        && request.log_directories().first().is_some_and(is_formatted)
 }
 
 /// Reads the file of credentials.

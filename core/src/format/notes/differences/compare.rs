@@ -81,7 +81,7 @@ impl<'a> Asked<'a> {
                 .filter(|feature| *feature != Feature::KRaftVersion)
                 // The level of a later release is not known.
                 .filter(|feature| {
-                    *feature != Feature::MetadataVersion || request.later_release.is_none()
+                    *feature != Feature::MetadataVersion || !request.deferred.replaces_version
                 })
                 .collect(),
             seed: request.seed(),

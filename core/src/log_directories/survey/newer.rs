@@ -1,0 +1,32 @@
+//! Log directories whose `meta.properties` a newer Kafka has written.
+
+use super::{State, Survey, Unreadable};
+use crate::meta_properties::{FILE_NAME, MOST_BYTES, MetaProperties};
+
+impl State {
+    /// Returns whether `meta.properties` has a higher version than any known Kafka writes.
+    pub(crate) const fn is_newer(&self) -> bool {
+        match self {
+            Self::Formatted(properties) => properties.is_newer(),
+            Self::Unreadable(Unreadable::MetaProperties { cause, .. }) => cause.is_newer(),
+            _ => false,
+        }
+    }
+}
+
+impl Survey {
+    /// Treats such directories as formatted, if their ids can still be read. Every known Kafka
+    /// refuses them, so this is only for a node that may run a newer version.
+    pub(crate) fn accept_newer_versions(&mut self) {
+        for directory in &mut self.directories {
+            if directory.state.is_newer()
+                && let Some(handle) = directory.handle()
+                && let Ok(bytes) = handle.read(FILE_NAME, MOST_BYTES)
+                && let Some(properties) = MetaProperties::parse_newer(&bytes)
+            {
+                directory.state = State::Formatted(properties);
+                directory.look_for_a_metadata_log();
+            }
+        }
+    }
+}

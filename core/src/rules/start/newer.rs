@@ -1,0 +1,31 @@
+//! Files and records that a newer Kafka may have written. They are not damaged, and no remedy moves
+//! or replaces them (INV-13).
+
+use super::Start;
+use crate::problems::{Detail, Problem, release as problem};
+use crate::remedy::release::{accept_the_newer_format, keep_the_newer_file};
+use crate::rules::Consequence::Unknown;
+use crate::rules::Finding;
+
+/// Reports a file with a newer format version. Every known Kafka refuses it with `refusal`, and
+/// `consequence` adds what the node then does. Without a Kafka version, the outcome is unknown.
+pub(super) fn file(
+    start: &Start<'_>,
+    path: &str,
+    refusal: Problem,
+    consequence: impl FnOnce(Problem) -> Finding,
+) -> Finding {
+    match start.kafka {
+        Some(kafka) => consequence(refusal.newer_than(&kafka.name())).with(keep_the_newer_file()),
+        None => Unknown
+            .at(path, problem::newer_file())
+            .with(accept_the_newer_format()),
+    }
+}
+
+/// Reports a file with intact records of an unknown type or version.
+pub(super) fn records(path: &str, why: Detail<'_>) -> Finding {
+    Unknown
+        .at(path, problem::newer_records(why))
+        .with(accept_the_newer_format())
+}

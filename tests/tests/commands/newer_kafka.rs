@@ -1,0 +1,172 @@
+//! Disks and arguments of a Kafka that is newer than the known versions.
+
+use krabka_format_tests::forms::{Form, Run};
+use krabka_format_tests::golden::{shell, unpack};
+use krabka_format_tests::suite::{Context, Suite};
+
+use crate::{codes, typed};
+
+const DISKS: [&str; 3] = ["meta-properties-2", "quorum-state-2", "record-type-30"];
+const RERUN: &str = "--strict -g --log-dir @/d";
+const IDS: &str = "--node-id 1 -t 4L6g3nShT-eMCtK--X86sw";
+const NEWER_OR_UNNAMED: [&str; 3] = [
+    "--kafka-version 4.5.0",
+    "--kafka-version v5.0.0",
+    "--kafka-layout -r 4.3",
+];
+
+pub(crate) fn cases(suite: Suite) -> Suite {
+    suite
+        .case("newer_kafka_features_stop_only_a_first_format", features)
+        .case(
+            "newer_kafka_meta_properties_need_matching_ids",
+            meta_properties,
+        )
+        .case("newer_kafka_passes_the_gate_of_the_manifest", gate_passes)
+        .case(
+            "newer_kafka_hides_no_damage_from_the_gate",
+            gate_finds_damage,
+        )
+        .case("newer_kafka_files_are_not_damaged", not_damaged)
+        .case_in(
+            &[Form::Native],
+            "the sandbox does not run kafka-storage",
+            "newer_kafka_restarts_with_kafka_storage",
+            kafka_storage,
+        )
+}
+
+fn disk(context: &Context, name: &str) {
+    shell("rm -rf d", context.dir());
+    unpack(&format!("newer-kafka/{name}.tar.gz"), context.dir());
+}
+
+fn features(context: &Context) {
+    disk(context, "record-type-30");
+    let before = context.tree();
+    for feature in ["mirror.version=1", "group.version=9", "metadata.version=35"] {
+        for kafka in [
+            "--kafka-version 4.5.0",
+            "--kafka-layout -f metadata.version=36",
+        ] {
+            let flags = format!("{IDS} {kafka} -f {feature}");
+            typed(context, &format!("{RERUN} {flags}"))
+                .assert_code(0)
+                .assert_stderr_contains(&format!("Note: --feature {feature} is unknown"));
+            typed(context, &format!("-g --log-dir @/new {flags}")).assert_code(5);
+        }
+        typed(
+            context,
+            &format!("{RERUN} {IDS} --kafka-version 4.3.1 -f {feature}"),
+        )
+        .assert_code(5);
+    }
+    context.assert_unchanged(&before);
+}
+
+fn meta_properties(context: &Context) {
+    disk(context, "meta-properties-2");
+    let before = context.tree();
+    for kafka in NEWER_OR_UNNAMED {
+        let run = |ids: &str| typed(context, &format!("{RERUN} {kafka} {ids}"));
+        assert_eq!(codes(run(IDS).assert_code(0)), ["newer-format"]);
+        run("--node-id 2")
+            .assert_code(3)
+            .assert_stderr_contains("[node-id-mismatch]");
+        run("--node-id 1 -t other")
+            .assert_code(3)
+            .assert_stderr_contains("[cluster-id-mismatch]");
+    }
+    for broker in ["--kafka-version 4.3.1", "--krabka-version 1.0"] {
+        typed(context, &format!("{RERUN} {IDS} {broker}"))
+            .assert_code(3)
+            .assert_stderr_contains("Keep the file");
+    }
+    context.assert_unchanged(&before);
+    shell("sed -i /cluster.id/d d/meta.properties", context.dir());
+    typed(context, &format!("{RERUN} {IDS} --kafka-version 4.5")).assert_code(3);
+}
+
+/// Runs the optional `doctor` init container of the example.
+fn gate(context: &Context) -> Run {
+    let manifest = include_str!("../../../deploy/kafka-statefulset.yaml");
+    let (_, rest) = manifest.split_once("args: [doctor, ").expect("the gate");
+    let (flags, _) = rest.split_once("/data/node]").expect("its directory");
+    let flags = flags.replace(", ", " ").replace('"', "");
+    typed(context, &format!("doctor {flags} @/d"))
+}
+
+fn gate_passes(context: &Context) {
+    for name in DISKS {
+        disk(context, name);
+        gate(context).assert_code(0);
+        typed(context, "doctor @/d").assert_code(4);
+        typed(
+            context,
+            "doctor --ignore newer-format --kafka-version 4.3.1 @/d",
+        )
+        .assert_code(3);
+    }
+    // A gate that was written for 0.4.0 accepts unknown records with this code.
+    typed(context, "doctor --ignore files-not-read @/d").assert_code(0);
+}
+
+fn gate_finds_damage(context: &Context) {
+    for name in DISKS {
+        for damage in [
+            "rm d/users-0/partition.metadata",
+            "touch d/__cluster_metadata-0/00000000000000099999.log",
+        ] {
+            disk(context, name);
+            shell(damage, context.dir());
+            gate(context).assert_code(3);
+        }
+    }
+}
+
+fn not_damaged(context: &Context) {
+    for name in DISKS {
+        disk(context, name);
+        shell(
+            "sed -i 1s/0/1/ d/recovery-point-offset-checkpoint d/*-0/leader-epoch-checkpoint",
+            context.dir(),
+        );
+        for command in [
+            "doctor",
+            "doctor --kafka-version 4.3.1",
+            "info",
+            "quorum",
+            "dump --verify",
+        ] {
+            let run = typed(context, &format!("{command} @/d"));
+            let printed = format!("{}{}", run.stdout, run.stderr);
+            assert!(matches!(run.code, 0 | 3 | 4), "{run}");
+            for words in ["damaged", "krabka-format repair", "krabka-format restore"] {
+                assert!(!printed.contains(words), "{name}: {words}\n{run}");
+            }
+        }
+    }
+}
+
+fn kafka_storage(context: &Context) {
+    context.write(
+        "server.properties",
+        "process.roles=broker,controller\nnode.id=1\nlog.dirs=d\ncontroller.listener.names=C\n\
+         listeners=PLAINTEXT://:9092,C://:9093\ncontroller.quorum.voters=1@localhost:9093\n",
+    );
+    let format = "kafka-storage format -c server.properties -g --strict -t";
+    for name in DISKS {
+        disk(context, name);
+        let before = context.tree();
+        for flags in [
+            "",
+            "--kafka-version 4.5.0",
+            "--kafka-version v4.5.0 -f mirror.version=1",
+        ] {
+            typed(context, &format!("{format} 4L6g3nShT-eMCtK--X86sw {flags}")).assert_code(0);
+            typed(context, &format!("{format} other {flags}")).assert_code(1);
+        }
+        typed(context, "kafka-storage info -c server.properties").assert_code(0);
+        context.assert_unchanged(&before);
+    }
+}

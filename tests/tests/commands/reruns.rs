@@ -1,0 +1,67 @@
+//! Commands that must not be refused, and refusals that must name the next step.
+
+use krabka_format_tests::golden::shell;
+use krabka_format_tests::suite::{Context, Suite};
+
+use crate::{codes, typed};
+
+const FORMAT: &str = "--kafka-version v4.3.1 --strict -g --node-id 1";
+
+pub(crate) fn cases(suite: Suite) -> Suite {
+    suite
+        .case("reruns_do_without_the_credentials_file", credentials_file)
+        .case("reruns_with_other_ids_name_the_next_step", other_ids)
+        .case("reruns_with_a_malformed_credential_get_an_example", example)
+}
+
+fn credentials_file(context: &Context) {
+    let run = |path| {
+        typed(
+            context,
+            &format!("{FORMAT} --add-scram-file @/users --log-dir @/{path}"),
+        )
+    };
+    context.write("users", "SCRAM-SHA-256=[name=alice,password=example]");
+    run("d").assert_code(0);
+    for removal in [
+        "chmod 600 users; : >users",
+        "rm users",
+        "mkdir -m 700 users",
+    ] {
+        shell(removal, context.dir());
+        let before = context.tree();
+        assert_eq!(codes(run("d").assert_code(0)), ["refusal-waived"]);
+        run("new").assert_code(2);
+        context.assert_unchanged(&before);
+    }
+}
+
+fn other_ids(context: &Context) {
+    typed(context, &format!("{FORMAT} --log-dir @/d")).assert_code(0);
+    typed(context, &format!("{FORMAT} --log-dir @/d -t other"))
+        .assert_code(3)
+        .assert_stderr_contains("give the stored id");
+    typed(
+        context,
+        "--kafka-version 4.3.1 -g --node-id 2 --log-dir @/d",
+    )
+    .assert_code(3)
+    .assert_stderr_contains("Do not remove");
+}
+
+fn example(context: &Context) {
+    for line in [
+        "hunter2",
+        "SCRAM-SHA-256=[name=alice,password=a,hunter2]",
+        "SCRAM-SHA-256=[name=alice,password=a,hunter2=]",
+    ] {
+        context.write("users", line);
+        let run = typed(
+            context,
+            &format!("{FORMAT} --log-dir @/d --add-scram-file @/users"),
+        );
+        run.assert_code(2)
+            .assert_stderr_contains("[name=USER,password=\"PASSWORD\"]");
+        assert!(!run.stderr.contains("hunter2"), "{run}");
+    }
+}
