@@ -29,6 +29,9 @@ const COMMANDS: [&str; 4] = ["doctor", "info", "quorum", "repair"];
 /// The number of entries among which log directories are looked for.
 const MOST_ENTRIES: usize = 100;
 
+/// The application log in Kafka's default logging configuration.
+const SERVER_LOG: &str = "server.log";
+
 /// What a path is, and the words that belong in its place.
 struct Guess {
     what: &'static str,
@@ -151,7 +154,13 @@ fn guess(command: &str, path: &str, looks_below: bool, form: &dyn Form) -> Optio
     } else if is_partition {
         in_parent("a partition, which lies in a log directory")
     } else if looks_below {
-        log_directories_in(path, directory, command == "doctor", form)
+        let is_doctor = command == "doctor";
+        log_directories_in(path, directory, is_doctor, form).or_else(|| {
+            (is_doctor && has(directory, SERVER_LOG)).then(|| Guess {
+                what: "the directory of Kafka's application logs, not one of log.dirs",
+                meant: vec![join(path, SERVER_LOG)],
+            })
+        })
     } else {
         // A script asks `info` whether it may format a directory.
         None

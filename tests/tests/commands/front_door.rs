@@ -41,6 +41,7 @@ pub(crate) fn cases(suite: Suite) -> Suite {
         .case("door_prints_the_command_that_was_meant", guesses)
         .case("door_shows_no_state_of_a_data_disk", data_disk)
         .case("door_lists_the_topics", topics)
+        .case("door_takes_no_log_for_a_disk", misnamed_logs)
 }
 
 fn run(context: &Context, line: &str) -> Run {
@@ -332,4 +333,16 @@ fn all_missing(context: &Context) {
         "--log-dir d1 --node-id 1 --initial-controllers 1@a:9093",
     );
     voter.assert_stderr_contains("ID@HOST:PORT:DIRECTORY_ID");
+}
+
+fn misnamed_logs(context: &Context) {
+    let mistyped = run(context, "doctor sever.log");
+    mistyped.assert_code(4).assert_stdout_contains("sever.log");
+    assert!(!mistyped.stdout.contains("format it"), "{mistyped}");
+    run(context, "doctor --log-dir kafka.log").assert_code(1);
+
+    context.write("logs/server.log", "");
+    run(context, "doctor logs/")
+        .assert_code(2)
+        .assert_stderr_contains("doctor logs/server.log");
 }

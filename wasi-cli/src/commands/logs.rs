@@ -2,7 +2,7 @@
 
 use krabka_format_core::ExitCode;
 use krabka_format_core::doctor::{HEAD_BYTES, examine_logs, is_server_log, shows_a_cause};
-use krabka_format_core::filesystem::ReadFile;
+use krabka_format_core::filesystem::{ErrorKind, ReadFile};
 use zeroize::Zeroizing;
 
 use crate::console::Console;
@@ -23,11 +23,13 @@ pub(crate) fn is_log(path: &str, form: &dyn Form) -> bool {
     if path == "-" || PIPES.iter().any(|pipe| path.starts_with(pipe)) {
         return true;
     }
-    let Ok(mut file) = form.open_input_file(path) else {
-        return false;
-    };
-    let head = head(file.as_mut());
     let ending = path.rsplit_once('.').map_or("", |(_, ending)| ending);
+    let head = match form.open_input_file(path) {
+        Ok(mut file) => head(file.as_mut()),
+        // Only the name is left of a mistyped path, which must not get the advice to format it.
+        Err(fault) if fault.kind == ErrorKind::NotFound => Zeroizing::default(),
+        Err(_) => return false,
+    };
     match ending {
         "properties" | "yaml" | "yml" => false,
         // A segment is named after its offset.
