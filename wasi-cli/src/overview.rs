@@ -10,7 +10,8 @@ pub(crate) const HELP: &str = "help";
 /// It fits a terminal of 80 by 24, with the prompts before and after it.
 pub(crate) const OVERVIEW: &str = "\
 Format a node
-  for Apache Kafka   krabka-format kafka-storage format -t ID -c FILE
+  for Apache Kafka   krabka-format kafka-storage format -t ID -c FILE \\
+                       --kafka-version 4.3.1 --standalone
   for krabka         krabka-format --log-dir DIR --node-id ID
   with a new id      krabka-format random-uuid
 
@@ -28,8 +29,7 @@ Look into a stopped node
   metadata           krabka-format dump --topics DIR   or   dump --state DIR
 
 DIR is a log directory, and FILE after -c is the node's server.properties.
-krabka-format help COMMAND explains a command, such as format.
-krabka-format --help lists all commands.";
+krabka-format help COMMAND explains a command, and --help lists them all.";
 
 /// Returns the first screen, if it is asked for. A run without arguments is still an error.
 pub(crate) fn answer(inputs: &Inputs) -> Option<Usage> {

@@ -101,6 +101,8 @@ pub(crate) struct Bootstrap {
     pub(crate) manifest: Result<ManifestFile, Unread>,
     /// True if the directory lists the manifest, which was not looked at.
     pub(crate) lists_manifest: bool,
+    /// True if the directory of the metadata log was listed whole, and has no snapshot.
+    has_no_snapshot: bool,
 }
 
 impl Bootstrap {
@@ -111,6 +113,7 @@ impl Bootstrap {
         kafkas: Err(Unread::NotLookedAt),
         manifest: Err(Unread::NotLookedAt),
         lists_manifest: false,
+        has_no_snapshot: false,
     };
 
     pub(super) fn read(directory: &dyn Directory, depth: Depth) -> Self {
@@ -132,6 +135,10 @@ impl Bootstrap {
             found.zero_checkpoint = read(partition.as_ref(), ZERO_CHECKPOINT);
             partition.list(MOST_ENTRIES)
         });
+        found.has_no_snapshot = entries.as_ref().is_ok_and(|entries| {
+            let is_snapshot = |entry: &Entry| entry.name.ends_with(".checkpoint");
+            entries.len() < MOST_ENTRIES && !entries.iter().any(is_snapshot)
+        });
         found.log = entries.map(metadata_log).map_err(Unread::from);
         if depth >= Depth::Seed {
             found.krabkas = read(directory, BOOTSTRAP_RECORDS);
@@ -150,6 +157,7 @@ impl Bootstrap {
     pub(crate) fn forget_records(&mut self) {
         let read = core::mem::replace(self, Self::NOT_LOOKED_AT);
         self.log = read.log;
+        self.has_no_snapshot = read.has_no_snapshot;
         self.zero_checkpoint = read.zero_checkpoint.map(|file| FirstRecords {
             records: Vec::new(),
             bytes: None,
@@ -168,6 +176,16 @@ impl Bootstrap {
             }
         }
         Err(&Unread::Missing)
+    }
+
+    /// Returns whether the format is known to have recorded no voters, even if a node has run since.
+    /// Kafka deletes the zero checkpoint only once it has a later snapshot.
+    pub(crate) fn lacks_voters(&self) -> bool {
+        match (&self.log, &self.zero_checkpoint) {
+            (_, Ok(file)) => file.voters.as_ref().is_none_or(Vec::is_empty),
+            (Ok(MetadataLog::Written), Err(_)) => self.has_no_snapshot,
+            (log, Err(_)) => *log == Err(Unread::Missing),
+        }
     }
 
     /// Returns the first voters, if no node has written to the metadata log yet.

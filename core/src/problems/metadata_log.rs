@@ -11,6 +11,13 @@ problems! {
     election_damaged() => QuorumState, "is damaged, so the node stops";
     transaction_index_damaged() => WrongIndex, "is damaged, so the node stops",
         logs "Unexpected aborted transaction version";
+    no_initial_voters() => NoFirstVoter,
+        "was formatted without voters, and controller.quorum.bootstrap.servers names only this node. \
+         No leader is elected, so the node never serves";
+    only_joins() => NoFirstVoter,
+        "was formatted without voters, so this controller can only join a quorum. It starts only if \
+         controller.quorum.bootstrap.servers leads to another node that was formatted with \
+         --standalone or --initial-controllers, which was not checked";
     sole_voter_not_configured() => VotersNotConfigured,
         "is the log of a static quorum, but controller.quorum.voters is not set. This node is then no \
          voter, and the quorum has no other",

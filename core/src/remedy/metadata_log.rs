@@ -79,6 +79,13 @@ pub(crate) fn look_at_the_records(log: String, from: i64) -> Remedy {
     Remedy::say("Look at the records before a leader cuts them.").by([Action::Show { log, from }])
 }
 
+pub(crate) fn format_with_voters() -> Remedy {
+    Remedy::say(
+        "To join an existing cluster, list its controllers in controller.quorum.bootstrap.servers. For \
+         a new cluster, format new, empty directories with --standalone or --initial-controllers.",
+    )
+}
+
 pub(crate) fn list_the_voters() -> Remedy {
     Remedy::say("Set controller.quorum.voters again, as it was.")
 }

@@ -216,7 +216,8 @@ pub(super) const NODES_THAT_DO_NOT_FORM_ONE_CLUSTER: Section = Section {
         },
         Row {
             codes: &[Code::NoFirstVoter],
-            meaning: "All nodes join a quorum, but no node starts the quorum.",
+            meaning: "All nodes join a quorum, but no node starts the quorum. In `doctor -c`, a \
+                      controller has neither stored nor configured voters.",
             help: "Give one node `--standalone`, or the first controllers \
                    `--initial-controllers`.",
         },

@@ -8,8 +8,8 @@ use super::voters::last_voters;
 use crate::node::LoadedLog;
 use crate::problems::metadata_log as problem;
 use crate::records::{VoterEndpoint, VoterRecord};
-use crate::remedy::metadata_log::{list_the_voters, restore_the_addresses};
-use crate::rules::Consequence::{Fails, Unknown};
+use crate::remedy::metadata_log::{format_with_voters, list_the_voters, restore_the_addresses};
+use crate::rules::Consequence::{Fails, Note, Unknown};
 use crate::rules::Finding;
 use crate::voters::reach::Destination;
 
@@ -25,12 +25,42 @@ pub(crate) struct ConfiguredQuorum {
 
 impl ConfiguredQuorum {
     pub(crate) fn judge(&self, start: &Start<'_>) -> Option<Finding> {
-        let (log, id) = (start.log?, start.node_id?);
-        let recorded = &start.image().filter(|_| !start.is_observer())?.voters;
-        if recorded.is_empty() {
-            return without_voters(log, id).filter(|_| !self.is_static);
+        let id = start.node_id.filter(|_| !start.is_observer())?;
+        let Some(log) = start.log else {
+            return self.without_initial_voters(start);
+        };
+        let recorded = &start.image()?.voters;
+        if !recorded.is_empty() {
+            return self.moved(log, id, recorded);
         }
-        self.moved(log, id, recorded)
+        if self.is_static {
+            return None;
+        }
+        without_voters(log, id).or_else(|| self.without_initial_voters(start))
+    }
+
+    /// A controller that was formatted without voters only observes, until it finds a leader among
+    /// its bootstrap servers. If it has no other server to ask, it stops after a minute.
+    fn without_initial_voters(&self, start: &Start<'_>) -> Option<Finding> {
+        let metadata = start.node.directories.first()?;
+        // Other rules report a node that has lost its metadata log, or cannot read it.
+        let is_new = metadata.bootstrap.lacks_voters()
+            && !start.has_partitions()
+            && !start.log.is_some_and(LoadedLog::has_had_records);
+        if self.is_static || !is_new {
+            return None;
+        }
+        let own = self.own.as_ref()?;
+        let is_own = |server: &Destination| {
+            server == own || server.port == own.port && server.host == "localhost"
+        };
+        Some(if self.bootstrap_servers.iter().all(is_own) {
+            Fails
+                .at(&metadata.path, problem::no_initial_voters())
+                .with(format_with_voters())
+        } else {
+            Note.at(&metadata.path, problem::only_joins())
+        })
     }
 
     /// The voters of a dynamic quorum ask for votes at the addresses of the log, and only a leader

@@ -4,12 +4,12 @@
 mod data_directories;
 mod dead;
 mod dump;
+mod examples;
 mod history;
 mod kafka_layout;
 mod layouts;
 mod login;
 mod manifests;
-mod readme;
 mod restore;
 mod seeds;
 mod standalone;

@@ -25,28 +25,26 @@ In the metadata log directory also:
 With --kafka-version or --kafka-layout instead:
   bootstrap.checkpoint     the first records, for Apache Kafka 3.9 to 4.4
 
-Examples:
-  A node of Apache Kafka. Without --kafka-version, the files are for krabka:
-    krabka-format --kafka-version 4.3.1 --log-dir /data --node-id 1
-  A static quorum, whose voters are in the configuration of the broker:
-    krabka-format --log-dir /data/1,/data/2 --node-id 1
-  A node that is the only voter:
-    krabka-format --log-dir /data --node-id 1 \\
-      --standalone --controller-listener host1:9093
-  One of the first three voters. Each of them gets the same list of voters:
-    krabka-format --log-dir /data --node-id 1 --cluster-id \"$CLUSTER_ID\" \\
-      --initial-controllers \"$VOTERS\"
-  A broker, or a controller that joins later:
-    krabka-format --log-dir /data --node-id 4 --cluster-id \"$CLUSTER_ID\" \\
-      --no-initial-controllers
-  An init container, where a second run must change nothing:
-    krabka-format --ignore-formatted --log-dir /data/node --node-id 1
+Examples for Apache Kafka. For krabka, use --krabka-version instead:
+  A controller that is the only voter:
+    krabka-format --kafka-version 4.3.1 --strict --log-dir /data/node \\
+      --node-id 1 --standalone --controller-listener host1:9093
+  One of the initial controllers. Each of them gets the same list of voters:
+    krabka-format --kafka-version 4.3.1 --strict --log-dir /data/node \\
+      --node-id 1 --cluster-id \"$CLUSTER_ID\" --initial-controllers \"$VOTERS\"
+  A broker, or a controller that joins later, from an init container:
+    krabka-format --kafka-version 4.3.1 --strict --log-dir /data/node \\
+      --node-id 4 --cluster-id \"$CLUSTER_ID\" --no-initial-controllers \\
+      --ignore-formatted
+
+Leave out the quorum flag only if server.properties sets
+controller.quorum.voters. Otherwise, no leader is elected.
 
 Exit codes:
   0  the log directories are formatted
   2  the command line, a credential or an access control entry does not parse
   3  a log directory is formatted already, holds something else, or belongs to
-     another node or cluster: somebody has to look at it
+     another node or cluster; or --strict refuses a warning
   4  reading or writing failed, another run is active, or the voter set is
      invalid
   5  a release, a feature level or the quorum mode is invalid

@@ -126,6 +126,13 @@ fn other_content(request: &Request, asked: &Asked<'_>, found: &DirectoryFacts) -
         if let Ok(records) = found.bootstrap.records() {
             differences.extend(other_levels(request, &asked.features, records));
         }
+    } else if found.bootstrap.lacks_voters()
+        && matches!(request.quorum(), Quorum::Standalone(_))
+        && found.holds_metadata_log()
+    {
+        // A node may have joined the voters of `--initial-controllers` since, but no node that was
+        // formatted without voters can start alone.
+        differences.extend(other_voters(asked.voters.as_deref(), &[]));
     }
     if let Ok(records) = found.bootstrap.records() {
         differences.extend(other_seed(asked.seed, records));
