@@ -536,6 +536,8 @@ impl Code {
             self,
             Self::FormattedFor
                 | Self::ClusterIdMalformed
+                | Self::ClusterIdGenerated
+                | Self::ListAsOneValue
                 | Self::UnexpandedVariable
                 | Self::NewDirectory
                 | Self::InsideLogDirectory

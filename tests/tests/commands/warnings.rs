@@ -13,7 +13,7 @@ use crate::{CLUSTER, typed};
 
 const KAFKA: &str = "--kafka-version 4.3.1 --node-id 1 -g";
 const USER: &str = "-S SCRAM-SHA-256=[name=alice,password=example]";
-const OTHER_VOTER: &str = "-I 2@c2:9093:MvDxzVmcRsaTz33bUuRU6A";
+const OTHER_VOTER: &str = "-t one -I 2@c2:9093:MvDxzVmcRsaTz33bUuRU6A";
 
 pub(crate) fn cases(suite: Suite) -> Suite {
     suite
@@ -98,6 +98,9 @@ fn arguments(context: &Context) {
     let acl = "--add-acl host=*,operation=All,permission=Allow,resource=Topic:t,principal=";
     let rows = [
         ("-t prod-$(ENV)", "unexpanded-variable"),
+        ("-t null", "cluster-id-malformed"),
+        ("-N", "cluster-id-generated"),
+        ("--log-dir @/one;/two", "list-as-one-value"),
         ("-t {{cluster_id}}", "unexpanded-variable"),
         (&format!("-t \"{CLUSTER}\""), "cluster-id-malformed"),
         ("--log-dir @/$(DATA)", "unexpanded-variable"),
@@ -108,11 +111,11 @@ fn arguments(context: &Context) {
         ),
         (&format!("{acl}User:$(ADMIN)"), "unexpanded-variable"),
         (
-            "-s --controller-listener $(POD).kafka:9093",
+            "-I 1@$(POD).kafka:9093:MvDxzVmcRsaTz33bUuRU6A",
             "voter-without-host",
         ),
-        (&format!("-N {USER}"), "credentials-ignored"),
-        (&format!("-N {acl}User:alice"), "credentials-ignored"),
+        (&format!("-t one -N {USER}"), "credentials-ignored"),
+        (&format!("-t one -N {acl}User:alice"), "credentials-ignored"),
         (&format!("{OTHER_VOTER} {USER}"), "credentials-ignored"),
         (
             &format!("{USER} -S SCRAM-SHA-256=[name=alice,password=other]"),

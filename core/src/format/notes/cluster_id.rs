@@ -156,7 +156,7 @@ pub(super) fn generated(request: &Request, plan: &Plan) -> Option<Note> {
 }
 
 /// Returns whether the request shows that the quorum has other nodes.
-pub(super) fn has_other_nodes(request: &Request) -> bool {
+pub(crate) fn has_other_nodes(request: &Request) -> bool {
     match request.quorum() {
         Quorum::Static | Quorum::Standalone(_) => false,
         Quorum::NoInitialControllers => true,

@@ -36,7 +36,7 @@ mod seed;
 mod voters;
 
 pub use cluster_id::ClusterIdNote;
-pub(crate) use cluster_id::note_on_sample_id;
+pub(crate) use cluster_id::{has_other_nodes, note_on_sample_id};
 pub use differences::Difference;
 use listed::Listed;
 pub use lists::ListNote;

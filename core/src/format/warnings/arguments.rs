@@ -12,6 +12,9 @@ use crate::layout::Layout;
 use crate::shown::{Refused, Shown};
 use crate::{Code, unexpanded};
 
+/// The texts that jq, Python, JavaScript and Go templates print for a missing value.
+const MISSING_VALUES: [&str; 5] = ["null", "None", "undefined", "<nil>", "<no value>"];
+
 /// Checks the cluster id. Kafka stores any text, and afterwards refuses the id that was meant.
 pub(super) fn cluster_id(request: &Request) -> Option<Note> {
     let text = &request.cluster_id()?.text;
@@ -19,6 +22,8 @@ pub(super) fn cluster_id(request: &Request) -> Option<Note> {
     let is_invisible = |character: char| character.is_control() || character == '\u{feff}';
     let problem = if text.trim().is_empty() {
         "is empty. Is its variable set?"
+    } else if MISSING_VALUES.contains(&text.as_str()) {
+        "stands for a missing value."
     } else if unexpanded::in_name(text) {
         return Some(variable_in("the cluster id", text));
     } else if text.starts_with(is_stray) || text.ends_with(is_stray) || text.contains(is_invisible)

@@ -11,7 +11,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::error::FormatError;
-use super::notes::Note;
+use super::notes::{ClusterIdNote, Note, has_other_nodes};
 use super::options::RunOptions;
 use super::plan::Plan;
 use super::remark::Remark;
@@ -55,6 +55,9 @@ pub(crate) fn on_first_format(
     has_scram_file: bool,
 ) -> Vec<Note> {
     let mut warnings = Vec::from_iter(arguments::cluster_id(request));
+    if request.cluster_id().is_none() && has_other_nodes(request) {
+        warnings.push(Note::ClusterId(ClusterIdNote::Generated { id: None }));
+    }
     warnings.extend(arguments::bootstrap(request, options, has_scram_file));
     for path in request.log_directories() {
         warnings.extend(arguments::path(path));

@@ -119,8 +119,8 @@ pub(super) const LOG_DIRECTORIES: Section = Section {
             meaning: "The directory has no `meta.properties`, but holds files that the formatter \
                       did not write. Without `--kafka-layout`, the `bootstrap.checkpoint` of an \
                       interrupted run counts as such a file.",
-            help: "Check the path. If the path is right, move the files away. On a mounted \
-                   volume, use a subdirectory.",
+            help: "Check the path. A node's data may be in a subdirectory. For a new node on a \
+                   mounted volume, use a new subdirectory.",
         },
         Row {
             codes: &[Code::MetaPropertiesLinked],

@@ -21,7 +21,7 @@ pub(super) const WARNINGS: Section = Section {
         },
         Row {
             codes: &[Code::ClusterIdMalformed],
-            meaning: "The cluster id is empty, has white space or quotes around it, or contains a \
+            meaning: "The cluster id is empty or `null`, has white space or quotes around it, or contains a \
                       control character.",
             help: "Check the variable or the file that supplies it. `krabka-format random-uuid` \
                    generates an id for a new cluster.",
