@@ -73,7 +73,7 @@ fn begin(directories: &Directories<'_>, node: &Node) -> Result<Report, KitError>
         let path = Shown(&directory.path);
         if directory.content()?.is_some() {
             return Err(KitError::Unfit(format!(
-                "{path} has entries, but no sound {FILE_NAME}"
+                "{path} has entries, but no readable {FILE_NAME}"
             )));
         }
         empty.push(path);

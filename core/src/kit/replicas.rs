@@ -128,6 +128,10 @@ pub(super) fn read(
 }
 
 fn is_mended(finding: &Finding, directories: &[String]) -> bool {
+    // A restore would move or replace the file, whose content is not known (INV-13).
+    if finding.code() == Code::NewerFormat {
+        return false;
+    }
     let below = |directory: &String| {
         finding
             .path()?

@@ -30,6 +30,12 @@ pub(crate) fn cases(suite: Suite) -> Suite {
         .case("newer_kafka_files_are_not_damaged", not_damaged)
         .case_in(
             &[Form::Native],
+            "only the native binary restores",
+            "newer_kafka_is_not_restored",
+            not_restored,
+        )
+        .case_in(
+            &[Form::Native],
             "the sandbox does not run kafka-storage",
             "newer_kafka_restarts_with_kafka_storage",
             kafka_storage,
@@ -168,5 +174,14 @@ fn kafka_storage(context: &Context) {
         }
         typed(context, "kafka-storage info -c server.properties").assert_code(0);
         context.assert_unchanged(&before);
+    }
+}
+
+fn not_restored(context: &Context) {
+    for name in DISKS {
+        disk(context, name);
+        typed(context, "restore collect @/kit @/d")
+            .assert_code(3)
+            .assert_stderr_contains("[node-unfit]");
     }
 }
