@@ -6,7 +6,7 @@
 
 CARGO ?= cargo
 # The latest release.
-RELEASED := c13163f3
+RELEASED := e69b76dc
 TARGET := $(or $(CARGO_TARGET_DIR),target)
 # Another choice of packages would give the dependencies other features, and compile them again.
 SHARED := --locked --workspace

@@ -22,45 +22,78 @@ pub(crate) fn cases(suite: Suite) -> Suite {
         .case("released_directories_of_c13163f3_open_whole", |context| {
             all_open_whole(context, "released/c13163f3.tar.gz", 8);
         })
+        .case("released_directories_of_e69b76dc_open_whole", |context| {
+            all_open_whole(context, "released/e69b76dc.tar.gz", 9);
+        })
         .case_in(
             &[Form::Native],
             "only this form repairs",
             "released_repair_of_c13163f3_is_finished",
-            |context| repeat_repair(context, "interrupted", &["repaired", "done-before"]),
+            |context| repair_of_c13163f3(context, "interrupted", &["repaired", "done-before"]),
         )
         .case_in(
             &[Form::Native],
             "only this form repairs",
             "released_repair_of_c13163f3_was_done_before",
-            |context| repeat_repair(context, "finished", &["done-before"]),
+            |context| repair_of_c13163f3(context, "finished", &["done-before"]),
+        )
+        .case_in(
+            &[Form::Native],
+            "only this form repairs",
+            "released_repair_of_e69b76dc_is_finished",
+            |context| repair_of_e69b76dc(context, "interrupted", &["repaired", "done-before"]),
+        )
+        .case_in(
+            &[Form::Native],
+            "only this form repairs",
+            "released_repair_of_e69b76dc_was_done_before",
+            |context| repair_of_e69b76dc(context, "finished", &["done-before"]),
         )
 }
 
 /// Runs the saved command once for each result. It moves a folder `notes` out of two log directories.
-fn repeat_repair(context: &Context, state: &str, results: &[&str]) {
+fn repair_of_c13163f3(context: &Context, state: &str, results: &[&str]) {
     unpack("released/c13163f3.tar.gz", context.dir());
     shell(&format!("mv c13163f3-repair/{state}/* ."), context.dir());
     let read = |path: &str| std::fs::read_to_string(context.path(path)).expect(path);
-    let command = read("command");
-    let words: Vec<&str> = command
-        .split_whitespace()
-        .skip(1)
-        .chain(["--json"])
-        .collect();
     for result in results {
-        let run = context
-            .invocation(&words)
-            .preopened(context.dir(), ".")
-            .run();
-        let report: Value = serde_json::from_str(&run.assert_code(0).stdout).expect("JSON");
-        assert_valid("repair", &report);
-        assert_eq!(report["result"], *result);
+        run_saved_repair(context, result);
         for (directory, file) in [("d1", "a"), ("d2", "b")] {
             let moved = format!("{directory}/__cluster_metadata-0.aside-stray/a6351aa3/moved");
             assert_eq!(read(&format!("{moved}/notes/{file}")), format!("{file}\n"));
             assert!(!context.dir().join(directory).join("notes").exists());
         }
     }
+}
+
+/// Runs the saved command once for each result. It renames two partition directories, and must leave
+/// the same files as the release did.
+fn repair_of_e69b76dc(context: &Context, state: &str, results: &[&str]) {
+    unpack("released/e69b76dc.tar.gz", context.dir());
+    shell(&format!("cp -a e69b76dc-repair/{state}/* ."), context.dir());
+    for result in results {
+        run_saved_repair(context, result);
+        for directory in ["d1", "d2"] {
+            let compare = format!("diff -r e69b76dc-repair/finished/{directory} {directory}");
+            shell(&compare, context.dir());
+        }
+    }
+}
+
+fn run_saved_repair(context: &Context, expected_result: &str) {
+    let command = std::fs::read_to_string(context.path("command")).expect("it was packed");
+    let words: Vec<&str> = command
+        .split_whitespace()
+        .skip(1)
+        .chain(["--json"])
+        .collect();
+    let run = context
+        .invocation(&words)
+        .preopened(context.dir(), ".")
+        .run();
+    let report: Value = serde_json::from_str(&run.assert_code(0).stdout).expect("JSON");
+    assert_valid("repair", &report);
+    assert_eq!(report["result"], expected_result);
 }
 
 fn all_open_whole(context: &Context, archive: &str, run_count: usize) {

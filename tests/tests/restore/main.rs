@@ -7,6 +7,7 @@
 
 mod compared;
 mod records;
+mod released;
 mod script;
 mod slips;
 

@@ -1,0 +1,52 @@
+//! Restores that 0.4.0 planned, began or finished must end with the files that 0.4.0 wrote.
+
+use krabka_format_tests::golden::unpack;
+use krabka_format_tests::storage::Home;
+
+use crate::Site;
+
+/// Unpacks the kit and the nodes in the given state, and the finished restore as `expected`.
+fn released_site(state: &str) -> Site {
+    let site = Site(Home::of("4.3.1"));
+    unpack("released/e69b76dc.tar.gz", site.0.path());
+    site.shell(&format!(
+        "cp -a e69b76dc-kit/{state}/* .; mv e69b76dc-kit/finished expected"
+    ));
+    site
+}
+
+fn apply_and_compare(site: &Site) {
+    site.shell("apply 0 1 2; restore verify kit");
+    site.shell("for node in n0 n1 n2; do diff -r expected/$node $node; done");
+}
+
+#[test]
+fn applies_a_kit_that_e69b76dc_planned() {
+    apply_and_compare(&released_site("planned"));
+}
+
+#[test]
+fn finishes_a_restore_that_e69b76dc_began() {
+    let site = released_site("interrupted");
+    site.refuses("verify kit", "step-missing", "nodes 1, 2");
+    apply_and_compare(&site);
+}
+
+#[test]
+fn leaves_a_restore_that_e69b76dc_finished_unchanged() {
+    let site = released_site("finished");
+    let before = site.files();
+    site.shell("restore verify kit");
+    apply_and_compare(&site);
+    assert_eq!(site.files(), before);
+}
+
+#[test]
+fn undoes_a_restore_that_e69b76dc_finished() {
+    released_site("finished").shell(
+        "for id in 0 2; do
+            restore apply kit --undo --node-id $id n$id
+            diff -r -x __cluster_metadata-999 e69b76dc-kit/planned/n$id n$id
+        done",
+    );
+}
