@@ -10,6 +10,9 @@ from doctor import voters
 from inputs import CLUSTER_ID, ZERO, BigLog
 from timing import Bound, call, in_turn, ratio
 
+# An init container reruns the format at every start, so its bound is tighter.
+MAX_RERUN_RATIO = 1.1
+
 
 def run(binary: str, folder: Path) -> list[Bound]:
     node, users = folder / "node", folder / "users"
@@ -48,7 +51,5 @@ def run(binary: str, folder: Path) -> list[Bound]:
     # The speed of a virtual core varies. Many rounds give each program a run at full speed.
     costs = in_turn(commands, 41, min, prepare)
     pairs = (released.no_worse(costs, name, f"{name}, latest release") for name in runs)
-    # Manifests have a bound of their own: they may be no slower at all.
-    pods = "check, 1,000 pods"
-    no_slower = ratio(costs, pods, f"{pods}, latest release", "<=", 1)
-    return [no_slower, *(bound for pair in pairs for bound in pair)]
+    rerun = ratio(costs, "rerun", "rerun, latest release", "<=", MAX_RERUN_RATIO)
+    return [rerun, *(bound for pair in pairs for bound in pair)]
