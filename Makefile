@@ -1,7 +1,7 @@
 # Builds, tests and packages krabka-format. docs/DEVELOPMENT.md says what each target needs.
 
 .PHONY: help run unit test lint build
-.PHONY: test-programs test-kafka test-krabka test-nodes test-platforms check-compatible advisories
+.PHONY: test-tools test-programs test-kafka test-krabka test-nodes test-platforms check-compatible advisories
 .PHONY: dist check-dist check-release wasm bench size fuzz troubleshooting
 
 CARGO ?= cargo
@@ -15,6 +15,8 @@ TEST_PROFILE ?= dev
 TESTED := --profile $(TEST_PROFILE) $(SHARED)
 PROGRAMS := --bin krabka-format --bin kafka-storage
 WASM_TARGET := scripts/rust-target wasm32-wasip1
+# Runs tests with the programs of `make test-tools`, and prints their summary.
+TALLY := PATH="$(CURDIR)/target/runtimes/bin:$$PATH" scripts/tally
 
 define HELP
 Every day:
@@ -38,6 +40,7 @@ For a release:
   make advisories         fetch the RustSec database, and check the dependencies
 
 Now and then:
+  make test-tools         fetch the external programs that the tests need into target/runtimes
   make test-programs      build the programs that `cargo test` runs
   make troubleshooting    write docs/TROUBLESHOOTING.md from the table of problems
   make bench              measure times and memory, also of Apache Kafka, or one SUITE=…
@@ -76,13 +79,17 @@ test-programs:
 	@$(WASM_TARGET)
 	$(CARGO) build $(TESTED) $(PROGRAMS)
 
-test: test-programs
-	scripts/test-tools || test -z "$$CI"
-	scripts/tally $(CARGO) test $(TESTED) --no-fail-fast --exclude krabka-format-kafka-tests $(if $(SLOW),,-- --skip slow_)
+# Outside CI, a program that cannot be fetched only keeps its own tests from running.
+test-tools:
+	@command -v python3 >/dev/null || { echo 'The tests need Python 3: install python3.' >&2; exit 1; }
+	@scripts/test-tools || test -z "$$CI"
 
-test-kafka: test-programs
+test: test-tools test-programs
+	$(TALLY) $(CARGO) test $(TESTED) --no-fail-fast --exclude krabka-format-kafka-tests $(if $(SLOW),,-- --skip slow_)
+
+test-kafka: test-tools test-programs
 	scripts/kafka
-	scripts/tally $(CARGO) test $(TESTED) --no-fail-fast --test conformance --test quorum --test doctor --test swap --test cluster --test keys --test starts
+	$(TALLY) $(CARGO) test $(TESTED) --no-fail-fast --test conformance --test quorum --test doctor --test swap --test cluster --test keys --test starts
 
 test-nodes: test-programs
 	TEST_PROFILE=$(TEST_PROFILE) tests/kafka/nodes $(SUITE)

@@ -10,7 +10,7 @@ import released
 from inputs import CLUSTER_ID, KAFKAS_RERUN, ROOT, kafkas_format
 from timing import Bound, call, in_turn, ratio
 
-WASMTIME = f"{ROOT}/target/runtimes/venv/wasmtime"
+WASMTIME = f"{ROOT}/target/runtimes/wasmtime/wasmtime"
 FLAGS = ["--kafka-layout", "--release-version=4.3", "--ignore-formatted"]
 FLAGS += ["--node-id=1", f"--cluster-id={CLUSTER_ID}"]
 WINCH = ["-Ccache=n", "-Ccompiler=winch"]

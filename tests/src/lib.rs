@@ -16,6 +16,7 @@
 //! - [`starts`] has configurations, and what real nodes did with them.
 //! - [`kept_logs`] keeps the logs of real nodes, and asks `doctor` about them.
 //! - [`releases`] has the recorded answers of that program in each release of Kafka.
+//! - [`tools`] reports a test whose external program is missing.
 //! - [`tree`] compares real directory trees, time stamps included.
 //! - [`random`] draws reproducible random values.
 //! - [`schema`] checks JSON against the schemas in docs/schema.
@@ -54,6 +55,7 @@ pub mod schema;
 pub mod starts;
 pub mod storage;
 pub mod suite;
+pub mod tools;
 pub mod tree;
 pub mod used_disks;
 pub mod wear;

@@ -14,6 +14,9 @@ pub const BINARY_VARIABLE: &str = "KRABKA_FORMAT_BIN";
 /// The variable that holds the path of the guest, a `.wasm`.
 pub const GUEST_VARIABLE: &str = "KRABKA_FORMAT_WASM";
 
+/// The oldest supported major version of Node.js.
+const MIN_NODE_MAJOR: u32 = 20;
+
 /// Returns the path of the native binary. [`BINARY_VARIABLE`] can set this path. The
 /// default is the binary that was built beside the test.
 pub fn binary() -> PathBuf {
@@ -116,14 +119,20 @@ fn wasmtime_exists() -> Result<(), Unavailable> {
 }
 
 fn node_starts() -> Result<(), Unavailable> {
-    let version = Command::new("node").arg("--version").output();
-    match version {
-        Ok(output) if output.status.success() => Ok(()),
-        _ => Err(Unavailable {
-            missing: "no node",
-            remedy: "`node` does not start: install Node.js 20 or newer".to_owned(),
-        }),
+    if node_major_version().is_some_and(|major| major >= MIN_NODE_MAJOR) {
+        return Ok(());
     }
+    Err(Unavailable {
+        missing: "no node",
+        remedy: format!("PATH has no Node.js {MIN_NODE_MAJOR} or newer; `make test` fetches it"),
+    })
+}
+
+fn node_major_version() -> Option<u32> {
+    let output = Command::new("node").arg("--version").output().ok()?;
+    let version = String::from_utf8(output.stdout).ok()?;
+    let (major, _) = version.strip_prefix('v')?.split_once('.')?;
+    major.parse().ok()
 }
 
 fn given(variable: &str) -> Option<PathBuf> {
@@ -134,7 +143,7 @@ fn given(variable: &str) -> Option<PathBuf> {
 
 /// Returns the program that `scripts/test-tools` installs.
 fn wasmtime() -> PathBuf {
-    repository().join("target/runtimes/venv/wasmtime")
+    repository().join("target/runtimes/wasmtime/wasmtime")
 }
 
 fn runners() -> PathBuf {

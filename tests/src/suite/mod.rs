@@ -159,7 +159,7 @@ impl Suite {
     }
 
     /// Adds one case that gets all of `forms` that can be run here, and
-    /// compares them.
+    /// compares them. Each form that the comparison lacks is listed as ignored.
     #[must_use]
     pub fn case_across(
         mut self,
@@ -175,7 +175,15 @@ impl Suite {
                 failing(name.to_owned(), &unavailable.to_string())
             }
             _ if run.len() < 2 => ignored(name.to_owned(), "a comparison needs two forms"),
-            _ => Trial::test(name, move || failure::of(|| case(&run))),
+            _ => {
+                for (form, available) in missing {
+                    if let Err(unavailable) = available {
+                        let left_out = ignored(format!("{form}::{name}"), unavailable.missing);
+                        self.trials.push(left_out);
+                    }
+                }
+                Trial::test(name, move || failure::of(|| case(&run)))
+            }
         };
         self.trials.push(trial);
         self
@@ -369,6 +377,13 @@ mod tests {
         // The case gets only the two wanted forms. Its assertion expects all forms, so it
         // fails.
         assert_eq!(outcome(suite(&Form::ALL, true), &[]), (0, 1, 0));
+    }
+
+    #[test]
+    fn lists_the_forms_that_a_comparison_lacks() {
+        let suite = Suite::of(forms(&Form::GUESTS), false).case_across(&Form::ALL, "case", |_| {});
+        assert_eq!(suite.trials[0].name(), "native::case");
+        assert_eq!(outcome(suite, &[]), (1, 0, 1));
     }
 
     /// Returns a suite with one case, and a sample in the forms of the guest. The CRC-32C of the

@@ -1,13 +1,12 @@
 //! `check` beside `docker-compose config`. Compose refuses a file exactly if `check` reports
 //! `compose-file`, and `check` says the same to a file and to what Compose makes of it.
 
-use std::io::{self, Write as _};
 use std::os::unix::fs::symlink;
 use std::path::Path;
 
-use krabka_format_tests::forms::in_ci;
 use krabka_format_tests::random::Random;
 use krabka_format_tests::storage::Home;
+use krabka_format_tests::tools::report_missing;
 
 /// A sound cluster. A case continues the variables of the second node, that node, or the file.
 const NODES: &str = "x-shared: &shared
@@ -173,18 +172,12 @@ fn difference(compose: &Path, text: &str, format: &str) -> Option<String> {
 }
 
 /// Compares each case, in turn through YAML and JSON.
-#[allow(
-    clippy::explicit_write,
-    reason = "the test framework would hide what `eprintln` prints"
-)]
 fn compare(cases: &[String]) {
     let version = include_str!("../../data/compose/version").trim();
     let program = format!("../target/runtimes/compose-{version}/bin/docker-compose");
     let compose = Path::new(env!("CARGO_MANIFEST_DIR")).join(program);
     if !compose.exists() {
-        let missing = "check was NOT compared with Docker Compose: run scripts/test-tools";
-        assert!(!in_ci(), "{missing}");
-        writeln!(io::stderr(), "{missing}").unwrap();
+        report_missing("docker-compose");
         return;
     }
     assert!(!cases.is_empty());

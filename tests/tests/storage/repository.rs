@@ -6,6 +6,7 @@ use std::fmt::Write as _;
 use krabka_format_tests::random::Random;
 use krabka_format_tests::schema::assert_valid;
 use krabka_format_tests::storage::Home;
+use krabka_format_tests::tools::skip_without;
 use serde_json::{Value, json};
 
 const ONE_REPLICA: &str = "offsets.topic.replication.factor=1
@@ -258,6 +259,9 @@ fn checks_an_overlay_together_with_its_base() {
 
 #[test]
 fn leaves_out_what_git_leaves_out() {
+    if skip_without(&["git"]) {
+        return;
+    }
     let patterns = [
         "a",
         "/a",

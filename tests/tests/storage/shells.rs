@@ -6,6 +6,7 @@ use std::{env, fs};
 
 use krabka_format_tests::random::Random;
 use krabka_format_tests::storage::Home;
+use krabka_format_tests::tools::skip_without;
 use serde_json::json;
 
 /// A shell, and an image in which `sh` is that shell.
@@ -383,6 +384,9 @@ impl Bench {
 
 /// `KRABKA_FORMAT_SCRIPTS` asks for more scripts.
 fn compare_generated(shell: &'static Shell, seed: u64) {
+    if skip_without(&[shell.program, "rev"]) {
+        return;
+    }
     let (bench, mut random) = (Bench::new(shell), Random::new(seed));
     for value in VALUES {
         let script = format!("A=1\nexport Ⓚ=x{value}\nexec Ⓢ");
@@ -402,6 +406,9 @@ fn compare_generated(shell: &'static Shell, seed: u64) {
 
 #[test]
 fn follows_a_pattern_in_bash_and_refuses_it_in_other_shells() {
+    if skip_without(&[ASH.program, DASH.program, "rev"]) {
+        return;
+    }
     let script = "[[ $(Ⓗ) =~ -([0-9]+)$ ]] || exit 1\nexport Ⓚ=x${BASH_REMATCH[1]}\nexec Ⓢ";
     for shell in [&BASH, &BASH_AS_SH, &ASH, &DASH] {
         assert!(Bench::new(shell).compare(script, ""), "{}", shell.program);

@@ -4,7 +4,8 @@
 use std::fmt::Write as _;
 
 use krabka_format_kafka_tests::history::{self, LeftFile};
-use krabka_format_tests::forms::{Form, in_ci};
+use krabka_format_tests::forms::Form;
+use krabka_format_tests::tools::report_missing;
 use serde_json::Value;
 
 use super::kafkas::{self, Batch, Scene, batches, field, number, says};
@@ -38,9 +39,8 @@ fn every_segment_and_snapshot_is_dumped_as_kafka_dumps_it() {
 
 #[test]
 fn the_wasi_program_dumps_files_as_kafka_does() {
-    if let Err(unavailable) = Form::Node.available() {
-        assert!(!in_ci(), "{unavailable}");
-        eprintln!("SKIPPED the {} form: {unavailable}", Form::Node);
+    if Form::Node.available().is_err() {
+        report_missing("node");
         return;
     }
     let remains = history::shared();
