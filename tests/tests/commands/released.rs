@@ -98,6 +98,8 @@ fn run_saved_repair(context: &Context, expected_result: &str) {
 
 fn all_open_whole(context: &Context, archive: &str, run_count: usize) {
     unpack(archive, context.dir());
+    // These have their own tests, and their preallocated indexes are too large for `Context::tree`.
+    shell("rm -rf ./*-kit ./*-repair", context.dir());
     let runs = std::fs::read_to_string(context.path("runs.tsv")).expect("it was packed");
     assert_eq!(runs.lines().count(), run_count);
     for row in runs.lines() {
