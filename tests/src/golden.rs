@@ -4,6 +4,8 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
+use crate::forms::is_root;
+
 /// Returns the path of the golden file or directory `name`, such as
 /// `kafka-4.4-trunk/standalone/d1/meta.properties`.
 pub fn path(name: &str) -> PathBuf {
@@ -36,6 +38,13 @@ pub fn unpack(name: &str, into: &Path) {
     tar.args(["--no-same-owner", "-xzf"]).arg(path(name));
     let status = tar.current_dir(into).status().expect("tar starts");
     assert!(status.success(), "cannot unpack {name}");
+    // Kafka makes its snapshots read-only, but the recorded commands that damage them ran as root.
+    if !is_root() {
+        shell(
+            "find . -type f -name '*.checkpoint*' -exec chmod u+w {} +",
+            into,
+        );
+    }
 }
 
 /// Unpacks `d1` and `d2`, the log directories of a real node of Kafka 4.3.1, and changes them as

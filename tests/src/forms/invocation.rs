@@ -416,7 +416,7 @@ fn spawn(command: &mut Command) -> io::Result<Child> {
 }
 
 /// Returns whether this process may become another user.
-fn is_root() -> bool {
+pub(crate) fn is_root() -> bool {
     let ours = tempfile::tempfile().expect("there is room for a file");
     ours.metadata().is_ok_and(|metadata| metadata.uid() == 0)
 }

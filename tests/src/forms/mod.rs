@@ -6,6 +6,7 @@ mod run;
 
 use std::fmt;
 
+pub(crate) use invocation::is_root;
 pub use invocation::{Invocation, Stdout};
 pub use programs::{BINARY_VARIABLE, GUEST_VARIABLE, binary, guest};
 pub use run::Run;
@@ -94,6 +95,20 @@ impl fmt::Display for Unavailable {
 }
 
 impl std::error::Error for Unavailable {}
+
+/// Checks that the tests run as root. `reason` says why a case needs that.
+///
+/// # Errors
+/// If they run as another user.
+pub fn require_root(reason: &str) -> Result<(), Unavailable> {
+    if is_root() {
+        return Ok(());
+    }
+    Err(Unavailable {
+        missing: "not root",
+        remedy: format!("{reason}; run the test as root"),
+    })
+}
 
 /// Returns whether this runs in continuous integration, where nothing may be skipped.
 pub fn in_ci() -> bool {

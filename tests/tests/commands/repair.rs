@@ -2,7 +2,7 @@
 
 use std::fs;
 
-use krabka_format_tests::forms::{Form, Run};
+use krabka_format_tests::forms::{Form, Run, require_root};
 use krabka_format_tests::golden::{node_state, shell, unpack};
 use krabka_format_tests::memory::Contents;
 use krabka_format_tests::schema::assert_valid;
@@ -15,7 +15,7 @@ use crate::pasted::{command_for, paste};
 type Case = fn(&Context);
 
 pub(crate) fn cases(suite: Suite) -> Suite {
-    let native: [(&str, Case); 12] = [
+    let native: [(&str, Case); 11] = [
         ("repair_says_what_it_does", says),
         ("repair_prints_how_to_undo_it", undoes),
         ("repair_gets_what_doctor_was_given", flags),
@@ -24,7 +24,6 @@ pub(crate) fn cases(suite: Suite) -> Suite {
         ("repair_takes_a_list_and_has_a_help", lists),
         ("repair_asks_whether_krabka_is_stopped", krabka),
         ("repair_asks_if_krabka_has_come_since", krabka_since),
-        ("repair_leaves_the_owners_of_another_node", owners),
         ("repair_follows_no_link", links),
         ("repair_names_a_running_node_and_another_run", locked),
         ("repair_is_refused_with_the_sandbox", sandbox),
@@ -32,6 +31,13 @@ pub(crate) fn cases(suite: Suite) -> Suite {
     let suite = native.into_iter().fold(suite, |suite, (name, case)| {
         suite.case_in(&[Form::Native], "only this form repairs", name, case)
     });
+    let suite = suite.case_where(
+        &require_root("the remedy runs chown"),
+        &[Form::Native],
+        "only this form repairs",
+        "repair_leaves_the_owners_of_another_node",
+        owners,
+    );
     suite.case("repair_works_only_in_the_native_form", forms)
 }
 
@@ -234,8 +240,7 @@ fn krabka_since(context: &Context) {
 
 fn owners(context: &Context) {
     node_state("clean", context.dir());
-    // Any other user than root has files of its own.
-    let damage = "[ $(id -u) != 0 ] || chown -R 65534 .; chmod a+rx .; chmod 0 d2/users-0";
+    let damage = "chown -R 65534 .; chmod a+rx .; chmod 0 d2/users-0";
     shell(damage, context.dir());
     let invocation = context.invocation(&["doctor", "--json", "d1", "d2"]);
     let answer = serde_json::from_str(&invocation.as_nobody().run().stdout).unwrap();

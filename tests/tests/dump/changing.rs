@@ -32,7 +32,8 @@ pub(crate) fn cases(suite: Suite) -> Suite {
             "dumps_the_other_files_if_a_node_removes_one",
             removed_from_dump,
         )
-        .case_in(
+        .case_where(
+            &forms::require_root("root owns /proc/self/mem of a process that is not dumpable"),
             &[forms::Form::Native, forms::Form::Sandboxed],
             "a foreign runtime follows no link out of its directories",
             "fails_for_a_file_that_cannot_be_read_at_all",

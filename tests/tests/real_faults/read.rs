@@ -2,15 +2,17 @@
 
 use std::fs;
 
-use krabka_format_tests::forms::{Form, Unavailable};
+use krabka_format_tests::forms::{Form, Unavailable, require_root};
 use krabka_format_tests::golden;
 use krabka_format_tests::suite::{Context, Suite};
 
 const SEGMENT: &str = "00000000000000000000.log";
 
 pub(crate) fn add(suite: Suite, traced: &Result<(), Unavailable>) -> Suite {
+    // `-P` also filters out the call that `strace::STAY_DUMPABLE` replaces.
+    let root = require_root("strace -P reads the descriptors of a process that is not dumpable");
     suite.case_where(
-        traced,
+        &traced.clone().and(root),
         &[Form::Native, Form::Sandboxed],
         "a foreign runtime makes other calls too",
         "prints_one_line_for_a_log_that_fails_before_its_end",

@@ -69,7 +69,17 @@ fn holds_the_lock(context: &Context) {
     let repair = damage(context);
     shell("touch d1/.lock d2/.lock", context.dir());
     let log = context.path("trace");
-    let traced = ["strace", "-y", "-o", &log, "-e", "fcntl,close,renameat2"];
+    let calls = "trace=fcntl,close,renameat2,prctl";
+    let traced = [
+        "strace",
+        "-y",
+        "-o",
+        &log,
+        "-e",
+        calls,
+        "-e",
+        strace::STAY_DUMPABLE,
+    ];
     repair.under(traced).run().assert_code(0);
     let text = fs::read_to_string(&log).unwrap();
     let lines: Vec<&str> = text.lines().collect();

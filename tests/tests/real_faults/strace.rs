@@ -7,6 +7,10 @@ use std::process::{Command, Stdio};
 use krabka_format_tests::forms::{Invocation, Run, Unavailable};
 use krabka_format_tests::suite::Context;
 
+/// An expression for `-e` that turns `prctl` into a no-op, if that call is traced. Otherwise the
+/// program makes its memory private, and only root's `strace` can print its paths and structures.
+pub(crate) const STAY_DUMPABLE: &str = "inject=prctl:retval=0";
+
 /// Checks that processes can be traced here.
 ///
 /// # Errors
@@ -53,7 +57,8 @@ pub(crate) fn all_calls(
     invocation: &Invocation,
 ) -> Vec<(String, usize, String)> {
     let log = context.path("trace");
-    let run = invocation.clone().under(["strace", "-f", "-o", &log]).run();
+    let traced = ["strace", "-f", "-o", &log, "-e", STAY_DUMPABLE];
+    let run = invocation.clone().under(traced).run();
     run.assert_code(0);
     let text = fs::read_to_string(&log).expect("strace wrote its log");
     fs::remove_file(&log).expect("it is ours");
