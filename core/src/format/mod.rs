@@ -34,13 +34,13 @@ pub(crate) mod warnings;
 
 pub use crate::log_directories::DirectoryState;
 pub use error::FormatError;
-pub(crate) use notes::note_on_sample_id;
 pub use notes::{
     ClusterIdNote, Difference, ListNote, Note, RefusedValue, SeedNote, VoterNote, note_on_refusal,
     notes_on_plan, notes_on_request,
 };
 #[doc(hidden)]
-pub use notes::{note_after_refusal, note_on_voter};
+pub use notes::{note_after_refusal, note_on_syntax};
+pub(crate) use notes::{note_on_sample_id, scram_example};
 pub use options::RunOptions;
 pub(crate) use plan::voter_record;
 pub use plan::{IdSource, Plan, PlannedDirectory, PlannedFile, plan};

@@ -8,7 +8,7 @@ use crate::config::dialect::Dialect;
 use crate::config::node::NodeConfig;
 use crate::config::refusal::Refusal;
 use crate::features::{Feature, FeatureError, FinalizedFeatures};
-use crate::format::FormatError;
+use crate::format::{FormatError, scram_example};
 use crate::problems::Problem;
 use crate::problems::configuration::{Words, command as problem};
 use crate::shown::Refused;
@@ -71,7 +71,10 @@ impl FormatCommand<'_> {
             let worded = in_words_of(self.kafka.dialect, cause);
             return worded.map_or_else(|| Refusal::new(code, error), Refusal::from);
         }
-        let refusal = Refusal::new(code, error);
+        let refusal = match scram_example(error) {
+            Some(example) => Refusal::new(code, format_args!("{error}. {example}")),
+            None => Refusal::new(code, error),
+        };
         match code {
             Code::ScramUnsupported | Code::NoVoters | Code::RepeatedVoter => refusal,
             // The grammars of voters and credentials are stricter than Kafka's.

@@ -42,9 +42,10 @@ use listed::Listed;
 pub use lists::ListNote;
 pub(super) use on_plan::note_on_modes;
 pub use on_plan::notes_on_plan;
+pub(crate) use on_refusal::scram_example;
 pub use on_refusal::{RefusedValue, note_on_refusal};
 #[doc(hidden)]
-pub use on_refusal::{note_after_refusal, note_on_voter};
+pub use on_refusal::{note_after_refusal, note_on_syntax};
 pub use on_request::notes_on_request;
 pub(super) use on_survey::{note_on_other_ids, notes_on_newer_versions};
 pub use seed::SeedNote;

@@ -11,8 +11,10 @@ use super::Note;
 use crate::Code;
 use crate::features::{self, Feature, FeatureError, KafkaRelease, KrabkaRelease, MetadataVersion};
 use crate::format::error::FormatError;
+use crate::format::remark::Remark;
 use crate::format::request::{QuorumSettings, Settings};
 use crate::layout::Layout;
+use crate::seed::{ScramError, ScramFileError, ScramFileFault};
 use crate::shown::{Refused, Shown, looks_like_a_credential};
 use crate::voters::{VoterError, refused_voter};
 
@@ -106,11 +108,35 @@ pub fn note_on_refusal(settings: &Settings, error: &FormatError) -> Option<Note>
     Some(Note::Refused(refused))
 }
 
-/// Returns the advice on a voter without a directory id. Kafka's message only misses a colon.
+/// Returns the correct syntax, if Kafka's message only names a missing colon or equals sign.
 #[doc(hidden)]
-pub fn note_on_voter(error: &FormatError) -> Option<Note> {
-    matches!(error, FormatError::Voters(VoterError::NoColonAfterPort))
-        .then_some(Note::VoterWithoutDirectoryId)
+pub fn note_on_syntax(error: &FormatError) -> Option<Note> {
+    match error {
+        FormatError::Voters(VoterError::NoColonAfterPort) => Some(Note::VoterWithoutDirectoryId),
+        _ => scram_example(error)
+            .map(|text| Note::Other(Remark::new(Code::RefusedValue, text.into()))),
+    }
+}
+
+/// Returns an example for a bare password, and for a password that a comma has split.
+pub(crate) fn scram_example(error: &FormatError) -> Option<&'static str> {
+    let (FormatError::Scram { cause, .. }
+    | FormatError::ScramFileContent {
+        cause:
+            ScramFileError::Line {
+                fault: ScramFileFault::Specification(cause),
+                ..
+            },
+        ..
+    }) = error
+    else {
+        return None;
+    };
+    matches!(cause, ScramError::NoEqualsSign | ScramError::NoEqualsSignInComponent | ScramError::UnknownKeys)
+    .then_some(
+        "SCRAM credentials look like SCRAM-SHA-512=[name=USER,password=\"PASSWORD\"]. The double quotes \
+         are required if the password contains a comma.",
+    )
 }
 
 /// Returns the note on refused features that a later krabka would accept.

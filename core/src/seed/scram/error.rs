@@ -2,22 +2,18 @@
 
 use crate::records::ScramMechanism;
 
-/// The advice for a bare password, and for a password that a comma has split.
-const EXAMPLE: &str = "Write SCRAM-SHA-512=[name=USER,password=\"PASSWORD\"]. The double quotes are \
-                       required if the password contains a comma.";
-
 /// The reason why a SCRAM specification is refused.
 ///
 /// The messages are those of Kafka's `ScramParser`, without the part that repeats the given
 /// text. Any part of a specification may be a secret: a password with a comma in it can end
-/// up as a key. The error therefore holds no text. The example, the hint of
+/// up as a key. The error therefore holds no text. The hint of
 /// [`UnsupportedMechanism`](Self::UnsupportedMechanism) and the messages from
 /// [`EmptyPassword`](Self::EmptyPassword) on are krabka's own.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 #[non_exhaustive]
 pub enum ScramError {
     /// There is no equals sign after the mechanism.
-    #[error("Failed to find equals sign in SCRAM argument. {EXAMPLE}")]
+    #[error("Failed to find equals sign in SCRAM argument")]
     NoEqualsSign,
     /// There is no such mechanism.
     #[error("The add-scram mechanism is not supported. Use SCRAM-SHA-256 or SCRAM-SHA-512.")]
@@ -29,7 +25,7 @@ pub enum ScramError {
     #[error("Expected configuration string to end with ]")]
     NoClosingBracket,
     /// A component has no equals sign, or there are no components at all.
-    #[error("No equals sign found in SCRAM component. {EXAMPLE}")]
+    #[error("No equals sign found in SCRAM component")]
     NoEqualsSignInComponent,
     /// There is no name.
     #[error("You must supply 'name' to add-scram")]
@@ -50,7 +46,7 @@ pub enum ScramError {
     #[error("Failed to decode given saltedPassword")]
     MalformedSaltedPassword,
     /// There are unknown keys.
-    #[error("Unknown SCRAM configurations. {EXAMPLE}")]
+    #[error("Unknown SCRAM configurations")]
     UnknownKeys,
     /// The iterations are fewer than Kafka's `ScramMechanism.minIterations`.
     #[error(

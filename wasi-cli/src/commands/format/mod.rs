@@ -163,7 +163,7 @@ pub(super) fn refuse_invocation(
         console.print(&render::refused_json(error.code(), error.to_string()));
     }
     let on_value = note_on_refusal(&invocation.settings, error);
-    for note in on_value.into_iter().chain(format::note_on_voter(error)) {
+    for note in on_value.into_iter().chain(format::note_on_syntax(error)) {
         console.print(&render::note(&note));
     }
     let exit_code = refuse(error, console);
