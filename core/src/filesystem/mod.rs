@@ -61,13 +61,6 @@ pub trait Filesystem {
     fn sets_modes(&self) -> bool {
         true
     }
-
-    /// Returns the owner of the directory that [`open`](Self::open) finds for `path`, if that owner
-    /// could not write the files of this process. Returns `None` if the platform hides owners.
-    #[doc(hidden)]
-    fn other_owner(&self, _path: &str) -> Option<VolumeOwner> {
-        None
-    }
 }
 
 /// An opened log directory, or its nearest existing ancestor.
@@ -84,6 +77,10 @@ pub struct Opened {
     /// The identities of the directories above `directory`, nearest first, up to the last
     /// one that the program can access.
     pub above: Vec<Identity>,
+    /// The owner of `directory`, if that owner could not write the files of this process. `None`
+    /// also if the platform hides owners.
+    #[doc(hidden)]
+    pub other_owner: Option<VolumeOwner>,
 }
 
 impl Opened {
@@ -99,6 +96,7 @@ impl Opened {
             path: path.into(),
             missing,
             above,
+            other_owner: None,
         }
     }
 }

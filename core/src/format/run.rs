@@ -300,7 +300,7 @@ impl<'a> Run<'a> {
         survey: &Survey,
         filesystem: &dyn Filesystem,
     ) -> Result<(), FormatError> {
-        let mut notes = warnings::on_plan(self.request, self.options, survey, plan, filesystem);
+        let mut notes = warnings::on_plan(self.request, self.options, survey, plan);
         notes.extend(notes_on_plan(self.request, survey, plan));
         notes.extend(note_on_modes(plan, filesystem));
         if let Some(restoration) = &self.restoration {

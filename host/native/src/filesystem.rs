@@ -16,19 +16,14 @@ pub struct NativeFilesystem;
 impl Filesystem for NativeFilesystem {
     fn open(&self, path: &str) -> Result<Opened, Fault> {
         let found = ambient::open(path)?;
+        let other_owner = found.directory.dir_metadata().ok().and_then(|status| {
+            let owner = Owner::new(status.uid(), status.gid());
+            VolumeOwner::other_than(geteuid().as_raw(), owner, status.mode())
+        });
         let directory = Box::new(NativeDirectory::new(found.directory));
-        Ok(Opened::new(
-            directory,
-            found.path,
-            found.missing,
-            found.above,
-        ))
-    }
-
-    fn other_owner(&self, path: &str) -> Option<VolumeOwner> {
-        let status = ambient::open(path).ok()?.directory.dir_metadata().ok()?;
-        let owner = Owner::new(status.uid(), status.gid());
-        VolumeOwner::other_than(geteuid().as_raw(), owner, status.mode())
+        let mut opened = Opened::new(directory, found.path, found.missing, found.above);
+        opened.other_owner = other_owner;
+        Ok(opened)
     }
 }
 

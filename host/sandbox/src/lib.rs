@@ -301,7 +301,10 @@ impl Given {
 /// Lists the log directories whose owner could not write new files, as lines of `OWNER:PATH`. WASI
 /// does not show owners to the guest.
 fn other_owners(paths: &[String]) -> String {
-    let line = |path: &String| Some(format!("{}:{path}\n", NativeFilesystem.other_owner(path)?));
+    let line = |path: &String| {
+        let owner = NativeFilesystem.open(path).ok()?.other_owner?;
+        Some(format!("{owner}:{path}\n"))
+    };
     paths.iter().filter_map(line).collect()
 }
 

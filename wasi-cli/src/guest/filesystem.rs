@@ -106,22 +106,24 @@ impl PreopenedFilesystem {
 impl Filesystem for PreopenedFilesystem {
     fn open(&self, path: &str) -> Result<Opened, Fault> {
         refuse_empty(path, Operation::Open)?;
-        match self.open_as_spelled(path)? {
-            Some(opened) => Ok(opened),
-            None => self.open_as_far_as_found(path),
-        }
+        let mut opened = match self.open_as_spelled(path)? {
+            Some(opened) => opened,
+            None => self.open_as_far_as_found(path)?,
+        };
+        opened.other_owner = other_owner(path);
+        Ok(opened)
     }
 
     fn sets_modes(&self) -> bool {
         std::env::var_os(HOST_SETS_MODES).is_some()
     }
+}
 
-    fn other_owner(&self, path: &str) -> Option<VolumeOwner> {
-        let owners = std::env::var(HOST_OWNERS).ok()?;
-        let mut entries = owners.split('\n').filter_map(|line| line.split_once(':'));
-        let (owner, _) = entries.find(|(_, owned)| *owned == path)?;
-        VolumeOwner::parse(owner)
-    }
+fn other_owner(path: &str) -> Option<VolumeOwner> {
+    let owners = std::env::var(HOST_OWNERS).ok()?;
+    let mut entries = owners.split('\n').filter_map(|line| line.split_once(':'));
+    let (owner, _) = entries.find(|(_, owned)| *owned == path)?;
+    VolumeOwner::parse(owner)
 }
 
 impl InputFiles for PreopenedFilesystem {

@@ -5,7 +5,7 @@ use alloc::vec::Vec;
 
 use super::warning;
 use crate::Code;
-use crate::filesystem::{Filesystem, join};
+use crate::filesystem::join;
 use crate::format::notes::Note;
 use crate::format::options::RunOptions;
 use crate::format::request::Request;
@@ -16,12 +16,7 @@ use crate::partition_name::PartitionName;
 use crate::shown::Shown;
 
 /// Checks the directories of a run that formats at least one of them.
-pub(super) fn check(
-    request: &Request,
-    options: &RunOptions,
-    survey: &Survey,
-    filesystem: &dyn Filesystem,
-) -> Vec<Note> {
+pub(super) fn check(request: &Request, options: &RunOptions, survey: &Survey) -> Vec<Note> {
     let mut warnings = new_on_used_node(request, options, survey);
     for (index, directory) in survey.directories.iter().enumerate() {
         // Only `kafka-storage format` formats a directory that has other entries.
@@ -42,7 +37,7 @@ pub(super) fn check(
             warnings.push(warning(Code::CredentialsIgnored, message));
         }
     }
-    warnings.extend(other_owner(survey, filesystem));
+    warnings.extend(other_owner(survey));
     warnings
 }
 
@@ -113,9 +108,10 @@ fn foreign_subdirectory(survey: &Survey, directory: &SurveyedDirectory) -> Optio
 
 /// Formatted directories count too: their owner is the node's user, even if an added disk still
 /// belongs to root.
-fn other_owner(survey: &Survey, filesystem: &dyn Filesystem) -> Option<Note> {
+fn other_owner(survey: &Survey) -> Option<Note> {
     survey.directories.iter().find_map(|directory| {
-        let owner = filesystem.other_owner(&directory.path)?;
+        let (_, opened) = directory.opened.as_ref()?;
+let owner = opened.other_owner?;
         let message = format!(
             "the volume of {} belongs to {owner}, who cannot write the files of this format. Run the \
              format as the node's user, or chown the new directories before the node starts.",

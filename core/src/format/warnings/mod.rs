@@ -17,7 +17,6 @@ use super::plan::Plan;
 use super::remark::Remark;
 use super::request::Request;
 use crate::Code;
-use crate::filesystem::Filesystem;
 use crate::log_directories::Survey;
 
 /// Returns the warnings about a plan, in the order in which they are printed.
@@ -26,7 +25,6 @@ pub(super) fn on_plan(
     options: &RunOptions,
     survey: &Survey,
     plan: &Plan,
-    filesystem: &dyn Filesystem,
 ) -> Vec<Note> {
     let mut warnings = Vec::new();
     // A restore takes its values from the source, and has its own checks of the directories.
@@ -43,7 +41,7 @@ pub(super) fn on_plan(
     for directory in &plan.directories {
         warnings.extend(arguments::path(&directory.path));
     }
-    warnings.extend(directories::check(request, options, survey, filesystem));
+    warnings.extend(directories::check(request, options, survey));
     warnings
 }
 
