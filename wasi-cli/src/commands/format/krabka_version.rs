@@ -49,8 +49,8 @@ impl Inputs {
         if word == FORMAT {
             return Some(at + 1);
         }
-        let is_alone = at + 1 == self.arguments.len();
-        let asks_for_help = is_alone && (word == "-h" || word == "--help");
-        (word.as_encoded_bytes().starts_with(b"-") && !asks_for_help).then_some(at)
+        // Other commands, `--help` and `--version` may begin with a flag too.
+        let is_format = word.as_encoded_bytes().starts_with(b"-") && self.has_flag("--log-dir");
+        is_format.then_some(at)
     }
 }
