@@ -25,8 +25,8 @@ In the metadata log directory also:
 With --kafka-version or --kafka-layout instead:
   bootstrap.checkpoint     the first records, for Apache Kafka 3.9 to 4.4
 
-Examples for Apache Kafka. For krabka, use --krabka-version instead:
-  A controller that is the only voter:
+Examples:
+  A controller of Apache Kafka that is the only voter:
     krabka-format --kafka-version 4.3.1 --strict --log-dir /data/node \\
       --node-id 1 --standalone --controller-listener host1:9093
   One of the initial controllers. Each of them gets the same list of voters:
@@ -36,8 +36,11 @@ Examples for Apache Kafka. For krabka, use --krabka-version instead:
     krabka-format --kafka-version 4.3.1 --strict --log-dir /data/node \\
       --node-id 4 --cluster-id \"$CLUSTER_ID\" --no-initial-controllers \\
       --ignore-formatted
+  A krabka node with a static quorum, whose voters are in its configuration:
+    krabka-format --krabka-version 1.0 --strict --log-dir /data/1,/data/2 \\
+      --node-id 1
 
-Leave out the quorum flag only if server.properties sets
+For Kafka, leave out the quorum flag only if server.properties sets
 controller.quorum.voters. Otherwise, no leader is elected.
 
 Exit codes:
