@@ -41,6 +41,9 @@ const NOT_SHOWN: &[(&str, &str, &str)] = &[
     // The node creates the target of such a link if it can.
     ("more", "lock-dangling-link", "unknown"),
     ("more", "index-dangling-link", "unknown"),
+    // A newer Kafka may read these files. `--kafka-version` decides.
+    ("more", "checkpoint-other-version", "unknown"),
+    ("more", "quorum-state-later-version", "unknown"),
     // This is the disk of a new controller, byte for byte.
     ("controller", "metadata-log-removed", "starts"),
     // This is the disk of a node that has lost the records up to the checkpoint.

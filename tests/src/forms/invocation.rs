@@ -81,7 +81,8 @@ impl Invocation {
         Self {
             form,
             arguments: Vec::new(),
-            variables: BTreeMap::new(),
+            // krabka's images set this. Without a version, each first format has a warning.
+            variables: BTreeMap::from([("KRABKA_VERSION".into(), "1.0".into())]),
             directory: directory.into(),
             preopened: None,
             as_nobody: false,

@@ -3,7 +3,9 @@
 use std::collections::BTreeMap;
 
 use krabka_format_core::java::properties::{load, store};
-use krabka_format_core::meta_properties::{KafkaMetaProperties, MetaProperties};
+use krabka_format_core::meta_properties::{
+    KafkaMetaProperties, KafkaMetaPropertiesError, MetaProperties,
+};
 
 use super::assert_shown;
 
@@ -28,6 +30,10 @@ pub(super) fn meta_properties(bytes: &[u8]) {
     let by_kafka = KafkaMetaProperties::parse(bytes);
     if let Err(error) = &by_kafka {
         assert_shown(&error.to_string());
+    }
+    if let Some(newer) = KafkaMetaProperties::parse_newer(bytes) {
+        let refusal = KafkaMetaPropertiesError::UnknownVersion(newer.version.into());
+        assert_eq!(by_kafka, Err(refusal));
     }
     let properties = match MetaProperties::parse(bytes) {
         Ok(properties) => properties,

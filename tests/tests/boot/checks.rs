@@ -14,7 +14,7 @@ use crate::broker::{
 const RESERVED: &str = "AAAAAAAAAAAAAAAAAAAAAg";
 
 const FOREIGN_A: &str = "Log directory /a is not empty, and has no meta.properties: it holds x, \
-                         which krabka-format did not write. Check the path, or move these entries away.";
+                         which krabka-format did not write. Check the path. A new node needs an empty directory.";
 const LOST_A: &str = "Log directory /a is not empty, and has no meta.properties: it holds topic-0, \
                       which krabka-format did not write. It looks like a broker's log directory with \
                       1 partition of topic. Check the path. If only meta.properties was lost, \

@@ -61,6 +61,7 @@ fn replaced(context: &Context) {
     ] {
         let context = in_state(context, "metadata-disk-replaced");
         let line = format!("{RERUN} {flags}");
+        let expected = [&["new-directory"], expected].concat();
         assert_eq!(codes(typed(&context, &line).assert_code(0)), expected);
         if flags == ALONE {
             // The danger lasts until the node starts.

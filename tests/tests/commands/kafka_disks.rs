@@ -56,7 +56,10 @@ fn zookeeper(context: &Context) {
     let rerun = format!("{KAFKA} --node-id=1 {directories}");
     let info = "info @/d1 @/d2 @/d3";
     typed(context, &format!("-g --node-id=1 {directories}")).assert_code(3);
-    assert_eq!(codes(typed(context, &rerun).assert_code(0)), [""; 0]);
+    assert_eq!(
+        codes(typed(context, &rerun).assert_code(0)),
+        ["new-directory"]
+    );
     typed(context, info)
         .assert_code(0)
         .assert_stdout_contains("{broker.id=1, cluster.id=gTBb85_WRXu6oQgq-brTQw, ");

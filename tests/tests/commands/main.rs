@@ -39,7 +39,7 @@ mod warnings;
 
 use std::process::ExitCode;
 
-use krabka_format_tests::forms::{Form, Run};
+use krabka_format_tests::forms::{Form, Invocation, Run};
 use krabka_format_tests::suite::{Context, Suite};
 
 /// The cluster id that the cases share.
@@ -60,11 +60,15 @@ fn name_of_table(case: &str, table: &str) -> String {
 
 /// Runs a command line, in which `@/` stands for the directory of the case.
 fn typed(context: &Context, line: &str) -> Run {
+    invocation(context, line).run()
+}
+
+fn invocation(context: &Context, line: &str) -> Invocation {
     let words = line.split_whitespace().chain(["--codes"]);
     let words: Vec<String> = words
         .map(|word| word.replace("@/", &context.path("")))
         .collect();
-    context.run(&words)
+    context.invocation(&words)
 }
 
 /// Returns the codes on standard error, except that of a runtime that cannot sync directories.

@@ -1,7 +1,7 @@
 //! Disks and arguments of a Kafka that is newer than the known versions.
 
 use krabka_format_tests::forms::{Form, Run};
-use krabka_format_tests::golden::{shell, unpack};
+use krabka_format_tests::golden::{self, shell, unpack};
 use krabka_format_tests::suite::{Context, Suite};
 
 use crate::{codes, typed};
@@ -27,6 +27,7 @@ pub(crate) fn cases(suite: Suite) -> Suite {
             "newer_kafka_hides_no_damage_from_the_gate",
             gate_finds_damage,
         )
+        .case("newer_kafka_files_stop_a_known_kafka", known_kafka)
         .case("newer_kafka_files_are_not_damaged", not_damaged)
         .case_in(
             &[Form::Native],
@@ -86,11 +87,12 @@ fn meta_properties(context: &Context) {
     for broker in ["--kafka-version 4.3.1", "--krabka-version 1.0"] {
         typed(context, &format!("{RERUN} {IDS} {broker}"))
             .assert_code(3)
+            .assert_stderr_contains("Unknown meta.properties version number 2")
             .assert_stderr_contains("Keep the file");
     }
     context.assert_unchanged(&before);
     shell("sed -i /cluster.id/d d/meta.properties", context.dir());
-    typed(context, &format!("{RERUN} {IDS} --kafka-version 4.5")).assert_code(3);
+    typed(context, &format!("{RERUN} {IDS} --kafka-layout -r 4.3")).assert_code(3);
 }
 
 /// Runs the optional `doctor` init container of the example.
@@ -99,22 +101,22 @@ fn gate(context: &Context) -> Run {
     let (_, rest) = manifest.split_once("args: [doctor, ").expect("the gate");
     let (flags, _) = rest.split_once("/data/node]").expect("its directory");
     let flags = flags.replace(", ", " ").replace('"', "");
-    typed(context, &format!("doctor {flags} @/d"))
+    typed(context, &format!("doctor {flags} --log-dir @/d"))
 }
 
 fn gate_passes(context: &Context) {
     for name in DISKS {
         disk(context, name);
         gate(context).assert_code(0);
-        typed(context, "doctor @/d").assert_code(4);
+        typed(context, "doctor --log-dir @/d").assert_code(4);
         typed(
             context,
-            "doctor --ignore newer-format --kafka-version 4.3.1 @/d",
+            "doctor --ignore newer-format --kafka-version 4.3.1 --log-dir @/d",
         )
         .assert_code(3);
     }
     // A gate that was written for 0.4.0 accepts unknown records with this code.
-    typed(context, "doctor --ignore files-not-read @/d").assert_code(0);
+    typed(context, "doctor --ignore files-not-read --log-dir @/d").assert_code(0);
 }
 
 fn gate_finds_damage(context: &Context) {
@@ -144,13 +146,35 @@ fn not_damaged(context: &Context) {
             "quorum",
             "dump --verify",
         ] {
-            let run = typed(context, &format!("{command} @/d"));
+            let words: Vec<&str> = command.split(' ').chain(["d"]).collect();
+            let run = context
+                .invocation(&words)
+                .preopened(context.dir(), ".")
+                .run();
             let printed = format!("{}{}", run.stdout, run.stderr);
-            assert!(matches!(run.code, 0 | 3 | 4), "{run}");
+            assert!(
+                matches!(run.code, 0 | 3 | 4) && !printed.contains("cannot open"),
+                "{run}"
+            );
             for words in ["damaged", "krabka-format repair", "krabka-format restore"] {
                 assert!(!printed.contains(words), "{name}: {words}\n{run}");
             }
         }
+    }
+}
+
+/// The verdicts are what real nodes of 4.3.1 did.
+fn known_kafka(context: &Context) {
+    let table = golden::text("node-states/more.tsv");
+    for state in ["checkpoint-other-version", "quorum-state-later-version"] {
+        let row = table.lines().find(|row| row.starts_with(state)).unwrap();
+        let [_, change, verdict, ..] = row.split('\t').collect::<Vec<_>>()[..] else {
+            panic!("{row}");
+        };
+        unpack("node-states/base.tar.gz", context.dir());
+        shell(change, context.dir());
+        let run = typed(context, "doctor --kafka-version 4.3.1 --log-dir @/d1,@/d2");
+        assert_eq!(run.stdout.lines().next(), Some(verdict), "{run}");
     }
 }
 

@@ -188,11 +188,9 @@ struct Layouts {
     piped: String,
 }
 
-/// Runs a command twice. `@` stands for a new path in each run.
+/// Runs a command twice.
 fn layouts(context: &Context, line: &str) -> Layouts {
     let run = |script: &str| {
-        shell("rm -rf new", context.dir());
-        let line = line.replace('@', &context.path("new"));
         let invocation = context.invocation(&line.split(' ').collect::<Vec<_>>());
         let run = invocation.under(["sh", "-c", script, "sh"]).run();
         run.stdout.replace('\r', "")
@@ -204,13 +202,12 @@ fn layouts(context: &Context, line: &str) -> Layouts {
 }
 
 /// Lists commands that print something else on a terminal.
-fn lines_with_two_layouts(context: &Context) -> [String; 4] {
+fn lines_with_two_layouts(context: &Context) -> [String; 3] {
     context.write("a", format!("{NODE}num.io.threads=x\n"));
     let file = context.path("a");
     [
         format!("check {file}"),
         format!("doctor -c {file}"),
-        format!("--log-dir @ --node-id 1 -t {CLUSTER} --directory-id ERITFBUWFxgZGhscHR4fIA"),
         "--help".into(),
     ]
 }

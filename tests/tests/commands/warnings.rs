@@ -9,7 +9,7 @@ use krabka_format_tests::schema::assert_valid;
 use krabka_format_tests::suite::{Context, Suite};
 use serde_json::Value;
 
-use crate::{CLUSTER, typed};
+use crate::{CLUSTER, invocation};
 
 const KAFKA: &str = "--kafka-version 4.3.1 --node-id 1 -g";
 const USER: &str = "-S SCRAM-SHA-256=[name=alice,password=example]";
@@ -34,6 +34,13 @@ pub(crate) fn cases(suite: Suite) -> Suite {
             "warnings_about_the_owner_of_a_volume",
             owner,
         )
+}
+
+/// Runs a command line in an environment that names no version of krabka.
+fn typed(context: &Context, line: &str) -> Run {
+    invocation(context, line)
+        .variable("KRABKA_VERSION", "")
+        .run()
 }
 
 /// Returns the codes of the warnings, and asserts that JSON and standard error agree on them.

@@ -106,6 +106,8 @@ fn notes(run: &Run) -> Vec<&str> {
 fn note(context: &Context, above: &str, node: &str) -> String {
     let path = context.path(above);
     format!(
-        "Note: a directory to be formatted lies inside {path}, {node}. A Kafka broker on {path} does not start if a subdirectory is not a partition."
+        "Warning: a directory to be formatted lies inside {path}, {node}. A Kafka broker on {path} \
+         does not start if a subdirectory is not a partition. A node on the new directory starts \
+         empty: to keep that node's data, use {path} itself."
     )
 }

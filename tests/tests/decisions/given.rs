@@ -66,16 +66,23 @@ pub(crate) fn refused_line(context: &Context, arguments: &[impl AsRef<str>], cod
 /// between platforms, and advice about a retry are left out.
 pub(crate) fn causes(run: &Run) -> Vec<&str> {
     let lines = run.stderr.lines();
-    let is_cause = |line: &&str| !line.starts_with("Note: ") && !line.starts_with("A retry ");
+    let is_cause = |line: &&str| {
+        !["Note: ", "Warning: ", "A retry "]
+            .iter()
+            .any(|label| line.starts_with(label))
+    };
     lines.filter(is_cause).collect()
 }
 
-/// Returns the notes on standard error. The notes about directories that cannot be synced and
+/// Returns the notes and warnings on standard error. The notes about directories that cannot be synced and
 /// modes that cannot be set are left out, because they depend on the platform.
 pub(crate) fn notes(run: &Run) -> Vec<&str> {
     let lines = run.stderr.lines();
     lines
-        .filter_map(|line| line.strip_prefix("Note: "))
+        .filter_map(|line| {
+            line.strip_prefix("Note: ")
+                .or(line.strip_prefix("Warning: "))
+        })
         .filter(|note| !note.starts_with("directories cannot be synced here."))
         .filter(|note| !note.starts_with("file modes cannot be set here,"))
         .collect()

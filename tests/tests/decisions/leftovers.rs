@@ -77,8 +77,8 @@ pub(crate) fn cases(suite: Suite) -> Suite {
                     let path = context.path(&directory);
                     let expected = format!(
                         "Log directory {path} is not empty, and has no meta.properties: it holds \
-                         {name}, which krabka-format did not write. Check the path, or move these \
-                         entries away."
+                         {name}, which krabka-format did not write. Check the path. A new node \
+                         needs an empty directory."
                     );
                     assert_eq!(causes(&run), [expected], "{run}");
                 }

@@ -83,6 +83,6 @@ pub(crate) fn cases(suite: Suite) -> Suite {
         .case("ignores_a_file_named_like_a_partition", |context| {
             file(context, "d", "report-2026", "");
             refused(context, &["d"], &[], 3)
-                .assert_stderr_contains("Check the path, or move these entries away.");
+                .assert_stderr_contains("Check the path. A new node needs an empty directory.");
         })
 }

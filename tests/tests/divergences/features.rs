@@ -245,6 +245,6 @@ fn in_order(context: &Context) {
         .assert_code(5)
         .assert_stderr_contains("Unknown metadata.version '4.4'. Supported");
     let foreign = "Log directory d is not empty, and has no meta.properties: it holds foreign, \
-        which krabka-format did not write. Check the path, or move these entries away.";
+        which krabka-format did not write. Check the path. A new node needs an empty directory.";
     refused(context, COMMON, 3, &[foreign]);
 }

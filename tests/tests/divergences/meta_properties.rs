@@ -181,7 +181,7 @@ fn refused_by_kafka(context: &Context) {
         context,
         &[
             ("version=x", "Invalid meta.properties version string 'x'"),
-            ("version=2", "Unknown meta.properties version number 2"),
+            ("version=-1", "Unknown meta.properties version number -1"),
             (
                 "version=1\ncluster.id=4L6g3nShT-eMCtK--X86sw",
                 "Failed to find node.id",

@@ -94,7 +94,7 @@ pub(crate) fn cases(suite: Suite) -> Suite {
         .case("exit_code_3_is_a_directory_that_is_in_the_way", |context| {
             context.write("d/x", "");
             let message = "Log directory d is not empty, and has no meta.properties: it holds x, \
-                which krabka-format did not write. Check the path, or move these entries away.";
+                which krabka-format did not write. Check the path. A new node needs an empty directory.";
             refused(context, &["--log-dir", "d", "--node-id", "1"], 3, &[message]);
         })
         .case("exit_code_4_is_a_write_that_failed", |context| {
@@ -131,7 +131,7 @@ pub(crate) fn cases(suite: Suite) -> Suite {
                     "Note: --initial-controllers has voter 3 at localhost. By such an address, \
                      each machine reaches only itself. Unless all nodes run on one machine, give \
                      hosts that every node can resolve.",
-                    "Note: voter 4 of --initial-controllers has port 0, on which nothing listens. Give \
+                    "Warning: voter 4 of --initial-controllers has port 0, on which nothing listens. Give \
                      the port of its controller.",
                 ],
             );

@@ -90,8 +90,8 @@ pub(crate) fn cases(suite: Suite) -> Suite {
             context.write("set/d1/notes.txt", "precious");
             let before = context.tree();
             let message = "Log directory set/d1 is not empty, and has no meta.properties: it holds \
-                notes.txt, which krabka-format did not write. Check the path, or move these \
-                entries away.";
+                notes.txt, which krabka-format did not write. Check the path. A new node \
+                needs an empty directory.";
             command(context, "set", STANDALONE, 3)
                 .run()
                 .assert_code(3)

@@ -233,6 +233,6 @@ fn ignored(path: &str) -> String {
 fn foreign(path: &str, entries: &str) -> String {
     format!(
         "Log directory {path} is not empty, and has no meta.properties: it holds {entries}, which \
-         krabka-format did not write. Check the path, or move these entries away."
+         krabka-format did not write. Check the path. A new node needs an empty directory."
     )
 }

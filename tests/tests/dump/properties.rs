@@ -44,7 +44,7 @@ fn files() -> Vec<(Vec<u8>, &'static str)> {
         (with("version=1"), "damaged: Failed to find node.id"),
         (
             with("version=2\nnode.id=1"),
-            "damaged: Unknown meta.properties version number 2",
+            "not read: its version is not known",
         ),
         (
             with("version=x\nnode.id=1"),

@@ -324,7 +324,12 @@ fn never_publishes_a_data_directory_with_the_metadata_log_of_another_run() {
         d2.create_directory("__cluster_metadata-0").unwrap();
     });
     let mut platform = MemoryPlatform::new(&disk);
-    assert_eq!(platform.run(TWO), 4, "{:?}", platform.stderr);
+    assert_eq!(
+        platform.run(&[TWO, &["--krabka-version=1.0"]].concat()),
+        4,
+        "{:?}",
+        platform.stderr
+    );
     assert_eq!(
         platform.stderr,
         [

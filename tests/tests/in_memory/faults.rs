@@ -276,7 +276,10 @@ fn prints_one_note_if_directories_cannot_be_synced() {
         .directory("/d2")
         .without_directory_sync();
     let mut platform = MemoryPlatform::new(&disk);
-    assert_eq!(platform.run(&["--node-id=1", "--log-dir=/d1,/d2"]), 0);
+    assert_eq!(
+        platform.run(&["--node-id=1", "--log-dir=/d1,/d2", "--krabka-version=1.0"]),
+        0
+    );
     let [note] = platform.stderr.as_slice() else {
         panic!("{:?}", platform.stderr);
     };

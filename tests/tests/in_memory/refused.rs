@@ -256,7 +256,11 @@ fn leaves_out_a_data_directory_that_cannot_be_read() {
         for inaccessible in ["/d2/meta.properties", "/d2"] {
             let disk = build().inaccessible(inaccessible, kind.clone());
             let mut platform = MemoryPlatform::new(&disk);
-            let code = platform.run(&["--node-id=1", "--log-dir=/d1,/d2,/d3"]);
+            let code = platform.run(&[
+                "--node-id=1",
+                "--log-dir=/d1,/d2,/d3",
+                "--krabka-version=1.0",
+            ]);
             assert_eq!(code, 0, "{inaccessible}: {kind}: {:?}", platform.stderr);
             let [cause] = platform.stderr.as_slice() else {
                 panic!("{:?}", platform.stderr);

@@ -181,6 +181,8 @@ fn standard_input(context: &Context) {
     let dashed = context.invocation(&node(context, &["--add-scram-file=-"]));
     let run = dashed.clone().stdin("\nx").run();
     run.assert_code(2).assert_stderr_lines(&[
+        "Note: SCRAM credentials look like SCRAM-SHA-512=[name=USER,password=\"PASSWORD\"]. The double \
+         quotes are required if the password contains a comma.",
         "--add-scram-file -: line 2: Failed to find equals sign in SCRAM argument",
     ]);
     let run = dashed.clone().stdin(vec![b'#'; MOST_BYTES + 1]).run();

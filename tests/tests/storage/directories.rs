@@ -18,7 +18,10 @@ fn formats_around_foreign_files_and_changes_none() {
         let ran = home.bash(FORMAT);
         ran.says(0, "Formatting metadata directory d1");
         let name = entry.split(['/', '-']).next().unwrap();
-        let warns = |line: &str| line.contains(name) && line.contains("kafka-storage doctor");
+        let warns = |line: &str| {
+            line.contains(name)
+                && (line.starts_with("Warning: ") || line.contains("kafka-storage doctor"))
+        };
         assert_eq!(ran.stderr.lines().any(warns), doctor != 0, "{ran:#?}");
         assert_eq!(
             Tree::of(&home.path().join("d1")).bytes(entry),

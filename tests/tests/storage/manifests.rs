@@ -58,7 +58,7 @@ fn compares_the_init_container_with_its_node() {
     assert_says(WITH_FORMAT, "", 0, "3 nodes checked");
     assert_says(
         WITH_FORMAT,
-        "s/--ignore-formatted/--ignore/",
+        "s/--ignore-formatted/--ignore-format/",
         2,
         "unexpected argument",
     );
@@ -99,7 +99,7 @@ fn compares_the_init_container_with_its_node() {
 #[test]
 fn compares_the_init_container_with_krabka() {
     assert_says(OF_KRABKA, "", 0, "3 nodes checked");
-    let for_kafka = r"s/- --ignore-formatted/- --kafka-layout\n            - -r4.3/";
+    let for_kafka = r"s/- --krabka-version=1.0/- --kafka-layout\n            - -r4.3/";
     assert_says(OF_KRABKA, for_kafka, 3, "the node is krabka");
     assert_says(
         OF_KRABKA,

@@ -234,7 +234,7 @@ fn foreign(path: &str, entry: &str) -> String {
          the metadata log directory shows the id: in the broker's registration, or in the voter \
          set."
     } else {
-        "Check the path, or move these entries away."
+        "Check the path. A new node needs an empty directory."
     };
     format!(
         "Log directory {path} is not empty, and has no meta.properties: it holds {entry}, which \

@@ -57,7 +57,7 @@ fn right(scene: &Scene, set: &Set, kafka: Result<String, String>) -> Start {
             if let Some(number) = set.first(|state| state == State::Foreign) {
                 return Err(format!(
                     "Log directory {} is not empty, and has no meta.properties: it holds data, \
-                     which krabka-format did not write. Check the path, or move these entries away.",
+                     which krabka-format did not write. Check the path. A new node needs an empty directory.",
                     path(number)
                 ));
             }

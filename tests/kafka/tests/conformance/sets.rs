@@ -27,7 +27,7 @@ impl Set {
             let path = path(number);
             return Outcome::Refused(format!(
                 "Log directory {path} is not empty, and has no meta.properties: it holds data, \
-                 which krabka-format did not write. Check the path, or move these entries away."
+                 which krabka-format did not write. Check the path. A new node needs an empty directory."
             ));
         }
         // Listed: a metadata log directory that cannot be read is refused too,

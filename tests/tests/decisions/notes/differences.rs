@@ -50,21 +50,22 @@ fn repeated(context: &Context) {
     ] {
         let seeds = ["-t", CLUSTER, "-r4.2", "-fgroup.version=0", ALICE, ENTRY];
         let flags = [mode, &seeds].concat();
-        for _ in 0..2 {
-            let run = run(context, &[name], &[&flags[..], &["-g"]].concat());
-            run.assert_code(0);
-            assert_notes(&run, &[]);
-        }
+        let start = || run(context, &[name], &[&flags[..], &["-g"]].concat());
+        let first: &[&[&str]] = if mode == ["-N"] {
+            &[&["have no effect"]]
+        } else {
+            &[]
+        };
+        assert_notes(start().assert_code(0), first);
+        assert_notes(start().assert_code(0), &[]);
     }
 }
 
 fn several_credentials(context: &Context) {
     let other = "-SSCRAM-SHA-256=[name=alice,password=other]";
-    for _ in 0..2 {
-        let run = run(context, &["d"], &[other, ALICE, "-g"]);
-        run.assert_code(0);
-        assert_notes(&run, &[]);
-    }
+    let start = || run(context, &["d"], &[other, ALICE, "-g"]);
+    assert_notes(start().assert_code(0), &[&["only the last one"]]);
+    assert_notes(start().assert_code(0), &[]);
     let expected: &[&str] = &["other passwords", "alice (SCRAM-SHA-256)"];
     assert_differences(context, "d", &[ALICE, other], &[expected]);
 }

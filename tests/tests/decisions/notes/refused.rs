@@ -110,9 +110,9 @@ fn named(context: &Context) {
             &["--add-scram", "--release-version 3.5-IV2"],
         ),
         (
-            &["-SSCRAM-SHA-256=[name=a,password=p]", "-Sx"],
+            &["-SSCRAM-SHA-256=[name=a,password=p]", "-SSCRAM-SHA-256=x"],
             2,
-            "Failed to find equals sign in SCRAM argument",
+            "Expected configuration string to start with [",
             &["number 2 of --add-scram"],
         ),
         (
