@@ -141,8 +141,8 @@ impl Checked {
 
 /// Returns the fault of a node whose first run would be refused for its release or its features.
 fn later_release(node: &CheckedNode) -> Option<Finding> {
-    let error = node.request.deferred.error.as_ref()?;
-    Some(Finding::refused(node.line, error))
+    let error = node.request.deferred.error.clone()?;
+    Some(Finding::refused(node.line, &error.into()))
 }
 
 /// Returns the fault of a node with a log directory inside another.

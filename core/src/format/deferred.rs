@@ -8,7 +8,6 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::error::FormatError;
 use super::remark::Remark;
 use crate::Code;
 use crate::features::{
@@ -19,8 +18,10 @@ use crate::shown::Refused;
 /// The arguments that a rerun does without.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Deferred {
-    /// The error of a run that has to format the metadata log directory.
-    pub(crate) error: Option<FormatError>,
+    /// The refusal of the release or the features, for a run that has to write them.
+    pub(crate) error: Option<FeatureError>,
+    /// True if the credentials file is gone.
+    pub(super) lacks_scram_file: bool,
     /// True if a known `metadata.version` replaces the requested one.
     pub(super) replaces_version: bool,
     /// The notes of a rerun.
@@ -37,7 +38,7 @@ impl Deferred {
             && let Err(error @ FeatureError::UnknownRelease { .. }) =
                 resolve_for_kafka(settings, quorum)
         {
-            self.error.get_or_insert(error.into());
+            self.error.get_or_insert(error);
             self.replace_version(settings);
         }
     }
@@ -54,7 +55,7 @@ impl Deferred {
         let Err(error) = resolve_for_kafka(settings, quorum) else {
             return;
         };
-        self.error.get_or_insert(error.into());
+        self.error.get_or_insert(error);
         for (name, level) in core::mem::take(&mut settings.features) {
             if !is_newer(&name, level) {
                 settings.features.push((name, level));
@@ -72,8 +73,8 @@ impl Deferred {
 
     /// Does without a credentials file. The note has neither the path nor the cause, since the
     /// sandbox's guest sees neither.
-    pub(super) fn scram_file(&mut self, error: FormatError) {
-        self.error.get_or_insert(error);
+    pub(super) fn scram_file(&mut self) {
+        self.lacks_scram_file = true;
         self.note("the file of --add-scram-file is missing, unreadable or empty".into());
     }
 

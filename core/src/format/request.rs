@@ -512,10 +512,10 @@ impl Request {
     }
 
     /// Lets a rerun do without its credentials file. A run that has to format the metadata log
-    /// directory fails with `error`.
+    /// directory is refused.
     #[doc(hidden)]
-    pub fn defer_scram_file(&mut self, error: FormatError) {
-        self.deferred.scram_file(error);
+    pub fn defer_scram_file(&mut self) {
+        self.deferred.scram_file();
     }
 
     /// Checks that the metadata log may hold SCRAM credentials: from

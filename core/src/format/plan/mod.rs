@@ -34,6 +34,7 @@ use crate::layout::Layout;
 use crate::log_directories::{State, Survey, SurveyedDirectory};
 use crate::records::{AccessControlEntry, MetadataRecord};
 use crate::rules::identity;
+use crate::seed::ScramFileError;
 
 pub use super::planned_file::PlannedFile;
 pub(crate) use contents::voter_record;
@@ -144,10 +145,16 @@ fn is_marked(directory: &SurveyedDirectory) -> bool {
 
 /// Refuses the arguments that only a rerun can do without, if the run would have to write them.
 fn refuse_deferred(request: &Request, survey: &Survey) -> Result<(), FormatError> {
-    match &request.deferred.error {
-        Some(error) if !survey.directories.first().is_some_and(is_marked) => Err(error.clone()),
-        _ => Ok(()),
+    let metadata = survey.directories.first();
+    if let Some(error) = &request.deferred.error
+        && !metadata.is_some_and(is_marked)
+    {
+        return Err(error.clone().into());
     }
+    if request.deferred.lacks_scram_file && metadata.is_some_and(SurveyedDirectory::is_new) {
+        return Err(ScramFileError::Empty.into());
+    }
+    Ok(())
 }
 
 /// Refuses a foreign directory. Kafka reads a `meta.properties` through a symbolic link, so its

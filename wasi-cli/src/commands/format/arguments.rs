@@ -172,8 +172,13 @@ pub(crate) struct Arguments {
     pub(crate) strict: bool,
 
     /// Let --strict accept the warning with this code; repeatable, or separated by commas
-    #[arg(long, value_name = "CODE", value_delimiter = ',', value_parser = parse_warning, help_heading = "Behaviour")]
-    pub(crate) ignore: Vec<Code>,
+    #[arg(
+        long,
+        value_name = "CODE",
+        value_delimiter = ',',
+        help_heading = "Behaviour"
+    )]
+    pub(crate) ignore: Vec<String>,
 
     /// Print what would be done, and change nothing; the exit code is that of
     /// the real run

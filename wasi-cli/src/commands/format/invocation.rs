@@ -9,9 +9,9 @@ use krabka_format_core::ids::NegativeNodeId;
 use krabka_format_core::java::properties::LAST_SECOND;
 use krabka_format_core::layout::Layout;
 use krabka_format_core::restore::Restore;
-use krabka_format_core::shown::Shown;
+use krabka_format_core::shown::{Refused, Shown};
 
-use super::arguments::{Arguments, NegativeNumber, command_alone, matches};
+use super::arguments::{Arguments, NegativeNumber, command_alone, matches, parse_warning};
 use super::found_until;
 use super::secret::SecretText;
 use crate::commands::directories::{log_directories, metadata_log_directory};
@@ -79,7 +79,10 @@ impl FormatInvocation {
         let mut options = options(inputs)?;
         options.dry_run = arguments.dry_run;
         options.strict = arguments.strict;
-        options.ignored = mem::take(&mut arguments.ignore);
+        for name in &arguments.ignore {
+            let refused = |why| Usage::value(&Refused(name).to_string(), "--ignore <CODE>", why);
+            options.ignored.push(parse_warning(name).map_err(refused)?);
+        }
         options.found_until_ms = arguments.found_until;
         options.replaced_nodes = arguments.replaced_nodes.take().map(|nodes| nodes.0);
         if arguments.found_until.is_some() {

@@ -72,7 +72,7 @@ pub(crate) fn prepare_flags(
         match parsed {
             Ok(parsed) => credentials.extend(parsed),
             Err(error) if is_gone(&error) && is_rerun(invocation, &request, files) => {
-                request.defer_scram_file(error);
+                request.defer_scram_file();
                 // The sandbox's guest gets an empty file, and so makes the same decision.
                 scram_file = Some(Zeroizing::default());
             }
