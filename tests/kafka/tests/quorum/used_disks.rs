@@ -60,7 +60,8 @@ impl Site {
 
     /// Adds the disk `d3`. The node serves its 120 records, and a new topic from that disk.
     fn assert_serves_with_an_added_disk(&mut self, flags: &[&str]) {
-        self.format(&["d1", "d2", "d3"], flags).assert_stderr("");
+        let flags = [flags, &["--strict", "--replaced-nodes=1"]].concat();
+        self.format(&["d1", "d2", "d3"], &flags).assert_stderr("");
         let _node = self.start();
         for (topic, count) in [("events", 30), ("orders", 60), ("users", 30)] {
             self.consume(topic, count);
