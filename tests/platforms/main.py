@@ -12,6 +12,7 @@ import compose_traps
 import guest
 import on_compose
 import on_kubernetes
+import on_runwasi
 import on_systemd
 import traps
 from guest import WORK, say
@@ -19,6 +20,7 @@ from guest import WORK, say
 PLATFORMS = {
     "systemd": on_systemd,
     "kubernetes": on_kubernetes,
+    "runwasi": on_runwasi,
     "compose": on_compose,
     "traps": traps,
     "compose-traps": compose_traps,
@@ -75,6 +77,11 @@ def main() -> int:
     subprocess.run(route.split(), check=True)
     results = {f"{name} {one}": "NOT run" for name in chosen for one in chosen[name]}
     failed = False
+    if not on_runwasi.SHIM:
+        for scenario in chosen.pop("runwasi", []):
+            results[f"runwasi {scenario}"] = "NOT run: RUNWASI_SHIM is not set"
+            # Only the default selection may succeed without the shim.
+            failed = bool(os.environ.get("PLATFORM") or os.environ.get("SCENARIO"))
     for name, scenarios in chosen.items():
         try:
             if scenarios:

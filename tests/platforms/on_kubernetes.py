@@ -52,7 +52,9 @@ def wait_ready(nodes: set[int]) -> None:
     wait(f"the pods {nodes}", lambda: all(is_ready(f"pod kafka-{n}") for n in nodes))
 
 
-def deploy(manifest: str, namespace: str, nodes: set[int]) -> Cluster:
+def deploy(
+    manifest: str, namespace: str, nodes: set[int], tool: Callable[[str], str] = tool
+) -> Cluster:
     """Starts a cluster, and then lets the time for founding pass."""
     control_plane.enter(namespace)
     run(f"{pages.first_comment(manifest)}kubectl apply -f {manifest}")
