@@ -1,6 +1,7 @@
 """Each kind of run, in this program and in the latest release. `doctor`, `restore` and `init` compare
 their own, since their inputs take long to make."""
 
+import os
 import shutil
 from pathlib import Path
 
@@ -12,6 +13,15 @@ from timing import Bound, call, in_turn, ratio
 
 # An init container reruns the format at every start, so its bound is tighter.
 MAX_RERUN_RATIO = 1.1
+
+
+def installed(binary: str, folder: Path) -> str:
+    """Returns a fresh copy. The same bytes start up to 15 per cent slower from the linker's output
+    file, with more page faults, so both programs have to be written in the same way."""
+    folder.mkdir()
+    copy = shutil.copy(binary, folder)
+    os.sync()
+    return str(copy)
 
 
 def run(binary: str, folder: Path) -> list[Bound]:
@@ -36,9 +46,11 @@ def run(binary: str, folder: Path) -> list[Bound]:
         "check, 1,000 pods": check + manifests(folder, 1000),
     }
 
-    old, commands = released.binary(), {}
+    old = installed(released.binary(), folder / "old")
+    new = installed(binary, folder / "new")
+    commands = {}
     for name, arguments in runs.items():
-        commands[name] = [binary, *arguments]
+        commands[name] = [new, *arguments]
         commands[f"{name}, latest release"] = [old, *arguments]
 
     def prepare(name: str) -> None:
