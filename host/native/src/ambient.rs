@@ -279,6 +279,7 @@ mod tests {
     use tempfile::TempDir;
 
     use super::*;
+    use crate::testing::pass_as_nobody;
 
     /// Creates a temporary directory, and returns it with its path. The path contains no
     /// symbolic link.
@@ -416,7 +417,9 @@ mod tests {
         use std::os::unix::fs::{MetadataExt, PermissionsExt};
         let (_kept, root) = scratch();
         if fs::metadata(&root).expect(&root).uid() == 0 {
-            return; // permissions do not bind root
+            return pass_as_nobody(
+                "ambient::tests::a_directory_that_may_not_be_entered_is_refused",
+            );
         }
         let locked = format!("{root}/locked");
         fs::create_dir(&locked).expect("locked");

@@ -24,5 +24,7 @@ mod filesystem;
 pub mod lock;
 #[doc(hidden)]
 pub mod room;
+#[cfg(test)]
+mod testing;
 
 pub use filesystem::NativeFilesystem;

@@ -13,6 +13,7 @@ use rustix::fs::{CWD, Mode, mkfifoat};
 use tempfile::TempDir;
 
 use super::*;
+use crate::testing::pass_as_nobody;
 
 /// A directory with one entry of each kind, and a handle on it.
 struct Scratch {
@@ -49,18 +50,6 @@ impl Scratch {
     fn user_is_root(&self) -> bool {
         fs::metadata(self.folder.path()).expect("it exists").uid() == 0
     }
-}
-
-/// Runs a test of this program again, as a user whom permissions bind.
-fn pass_as_nobody(test: &str) {
-    use std::os::unix::process::CommandExt as _;
-    const NOBODY: u32 = 65534;
-    // That user may have no way to the program's path.
-    let mut again = std::process::Command::new("/proc/self/exe");
-    again.args(["--exact", test]).env_remove("TMPDIR");
-    let ended = again.uid(NOBODY).gid(NOBODY).output().expect("it starts");
-    let printed = String::from_utf8_lossy(&ended.stdout);
-    assert!(printed.contains("test result: ok. 1 passed"), "{printed}");
 }
 
 /// Returns the operation and the kind of a fault.
