@@ -107,6 +107,7 @@ test-krabka:
 check-compatible:
 	@$(WASM_TARGET)
 	tests/consumer/check-consumers
+	tests/consumer/test-check-signatures
 	tests/consumer/check-semver $(RELEASED)
 
 lint:
