@@ -15,6 +15,9 @@ use std::fs;
 use std::panic::catch_unwind;
 use std::path::{Path, PathBuf};
 
+use krabka_format_core::check::Selector;
+use krabka_format_core::{Code, code_named};
+use krabka_format_tests::golden;
 use krabka_format_tests::schema::assert_valid;
 use krabka_format_tests::storage::Home;
 use serde_json::Value;
@@ -135,4 +138,15 @@ fn each_rule_has_an_input_or_a_reason() {
     );
     let gone: Vec<&String> = covered.difference(&rows).collect();
     assert!(gone.is_empty(), "no row has these names: {gone:#?}");
+}
+
+/// Users write these names into `--ignore` and comments. The table is from `docs/RULES.md` of 0.4.0.
+#[test]
+fn each_released_rule_keeps_its_name_and_code() {
+    let table = golden::text("released/rules.tsv");
+    for row in table.lines().skip(1) {
+        let (rule, code) = row.split_once('\t').unwrap();
+        assert_eq!(code_named(rule).map(Code::name), Ok(code), "{rule}");
+        assert!(Selector::parse(rule).is_some(), "{rule}");
+    }
 }
