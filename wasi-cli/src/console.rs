@@ -4,7 +4,7 @@ use std::io::{self, IsTerminal, Write};
 
 use krabka_format_core::filesystem::{ErrorKind, Operation};
 
-use crate::errno::fault;
+use crate::fault;
 use crate::render::{self, Line, Stream};
 
 /// The variable by which the sandbox's host says that it tells a terminal from a pipe.

@@ -2,9 +2,13 @@
 
 use std::ffi::OsString;
 
-use krabka_format_core::filesystem::{Fault, ReadFile};
 use krabka_format_core::format::Platform;
+use krabka_format_os::InputFiles;
 use zeroize::Zeroize as _;
+
+/// The maximum size of a file of credentials, of arguments or of the keys of a node. This is enough for
+/// thousands of them.
+pub(crate) const MOST_INPUT_BYTES: usize = 1 << 20;
 
 /// The arguments and the environment variables of a run.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -24,55 +28,17 @@ pub trait Form: Platform + InputFiles {}
 
 impl<T: Platform + InputFiles> Form for T {}
 
-/// The access to files that the command line names. They are separate from the log
-/// directories, because a form may grant different access to them.
-pub trait InputFiles {
-    /// Reads a whole file, following symbolic links, or standard input for `-`.
-    ///
-    /// # Errors
-    /// [`ErrorKind::FileTooLarge`](krabka_format_core::filesystem::ErrorKind::FileTooLarge)
-    /// if it has more than `most_bytes`, and the errors of the platform.
-    fn read_input_file(&self, path: &str, most_bytes: usize) -> Result<Vec<u8>, Fault>;
-
-    /// Does the same for `check`, which has to end in a pipeline that nobody watches.
-    ///
-    /// # Errors
-    /// The same, and `TimedOut` for a named pipe that no program writes to, if the platform shows it.
-    #[doc(hidden)]
-    fn read_checked_file(&self, path: &str, most_bytes: usize) -> Result<Vec<u8>, Fault> {
-        self.read_input_file(path, most_bytes)
-    }
-
-    /// Returns whether every user of the machine can read a file. Returns false if the
-    /// permissions of the file cannot be changed, as on a read-only mount, or if the platform
-    /// does not show them.
-    fn is_input_file_exposed(&self, path: &str) -> bool;
-
-    /// Opens a regular file, following symbolic links, to read it in parts.
-    ///
-    /// # Errors
-    /// [`ErrorKind::IsADirectory`](krabka_format_core::filesystem::ErrorKind::IsADirectory),
-    /// [`ErrorKind::NotARegularFile`](krabka_format_core::filesystem::ErrorKind::NotARegularFile),
-    /// and the errors of the platform.
-    fn open_input_file(&self, path: &str) -> Result<Box<dyn ReadFile>, Fault>;
-
-    /// Does the same, but also for standard input as `-`, and for a pipe if the platform can.
-    ///
-    /// # Errors
-    /// The same.
-    #[doc(hidden)]
-    fn open_stream(&self, path: &str) -> Result<Box<dyn ReadFile>, Fault> {
-        self.open_input_file(path)
-    }
-
-    /// Lists the environment variables, for the commands that read a configuration. By default,
-    /// there are none.
-    fn variables(&self) -> Vec<(OsString, OsString)> {
-        Vec::new()
-    }
-}
-
 impl Inputs {
+    /// Reads the arguments of this process, and the environment variables `SOURCE_DATE_EPOCH` and
+    /// `KRABKA_FORMAT_FAIL_AFTER`.
+    pub fn of_this_process() -> Self {
+        Self {
+            arguments: std::env::args_os().collect(),
+            source_date_epoch: std::env::var_os("SOURCE_DATE_EPOCH"),
+            fail_after: std::env::var_os("KRABKA_FORMAT_FAIL_AFTER"),
+        }
+    }
+
     /// Returns whether this word is among the arguments.
     pub fn has(&self, word: &str) -> bool {
         self.arguments.iter().any(|argument| argument == word)

@@ -16,11 +16,11 @@ use crate::commands::logs::{is_file_of_log, is_log};
 use crate::config_flag;
 use crate::console::Console;
 use crate::ending::print_usage;
+use crate::form::MOST_INPUT_BYTES;
 use crate::form::{Form, Inputs};
 use crate::habits::command_line;
 use crate::invocation::command;
 use crate::operands::{open, open_folders_of_reports, replace, split_lists};
-use crate::process::MOST_INPUT_BYTES;
 use crate::usage::Usage;
 
 /// The commands whose operands are log directories.

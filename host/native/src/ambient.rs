@@ -13,8 +13,8 @@ use std::os::unix::fs::{FileTypeExt as _, OpenOptionsExt as _, PermissionsExt as
 
 use cap_std::ambient_authority;
 use cap_std::fs::{Dir, MetadataExt};
-use krabka_format_cli::{fault, read_bounded};
 use krabka_format_core::filesystem::{ErrorKind, Fault, Identity, Operation, join_all, nearest};
+use krabka_format_os::{fault, read_bounded};
 use rustix::event::{PollFd, PollFlags, Timespec, poll};
 use rustix::fs::{Mode, OFlags, StatVfsMountFlags, fcntl_setfl, statvfs};
 

@@ -1,7 +1,8 @@
 //! The operating system's file system, which `krabka-format` uses through handles on
 //! directories.
 //!
-//! Callers need only [`NativeFilesystem`]. The other modules are for the program `krabka-format`
+//! A broker needs only [`NativeFilesystem`], [`ThisProcess`] and [`SystemEntropy`], together with
+//! `krabka-format-formatter`: see `examples/broker.rs`. The other modules are for the program `krabka-format`
 //! and its sandbox. The sandbox opens and locks log directories with the same functions. These
 //! modules are not covered by semantic versioning.
 #![warn(
@@ -28,3 +29,4 @@ pub mod room;
 mod testing;
 
 pub use filesystem::NativeFilesystem;
+pub use krabka_format_os::{SystemEntropy, ThisProcess};

@@ -13,10 +13,11 @@ const GUEST_TARGET: &str = "wasm32-wasip1";
 
 /// The files that determine the guest in addition to its sources. The paths are relative to the
 /// workspace.
-const MANIFESTS: [&str; 5] = [
+const MANIFESTS: [&str; 6] = [
     "Cargo.lock",
     "Cargo.toml",
     "core/Cargo.toml",
+    "host/os/Cargo.toml",
     "rust-toolchain.toml",
     "wasi-cli/Cargo.toml",
 ];

@@ -3,9 +3,9 @@
 use krabka_format_core::repair::Machine;
 
 use super::dump::Printer;
+use crate::SystemEntropy;
 use crate::console::Console;
 use crate::form::Form;
-use crate::process::SystemEntropy;
 
 /// Runs `work` with the files and the clock of the form. The console shows its progress.
 pub(super) fn lend<T>(

@@ -10,8 +10,8 @@ use krabka_format_core::filesystem::{ErrorKind, Fault, Operation};
 use zeroize::Zeroizing;
 
 use super::configuration::{HOST_VERSION, NodeOptions, release, variable};
+use crate::form::MOST_INPUT_BYTES;
 use crate::form::{Form, Inputs};
-use crate::process::MOST_INPUT_BYTES;
 
 /// The files, directories and variables of a guest.
 #[derive(Clone, Default, derive_more::Debug)]

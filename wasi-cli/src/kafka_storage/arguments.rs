@@ -6,8 +6,8 @@ use std::ffi::OsString;
 use krabka_format_core::shown::{Refused, Shown};
 use zeroize::Zeroizing;
 
-use crate::form::InputFiles;
-use crate::process::MOST_INPUT_BYTES;
+use crate::InputFiles;
+use crate::form::MOST_INPUT_BYTES;
 
 /// The maximum number of `@FILE` arguments. A file may name itself.
 const MOST_FILES: usize = 16;

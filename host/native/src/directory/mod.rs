@@ -10,11 +10,11 @@ use cap_fs_ext::{DirExt, FollowSymlinks, OpenOptionsFollowExt, OpenOptionsSyncEx
 use cap_std::fs::{
     Dir, DirBuilder, DirBuilderExt, DirEntry, File, FileType, OpenOptions, OpenOptionsExt,
 };
-use krabka_format_cli::{OpenFile, fault, read_bounded};
 use krabka_format_core::filesystem::{
     Access, Directory, Durability, Entry, EntryKind, ErrorKind, Fault, Holder, Identity, Lock,
     Operation, ReadFile, Readers, Repairable, Room, in_blocks,
 };
+use krabka_format_os::{OpenFile, fault, read_bounded};
 use rustix::io::Errno;
 
 use crate::ambient;

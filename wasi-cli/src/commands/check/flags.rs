@@ -5,9 +5,10 @@ use krabka_format_core::check::{Checked, CheckedNode, Finding};
 use krabka_format_core::config::masked_arguments;
 use krabka_format_core::text_file::{EncodingFault, TextFile};
 
+use crate::InputFiles;
 use crate::commands::format::{FormatInvocation, prepare};
 use crate::commands::restore;
-use crate::form::{InputFiles, Inputs};
+use crate::form::Inputs;
 
 /// Checks a file of command lines.
 pub(super) fn checked(bytes: &[u8], files: &dyn InputFiles) -> Checked {

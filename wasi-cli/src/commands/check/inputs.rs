@@ -9,7 +9,7 @@ use zeroize::Zeroizing;
 
 use super::flags;
 use crate::commands::configuration::Call;
-use crate::process::MOST_INPUT_BYTES;
+use crate::form::MOST_INPUT_BYTES;
 use crate::render::SourceFiles;
 
 pub(super) struct CheckInputs<'a, 'c> {

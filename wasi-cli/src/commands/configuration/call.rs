@@ -8,8 +8,8 @@ use krabka_format_core::filesystem::{ErrorKind, Fault, Operation};
 
 use super::arguments::NodeOptions;
 use crate::console::Console;
+use crate::form::MOST_INPUT_BYTES;
 use crate::form::{Form, Inputs};
-use crate::process::MOST_INPUT_BYTES;
 use crate::render;
 
 /// The variable in which the host of the sandbox names the installed Kafka. It is empty if there is

@@ -11,7 +11,7 @@ use zeroize::Zeroizing;
 
 use super::call::{Call, Syntax};
 use super::environment;
-use crate::process::MOST_INPUT_BYTES;
+use crate::form::MOST_INPUT_BYTES;
 use crate::render::{self, Line};
 
 /// Reads the keys of a file.

@@ -11,8 +11,8 @@ use krabka_format_core::shown::NOT_SHOWN;
 use zeroize::Zeroizing;
 
 use super::invocation::FormatInvocation;
-use crate::form::InputFiles;
-use crate::process::MOST_INPUT_BYTES;
+use crate::InputFiles;
+use crate::form::MOST_INPUT_BYTES;
 
 /// The inputs of a run.
 #[derive(Debug)]

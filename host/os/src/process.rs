@@ -1,4 +1,4 @@
-//! The process of the native binary or the guest: arguments, environment variables, the
+//! The process of the native binary or the guest: environment variables, the
 //! clock, entropy and standard input.
 
 use std::ffi::OsString;
@@ -11,27 +11,11 @@ use krabka_format_core::ids::{Entropy, EntropyError};
 use zeroize::Zeroizing;
 
 use crate::errno::fault;
-use crate::form::{InputFiles, Inputs};
+use crate::input_files::InputFiles;
 use crate::read_file::OpenStream;
-
-/// The maximum size of a file of credentials, of arguments or of the keys of a node. This is enough for
-/// thousands of them.
-pub(crate) const MOST_INPUT_BYTES: usize = 1 << 20;
 
 /// The size of the first buffer for a file. Each further one is twice as large.
 const FIRST_READ_BYTES: usize = 8 << 10;
-
-impl Inputs {
-    /// Reads the arguments of this process, and the environment variables `SOURCE_DATE_EPOCH` and
-    /// `KRABKA_FORMAT_FAIL_AFTER`.
-    pub fn of_this_process() -> Self {
-        Self {
-            arguments: std::env::args_os().collect(),
-            source_date_epoch: std::env::var_os("SOURCE_DATE_EPOCH"),
-            fail_after: std::env::var_os("KRABKA_FORMAT_FAIL_AFTER"),
-        }
-    }
-}
 
 /// A form that uses the given file system, and the clock, the entropy and the standard input of
 /// this process.

@@ -1,0 +1,17 @@
+//! Adapters from the standard library to the formatter's traits: errors, open files, the clock and
+//! entropy. They work natively and under WASI, and open no path.
+//!
+//! The command line and the native file system both depend on this crate, so that neither depends on
+//! the other. Programs use the re-exports of those two crates.
+
+mod errno;
+mod input_files;
+mod process;
+mod read_file;
+
+pub use errno::fault;
+pub use input_files::InputFiles;
+pub use process::{SystemEntropy, ThisProcess, read_bounded};
+pub use read_file::OpenFile;
+#[doc(hidden)]
+pub use read_file::OpenStream;
