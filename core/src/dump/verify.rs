@@ -26,7 +26,7 @@ use crate::node::{Depth, DirectoryFacts};
 use crate::partition_name::{PartitionName, PartitionState};
 use crate::records::kafka::log::{End, Log};
 use crate::remedy::Target;
-use crate::rules::partitions::torn_tail;
+use crate::rules::start::segments::torn_tail;
 
 /// The number of files in a directory and below it, by verdict.
 #[derive(Debug, Default)]

@@ -1,6 +1,6 @@
 //! Records that are not where Kafka looks for them, and the folders of things set aside.
 
-use super::Detail;
+use crate::problems::{Detail, problems};
 use crate::shown::Shown;
 
 problems! {

@@ -1,65 +1,51 @@
-//! The table of what can be wrong with a disk: for each problem its code, its text, and the line that
-//! Kafka logs. The rules choose a problem, and say what it means for the node. They write no text.
+//! A [`Problem`] is a code, a text, and the line that Kafka logs. Each rule about a disk declares its
+//! problems beside its logic, with [`problems!`].
 //!
-//! | file | rows |
+//! | file | content |
 //! |---|---|
-//! | `directories` | identity, bootstrap files, and the top level of a log directory |
-//! | `metadata_log` | `__cluster_metadata-0` |
-//! | `partitions` | partitions, their segments and their indexes |
 //! | `elsewhere` | records that are not where Kafka looks for them |
-//! | `quorum` | several nodes side by side |
-//! | `release` | sound disks that a release of Kafka refuses |
-//! | `configuration` | configurations, in a table of their own |
-//! | `causes` | what Kafka's log shows of a failed start, with the lines of the rows above |
-//! | `rule`, `rule_list` | the names of those rows, and `docs/RULES.md` |
-//! | `defects` | those of their notes that `--strict` does not pass |
+//! | `causes` | what Kafka's log shows of a failed start |
+//! | `rule` | the identity of a rule of `check` |
 //! | `effects` | endings that several problems share |
 //! | `parser_exception` | the lines with which Kafka refuses a small file |
 //! | `explained` | the explanation of every code, of which `document` makes `docs/TROUBLESHOOTING.md` |
-//!
-//! Most texts go on after the path of their file.
 
 use alloc::string::{String, ToString as _};
-use core::fmt::Display;
+use core::fmt::{Arguments, Display};
 
 use crate::Code;
 use crate::mask::{Quoted, Quoting};
 use crate::shown::Shown;
 
-/// Defines a function for each row, so that a program contains only the texts that it can print.
+/// Declares the problems that a file finds on a disk. Most texts are printed after a path.
+///
+/// Each row becomes a function, so that a program contains only the texts that it can print. `logs`
+/// gives a part of the line that Kafka logs. List the file's `LOGGED` in `causes/logged.rs`.
 macro_rules! problems {
     ($(
         $name:ident($($field:ident: $kind:ty),*) => $code:ident, $text:literal $(, logs $line:literal)?;
     )+) => {
-        $(pub(crate) fn $name($($field: $kind),*) -> super::Problem {
-            super::Problem {
-                code: crate::Code::$code,
-                text: alloc::fmt::format(format_args!($text)),
-                log_line: [$($line)?].first().map(|line: &&str| (*line).into()),
-                quoting: None,
-                rule: None,
-            }
+        $(pub(crate) fn $name($($field: $kind),*) -> $crate::problems::Problem {
+            let log_line = [$($line)?].first().copied();
+            $crate::problems::Problem::new($crate::Code::$code, format_args!($text), log_line)
         })+
 
-        pub(super) const LOGGED: &[super::Logged] = &[$($(
-            super::Logged { code: crate::Code::$code, line: $line },
+        pub(crate) const LOGGED: &[$crate::problems::Logged] = &[$($(
+            $crate::problems::Logged { code: $crate::Code::$code, line: $line },
         )?)+];
     };
 }
 
+pub(crate) use problems;
+
 pub(crate) mod causes;
 pub(crate) mod configuration;
 mod defects;
-pub(crate) mod directories;
 mod document;
 pub(crate) mod effects;
 pub(crate) mod elsewhere;
 mod explained;
-pub(crate) mod metadata_log;
 mod parser_exception;
-pub(crate) mod partitions;
-pub(crate) mod quorum;
-pub(crate) mod release;
 mod rule;
 mod rule_list;
 
@@ -74,7 +60,7 @@ pub use rule_list::{code_named, rule_list};
 /// A part of a text that a row does not word itself, such as the fault of a batch.
 pub(crate) type Detail<'a> = &'a dyn Display;
 
-/// A row of the table, with its values filled in.
+/// A declared problem, with its values filled in.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Problem {
     code: Code,
@@ -88,34 +74,26 @@ pub(crate) struct Problem {
 
 /// A part of a line that Kafka logs, and the code of its cause.
 #[derive(Debug, Clone, Copy)]
-struct Logged {
-    code: Code,
-    line: &'static str,
-}
-
-/// Returns the lines that the rows about disks foretell.
-fn logged() -> impl Iterator<Item = &'static Logged> {
-    let tables = [
-        directories::LOGGED,
-        metadata_log::LOGGED,
-        partitions::LOGGED,
-        quorum::LOGGED,
-        release::LOGGED,
-        elsewhere::LOGGED,
-    ];
-    tables.into_iter().flatten()
+pub(crate) struct Logged {
+    pub(crate) code: Code,
+    pub(crate) line: &'static str,
 }
 
 impl Problem {
-    /// Takes an error of the file system or of the write path, which has its own text.
-    pub(crate) fn of_error(code: Code, error: Detail<'_>) -> Self {
+    /// Creates a problem that [`problems!`] declares.
+    pub(crate) fn new(code: Code, text: Arguments<'_>, log_line: Option<&str>) -> Self {
         Self {
             code,
-            text: error.to_string(),
-            log_line: None,
+            text: alloc::fmt::format(text),
+            log_line: log_line.map(String::from),
             quoting: None,
             rule: None,
         }
+    }
+
+    /// Takes an error of the file system or of the write path, which has its own text.
+    pub(crate) fn of_error(code: Code, error: Detail<'_>) -> Self {
+        Self::new(code, format_args!("{error}"), None)
     }
 
     fn of_row(code: Code, rule: Rule, marked: String) -> Self {

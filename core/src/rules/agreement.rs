@@ -11,10 +11,22 @@ use super::identity::is_same_cluster;
 use crate::ids::Uuid;
 use crate::layout::{BOOTSTRAP_MANIFEST, BOOTSTRAP_RECORDS, Layout, ZERO_CHECKPOINT};
 use crate::node::{DirectoryFacts, Unread};
-use crate::problems::{Problem, directories as problem};
+use crate::problems::{Problem, problems};
 use crate::records::krabka::{ManifestFile, read_payloads, record};
 use crate::records::{LeaderRecoveryState, MetadataRecord, keep_last_configs};
 use crate::shown::Shown;
+
+problems! {
+    not_compared() => NotCompared, "the bootstrap records are too long to be compared";
+    manifest_of_other_cluster(stored: Shown<'_>, manifest: &str, named: Shown<'_>) => FilesDisagree,
+        "meta.properties has cluster id {stored}, but {manifest} has {named}";
+    record_differs(manifest: &str, records: &str, index: usize, record: &str) => FilesDisagree,
+        "{manifest} and {records} differ in record {index}: {records} has {record}";
+    more_records(manifest: &str, more: usize, records: &str) => FilesDisagree,
+        "{manifest} has {more} more records than {records}";
+    record_only_in(file: &str, record: &str, other: &str) => FilesDisagree,
+        "{file} has {record}, but {other} does not";
+}
 
 /// Returns the first difference between the files that were read with their copies.
 pub(crate) fn judge(directory: &DirectoryFacts) -> Option<Finding> {
@@ -24,7 +36,7 @@ pub(crate) fn judge(directory: &DirectoryFacts) -> Option<Finding> {
         Err(why) => *why == Unread::TooLarge && directory.layout == Some(Layout::Krabka),
     });
     if is_large.contains(&true) || matches!(files.manifest, Err(Unread::TooLarge)) {
-        return Some(Note.within(&directory.path, problem::not_compared()));
+        return Some(Note.within(&directory.path, not_compared()));
     }
     Some(Degraded.within(&directory.path, difference(directory)?))
 }
@@ -37,11 +49,7 @@ fn difference(directory: &DirectoryFacts) -> Option<Problem> {
         && !is_same_cluster(Layout::Krabka, stored, cluster_id)
     {
         let (stored, named) = (Shown(stored), Shown(cluster_id));
-        return Some(problem::manifest_of_other_cluster(
-            stored,
-            BOOTSTRAP_MANIFEST,
-            named,
-        ));
+        return Some(manifest_of_other_cluster(stored, BOOTSTRAP_MANIFEST, named));
     }
     let krabkas = files.krabkas.as_ref().ok()?;
     let payloads = read_payloads(krabkas.bytes.as_ref()?, Ok).ok()?;
@@ -61,7 +69,7 @@ fn compare_manifest(manifest: &ManifestFile, records: &[&[u8]]) -> Option<Proble
         if payload != *expected {
             let name = record::decode(expected).map(|record| named(&record));
             let name = name.unwrap_or_else(|_| "a record that a formatter does not seed".into());
-            return Some(problem::record_differs(
+            return Some(record_differs(
                 BOOTSTRAP_MANIFEST,
                 BOOTSTRAP_RECORDS,
                 index,
@@ -71,11 +79,7 @@ fn compare_manifest(manifest: &ManifestFile, records: &[&[u8]]) -> Option<Proble
     }
     match payloads.count() {
         0 => None,
-        more => Some(problem::more_records(
-            BOOTSTRAP_MANIFEST,
-            more,
-            BOOTSTRAP_RECORDS,
-        )),
+        more => Some(more_records(BOOTSTRAP_MANIFEST, more, BOOTSTRAP_RECORDS)),
     }
 }
 
@@ -96,7 +100,7 @@ fn compare_checkpoint(
     for record in records {
         let common = Common::of(record, &topics);
         if written.remove(&common.key).is_none() && !seen.contains(&common.key) {
-            return Some(problem::record_only_in(
+            return Some(record_only_in(
                 BOOTSTRAP_RECORDS,
                 &common.name,
                 ZERO_CHECKPOINT,
@@ -105,11 +109,7 @@ fn compare_checkpoint(
         seen.insert(common.key);
     }
     let name = written.into_values().next()?;
-    Some(problem::record_only_in(
-        ZERO_CHECKPOINT,
-        &name,
-        BOOTSTRAP_RECORDS,
-    ))
+    Some(record_only_in(ZERO_CHECKPOINT, &name, BOOTSTRAP_RECORDS))
 }
 
 /// Returns the id of each topic by its name. In krabka's encoding, the record of a partition has

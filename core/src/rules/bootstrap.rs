@@ -14,9 +14,33 @@ use crate::layout::{
     ZERO_CHECKPOINT,
 };
 use crate::node::{Bootstrap, DirectoryFacts, MetadataLog, Unread};
-use crate::problems::{Problem, directories as problem};
+use crate::problems::{Detail, Problem, problems};
 use crate::remedy::directories::replace_bootstrap_files;
 use crate::remedy::metadata_log::ask_doctor;
+
+problems! {
+    not_a_first_voter(found: Detail<'_>, checkpoint: &str, expected: Uuid, node_id: i32) => NotAVoter,
+        "meta.properties has {found}, but {checkpoint} has {expected} for voter {node_id}: this node \
+         cannot vote";
+    bootstrap_too_large() => TooLarge,
+        "was not read, since it is too large: krabka-format dump shows its records";
+    bootstrap_unusual() => BootstrapRecords,
+        "was not written by a formatter: krabka-format dump shows its records.";
+    bootstrap_damaged() => BootstrapRecords, "is damaged: krabka-format dump says where";
+    voters_record_missing() => VotersRecordMissing,
+        "has no VotersRecord, so a krabka controller does not start from it. A node that is only a \
+         broker is fine";
+    zero_checkpoint_missing(log: &str, checkpoint: &str) => FilesDisagree,
+        "{log} has neither a log nor {checkpoint}, so the node does not know its voters";
+    log_emptied(log: &str) => MetadataLogMissing,
+        "{log} is empty, although a node has used the directory";
+    only_the_manifest(records: &str, manifest: &str) => FilesDisagree,
+        "{records} is missing, and no node reads the copy in {manifest}";
+    first_records_missing(file: &str) => FilesDisagree,
+        "{file} is missing, so the cluster would begin without its users, and with default features";
+    needs_later_kafka(release: &str, feature: Detail<'_>, level: i16) => NeedsLaterKafka,
+        "a node of Kafka {release} does not start with {feature}={level}. All nodes need a later Kafka.";
+}
 
 /// Judges the files that were looked at, for a node whose roles are not known.
 pub(crate) fn judge(directory: &DirectoryFacts) -> Vec<Finding> {
@@ -53,7 +77,7 @@ pub(super) fn files(directory: &DirectoryFacts) -> Vec<Finding> {
         // New bootstrap files would found an empty cluster beside the partitions.
         findings.push(
             Degraded
-                .within(path, problem::log_emptied(METADATA_PARTITION))
+                .within(path, log_emptied(METADATA_PARTITION))
                 .with(ask_doctor()),
         );
     } else {
@@ -74,7 +98,7 @@ pub(super) fn voters_record(
     (is_incomplete && directory.layout == Some(Layout::Krabka)).then(|| {
         let path = join(&directory.path, &join(METADATA_PARTITION, ZERO_CHECKPOINT));
         consequence
-            .at(&path, problem::voters_record_missing())
+            .at(&path, voters_record_missing())
             .with(replace_bootstrap_files())
     })
 }
@@ -82,11 +106,11 @@ pub(super) fn voters_record(
 fn unread(path: &str, why: &Unread) -> Option<Finding> {
     Some(match why {
         Unread::NotLookedAt | Unread::Missing => return None,
-        Unread::TooLarge => Note.at(path, problem::bootstrap_too_large()),
+        Unread::TooLarge => Note.at(path, bootstrap_too_large()),
         Unread::Unreadable(fault) => Finding::unread(&fault.clone().at(path)),
-        Unread::Unusual => MayNotStart.at(path, problem::bootstrap_unusual()),
+        Unread::Unusual => MayNotStart.at(path, bootstrap_unusual()),
         Unread::Damaged => MayNotStart
-            .at(path, problem::bootstrap_damaged())
+            .at(path, bootstrap_damaged())
             .with(replace_bootstrap_files()),
     })
 }
@@ -96,14 +120,12 @@ pub(super) fn missing(files: &Bootstrap) -> Option<Problem> {
     let has_manifest = files.lists_manifest || files.manifest.is_ok();
     Some(match (&files.log, &files.krabkas) {
         (Ok(MetadataLog::Written), _) => return None,
-        (Ok(MetadataLog::Empty), _) => {
-            problem::zero_checkpoint_missing(METADATA_PARTITION, ZERO_CHECKPOINT)
-        }
+        (Ok(MetadataLog::Empty), _) => zero_checkpoint_missing(METADATA_PARTITION, ZERO_CHECKPOINT),
         (_, Err(Unread::Missing)) if has_manifest => {
-            problem::only_the_manifest(BOOTSTRAP_RECORDS, BOOTSTRAP_MANIFEST)
+            only_the_manifest(BOOTSTRAP_RECORDS, BOOTSTRAP_MANIFEST)
         }
         (Ok(MetadataLog::Untouched), _) if files.records() == Err(&Unread::Missing) => {
-            problem::first_records_missing(BOOTSTRAP_CHECKPOINT)
+            first_records_missing(BOOTSTRAP_CHECKPOINT)
         }
         _ => return None,
     })
@@ -117,7 +139,7 @@ fn other_voter(directory: &DirectoryFacts) -> Option<Problem> {
     let mut voters = directory.bootstrap.first_voters()?.iter();
     let expected = voters.find(|voter| voter.node_id == node_id)?.directory_id;
     (own != Some(expected))
-        .then(|| problem::not_a_first_voter(&found(own), ZERO_CHECKPOINT, expected, node_id))
+        .then(|| not_a_first_voter(&found(own), ZERO_CHECKPOINT, expected, node_id))
 }
 
 /// Names the directory id that a `meta.properties` has.
@@ -132,5 +154,5 @@ pub(crate) fn later_levels(features: &FinalizedFeatures) -> Option<Finding> {
     let mut levels = features.all();
     let (feature, level) =
         levels.find(|(feature, level)| *level > kafka.stable_level(*feature).unwrap_or(0))?;
-    Some(Note.of(problem::needs_later_kafka(kafka.name(), &feature, level)))
+    Some(Note.of(needs_later_kafka(kafka.name(), &feature, level)))
 }

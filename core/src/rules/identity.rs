@@ -17,9 +17,28 @@ use crate::log_directories::{
 use crate::meta_properties::{FILE_NAME, MetaProperties};
 use crate::node::{DirectoryFacts, NodeFacts};
 use crate::ordered;
-use crate::problems::{Problem, directories as problem};
+use crate::problems::{Detail, Problem, problems};
 use crate::remedy::directories as remedy;
 use crate::shown::Shown;
+
+problems! {
+    // `kafka-storage info` prints some of the first four texts too.
+    absent() => NotFormatted, "does not exist";
+    empty() => NotFormatted, "is not formatted.";
+    interrupted() => NotFormatted, "is not formatted: it holds the files of an interrupted run";
+    restore_unfinished() => RestoreUnfinished,
+        "holds the files of an interrupted restore, which may be only a part of the metadata log";
+    no_directory() => NotADirectory, "is not a directory", logs "Not a directory";
+    marker_not_loaded(path: Shown<'_>, cause: Detail<'_>) => MetaProperties,
+        "Error loading {path}: {cause}";
+    clusters_mismatched() => ClusterIdMismatch, "Mismatched cluster IDs between storage directories.";
+    nodes_mismatched() => NodeIdMismatch, "Mismatched node IDs between storage directories.";
+    other_cluster(cause: Detail<'_>) => ClusterIdMismatch, "{cause}", logs "Invalid cluster.id in";
+    other_node(cause: Detail<'_>) => NodeIdMismatch, "{cause}", logs "doesn't match previous node id";
+    reserved_id(cause: Detail<'_>) => ReservedDirectoryId, "{cause}",
+        logs "Invalid reserved directory ID";
+    repeated_id(cause: Detail<'_>) => DuplicateDirectoryId, "{cause}", logs "Duplicate directory ID";
+}
 
 /// Judges a directory that is not formatted, in the words of `kafka-storage info` if it has any.
 /// Whether a node starts with it depends on the broker, and on the other directories.
@@ -27,15 +46,13 @@ pub(crate) fn state(directory: &DirectoryFacts) -> Option<Finding> {
     let path = &directory.path;
     Some(match &directory.state {
         State::Formatted(_) => return None,
-        State::Absent => NeedsFormat.at(path, problem::absent()),
-        State::Empty => NeedsFormat.at(path, problem::empty()),
+        State::Absent => NeedsFormat.at(path, absent()),
+        State::Empty => NeedsFormat.at(path, empty()),
         State::Interrupted(_) => NeedsFormat
-            .at(path, problem::interrupted())
+            .at(path, interrupted())
             .with(remedy::finish_the_run()),
         State::Unreadable(Unreadable::File(error)) => match error.fault.kind {
-            ErrorKind::NotADirectory => {
-                Unknown.at(&error.path, problem::no_directory().not_logged())
-            }
+            ErrorKind::NotADirectory => Unknown.at(&error.path, no_directory().not_logged()),
             _ => Finding::unread(error),
         },
         State::Foreign { .. } | State::Unreadable(_) => {
@@ -53,7 +70,7 @@ pub(super) fn without_marker(directory: &DirectoryFacts) -> Option<Problem> {
             Some(Problem::of_error(foreign.code(), &foreign))
         }
         State::Unreadable(Unreadable::MetaProperties { path, cause }) => {
-            Some(problem::marker_not_loaded(Shown(path), cause))
+            Some(marker_not_loaded(Shown(path), cause))
         }
         _ => None,
     }
@@ -62,7 +79,7 @@ pub(super) fn without_marker(directory: &DirectoryFacts) -> Option<Problem> {
 /// Judges a node whose restore was interrupted. The finding stands for all others, whose remedies
 /// would complete half a log, or replace it by an empty one.
 pub(crate) fn unfinished_restore(survey: &Survey) -> Option<Finding> {
-    let finding = Fails.at(survey.unfinished_restore()?, problem::restore_unfinished());
+    let finding = Fails.at(survey.unfinished_restore()?, restore_unfinished());
     Some(finding.with(remedy::restore_again()))
 }
 
@@ -111,8 +128,8 @@ pub(crate) fn ensemble(node: &NodeFacts) -> Vec<Finding> {
     let mut findings = BTreeMap::new();
     for error in errors {
         let problem = match error {
-            EnsembleError::ClusterId { .. } => problem::clusters_mismatched(),
-            EnsembleError::NodeId { .. } => problem::nodes_mismatched(),
+            EnsembleError::ClusterId { .. } => clusters_mismatched(),
+            EnsembleError::NodeId { .. } => nodes_mismatched(),
             _ => Problem::of_error(error.code(), &error),
         };
         findings.entry(error.code()).or_insert(Fails.of(problem));
@@ -126,10 +143,10 @@ pub(super) fn disagreement(error: &EnsembleError) -> Problem {
     let advised = text.rsplit_once(". If you moved");
     let cause = &advised.map_or(&*text, |(cause, _)| cause);
     match error {
-        EnsembleError::ClusterId { .. } => problem::other_cluster(cause),
-        EnsembleError::NodeId { .. } => problem::other_node(cause),
-        EnsembleError::ReservedDirectoryId { .. } => problem::reserved_id(cause),
-        EnsembleError::DuplicateDirectoryId { .. } => problem::repeated_id(cause),
+        EnsembleError::ClusterId { .. } => other_cluster(cause),
+        EnsembleError::NodeId { .. } => other_node(cause),
+        EnsembleError::ReservedDirectoryId { .. } => reserved_id(cause),
+        EnsembleError::DuplicateDirectoryId { .. } => repeated_id(cause),
     }
 }
 

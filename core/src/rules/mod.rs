@@ -1,6 +1,6 @@
 //! Pure functions from the facts of a node to findings, one file for each subject.
 //!
-//! A rule picks a problem from the table, says what it means for the node, and picks a remedy. That
+//! A rule declares a problem, says what it means for the node, and picks a remedy. That
 //! is final: only this module can make a [`Finding`]. A command chooses how deep it looks, and which
 //! exit code a consequence gets.
 //!

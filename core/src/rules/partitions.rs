@@ -4,12 +4,23 @@ use super::Consequence::{Degraded, Note};
 use super::Finding;
 use crate::layout::Layout;
 use crate::node::{DirectoryFacts, NodeFacts, Unread};
-use crate::problems::partitions::torn_after_shutdown;
-use crate::problems::{Problem, directories as problem};
+use crate::problems::{Detail, Problem, problems};
 use crate::records::MetadataRecord;
-use crate::remedy::partitions::recover_the_logs;
-use crate::remedy::{Remedy, Target, directories as remedy, peers};
+use crate::remedy::{Remedy, directories as remedy, peers};
 use crate::shown::Shown;
+
+problems! {
+    holds_data() => HoldsData, "these log directories may hold the only copy of a node's data";
+    new_cluster(partitions: Detail<'_>, metadata: Shown<'_>) => NewClusterBesidePartitions,
+        "is {partitions}, but {metadata} starts an empty cluster with this node as its only voter. The \
+         node will not serve these partitions: Kafka renames them to -stray";
+    not_migrated(partitions: Detail<'_>) => NotMigrated,
+        "is {partitions}, but it has the meta.properties of a ZooKeeper broker, and none of these \
+         directories holds a metadata log. Unless the controllers have taken over the metadata from \
+         ZooKeeper, a KRaft node renames every partition to -stray";
+    log_missing(partitions: Detail<'_>, metadata: Shown<'_>) => MetadataLogMissing,
+        "is {partitions}, but {metadata} has no metadata log that knows them";
+}
 
 /// The source from which a metadata log that no node has written to gets its topics.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -63,11 +74,11 @@ impl<'a> Orphans<'a> {
         })?;
         let path = Shown(&metadata.path);
         let (cause, problem) = match planned.or_else(|| on_disk(node.broker, metadata))? {
-            NewLog::Founds => (Cause::NewCluster, problem::new_cluster(partitions, path)),
+            NewLog::Founds => (Cause::NewCluster, new_cluster(partitions, path)),
             _ if !metadata.holds_metadata_log() && holder.properties()?.version() == 0 => {
-                (Cause::NotMigrated, problem::not_migrated(partitions))
+                (Cause::NotMigrated, not_migrated(partitions))
             }
-            NewLog::MayFetch => (Cause::LogMissing, problem::log_missing(partitions, path)),
+            NewLog::MayFetch => (Cause::LogMissing, log_missing(partitions, path)),
             NewLog::Supplied => return None,
         };
         Some(Self {
@@ -114,16 +125,5 @@ fn on_disk(broker: Layout, metadata: &DirectoryFacts) -> Option<NewLog> {
 
 /// Warns against removing the content of log directories that a node may have used.
 pub(crate) fn removal(node: &NodeFacts) -> Option<Finding> {
-    (!node.is_unused()).then(|| {
-        Note.of(problem::holds_data())
-            .with(remedy::keep_the_directories())
-    })
-}
-
-/// Judges a torn last segment of a topic, in a log directory with the mark of a clean shutdown. Kafka
-/// then trusts the segment (`LogLoader.recoverLog`).
-pub(crate) fn torn_tail(segment: Target) -> Finding {
-    Degraded
-        .at(&segment.path(), torn_after_shutdown())
-        .with(recover_the_logs(segment))
+    (!node.is_unused()).then(|| Note.of(holds_data()).with(remedy::keep_the_directories()))
 }

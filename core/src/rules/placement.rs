@@ -5,8 +5,27 @@ use super::Finding;
 use crate::layout::Layout;
 use crate::log_directories::{Kept, LogRemedy, MisplacedLog, Survey};
 use crate::node::{DirectoryFacts, MetadataLog, NodeFacts};
-use crate::problems::directories as problem;
+use crate::problems::{Detail, problems};
 use crate::shown::Shown;
+
+problems! {
+    marker_not_read() => NotLookedAt,
+        "has a meta.properties that is a symbolic link, so its ids are not checked.";
+    log_elsewhere(misplaced: Detail<'_>) => MetadataLogElsewhere, "{misplaced}",
+        logs "Found unexpected metadata location";
+    records_elsewhere(data: Shown<'_>) => DataDirectory,
+        "was formatted like a data directory, but {data} has the first records of the metadata log: \
+         give --metadata-log-dir {data}.";
+    like_a_data_directory() => DataDirectory,
+        "was formatted like a data directory, so a controller would found its cluster with defaults, \
+         and without users.";
+    entries_kept() => ForeignKept, "has other entries, which stay as they are.";
+    log_kept() => ForeignKept,
+        "has a metadata log, which stays as it is. It gets no features, voters or users.";
+    inside_log_directory() => InsideLogDirectory,
+        "lies inside another log directory. A Kafka broker does not start if the outer one is among \
+         its log.dirs.";
+}
 
 /// Returns the first data directory that holds a metadata log, with the remedy.
 pub(crate) fn misplaced_log(node: &NodeFacts) -> Option<MisplacedLog> {
@@ -37,7 +56,7 @@ pub(crate) fn misplaced_log(node: &NodeFacts) -> Option<MisplacedLog> {
 pub(crate) fn judge(node: &NodeFacts) -> Option<Finding> {
     // No node starts with it (`KafkaRaftServer.initializeLogDirs`).
     if let Some(misplaced) = misplaced_log(node) {
-        let problem = problem::log_elsewhere(&misplaced);
+        let problem = log_elsewhere(&misplaced);
         return Some(Fails.of(match node.broker {
             Layout::Kafka => problem,
             Layout::Krabka => problem.not_logged(),
@@ -49,12 +68,9 @@ pub(crate) fn judge(node: &NodeFacts) -> Option<Finding> {
         .filter(|first| first.is_like_data())?;
     let mut all = node.directories.iter();
     Some(match all.find(|directory| directory.layout.is_some()) {
-        Some(seeded) => Degraded.at(
-            &metadata.path,
-            problem::records_elsewhere(Shown(&seeded.path)),
-        ),
+        Some(seeded) => Degraded.at(&metadata.path, records_elsewhere(Shown(&seeded.path))),
         // Kafka 4.4 formats a broker like this.
-        None => Note.at(&metadata.path, problem::like_a_data_directory()),
+        None => Note.at(&metadata.path, like_a_data_directory()),
     })
 }
 
@@ -62,8 +78,8 @@ pub(crate) fn judge(node: &NodeFacts) -> Option<Finding> {
 pub(crate) fn kept(survey: &Survey) -> impl Iterator<Item = Finding> {
     survey.directories.iter().filter_map(|directory| {
         let problem = match directory.kept? {
-            Kept::Entries => problem::entries_kept(),
-            Kept::MetadataLog => problem::log_kept(),
+            Kept::Entries => entries_kept(),
+            Kept::MetadataLog => log_kept(),
         };
         Some(Note.at(&directory.path, problem))
     })
@@ -74,10 +90,10 @@ pub(crate) fn kept(survey: &Survey) -> impl Iterator<Item = Finding> {
 pub(crate) fn linked(survey: &Survey) -> impl Iterator<Item = Finding> {
     let all = survey.directories.iter();
     let linked = all.filter(|directory| directory.has_linked_marker());
-    linked.map(|directory| Note.at(&directory.path, problem::marker_not_read()))
+    linked.map(|directory| Note.at(&directory.path, marker_not_read()))
 }
 
 /// Judges a formatted directory inside another one. Only the configuration shows whether Kafka starts.
 pub(crate) fn nested(path: &str) -> Finding {
-    Note.at(path, problem::nested())
+    Note.at(path, inside_log_directory())
 }

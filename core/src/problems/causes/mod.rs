@@ -7,7 +7,7 @@
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
-use super::{explanation, logged};
+use super::explanation;
 use crate::Code;
 
 /// Defines the rows of a file: kind, codes, signs, meaning, and the sentences of the next step.
@@ -27,12 +27,14 @@ mod configuration;
 mod disks;
 mod general;
 mod java;
+mod logged;
 mod machine;
 mod marks;
 mod quorum;
 mod scripts;
 mod security;
 
+use logged::logged;
 pub(crate) use marks::{MARKS, Mark, Stage};
 
 /// A log cannot show that a change to a disk is safe.

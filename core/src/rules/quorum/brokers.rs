@@ -5,11 +5,18 @@ use alloc::vec::Vec;
 
 use super::{Quorum, listed};
 use crate::node::Replica;
-use crate::problems::quorum::brokers_without_disk;
+use crate::problems::problems;
 use crate::remedy::peers;
 use crate::rules::Consequence::Note;
 use crate::rules::Finding;
 use crate::shown::with_noun;
+
+problems! {
+    brokers_without_disk(brokers: &str) => BrokerWithoutDisk,
+        "the log registers {brokers}, whose disks were not given, or have no metadata. \
+         A broker that starts on an empty disk can become a leader, and the other replicas then drop \
+         their records";
+}
 
 /// Lists the registered brokers of which no given directory has records.
 pub(super) fn without_disk(quorum: &Quorum<'_>) -> Vec<i32> {

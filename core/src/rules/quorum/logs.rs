@@ -9,13 +9,52 @@ use crate::filesystem::join;
 use crate::ids::Uuid;
 use crate::layout::METADATA_PARTITION;
 use crate::node::{Replica, ReplicaKey};
-use crate::problems::{Problem, quorum as problem};
+use crate::problems::{Detail, Problem, problems};
 use crate::remedy::metadata_log::look_at_the_records;
 use crate::remedy::peers;
 use crate::remedy::restore::begin_again;
 use crate::rules::Consequence::{Degraded, Fails, Note};
 use crate::rules::Finding;
 use crate::shown::Shown;
+
+problems! {
+    not_a_voter(node: Detail<'_>, found: Uuid, voter: Uuid) => NotAVoter,
+        "{node} has directory id {found}, but the voter set has {voter}. The node does not vote";
+    cluster_id_differs(node: Detail<'_>, id: Shown<'_>, best: Detail<'_>, expected: Shown<'_>)
+        => ClusterIdMismatch, "{node} has cluster id {id}, but {best} has {expected}";
+    same_directory_id(first: Detail<'_>, second: Detail<'_>, id: Uuid) => DuplicateDirectoryId,
+        "{first} and {second} have the same directory id {id}: one is a copy of the other";
+    same_node_id(first: Detail<'_>, second: Detail<'_>) => NodeIdRepeated,
+        "{first} and {second} have the same node id. Give one metadata log directory for each node";
+    other_founders(first: Detail<'_>, second: Detail<'_>) => FoundedSeparately,
+        "{first} and {second} began with different voters: they began as separate clusters, as after two \
+         runs with --standalone";
+    no_common_voter(first: Detail<'_>, second: Detail<'_>) => FoundedSeparately,
+        "{first} and {second} have no voter in common: they began as separate clusters, or one is older \
+         than every present voter";
+    logs_conflict(first: Detail<'_>, second: Detail<'_>, offset: i64, epoch: i32) => LogsConflict,
+        "{first} and {second} have different records at offset {offset} in epoch {epoch}. Raft does \
+         not notice that, so their metadata stays different";
+    unconfirmed_tail(node: Detail<'_>, offset: i64, best: Detail<'_>) => UncommittedTail,
+        "{node} has a tail from offset {offset} on, and nothing shows that it was committed. A leader \
+         with the log of {best} cuts it";
+    committed_log_replaced(node: Detail<'_>, best: Detail<'_>) => FoundedSeparately,
+        "{node} has committed records from offset 0 on, which {best} lacks: voters without them have \
+         started another cluster. If these nodes meet, those records and their topics are lost";
+    committed_tail_replaced(node: Detail<'_>, offset: i64, best: Detail<'_>) => LogsConflict,
+        "{node} has committed records from offset {offset} on, which {best} lacks: voters without \
+         them have elected a leader. If these nodes meet, those records and their topics are lost";
+    observer_ahead_of_voters(observer: Detail<'_>, voter: Detail<'_>, offset: i64) => ObserverAhead,
+        "the observer {observer} is ahead of {voter}, the best voter that was given. No given voter \
+         has its records from offset {offset} on. The disks do not show whether all of them were \
+         committed";
+    restores_differ(first: Detail<'_>, second: Detail<'_>) => RestoresDiffer,
+        "{first} and {second} have different restored logs, by two plans or two versions of this \
+         program. One would erase what the cluster acknowledges with the other";
+    majority_without_records(voters: &str, best: Detail<'_>) => EmptyMajority,
+        "voters {voters} have no records, and are a majority. They can elect one of themselves, which \
+         erases or contradicts the log of {best}";
+}
 
 pub(super) fn judge(quorum: &Quorum<'_>) -> Vec<Finding> {
     let Some(best) = quorum.best() else {
@@ -49,7 +88,7 @@ pub(super) fn judge(quorum: &Quorum<'_>) -> Vec<Finding> {
 fn other_cluster(replica: &Replica, best: &Replica) -> Option<Finding> {
     let (id, expected) = (Shown(replica.cluster_id()?), Shown(best.cluster_id()?));
     (!is_same_cluster(best, replica)).then(|| {
-        let problem = problem::other_cluster(&Named(replica), id, &Named(best), expected);
+        let problem = cluster_id_differs(&Named(replica), id, &Named(best), expected);
         Fails.about(&replica.path, problem).with(peers::keep_both())
     })
 }
@@ -62,7 +101,7 @@ fn incompatible(quorum: &Quorum<'_>, first: &Replica, second: &Replica) -> Optio
     };
     let id = first.directory_id();
     if id == second.directory_id() && id != Uuid::ZERO {
-        return Some(problem::same_directory_id(first_name, second_name, id));
+        return Some(same_directory_id(first_name, second_name, id));
     }
     // A restore can replace all voters, and the brokers learn the new ones when they start. An old
     // voter is still a danger: it can elect a leader with the other old ones.
@@ -73,10 +112,10 @@ fn incompatible(quorum: &Quorum<'_>, first: &Replica, second: &Replica) -> Optio
         of_both(recorded_voters),
     ) {
         (Some([voters, others]), _) if voters != others => {
-            return Some(problem::other_founders(first_name, second_name));
+            return Some(other_founders(first_name, second_name));
         }
         (None, Some([voters, others])) if voters.is_disjoint(&others) && !follows_restore => {
-            return Some(problem::no_common_voter(first_name, second_name));
+            return Some(no_common_voter(first_name, second_name));
         }
         _ => {}
     }
@@ -86,7 +125,7 @@ fn incompatible(quorum: &Quorum<'_>, first: &Replica, second: &Replica) -> Optio
         .parting(first, second)
         .and_then(|parting| parting.conflict)
     {
-        return Some(problem::logs_conflict(
+        return Some(logs_conflict(
             first_name,
             second_name,
             conflict.offset,
@@ -96,7 +135,7 @@ fn incompatible(quorum: &Quorum<'_>, first: &Replica, second: &Replica) -> Optio
     // A voter may be given together with the disk that is to replace it.
     let is_repeated = first.node_id() == second.node_id()
         && quorum.voter(first).is_some() == quorum.voter(second).is_some();
-    is_repeated.then(|| problem::same_node_id(first_name, second_name))
+    is_repeated.then(|| same_node_id(first_name, second_name))
 }
 
 /// Looks for a later restored log that replaces this one. Until a node has started, nothing shows
@@ -110,7 +149,7 @@ fn other_restore(quorum: &Quorum<'_>, replica: &Replica) -> Option<Finding> {
             && other.end() > replica.end()
             && quorum.beyond(replica, other).is_some()
     })?;
-    let problem = problem::restores_differ(&Named(other), &Named(replica));
+    let problem = restores_differ(&Named(other), &Named(replica));
     Some(Fails.about(&replica.path, problem).with(begin_again()))
 }
 
@@ -127,7 +166,7 @@ fn other_directory(quorum: &Quorum<'_>, replica: &Replica) -> Option<Finding> {
         .voters
         .iter()
         .find(|voter| voter.node_id == replica.node_id())?;
-    let problem = problem::not_a_voter(&Named(replica), replica.directory_id(), voter.directory_id);
+    let problem = not_a_voter(&Named(replica), replica.directory_id(), voter.directory_id);
     Some(
         Degraded
             .about(&replica.path, problem)
@@ -143,10 +182,10 @@ fn tail(replica: &Replica, best: &Replica, offset: i64) -> Finding {
     let (holder, leader) = (&Named(replica), &Named(best));
     let problem = match offset {
         _ if offset >= outdated::committed_to(replica) => {
-            return Note.about(&replica.path, problem::tail(holder, offset, leader));
+            return Note.about(&replica.path, unconfirmed_tail(holder, offset, leader));
         }
-        0 => problem::committed_log_replaced(holder, leader),
-        _ => problem::committed_tail_replaced(holder, offset, leader),
+        0 => committed_log_replaced(holder, leader),
+        _ => committed_tail_replaced(holder, offset, leader),
     };
     Fails
         .about(&replica.path, problem)
@@ -164,7 +203,7 @@ fn empty_majority(quorum: &Quorum<'_>, best: &Replica) -> Option<Finding> {
     holds.then(|| {
         let voters = listed(empty.iter().map(|voter| voter.node_id()));
         Fails
-            .about(&best.path, problem::empty_majority(&voters, &Named(best)))
+            .about(&best.path, majority_without_records(&voters, &Named(best)))
             .with(peers::keep_the_empty_voters_down())
     })
 }
@@ -175,7 +214,7 @@ fn observer_ahead(quorum: &Quorum<'_>, best: &Replica) -> Option<Finding> {
     let offset = quorum
         .beyond(best, voter)
         .filter(|_| best.end() > voter.end())?;
-    let problem = problem::observer_ahead(&Named(best), &Named(voter), offset);
+    let problem = observer_ahead_of_voters(&Named(best), &Named(voter), offset);
     let log = (!best.is_reported).then(|| join(&best.path, METADATA_PARTITION));
     let remedy = log.map(|log| look_at_the_records(log, offset));
     Some(Note.about(&best.path, problem).with(remedy))

@@ -16,13 +16,13 @@
 //! | `outlook`, `losses` | the same for all topics, and what is lost |
 //! | `recovery` | the plan of a restore |
 
-mod brokers;
+pub(crate) mod brokers;
 pub(crate) mod inputs;
 pub(crate) mod leaders;
-mod logs;
+pub(crate) mod logs;
 pub(crate) mod losses;
-mod nodes;
-mod outdated;
+pub(crate) mod nodes;
+pub(crate) mod outdated;
 pub(crate) mod outlook;
 pub(crate) mod recovery;
 pub(crate) mod remains;

@@ -11,12 +11,18 @@ use crate::layout::QUORUM_STATE;
 use crate::log::verdict;
 use crate::log_directories::{State, Unreadable};
 use crate::node::Replica;
-use crate::problems::quorum as problem;
+use crate::problems::{Detail, problems};
 use crate::remedy::metadata_log::ask_doctor;
 use crate::rules::Consequence::{Degraded, Note};
 use crate::rules::start::{Given, Start};
 use crate::rules::{Finding, identity};
 use crate::shown::Shown;
+
+problems! {
+    running(node: Detail<'_>) => NodeRunning, "{node} is running, so its row is out of date";
+    row_incomplete(path: Shown<'_>, end: i64) => DamagedFiles,
+        "{path} is damaged, unreadable or incomplete. The row counts up to offset {end}";
+}
 
 /// Takes the node for the one that its `meta.properties` names. `logs` compares that with the others.
 fn start(replica: &Replica) -> Start<'_> {
@@ -59,7 +65,7 @@ fn judge(replica: &Replica) -> Vec<Finding> {
     findings.extend(flawed_file(replica).map(|path| {
         Degraded.about(
             &replica.path,
-            problem::row_incomplete(Shown(&path), replica.end().offset),
+            row_incomplete(Shown(&path), replica.end().offset),
         )
     }));
     // A remedy needs all directories of the node, and its real ones: these may be copies.
@@ -68,7 +74,7 @@ fn judge(replica: &Replica) -> Vec<Finding> {
         .map(|finding| finding.with(ask_doctor()))
         .collect();
     if replica.node.is_running() {
-        findings.push(Note.about(&replica.path, problem::running(&Named(replica))));
+        findings.push(Note.about(&replica.path, running(&Named(replica))));
     }
     findings
 }

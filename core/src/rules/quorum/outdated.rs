@@ -8,10 +8,22 @@ use alloc::vec::Vec;
 
 use super::{Named, Quorum, listed};
 use crate::node::Replica;
-use crate::problems::quorum as problem;
+use crate::problems::{Detail, problems};
 use crate::remedy::restore::start_no_node;
 use crate::rules::Consequence::Fails;
 use crate::rules::Finding;
+
+problems! {
+    behind_commits(voters: &str, witness: Detail<'_>, offset: i64) => VotersBehind,
+        "voters {voters} are a majority, and lack committed records that {witness} has before offset \
+         {offset}. They are backups, or old disks. Their leader would cut the logs of the other nodes";
+    behind_own_records(voters: &str, witness: Detail<'_>) => VotersBehind,
+        "voters {voters} are a majority, and lack records that {witness} has from one of them. They \
+         may be backups, or old disks. Their leader would cut the logs of the other nodes";
+    behind_a_restore(voters: &str, witness: Detail<'_>) => VotersBehind,
+        "voters {voters} are a majority, and lack the restored log of {witness}. That log would erase \
+         what they commit";
+}
 
 /// A majority of the voters, and a node that proves them to be out of date.
 pub(super) struct Outdated<'a> {
@@ -115,9 +127,9 @@ pub(super) fn judge(quorum: &Quorum<'_>) -> Option<Finding> {
     ids.sort_unstable();
     let (voters, witness) = (&listed(ids.into_iter()), &Named(outdated.witness));
     let problem = match outdated.proof {
-        Proof::Committed(offset) => problem::behind_commits(voters, witness, offset),
-        Proof::LeaderLacks => problem::behind_own_records(voters, witness),
-        Proof::Restored => problem::behind_a_restore(voters, witness),
+        Proof::Committed(offset) => behind_commits(voters, witness, offset),
+        Proof::LeaderLacks => behind_own_records(voters, witness),
+        Proof::Restored => behind_a_restore(voters, witness),
     };
     Some(
         Fails

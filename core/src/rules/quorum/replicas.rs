@@ -13,11 +13,26 @@ use super::leaders::latest_of;
 use super::report::assignments_in_log;
 use crate::ids::Uuid;
 use crate::node::{HeldReplica, HeldTopic, Lists, Replica};
-use crate::problems::quorum as problem;
+use crate::problems::problems;
 use crate::remedy::restore::restore_the_cluster;
 use crate::rules::Consequence::{Degraded, Note};
 use crate::rules::Finding;
 use crate::shown::joined;
+
+problems! {
+    lossy_leader(node: i32, partitions: &str) => LeaderLacksRecords,
+        "node {node} has lost records of {partitions}, or has damaged ones. It could lead, and the \
+         other replicas would then drop theirs";
+    shorter_leader(node: i32, partitions: &str) => ReplicasDiffer,
+        "node {node} could lead {partitions}, where another replica is longer and would be cut. After \
+         a kill, those last records may never have been acknowledged. After a power cut, they may have been";
+    unseen_leader(node: i32, partitions: &str) => ReplicasDiffer,
+        "node {node} could lead {partitions}, but its replicas were not seen. If they are gone, the \
+         others would drop all records";
+    unclean_leader(node: i32, partitions: &str) => ReplicasDiffer,
+        "node {node} is behind on {partitions}. If unclean elections are enabled, it could lead, and \
+         the other replicas would be cut";
+}
 
 /// The number of partitions that a message names.
 const MOST_NAMED: usize = 10;
@@ -189,14 +204,12 @@ pub(crate) fn judge(quorum: &Quorum<'_>, risks: &[Risk]) -> Vec<Finding> {
             (count > MOST_NAMED).then(|| format!("and {} more", count.saturating_sub(MOST_NAMED)));
         let named = &joined(all.take(MOST_NAMED).chain(more));
         let finding = match cause {
-            RiskCause::LostRecords if is_restored => {
-                Note.of(problem::lossy_leader(*node_id, named))
-            }
+            RiskCause::LostRecords if is_restored => Note.of(lossy_leader(*node_id, named)),
             _ if is_restored => continue,
-            RiskCause::LostRecords => Degraded.of(problem::lossy_leader(*node_id, named)),
-            RiskCause::Shorter => Note.of(problem::shorter_leader(*node_id, named)),
-            RiskCause::NotSeen => Note.of(problem::unseen_leader(*node_id, named)),
-            RiskCause::OutOfSync => Note.of(problem::unclean_leader(*node_id, named)),
+            RiskCause::LostRecords => Degraded.of(lossy_leader(*node_id, named)),
+            RiskCause::Shorter => Note.of(shorter_leader(*node_id, named)),
+            RiskCause::NotSeen => Note.of(unseen_leader(*node_id, named)),
+            RiskCause::OutOfSync => Note.of(unclean_leader(*node_id, named)),
         };
         findings.push(finding.with(restore_the_cluster()));
     }

@@ -10,11 +10,16 @@ use serde::{Deserialize, Serialize};
 use super::Quorum;
 use crate::Code;
 use crate::node::{Assignments, Coverage, Holdings, LoadedLog, Replica, Summary};
-use crate::problems::{Detail, Problem, quorum as problem};
+use crate::problems::{Detail, Problem, problems};
 use crate::remedy::metadata_log::{ask_doctor, report_again};
 use crate::remedy::peers::Peers;
 use crate::rules::{Consequence, Finding};
 use crate::shown::Shown;
+
+problems! {
+    report_unusable(why: Detail<'_>) => ReportUnusable,
+        "is no directory, and cannot be used as the report of a node: {why}";
+}
 
 /// All that `quorum` knows of one node.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -164,7 +169,7 @@ impl Report {
 impl Judgement {
     /// The node is then unknown, and so never counts as lost.
     pub(crate) fn of_unusable(path: &str, why: Detail<'_>) -> Self {
-        let finding = Consequence::Unknown.at(path, problem::report_unusable(why));
+        let finding = Consequence::Unknown.at(path, report_unusable(why));
         Self {
             findings: [finding.with(report_again())].into(),
             ..Self::default()

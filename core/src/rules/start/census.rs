@@ -15,11 +15,33 @@ use crate::ids::Uuid;
 use crate::node::search::Search;
 use crate::node::{Checkpointed, PartitionFacts, partition_key};
 use crate::partition_name::{PartitionName, PartitionState};
-use crate::problems::partitions as problem;
+use crate::problems::problems;
 use crate::remedy::{Target, partitions as remedy};
 use crate::rules::Consequence::{Degraded, Fails, Note};
 use crate::rules::Finding;
 use crate::shown::Shown;
+
+problems! {
+    duplicate(end: i64, other: Shown<'_>, other_end: i64) => DuplicatePartition,
+        "ends at offset {end}, and {other} is the same partition and ends at {other_end}. A broker \
+         stops",
+        logs "Duplicate log directories";
+    future_beside_live() => DuplicatePartition,
+        "is a future log beside its live log. Kafka cannot rename it, and takes the log directory \
+         offline or stops",
+        logs "DirectoryNotEmptyException";
+    on_another_disk(directory_id: Uuid) => DiskMissing,
+        "is on the disk with directory id {directory_id}, which is none of these directories. The node \
+         does not serve its records";
+    missing() => PartitionMissing, "is missing. The node creates it again, without records";
+    missing_after(end: i64) => PartitionMissing,
+        "is missing, although it reached offset {end}. The node creates it again, without records";
+    no_directory() => NotADirectory, "is not a directory", logs "FileAlreadyExistsException";
+    dangling_link() => NotADirectory, "is a link that leads nowhere",
+        logs "FileAlreadyExistsException";
+    shared_segment(other: Shown<'_>) => SharedSegment,
+        "is a hard link to {other}. The two partitions would overwrite each other's new records";
+}
 
 /// Kafka's `TopicPartition`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -233,10 +255,7 @@ impl<'a> Census<'a> {
         if first.top() == segment.top() {
             return None;
         }
-        let finding = Degraded.at(
-            &segment.path(),
-            problem::shared_segment(Shown(&first.path())),
-        );
+        let finding = Degraded.at(&segment.path(), shared_segment(Shown(&first.path())));
         Some(finding.with(remedy::unlink_segment(segment)))
     }
 
@@ -300,7 +319,7 @@ impl<'a> Census<'a> {
                 && left.cleaned_to.is_some(),
             has_start_offset: left.log_start > beside_kept.log_start,
         };
-        let problem = problem::duplicate(moved.end?, Shown(&kept_path), kept.end?);
+        let problem = duplicate(moved.end?, Shown(&kept_path), kept.end?);
         let finding = Fails.at(&copy.path(), problem);
         Some(finding.with(remedy::drop_copy(copy, dropped)))
     }
@@ -349,7 +368,7 @@ impl<'a> Census<'a> {
         match (live, future) {
             (Some(live), Some(future)) if live.disk == future.disk && future.end.is_some() => {
                 let future = Target::new(start.path(future.disk), future.name);
-                let finding = Fails.at(&future.path(), problem::future_beside_live());
+                let finding = Fails.at(&future.path(), future_beside_live());
                 Some(finding.with(remedy::drop_future(future)))
             }
             (None, future) if !future.is_some_and(is_promoted) => self.absent(start, of, replica),
@@ -373,7 +392,7 @@ impl<'a> Census<'a> {
             .listed()
             .find_map(|on| Some((on.number, self.entries(start, on, of)?)));
         let Some(disk) = checkpointed.map(|(disk, _)| disk).or(assigned) else {
-            let problem = problem::on_another_disk(replica.directory?);
+            let problem = on_another_disk(replica.directory?);
             return Some(loss(
                 Some(replica),
                 &name,
@@ -383,10 +402,10 @@ impl<'a> Census<'a> {
         };
         let on = start.disk(disk)?;
         let problem = match checkpointed.and_then(|(_, entry)| entry.reached()) {
-            Some(end @ 1..) => problem::missing_after(end),
+            Some(end @ 1..) => missing_after(end),
             // After a kill, the broker may not have created it yet. But each start leaves checkpoints.
             None if on.disk.offsets.is_empty() && (on.disk.is_clean || !on.disk.is_brokers()) => {
-                problem::missing()
+                missing()
             }
             _ => return None,
         };
@@ -403,9 +422,9 @@ impl<'a> Census<'a> {
 fn in_the_way(start: &Start<'_>, on: Listed<'_>, name: &str) -> Option<Finding> {
     let is_link = on.disk.listing.dangles(name);
     let problem = match on.disk.listing.kind(name) {
-        _ if is_link => problem::dangling_link(),
+        _ if is_link => dangling_link(),
         None | Some(EntryKind::Directory) => return None,
-        Some(_) => problem::no_directory(),
+        Some(_) => no_directory(),
     };
     let finding = start.offline(on.number, &join(on.path, name), problem);
     Some(finding.with(remedy::restore_or_make_way(is_link)))

@@ -11,11 +11,18 @@ use super::{Listed, Start};
 use crate::filesystem::{EntryKind, join};
 use crate::layout::CLEANER_OFFSETS;
 use crate::partition_name::{PartitionName, PartitionState};
-use crate::problems::directories::cleaner_dies;
+use crate::problems::problems;
 use crate::remedy::directories::reset_the_cleaner;
 use crate::rules::Consequence::{Degraded, Note, Unknown};
 use crate::rules::Finding;
 use crate::shown::Shown;
+
+problems! {
+    cleaner_dies(partition: Shown<'_>, release: &str, when: &str) => CleanerDies,
+        "has an entry for {partition}, which is not in this log directory. {release} log cleaner dies \
+         {when}, and no topic is compacted any more",
+        logs "Duplicate key";
+}
 
 /// The first level of `metadata.version` that no Kafka before 4.1 runs.
 const LEVEL_OF_4_1: i16 = 26;

@@ -8,12 +8,27 @@ use crate::filesystem::{ErrorKind, join};
 use crate::layout::{BOOTSTRAP_CHECKPOINT, METADATA_PARTITION, ZERO_CHECKPOINT};
 use crate::log::verdict::State;
 use crate::node::{DirectoryFacts, LoadedLog, MetadataLog, Replayed, Unread};
-use crate::problems::{directories as problem, metadata_log};
+use crate::problems::{Detail, problems};
 use crate::remedy::directories::{drop_bootstrap_file, replace_bootstrap_files};
 use crate::remedy::metadata_log::{bring_it_back, mount_the_target};
 use crate::rules::Consequence::{Degraded, Fails, Note, Unknown};
+use crate::rules::bootstrap::bootstrap_damaged;
 use crate::rules::partitions::{Cause, Orphans};
 use crate::rules::{Finding, bootstrap, placement};
+
+problems! {
+    bootstrap_not_read(why: Detail<'_>) => BootstrapRecords, "was not read: {why}";
+    bootstrap_refused() => BootstrapRecords, "is damaged, so the node stops";
+    bootstrap_is_a_directory() => BootstrapRecords, "is damaged, so the node stops",
+        logs "Is a directory";
+    bootstrap_misleads() => BootstrapRecords,
+        "is damaged, so the cluster may begin with wrong users or features";
+    bootstrap_tolerated() => BootstrapRecords, "is damaged, but Kafka can read it";
+    log_is_no_directory() => NotADirectory, "is not a directory, so the node stops";
+    dangling_link() => NotADirectory, "is a link that leads nowhere, so the node stops";
+    without_records() => MetadataLogMissing,
+        "has no records and no voters. Whether the node starts depends on other controllers";
+}
 
 /// Judges the directory, and whether it fits the node's other directories.
 pub(super) fn judge(start: &Start<'_>) -> Vec<Finding> {
@@ -54,10 +69,7 @@ pub(super) fn files(start: &Start<'_>) -> Vec<Finding> {
     );
     // Kafka loads only the latest snapshot. If that is this one, `raft` has said what follows.
     if matches!(facts.bootstrap.zero_checkpoint, Err(Unread::Damaged)) {
-        findings.push(Note.at(
-            &start.in_log(ZERO_CHECKPOINT).path(),
-            problem::bootstrap_damaged(),
-        ));
+        findings.push(Note.at(&start.in_log(ZERO_CHECKPOINT).path(), bootstrap_damaged()));
     }
     // Where a broker has run, a missing file does not show what was formatted.
     if is_unwritten(start, facts) && !on.disk.is_brokers() {
@@ -81,17 +93,9 @@ fn no_directory(on: Listed<'_>) -> Option<Finding> {
     if on.disk.obstacles.hide_something() {
         None
     } else if on.disk.listing.dangles(METADATA_PARTITION) {
-        Some(
-            Fails
-                .at(&path, metadata_log::dangling_link())
-                .with(mount_the_target()),
-        )
+        Some(Fails.at(&path, dangling_link()).with(mount_the_target()))
     } else {
-        Some(
-            Fails
-                .at(&path, metadata_log::no_directory())
-                .with(bring_it_back()),
-        )
+        Some(Fails.at(&path, log_is_no_directory()).with(bring_it_back()))
     }
 }
 
@@ -117,8 +121,7 @@ fn orphans(start: &Start<'_>, facts: &DirectoryFacts) -> Option<Finding> {
         let has_records = start.log.is_some_and(LoadedLog::has_had_records);
         let is_lost = !has_records && start.has_partitions() && facts.properties().is_some();
         let path = join(&facts.path, METADATA_PARTITION);
-        return (is_lost && may_be_sole_voter)
-            .then(|| Unknown.at(&path, metadata_log::without_records()));
+        return (is_lost && may_be_sole_voter).then(|| Unknown.at(&path, without_records()));
     };
     let consequence = match orphans.cause {
         Cause::LogMissing if may_be_sole_voter => Unknown,
@@ -145,13 +148,13 @@ fn first_records(start: &Start<'_>, on: Listed<'_>, file: &Replayed) -> Option<F
     let is_needed = !start.is_observer() && !is_superseded;
     let finding = match &file.state {
         State::NotRead(why) if why.is_newer() => return Some(newer::records(path, why)),
-        State::NotRead(why) => return Some(Unknown.at(path, problem::bootstrap_not_read(why))),
+        State::NotRead(why) => return Some(Unknown.at(path, bootstrap_not_read(why))),
         State::Unreadable(fault) if fault.kind == ErrorKind::IsADirectory => {
-            Fails.at(path, problem::bootstrap_is_a_directory())
+            Fails.at(path, bootstrap_is_a_directory())
         }
-        _ if file.is_refused => Fails.at(path, problem::bootstrap_refused()),
-        State::Damaged(_) if is_needed => Degraded.at(path, problem::bootstrap_misleads()),
-        State::Damaged(_) => Note.at(path, problem::bootstrap_tolerated()),
+        _ if file.is_refused => Fails.at(path, bootstrap_refused()),
+        State::Damaged(_) if is_needed => Degraded.at(path, bootstrap_misleads()),
+        State::Damaged(_) => Note.at(path, bootstrap_tolerated()),
         _ => return None,
     };
     Some(finding.with(if is_needed {

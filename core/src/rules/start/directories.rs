@@ -8,14 +8,48 @@ use crate::layout::{
 };
 use crate::meta_properties::FILE_NAME;
 use crate::node::{Obstacles, RefusedFile, ShutdownMark};
-use crate::problems::directories as problem;
+use crate::problems::{Detail, problems};
 use crate::remedy::directories as remedy;
 use crate::rules::Consequence::{Degraded, Fails, Note, Unknown};
 use crate::rules::Finding;
 
+problems! {
+    locked_by_node(holder: Detail<'_>) => NodeRunning, "is locked by {holder}: the node is running";
+    foreign_directory() => ForeignName,
+        "is a directory whose name is not TOPIC-PARTITION, so a broker stops",
+        logs "is not in the form of topic-partition";
+    directory_for_the_marker() => ForeignName,
+        "is a directory whose name is not TOPIC-PARTITION, so a broker stops", logs "Is a directory";
+    renamed_metadata_log() => ForeignName,
+        "is a directory whose name is not TOPIC-PARTITION, so a broker stops";
+    shutdown_mark_stays() => IsADirectory, "cannot be removed";
+    offsets_damaged() => OffsetCheckpoint, "is damaged";
+    start_offsets_missing() => OffsetCheckpoint,
+        "is missing, so Kafka may serve records again that clients have deleted";
+    offsets_not_needed() => OffsetCheckpoint, "is damaged, but no partition needs it";
+    offsets_left_out() => OffsetCheckpoint, "is damaged, so Kafka leaves it out";
+    watermarks_damaged() => OffsetCheckpoint,
+        "is damaged, so the broker opens none of the partitions beside it";
+    cleaner_offsets_damaged() => OffsetCheckpoint, "is damaged, so no topic is compacted";
+    read_only() => ReadOnly,
+        "is on a file system that is mounted read-only here. If it is so for the node too, Kafka \
+         cannot use the directory";
+    read_only_alone() => ReadOnly, "is mounted read-only, unlike another log directory of the node",
+        logs "Read-only file system";
+    full() => NoSpace,
+        "is on a full file system, so the node cannot write its metadata log, and stops",
+        logs "No space left on device";
+    nearly_full() => NoSpace,
+        "is on a file system with no or little room. Kafka takes the directory offline at the first \
+         write that does not fit";
+    access_denied() => NoAccess, "cannot be read or written by the user of the node";
+    denied_to_the_owner(owner: u32) => OwnedByRoot,
+        "cannot be read or written by user {owner}, who owns the node's disk";
+}
+
 pub(super) fn running(start: &Start<'_>) -> Option<Finding> {
     start.listed().find_map(|on| {
-        let problem = problem::running(on.disk.holder.as_ref()?);
+        let problem = locked_by_node(on.disk.holder.as_ref()?);
         Some(Note.at(on.path, problem).with(remedy::stop_the_node()))
     })
 }
@@ -31,18 +65,18 @@ pub(super) fn foreign_name(start: &Start<'_>, on: Listed<'_>, name: &str) -> Opt
             ShutdownMark::Removable => return None,
             ShutdownMark::NotSeen(hidden) => return obstacles(start, on.number, hidden),
             ShutdownMark::FullDirectory => start
-                .offline(on.number, path, problem::shutdown_mark_stays())
+                .offline(on.number, path, shutdown_mark_stays())
                 .with(remedy::move_it(entry)),
         },
         _ if on.number == 0 && start.log.is_none() && name.starts_with(METADATA_PARTITION) => Fails
-            .at(path, problem::renamed_metadata_log())
+            .at(path, renamed_metadata_log())
             .with(remedy::move_foreign(entry)),
         // Before it looks at the names, a node writes a missing directory id through this file.
         TEMPORARY_MARKER if start.directory_id(on.number).is_none() => Fails
-            .at(path, problem::directory_for_the_marker())
+            .at(path, directory_for_the_marker())
             .with(remedy::move_foreign(entry)),
         _ => Fails
-            .at(path, problem::foreign_directory())
+            .at(path, foreign_directory())
             .with(remedy::move_foreign(entry)),
     })
 }
@@ -55,7 +89,7 @@ pub(super) fn checkpoints(start: &Start<'_>, on: Listed<'_>) -> impl Iterator<It
         .map(move |&RefusedFile { name, refusal }| {
             let path = &join(on.path, name);
             if refusal.is_newer {
-                let refused = problem::offsets_damaged().refused_with(refusal);
+                let refused = offsets_damaged().refused_with(refusal);
                 return newer::file(start, path, refused, |problem| {
                     if name == HIGH_WATERMARKS && !on.disk.has_partitions() {
                         Note.at(path, problem.not_logged())
@@ -66,22 +100,15 @@ pub(super) fn checkpoints(start: &Start<'_>, on: Listed<'_>) -> impl Iterator<It
             }
             let finding = match name {
                 // Kafka reads the high watermarks when it opens a partition.
-                HIGH_WATERMARKS if !on.disk.has_partitions() => {
-                    Note.at(path, problem::offsets_not_needed())
+                HIGH_WATERMARKS if !on.disk.has_partitions() => Note.at(path, offsets_not_needed()),
+                _ if refusal.is_io => {
+                    start.offline(on.number, path, offsets_damaged().refused_with(refusal))
                 }
-                _ if refusal.is_io => start.offline(
-                    on.number,
-                    path,
-                    problem::offsets_damaged().refused_with(refusal),
-                ),
-                HIGH_WATERMARKS => {
-                    Degraded.at(path, problem::watermarks_damaged().refused_with(refusal))
+                HIGH_WATERMARKS => Degraded.at(path, watermarks_damaged().refused_with(refusal)),
+                CLEANER_OFFSETS => {
+                    Degraded.at(path, cleaner_offsets_damaged().refused_with(refusal))
                 }
-                CLEANER_OFFSETS => Degraded.at(
-                    path,
-                    problem::cleaner_offsets_damaged().refused_with(refusal),
-                ),
-                _ => Note.at(path, problem::offsets_left_out().refused_with(refusal)),
+                _ => Note.at(path, offsets_left_out().refused_with(refusal)),
             };
             finding.with(remedy::drop_checkpoint(on.target(name)))
         })
@@ -90,12 +117,8 @@ pub(super) fn checkpoints(start: &Start<'_>, on: Listed<'_>) -> impl Iterator<It
 /// Only this file says which records of a segment clients have deleted. A broker always creates it.
 pub(super) fn start_offsets(on: Listed<'_>) -> Option<Finding> {
     let is_missing = on.disk.is_clean && !on.disk.listing.has(LOG_START_OFFSETS);
-    (is_missing && on.disk.has_partitions()).then(|| {
-        Note.at(
-            &join(on.path, LOG_START_OFFSETS),
-            problem::start_offsets_missing(),
-        )
-    })
+    (is_missing && on.disk.has_partitions())
+        .then(|| Note.at(&join(on.path, LOG_START_OFFSETS), start_offsets_missing()))
 }
 
 /// Judges the file system of a log directory. Each start writes some small files.
@@ -107,10 +130,8 @@ pub(super) fn room(start: &Start<'_>, on: Listed<'_>) -> Option<Finding> {
             // Whoever mounts a node's disks only to look at them mounts them all so.
             let is_alone = start.listed().any(|other| other.disk.room.is_ok());
             let finding = match start.for_a_start(Unknown) {
-                Unknown if is_alone => {
-                    start.offline(on.number, on.path, problem::read_only_alone())
-                }
-                consequence => consequence.at(on.path, problem::read_only()),
+                Unknown if is_alone => start.offline(on.number, on.path, read_only_alone()),
+                consequence => consequence.at(on.path, read_only()),
             };
             return Some(finding.with(remedy::see_the_system_log()));
         }
@@ -118,9 +139,9 @@ pub(super) fn room(start: &Start<'_>, on: Listed<'_>) -> Option<Finding> {
         Ok(None) | Err(_) => return None,
     };
     let finding = match room.blocks.min(room.entries) {
-        0 if on.number == 0 => Fails.at(on.path, problem::full()),
+        0 if on.number == 0 => Fails.at(on.path, full()),
         // A broker frees a little by removing the mark of its shutdown, and may start on that.
-        ..FEW => Unknown.at(on.path, problem::nearly_full()),
+        ..FEW => Unknown.at(on.path, nearly_full()),
         _ => return None,
     };
     Some(finding.with(remedy::make_room()))
@@ -135,7 +156,7 @@ pub(super) fn obstacles(start: &Start<'_>, disk: usize, obstacles: &Obstacles) -
         return Some(Finding::unread(error));
     }
     let (path, owner) = (obstacles.denied_to_owner.as_ref()?, start.owner?);
-    let problem = problem::denied_to_the_owner(owner).logged_with_path(path);
+    let problem = denied_to_the_owner(owner).logged_with_path(path);
     // A node that runs shows that it is not that user's, or does not need the file yet.
     let finding = if start.is_running {
         Unknown.at(path, problem)
@@ -153,6 +174,6 @@ pub(super) fn denied(start: &Start<'_>, disk: usize, path: &str) -> Finding {
         .find(|access| access.may_write)
         .and_then(|access| access.user);
     start
-        .offline(disk, path, problem::denied().logged_with_path(path))
+        .offline(disk, path, access_denied().logged_with_path(path))
         .with(remedy::give_access(user, start.path(disk)))
 }

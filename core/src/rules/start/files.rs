@@ -8,12 +8,23 @@ use crate::ids::Uuid;
 use crate::layout::{LEADER_EPOCHS, METADATA_PARTITION, PARTITION_METADATA};
 use crate::node::{NEW_EPOCHS, PartitionFiles, segment_file};
 use crate::partition_name::PartitionState;
-use crate::problems::{ParserException, Problem, partitions as problem};
+use crate::problems::{ParserException, Problem, problems};
 use crate::remedy::directories::move_foreign;
 use crate::remedy::peers::{self, Peers};
 use crate::remedy::{Remedy, Target, partitions as remedy};
 use crate::rules::Consequence::Fails;
 use crate::rules::Finding;
+
+problems! {
+    name_without_offset() => ForeignName,
+        "has a suffix of Kafka's files, but no offset in its name, so the node stops",
+        logs "NumberFormatException";
+    snapshot_name_without_offset() => ForeignName,
+        "has a suffix of Kafka's files, but no offset in its name, so the node stops";
+    directory_for_a_file() => IsADirectory, "is a directory", logs "Is a directory";
+    epochs_damaged() => EpochCheckpoint, "is damaged";
+    topic_id_damaged() => PartitionMetadata, "is damaged";
+}
 
 /// Kafka's `Uuid.METADATA_TOPIC_ID`.
 pub(super) const METADATA_TOPIC_ID: Uuid = Uuid::from_bytes(1_u128.to_be_bytes());
@@ -114,9 +125,9 @@ fn unparsed(place: &Place<'_>, name: &str) -> Finding {
     // It cuts the offset and the epoch out of a snapshot's name, which fails otherwise on a short one.
     let is_short = name.chars().count() < "00000000000000000000-0000000000".len();
     let problem = if name.contains(".checkpoint") && is_short {
-        problem::snapshot_name_without_offset()
+        snapshot_name_without_offset()
     } else {
-        problem::name_without_offset()
+        name_without_offset()
     };
     let file = place.file(name);
     Fails.at(&file.path(), problem).with(move_foreign(file))
@@ -131,12 +142,7 @@ fn epochs(start: &Start<'_>, place: &Place<'_>) -> Option<Finding> {
     if refusal.is_newer {
         let path = place.file(LEADER_EPOCHS).path();
         let refused = |problem| place.refused(start, LEADER_EPOCHS, problem, refusal);
-        return Some(super::newer::file(
-            start,
-            &path,
-            problem::epochs_damaged(),
-            refused,
-        ));
+        return Some(super::newer::file(start, &path, epochs_damaged(), refused));
     }
     let dropped = || remedy::drop_epochs(place.file(LEADER_EPOCHS));
     let remedy = match place.replica.map(|replica| replica.peers) {
@@ -146,7 +152,7 @@ fn epochs(start: &Start<'_>, place: &Place<'_>) -> Option<Finding> {
         None if start.is_only_voter() => dropped(),
         _ => peers::refetch(),
     };
-    let finding = place.refused(start, LEADER_EPOCHS, problem::epochs_damaged(), refusal);
+    let finding = place.refused(start, LEADER_EPOCHS, epochs_damaged(), refusal);
     Some(finding.with(remedy))
 }
 
@@ -158,12 +164,7 @@ fn topic_id(start: &Start<'_>, place: &Place<'_>) -> Option<Finding> {
         }
         Ok(_) => return None,
     };
-    let finding = place.refused(
-        start,
-        PARTITION_METADATA,
-        problem::topic_id_damaged(),
-        refusal,
-    );
+    let finding = place.refused(start, PARTITION_METADATA, topic_id_damaged(), refusal);
     Some(finding.with(match place.replica {
         Some(replica) => place.write_topic_id(replica.topic.id),
         None if place.is_metadata_log() => place.write_topic_id(METADATA_TOPIC_ID),
@@ -189,7 +190,7 @@ fn directories(start: &Start<'_>, place: &Place<'_>) -> Vec<Finding> {
     let judge = |name: String| {
         let entry = place.file(&name);
         start
-            .offline(place.disk, &entry.path(), problem::directory_for_a_file())
+            .offline(place.disk, &entry.path(), directory_for_a_file())
             .with(remedy::make_way(entry))
     };
     let opened = place.files.directories.iter().filter(is_opened);

@@ -7,12 +7,34 @@ use super::{Start, loss};
 use crate::layout::LOG_START_OFFSETS;
 use crate::node::{Checkpointed, Segment};
 use crate::problems::elsewhere::segment_after_the_end;
-use crate::problems::{Problem, partitions as problem};
+use crate::problems::{Problem, problems};
 use crate::remedy::elsewhere::take_it_out;
 use crate::remedy::partitions as remedy;
 use crate::remedy::peers::Peers;
 use crate::rules::Consequence::Degraded;
 use crate::rules::Finding;
+
+problems! {
+    gap_in_the_index(first: i64, last: i64) => RecordsMissing,
+        "lacks the records at offsets {first} to {last}, although an index has them. Consumers skip \
+         them";
+    unexplained_gap(first: i64, last: i64) => RecordsMissing,
+        "lacks the records at offsets {first} to {last}, and nothing shows that it was compacted. \
+         Consumers skip them";
+    beginning_lost(first: i64, last: i64) => RecordsMissing,
+        "lacks its first records, at offsets {first} to {last}";
+    overlap(begin: i64, end: i64) => SegmentsOverlap,
+        "begins at offset {begin}, but the segment before it goes on to {end}. Kafka may hide the \
+         records between them";
+    start_beyond_end(end: i64, checkpoint: &str, start: i64) => StartBeyondEnd,
+        "ends at offset {end}, but {checkpoint} lets it begin at {start}. Kafka deletes all its \
+         segments",
+        logs "Deleting all segments";
+    shorter_than_checkpoint(end: i64, reached: i64) => PartitionShort,
+        "ends at offset {end}, but its checkpoint has {reached}. The node goes on without the rest";
+    shorter_than_its_files(end: i64, reached: i64) => PartitionShort,
+        "ends at offset {end}, but its other files have {reached}. The node goes on without the rest";
+}
 
 /// Returns the offset below which gaps need no sign of compaction in the batches. The cleaner's
 /// checkpoint is behind while it replaces segments, and a replica copies the gaps of its leader.
@@ -88,9 +110,9 @@ impl PartitionLog<'_> {
         }
         let last = next.base.saturating_sub(1);
         Some(self.missing(if is_indexed {
-            problem::gap_in_the_index(end, last)
+            gap_in_the_index(end, last)
         } else {
-            problem::gap(end, last)
+            unexplained_gap(end, last)
         }))
     }
 
@@ -102,7 +124,7 @@ impl PartitionLog<'_> {
 
     fn overlap(&self, end: i64, next: &Segment) -> Finding {
         let path = self.place.file(&next.name).path();
-        let finding = Degraded.at(&path, problem::overlap(next.base, end));
+        let finding = Degraded.at(&path, overlap(next.base, end));
         finding.with(if next.size == 0 {
             remedy::drop_empty_segment()
         } else {
@@ -120,15 +142,13 @@ impl PartitionLog<'_> {
             return None;
         }
         if end < log_start && end >= reached && end > first {
-            let problem = problem::start_beyond_end(end, LOG_START_OFFSETS, log_start);
+            let problem = start_beyond_end(end, LOG_START_OFFSETS, log_start);
             let remedy = remedy::drop_start_offsets(self.start.path(self.place.disk));
             return Some(Degraded.at(path, problem).with(remedy));
         }
         let problem = match self.reached_by_files() {
-            _ if end.max(log_start) < reached => problem::shorter_than_checkpoint(end, reached),
-            Some(reached) if end.max(log_start) < reached => {
-                problem::shorter_than_its_files(end, reached)
-            }
+            _ if end.max(log_start) < reached => shorter_than_checkpoint(end, reached),
+            Some(reached) if end.max(log_start) < reached => shorter_than_its_files(end, reached),
             _ => return self.beginning(first),
         };
         Some(loss(
@@ -172,6 +192,6 @@ impl PartitionLog<'_> {
         if begin >= first || is_retired || is_tiered || self.segments.is_empty() {
             return None;
         }
-        Some(self.missing(problem::beginning_lost(begin, first.saturating_sub(1))))
+        Some(self.missing(beginning_lost(begin, first.saturating_sub(1))))
     }
 }

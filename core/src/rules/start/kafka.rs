@@ -5,7 +5,9 @@ use alloc::vec::Vec;
 
 use super::census::{self, Census};
 use super::files::{self, Place};
+use super::gaps::{shorter_than_checkpoint, unexplained_gap};
 use super::segments::PartitionLog;
+use super::transactions::aborts_torn;
 use super::{
     Listed, PartitionDirectory, Reach, Start, Tell, cleaner, controller, directories, gaps,
     markers, release, settings, strays, unclean_stop,
@@ -261,17 +263,16 @@ fn worst(sorted: Vec<Finding>, accepted: &[Code]) -> Vec<Finding> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::problems::partitions as problem;
     use crate::rules::Consequence::Degraded;
 
     #[test]
     fn an_accepted_loss_hides_no_other_one() {
         let sorted = || {
             [
-                Degraded.at("t-0", problem::gap(1, 2)),
-                Degraded.at("t-0", problem::gap(5, 6)),
-                Degraded.at("t-0", problem::shorter_than_checkpoint(7, 9)),
-                Note.at("t-0", problem::aborts_torn()),
+                Degraded.at("t-0", unexplained_gap(1, 2)),
+                Degraded.at("t-0", unexplained_gap(5, 6)),
+                Degraded.at("t-0", shorter_than_checkpoint(7, 9)),
+                Note.at("t-0", aborts_torn()),
             ]
         };
         let codes = |accepted| -> Vec<Code> {

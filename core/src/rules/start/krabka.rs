@@ -5,6 +5,7 @@ use alloc::format;
 use alloc::string::ToString as _;
 use alloc::vec::Vec;
 
+use super::directories::access_denied;
 use super::{Listed, Start};
 use crate::filesystem::{EntryKind, join};
 use crate::ids::NodeId;
@@ -13,11 +14,19 @@ use crate::log::verdict;
 use crate::log_directories::{State, Unreadable};
 use crate::node::{DirectoryFacts, LoadedLog, MetadataLog, PartitionFacts};
 use crate::partition_name::{PartitionName, PartitionState};
-use crate::problems::{directories, metadata_log, partitions as partition_problem};
+use crate::problems::{Detail, problems};
 use crate::remedy::directories::check_the_ids;
 use crate::remedy::metadata_log::verify;
 use crate::rules::Consequence::{Degraded, Fails, Note, Unknown};
 use crate::rules::{Finding, agreement, bootstrap, identity, partitions, placement};
+
+problems! {
+    adopted() => NotFormatted, "is not formatted: krabka adopts it";
+    election_refused_by_krabka() => QuorumState, "is damaged, so a controller stops";
+    doubtful_for_krabka(fault: &str) => DamagedFiles, "{fault}. What krabka does then is not known";
+    batch_damaged(offset: i64, fault: Detail<'_>) => DamagedBatch,
+        "is damaged at offset {offset}: {fault}";
+}
 
 /// Judges all but the partitions.
 pub(crate) fn judge(start: &Start<'_>) -> Vec<Finding> {
@@ -84,7 +93,7 @@ fn state(number: usize, facts: &DirectoryFacts) -> Option<Finding> {
         _ => false,
     };
     if is_new && number > 0 {
-        return Some(Note.at(&facts.path, directories::adopted()));
+        return Some(Note.at(&facts.path, adopted()));
     }
     let is_damaged = matches!(
         facts.state,
@@ -106,8 +115,7 @@ fn log(start: &Start<'_>) -> impl Iterator<Item = Finding> {
 fn election(start: &Start<'_>, log: &LoadedLog) -> Option<Finding> {
     let consequence = if start.is_observer() { Note } else { Fails };
     let path = join(&log.path, QUORUM_STATE);
-    (log.krabka_refuses_election)
-        .then(|| consequence.at(&path, metadata_log::election_refused_by_krabka()))
+    (log.krabka_refuses_election).then(|| consequence.at(&path, election_refused_by_krabka()))
 }
 
 fn records(log: &LoadedLog) -> Option<Finding> {
@@ -130,7 +138,7 @@ fn records(log: &LoadedLog) -> Option<Finding> {
     };
     Some(
         Unknown
-            .at(&log.path, metadata_log::doubtful_for_krabka(&fault))
+            .at(&log.path, doubtful_for_krabka(&fault))
             .with(verify()),
     )
 }
@@ -148,10 +156,10 @@ pub(crate) fn partition(on: Listed<'_>, name: &str, facts: &PartitionFacts) -> V
     let damaged = facts.segments.iter().filter_map(|segment| {
         let (offset, fault) = segment.batches.damage.as_ref()?;
         let path = on.target(name).file(&segment.name).path();
-        Some(Degraded.at(&path, partition_problem::batch_damaged(*offset, fault)))
+        Some(Degraded.at(&path, batch_damaged(*offset, fault)))
     });
     let unread = facts.obstacles.fault.iter().map(Finding::unread);
     let denied = facts.obstacles.denied.iter();
-    let denied = denied.map(|path| Unknown.at(path, directories::denied()));
+    let denied = denied.map(|path| Unknown.at(path, access_denied()));
     damaged.chain(unread).chain(denied).collect()
 }

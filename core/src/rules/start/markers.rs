@@ -11,11 +11,37 @@ use crate::ids::{NodeId, Uuid};
 use crate::log_directories::{EnsembleError, State, Unreadable};
 use crate::meta_properties::{FILE_NAME, MetaProperties, MetaPropertiesError};
 use crate::node::DirectoryFacts;
-use crate::problems::{Problem, directories as problem};
+use crate::problems::{Detail, Problem, problems};
 use crate::remedy::directories::{self as remedy, Marker};
 use crate::remedy::{Remedy, peers, release};
 use crate::rules::Consequence::{Fails, NeedsFormat, Note, Unknown};
+use crate::rules::identity::{absent, empty, interrupted, no_directory};
 use crate::rules::{Finding, bootstrap, identity};
+
+problems! {
+    marker_damaged(cause: Detail<'_>) => MetaProperties, "is damaged: {cause}",
+        logs "Error while reading meta.properties file";
+    marker_without_id(cause: Detail<'_>) => MetaProperties, "is damaged: {cause}",
+        logs "ID not found in";
+    marker_is_no_file() => NotARegularFile, "is not a regular file",
+        logs "Error while reading meta.properties file";
+    marker_dangles() => MetaPropertiesLinked, "is a dangling symbolic link, so the node stops",
+        logs "meta.properties";
+    marker_lost() => BrokerDirectory,
+        "is missing, although a node has used the directory. The node stops", logs "meta.properties";
+    not_the_only_voter(found: Detail<'_>, voter: Uuid) => NotAVoter,
+        "has {found}, but the latest voter set has {voter} for this node. No leader is elected, so \
+         the node never serves";
+    not_a_voter(found: Detail<'_>, voter: Uuid) => NotAVoter,
+        "has {found}, but the latest voter set has {voter} for this node. The node follows the log, \
+         but does not vote";
+    id_changed(found: Detail<'_>, former: Uuid) => DirectoryIdChanged,
+        "has {found}, but the metadata has {former} for partitions in this directory. Those without \
+         another replica may have no leader until the second start";
+    cloned(other: i32, own: i32) => ClonedDirectory,
+        "has the directory id with which broker {other} has registered. The controller refuses it for \
+         broker {own}, so the node never serves";
+}
 
 /// Judges the identity of all directories.
 pub(super) fn judge(start: &Start<'_>, assigned: &Assigned) -> Vec<Finding> {
@@ -149,17 +175,17 @@ impl Markers<'_> {
     fn state(&self, disk: usize, facts: &DirectoryFacts) -> Option<Finding> {
         let (path, marker) = (&facts.path, &join(&facts.path, FILE_NAME));
         if facts.state.is_newer() {
-            let refusal = problem::marker_damaged(&"");
+            let refusal = marker_damaged(&"");
             let offline = |problem| self.start.offline(disk, marker, problem);
             return Some(newer::file(self.start, marker, refusal, offline));
         }
         let rewritten = |finding: Finding| finding.with(self.write(disk, self.former_id(disk)));
         Some(match &facts.state {
             State::Formatted(_) => return None,
-            State::Absent => self.unformatted(disk, problem::absent(), None),
-            State::Empty => self.unformatted(disk, problem::empty(), None),
+            State::Absent => self.unformatted(disk, absent(), None),
+            State::Empty => self.unformatted(disk, empty(), None),
             State::Interrupted(_) => {
-                self.unformatted(disk, problem::interrupted(), Some(remedy::finish_the_run()))
+                self.unformatted(disk, interrupted(), Some(remedy::finish_the_run()))
             }
             State::Foreign { .. } => {
                 let foreign = identity::without_marker(facts)?;
@@ -176,8 +202,8 @@ impl Markers<'_> {
                     {
                         return None;
                     }
-                    Code::MetaPropertiesLinked => Fails.at(marker, problem::marker_dangles()),
-                    Code::BrokerDirectory => rewritten(Fails.at(marker, problem::marker_lost())),
+                    Code::MetaPropertiesLinked => Fails.at(marker, marker_dangles()),
+                    Code::BrokerDirectory => rewritten(Fails.at(marker, marker_lost())),
                     _ => Fails.about(path, foreign.found_unformatted()).with(
                         self.lost_metadata_disk(disk)
                             .unwrap_or_else(remedy::empty_it),
@@ -185,12 +211,8 @@ impl Markers<'_> {
                 }
             }
             State::Unreadable(Unreadable::MetaProperties { cause, .. }) => rewritten(match cause {
-                MetaPropertiesError::Start(_) => {
-                    Fails.at(marker, problem::marker_without_id(cause))
-                }
-                _ => self
-                    .start
-                    .offline(disk, marker, problem::marker_damaged(cause)),
+                MetaPropertiesError::Start(_) => Fails.at(marker, marker_without_id(cause)),
+                _ => self.start.offline(disk, marker, marker_damaged(cause)),
             }),
             State::Unreadable(Unreadable::File(error)) => self.unreadable(disk, error),
         })
@@ -200,10 +222,10 @@ impl Markers<'_> {
         let (start, path) = (self.start, self.start.path(disk));
         match error.fault.kind {
             ErrorKind::NotADirectory => start
-                .offline(disk, path, problem::no_directory())
+                .offline(disk, path, no_directory())
                 .with(remedy::check_the_path()),
             ErrorKind::NotARegularFile => start
-                .offline(disk, &join(path, FILE_NAME), problem::marker_is_no_file())
+                .offline(disk, &join(path, FILE_NAME), marker_is_no_file())
                 .with(self.write(disk, self.former_id(disk))),
             ErrorKind::PermissionDenied => directories::denied(start, disk, &error.path),
             _ => Finding::unread(error),
@@ -298,10 +320,7 @@ impl Markers<'_> {
         } else {
             Unknown
         });
-        let finding = consequence.at(
-            &join(start.path(disk), FILE_NAME),
-            problem::cloned(*other, own),
-        );
+        let finding = consequence.at(&join(start.path(disk), FILE_NAME), cloned(*other, own));
         (consequence != Note).then(|| finding.with(remedy::undo_the_clone()))
     }
 
@@ -313,10 +332,10 @@ impl Markers<'_> {
         if let Some(voter) = voter.filter(|voter| Some(*voter) != own) {
             return Some(if start.is_only_voter() {
                 Fails
-                    .at(path, problem::not_the_only_voter(found, voter))
+                    .at(path, not_the_only_voter(found, voter))
                     .with(self.write(disk, Some(voter)))
             } else {
-                Note.at(path, problem::not_a_voter(found, voter))
+                Note.at(path, not_a_voter(found, voter))
                     .with(peers::replace_voter())
             });
         }
@@ -327,7 +346,7 @@ impl Markers<'_> {
         Some(
             start
                 .for_a_start(Unknown)
-                .at(path, problem::id_changed(found, former))
+                .at(path, id_changed(found, former))
                 .with(if has_own {
                     remedy::start_twice()
                 } else {

@@ -4,31 +4,31 @@
 //! `kafka` and `krabka` apply the rules of the other files in the order of a start.
 
 mod assume;
-mod census;
-mod cleaner;
-mod controller;
-mod directories;
+pub(crate) mod census;
+pub(crate) mod cleaner;
+pub(crate) mod controller;
+pub(crate) mod directories;
 pub(crate) mod elsewhere;
-mod files;
-mod gaps;
+pub(crate) mod files;
+pub(crate) mod gaps;
 pub(crate) mod kafka;
 pub(crate) mod krabka;
-mod markers;
-mod newer;
-mod raft;
+pub(crate) mod markers;
+pub(crate) mod newer;
+pub(crate) mod raft;
 mod reach;
-mod release;
-mod restored;
-mod seed;
-mod segments;
-mod settings;
-mod stored_quorum;
-mod strays;
+pub(crate) mod release;
+pub(crate) mod restored;
+pub(crate) mod seed;
+pub(crate) mod segments;
+pub(crate) mod settings;
+pub(crate) mod stored_quorum;
+pub(crate) mod strays;
 #[cfg(test)]
 mod testing;
-mod transactions;
-mod unclean_stop;
-mod voters;
+pub(crate) mod transactions;
+pub(crate) mod unclean_stop;
+pub(crate) mod voters;
 
 use alloc::format;
 use alloc::string::String;

@@ -2,10 +2,16 @@
 //! or replaces them (INV-13).
 
 use super::Start;
-use crate::problems::{Detail, Problem, release as problem};
+use crate::problems::{Detail, Problem, problems};
 use crate::remedy::release::{accept_the_newer_format, keep_the_newer_file};
 use crate::rules::Consequence::Unknown;
 use crate::rules::Finding;
+
+problems! {
+    newer_file() => NewerFormat,
+        "has a newer format version than this program knows. Only a newer Kafka can read it";
+    newer_records(why: Detail<'_>) => NewerFormat, "was not fully checked: {why}";
+}
 
 /// Reports a file with a newer format version. Every known Kafka refuses it with `refusal`, and
 /// `consequence` adds what the node then does. Without a Kafka version, the outcome is unknown.
@@ -18,7 +24,7 @@ pub(super) fn file(
     match start.kafka {
         Some(kafka) => consequence(refusal.newer_than(&kafka.name())).with(keep_the_newer_file()),
         None => Unknown
-            .at(path, problem::newer_file())
+            .at(path, newer_file())
             .with(accept_the_newer_format()),
     }
 }
@@ -26,6 +32,6 @@ pub(super) fn file(
 /// Reports a file with intact records of an unknown type or version.
 pub(super) fn records(path: &str, why: Detail<'_>) -> Finding {
     Unknown
-        .at(path, problem::newer_records(why))
+        .at(path, newer_records(why))
         .with(accept_the_newer_format())
 }

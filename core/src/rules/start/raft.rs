@@ -11,10 +11,73 @@ use crate::layout::{METADATA_PARTITION, QUORUM_STATE};
 use crate::log::verdict::State;
 use crate::node::{Cut, LoadedLog, Misfit, segment_file};
 use crate::partition_name::PartitionState;
-use crate::problems::{Problem, metadata_log as problem};
+use crate::problems::{Detail, Problem, problems};
 use crate::remedy::{Remedy, Target, metadata_log as remedy, peers};
 use crate::rules::Consequence::{self, Degraded, Fails, Note, Unknown};
 use crate::rules::Finding;
+
+problems! {
+    not_read(why: Detail<'_>) => FilesNotRead, "was not read: {why}";
+    election_damaged() => QuorumState, "is damaged, so the node stops";
+    transaction_index_damaged() => WrongIndex, "is damaged, so the node stops",
+        logs "Unexpected aborted transaction version";
+    snapshot_missing(begin: i64) => SnapshotMissing,
+        "begins at offset {begin}, and no snapshot has the records before it. The node stops",
+        logs "Inconsistent snapshot state";
+    snapshot_corrupt(fault: &str) => SnapshotDamaged,
+        "is the latest snapshot, and is damaged: {fault}. The node stops, or never serves",
+        logs "Record is corrupt";
+    snapshot_unusable(fault: &str) => SnapshotDamaged,
+        "is the latest snapshot, and is damaged: {fault}. The node stops, or never serves";
+    snapshot_is_a_directory() => SnapshotDamaged,
+        "is the latest snapshot, and is damaged: it is not a file. The node stops, or never serves",
+        logs "Is a directory";
+    snapshot_tolerated(fault: &str) => SnapshotDamaged,
+        "is the latest snapshot, and is damaged: {fault}. Kafka loads it all the same";
+    batch_before_its_segment(due: i64, found: i64, magic: i8) => RecordConflict,
+        "cannot be loaded: the batch at offset {due} has the offset {found} and the magic {magic}. \
+         The node stops",
+        logs "Split operation is only permitted";
+    batch_misfits(due: i64, found: i64, magic: i8) => RecordConflict,
+        "cannot be loaded: the batch at offset {due} has the offset {found} and the magic {magic}. \
+         The node stops";
+    controller_cannot_replay(offset: i64, conflict: &str, gap: &str) => RecordConflict,
+        "cannot be replayed: the record at offset {offset} does not fit: {conflict}{gap}. A controller \
+         stops",
+        logs "Encountered fatal fault";
+    broker_cannot_replay(offset: i64, conflict: &str, gap: &str) => RecordConflict,
+        "cannot be replayed: the record at offset {offset} does not fit: {conflict}{gap}. The broker's \
+         metadata stays wrong",
+        logs "Encountered metadata loading fault";
+    offsets_missing(first: i64, last: i64) => MetadataLogGap, "lacks the records at offsets {first} to {last}";
+    gap_at_the_end(end: i64) => MetadataLogGap,
+        "has no records, and the log before it ends at offset {end}. The node hangs, without an error",
+        logs "Reading KRaft snapshot and log as part of the initialization";
+    end_hidden_and_fetched(end: i64) => SegmentsOverlap,
+        "has no records, but the log before it goes on to offset {end}. The node takes the name for \
+         the end of the log, and fetches the rest again";
+    end_hidden_and_dropped(end: i64) => SegmentsOverlap,
+        "has no records, but the log before it goes on to offset {end}. The node takes the name for \
+         the end of the log, and drops the records after the snapshot";
+    end_hidden_for_good(end: i64) => SegmentsOverlap,
+        "has no records, but the log before it goes on to offset {end}. The node takes the name for \
+         the end of the log, and never serves";
+    end_lost(first: i64, last: i64) => MetadataLogCut,
+        "has lost its records from offset {first} to {last}";
+    segments_lost(first: i64) => MetadataLogCut,
+        "has lost its last segment, and with it any records from offset {first} on";
+    truncated_at_damage(offset: i64) => MetadataLogCut,
+        "is damaged at offset {offset}. Kafka drops all later records of the log",
+        logs "Corruption found in segment";
+    cut_without_loss(offset: i64) => MetadataLogCut,
+        "is damaged at offset {offset}. Kafka drops all later records of the log. Of those that can be \
+         read, none has a lasting change",
+        logs "Corruption found in segment";
+    cut_with_loss(offset: i64, changes: u64) => MetadataLogCut,
+        "is damaged at offset {offset}. Kafka drops all later records of the log. The only voter loses \
+         {changes} changes of topics, settings or users",
+        logs "Corruption found in segment";
+}
 
 pub(super) fn judge(start: &Start<'_>, log: &LoadedLog) -> Vec<Finding> {
     let mut findings = files::judge(start, &Place::of_metadata_log(start, &log.files));
@@ -23,7 +86,7 @@ pub(super) fn judge(start: &Start<'_>, log: &LoadedLog) -> Vec<Finding> {
     findings.extend(log.wrong_transactions.iter().map(|base| {
         let index = start.in_log(&segment_file(*base, "txnindex"));
         Fails
-            .at(&index.path(), problem::transaction_index_damaged())
+            .at(&index.path(), transaction_index_damaged())
             .with(remedy::drop_transaction_index(index))
     }));
     findings.extend(directories::obstacles(start, 0, &log.obstacles));
@@ -43,7 +106,7 @@ fn election(start: &Start<'_>, log: &LoadedLog) -> Option<Finding> {
     };
     let file = start.in_log(QUORUM_STATE);
     let path = &file.path();
-    let problem = problem::election_damaged().refused_with(refusal);
+    let problem = election_damaged().refused_with(refusal);
     if refusal.is_newer {
         let stops = |problem: Problem| Fails.at(path, problem.stopping_the_node());
         return Some(newer::file(start, path, problem, stops));
@@ -70,7 +133,7 @@ impl Loading<'_> {
             return Some(Unknown.of(Problem::of_error(Code::StateTooLarge, &cause)));
         }
         if let Some(file) = &records.not_known {
-            return Some(Unknown.at(&file.path, problem::not_read(&file.why)));
+            return Some(Unknown.at(&file.path, not_read(&file.why)));
         }
         let rules = [
             Self::misfit,
@@ -96,16 +159,16 @@ impl Loading<'_> {
             due, found, magic, ..
         } = *misfit;
         let problem = if misfit.is_early {
-            problem::batch_before_its_segment(due, found, magic)
+            batch_before_its_segment(due, found, magic)
         } else {
-            problem::batch_misfits(due, found, magic)
+            batch_misfits(due, found, magic)
         };
         Some(Fails.at(&misfit.path, problem).with(fresh_log(self.start)))
     }
 
     /// Judges a log whose first records neither a segment nor a snapshot has (`recoverSnapshots`).
     fn beginning(&self) -> Option<Finding> {
-        let problem = || problem::snapshot_missing(self.log.start());
+        let problem = || snapshot_missing(self.log.start());
         (self.log.lacks_beginning()).then(|| {
             Fails
                 .at(&self.log.path, problem())
@@ -119,7 +182,7 @@ impl Loading<'_> {
         let (file, latest) = (self.log.snapshot.as_ref()?, self.log.snapshots.last()?);
         let path = &self.path(&latest.name);
         let State::Damaged(found) = &file.state else {
-            let finding = Fails.at(path, problem::snapshot_is_a_directory());
+            let finding = Fails.at(path, snapshot_is_a_directory());
             return file.is_refused.then(|| finding.with(self.earlier_state()));
         };
         let is_torn = matches!(
@@ -129,10 +192,10 @@ impl Loading<'_> {
         let is_empty = latest.end.offset > 0 && !self.log.records.has_metadata_version();
         let finding = match found.code {
             _ if !file.is_refused && !is_torn && !is_empty => {
-                Note.at(path, problem::snapshot_tolerated(&found.text))
+                Note.at(path, snapshot_tolerated(&found.text))
             }
-            Code::Checksum => Fails.at(path, problem::snapshot_corrupt(&found.text)),
-            _ => Fails.at(path, problem::snapshot_unusable(&found.text)),
+            Code::Checksum => Fails.at(path, snapshot_corrupt(&found.text)),
+            _ => Fails.at(path, snapshot_unusable(&found.text)),
         };
         Some(finding.with(self.earlier_state()))
     }
@@ -169,7 +232,7 @@ impl Loading<'_> {
         );
         let finding = Fails.at(
             &self.path(log.files.segments.get(&end)?),
-            problem::gap_at_the_end(first),
+            gap_at_the_end(first),
         );
         if !start.is_alone_with_its_log() {
             return Some(finding.with(fresh_log(start)));
@@ -186,11 +249,11 @@ impl Loading<'_> {
         let (base, name) = self.log.files.segments.last_key_value()?;
         let path = &self.path(name);
         let finding = if !self.start.is_only_voter() {
-            Note.at(path, problem::end_hidden_and_fetched(end))
+            Note.at(path, end_hidden_and_fetched(end))
         } else if self.log.snapshot_end() > *base {
-            Degraded.at(path, problem::end_hidden_and_dropped(end))
+            Degraded.at(path, end_hidden_and_dropped(end))
         } else {
-            Fails.at(path, problem::end_hidden_for_good(end))
+            Fails.at(path, end_hidden_for_good(end))
         };
         Some(finding.with(remedy::drop_empty_segment(self.start.in_log(name))))
     }
@@ -200,7 +263,7 @@ impl Loading<'_> {
     fn replay(&self) -> Option<Finding> {
         let from = self.log.snapshot_end();
         let gap = self.log.gap_after(from);
-        let gap = gap.map(|gap| problem::gap(gap.start.max(from), gap.end.saturating_sub(1)));
+        let gap = gap.map(|gap| offsets_missing(gap.start.max(from), gap.end.saturating_sub(1)));
         // A record may depend on an earlier one of an unknown type.
         let rejected = self.log.records.rejected.as_ref();
         let Some(record) = rejected.filter(|_| self.log.records.newer.is_none()) else {
@@ -212,12 +275,9 @@ impl Loading<'_> {
             .unwrap_or_default();
         let (path, offset, conflict) = (&record.path, record.offset, &record.conflict);
         let finding = if self.start.is_observer() {
-            Degraded.at(path, problem::broker_cannot_replay(offset, conflict, &gap))
+            Degraded.at(path, broker_cannot_replay(offset, conflict, &gap))
         } else {
-            Fails.at(
-                path,
-                problem::controller_cannot_replay(offset, conflict, &gap),
-            )
+            Fails.at(path, controller_cannot_replay(offset, conflict, &gap))
         };
         Some(finding.with(self.earlier_state()))
     }
@@ -232,7 +292,7 @@ impl Loading<'_> {
         }
         let path = &self.path(segments.get(&cut.segment)?);
         let (finding, remedy) = if cut.lost == 0 {
-            let problem = problem::cut_without_loss(cut.offset);
+            let problem = cut_without_loss(cut.offset);
             if self.drops_records(cut) {
                 (
                     self.of_unseen_records().at(path, problem),
@@ -243,10 +303,10 @@ impl Loading<'_> {
             }
         } else if start.is_only_voter() {
             let log = Target::new(start.path(0), METADATA_PARTITION);
-            let finding = Degraded.at(path, problem::cut_with_loss(cut.offset, cut.lost));
+            let finding = Degraded.at(path, cut_with_loss(cut.offset, cut.lost));
             (finding, Some(remedy::save_the_log(log)))
         } else {
-            let problem = problem::cut(cut.offset).fetched_from_the_leader();
+            let problem = truncated_at_damage(cut.offset).fetched_from_the_leader();
             (
                 self.of_unseen_records().at(path, problem),
                 self.after_the_others(),
@@ -299,8 +359,8 @@ impl Loading<'_> {
             && (files.segments.is_empty() || files.orphans.last() >= Some(&log.records.end));
         let problem = match files.reached {
             _ if start.is_running => return None,
-            Some(reached) if reached > end => problem::end_lost(end, reached.saturating_sub(1)),
-            _ if is_emptied => problem::segments_lost(end),
+            Some(reached) if reached > end => end_lost(end, reached.saturating_sub(1)),
+            _ if is_emptied => segments_lost(end),
             _ => return None,
         };
         if !start.is_only_voter() {

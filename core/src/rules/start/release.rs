@@ -9,12 +9,31 @@ use super::Start;
 use crate::features::{Feature, KafkaVersion, MetadataVersion, Support};
 use crate::layout::BOOTSTRAP_CHECKPOINT;
 use crate::node::{Level, LoadedLog};
-use crate::problems::release as problem;
+use crate::problems::problems;
 use crate::remedy::directories::drop_bootstrap_file;
 use crate::remedy::{Remedy, Target, release as remedy};
 use crate::rules::Consequence::{self, Fails, Note, Unknown};
 use crate::rules::Finding;
 use crate::shown::Shown;
+
+problems! {
+    level_too_new(level: &str, kafka: &str) => LevelNotSupported,
+        "has {level}, which Kafka {kafka} does not support. The node stops, or never serves";
+    level_too_old(level: &str, kafka: &str) => LevelNotSupported,
+        "has {level}, but Kafka {kafka} needs at least 7 (3.3-IV3). The node stops, or never serves";
+    level_unstable(level: &str, kafka: &str) => LevelNotSupported,
+        "has {level}, which Kafka {kafka} supports only with unstable.feature.versions.enable=true";
+    earlier_level(level: &str, kafka: &str) => RecordNotSupported,
+        "still has a record with {level}. The level has changed since, but Kafka {kafka} meets that \
+         record first, and a controller stops on it";
+    later_record(api_key: i16, version: i16, since: &str, kafka: &str) => RecordNotSupported,
+        "has a record of type {api_key} in version {version}. Kafka reads it from {since} on, so \
+         Kafka {kafka} stops";
+    bootstrap_level(level: &str, kafka: &str) => LevelNotSupported,
+        "has {level}, which Kafka {kafka} does not support. The node stops on this file";
+    bootstrap_level_by_patch(level: &str) => LevelNotSupported,
+        "has {level}. Kafka 4.0.0 stops on this file, and later versions do not";
+}
 
 /// A start with a known release.
 struct Upgrade<'a> {
@@ -81,9 +100,9 @@ impl Upgrade<'_> {
         let finding = |level: &Level| {
             let (text, kafka) = (&shown(level), &self.name);
             let (problem, remedy) = match self.support(level) {
-                Support::TooOld => (problem::level_too_old(text, kafka), remedy::raise_version()),
-                Support::Unstable => (problem::level_unstable(text, kafka), self.back(&refused)),
-                _ => (problem::level_too_new(text, kafka), self.back(&refused)),
+                Support::TooOld => (level_too_old(text, kafka), remedy::raise_version()),
+                Support::Unstable => (level_unstable(text, kafka), self.back(&refused)),
+                _ => (level_too_new(text, kafka), self.back(&refused)),
             };
             self.consequence(level).at(&log.path, problem).with(remedy)
         };
@@ -117,7 +136,7 @@ impl Upgrade<'_> {
         let demands = &log.records.demands;
         let unread = demands.records().find_map(|record| {
             let since = self.kafka.lacks_record(record.api_key, record.version)?;
-            let problem = problem::later_record(record.api_key, record.version, since, &self.name);
+            let problem = later_record(record.api_key, record.version, since, &self.name);
             Some(Fails.at(&log.path, problem).with(remedy::stay()))
         });
         unread.or_else(|| {
@@ -130,7 +149,7 @@ impl Upgrade<'_> {
                 Some(false) if !is_version(level) => Note,
                 _ => Unknown,
             };
-            let problem = problem::earlier_level(&shown(level), &self.name);
+            let problem = earlier_level(&shown(level), &self.name);
             Some((consequence.at(path, problem)).with(remedy::wait_for_snapshot()))
         })
     }
@@ -145,7 +164,7 @@ impl Upgrade<'_> {
         let is_superseded = start.log.is_some_and(LoadedLog::has_begun);
         if !is_superseded && !start.is_observer() {
             let level = refused.next()?;
-            let problem = problem::bootstrap_level(&shown(level), &self.name);
+            let problem = bootstrap_level(&shown(level), &self.name);
             return Some(self.consequence(level).at(path, problem));
         }
         // The lookup knows the unstable versions too.
@@ -153,8 +172,8 @@ impl Upgrade<'_> {
             refused.find(|level| is_version(level) && self.support(level) != Support::Unstable)?;
         let finding = match self.kafka.checks_bootstrap_version() {
             Some(false) => return None,
-            Some(true) => Fails.at(path, problem::bootstrap_level(&shown(level), &self.name)),
-            None => Unknown.at(path, problem::bootstrap_level_by_patch(&shown(level))),
+            Some(true) => Fails.at(path, bootstrap_level(&shown(level), &self.name)),
+            None => Unknown.at(path, bootstrap_level_by_patch(&shown(level))),
         };
         Some(finding.with(drop_bootstrap_file(file)))
     }

@@ -2,10 +2,16 @@
 
 use super::Start;
 use crate::image::{List, Partition};
-use crate::problems::partitions as problem;
+use crate::problems::{Detail, problems};
 use crate::rules::Consequence::Note;
 use crate::rules::Finding;
 use crate::shown::counted;
+
+problems! {
+    restored_empty(replicas: Detail<'_>, leaderless: usize) => RestoredEmpty,
+        "was restored, and the node has not started since. It lacks {replicas}, and cannot lead them. \
+         It fetches each from its leader; {leaderless} have no leader";
+}
 
 /// The replicas that a restored node lacks, and cannot lead.
 #[derive(Default)]
@@ -38,7 +44,7 @@ impl Awaited {
 
     pub(super) fn note(self, start: &Start<'_>) -> Option<Finding> {
         let replicas = &counted(self.replicas, "replica", "replicas");
-        let problem = problem::restored_empty(replicas, self.leaderless);
+        let problem = restored_empty(replicas, self.leaderless);
         (self.replicas > 0).then(|| Note.at(start.path(0), problem))
     }
 }

@@ -6,12 +6,48 @@ use core::cmp::Reverse;
 use super::files::Place;
 use super::{Start, loss};
 use crate::node::{Check, Checkpointed, Segment, segment_file};
-use crate::problems::partitions as problem;
+use crate::problems::{Detail, problems};
 use crate::records::kafka::log::{LogDamage, Walk};
 use crate::remedy::partitions::{self as remedy, Rebuilt};
 use crate::remedy::{Remedy, Target, peers};
 use crate::rules::Consequence::{Degraded, Fails, Note};
-use crate::rules::{Finding, partitions};
+use crate::rules::Finding;
+
+problems! {
+    batch_not_split(offset: i64, fault: Detail<'_>) => DamagedBatch,
+        "is damaged at offset {offset}: {fault}. Kafka fails to split the segment there, and stops",
+        logs "Split operation is only permitted";
+    batch_repeats(offset: i64, fault: Detail<'_>) => DamagedBatch,
+        "is damaged at offset {offset}: {fault}. Consumers skip the offsets that come again";
+    batch_hides_producers(offset: i64, fault: Detail<'_>) => DamagedBatch,
+        "is damaged at offset {offset}: {fault}. A broker stops when it looks for the producers there",
+        logs "smaller than minimum record overhead";
+    batch_blocks_consumers(offset: i64, fault: Detail<'_>) => DamagedBatch,
+        "is damaged at offset {offset}: {fault}. The node starts, but consumers cannot read on from \
+         there";
+    cut_beyond_checkpoints(offset: i64, fault: Detail<'_>) => CutAtStart,
+        "is damaged at offset {offset}: {fault}. Kafka cuts the log there. No checkpoint lies behind \
+         that offset";
+    cut_at_torn_end(offset: i64, fault: Detail<'_>) => CutAtStart,
+        "is damaged at offset {offset}: {fault}. Kafka cuts the log there";
+    cut_at_damage(offset: i64, fault: Detail<'_>) => CutAtStart,
+        "is damaged at offset {offset}: {fault}. Kafka cuts the log there",
+        logs "Found invalid messages in log segment";
+    torn_after_shutdown() => TornAfterCleanShutdown,
+        "ends inside a batch. After a clean shutdown, Kafka does not cut that batch off: it \
+         acknowledges writes behind it, and loses them";
+    unreadable_after_shutdown(offset: i64, fault: Detail<'_>) => TornAfterCleanShutdown,
+        "is damaged at offset {offset}: {fault}. After a clean shutdown, a broker stops on that",
+        logs "smaller than minimum record overhead";
+    index_stops_the_broker() => WrongIndex, "does not fit its segment. A broker stops";
+    index_hides_records() => WrongIndex,
+        "does not fit its segment. Kafka takes the segment for empty, and gives its offsets to new \
+         records";
+    index_misleads_consumers() => WrongIndex,
+        "does not fit its segment. Consumers that begin at some offsets get wrong records or errors";
+    index_misleads_searches() => WrongIndex,
+        "does not fit its segment. Searches by time and retention may go wrong";
+}
 
 /// The log of a partition, and what its log directory says about it.
 pub(super) struct PartitionLog<'a> {
@@ -116,20 +152,18 @@ impl PartitionLog<'_> {
             && segment.can_hold(segment.end())
         {
             return Fails
-                .at(path, problem::batch_not_split(offset, fault))
+                .at(path, batch_not_split(offset, fault))
                 .with(self.refetch_or(remedy::segments_from_backup()));
         }
         let drops_segments = next.is_some_and(|next| !self.is_clean || next.base > offset);
         let drops_batches = segment.end() > offset.saturating_add(1) && self.reached() == 0;
         if !drops_segments && !drops_batches && offset >= self.reached() {
-            return Note.at(path, problem::cut_beyond_checkpoints(offset, fault));
+            return Note.at(path, cut_beyond_checkpoints(offset, fault));
         }
         let problem = match fault {
             // To Kafka, the file merely ends there.
-            LogDamage::Torn { .. } | LogDamage::Trailing(_) => {
-                problem::cut_at_torn_end(offset, fault)
-            }
-            _ => problem::cut_at_damage(offset, fault),
+            LogDamage::Torn { .. } | LogDamage::Trailing(_) => cut_at_torn_end(offset, fault),
+            _ => cut_at_damage(offset, fault),
         };
         let saved = remedy::save_the_partition(self.place.target());
         loss(self.place.replica, path, problem, saved)
@@ -147,13 +181,13 @@ impl PartitionLog<'_> {
         let is_repeat =
             matches!(fault, LogDamage::Offset { found, .. } if segment.can_hold(*found));
         if is_repeat && segment.end() == offset {
-            return Some(Note.at(path, problem::batch_repeats(offset, fault)));
+            return Some(Note.at(path, batch_repeats(offset, fault)));
         }
         let file = self.place.file(&segment.name);
         // After a kill, Kafka reads the log from its latest snapshot of the producers on.
         let from = self.place.files.reached.unwrap_or(0);
         if !self.is_clean && segment.batches.throws() && next.is_some_and(|next| next.base > from) {
-            let finding = Fails.at(path, problem::batch_hides_producers(offset, fault));
+            let finding = Fails.at(path, batch_hides_producers(offset, fault));
             return Some(finding.with(remedy::cut_the_segment(file, self.file(segment, "index"))));
         }
         // Kafka finds the end of the log from the last entry of the index on (`readNextOffset`).
@@ -163,15 +197,15 @@ impl PartitionLog<'_> {
         {
             return Some(if tail.throws() {
                 Fails
-                    .at(path, problem::unreadable_after_shutdown(offset, fault))
+                    .at(path, unreadable_after_shutdown(offset, fault))
                     .with(remedy::recover_the_logs(file))
             } else {
-                partitions::torn_tail(file)
+                torn_tail(file)
             });
         }
         // The cut may also lie before that entry.
         if next.is_none() && self.is_clean && matches!(fault, LogDamage::Torn { .. }) {
-            return Some(partitions::torn_tail(file));
+            return Some(torn_tail(file));
         }
         // Consumers step over bytes that are too few for the length of a batch.
         let is_harmless = matches!(fault, LogDamage::Trailing(..12));
@@ -189,7 +223,7 @@ impl PartitionLog<'_> {
         }: Damaged<'_>,
     ) -> Finding {
         Degraded
-            .at(path, problem::batch_blocks_consumers(offset, fault))
+            .at(path, batch_blocks_consumers(offset, fault))
             .with(self.refetch_or(remedy::skip_the_batch()))
     }
 
@@ -212,15 +246,11 @@ impl PartitionLog<'_> {
         let throws = tail.is_none_or(Walk::throws) && !segment.batches.throws();
         let end = tail.and_then(|tail| tail.end).unwrap_or(segment.base);
         let (suffix, consequence, problem) = match segment.wrong_index {
-            _ if segment.aborts == Check::Throws => {
-                ("txnindex", Fails, problem::index_stops_the_broker())
-            }
-            _ if gives_the_end && throws => ("index", Fails, problem::index_stops_the_broker()),
-            _ if gives_the_end && end < segment.end() => {
-                ("index", Degraded, problem::index_hides_records())
-            }
-            Some("index") if is_trusted => ("index", Degraded, problem::index_misleads_consumers()),
-            Some(suffix) if is_trusted => (suffix, Note, problem::index_misleads_searches()),
+            _ if segment.aborts == Check::Throws => ("txnindex", Fails, index_stops_the_broker()),
+            _ if gives_the_end && throws => ("index", Fails, index_stops_the_broker()),
+            _ if gives_the_end && end < segment.end() => ("index", Degraded, index_hides_records()),
+            Some("index") if is_trusted => ("index", Degraded, index_misleads_consumers()),
+            Some(suffix) if is_trusted => (suffix, Note, index_misleads_searches()),
             _ => return None,
         };
         let finding = consequence.at(&self.file(segment, suffix).path(), problem);
@@ -239,6 +269,14 @@ impl PartitionLog<'_> {
             }
         }))
     }
+}
+
+/// Judges a torn last segment of a topic, in a log directory with the mark of a clean shutdown. Kafka
+/// then trusts the segment (`LogLoader.recoverLog`).
+pub(crate) fn torn_tail(segment: Target) -> Finding {
+    Degraded
+        .at(&segment.path(), torn_after_shutdown())
+        .with(remedy::recover_the_logs(segment))
 }
 
 #[cfg(test)]

@@ -9,12 +9,24 @@ use super::Start;
 use crate::definitions::{Definitions, InvalidValue, Scope};
 use crate::features::KafkaVersion;
 use crate::image::{Configured, Topic};
-use crate::problems::release as problem;
+use crate::problems::{Detail, problems};
 use crate::records::kafka::schema::REDACTED;
 use crate::remedy::{Remedy, release as remedy};
 use crate::rules::Consequence::{Fails, Note};
 use crate::rules::Finding;
 use crate::shown::Shown;
+
+problems! {
+    topic_setting_stops(topic: Detail<'_>, kafka: &str, why: Detail<'_>) => SettingRefused,
+        "The topic {topic} has a setting that Kafka {kafka} refuses: {why}. The node stops",
+        logs "Invalid value";
+    topic_setting_elsewhere(topic: Detail<'_>, kafka: &str, why: Detail<'_>) => SettingRefused,
+        "The topic {topic} has a setting that Kafka {kafka} refuses: {why}. Each broker with a \
+         replica of the topic stops";
+    broker_setting_ignored(kafka: &str, why: Detail<'_>) => SettingRefused,
+        "The cluster has stored a setting for this broker that Kafka {kafka} refuses: {why}. The \
+         broker starts, and ignores it";
+}
 
 const SEGMENT_BYTES: &str = "segment.bytes";
 
@@ -52,7 +64,7 @@ pub(super) fn judge(start: &Start<'_>, kafka: KafkaVersion) -> Vec<Finding> {
             findings.push(match topic.filter(|_| scope == Scope::Topic) {
                 Some(topic) => of_topic(start, topic, &Refused { key, value, why }, version),
                 None => Note
-                    .of(problem::broker_setting_ignored(version, &why))
+                    .of(broker_setting_ignored(version, &why))
                     .with(remedy::change_broker_setting()),
             });
         }
@@ -65,9 +77,9 @@ fn of_topic(start: &Start<'_>, topic: &Topic, refused: &Refused<'_>, kafka: &str
     let is_here = partitions.any(|partition| start.replica_of(topic, partition).is_some());
     let (name, why) = (&Shown(&topic.name), &refused.why);
     let finding = if is_here && start.is_broker {
-        Fails.about(&topic.name, problem::topic_setting_stops(name, kafka, why))
+        Fails.about(&topic.name, topic_setting_stops(name, kafka, why))
     } else {
-        let problem = problem::topic_setting_elsewhere(name, kafka, why);
+        let problem = topic_setting_elsewhere(name, kafka, why);
         Note.about(&topic.name, problem)
     };
     finding.with(remedy_for(topic, refused))

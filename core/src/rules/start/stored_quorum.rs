@@ -6,12 +6,33 @@ use alloc::vec::Vec;
 use super::Start;
 use super::voters::last_voters;
 use crate::node::LoadedLog;
-use crate::problems::metadata_log as problem;
+use crate::problems::{Detail, problems};
 use crate::records::{VoterEndpoint, VoterRecord};
 use crate::remedy::metadata_log::{format_with_voters, list_the_voters, restore_the_addresses};
 use crate::rules::Consequence::{Fails, Note, Unknown};
 use crate::rules::Finding;
 use crate::voters::reach::Destination;
+
+problems! {
+    no_initial_voters() => NoFirstVoter,
+        "was formatted without voters, and controller.quorum.bootstrap.servers names only this node. \
+         No leader is elected, so the node never serves";
+    only_joins() => NoFirstVoter,
+        "was formatted without voters, so this controller can only join a quorum. It starts only if \
+         controller.quorum.bootstrap.servers leads to another node that was formatted with \
+         --standalone or --initial-controllers, which was not checked";
+    sole_voter_not_configured() => VotersNotConfigured,
+        "is the log of a static quorum, but controller.quorum.voters is not set. This node is then no \
+         voter, and the quorum has no other",
+        logs "unable to register with the controller quorum";
+    voters_not_configured() => VotersNotConfigured,
+        "is the log of a static quorum, but controller.quorum.voters is not set. This node is then no \
+         voter, and starts only if a majority of the voters still has that key";
+    voters_moved(stored: Detail<'_>, configured: Detail<'_>) => VoterAddressesChanged,
+        "has this voter at {stored}, but the configuration has {configured}, and none of its bootstrap \
+         servers is in the log. The voters elect a leader only if a majority answers at the addresses \
+         of the log";
+}
 
 /// What a node's configuration says about the controllers.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -56,10 +77,10 @@ impl ConfiguredQuorum {
         };
         Some(if self.bootstrap_servers.iter().all(is_own) {
             Fails
-                .at(&metadata.path, problem::no_initial_voters())
+                .at(&metadata.path, no_initial_voters())
                 .with(format_with_voters())
         } else {
-            Note.at(&metadata.path, problem::only_joins())
+            Note.at(&metadata.path, only_joins())
         })
     }
 
@@ -81,7 +102,7 @@ impl ConfiguredQuorum {
         if servers.is_empty() || servers.iter().any(|server| all.contains(server)) {
             return None;
         }
-        let problem = problem::voters_moved(&destination(voter.endpoints.first()?), own);
+        let problem = voters_moved(&destination(voter.endpoints.first()?), own);
         Some(Unknown.at(&log.path, problem).with(restore_the_addresses()))
     }
 }
@@ -91,9 +112,9 @@ impl ConfiguredQuorum {
 fn without_voters(log: &LoadedLog, id: i32) -> Option<Finding> {
     let stored = last_voters(log);
     let finding = if stored.iter().eq([&id]) {
-        Fails.at(&log.path, problem::sole_voter_not_configured())
+        Fails.at(&log.path, sole_voter_not_configured())
     } else if stored.contains(&id) {
-        Unknown.at(&log.path, problem::voters_not_configured())
+        Unknown.at(&log.path, voters_not_configured())
     } else {
         return None;
     };

@@ -8,11 +8,37 @@ use crate::filesystem::{EntryKind, join};
 use crate::ids::Uuid;
 use crate::layout::PARTITION_METADATA;
 use crate::node::partition_key;
-use crate::problems::partitions as problem;
+use crate::problems::problems;
 use crate::remedy::{partitions as remedy, peers};
 use crate::rules::Consequence::{Degraded, Note};
 use crate::rules::Finding;
 use crate::shown::Shown;
+
+problems! {
+    copy_without_topic_id(other: Shown<'_>) => StrayPartition,
+        "lacks the id of its topic, and the partition also has {other}. Kafka renames this directory \
+         to -stray";
+    of_a_deleted_topic() => StrayPartition,
+        "belongs to a deleted topic. Kafka renames the directory to -stray, and does not serve its \
+         records",
+        logs "marked stray and renamed";
+    topic_id_missing() => StrayPartition,
+        "is missing. Kafka renames the directory to -stray, and does not serve its records",
+        logs "marked stray and renamed";
+    other_topic_id(found: Uuid, expected: Uuid) => StrayPartition,
+        "has the topic id {found} instead of {expected}. Kafka renames the directory to -stray, and \
+         does not serve its records";
+    perhaps_no_replica() => StrayPartition,
+        "is no replica of this node in its copy of the metadata. If the controllers say the same, \
+         Kafka renames the directory to -stray, and does not serve its records";
+    no_replica() => StrayPartition,
+        "is no replica of this node in the metadata. Kafka renames the directory to -stray, and does \
+         not serve its records",
+        logs "marked stray and renamed";
+    renamed_to_stray(content: &str, topic: Shown<'_>, reason: &str) => StrayDirectory,
+        "has {content} of the topic {topic}. Kafka has set it aside, and neither serves nor deletes \
+         it. {reason}";
+}
 
 /// Judges a directory with records that is no replica of this node. `is_checkpointed` is true if the
 /// broker has served it.
@@ -29,7 +55,7 @@ pub(super) fn judge(
         .zip(log)
         .is_some_and(|(id, log)| log.records.topics.is_deleted(id))
     {
-        return Some(Note.at(path, problem::of_a_deleted_topic()));
+        return Some(Note.at(path, of_a_deleted_topic()));
     }
     if let Some(replica) = place.replica {
         return Some(of_other_topic(start, place, replica, id));
@@ -38,7 +64,7 @@ pub(super) fn judge(
         let file = place.file(PARTITION_METADATA).path();
         return Some(
             Degraded
-                .at(&file, problem::topic_id_missing())
+                .at(&file, topic_id_missing())
                 .with(peers::copy_topic_id()),
         );
     }
@@ -46,17 +72,17 @@ pub(super) fn judge(
     start.node_id?;
     // The copy of any other node may be behind.
     if !start.is_only_voter() {
-        return log.map(|_| Note.at(path, problem::perhaps_no_replica()));
+        return log.map(|_| Note.at(path, perhaps_no_replica()));
     }
     let has_lost_records = log.is_none_or(|log| log.records.cut.is_some());
     // The broker has served it, and no record says why it should stop.
     let is_unexplained = is_checkpointed && !has_topic(start, id);
     Some(if has_lost_records || is_unexplained {
         Degraded
-            .at(path, problem::no_replica())
+            .at(path, no_replica())
             .with(remedy::wait_for_the_latest_log())
     } else {
-        Note.at(path, problem::no_replica())
+        Note.at(path, no_replica())
     })
 }
 
@@ -73,9 +99,7 @@ fn of_other_topic(
     replica: Replica<'_>,
     id: Option<Uuid>,
 ) -> Finding {
-    let problem = id.map_or_else(problem::topic_id_missing, |id| {
-        problem::other_topic_id(id, replica.topic.id)
-    });
+    let problem = id.map_or_else(topic_id_missing, |id| other_topic_id(id, replica.topic.id));
     let kept = if has_topic(start, id) {
         remedy::find_the_topic()
     } else {
@@ -102,7 +126,7 @@ pub(super) fn second_copy(
         let is_itself = on.number == place.disk && name == directory.name;
         !is_itself && on.disk.listing.kind(&name) == Some(EntryKind::Directory)
     })?;
-    let problem = problem::second_copy(Shown(&join(other.path, &name)));
+    let problem = copy_without_topic_id(Shown(&join(other.path, &name)));
     let is_readable = !matches!(place.files.topic_id, Some(Err(_)));
     is_readable.then(|| Note.at(&place.path(), problem))
 }
@@ -127,7 +151,7 @@ pub(super) fn renamed(start: &Start<'_>, place: &Place<'_>, topic: &str, end: i6
     };
     Note.at(
         &place.path(),
-        problem::renamed(&content, Shown(topic), reason),
+        renamed_to_stray(&content, Shown(topic), reason),
     )
     .with(remedy::keep_the_stray())
 }

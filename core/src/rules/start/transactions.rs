@@ -4,9 +4,18 @@ use alloc::vec::Vec;
 
 use super::segments::PartitionLog;
 use crate::node::Segment;
-use crate::problems::partitions as problem;
+use crate::problems::problems;
 use crate::rules::Consequence::{Degraded, Note};
 use crate::rules::Finding;
+
+problems! {
+    aborts_torn() => WrongIndex,
+        "ends inside an entry. It lacks no transaction, but Kafka could not read entries that it \
+         appends";
+    abort_unlisted(first: i64, last: i64) => AbortedRecordsServed,
+        "is missing or lacks the aborted transaction at offsets {first} to {last}. Consumers with \
+         read_committed get aborted records";
+}
 
 impl PartitionLog<'_> {
     /// Judges the indexes that Kafka does not build again at the start. It takes a missing file for
@@ -35,10 +44,10 @@ impl PartitionLog<'_> {
         let finding = if let Some((segment, offsets)) = harmful {
             Degraded.at(
                 &path(segment),
-                problem::abort_unlisted(*offsets.start(), *offsets.end()),
+                abort_unlisted(*offsets.start(), *offsets.end()),
             )
         } else {
-            Note.at(&path(wrong.first()?), problem::aborts_torn())
+            Note.at(&path(wrong.first()?), aborts_torn())
         };
         Some(finding.with(self.rebuild(&wrong, "index")))
     }

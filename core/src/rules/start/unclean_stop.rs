@@ -3,10 +3,15 @@
 
 use super::{Sight, Start, restored};
 use crate::image::List;
-use crate::problems::partitions as problem;
+use crate::problems::problems;
 use crate::remedy::restore::compare_the_replicas;
 use crate::rules::Consequence::Note;
 use crate::rules::Finding;
+
+problems! {
+    unclean_stop() => UncleanStop,
+        "was not shut down cleanly. Only the other replicas show whether it has lost its last records";
+}
 
 pub(super) fn judge(start: &Start<'_>) -> Option<Finding> {
     if start.is_running || !matches!(start.sight, Sight::OneNode) || restored::is_fresh(start) {
@@ -20,7 +25,7 @@ pub(super) fn judge(start: &Start<'_>) -> Option<Finding> {
     let mut replicas = partitions.map(|partition| partition.list(List::Replicas));
     replicas.find(|all| all.len() > 1 && all.contains(&node_id))?;
     Some(
-        Note.at(unclean.path, problem::unclean_stop())
+        Note.at(unclean.path, unclean_stop())
             .with(compare_the_replicas()),
     )
 }

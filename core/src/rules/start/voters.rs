@@ -6,10 +6,17 @@ use alloc::vec::Vec;
 
 use super::Start;
 use crate::node::{LoadedLog, QuorumState};
-use crate::problems::metadata_log::voters_changed;
+use crate::problems::problems;
 use crate::remedy::peers::undo_the_voters;
 use crate::rules::Consequence::{Degraded, Unknown};
 use crate::rules::Finding;
+
+problems! {
+    voters_changed(configured: &str, stored: &str) => VotersChanged,
+        "the configuration has the voters {configured}, but this node last ran with {stored}. Voters \
+         without this log can elect a leader among themselves. They then start another cluster, and \
+         the topics of this one are lost";
+}
 
 /// Judges a changed `controller.quorum.voters`, which Kafka takes without a check (`QuorumState`).
 pub(super) fn judge(start: &Start<'_>, log: &LoadedLog) -> Option<Finding> {

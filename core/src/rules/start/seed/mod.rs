@@ -15,12 +15,29 @@ use crate::filesystem::join;
 use crate::image::{ClusterImage, key};
 use crate::layout::{BOOTSTRAP_RECORDS, Layout};
 use crate::node::{DirectoryFacts, LoadedLog, Unread};
-use crate::problems::directories as problem;
+use crate::problems::{Detail, problems};
 use crate::records::{FeatureLevel, MetadataRecord};
 use crate::remedy::directories::{add_seed_by_hand, format_for_kafka, keep_the_only_seed};
 use crate::rules::Consequence::{Degraded, Unknown};
 use crate::rules::Finding;
 use lost::Lost;
+
+problems! {
+    seed_will_be_lost(lost: Detail<'_>) => SeedLost,
+        "is for krabka, since the format lacked --kafka-layout. If this node is Kafka's first leader, \
+         the cluster begins without {lost}";
+    seed_was_lost(lost: Detail<'_>) => SeedLost,
+        "is for krabka, since the format lacked --kafka-layout. The cluster has begun without {lost}";
+    seed_not_logged() => SeedLost,
+        "is for krabka, since the format lacked --kafka-layout. Kafka before 4.3 does not write the \
+         seeded features and users to the metadata log, so the nodes that join lack them";
+    seed_by_release(lost: Detail<'_>) => SeedLost,
+        "is for krabka, since the format lacked --kafka-layout. The release of Kafka decides whether \
+         the cluster begins without {lost}. --kafka-version names it";
+    seed_not_read() => SeedLost,
+        "is for krabka, since the format lacked --kafka-layout. It could not be read, so it is not \
+         known which of its records Kafka loses";
+}
 
 /// The records that take away something that a format can seed.
 const REMOVALS: [i16; 3] = [
@@ -45,7 +62,7 @@ pub(super) fn judge(start: &Start<'_>, facts: &DirectoryFacts) -> Option<Finding
     }
     let path = &join(&facts.path, BOOTSTRAP_RECORDS);
     let Ok(records) = files.records() else {
-        return Some(Unknown.at(path, problem::seed_not_read()));
+        return Some(Unknown.at(path, seed_not_read()));
     };
     let seed = Seed {
         path,
@@ -76,13 +93,13 @@ impl Seed<'_> {
         let finding = match kafka {
             Some(kafka) if self.is_dynamic && kafka.release.is_since("4.4") => return None,
             Some(kafka) if self.is_dynamic && !kafka.release.is_since("4.3") => {
-                Degraded.at(self.path, problem::seed_not_logged())
+                Degraded.at(self.path, seed_not_logged())
             }
             Some(_) if lost.is_empty() => return None,
             None if self.is_dynamic || lost.is_only_the_version() => {
-                Unknown.at(self.path, problem::seed_by_release(&lost))
+                Unknown.at(self.path, seed_by_release(&lost))
             }
-            _ => Degraded.at(self.path, problem::seed_will_be_lost(&lost)),
+            _ => Degraded.at(self.path, seed_will_be_lost(&lost)),
         };
         Some(finding.with(format_for_kafka()))
     }
@@ -93,14 +110,14 @@ impl Seed<'_> {
             return None;
         }
         if self.is_dynamic && !log.records.has_metadata_version() {
-            let finding = Degraded.at(self.path, problem::seed_not_logged());
+            let finding = Degraded.at(self.path, seed_not_logged());
             return Some(finding.with(keep_the_only_seed()));
         }
         let lost = Lost::compared_with(self.records, &image.metadata);
         if lost.is_empty() || self.may_have_been_removed(log, image) {
             return None;
         }
-        let finding = Degraded.at(self.path, problem::seed_was_lost(&lost));
+        let finding = Degraded.at(self.path, seed_was_lost(&lost));
         Some(finding.with(add_seed_by_hand()))
     }
 
