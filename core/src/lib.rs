@@ -49,6 +49,7 @@ pub mod check;
 #[doc(hidden)]
 pub mod config;
 mod containers;
+mod rule;
 
 // repairs
 #[doc(hidden)]
@@ -113,10 +114,12 @@ mod retry;
 pub mod shown;
 pub mod text_file;
 
+#[doc(hidden)]
+pub use check::registry::{code_named, rule_list};
 pub use code::Code;
 pub use error::Error;
 pub use exit_code::{ExitCode, NoExitCode};
 #[doc(hidden)]
-pub use problems::{Explanation, code_named, explanation, rule_list, troubleshooting};
+pub use problems::{Explanation, explanation, troubleshooting};
 pub use retry::Retry;
 pub use rules::Finding;

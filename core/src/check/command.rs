@@ -14,13 +14,13 @@ use super::input::{Input, Part};
 use super::request::{Inputs, Program, Request};
 use super::result::{Checked, Finding};
 use super::unread::alone;
+use super::walk::nothing_found;
 use super::{compose, properties};
 use crate::config::dialect::Dialect;
 use crate::config::properties::ServerProperties;
 use crate::config::release::Kafka;
 use crate::containers::compose::ComposeOptions;
 use crate::filesystem::{Fault, clean};
-use crate::problems::configuration::inputs as problem;
 use crate::rules::configuration::{ConfigFinding, Place};
 
 /// The answer of [`run`].
@@ -56,7 +56,7 @@ pub fn run(request: &Request, kafka: &Kafka, inputs: &dyn Inputs) -> Result<Answ
     parts.extend(files.manifests.check(dialect, inputs, outside));
     let first_path = request.paths.first().map_or("-", String::as_str);
     if parts.is_empty() {
-        let note = ConfigFinding::new(&Place::file(first_path), problem::nothing_found());
+        let note = ConfigFinding::new(&Place::file(first_path), nothing_found());
         parts.push(alone(&note.without_node()));
         files.has_configuration = true;
     }

@@ -15,18 +15,19 @@ mod file_kind;
 pub(crate) mod flags;
 mod glance;
 mod input;
-mod manifests;
+pub(crate) mod manifests;
 mod marks;
 pub(crate) mod outside;
 mod partition;
 mod patterns;
 mod properties;
+pub(crate) mod registry;
 mod request;
 pub(crate) mod result;
 mod selector;
 pub(crate) mod unread;
 mod verdict;
-mod walk;
+pub(crate) mod walk;
 
 pub use flags::CheckedNode;
 #[doc(hidden)]

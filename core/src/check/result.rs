@@ -14,9 +14,17 @@ use crate::exit_code::ExitCode;
 use crate::format::{FormatError, SCHEMA};
 use crate::json::encoded;
 use crate::mask::Quoting;
-use crate::problems::configuration::inputs::behind_ignored_fault;
-use crate::problems::is_defect;
+use crate::rule::declare_rules;
 use crate::rules::configuration::{ConfigFinding, Place};
+
+declare_rules! {
+    fn behind_ignored_fault() {
+        name: "inputs/behind-ignored-fault",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: the ignored fault in this line keeps the other rules from a node.",
+    }
+}
 
 /// The result of the check of all lines.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -147,7 +155,7 @@ impl Finding {
             other: other.map(Box::new),
             hides_no_node: found.hides_no_node(),
             quoting: Some(found.quoting()),
-            rule: found.rule().map(|rule| rule.to_string()),
+            rule: found.rule().map(|rule| rule.name.into()),
             ..Self::new(line.number, found.code(), found.text()).in_file(&line.path)
         }
     }
@@ -186,11 +194,6 @@ impl Finding {
     /// Returns whether this says that a node was not fully checked, and the user does not accept it.
     pub const fn is_gap(&self) -> bool {
         matches!(self.code, Code::NotChecked) && !self.ignored && !self.hides_no_node
-    }
-
-    /// Returns whether this note says that something does not work, and the user does not accept it.
-    pub fn is_defect(&self) -> bool {
-        !self.ignored && self.rule.as_deref().is_some_and(is_defect)
     }
 
     pub(crate) const fn hides_no_node(&self) -> bool {

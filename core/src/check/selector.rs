@@ -3,7 +3,6 @@
 use alloc::string::String;
 
 use crate::Code;
-use crate::problems::is_rule;
 
 /// The findings that a user accepts.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -16,12 +15,6 @@ pub enum Selector {
 }
 
 impl Selector {
-    /// Returns `None` if no code and no rule has this name.
-    pub fn parse(name: &str) -> Option<Self> {
-        let code = Code::from_name(name).map(Self::Code);
-        code.or_else(|| is_rule(name).then(|| Self::Rule(name.into())))
-    }
-
     pub(super) fn selects(&self, code: Code, rule: Option<&str>) -> bool {
         match self {
             Self::Code(own) => *own == code,

@@ -2,9 +2,52 @@
 
 use crate::check::cluster::Cluster;
 use crate::check::result::Checked;
+use crate::containers::instance::needs_zookeeper;
 use crate::containers::judge::finish;
-use crate::problems::configuration::{compose, deployment as problem, inputs};
+use crate::containers::yaml::template;
+use crate::rule::declare_rules;
 use crate::rules::configuration::{ConfigFinding, Place};
+
+declare_rules! {
+    fn chart() {
+        name: "deployment/chart",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: this is a chart.",
+        help: "Run: helm template CHART | krabka-format check -",
+    }
+
+    fn script() {
+        name: "deployment/script",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: this is a script.",
+        help: "Check the server.properties that it writes, or its container as a compose file.",
+    }
+
+    fn other_yaml() {
+        name: "deployment/other-yaml",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: this is neither a compose file nor a manifest.",
+        help: "For the values of a chart, run: helm template CHART -f FILE | krabka-format check -",
+    }
+
+    fn too_large() {
+        name: "deployment/too-large",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: the file is longer than 64 MiB.",
+    }
+
+    fn log() {
+        name: "inputs/log",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: this is the log of a node.",
+        help: "krabka-format doctor reads it.",
+    }
+}
 
 /// The kind of such a file.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -34,13 +77,13 @@ impl Unread {
 
     pub(super) fn gap(self, path: &str) -> ConfigFinding {
         let problem = match self {
-            Self::Template => problem::template(),
-            Self::Chart => problem::chart(),
-            Self::Script => problem::script(),
-            Self::OtherYaml => problem::other_yaml(),
-            Self::TooLarge => problem::too_large(),
-            Self::Log => inputs::log(),
-            Self::ZooKeeper => compose::needs_zookeeper(),
+            Self::Template => template(),
+            Self::Chart => chart(),
+            Self::Script => script(),
+            Self::OtherYaml => other_yaml(),
+            Self::TooLarge => too_large(),
+            Self::Log => log(),
+            Self::ZooKeeper => needs_zookeeper(),
         };
         ConfigFinding::new(&Place::file(path), problem)
     }

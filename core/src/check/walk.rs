@@ -15,10 +15,29 @@ use super::glance::{Glance, Scanner};
 use super::manifests::NameIndex;
 use super::patterns::Patterns;
 use super::request::Inputs;
+use crate::containers::files::unreadable;
 use crate::filesystem::{Directory, Entry, EntryKind, ErrorKind, Fault, Operation, join};
-use crate::problems::configuration::{compose, inputs as problem};
+use crate::rule::declare_rules;
 use crate::rules::configuration::{ConfigFinding, Place};
 use crate::text_file::TextFile;
+
+declare_rules! {
+    pub(super) fn nothing_found() {
+        name: "inputs/nothing-found",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: no file here describes a node of Kafka, apart from those that \
+            .gitignore or --exclude leaves out.",
+    }
+
+    fn too_deep(most: usize) {
+        name: "inputs/too-deep",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: the directory lies more than {most} levels deep.",
+        help: "Name it, or exclude it.",
+    }
+}
 
 /// The maximum depth of directories.
 pub const MOST_DEPTH: usize = 64;
@@ -167,7 +186,7 @@ impl<'a> Walk<'a> {
             let below = directory.open_directory(name);
             below.and_then(|below| self.add_directory(&*below, &path, depth.saturating_add(1)))
         } else {
-            let gap = ConfigFinding::new(&Place::file(&*path), problem::too_deep(MOST_DEPTH));
+            let gap = ConfigFinding::new(&Place::file(&*path), too_deep(MOST_DEPTH));
             return self.found.gaps.push(gap);
         };
         if let Err(fault) = added {
@@ -239,5 +258,5 @@ pub(super) fn gap_for(path: &str, fault: &Fault) -> Option<ConfigFinding> {
     );
     // A name that is not UTF-8 has lost bytes, so it is not found although its file is there.
     (!is_no_file || path.contains('\u{fffd}'))
-        .then(|| ConfigFinding::new(&Place::file(path), compose::unreadable(path, &fault.kind)))
+        .then(|| ConfigFinding::new(&Place::file(path), unreadable(path, &fault.kind)))
 }

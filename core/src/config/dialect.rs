@@ -5,6 +5,17 @@ use alloc::string::String;
 
 use crate::definitions::Definitions;
 use crate::features::{KafkaRelease, KafkaVersion, MetadataVersion};
+use crate::problems::Problem;
+use crate::rule::declare_rules;
+
+declare_rules! {
+    pub(crate) fn refused_by_some(releases: &str, fault: &Problem) {
+        name: "values/refused-by-some",
+        code: ValueRefused,
+        severity: Note,
+        message: "Apache Kafka {releases} would refuse this value: {fault}",
+    }
+}
 
 /// The versions whose refusals the tests compare with this program's.
 const COMPARED: [&str; 7] = [

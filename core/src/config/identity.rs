@@ -1,10 +1,49 @@
 //! The roles and the id of a node (`KRaftConfigs`, `KafkaConfig`).
 
 use super::keys::{BROKER_ID, NODE_ID, ROLES, ZOOKEEPER};
-use super::properties::ServerProperties;
+use super::properties::{ServerProperties, empty_item, empty_list, not_one_of};
 use crate::ids::NodeId;
-use crate::problems::configuration::{Words, node as problem, reading};
+use crate::rule::{Words, declare_rules};
 use crate::rules::configuration::ConfigFinding;
+
+declare_rules! {
+    fn role_repeated() {
+        name: "node/role-repeated",
+        code: ServerProperties,
+        severity: Error,
+        message: "Duplicate role names found in `process.roles`",
+    }
+
+    fn id_not_a_number(value: &str) {
+        name: "node/id-not-a-number",
+        code: ServerProperties,
+        severity: Error,
+        message: "Invalid value {value} for configuration broker.id: Not a number of type INT. It \
+            is the value of node.id.",
+    }
+
+    fn id_negative(id: i32) {
+        name: "node/id-negative",
+        code: ServerProperties,
+        severity: Error,
+        message: "Invalid value {id} for configuration node.id: Value must be at least 0",
+    }
+
+    fn ids_differ() {
+        name: "node/ids-differ",
+        code: ServerProperties,
+        severity: Error,
+        message: "You must set `node.id` to the same value as `broker.id`.",
+    }
+
+    fn ids_differ_since_4_4() {
+        name: "node/ids-differ-since-4-4",
+        code: ServerProperties,
+        severity: Error,
+        message: "`node.id` and `broker.id` must be set to the same value. `broker.id` is \
+            deprecated, please use `node.id` instead.",
+    }
+}
 
 pub(crate) const BROKER: &str = "broker";
 const CONTROLLER: &str = "controller";
@@ -34,20 +73,20 @@ impl Roles {
     /// Reads the roles (`KafkaConfig.parseProcessRoles`).
     pub(crate) fn read(file: &ServerProperties<'_>) -> Result<Self, ConfigFinding> {
         let roles = file.list(ROLES)?.ok_or_else(|| file.missing(ROLES))?;
-        let none = || reading::empty_list(ROLES, Words("[broker, controller]"));
+        let none = || empty_list(ROLES, Words("[broker, controller]"));
         file.require(ROLES, !roles.is_empty(), none)?;
         let mut names = roles.iter();
         if let Some(unknown) = names.find(|role| *role != BROKER && *role != CONTROLLER) {
             let problem = if unknown.is_empty() {
-                reading::empty_item(ROLES)
+                empty_item(ROLES)
             } else {
-                reading::not_one_of(ROLES, unknown, Words("broker, controller"))
+                not_one_of(ROLES, unknown, Words("broker, controller"))
             };
             return Err(file.finding(ROLES, problem));
         }
         let count = |name: &str| roles.iter().filter(|role| *role == name).count();
         if count(BROKER) > 1 || count(CONTROLLER) > 1 {
-            return Err(file.finding(ROLES, problem::role_repeated()));
+            return Err(file.finding(ROLES, role_repeated()));
         }
         Ok(Self {
             is_broker: count(BROKER) > 0,
@@ -72,7 +111,7 @@ pub(crate) fn broker_id(file: &ServerProperties<'_>) -> Result<Option<i32>, Conf
     let Some(value) = file.text(NODE_ID)? else {
         return Ok(None);
     };
-    let refuse = |_| file.finding(NODE_ID, problem::id_not_a_number(&value));
+    let refuse = |_| file.finding(NODE_ID, id_not_a_number(&value));
     value.parse().map(Some).map_err(refuse)
 }
 
@@ -83,7 +122,7 @@ pub(crate) fn node_id(
 ) -> Result<NodeId, ConfigFinding> {
     let id = file.number(NODE_ID)?.or(broker_id);
     let id = id.ok_or_else(|| file.missing(NODE_ID))?;
-    NodeId::new(id).map_err(|_| file.finding(NODE_ID, problem::id_negative(id)))
+    NodeId::new(id).map_err(|_| file.finding(NODE_ID, id_negative(id)))
 }
 
 /// Checks that a node does not have two ids (`KafkaConfig.validateValues`).
@@ -96,9 +135,9 @@ pub(crate) fn check_same_ids(
         return Ok(());
     }
     let problem = if file.dialect.is_known && file.dialect.is_since("4.4") {
-        problem::ids_differ_since_4_4()
+        ids_differ_since_4_4()
     } else {
-        problem::ids_differ()
+        ids_differ()
     };
     Err(file.finding(BROKER_ID, problem))
 }

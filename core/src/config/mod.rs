@@ -7,7 +7,7 @@
 //! ```
 //!
 //! A format reads only the keys of storage, roles, listeners and the quorum. A [`Review`] reads all.
-//! A rule picks a row of `problems::configuration`, and makes a [`ConfigFinding`] in a [`Place`].
+//! A rule is declared beside its logic, and makes a [`ConfigFinding`] in a [`Place`].
 //! The caller reads the files and the environment: see [`Sources`] and [`Disks`].
 
 pub(crate) mod address;

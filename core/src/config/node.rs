@@ -16,8 +16,18 @@ use crate::features::KafkaVersion;
 use crate::format::{QuorumSettings, Settings};
 use crate::ids::NodeId;
 use crate::layout::Layout;
-use crate::problems::configuration::node as problem;
+use crate::rule::declare_rules;
 use crate::rules::configuration::ConfigFinding;
+
+declare_rules! {
+    fn legacy() {
+        name: "node/legacy",
+        code: ServerProperties,
+        severity: Error,
+        message: "The kafka configuration file appears to be for a legacy cluster. Formatting is \
+            only supported for clusters in KRaft mode.",
+    }
+}
 
 /// The settings of a node whose file its release of Kafka accepts.
 #[derive(Debug, Clone)]
@@ -42,7 +52,7 @@ impl NodeConfig {
     /// `known.rs` applies the same rules to a node whose keys are known only in part.
     pub(crate) fn read(file: &ServerProperties<'_>) -> Result<Self, ConfigFinding> {
         if identity::is_legacy(file) {
-            return Err(file.finding(ROLES, problem::legacy()));
+            return Err(file.finding(ROLES, legacy()));
         }
         // `ConfigDef.parse` checks each value by itself, in the order in which the keys are defined.
         let broker_id = identity::broker_id(file)?;

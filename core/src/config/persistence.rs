@@ -13,8 +13,140 @@ use crate::containers::images::image::Image;
 use crate::containers::images::traits::DATA;
 use crate::filesystem::{components, is_below, join};
 use crate::problems::Problem;
-use crate::problems::configuration::{Words, deployment, node as problem};
+use crate::rule::{Words, declare_rules};
 use crate::rules::configuration::ConfigFinding;
+
+declare_rules! {
+    fn nothing_mounted(path: &str, data: &str) {
+        name: "deployment/nothing-mounted",
+        code: NoVolume,
+        severity: Note,
+        message: "{path} is on no volume, so its data goes with the container.",
+        help: "For a new node, mount a volume at {data}.",
+    }
+
+    fn no_volume(path: &str, data: &str, setting: &str) {
+        name: "deployment/no-volume",
+        code: NoVolume,
+        severity: Note,
+        message: "{path} is on no volume, so its data goes with the container.",
+        help: "For a new node, mount a volume at {data}, and set {setting}.",
+    }
+
+    fn volume_unused(volume: &str, path: &str, setting: &str) {
+        name: "deployment/volume-unused",
+        code: NoVolume,
+        severity: StrictNote,
+        message: "the volume at {volume} stays empty: Kafka writes to {path}, whose data goes \
+            with the container.",
+        help: "Set {setting}. If the node has data, stop it and copy {path} there first.",
+    }
+
+    fn volume_elsewhere(volume: &str, path: &str, data: &str, setting: &str) {
+        name: "deployment/volume-elsewhere",
+        code: NoVolume,
+        severity: StrictNote,
+        message: "the volume at {volume} stays empty: Kafka writes to {path}, whose data goes \
+            with the container.",
+        help: "Mount a new volume at {data}, and set {setting}. If the node has data, stop it and \
+            copy {path} there first.",
+    }
+
+    fn directory_unused(volume: &str, path: &str, setting: &str) {
+        name: "deployment/directory-unused",
+        code: NoVolume,
+        severity: StrictNote,
+        message: "the volume at {volume} stays empty: Kafka writes to {path}, whose data goes \
+            with the container.",
+        help: "Let the image's user write to the mounted directory, and set {setting}. If the \
+            node has data, stop it and copy {path} there first.",
+    }
+
+    fn volume_of_root(volume: &str, data: &str, setting: &str) {
+        name: "deployment/volume-of-root",
+        code: VolumeOfRoot,
+        severity: StrictNote,
+        message: "the image lacks {volume}, so a new volume there belongs to root, and the node \
+            cannot write to it.",
+        help: "For a new node, mount a volume at {data}, and set {setting}.",
+    }
+
+    fn owner_not_known() {
+        name: "deployment/owner-not-known",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: whether something gives that volume to the image's user.",
+    }
+
+    fn no_persistent_volume(path: &str, source: Words, target: &str) {
+        name: "deployment/no-persistent-volume",
+        code: NoVolume,
+        severity: Note,
+        message: "{path} is on no persistent volume, so its data goes with the pod.",
+        help: "For a new node, mount {source} at {target} with a subPath. The pod needs an \
+            fsGroup to write there.",
+    }
+
+    fn persistent_volume_unused(volume: &str, path: &str, setting: &str) {
+        name: "deployment/persistent-volume-unused",
+        code: NoVolume,
+        severity: StrictNote,
+        message: "the volume at {volume} stays empty: Kafka writes to {path}, whose data goes \
+            with the pod.",
+        help: "For a new node, set {setting}. The pod needs an fsGroup to write there.",
+    }
+
+    /// The mount point of the image's `VOLUME` stays in the enclosing volume, where it would stop a
+    /// broker. The help therefore names a new volume.
+    fn volume_hidden(volume: &str, path: &str, inner: &str) {
+        name: "deployment/volume-hidden",
+        code: VolumeHidden,
+        severity: Error,
+        message: "the image's VOLUME {inner} hides the volume at {volume}, so the data in {path} \
+            goes with the container.",
+        help: "Mount a new volume at {inner}. If the node has data, stop it and copy the content \
+            of {inner} there first.",
+    }
+
+    fn persistent_volume_hidden(volume: &str, path: &str, inner: &str, below: &str) {
+        name: "deployment/persistent-volume-hidden",
+        code: VolumeHidden,
+        severity: Error,
+        message: "the image's VOLUME {inner} hides the volume at {volume}, so the data in {path} \
+            goes with the container.",
+        help: "Mount the volume at {inner}, with {below} at the end of its subPath. If the node \
+            has data, copy it out before the container ends.",
+    }
+
+    fn unused_and_hidden(volume: &str, path: &str, data: &str, setting: &str) {
+        name: "deployment/unused-and-hidden",
+        code: VolumeHidden,
+        severity: Error,
+        message: "Kafka writes to {path}, whose data goes with the container, and the image's \
+            VOLUME {data} hides that part of the volume at {volume}.",
+        help: "Mount a new volume at {data}, and set {setting}. If the node has data, stop it and \
+            copy {path} there first.",
+    }
+
+    fn image_volume_inside(inner: &str, path: &str, data: &str, setting: &str) {
+        name: "deployment/image-volume-inside",
+        code: VolumeHidden,
+        severity: Error,
+        message: "the image's VOLUME {inner} is a folder in the log directory {path}, on which a \
+            broker stops.",
+        help: "Mount a new volume at {data}, and set {setting}. If the node has data, copy all \
+            but that folder there first.",
+    }
+
+    fn temporary(key: &str, path: &str) {
+        name: "node/temporary",
+        code: TemporaryLogDirectory,
+        severity: Note,
+        message: "{path} is in a directory that the system empties.",
+        help: "Set {key} to a path that lasts. If the node has data, stop it and move {path} \
+            there first.",
+    }
+}
 
 /// Reports the first directory that does not last. Nothing empties `/tmp` in a container.
 pub(crate) fn review(
@@ -33,7 +165,7 @@ pub(crate) fn review(
         if surroundings.container.is_none()
             && let Some(NamedPath { key, path }) = paths().find(|named| is_temporary(named.path))
         {
-            into.add(file.finding(key, problem::temporary(key, path)));
+            into.add(file.finding(key, temporary(key, path)));
         }
         return;
     };
@@ -52,7 +184,7 @@ pub(crate) fn review(
         into.add(fault);
     } else if let Some(note) = first(&|named| container.owned_by_root(named)) {
         // Another container or a person may change the owner, so this is a gap and no fault.
-        let gap = ConfigFinding::new(note.place(), deployment::owner_not_known());
+        let gap = ConfigFinding::new(note.place(), owner_not_known());
         into.add(note);
         into.add(gap);
     } else {
@@ -126,7 +258,7 @@ impl Container<'_> {
             let volume = self.unused_volume()?;
             let is_hidden = !has_pods && of_image.contains(&DATA) && is_entry_of(DATA, volume);
             let setting = self.usual_setting(key);
-            return is_hidden.then(|| deployment::unused_and_hidden(volume, path, DATA, &setting));
+            return is_hidden.then(|| unused_and_hidden(volume, path, DATA, &setting));
         };
         // `LogManager` takes each folder of a log directory for a partition.
         if self.storage.is_broker
@@ -134,31 +266,24 @@ impl Container<'_> {
             && let Some(inner) = of_image.iter().find(|inner| is_entry_of(inner, path))
         {
             let setting = self.setting(key, &join(self.data(), "node"));
-            return Some(deployment::image_volume_inside(
-                inner,
-                path,
-                self.data(),
-                &setting,
-            ));
+            return Some(image_volume_inside(inner, path, self.data(), &setting));
         }
         let hides = |inner: &&&str| is_below(path, inner) && !is_below(volume, inner);
         let inner = of_image.iter().find(hides)?;
         if !has_pods {
-            return Some(deployment::volume_hidden(volume, path, inner));
+            return Some(volume_hidden(volume, path, inner));
         }
         // The files keep their place on the volume if a runtime ignores `VOLUME`, and `lost+found`
         // stays outside.
         let below = components(inner).into_iter().skip(components(volume).len());
         let below = below.collect::<Vec<_>>().join("/");
-        Some(deployment::persistent_volume_hidden(
-            volume, path, inner, &below,
-        ))
+        Some(persistent_volume_hidden(volume, path, inner, &below))
     }
 
     fn owned_by_root(&self, NamedPath { key, path }: NamedPath<'_>) -> Option<Problem> {
         let volume = self.volume_of(path)?;
         self.is_closed(volume)
-            .then(|| deployment::volume_of_root(volume, self.data(), &self.usual_setting(key)))
+            .then(|| volume_of_root(volume, self.data(), &self.usual_setting(key)))
     }
 
     /// Returns whether Docker creates a volume for root, since the image is known to lack its path.
@@ -184,25 +309,25 @@ impl Container<'_> {
         let Some(volume) = self.unused_volume() else {
             // A mount further up may be hidden, also in an image that is built on a known one.
             let target = if is_below(path, DATA) { DATA } else { path };
-            let in_pod = |source| deployment::no_persistent_volume(path, Words(source), target);
+            let in_pod = |source| no_persistent_volume(path, Words(source), target);
             return Some(match self.own.runner {
                 Runner::StatefulSet => in_pod("a volume of volumeClaimTemplates"),
                 Runner::OtherWorkload => in_pod("a PersistentVolumeClaim"),
-                Runner::Compose if is_below(path, data) => deployment::nothing_mounted(path, data),
-                Runner::Compose => deployment::no_volume(path, data, &usual),
+                Runner::Compose if is_below(path, data) => nothing_mounted(path, data),
+                Runner::Compose => no_volume(path, data, &usual),
             });
         };
         // The root of a file system may hold `lost+found`, on which a broker stops.
         let below = self.setting(key, &join(volume, "node"));
         let is_usual = is_below(data, volume) && (data != DATA || is_below(volume, data));
         Some(if self.own.runner.has_pods() {
-            deployment::persistent_volume_unused(volume, path, &below)
+            persistent_volume_unused(volume, path, &below)
         } else if !self.own.volumes_of_docker.contains(volume) {
-            deployment::directory_unused(volume, path, if is_usual { &usual } else { &below })
+            directory_unused(volume, path, if is_usual { &usual } else { &below })
         } else if is_usual {
-            deployment::volume_unused(volume, path, &usual)
+            volume_unused(volume, path, &usual)
         } else {
-            deployment::volume_elsewhere(volume, path, data, &usual)
+            volume_elsewhere(volume, path, data, &usual)
         })
     }
 }

@@ -17,9 +17,138 @@ use super::slips;
 use crate::java::properties::{load_with_lines, store_ascii};
 use crate::java::text::trim;
 use crate::mask::{Secret, has_secret};
-use crate::problems::Problem;
-use crate::problems::configuration::{Words, reading as problem};
+use crate::problems::{Detail, Problem};
+use crate::rule::{Words, declare_rules};
 use crate::rules::configuration::{ConfigFinding, Place};
+
+declare_rules! {
+    fn wide_characters(path: &str) {
+        name: "reading/wide-characters",
+        code: ServerProperties,
+        severity: Error,
+        message: "{path} is in UTF-16 or UTF-32, which Kafka cannot read: save it as ASCII",
+    }
+
+    fn malformed_escape(error: Detail<'_>, line: usize) {
+        name: "reading/malformed-escape",
+        code: ServerProperties,
+        severity: Error,
+        message: "{error}",
+        help: "In line {line}, write each \\ of a path as / or \\\\.",
+    }
+
+    fn byte_order_mark() {
+        name: "reading/byte-order-mark",
+        code: ValueAsTyped,
+        severity: Note,
+        message: "the file begins with a byte order mark, so Kafka does not see a key in its \
+            first line.",
+        help: "Save it without the mark.",
+    }
+
+    fn missing(key: &str) {
+        name: "reading/missing",
+        code: ServerProperties,
+        severity: Error,
+        message: "Missing required configuration \"{key}\" which has no default value.",
+    }
+
+    fn not_a_number(key: &str, value: &str) {
+        name: "reading/not-a-number",
+        code: ServerProperties,
+        severity: Error,
+        message: "Invalid value {value} for configuration {key}: Not a number of type INT",
+    }
+
+    fn not_a_boolean(key: &str, value: &str) {
+        name: "reading/not-a-boolean",
+        code: ServerProperties,
+        severity: Error,
+        message: "Invalid value {value} for configuration {key}: Expected value to be either true \
+            or false",
+    }
+
+    pub(super) fn not_one_of(key: &str, value: &str, allowed: Words) {
+        name: "reading/not-one-of",
+        code: ServerProperties,
+        severity: Error,
+        message: "Invalid value {value} for configuration {key}: String must be one of: {allowed}",
+    }
+
+    pub(super) fn empty_list(key: &str, allowed: Words) {
+        name: "reading/empty-list",
+        code: ServerProperties,
+        severity: Error,
+        message: "Configuration '{key}' must not be empty. Valid values include: {allowed}",
+    }
+
+    pub(super) fn empty_item(key: &str) {
+        name: "reading/empty-item",
+        code: ServerProperties,
+        severity: Error,
+        message: "Configuration '{key}' values must not be empty.",
+    }
+
+    fn not_known_yet(key: &str) {
+        name: "reading/not-known-yet",
+        code: NotChecked,
+        severity: Note,
+        message: "the value of {key} is not known before the node runs.",
+    }
+
+    fn quotation_marks(key: &str) {
+        name: "reading/quotation-marks",
+        code: ValueAsTyped,
+        severity: Note,
+        message: "{key} has quotation marks, which Kafka takes for a part of the value.",
+    }
+
+    fn trailing_comment(key: &str) {
+        name: "reading/trailing-comment",
+        code: ValueAsTyped,
+        severity: Note,
+        message: "{key} has a comment behind its value, which Kafka takes for a part of the value.",
+    }
+
+    fn windows_path(key: &str) {
+        name: "reading/windows-path",
+        code: ValueAsTyped,
+        severity: Note,
+        message: "{key} has a path of Windows, from which Kafka drops each \\.",
+        help: "Write / or \\\\.",
+    }
+
+    fn beyond_ascii(key: &str) {
+        name: "reading/beyond-ascii",
+        code: ValueAsTyped,
+        severity: Note,
+        message: "{key} has bytes beyond ASCII, which Kafka reads as ISO-8859-1.",
+        help: "Write \\uXXXX.",
+    }
+
+    fn too_long(key: &str, mebibytes: usize) {
+        name: "reading/too-long",
+        code: ServerProperties,
+        severity: Error,
+        message: "{key} is longer than {mebibytes} MiB",
+    }
+
+    fn allow_list_ignored(key: &str) {
+        name: "reading/allow-list-ignored",
+        code: ValueAsTyped,
+        severity: Note,
+        message: "{key} is resolved without the allow list of its provider, which the broker \
+            applies.",
+    }
+
+    fn provider_needs_java(key: &str, class: &str) {
+        name: "reading/provider-needs-java",
+        code: ServerProperties,
+        severity: Error,
+        message: "{key} needs the config provider {class}, but only Kafka's providers for the \
+            environment, files and directories work without a JVM.",
+    }
+}
 
 /// The maximum length of a value whose variables are replaced.
 const MOST_VALUE_MIB: usize = 1;
@@ -82,14 +211,14 @@ impl<'a> ServerProperties<'a> {
         let in_line = |number| Place::line(Arc::clone(&path), number);
         let whole = Place::file(Arc::clone(&path));
         if has_wide_characters(&bytes) {
-            return Err(ConfigFinding::new(&whole, problem::wide_characters(&path)));
+            return Err(ConfigFinding::new(&whole, wide_characters(&path)));
         }
         let pairs = load_with_lines(&bytes).map_err(|(line, error)| {
-            ConfigFinding::new(&in_line(line), problem::malformed_escape(&error, line))
+            ConfigFinding::new(&in_line(line), malformed_escape(&error, line))
         })?;
         let mut notes = Vec::new();
         if bytes.starts_with(b"\xef\xbb\xbf") {
-            notes.push(ConfigFinding::new(&whole, problem::byte_order_mark()));
+            notes.push(ConfigFinding::new(&whole, byte_order_mark()));
         }
         let entry = |(line, key, value)| Entry::at(in_line(line), key, Some(Zeroizing::new(value)));
         let entries: Vec<Entry> = pairs.into_iter().map(entry).collect();
@@ -183,7 +312,7 @@ impl<'a> ServerProperties<'a> {
 
     /// Returns the refusal of a file that lacks a required key, or a value for it.
     pub(crate) fn missing(&self, key: &str) -> ConfigFinding {
-        ConfigFinding::new(&self.places.whole, problem::missing(key))
+        ConfigFinding::new(&self.places.whole, missing(key))
     }
 
     /// Refuses a key unless a condition holds.
@@ -215,7 +344,7 @@ impl<'a> ServerProperties<'a> {
             return Ok(None);
         };
         let Some(value) = value else {
-            return Err(self.finding(key, problem::not_known_yet(key)));
+            return Err(self.finding(key, not_known_yet(key)));
         };
         self.note_surprises(key, value.reveal());
         self.resolve(key, value.reveal()).map(Some)
@@ -244,10 +373,8 @@ impl<'a> ServerProperties<'a> {
                 items.retain(|item| !item.is_empty());
                 return Ok(Some(items));
             }
-            Some(items) if items.is_empty() => {
-                problem::empty_list(key, Words("any non-empty value"))
-            }
-            Some(items) if items.iter().any(String::is_empty) => problem::empty_item(key),
+            Some(items) if items.is_empty() => empty_list(key, Words("any non-empty value")),
+            Some(items) if items.iter().any(String::is_empty) => empty_item(key),
             items => return Ok(items),
         };
         Err(self.finding(key, problem))
@@ -256,7 +383,7 @@ impl<'a> ServerProperties<'a> {
     pub(crate) fn number(&self, key: &str) -> Result<Option<i32>, ConfigFinding> {
         let parse = |text: String| {
             text.parse()
-                .map_err(|_| self.finding(key, problem::not_a_number(key, &text)))
+                .map_err(|_| self.finding(key, not_a_number(key, &text)))
         };
         self.text(key)?.map(parse).transpose()
     }
@@ -266,7 +393,7 @@ impl<'a> ServerProperties<'a> {
         match self.text(key)? {
             Some(text) if text.eq_ignore_ascii_case("true") => Ok(true),
             Some(text) if !text.eq_ignore_ascii_case("false") => {
-                Err(self.finding(key, problem::not_a_boolean(key, &text)))
+                Err(self.finding(key, not_a_boolean(key, &text)))
             }
             _ => Ok(false),
         }
@@ -283,11 +410,11 @@ impl<'a> ServerProperties<'a> {
     /// Notes the habits of other file formats, which `java.util.Properties` does not have.
     fn note_surprises(&self, key: &str, value: &str) {
         if value.starts_with(['"', '\'']) {
-            self.note(key, problem::quotation_marks);
+            self.note(key, quotation_marks);
         }
         // Few values have the sign, and the search for one character is much faster.
         if value.contains('#') && (value.contains(" #") || value.contains("\t#")) {
-            self.note(key, problem::trailing_comment);
+            self.note(key, trailing_comment);
         }
         // Almost no file has such bytes, and each key would read all lines before its own.
         if self.bytes.is_ascii() && !self.bytes.contains(&b'\\') {
@@ -298,10 +425,10 @@ impl<'a> ServerProperties<'a> {
         let line = number.and_then(|number| lines.nth(number.saturating_sub(1)));
         let line = line.unwrap_or_default();
         if line.windows(5).any(is_unescaped_drive) {
-            self.note(key, problem::windows_path);
+            self.note(key, windows_path);
         }
         if !line.is_ascii() {
-            self.note(key, problem::beyond_ascii);
+            self.note(key, beyond_ascii);
         }
     }
 
@@ -317,7 +444,7 @@ impl<'a> ServerProperties<'a> {
             resolved.push_str(before);
             resolved.push_str(&found.unwrap_or_else(|| format!("${{{variable}}}")));
             if resolved.len() > MOST_VALUE_BYTES {
-                return Err(self.finding(key, problem::too_long(key, MOST_VALUE_MIB)));
+                return Err(self.finding(key, too_long(key, MOST_VALUE_MIB)));
             }
             rest = after;
         }
@@ -347,7 +474,7 @@ impl<'a> ServerProperties<'a> {
         let class_key = format!("config.providers.{name}.class");
         let is_open = |key| self.is_unknown(key) || !self.is_settled(key);
         if is_open("config.providers") || is_open(&class_key) {
-            return Err(self.finding(key, problem::not_known_yet(key)));
+            return Err(self.finding(key, not_known_yet(key)));
         }
         let providers = self.literal("config.providers").unwrap_or_default();
         if !providers.split(',').any(|listed| trim(listed) == name) {
@@ -359,10 +486,10 @@ impl<'a> ServerProperties<'a> {
         let limits = ["allowlist.pattern", "allowed.paths"]
             .map(|limit| self.literal(&format!("config.providers.{name}.param.{limit}")));
         if limits.iter().flatten().any(|limit| *limit != ".*") {
-            self.note(key, problem::allow_list_ignored);
+            self.note(key, allow_list_ignored);
         }
         let Some(provider) = Provider::of_class(&class) else {
-            let problem = problem::provider_needs_java(key, &class);
+            let problem = provider_needs_java(key, &class);
             return Err(self.finding(key, problem).only_ours());
         };
         let value = provider.get(reference, self.sources);

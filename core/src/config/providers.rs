@@ -8,8 +8,31 @@ use zeroize::Zeroizing;
 use crate::filesystem::{ErrorKind, Fault, join};
 use crate::java::properties::load;
 use crate::mask::masked;
-use crate::problems::Problem;
-use crate::problems::configuration::reading as problem;
+use crate::problems::{Detail, Problem};
+use crate::rule::declare_rules;
+
+declare_rules! {
+    fn provider_takes_no_path(path: &str) {
+        name: "reading/provider-takes-no-path",
+        code: ServerProperties,
+        severity: Error,
+        message: "Path is not supported for EnvVarConfigProvider, invalid value '{path}'",
+    }
+
+    fn provided_properties_unreadable(path: &str) {
+        name: "reading/provided-properties-unreadable",
+        code: ServerProperties,
+        severity: Error,
+        message: "Could not read properties from file {path}",
+    }
+
+    fn provided_file_unreadable(error: Detail<'_>) {
+        name: "reading/provided-file-unreadable",
+        code: ServerProperties,
+        severity: Error,
+        message: "{error}",
+    }
+}
 
 const PACKAGE: &str = "org.apache.kafka.common.config.provider.";
 
@@ -49,7 +72,7 @@ impl Provider {
         let (path, name) = reference.split_once(':').unwrap_or(("", reference));
         match self {
             Self::Environment if path.is_empty() => Ok(sources.variable(name)),
-            Self::Environment => Err(problem::provider_takes_no_path(path)),
+            Self::Environment => Err(provider_takes_no_path(path)),
             Self::File | Self::Directory if path.is_empty() => Ok(None),
             Self::File => from_file(path, name, sources),
             Self::Directory => from_directory(path, name, sources),
@@ -61,7 +84,7 @@ impl Provider {
 fn from_file(path: &str, key: &str, sources: &dyn Sources) -> Result<Option<String>, Problem> {
     let bytes = sources.file(path).ok().map(Zeroizing::new);
     let pairs = bytes.and_then(|bytes| load(&bytes).ok());
-    let mut pairs = pairs.ok_or_else(|| problem::provided_properties_unreadable(path))?;
+    let mut pairs = pairs.ok_or_else(|| provided_properties_unreadable(path))?;
     Ok(pairs.remove(key).map(as_utf8))
 }
 
@@ -85,7 +108,7 @@ fn from_directory(
         Ok(bytes) => Ok(Some(String::from_utf8_lossy(&bytes).into())),
         Err(fault) => match fault.kind {
             ErrorKind::NotFound | ErrorKind::NotADirectory | ErrorKind::IsADirectory => Ok(None),
-            _ => Err(problem::provided_file_unreadable(&fault.at(masked(&path)))),
+            _ => Err(provided_file_unreadable(&fault.at(masked(&path)))),
         },
     }
 }

@@ -10,8 +10,85 @@ use super::identity::Roles;
 use super::keys::{AUTO_JOIN, BOOTSTRAP_SERVERS, VOTERS};
 use super::properties::ServerProperties;
 use crate::ids::NodeId;
-use crate::problems::configuration::{Words, node as problem};
+use crate::rule::{Words, declare_rules};
 use crate::rules::configuration::ConfigFinding;
+
+declare_rules! {
+    fn no_voters() {
+        name: "node/no-voters",
+        code: ServerProperties,
+        severity: Error,
+        message: "If using process.roles, controller.quorum.voters must contain a parseable set \
+            of voters.",
+    }
+
+    fn no_controllers() {
+        name: "node/no-controllers",
+        code: ServerProperties,
+        severity: Error,
+        message: "If using process.roles, either controller.quorum.bootstrap.servers must contain \
+            the set of bootstrap controllers or controller.quorum.voters must contain a parseable \
+            set of controllers.",
+    }
+
+    fn controller_no_voter(id: i32, class: Words, voters: &str) {
+        name: "node/controller-no-voter",
+        code: ServerProperties,
+        severity: Error,
+        message: "requirement failed: If process.roles contains the 'controller' role, the node \
+            id {id} must be included in the set of voters \
+            controller.quorum.voters={class}({voters})",
+    }
+
+    fn broker_is_voter(id: i32, class: Words, voters: &str) {
+        name: "node/broker-is-voter",
+        code: ServerProperties,
+        severity: Error,
+        message: "requirement failed: If process.roles contains just the 'broker' role, the node \
+            id {id} must not be included in the set of voters \
+            controller.quorum.voters={class}({voters})",
+    }
+
+    fn broker_joins() {
+        name: "node/broker-joins",
+        code: ServerProperties,
+        severity: Error,
+        message: "requirement failed: controller.quorum.auto.join.enable is only supported when \
+            process.roles contains the 'controller' role.",
+    }
+
+    fn voter_malformed() {
+        name: "node/voter-malformed",
+        code: ServerProperties,
+        severity: Error,
+        message: "Invalid configuration value for controller.quorum.voters. Each entry should be \
+            in the form `{{id}}@{{host}}:{{port}}`.",
+    }
+
+    fn voter_id_malformed(id: &str) {
+        name: "node/voter-id-malformed",
+        code: ServerProperties,
+        severity: Error,
+        message: "Failed to parse voter ID as an integer from {id}",
+    }
+
+    fn voter_address_malformed(entry: &str) {
+        name: "node/voter-address-malformed",
+        code: ServerProperties,
+        severity: Error,
+        message: "Failed to parse host name from entry {entry} for the configuration \
+            controller.quorum.voters. Each entry should be in the form `{{id}}@{{host}}:{{port}}`.",
+    }
+
+    fn bootstrap_server_malformed(entry: &str) {
+        name: "node/bootstrap-server-malformed",
+        code: ServerProperties,
+        severity: Error,
+        message: "Failed to parse host name from {entry} for the configuration \
+            controller.quorum.bootstrap.servers. Each entry should be in the form \
+            \"{{host}}:{{port}}\"",
+    }
+}
 
 /// The controllers that a node's file names.
 #[derive(Debug, Clone)]
@@ -77,9 +154,9 @@ impl QuorumConfig {
         if self.is_static() {
             return Ok(());
         }
-        file.require(VOTERS, file.dialect.is_since("3.9"), problem::no_voters)?;
+        file.require(VOTERS, file.dialect.is_since("3.9"), no_voters)?;
         let has_servers = !self.bootstrap_servers.is_empty();
-        file.require(VOTERS, has_servers, problem::no_controllers)
+        file.require(VOTERS, has_servers, no_controllers)
     }
 
     /// Checks that the voters of a static quorum are exactly the controllers, as far as one file
@@ -96,11 +173,11 @@ impl QuorumConfig {
         let class = Words(if ids.len() > 4 { "HashSet" } else { "Set" });
         let (id, ids) = (id.get(), ids.join(", "));
         if roles.is_controller {
-            let no_voter = || problem::controller_no_voter(id, class, &ids);
+            let no_voter = || controller_no_voter(id, class, &ids);
             return file.require(VOTERS, is_voter || !self.is_static(), no_voter);
         }
         file.require(VOTERS, !(roles.is_broker && is_voter), || {
-            problem::broker_is_voter(id, class, &ids)
+            broker_is_voter(id, class, &ids)
         })
     }
 
@@ -111,7 +188,7 @@ impl QuorumConfig {
         roles: Roles,
     ) -> Result<(), ConfigFinding> {
         let is_refused = self.joins_by_itself && roles.is_only_broker();
-        file.require(AUTO_JOIN, !is_refused, problem::broker_joins)
+        file.require(AUTO_JOIN, !is_refused, broker_joins)
     }
 }
 
@@ -127,13 +204,11 @@ fn voters(file: &ServerProperties<'_>) -> Result<BTreeMap<i32, Address>, ConfigF
         // Java's `split` drops the empty parts at the end.
         let parts: Vec<&str> = entry.trim_end_matches('@').split('@').collect();
         let [id, address] = parts[..] else {
-            return Err(refuse(problem::voter_malformed()));
+            return Err(refuse(voter_malformed()));
         };
-        let id = id
-            .parse()
-            .map_err(|_| refuse(problem::voter_id_malformed(id)))?;
+        let id = id.parse().map_err(|_| refuse(voter_id_malformed(id)))?;
         let address = Address::parse_of_controller(address, file.dialect)
-            .ok_or_else(|| refuse(problem::voter_address_malformed(&entry)))?;
+            .ok_or_else(|| refuse(voter_address_malformed(&entry)))?;
         voters.insert(id, address);
     }
     Ok(voters)
@@ -146,12 +221,7 @@ fn bootstrap_servers(file: &ServerProperties<'_>) -> Result<Vec<Address>, Config
         return Ok(Vec::new());
     }
     let parse = |entry: &String| {
-        let refuse = || {
-            file.finding(
-                BOOTSTRAP_SERVERS,
-                problem::bootstrap_server_malformed(entry),
-            )
-        };
+        let refuse = || file.finding(BOOTSTRAP_SERVERS, bootstrap_server_malformed(entry));
         Address::parse_of_controller(entry, file.dialect).ok_or_else(refuse)
     };
     let entries = file.list(BOOTSTRAP_SERVERS)?.unwrap_or_default();

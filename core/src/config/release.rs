@@ -8,7 +8,19 @@ use super::dialect::Dialect;
 use super::refusal::Refusal;
 use crate::Code;
 use crate::features::KafkaRelease;
-use crate::problems::configuration::command as problem;
+use crate::problems::Detail;
+use crate::rule::declare_rules;
+
+declare_rules! {
+    fn version_unknown(source: &str, version: &str, latest: &str, advice: Detail<'_>) {
+        name: "command/version-unknown",
+        code: UnknownRelease,
+        severity: Error,
+        message: "{source} has the version '{version}', but this program knows Kafka 3.3 to \
+            {latest}.",
+        help: "{advice}",
+    }
+}
 
 /// The Kafka that the program stands in for.
 #[derive(Debug, Clone)]
@@ -55,7 +67,7 @@ pub(crate) fn for_later_kafka() -> String {
 pub fn parse_version(version: &str, source: &str) -> Result<Dialect, Refusal> {
     dialect_of(without_tag_prefix(version)).ok_or_else(|| {
         let latest = KafkaRelease::LATEST.name();
-        problem::version_unknown(source, version, latest, &for_later_kafka()).into()
+        version_unknown(source, version, latest, &for_later_kafka()).into()
     })
 }
 

@@ -7,8 +7,36 @@ use super::entry::Entry;
 use super::keys::harm_of_a_change;
 use crate::definitions::{Key, Scope};
 use crate::java::text::trim;
-use crate::problems::configuration::reading as problem;
+use crate::rule::declare_rules;
 use crate::rules::configuration::ConfigFinding;
+
+declare_rules! {
+    fn key_repeated(key: &str, earlier: usize) {
+        name: "reading/key-repeated",
+        code: RepeatedKey,
+        severity: Note,
+        message: "{key} has another value in line {earlier}, which Kafka ignores.",
+        help: "Remove the line that is not meant.",
+    }
+
+    fn key_repeated_for_disks(key: &str, earlier: usize) {
+        name: "reading/key-repeated-for-disks",
+        code: RepeatedKey,
+        severity: Note,
+        message: "{key} has another value in line {earlier}, which Kafka ignores.",
+        help: "Remove one of the lines. A node that has run must keep the value with which it has \
+            run.",
+    }
+
+    fn conflict_markers() {
+        name: "reading/conflict-markers",
+        code: ConflictMarkers,
+        severity: StrictNote,
+        message: "the file has the markers of a merge conflict, and Kafka reads the lines of both \
+            sides.",
+        help: "Finish the merge.",
+    }
+}
 
 /// The beginnings of the lines around a conflict. Java takes them for keys.
 const MARKERS: [&str; 2] = ["<<<<<<<", ">>>>>>>"];
@@ -16,7 +44,7 @@ const MARKERS: [&str; 2] = ["<<<<<<<", ">>>>>>>"];
 /// Returns the notes on the entries of one file.
 pub(crate) fn find(entries: &[Entry]) -> Vec<ConfigFinding> {
     let marker = entries.iter().find(|entry| is_marker(entry));
-    let marker = marker.map(|entry| ConfigFinding::new(&entry.place, problem::conflict_markers()));
+    let marker = marker.map(|entry| ConfigFinding::new(&entry.place, conflict_markers()));
     marker.into_iter().chain(repeated(entries)).collect()
 }
 
@@ -47,8 +75,8 @@ fn note(earlier: &Entry, last: &Entry) -> ConfigFinding {
     let is_kafkas = Key::find(Scope::Broker, &last.key).is_some();
     let key = if is_kafkas { &last.key } else { "this key" };
     let problem = match harm_of_a_change(key) {
-        Some(_) => problem::key_repeated_for_disks(key, earlier.place.number()),
-        None => problem::key_repeated(key, earlier.place.number()),
+        Some(_) => key_repeated_for_disks(key, earlier.place.number()),
+        None => key_repeated(key, earlier.place.number()),
     };
     ConfigFinding::new(&last.place, problem)
 }

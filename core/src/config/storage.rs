@@ -13,8 +13,59 @@ use crate::format::Settings;
 use crate::ids::NodeId;
 use crate::java::order::sorted;
 use crate::layout::Layout;
-use crate::problems::configuration::node as problem;
+use crate::rule::declare_rules;
 use crate::rules::configuration::ConfigFinding;
+
+declare_rules! {
+    fn no_log_directory() {
+        name: "node/no-log-directory",
+        code: ServerProperties,
+        severity: Error,
+        message: "requirement failed: At least one log directory must be defined via log.dirs or \
+            log.dir.",
+    }
+
+    fn cordoned_beside_all() {
+        name: "node/cordoned-beside-all",
+        code: ServerProperties,
+        severity: Error,
+        message: "requirement failed: When cordoned.log.dirs is set to *, it must not contain \
+            other values",
+    }
+
+    fn cordoned_not_own(paths: &str) {
+        name: "node/cordoned-not-own",
+        code: ServerProperties,
+        severity: Error,
+        message: "requirement failed: All entries in cordoned.log.dirs must be present in \
+            log.dirs or log.dir. Missing entries : {paths}",
+    }
+
+    fn metadata_directory_empty() {
+        name: "node/metadata-directory-empty",
+        code: ServerProperties,
+        severity: Error,
+        message: "metadata.log.dir is empty, so Kafka would write to the root directory.",
+        help: "Give it a path, or remove the line.",
+    }
+
+    fn path_with_secret(key: &str) {
+        name: "node/path-with-secret",
+        code: ServerProperties,
+        severity: Error,
+        message: "{key} has a password or a key in its path, so it has probably taken in the next \
+            line.",
+        help: "Remove the \\ at its end, or begin the next item with a dash.",
+    }
+
+    fn path_with_variable(key: &str, path: &str) {
+        name: "node/path-with-variable",
+        code: ServerProperties,
+        severity: Error,
+        message: "{key} has the path {path}, in which no provider has replaced the variable.",
+        help: "Set the variable, and list its provider in config.providers.",
+    }
+}
 
 const DEFAULT_LOG_DIR: &str = "/tmp/kafka-logs";
 
@@ -115,10 +166,10 @@ impl Storage {
             return Ok(());
         }
         if paths.iter().any(|path| path == "*") {
-            return file.require(key, paths.len() == 1, problem::cordoned_beside_all);
+            return file.require(key, paths.len() == 1, cordoned_beside_all);
         }
         paths.retain(|path| !self.log_dirs.contains(path));
-        let not_own = || problem::cordoned_not_own(&paths.join(", "));
+        let not_own = || cordoned_not_own(&paths.join(", "));
         file.require(key, paths.is_empty(), not_own)
     }
 
@@ -129,13 +180,13 @@ impl Storage {
     ) -> Result<(), ConfigFinding> {
         let refuse = |key, problem| Err(file.finding(key, problem).only_ours());
         if self.metadata_log_dir.is_empty() {
-            return refuse(METADATA_LOG_DIR, problem::metadata_directory_empty());
+            return refuse(METADATA_LOG_DIR, metadata_directory_empty());
         }
         if let Some(key) = key_with_secret(file) {
-            return refuse(key, problem::path_with_secret(key));
+            return refuse(key, path_with_secret(key));
         }
         match self.named_paths().find(|named| is_unresolved(named.path)) {
-            Some(NamedPath { key, path }) => refuse(key, problem::path_with_variable(key, path)),
+            Some(NamedPath { key, path }) => refuse(key, path_with_variable(key, path)),
             None => Ok(()),
         }
     }
@@ -174,7 +225,7 @@ pub(crate) fn log_dirs(file: &ServerProperties<'_>) -> Result<Vec<String>, Confi
     if file.dialect.has_typed_lists() {
         file.filled_list(LOG_DIR)?;
     }
-    file.require(key, !paths.is_empty(), problem::no_log_directory)?;
+    file.require(key, !paths.is_empty(), no_log_directory)?;
     Ok(paths)
 }
 

@@ -2,13 +2,48 @@
 
 use super::member::Member;
 use super::network::{Found, HOST_MACHINE};
-use super::reach::Reach;
+use super::reach::{Reach, host_not_given, listener_on_loopback};
 use crate::config::keys::ADVERTISED;
 use crate::config::listeners::Listener;
 use crate::problems::Problem;
-use crate::problems::configuration::deployment as problem;
+use crate::rule::declare_rules;
 use crate::rules::configuration::ConfigFinding;
 use crate::voters::reach::{is_address, is_loopback};
+
+declare_rules! {
+    fn host_maybe_outside(key: &str, host: &str) {
+        name: "deployment/host-maybe-outside",
+        code: HostUnlikely,
+        severity: Note,
+        message: "{key} has the host {host}, which is no name of a service. That works only if it \
+            is a name of the machine that publishes the port.",
+    }
+
+    pub(crate) fn clients_may_fail(cause: &Problem) {
+        name: "deployment/clients-may-fail",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: whether clients reach the broker, since {cause}",
+    }
+
+    pub(crate) fn advertised_port_differs(name: &str, advertised: i32, bound: i32) {
+        name: "deployment/advertised-port-differs",
+        code: ListenerMismatch,
+        severity: Error,
+        message: "the listener {name} advertises port {advertised} of its own container, but \
+            listens on port {bound}.",
+        help: "Give both the same port.",
+    }
+
+    pub(crate) fn not_advertised(name: &str) {
+        name: "deployment/not-advertised",
+        code: ListenerMismatch,
+        severity: Error,
+        message: "the listener {name} is not advertised, so its clients get no address of the \
+            broker.",
+        help: "Add it to advertised.listeners.",
+    }
+}
 
 /// Who depends on an advertised address.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -42,7 +77,7 @@ impl Users {
     /// Turns the fault of an address into a gap, if nothing shows that the address is used.
     pub(crate) fn weigh(self, fault: Problem) -> Problem {
         if self == Self::SomeClients {
-            return problem::clients_may_fail(&fault);
+            return clients_may_fail(&fault);
         }
         fault
     }
@@ -78,7 +113,7 @@ pub(super) fn judge(
             _ => other_host(reach, member, listener, &found, users),
         }
     });
-    let gravest = problems.min_by_key(|problem| problem.code().is_note())?;
+    let gravest = problems.min_by_key(|problem| problem.severity().is_note())?;
     Some(member.node.finding(ADVERTISED, gravest))
 }
 
@@ -96,7 +131,7 @@ fn other_host(
         return None;
     }
     let misleads = || reach.misleads(ADVERTISED, host, found, member);
-    let not_given = || problem::host_not_given(ADVERTISED, host);
+    let not_given = || host_not_given(ADVERTISED, host);
     if users == Users::Followers {
         return misleads().or_else(|| reach.unproven(ADVERTISED, host, found));
     }
@@ -109,7 +144,7 @@ fn other_host(
         Found::Unlikely
             if users == Users::SomeClients && reach.network.publishes(listener.port) =>
         {
-            Some(problem::host_maybe_outside(ADVERTISED, host))
+            Some(host_maybe_outside(ADVERTISED, host))
         }
         Found::Nothing | Found::Unlikely | Found::NoSuchReplica => Some(not_given()),
         // Clients may know a public name, or one of the machine.
@@ -118,7 +153,7 @@ fn other_host(
             let is_on_host = &*member.placement.machine == HOST_MACHINE;
             (users != Users::SomeClients && !is_public && !is_on_host).then(not_given)
         }
-        _ => Some(problem::clients_may_fail(&misleads()?)),
+        _ => Some(clients_may_fail(&misleads()?)),
     }
 }
 
@@ -134,15 +169,15 @@ fn other_port(
     if bound == listener.port || bound == 0 || listener.port == 0 {
         return None;
     }
-    let differs = problem::advertised_port_differs(&listener.name, listener.port, bound);
+    let differs = advertised_port_differs(&listener.name, listener.port, bound);
     // The machine's `/etc/hosts` may lead the same name to a published port.
     let has_containers = matches!(users, Users::Followers | Users::Container);
     if !has_containers && reach.network.publishes(listener.port) {
-        return (users != Users::SomeClients).then(|| problem::clients_may_fail(&differs));
+        return (users != Users::SomeClients).then(|| clients_may_fail(&differs));
     }
     // Another listener answers there, and may speak the same protocol.
     if member.broker_listens_on(listener.port) {
-        return Some(problem::clients_may_fail(&differs));
+        return Some(clients_may_fail(&differs));
     }
     Some(users.weigh(differs))
 }
@@ -151,7 +186,7 @@ fn other_port(
 fn other_interface(member: &Member, listener: &Listener, users: Users) -> Option<Problem> {
     let bound = member.bound(&listener.name)?;
     (is_loopback(&bound.host) && users != Users::Followers)
-        .then(|| users.weigh(problem::listener_on_loopback(&bound.name, &bound.host)))
+        .then(|| users.weigh(listener_on_loopback(&bound.name, &bound.host)))
 }
 
 fn advertises(member: &Member, listener: &Listener) -> bool {

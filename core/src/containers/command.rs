@@ -12,8 +12,41 @@ use super::programs::{BITNAMIS_ENTRYPOINT, is_bitnami};
 use super::shell::{self, Call, Followed, Setting, Stop, Trace};
 use super::skim::Skimmed;
 use super::text::{Assigned, Text, Variables};
-use crate::problems::configuration::{Words, compose, deployment as problem};
+use crate::rule::{Words, declare_rules};
 use crate::rules::configuration::ConfigFinding;
+
+declare_rules! {
+    fn command_replaces_script() {
+        name: "compose/command-replaces-script",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: its command replaces the start script.",
+    }
+
+    pub(super) fn command_not_followed(what: Words) {
+        name: "deployment/command-not-followed",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: its command replaces the start script, and has {what}, which is \
+            not followed.",
+    }
+
+    fn command_before_script(what: Words) {
+        name: "deployment/command-before-script",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: its command has {what}, which is not followed and may set more \
+            keys.",
+    }
+
+    fn command_ends() {
+        name: "deployment/command-ends",
+        code: CommandFails,
+        severity: Error,
+        message: "its command ends here, before it starts the node.",
+        help: "Correct the exit, exec or && in this line, or the command that fails under set -e.",
+    }
+}
 
 /// A word of the command of a container.
 #[derive(Clone)]
@@ -166,12 +199,10 @@ fn without_start(
         let is_client = !skimmed.names_a_start();
         let why = match &followed.trace.failure {
             Some(failure) => failure.clone(),
-            None if is_client => {
-                ConfigFinding::new(setting.place, compose::command_replaces_script())
-            }
+            None if is_client => ConfigFinding::new(setting.place, command_replaces_script()),
             None => {
                 let place = followed.trace.last_place.as_ref().unwrap_or(setting.place);
-                ConfigFinding::new(place, problem::command_ends())
+                ConfigFinding::new(place, command_ends())
             }
         };
         return Launch::of(Start::Nothing { why, is_client });
@@ -179,12 +210,12 @@ fn without_start(
     if !skimmed.names_start_script() {
         let is_client =
             !skimmed.names_a_start() && has_all_scripts && skimmed.names_a_client_or_waits();
-        let why = found(problem::command_not_followed(Words(what)));
+        let why = found(command_not_followed(Words(what)));
         return Launch::of(Start::Nothing { why, is_client });
     }
     Launch {
         variables: Some(unchanged_variables(setting.variables, &skimmed)),
-        gap: Some(found(problem::command_before_script(Words(what)))),
+        gap: Some(found(command_before_script(Words(what)))),
         ..Launch::of(Start::Script)
     }
 }

@@ -2,37 +2,71 @@
 
 use super::mounts::{Backing, Mounts, Source};
 use super::text::Text;
-use crate::problems::Problem;
-use crate::problems::configuration::formatter as problem;
+use crate::problems::{Detail, Problem};
+use crate::rule::declare_rules;
 use crate::seed::parse_scram_file;
+
+declare_rules! {
+    /// No message about credentials shows the path: a user may have written a secret in its place.
+    fn credentials_not_mounted() {
+        name: "formatter/credentials-not-mounted",
+        code: FormatMismatch,
+        severity: Error,
+        message: "nothing is mounted at the path of --add-scram-file, so the format ends.",
+        help: "Mount the file in this container.",
+    }
+
+    fn credentials_not_among_keys() {
+        name: "formatter/credentials-not-among-keys",
+        code: FormatMismatch,
+        severity: Error,
+        message: "the mounted object has no key with the name in --add-scram-file, so the format \
+            ends.",
+        help: "Give both the same name.",
+    }
+
+    fn credentials_not_known() {
+        name: "formatter/credentials-not-known",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: the file of --add-scram-file, which is not among these files.",
+    }
+
+    fn credentials_refused(cause: Detail<'_>) {
+        name: "formatter/credentials-refused",
+        code: FormatMismatch,
+        severity: Error,
+        message: "the format refuses the file of --add-scram-file: {cause}",
+    }
+}
 
 /// Judges the file of `--add-scram-file`, which no image has by itself.
 pub(super) fn judge(path: &Text, mounts: &Mounts) -> Option<Problem> {
     let Some(path) = path.known().filter(|path| path.starts_with('/')) else {
-        return Some(problem::credentials_not_known());
+        return Some(credentials_not_known());
     };
     let Some(mounted) = mounts.find(path) else {
         if mounts.has_others {
-            return Some(problem::credentials_not_known());
+            return Some(credentials_not_known());
         }
-        return Some(problem::credentials_not_mounted());
+        return Some(credentials_not_mounted());
     };
     match &mounted.mount.source {
         Source::Texts(texts) => match texts.get(&mounted.below) {
-            None => Some(problem::credentials_not_among_keys()),
+            None => Some(credentials_not_among_keys()),
             // A pipeline may fill in a sample.
             Some(file) if file.text.is_empty() || file.text.contains("${") => {
-                Some(problem::credentials_not_known())
+                Some(credentials_not_known())
             }
             Some(file) => {
                 let refusal = parse_scram_file(file.text.as_bytes()).err()?;
-                Some(problem::credentials_refused(&refusal))
+                Some(credentials_refused(&refusal))
             }
         },
         // Compose gives a secret this path, and takes its content from the machine.
         Source::NotKnown if mounted.mount.backing == Backing::Keys && mounted.below.is_empty() => {
             None
         }
-        Source::NotKnown | Source::Path(_) => Some(problem::credentials_not_known()),
+        Source::NotKnown | Source::Path(_) => Some(credentials_not_known()),
     }
 }

@@ -7,8 +7,25 @@ use super::text::Variables;
 use crate::config::dialect::Dialect;
 use crate::config::entry::Entry;
 use crate::config::node::NodeConfig;
-use crate::problems::configuration::{Words, deployment as problem};
+use crate::rule::{Words, declare_rules};
 use crate::rules::configuration::{ConfigFinding, Place};
+
+declare_rules! {
+    pub(crate) fn chart_needs(what: Words) {
+        name: "deployment/chart-needs",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: this init container, which needs {what}.",
+    }
+
+    fn chart_ignores(name: &str) {
+        name: "deployment/chart-ignores",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: {name}, which sets no key beside the file of Bitnami's chart.",
+        help: "Put the key into that file.",
+    }
+}
 
 /// The file that the node reads. Where it exists, the image's script writes no variable into it.
 pub(super) const CHARTS_FILE: &str = "/opt/bitnami/kafka/config/server.properties";
@@ -41,10 +58,7 @@ impl Draft {
         let mut found = Vec::new();
         for (name, assigned) in variables {
             if name.starts_with("KAFKA_CFG_") && name != ROLES {
-                found.push(ConfigFinding::new(
-                    &assigned.place,
-                    problem::chart_ignores(name),
-                ));
+                found.push(ConfigFinding::new(&assigned.place, chart_ignores(name)));
             }
         }
         let Some(is_dynamic) = self.is_for_dynamic_quorum else {
@@ -72,10 +86,7 @@ impl Draft {
         } else {
             return found;
         };
-        found.push(ConfigFinding::new(
-            &self.place,
-            problem::chart_needs(Words(needed)),
-        ));
+        found.push(ConfigFinding::new(&self.place, chart_needs(Words(needed))));
         found
     }
 }

@@ -4,6 +4,23 @@
 use alloc::vec::Vec;
 
 use super::yaml::Yaml;
+use crate::rule::{Words, declare_rules};
+
+declare_rules! {
+    pub(crate) fn field_not_judged(name: &str) {
+        name: "container/field-not-judged",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: what the field {name} does to the node.",
+    }
+
+    pub(crate) fn field_needs(name: Words, variable: &str) {
+        name: "container/field-needs",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: the field {name}, which needs {variable}.",
+    }
+}
 
 /// The fields of one kind of map. Each text has names with blanks between them.
 pub(crate) struct Fields {

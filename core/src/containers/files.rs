@@ -13,9 +13,42 @@ use super::limits::{Expansion, MOST_FILES};
 use super::yaml::{self, RepeatedKeys, Yaml};
 use crate::config::providers::Sources;
 use crate::filesystem::{ErrorKind, Fault, clean, join};
-use crate::problems::configuration::compose as problem;
+use crate::problems::Detail;
+use crate::rule::declare_rules;
 use crate::rules::configuration::{ConfigFinding, Place};
 use crate::text_file::TextFile;
+
+declare_rules! {
+    fn undecodable(fault: Detail<'_>) {
+        name: "compose/undecodable",
+        code: ComposeFile,
+        severity: Error,
+        message: "{fault}",
+    }
+
+    fn too_many_files(most: usize) {
+        name: "compose/too-many-files",
+        code: ComposeFile,
+        severity: Error,
+        message: "the compose file names more than {most} files.",
+        help: "Split it.",
+    }
+
+    pub(crate) fn unreadable(path: &str, why: Detail<'_>) {
+        name: "compose/unreadable",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: {path} cannot be read: {why}.",
+    }
+
+    fn implied_unreadable(path: &str, why: Detail<'_>) {
+        name: "compose/implied-unreadable",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: Compose also reads {path}, which cannot be read: {why}.",
+        help: "With --sandbox, name its directory.",
+    }
+}
 
 /// The files that have been read. Each is read and parsed once.
 pub(crate) struct Files<'a> {
@@ -38,10 +71,7 @@ impl<'a> Files<'a> {
     /// Adds a file whose bytes the caller has.
     pub(crate) fn add(&mut self, path: &str, bytes: &[u8]) -> Result<Rc<File>, ConfigFinding> {
         let decoded = TextFile::decode(bytes).map_err(|error| {
-            ConfigFinding::new(
-                &Place::line(path, error.line),
-                problem::undecodable(&error.fault),
-            )
+            ConfigFinding::new(&Place::line(path, error.line), undecodable(&error.fault))
         })?;
         let mut text = Zeroizing::new(String::with_capacity(bytes.len().saturating_add(1)));
         for (_, line) in decoded.lines() {
@@ -71,13 +101,9 @@ impl<'a> Files<'a> {
             return Ok(Rc::clone(file));
         }
         if self.texts.len() >= MOST_FILES {
-            return Err(ConfigFinding::new(
-                named_in,
-                problem::too_many_files(MOST_FILES),
-            ));
+            return Err(ConfigFinding::new(named_in, too_many_files(MOST_FILES)));
         }
-        let unread =
-            |fault: Fault| ConfigFinding::new(named_in, problem::unreadable(path, &fault.kind));
+        let unread = |fault: Fault| ConfigFinding::new(named_in, unreadable(path, &fault.kind));
         let bytes = self.sources.file(path).map_err(unread)?;
         self.add(path, &Zeroizing::new(bytes))
     }
@@ -105,7 +131,7 @@ impl<'a> Files<'a> {
                 ..
             }) => Ok(None),
             Err(fault) => {
-                let problem = problem::implied_unreadable(path, &fault.kind);
+                let problem = implied_unreadable(path, &fault.kind);
                 Err(ConfigFinding::new(implied_by, problem))
             }
         }

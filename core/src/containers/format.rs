@@ -12,6 +12,7 @@ use super::images::Variable;
 use super::instance::{Instance, Reviewed};
 use super::member::FirstVoters;
 use super::mounts::Mounts;
+use super::preparation::founding_unguarded;
 use super::runtime::{Security, User};
 use super::text::Text;
 use crate::Code;
@@ -25,9 +26,179 @@ use crate::format::{Quorum, Request};
 use crate::ids::GivenClusterId;
 use crate::layout::Layout;
 use crate::problems::Problem;
-use crate::problems::configuration::formatter as problem;
+use crate::rule::declare_rules;
 use crate::rules::configuration::{ConfigFinding, Place};
 use crate::voters::Endpoint;
+
+declare_rules! {
+    fn format_needs(variable: &str) {
+        name: "formatter/format-needs",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: the format, which needs {variable}.",
+    }
+
+    pub(crate) fn unrecognised_run() {
+        name: "formatter/other-command",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: this run of krabka-format, which is neither the only format nor \
+            doctor.",
+    }
+
+    fn user_not_known() {
+        name: "formatter/user-not-known",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: whether the node runs as the user of the format.",
+        help: "Give both the same number.",
+    }
+
+    fn owner_not_known() {
+        name: "formatter/owner-not-known",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: whether the node may use the files of the format, whose user is \
+            another one.",
+        help: "Run both as one user.",
+    }
+
+    fn format_not_writing() {
+        name: "formatter/format-not-writing",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: whether the format may write to its log directories.",
+        help: "Mount them without read-only.",
+    }
+
+    fn program_missing() {
+        name: "formatter/program-missing",
+        code: FormatMismatch,
+        severity: Error,
+        message: "the image of krabka-format has neither this program nor a shell.",
+        help: "Give only its arguments.",
+    }
+
+    pub(crate) fn runtime_unknown() {
+        name: "formatter/runtime-unknown",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: whether the runtime runs this image, and returns its exit code.",
+        help: "Name crun or wasmtime as the runtime, or take the image krabka-format.",
+    }
+
+    fn writes_nothing() {
+        name: "formatter/writes-nothing",
+        code: FormatMismatch,
+        severity: Error,
+        message: "with --dry-run, the format writes nothing, and the node does not start.",
+        help: "Remove the flag.",
+    }
+
+    fn second_run_refused() {
+        name: "formatter/second-run-refused",
+        code: FormatMismatch,
+        severity: Error,
+        message: "the format runs before each start, and refuses a directory that it has \
+            formatted, so the node starts only once.",
+        help: "Add --ignore-formatted.",
+    }
+
+    fn files_of_other_user(formatter: i64, node: i64) {
+        name: "formatter/files-of-other-user",
+        code: FormatMismatch,
+        severity: Error,
+        message: "the format runs as user {formatter}, so the node, as user {node}, cannot use \
+            its files.",
+        help: "Run both as user {node}.",
+    }
+
+    fn layout_of_krabka() {
+        name: "formatter/layout-of-krabka",
+        code: FormatDiffers,
+        severity: StrictNote,
+        message: "the init container formats for krabka, but the node is Apache Kafka.",
+        help: "Add --kafka-version.",
+    }
+
+    fn seed_for_krabka() {
+        name: "formatter/seed-for-krabka",
+        code: FormatMismatch,
+        severity: Error,
+        message: "the init container formats for krabka, so Apache Kafka starts without its \
+            release, features and users.",
+        help: "Add --kafka-version.",
+    }
+
+    fn release_too_late(version: &str, release: &str) {
+        name: "formatter/release-too-late",
+        code: FormatMismatch,
+        severity: Error,
+        message: "the init container writes metadata.version {version}, on which the image's \
+            Kafka {release} stops.",
+        help: "Give --release-version {release}.",
+    }
+
+    fn other_node_id(formatted: i32, id: i32) {
+        name: "formatter/other-node-id",
+        code: FormatMismatch,
+        severity: Error,
+        message: "the init container formats for node {formatted}, but the node has the id {id}.",
+        help: "Derive both from one variable.",
+    }
+
+    pub(super) fn other_cluster_id(formatted: &str, id: &str) {
+        name: "formatter/other-cluster-id",
+        code: FormatMismatch,
+        severity: Error,
+        message: "the init container formats for the cluster {formatted}, but the node starts \
+            with {id}.",
+        help: "Give both the same id.",
+    }
+
+    fn directory_not_formatted(path: &str) {
+        name: "formatter/directory-not-formatted",
+        code: FormatMismatch,
+        severity: Error,
+        message: "the init container does not format the node's log directory {path}.",
+        help: "Give it that directory, on a volume that both containers mount.",
+    }
+
+    fn other_metadata_directory(path: &str) {
+        name: "formatter/other-metadata-directory",
+        code: FormatMismatch,
+        severity: Error,
+        message: "the node has its metadata log in {path}, but the init container writes it \
+            elsewhere.",
+        help: "Give that directory as --metadata-log-dir.",
+    }
+
+    fn no_first_voters() {
+        name: "formatter/no-first-voters",
+        code: FormatMismatch,
+        severity: Error,
+        message: "the controller has no controller.quorum.voters, and the init container names no \
+            first voters, so no leader is elected.",
+        help: "Give --initial-controllers.",
+    }
+
+    fn voter_is_broker(id: i32) {
+        name: "formatter/voter-is-broker",
+        code: FormatMismatch,
+        severity: Error,
+        message: "the init container makes node {id} a voter, but it is no controller.",
+        help: "Give it --no-initial-controllers.",
+    }
+
+    fn other_listener_name(formatted: &str, name: &str) {
+        name: "formatter/other-listener-name",
+        code: FormatMismatch,
+        severity: Error,
+        message: "the init container records the listener {formatted} for the voters, but the \
+            node has {name}.",
+        help: "Give --controller-listener-name {name}.",
+    }
+}
 
 /// The user of this program's images.
 pub(super) const OWN_USER: u32 = 65_532;
@@ -97,7 +268,7 @@ impl Build {
             Self::Init | Self::Wasm | Self::Runwasi => program.ends_with("krabka-format.wasm"),
             Self::Other => true,
         };
-        (!has_it && process.mounts.find(program).is_none()).then(problem::program_missing)
+        (!has_it && process.mounts.find(program).is_none()).then(program_missing)
     }
 }
 
@@ -141,7 +312,7 @@ impl Format {
     ) -> Result<Option<Self>, ConfigFinding> {
         process.place = process.place.in_service(Some(name));
         let (place, mut arguments) = (&process.place, Zeroizing::new(Vec::<String>::new()));
-        let other_command = || ConfigFinding::new(place, problem::other_command());
+        let other_command = || ConfigFinding::new(place, unrecognised_run());
         let mut words = process.words.iter().peekable();
         if let Some(program) = words.next_if(|_| process.names_program)
             && program.text.contains("kafka-storage")
@@ -160,7 +331,7 @@ impl Format {
             let before = arguments.pop_if(|last| stand_in(last).is_some());
             let Some(stand_in) = stand_in(before.as_deref().unwrap_or(flag)) else {
                 let needed = word.needed_variable(flag).unwrap_or_default();
-                return Err(ConfigFinding::new(place, problem::format_needs(&needed)));
+                return Err(ConfigFinding::new(place, format_needs(&needed)));
             };
             if !arguments.iter().any(|earlier| earlier == stand_in) {
                 arguments.push(stand_in.into());
@@ -196,19 +367,19 @@ impl Format {
     pub(super) fn judge(&self) -> Vec<ConfigFinding> {
         let (request, mut problems) = (self.request(), Vec::new());
         if self.flag("--dry-run").is_some() {
-            problems.push(problem::writes_nothing());
+            problems.push(writes_nothing());
         }
         if !request.ignore_formatted {
-            problems.push(problem::second_run_refused());
+            problems.push(second_run_refused());
         }
         let is_founder = self.voters().contains_key(&request.node_id().get());
         if is_founder && self.flag("--found-until").is_none() {
-            problems.push(problem::founding_unguarded());
+            problems.push(founding_unguarded());
         }
         let mut mounted =
             (request.log_directories().iter()).filter_map(|path| self.process.mounts.find(path));
         if mounted.any(|mounted| mounted.mount.is_read_only) {
-            problems.push(problem::format_not_writing());
+            problems.push(format_not_writing());
         }
         problems.extend(
             self.flag(SCRAM_FILE)
@@ -228,7 +399,7 @@ impl Format {
     /// of another user stops with `AccessDeniedException`.
     pub(super) fn other_user(&self, node: Option<u32>) -> Option<Problem> {
         let (Some(own), Some(node)) = (self.process.user, node) else {
-            return Some(problem::user_not_known());
+            return Some(user_not_known());
         };
         if own == node || node == 0 {
             return None;
@@ -237,9 +408,9 @@ impl Format {
         let paths = self.request().log_directories().iter();
         let mut mounted = paths.filter_map(|path| self.process.mounts.find(path));
         if !self.node.has_scram_file && mounted.all(|mounted| mounted.below.is_empty()) {
-            return Some(problem::owner_not_known());
+            return Some(owner_not_known());
         }
-        Some(problem::files_of_other_user(own.into(), node.into()))
+        Some(files_of_other_user(own.into(), node.into()))
     }
 
     /// Returns the first voters, with their ids.
@@ -290,7 +461,7 @@ impl Format {
                 .as_ref()
                 .and_then(|it| it.value.as_ref());
             if let Some(other) = of_script.filter(|other| other.trim() != id) {
-                problems.push(problem::other_cluster_id(&id, other));
+                problems.push(other_cluster_id(&id, other));
             }
             let variable = Variable::at(self.process.place.clone(), String::new(), Some(id.into()));
             reviewed.cluster_id = Some(variable);
@@ -310,9 +481,9 @@ impl Format {
         let may_keep_seed = dialect.is_since("4.4") && !self.voters().is_empty();
         let is_seeded = self.node.has_scram_file || request.has_chosen_records();
         if is_seeded && !may_keep_seed {
-            return Some(problem::seed_for_krabka());
+            return Some(seed_for_krabka());
         }
-        Some(problem::layout_of_krabka())
+        Some(layout_of_krabka())
     }
 
     /// A node stops on a `metadata.version` that it does not know (`BootstrapMetadata`).
@@ -320,12 +491,12 @@ impl Format {
         let version = self.request().features().metadata_version();
         let release = dialect.release;
         (dialect.is_known && version > release.latest(is_unstable))
-            .then(|| problem::release_too_late(version.name(), release.name()))
+            .then(|| release_too_late(version.name(), release.name()))
     }
 
     pub(super) fn other_node_id(&self, id: i32) -> Option<Problem> {
         let formatted = self.request().node_id().get();
-        (formatted != id).then(|| problem::other_node_id(formatted, id))
+        (formatted != id).then(|| other_node_id(formatted, id))
     }
 
     /// The containers may have one directory at different paths. The first is that of the metadata log.
@@ -342,24 +513,24 @@ impl Format {
             storage.is_some() && formatted.contains(&storage)
         };
         if let Some(path) = paths.iter().find(|path| !is_formatted(path)) {
-            return Some(problem::directory_not_formatted(path));
+            return Some(directory_not_formatted(path));
         }
         let metadata = paths.first()?;
         (formatted.first() != Some(&mounts.storage_of(metadata)))
-            .then(|| problem::other_metadata_directory(metadata))
+            .then(|| other_metadata_directory(metadata))
     }
 
     fn other_quorum(&self, config: &NodeConfig) -> Option<Problem> {
         let is_dynamic = config.roles.is_controller && !config.quorum.is_static();
         if is_dynamic && *self.request().quorum() == Quorum::Static {
-            return Some(problem::no_first_voters());
+            return Some(no_first_voters());
         }
         let own = *self.voters().get(&config.node_id.get())?;
         if !config.roles.is_controller {
-            return Some(problem::voter_is_broker(config.node_id.get()));
+            return Some(voter_is_broker(config.node_id.get()));
         }
         let name = config.listeners.of_quorum()?;
-        (own.listener != name).then(|| problem::other_listener_name(&own.listener, &name))
+        (own.listener != name).then(|| other_listener_name(&own.listener, &name))
     }
 }
 

@@ -7,8 +7,17 @@ use zeroize::Zeroizing;
 
 use super::text::{Text, UNKNOWN};
 use crate::config::address::UNKNOWN_HOST;
-use crate::problems::configuration::deployment as problem;
+use crate::rule::declare_rules;
 use crate::rules::configuration::{ConfigFinding, Place};
+
+declare_rules! {
+    fn host_needs(name: &str, variable: &str) {
+        name: "deployment/host-needs",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: a host in {name}, which needs {variable}.",
+    }
+}
 
 /// The ends of the names of the keys and variables with such lists.
 const LISTS: [&str; 3] = ["LISTENERS", "QUORUM_VOTERS", "QUORUM_BOOTSTRAP_SERVERS"];
@@ -30,10 +39,7 @@ pub(super) fn known_value(
     let list = with_unknown_hosts(name, &value.text)?;
     if value.lacks_input() {
         let needed = value.needed_variable(name).unwrap_or_default();
-        notes.push(ConfigFinding::new(
-            place,
-            problem::host_needs(name, &needed),
-        ));
+        notes.push(ConfigFinding::new(place, host_needs(name, &needed)));
     }
     Some(Zeroizing::new(list))
 }

@@ -8,7 +8,7 @@ use core::mem::take;
 
 use zeroize::Zeroizing;
 
-use super::command::{self, Argument, Launch, Start};
+use super::command::{self, Argument, Launch, Start, command_not_followed};
 use super::draft::Draft;
 use super::files::Files;
 use super::hosts::known_value;
@@ -36,10 +36,72 @@ use crate::config::slips;
 use crate::config::surroundings::{InContainer, JAVA_OPTIONS, Surroundings};
 use crate::containers::images::{Container, Image, Translation, Variable, run_script};
 use crate::filesystem::{ErrorKind, Fault, Operation};
-use crate::problems::configuration::{
-    Words, compose as problem, container, deployment, kubernetes,
-};
+use crate::rule::{Words, declare_rules};
 use crate::rules::configuration::{ConfigFinding, Place};
+
+declare_rules! {
+    pub(crate) fn image_unknown(image: &str) {
+        name: "compose/image-unknown",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: the start script of its image {image} is not known.",
+    }
+
+    fn release_unknown() {
+        name: "compose/release-unknown",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: the release of its image is older or newer than the known ones.",
+    }
+
+    pub(crate) fn needs_zookeeper() {
+        name: "compose/needs-zookeeper",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: it needs ZooKeeper, which Kafka has only before 4.0.",
+    }
+
+    fn may_have_more_keys() {
+        name: "compose/may-have-more-keys",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: a mounted file, or this build of the image, may set more keys.",
+    }
+
+    fn zookeeper_removed() {
+        name: "container/zookeeper-removed",
+        code: StartScript,
+        severity: Error,
+        message: "the image's start script ends: the image has Kafka 4, which has no mode for \
+            ZooKeeper.",
+        help: "Name the tag with which the cluster has run, or configure KRaft for a new one.",
+    }
+
+    fn file_not_given() {
+        name: "deployment/file-not-given",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: the server.properties that its command starts is not among the \
+            files.",
+    }
+
+    fn nothing_formats() {
+        name: "deployment/nothing-formats",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: what formats the log directories, since kafka-server-start does \
+            not.",
+    }
+
+    fn service_variable(name: &str) {
+        name: "kubernetes/service-variable",
+        code: ServiceVariable,
+        severity: Error,
+        message: "Kubernetes gives the pod {name} for this Service, and the image's start script \
+            ends on it.",
+        help: "Set enableServiceLinks: false in the pod.",
+    }
+}
 
 /// The file to which the image `apache/kafka` appends the variables.
 const APACHES_FILE: &str = "/mnt/shared/config/server.properties";
@@ -91,7 +153,7 @@ impl Reviewed {
             self.first_voters = preparation.first_voters();
             self.review.not_checked.remove(FIRST_VOTERS);
         } else if let Start::Server(server) = &launch.start {
-            let gap = ConfigFinding::new(&server.place, deployment::nothing_formats());
+            let gap = ConfigFinding::new(&server.place, nothing_formats());
             self.unformatted = Some(gap);
         }
     }
@@ -162,7 +224,7 @@ impl Instance {
             Some(Release::Known(dialect)) => dialect,
             Some(Release::Latest | Release::NotNamed) | None => dialect,
             Some(Release::Other) => {
-                return Err(ConfigFinding::new(&self.place, problem::release_unknown()));
+                return Err(ConfigFinding::new(&self.place, release_unknown()));
             }
         };
         let preparation = Preparation::of(&launch, &self.variables)?;
@@ -229,7 +291,7 @@ impl Instance {
             return Err(self.without_kraft(&file, keys.is_complete));
         }
         if !keys.is_complete && self.gaps.is_empty() {
-            let problem = problem::may_have_more_keys();
+            let problem = may_have_more_keys();
             self.gaps.push(ConfigFinding::new(&self.place, problem));
         }
         let surroundings = Surroundings {
@@ -255,7 +317,7 @@ impl Instance {
         let mut found = review.findings.iter().chain(&keys.script_faults);
         if !has_roles
             && !keys.is_complete
-            && found.all(|found| found.code().is_note())
+            && found.all(|found| found.severity().is_note())
             && let Some(gap) = self.gaps.first()
         {
             return Err(gap.clone());
@@ -265,7 +327,7 @@ impl Instance {
             let is_omission = |found: &ConfigFinding| *found.place() == self.place;
             review
                 .findings
-                .retain(|found| found.code().is_note() || !is_omission(found));
+                .retain(|found| found.severity().is_note() || !is_omission(found));
         }
         let found = [
             keys.script_faults,
@@ -296,9 +358,9 @@ impl Instance {
     fn without_kraft(&self, file: &ServerProperties<'_>, is_complete: bool) -> ConfigFinding {
         let is_latest = (self.reference).is_some_and(|image| image.release == Release::Latest);
         if is_latest && !file.dialect.is_known && is_complete {
-            return file.finding(ZOOKEEPER, container::zookeeper_removed());
+            return file.finding(ZOOKEEPER, zookeeper_removed());
         }
-        ConfigFinding::new(&self.place, problem::needs_zookeeper())
+        ConfigFinding::new(&self.place, needs_zookeeper())
     }
 
     /// Adds what the user could still give to the verdict's list.
@@ -348,7 +410,7 @@ impl Instance {
         });
         // A line that fails `--strict` already needs no further gap.
         let failing =
-            (review.findings.iter()).filter(|found| found.is_gap() || !found.code().is_note());
+            (review.findings.iter()).filter(|found| found.is_gap() || !found.severity().is_note());
         let failing: BTreeSet<Place> = failing.map(|found| found.place().without_key()).collect();
         let is_new = |found: &ConfigFinding| {
             let line = found.place().without_key();
@@ -413,7 +475,7 @@ impl Instance {
         let mut keys = match (&launch.start, image) {
             (Start::Script, Some(image)) => self.translate(image, dialect, files)?,
             (Start::Server(server), _) => {
-                let problem = deployment::command_not_followed(Words("an argument of the server"));
+                let problem = command_not_followed(Words("an argument of the server"));
                 let gap = ConfigFinding::new(&server.place, problem);
                 let (path, overrides) =
                     server.arguments.split_first().ok_or_else(|| gap.clone())?;
@@ -430,10 +492,7 @@ impl Instance {
             }
             (Start::Nothing { why, .. }, Some(_)) => return Err(why.clone()),
             (_, None) => {
-                return Err(ConfigFinding::new(
-                    &self.place,
-                    problem::image_unknown(&self.image),
-                ));
+                return Err(ConfigFinding::new(&self.place, image_unknown(&self.image)));
             }
         };
         if let Some(draft) = &self.draft {
@@ -454,7 +513,7 @@ impl Instance {
             // A pod that is older than the Service lacks the variable, but only until it is replaced.
             for refused in &mut keys.script_faults {
                 if *refused.place() == place {
-                    *refused = ConfigFinding::new(&place, kubernetes::service_variable(name));
+                    *refused = ConfigFinding::new(&place, service_variable(name));
                 }
             }
         }
@@ -468,8 +527,8 @@ impl Instance {
         files: &mut Files<'_>,
     ) -> Result<Translation, ConfigFinding> {
         let entries = mounted::entries(&self.mounts, path, &self.command_place, files)?;
-        let entries = entries
-            .ok_or_else(|| ConfigFinding::new(&self.command_place, deployment::file_not_given()))?;
+        let entries =
+            entries.ok_or_else(|| ConfigFinding::new(&self.command_place, file_not_given()))?;
         self.findings.extend(slips::find(&entries));
         let option = |name: &&str| match self.variables.get(*name) {
             Some(assigned) => assigned.value.known(),

@@ -16,9 +16,36 @@ use crate::check::cluster::{Cluster, Node};
 use crate::check::result::Checked;
 use crate::config::keys::NODE_ID;
 use crate::mask::masked;
-use crate::problems::configuration::cluster::cluster_ids_differ;
-use crate::problems::configuration::deployment as problem;
+use crate::problems::Detail;
+use crate::rule::declare_rules;
 use crate::rules::configuration::ConfigFinding;
+
+declare_rules! {
+    fn cluster_ids_differ(id: &str, other: Detail<'_>, expected: &str) {
+        name: "cluster/cluster-ids-differ",
+        code: ClusterIdMismatch,
+        severity: Error,
+        message: "the cluster id is {id}, but {other} has {expected}.",
+        help: "Give all nodes of a quorum the same id.",
+    }
+
+    fn too_many_profiles(most: usize) {
+        name: "deployment/too-many-profiles",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: the nodes of a cluster beyond its first {most} profiles or \
+            variants.",
+    }
+
+    fn cluster_id_generated() {
+        name: "deployment/cluster-id-generated",
+        code: ClusterIdMissing,
+        severity: Error,
+        message: "it has no cluster id, so the image generates one that the other nodes refuse.",
+        help: "Give all nodes the same KAFKA_KRAFT_CLUSTER_ID. If a node has run, take the id in \
+            its meta.properties.",
+    }
+}
 
 /// The length of a name in a finding, since each finding repeats it.
 const MOST_NAME_CHARACTERS: usize = 128;
@@ -114,7 +141,7 @@ impl Deployment {
         if all.has_more
             && let Some(member) = all.groups.iter().flat_map(|group| &group.members).next()
         {
-            let problem = problem::too_many_profiles(MOST_PROFILES);
+            let problem = too_many_profiles(MOST_PROFILES);
             cluster.add_found(&member.node.finding(NODE_ID, problem));
         }
         for group in all.groups {
@@ -184,7 +211,7 @@ fn cluster_ids(members: &[Member]) -> Vec<ConfigFinding> {
         if member.generates_cluster_id && members.len() > 1 {
             let place = member.config().places.whole.clone();
             let place = place.in_service(member.node.service.as_ref());
-            found.push(ConfigFinding::new(&place, problem::cluster_id_generated()));
+            found.push(ConfigFinding::new(&place, cluster_id_generated()));
         }
     }
     let mut known = members.iter().filter_map(|member| {

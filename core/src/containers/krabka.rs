@@ -5,16 +5,54 @@ use alloc::collections::BTreeMap;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::format::{Format, Process};
+use super::format::{Format, Process, other_cluster_id};
 use super::text::{Text, Variables};
 use crate::config::address::Address;
 use crate::format::Quorum;
 use crate::ids::GivenClusterId;
 use crate::layout::Layout;
 use crate::problems::Problem;
-use crate::problems::configuration::{Words, formatter as problem};
+use crate::rule::{Words, declare_rules};
 use crate::rules::configuration::ConfigFinding;
 use crate::voters::reach::is_loopback;
+
+declare_rules! {
+    fn krabka_flag(name: &str) {
+        name: "formatter/krabka-flag",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: what {name} does to krabka.",
+    }
+
+    fn krabka_value(name: &str) {
+        name: "formatter/krabka-value",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: the value of {name} for krabka.",
+    }
+
+    fn krabka_word() {
+        name: "formatter/krabka-word",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: the command of krabka, which has more than flags.",
+    }
+
+    fn krabka_doubt(cause: Words) {
+        name: "formatter/krabka-doubt",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: whether this broker of krabka is reached, since {cause}.",
+    }
+
+    fn layout_of_kafka() {
+        name: "formatter/layout-of-kafka",
+        code: FormatMismatch,
+        severity: Error,
+        message: "the init container formats for Apache Kafka, but the node is krabka.",
+        help: "Remove --kafka-layout and --kafka-version.",
+    }
+}
 
 /// The flags that are compared with the format, and whether a variable may give each.
 const JUDGED: [(&str, bool); 10] = [
@@ -74,7 +112,7 @@ impl Flags {
         words.next_if(|program| program.text.rsplit('/').next().is_some_and(is_krabka));
         while let Some(word) = words.next() {
             if !word.text.starts_with("--") {
-                flags.gaps.push(problem::krabka_word());
+                flags.gaps.push(krabka_word());
                 break;
             }
             let (flag, value) = match word.text.split_once('=') {
@@ -96,12 +134,12 @@ impl Flags {
             Some((name, has_variable)) if is_taken(has_variable) => {
                 // Only the platform knows the address of a pod.
                 if value.lacks_input() {
-                    self.gaps.push(problem::krabka_value(written));
+                    self.gaps.push(krabka_value(written));
                 }
                 self.values.insert(name, value);
             }
             _ if HARMLESS.iter().any(|start| flag.starts_with(start)) => {}
-            _ => self.gaps.push(problem::krabka_flag(written)),
+            _ => self.gaps.push(krabka_flag(written)),
         }
     }
 
@@ -152,12 +190,12 @@ pub(super) fn judge(
 ) -> Vec<ConfigFinding> {
     let request = format.request();
     if request.layout() != Layout::Krabka {
-        return format.findings([problem::layout_of_kafka()]);
+        return format.findings([layout_of_kafka()]);
     }
     let (flags, mut problems) = (Flags::of(&broker.words, variables), Vec::new());
     match flags.known_or("--broker-id", BROKER_ID).map(str::parse) {
         Some(Ok(id)) => problems.extend(format.other_node_id(id)),
-        Some(Err(_)) => problems.push(problem::krabka_value("--broker-id")),
+        Some(Err(_)) => problems.push(krabka_value("--broker-id")),
         None => {}
     }
     if let Some(paths) = flags.directories() {
@@ -166,13 +204,11 @@ pub(super) fn judge(
     if let Some((given, other)) = request.cluster_id().zip(flags.known("--cluster-id"))
         && !GivenClusterId::parse(other).is_ok_and(|other| other.id == given.id)
     {
-        problems.push(problem::other_cluster_id(&given.text, other));
+        problems.push(other_cluster_id(&given.text, other));
     }
     problems.extend(format.other_user(broker.user));
     let mut found = format.findings(problems);
-    let doubts = doubts(format, &flags)
-        .into_iter()
-        .map(problem::krabka_doubt);
+    let doubts = doubts(format, &flags).into_iter().map(krabka_doubt);
     let gaps = flags.gaps.iter().cloned().chain(doubts);
     found.extend(gaps.map(|gap| ConfigFinding::new(&broker.place, gap)));
     found

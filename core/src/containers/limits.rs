@@ -3,8 +3,34 @@
 
 use core::cell::Cell;
 
-use crate::problems::configuration::{Words, compose as problem};
+use crate::rule::{Words, declare_rules};
 use crate::rules::configuration::{ConfigFinding, Place};
+
+declare_rules! {
+    pub(super) fn too_deep(what: Words, most: usize) {
+        name: "compose/too-deep",
+        code: ComposeFile,
+        severity: Error,
+        message: "{what} is nested more than {most} levels deep, or names itself.",
+    }
+
+    fn too_large(mebibytes: usize) {
+        name: "compose/too-large",
+        code: ComposeFile,
+        severity: Error,
+        message: "with their aliases and variables, the files of this cluster have more than \
+            {mebibytes} MiB.",
+        help: "Give fewer files, or split this one.",
+    }
+
+    pub(crate) fn replicas_not_known() {
+        name: "deployment/replicas-not-known",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: the further nodes, since the number of replicas is not known.",
+        help: "Give a number.",
+    }
+}
 
 /// The maximum depth of YAML's collections, of `${…}`, of `extends` and of `include`.
 pub(crate) const MOST_DEPTH: usize = 32;
@@ -31,10 +57,7 @@ pub(crate) fn check_depth(depth: usize, place: &Place, what: Words) -> Result<()
     if depth <= MOST_DEPTH {
         return Ok(());
     }
-    Err(ConfigFinding::new(
-        place,
-        problem::too_deep(what, MOST_DEPTH),
-    ))
+    Err(ConfigFinding::new(place, too_deep(what, MOST_DEPTH)))
 }
 
 /// The size of all text so far. A small file can name the same text billions of times.
@@ -61,9 +84,6 @@ impl Expansion {
         if self.used.get().saturating_sub(self.granted) <= MOST_EXPANDED_MIB << 20 {
             return Ok(());
         }
-        Err(ConfigFinding::new(
-            place,
-            problem::too_large(MOST_EXPANDED_MIB),
-        ))
+        Err(ConfigFinding::new(place, too_large(MOST_EXPANDED_MIB)))
     }
 }

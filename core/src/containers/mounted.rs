@@ -13,8 +13,18 @@ use super::mounts::{MountedText, Mounts};
 use super::text::Text;
 use crate::config::entry::Entry;
 use crate::java::properties::load_with_lines;
-use crate::problems::configuration::compose as problem;
+use crate::problems::Detail;
+use crate::rule::declare_rules;
 use crate::rules::configuration::{ConfigFinding, Place};
+
+declare_rules! {
+    fn mounted_file_malformed(error: Detail<'_>) {
+        name: "compose/mounted-file-malformed",
+        code: ServerProperties,
+        severity: Error,
+        message: "{error}",
+    }
+}
 
 /// Reads the file at a path in the container, unless it comes from a place that cannot be named.
 pub(super) fn entries(
@@ -84,7 +94,7 @@ fn parse(
 ) -> Result<Vec<Entry>, ConfigFinding> {
     expansion.add(text.len(), &place_of(1))?;
     let pairs = load_with_lines(text.as_bytes()).map_err(|(line, error)| {
-        ConfigFinding::new(&place_of(line), problem::mounted_file_malformed(&error))
+        ConfigFinding::new(&place_of(line), mounted_file_malformed(&error))
     })?;
     let entry = |(line, key, value): (usize, String, String)| {
         let place = place_of(line);

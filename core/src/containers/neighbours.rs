@@ -5,8 +5,18 @@ use alloc::vec::Vec;
 
 use super::member::Member;
 use crate::config::keys::LISTENERS;
-use crate::problems::configuration::container as problem;
+use crate::rule::declare_rules;
 use crate::rules::configuration::ConfigFinding;
+
+declare_rules! {
+    fn port_of_neighbour(port: i32, other: &str) {
+        name: "container/port-of-neighbour",
+        code: PortTaken,
+        severity: Error,
+        message: "{other} listens on port {port} too, and both have the addresses of one machine.",
+        help: "Give each node its own ports.",
+    }
+}
 
 /// The second node cannot open a port that the first one has. They need not be of one cluster.
 pub(super) fn shared_ports(members: &[Member]) -> Vec<ConfigFinding> {
@@ -22,7 +32,7 @@ pub(super) fn shared_ports(members: &[Member]) -> Vec<ConfigFinding> {
                 *host == listener.host || is_everywhere(host) || is_everywhere(&listener.host);
             let runs_too = first.placement.profiles.go_with(&member.placement.profiles);
             if is_shared && runs_too && listener.port != 0 && !core::ptr::eq(first, member) {
-                let problem = problem::port_of_neighbour(listener.port, first.node.name());
+                let problem = port_of_neighbour(listener.port, first.node.name());
                 let finding = member.node.finding(LISTENERS, problem);
                 found.push(finding.against(first.node.place(LISTENERS)));
                 break;

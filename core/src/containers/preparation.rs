@@ -19,8 +19,77 @@ use crate::config::node::NodeConfig;
 use crate::definitions::near::is_within;
 use crate::format::RunOptions;
 use crate::problems::Problem;
-use crate::problems::configuration::{Words, deployment as problem, formatter};
+use crate::rule::{Words, declare_rules};
 use crate::rules::configuration::{ConfigFinding, Place};
+
+declare_rules! {
+    fn format_flag_misspelt(meant: Words) {
+        name: "deployment/format-flag-misspelt",
+        code: FormatMismatch,
+        severity: Error,
+        message: "kafka-storage format ends on a flag that it does not know.",
+        help: "Write {meant}.",
+    }
+
+    fn formats_only_once() {
+        name: "deployment/formats-only-once",
+        code: AlreadyFormatted,
+        severity: Error,
+        message: "at the second start, this format refuses the formatted volume, and the command \
+            ends before the node.",
+        help: "Add --ignore-formatted.",
+    }
+
+    fn format_without_voters() {
+        name: "deployment/format-without-voters",
+        code: FormatMismatch,
+        severity: Error,
+        message: "the controller has no controller.quorum.voters, and this format names no first \
+            voters.",
+        help: "Give --standalone or --initial-controllers.",
+    }
+
+    fn format_not_judged(what: Words) {
+        name: "deployment/format-not-judged",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: this kafka-storage, which has {what}.",
+    }
+
+    fn tests_other_directory() {
+        name: "deployment/tests-other-directory",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: a later start, since its command looks for meta.properties outside \
+            the log directories.",
+    }
+
+    fn creates_in_log_directory() {
+        name: "deployment/creates-in-log-directory",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: the folder that its command creates in a log directory, on which a \
+            broker may stop.",
+    }
+
+    pub(super) fn founding_unguarded() {
+        name: "formatter/founding-unguarded",
+        code: FoundingUnguarded,
+        severity: Note,
+        message: "the format names first voters at each start, so lost volumes start a new, empty \
+            cluster.",
+        help: "Add --found-until and --replaced-nodes.",
+    }
+
+    fn credentials_on_broker() {
+        name: "formatter/credentials-on-broker",
+        code: StrictRefusal,
+        severity: Error,
+        message: "the format has --strict, and refuses credentials on a node that is not a \
+            controller, where they have no effect.",
+        help: "Remove --add-scram-file from this node.",
+    }
+}
 
 /// The flags of `kafka-storage format` that a node depends on.
 const OF_FORMAT: [&str; 15] = [
@@ -142,18 +211,14 @@ impl Preparation {
         };
         let (mut preparation, mut of_environment) = (Self::default(), None);
         for call in &launch.trace.storage_calls {
-            let gap =
-                |what| ConfigFinding::new(&call.place, problem::format_not_judged(Words(what)));
+            let gap = |what| ConfigFinding::new(&call.place, format_not_judged(Words(what)));
             let (command, arguments) = call
                 .arguments
                 .split_first()
                 .ok_or_else(|| gap("no command"))?;
             let mut flags = Flags::of(arguments);
             if let Some(meant) = flags.misspelt().filter(|_| *command.text == "format") {
-                return Err(ConfigFinding::new(
-                    &call.place,
-                    problem::format_flag_misspelt(meant),
-                ));
+                return Err(ConfigFinding::new(&call.place, format_flag_misspelt(meant)));
             }
             let reads_variables = flags.switch(&["--from-environment"]);
             if reads_variables && !of_kafka(&call.variables).eq(of_kafka(variables)) {
@@ -212,26 +277,26 @@ impl Preparation {
         let (paths, trace, mut problems) = (config.storage.paths(), &launch.trace, Vec::new());
         let is_log_directory = |path: &String| paths.contains(&resolve("/", path));
         if !trace.tested_directories.iter().all(is_log_directory) {
-            problems.push(problem::tests_other_directory());
+            problems.push(tests_other_directory());
         }
         // A broker stops on a folder in its log directory that is no partition.
         let is_inside =
             |path: &String| !is_log_directory(path) && paths.iter().any(|log| is_below(path, log));
         if trace.created_directories.iter().any(is_inside) {
-            problems.push(problem::creates_in_log_directory());
+            problems.push(creates_in_log_directory());
         }
         if let Some(format) = &self.format {
             problems.extend(format.against_quorum(config));
             let file = format.credentials.as_ref();
             problems.extend(file.and_then(|path| credentials::judge(path, mounts)));
             if file.is_some() && format.refuses_ignored_credentials && !config.roles.is_controller {
-                problems.push(formatter::credentials_on_broker());
+                problems.push(credentials_on_broker());
             }
-            problems.extend(format.is_unguarded.then(formatter::founding_unguarded));
+            problems.extend(format.is_unguarded.then(founding_unguarded));
             if launch.starts_only_once && paths.iter().any(|path| mounts.lasts(path)) {
-                problems.push(problem::formats_only_once());
+                problems.push(formats_only_once());
             } else if launch.starts_only_once {
-                problems.push(problem::format_not_judged(Words("no --ignore-formatted")));
+                problems.push(format_not_judged(Words("no --ignore-formatted")));
             }
             // The format does not get the overrides of the node.
             let is_of_format = |word: &Text| {
@@ -247,9 +312,7 @@ impl Preparation {
             };
             if matches!(&launch.start, Start::Server(server) if server.arguments.iter().skip(1).any(is_of_format))
             {
-                problems.push(problem::format_not_judged(Words(
-                    "other keys than the node",
-                )));
+                problems.push(format_not_judged(Words("other keys than the node")));
             }
         }
         let place = self.format.as_ref().map_or(place, |format| &format.place);
@@ -319,7 +382,7 @@ impl Format {
     fn against_quorum(&self, config: &NodeConfig) -> Option<Problem> {
         let (is_controller, is_static) = (config.roles.is_controller, config.quorum.is_static());
         let fits = match &self.quorum {
-            None if is_controller && !is_static => return Some(problem::format_without_voters()),
+            None if is_controller && !is_static => return Some(format_without_voters()),
             None => true,
             // Whether a tool takes a flag beside static voters depends on its release.
             Some(_) if is_static => false,
@@ -329,7 +392,6 @@ impl Format {
                 is_controller && first.voters.contains_key(&config.node_id.get())
             }
         };
-        (!fits)
-            .then(|| problem::format_not_judged(Words("a flag about the quorum that may not fit")))
+        (!fits).then(|| format_not_judged(Words("a flag about the quorum that may not fit")))
     }
 }

@@ -10,8 +10,53 @@ use super::member::Member;
 use super::network::{Found, Network};
 use crate::config::address::{Address, is_unknown_host};
 use crate::problems::Problem;
-use crate::problems::configuration::deployment as problem;
+use crate::rule::declare_rules;
 use crate::voters::reach::{is_loopback, is_own_machine};
+
+declare_rules! {
+    fn probed_host_unknown(host: &str) {
+        name: "deployment/probed-host-unknown",
+        code: ProbeFails,
+        severity: Error,
+        message: "asks the host {host}, which is no name of a service",
+    }
+
+    fn probed_port_closed(port: i32) {
+        name: "deployment/probed-port-closed",
+        code: ProbeFails,
+        severity: Error,
+        message: "asks port {port}, which no listener has",
+    }
+
+    fn probed_other_interface(name: &str, host: &str) {
+        name: "deployment/probed-other-interface",
+        code: ProbeFails,
+        severity: Error,
+        message: "asks another address than {host}, on which the listener {name} listens",
+    }
+
+    fn probed_with_http(name: &str) {
+        name: "deployment/probed-with-http",
+        code: ProbeFails,
+        severity: Error,
+        message: "speaks HTTP to the listener {name}",
+    }
+
+    fn probed_controller(name: &str) {
+        name: "deployment/probed-controller",
+        code: ProbeFails,
+        severity: Error,
+        message: "asks the controller listener {name} for what only a broker answers",
+    }
+
+    fn probed_for_outside(name: &str, port: i32) {
+        name: "deployment/probed-for-outside",
+        code: ProbeFails,
+        severity: Error,
+        message: "asks the listener {name}, whose advertised port {port} is closed inside the \
+            container",
+    }
+}
 
 /// The parts of the names of the variables that open a port beside the listeners.
 const OPENING_A_PORT: [&str; 6] = ["JMX", "OPTS", "OPTIONS", "EXTRA_ARGS", "HTTP", "REST"];
@@ -109,7 +154,7 @@ impl Probe {
         if let Some(host) = self.host.as_deref().filter(|_| !is_local) {
             match member.find(host, None, network) {
                 Found::Direct(machine) if machine == member.placement.machine => {}
-                Found::Nothing => return failure(problem::probed_host_unknown(host), false),
+                Found::Nothing => return failure(probed_host_unknown(host), false),
                 _ => return None,
             }
         }
@@ -119,18 +164,18 @@ impl Probe {
             if !is_of_kafka && (!is_alone || member.may_open(self.port)) {
                 return None;
             }
-            return failure(problem::probed_port_closed(self.port), is_alone);
+            return failure(probed_port_closed(self.port), is_alone);
         };
         let (name, host) = (listener.name.as_str(), listener.host.as_str());
         let is_on_own_address = !host.is_empty() && !is_own_machine(host) && !is_unknown_host(host);
         if (is_local && is_on_own_address) || (!is_local && is_loopback(host)) {
-            return failure(problem::probed_other_interface(name, host), is_alone);
+            return failure(probed_other_interface(name, host), is_alone);
         }
         match self.speaks {
             Speaks::Nothing => None,
-            Speaks::Http => failure(problem::probed_with_http(name), true),
+            Speaks::Http => failure(probed_with_http(name), true),
             Speaks::Kafka if !member.broker_listens_on(self.port) => {
-                failure(problem::probed_controller(name), true)
+                failure(probed_controller(name), true)
             }
             // The tool goes on to the advertised address, but not each tool needs an answer there.
             Speaks::Kafka => {
@@ -141,7 +186,7 @@ impl Probe {
                 {
                     return None;
                 }
-                failure(problem::probed_for_outside(name, advertised.port), false)
+                failure(probed_for_outside(name, advertised.port), false)
             }
         }
     }

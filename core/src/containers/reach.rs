@@ -6,14 +6,119 @@ use alloc::vec::Vec;
 use super::member::{FirstVoters, Member, NamedController};
 use super::network::{Found, HOST_MACHINE, Network};
 use crate::Code;
+use crate::check::cluster::missing::voter_not_given;
 use crate::check::cluster::servers::{self, ServerPort};
 use crate::config::address::Address;
 use crate::config::keys::{BOOTSTRAP_SERVERS, LISTENERS, VOTERS};
 use crate::config::listeners::Listener;
 use crate::problems::Problem;
-use crate::problems::configuration::{cluster, deployment as problem};
+use crate::rule::declare_rules;
 use crate::rules::configuration::ConfigFinding;
 use crate::voters::reach::{is_loopback, is_own_machine};
+
+declare_rules! {
+    pub(crate) fn host_not_given(key: &str, host: &str) {
+        name: "deployment/host-not-given",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: the host {host} in {key}, which nothing in these files gives.",
+        help: "Correct it, or declare it with --outside-name.",
+    }
+
+    fn host_of_no_node(key: &str, host: &str) {
+        name: "deployment/host-of-no-node",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: the host {host} in {key}, whose container is no node of this \
+            cluster.",
+        help: "Correct it, or declare a proxy with --outside-name.",
+    }
+
+    fn controller_not_given(host: &str) {
+        name: "deployment/controller-not-given",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: the controllers, of which these files have none.",
+        help: "Give their files too, or --outside-name {host}.",
+    }
+
+    fn voter_among_containers(key: &str, host: &str) {
+        name: "deployment/voter-among-containers",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: the host {host} in {key}, which stands for one voter, but leads to \
+            several containers.",
+        help: "Give a name of that voter alone, such as POD.SERVICE.",
+    }
+
+    fn listener_host_not_given(name: &str, host: &str) {
+        name: "deployment/listener-host-not-given",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: whether the node can open the listener {name}, whose host {host} \
+            nothing in these files gives to this container.",
+        help: "Leave the host out.",
+    }
+
+    fn host_unknown(key: &str, host: &str, meant: &str) {
+        name: "deployment/host-unknown",
+        code: HostUnknown,
+        severity: Error,
+        message: "{key} has the host {host}, which is no name of a service.",
+        help: "Write {meant}.",
+    }
+
+    fn host_of_other(key: &str, host: &str, other: &str, meant: &str) {
+        name: "deployment/host-of-other",
+        code: HostUnknown,
+        severity: Error,
+        message: "{key} has the host {host} for {meant}, but that is a name of {other}.",
+        help: "Give a name of {meant}.",
+    }
+
+    fn listener_host_foreign(name: &str, host: &str) {
+        name: "deployment/listener-host-foreign",
+        code: HostUnknown,
+        severity: Error,
+        message: "the listener {name} has the host {host}, which is no name of this container, so \
+            the node cannot open it.",
+        help: "Leave the host out.",
+    }
+
+    pub(super) fn listener_on_loopback(name: &str, host: &str) {
+        name: "deployment/listener-on-loopback",
+        code: LocalhostAmongHosts,
+        severity: Error,
+        message: "the listener {name} has the host {host}, so nothing can connect to it by the \
+            container's name.",
+        help: "Leave the host out.",
+    }
+
+    fn no_common_network(key: &str, host: &str) {
+        name: "deployment/no-common-network",
+        code: NoCommonNetwork,
+        severity: Error,
+        message: "{key} has the host {host}, but the nodes have no common network with this name \
+            in it.",
+        help: "Put them into one network.",
+    }
+
+    fn first_port_differs(listed: u16, name: &str, port: i32) {
+        name: "deployment/first-port-differs",
+        code: FormatDiffers,
+        severity: StrictNote,
+        message: "the init container records port {listed} for this voter, but its listener \
+            {name} has port {port}.",
+        help: "Give both the same port.",
+    }
+
+    fn all_first_ports_differ(first: &Problem) {
+        name: "deployment/all-first-ports-differ",
+        code: ListenerMismatch,
+        severity: Error,
+        message: "no voter reaches another one: {first}",
+    }
+}
 
 /// A rule about a broker, which also gets another broker of its cluster.
 pub(super) type BrokerRule = fn(&Reach<'_>, &Member, Option<&Member>) -> Option<ConfigFinding>;
@@ -71,9 +176,9 @@ impl<'a> Reach<'a> {
             // One is enough: the addresses of a list are alike.
             let named = member.controllers();
             let named = named.filter_map(|named| self.controller(member, named, is_whole));
-            let named = named.min_by_key(|found| found.code().is_note());
+            let named = named.min_by_key(|found| found.severity().is_note());
             let of_controllers = match self.bootstrap_servers(member) {
-                Some(fault) if !fault.code().is_note() => Some(fault),
+                Some(fault) if !fault.severity().is_note() => Some(fault),
                 gap => named.or(gap),
             };
             let earlier = of_controllers.as_ref().map(ConfigFinding::code);
@@ -112,14 +217,13 @@ impl<'a> Reach<'a> {
         meant: &Member,
     ) -> Option<Problem> {
         match found {
-            Found::Nothing => Some(problem::host_unknown(key, host, meant.node.name())),
+            Found::Nothing => Some(host_unknown(key, host, meant.node.name())),
             Found::Unlikely => Some(self.network.unlikely(&meant.placement, key, host)),
-            Found::OtherNetwork(_) => Some(problem::no_common_network(key, host)),
+            Found::OtherNetwork(_) => Some(no_common_network(key, host)),
             Found::Direct(machine) | Found::Forwarded(machine) => {
                 // Another container than a node may be a proxy.
                 let (name, other) = (meant.node.name(), self.on(machine)?.node.name());
-                (*machine != meant.placement.machine)
-                    .then(|| problem::host_of_other(key, host, other, name))
+                (*machine != meant.placement.machine).then(|| host_of_other(key, host, other, name))
             }
             Found::Several | Found::NoSuchReplica | Found::Outside | Found::Elsewhere => None,
         }
@@ -132,10 +236,10 @@ impl<'a> Reach<'a> {
                 let is_explained = self.on(machine).is_some()
                     || self.has_unknown_nodes
                     || self.network.outside().has(host);
-                (!is_explained).then(|| problem::host_of_no_node(key, host))
+                (!is_explained).then(|| host_of_no_node(key, host))
             }
             Found::Several | Found::Elsewhere => None,
-            _ => Some(problem::host_not_given(key, host)),
+            _ => Some(host_not_given(key, host)),
         }
     }
 
@@ -152,19 +256,17 @@ impl<'a> Reach<'a> {
         let may_lack_nodes = !self.has_unknown_nodes && !self.network.outside().has(host);
         let problem = match id.map(|id| (id, self.controllers.get(&id))) {
             Some((_, Some(Some(_)))) if found == Found::Several => {
-                problem::voter_among_containers(key, host)
+                voter_among_containers(key, host)
             }
             Some((_, Some(Some(voter)))) => (self.misleads(key, host, &found, voter))
                 .or_else(|| self.unproven(key, host, &found))?,
             Some((id, None)) if may_lack_nodes && !(is_whole && is_counted(key, &found)) => {
-                cluster::voter_not_given(id, host)
+                voter_not_given(id, host)
             }
             Some(_) => return None,
             // The list of voters wins.
             None if member.config().quorum.is_static() => return None,
-            None if self.controllers.is_empty() && may_lack_nodes => {
-                problem::controller_not_given(host)
-            }
+            None if self.controllers.is_empty() && may_lack_nodes => controller_not_given(host),
             None => self.unproven(key, host, &found)?,
         };
         Some(ConfigFinding::new(&member.place(key), problem))
@@ -199,7 +301,7 @@ impl<'a> Reach<'a> {
         let wrong: Vec<(&FirstVoters, Problem)> = wrong.collect();
         let finding = |(first, problem): &(&FirstVoters, Problem)| {
             if wrong.len() > 1 && wrong.len() >= first.voters.len() {
-                return ConfigFinding::new(&first.place, problem::all_first_ports_differ(problem));
+                return ConfigFinding::new(&first.place, all_first_ports_differ(problem));
             }
             ConfigFinding::new(&first.place, problem.clone())
         };
@@ -212,7 +314,7 @@ impl<'a> Reach<'a> {
         let name = config.listeners.of_quorum()?;
         let port = member.bound_port(&name)?;
         (port != i32::from(listed) && self.is_reached_directly(member))
-            .then(|| problem::first_port_differs(listed, &name, port))
+            .then(|| first_port_differs(listed, &name, port))
     }
 
     /// A broker finds a dynamic quorum only through a bootstrap server (`RequestManager`).
@@ -241,14 +343,14 @@ impl<'a> Reach<'a> {
         let problem = match member.find(host, None, self.network) {
             Found::Direct(machine) if machine == member.placement.machine => return None,
             Found::Direct(_) | Found::OtherNetwork(_) | Found::Nothing => {
-                problem::listener_host_foreign(name, host)
+                listener_host_foreign(name, host)
             }
             Found::Unlikely | Found::NoSuchReplica => {
                 self.network.unlikely(&member.placement, LISTENERS, host)
             }
             // A container in the network of the host has the names of the machine.
             Found::Outside if &*member.placement.machine != HOST_MACHINE => {
-                problem::listener_host_not_given(name, host)
+                listener_host_not_given(name, host)
             }
             Found::Forwarded(_) | Found::Several | Found::Outside | Found::Elsewhere => {
                 return None;
@@ -283,7 +385,7 @@ impl<'a> Reach<'a> {
         if controllers.any(is_own_machine) || advertised.any(|it| is_own_machine(&it.host)) {
             return None;
         }
-        let problem = problem::listener_on_loopback(&listener.name, &listener.host);
+        let problem = listener_on_loopback(&listener.name, &listener.host);
         Some(member.node.finding(LISTENERS, problem))
     }
 
@@ -295,7 +397,7 @@ impl<'a> Reach<'a> {
         let is_by_name =
             member.reach(own, self.network) == Found::Direct(member.placement.machine.clone());
         let is_sole = self.by_machine.len() == 1 && config.roles.is_broker;
-        let problem = || problem::listener_on_loopback(&listener.name, &listener.host);
+        let problem = || listener_on_loopback(&listener.name, &listener.host);
         (is_sole && is_by_name && is_loopback(&listener.host))
             .then(|| member.node.finding(LISTENERS, problem()))
     }

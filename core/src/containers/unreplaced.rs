@@ -5,8 +5,27 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::text::Variables;
-use crate::problems::configuration::kubernetes as problem;
+use crate::rule::declare_rules;
 use crate::rules::configuration::{ConfigFinding, Place};
+
+declare_rules! {
+    fn reference_too_early(name: &str, variable: &str) {
+        name: "kubernetes/reference-too-early",
+        code: ManifestFile,
+        severity: Error,
+        message: "{variable} keeps $({name}) as it is, since Kubernetes replaces only earlier \
+            variables.",
+        help: "Define {name} earlier in env.",
+    }
+
+    fn reference_not_replaced(name: &str, variable: &str) {
+        name: "kubernetes/reference-not-replaced",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: {variable} keeps $({name}) as it is, since no earlier variable has \
+            that name.",
+    }
+}
 
 /// The names in the `$(NAME)` of a container of Kubernetes.
 #[derive(Default)]
@@ -37,7 +56,7 @@ impl References {
                 continue;
             }
             let is_refusal = |found: &ConfigFinding| {
-                !found.code().is_note() && found.place().without_key() == *place
+                !found.severity().is_note() && found.place().without_key() == *place
             };
             let is_refused = findings.iter().any(is_refusal);
             let is_address = variable.ends_with("LISTENERS") || variable.ends_with("VOTERS");
@@ -45,12 +64,12 @@ impl References {
                 findings.retain(|found| !is_refusal(found));
                 findings.push(ConfigFinding::new(
                     place,
-                    problem::reference_too_early(name, variable),
+                    reference_too_early(name, variable),
                 ));
             } else if !is_refused {
                 findings.push(ConfigFinding::new(
                     place,
-                    problem::reference_not_replaced(name, variable),
+                    reference_not_replaced(name, variable),
                 ));
             }
         }

@@ -6,8 +6,28 @@ use alloc::vec::Vec;
 use super::member::{Member, StoredDirectory};
 use super::mounts::Mounts;
 use crate::config::storage::Storage;
-use crate::problems::configuration::deployment as problem;
+use crate::rule::declare_rules;
 use crate::rules::configuration::ConfigFinding;
+
+declare_rules! {
+    fn directory_shared(path: &str, other: &str) {
+        name: "deployment/directory-shared",
+        code: DirectoryShared,
+        severity: Error,
+        message: "{path} is the same directory on a volume as a log directory of {other}, so only \
+            one of the nodes starts.",
+        help: "Give each node a volume of its own.",
+    }
+
+    fn replicas_share_directory(path: &str) {
+        name: "deployment/replicas-share-directory",
+        code: DirectoryShared,
+        severity: Error,
+        message: "{path} is the same directory on a volume for all its replicas, so only one of \
+            them starts.",
+        help: "Give each node a volume of its own.",
+    }
+}
 
 pub(super) fn stored_directories(storage: &Storage, mounts: &Mounts) -> Vec<StoredDirectory> {
     let mut directories = Vec::<StoredDirectory>::new();
@@ -41,9 +61,9 @@ pub(super) fn shared(members: &[Member]) -> Vec<ConfigFinding> {
             if let Some(other) = earlier.iter().find(runs_too) {
                 let place = other.node.place(key);
                 let problem = if other.node.workload() == member.node.workload() {
-                    problem::replicas_share_directory(path)
+                    replicas_share_directory(path)
                 } else {
-                    problem::directory_shared(path, other.node.name())
+                    directory_shared(path, other.node.name())
                 };
                 found.push(member.node.finding(key, problem).against(place));
             }

@@ -11,10 +11,85 @@ use zeroize::Zeroizing;
 
 use super::file::File;
 use super::leniency::{first_error, is_alias_across_documents, mend};
-use super::limits::{Expansion, MOST_DEPTH, VALUE_BYTES, check_depth};
+use super::limits::{Expansion, MOST_DEPTH, VALUE_BYTES, check_depth, too_deep};
 use super::scalar;
-use crate::problems::configuration::{Words, compose as problem, deployment};
+use crate::rule::{Words, declare_rules};
 use crate::rules::configuration::{ConfigFinding, Place};
+
+declare_rules! {
+    fn not_yaml(why: &str) {
+        name: "compose/not-yaml",
+        code: ComposeFile,
+        severity: Error,
+        message: "this is not YAML: {why}.",
+    }
+
+    fn yaml_cut() {
+        name: "compose/yaml-cut",
+        code: ComposeFile,
+        severity: Error,
+        message: "the YAML ends too early.",
+    }
+
+    fn value_missing() {
+        name: "compose/value-missing",
+        code: ComposeFile,
+        severity: Error,
+        message: "this is not YAML: a value is missing.",
+    }
+
+    fn alias_in_anchor() {
+        name: "compose/alias-in-anchor",
+        code: ComposeFile,
+        severity: Error,
+        message: "the alias is inside its anchor.",
+    }
+
+    fn key_not_text() {
+        name: "compose/key-not-text",
+        code: ComposeFile,
+        severity: Error,
+        message: "a key has to be a text, not a list or a map.",
+    }
+
+    fn key_repeated(key: &str) {
+        name: "compose/key-repeated",
+        code: ComposeFile,
+        severity: Error,
+        message: "Compose refuses the repeated key {key}.",
+        help: "Keep only one.",
+    }
+
+    fn merge_not_map() {
+        name: "compose/merge-not-map",
+        code: ComposeFile,
+        severity: Error,
+        message: "<< takes only maps.",
+        help: "Write <<: *ANCHOR or <<: [*ONE, *OTHER].",
+    }
+
+    fn often_not_yaml() {
+        name: "compose/often-not-yaml",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: too many lines, such as this one, are YAML only for Go's library.",
+    }
+
+    fn alias_across_documents() {
+        name: "compose/alias-across-documents",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: the anchor of this alias is in an earlier document.",
+    }
+
+    pub(crate) fn template() {
+        name: "deployment/template",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: this is a template.",
+        help: "Check the file that it renders, as in: helm template CHART | krabka-format check -",
+    }
+}
 
 const MERGE_KEY: &str = "<<";
 
@@ -269,7 +344,7 @@ pub(crate) fn parse(
             .lines()
             .nth(refused.place().number().saturating_sub(1));
         if line.is_some_and(|line| line.contains("{{")) || file.text.lines().any(has_action) {
-            return ConfigFinding::new(&file.whole(), deployment::template());
+            return ConfigFinding::new(&file.whole(), template());
         }
         refused
     })
@@ -304,7 +379,7 @@ fn read_all(
         reread = reread.saturating_add(text.len());
         if reread > MOST_REREAD_BYTES {
             let place = file.line(error.marker().line());
-            return Err(ConfigFinding::new(&place, problem::often_not_yaml()));
+            return Err(ConfigFinding::new(&place, often_not_yaml()));
         }
         text = next;
     }
@@ -363,7 +438,7 @@ impl<'a> Reader<'a> {
 
     fn event(&mut self) -> Result<Event<'a>, ConfigFinding> {
         let next = self.parser.next();
-        let next = next.ok_or_else(|| ConfigFinding::new(&self.place, problem::yaml_cut()))?;
+        let next = next.ok_or_else(|| ConfigFinding::new(&self.place, yaml_cut()))?;
         let (event, span) = next.map_err(|error| self.malformed(&error))?;
         if span.start.line() != self.line {
             self.line = span.start.line();
@@ -376,10 +451,10 @@ impl<'a> Reader<'a> {
         self.mended = mend(self.text, error);
         let problem = match error.kind() {
             ErrorKind::UnknownAnchor if is_alias_across_documents(self.text, error) => {
-                problem::alias_across_documents()
+                alias_across_documents()
             }
-            ErrorKind::RecursionLimitExceeded => problem::too_deep(YAML, MOST_DEPTH),
-            _ => problem::not_yaml(&error.info()),
+            ErrorKind::RecursionLimitExceeded => too_deep(YAML, MOST_DEPTH),
+            _ => not_yaml(&error.info()),
         };
         ConfigFinding::new(&self.file.line(error.marker().line()), problem)
     }
@@ -407,7 +482,7 @@ impl<'a> Reader<'a> {
             }
             Event::SequenceStart { anchor_id, tag, .. } => (self.list(inner)?, anchor_id, tag),
             Event::MappingStart { anchor_id, tag, .. } => (self.map(inner)?, anchor_id, tag),
-            _ => return Err(ConfigFinding::new(&place, problem::value_missing())),
+            _ => return Err(ConfigFinding::new(&place, value_missing())),
         };
         let tag = tag.as_deref().map(Tag::suffix);
         let is_reset = tag == Some("reset");
@@ -439,7 +514,7 @@ impl<'a> Reader<'a> {
         let place = self.place.clone();
         let key = self.value(event, depth)?;
         let text = key.text().map(Rc::from);
-        text.ok_or_else(|| ConfigFinding::new(&place, problem::key_not_text()))
+        text.ok_or_else(|| ConfigFinding::new(&place, key_not_text()))
     }
 
     /// Returns a key, and keeps it for later maps. A long file has the same few keys over and over.
@@ -454,8 +529,7 @@ impl<'a> Reader<'a> {
 
     fn alias(&self, anchor: usize, depth: usize) -> Result<Yaml, ConfigFinding> {
         let value = self.anchors.get(&anchor);
-        let value =
-            value.ok_or_else(|| ConfigFinding::new(&self.place, problem::alias_in_anchor()))?;
+        let value = value.ok_or_else(|| ConfigFinding::new(&self.place, alias_in_anchor()))?;
         check_depth(depth.saturating_add(value.depth), &self.place, YAML)?;
         self.expansion.add(value.bytes, &self.place)?;
         Ok(value.clone())
@@ -488,17 +562,14 @@ impl<'a> Reader<'a> {
         if let Some(Pair { key, value }) = sort(&mut pairs)
             && self.repeated_keys == RepeatedKeys::AreRefused
         {
-            return Err(ConfigFinding::new(
-                &value.place,
-                problem::key_repeated(&key),
-            ));
+            return Err(ConfigFinding::new(&value.place, key_repeated(&key)));
         }
         let Some(position) = pairs.iter().position(|pair| *pair.key == *MERGE_KEY) else {
             return Ok(Content::Map(pairs));
         };
         let merged = pairs.remove(position).value;
         if merged.is_null() || !merged.one_or_more().iter().all(Yaml::is_map) {
-            return Err(ConfigFinding::new(&merged.place, problem::merge_not_map()));
+            return Err(ConfigFinding::new(&merged.place, merge_not_map()));
         }
         // The map's own keys count before merged ones, and an earlier map before a later one.
         let others = merged.one_or_more().iter().rev().flat_map(Yaml::map);

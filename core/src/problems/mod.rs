@@ -17,6 +17,19 @@ use crate::Code;
 use crate::mask::{Quoted, Quoting};
 use crate::shown::Shown;
 
+pub(crate) mod causes;
+mod document;
+pub(crate) mod effects;
+pub(crate) mod elsewhere;
+mod explained;
+mod parser_exception;
+mod rule;
+
+pub use document::troubleshooting;
+pub use explained::{Explanation, explanation};
+pub(crate) use parser_exception::ParserException;
+pub(crate) use rule::{Rule, Severity};
+
 /// Declares the problems that a file finds on a disk. Most texts are printed after a path.
 ///
 /// Each row becomes a function, so that a program contains only the texts that it can print. `logs`
@@ -38,25 +51,6 @@ macro_rules! problems {
 
 pub(crate) use problems;
 
-pub(crate) mod causes;
-pub(crate) mod configuration;
-mod defects;
-mod document;
-pub(crate) mod effects;
-pub(crate) mod elsewhere;
-mod explained;
-mod parser_exception;
-mod rule;
-mod rule_list;
-
-pub(crate) use defects::is_defect;
-pub use document::troubleshooting;
-pub use explained::{Explanation, explanation};
-pub(crate) use parser_exception::ParserException;
-pub(crate) use rule::Rule;
-pub(crate) use rule_list::is_rule;
-pub use rule_list::{code_named, rule_list};
-
 /// A part of a text that a row does not word itself, such as the fault of a batch.
 pub(crate) type Detail<'a> = &'a dyn Display;
 
@@ -66,10 +60,10 @@ pub(crate) struct Problem {
     code: Code,
     text: String,
     log_line: Option<String>,
-    /// The text with its quoted parts marked, for a row about configurations.
+    /// The text with its quoted parts marked, for a rule of `check`.
     quoting: Option<Quoting>,
-    /// Only the rows about configurations are rules with a name.
-    rule: Option<Rule>,
+    /// Only the rules of `check` have a name and a severity.
+    rule: Option<&'static Rule>,
 }
 
 /// A part of a line that Kafka logs, and the code of its cause.
@@ -96,10 +90,11 @@ impl Problem {
         Self::new(code, format_args!("{error}"), None)
     }
 
-    fn of_row(code: Code, rule: Rule, marked: String) -> Self {
-        let quoting = Quoting::new(marked);
+    /// Creates the problem of a rule of `check`, from a text whose quoted parts are marked.
+    pub(crate) fn of_rule(rule: &'static Rule, marked: Arguments<'_>) -> Self {
+        let quoting = Quoting::new(alloc::fmt::format(marked));
         Self {
-            code,
+            code: rule.code,
             text: quoting.text(),
             log_line: None,
             quoting: Some(quoting),
@@ -117,8 +112,17 @@ impl Problem {
         self.code
     }
 
-    pub(crate) const fn rule(&self) -> Option<Rule> {
+    pub(crate) const fn rule(&self) -> Option<&'static Rule> {
         self.rule
+    }
+
+    /// Returns the severity that the rule declares. Without a rule, the code decides.
+    pub(crate) const fn severity(&self) -> Severity {
+        match self.rule {
+            Some(rule) => rule.severity,
+            None if self.code.is_note() => Severity::Note,
+            None => Severity::Error,
+        }
     }
 
     pub(crate) fn text(&self) -> &str {

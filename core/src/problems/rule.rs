@@ -1,25 +1,52 @@
-//! The name of one rule about configurations. A code stands for a group of rules.
-
-use core::fmt::{self, Write as _};
+//! The identity of a rule of `check`. A code stands for a group of rules.
 
 use crate::Code;
 
-/// A rule, by the path of its module and the name of its row. It is shown as `FILE/ROW`, such as `compose/key-repeated`.
+/// What a rule's finding means for the result.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) struct Rule(pub(super) &'static [&'static str; 2]);
-
-/// A row of a table, with its text as it is written there.
-pub(super) struct Row {
-    pub(super) rule: Rule,
-    pub(super) code: Code,
-    pub(super) text: &'static str,
+pub(crate) enum Severity {
+    /// The check fails.
+    Error,
+    /// An error for `check`, which assumes a new cluster. For `doctor`, the node's disks decide.
+    ErrorAtFirstStart,
+    /// A note that fails `--strict`. The nodes may start, but something certainly does not work, or
+    /// data misses its volume.
+    StrictNote,
+    /// The check passes. With the code `NotChecked`, the note marks its node as not fully checked,
+    /// and `--strict` fails on such a node.
+    Note,
 }
 
-impl fmt::Display for Rule {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let [module, row] = self.0;
-        let file = module.rsplit("::").next().unwrap_or_default();
-        let mut characters = file.chars().chain(['/']).chain(row.chars());
-        characters.try_for_each(|next| f.write_char(if next == '_' { '-' } else { next }))
+impl Severity {
+    pub(crate) const fn is_note(self) -> bool {
+        matches!(self, Self::StrictNote | Self::Note)
+    }
+}
+
+/// A declared rule, without its texts.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) struct Rule {
+    /// The public name, such as `compose/key-repeated`.
+    pub(crate) name: &'static str,
+    pub(crate) code: Code,
+    pub(crate) severity: Severity,
+}
+
+impl Rule {
+    /// Creates a rule.
+    ///
+    /// # Panics
+    /// If only one of the code and the severity is a note's. They must agree, because the exit code
+    /// and readers of the JSON go by the code. Rules are constants, so the build fails.
+    pub(crate) const fn new(name: &'static str, code: Code, severity: Severity) -> Self {
+        assert!(
+            severity.is_note() == code.is_note(),
+            "a note needs the code of a note, and an error the code of an error"
+        );
+        Self {
+            name,
+            code,
+            severity,
+        }
     }
 }

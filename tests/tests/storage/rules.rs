@@ -16,7 +16,7 @@ use std::panic::catch_unwind;
 use std::path::{Path, PathBuf};
 
 use krabka_format_core::check::Selector;
-use krabka_format_core::{Code, code_named};
+use krabka_format_core::{Code, code_named, rule_list};
 use krabka_format_tests::golden;
 use krabka_format_tests::schema::assert_valid;
 use krabka_format_tests::storage::Home;
@@ -101,24 +101,44 @@ fn each_input_gets_the_answer_of_its_snapshot() {
     );
 }
 
-/// Returns the names of the rows in `core/src/problems/configuration`.
-fn rows() -> BTreeSet<String> {
-    let tables = folder().join("../../../core/src/problems/configuration");
-    let mut rows = BTreeSet::new();
-    for table in entries(&tables) {
-        let source = fs::read_to_string(&table).unwrap();
-        let lines = source.lines().skip_while(|line| *line != "rows! {");
-        for line in lines.take_while(|line| *line != "}") {
-            let row = line
-                .strip_prefix("    ")
-                .and_then(|row| row.split_once('('));
-            let name = row
-                .map(|(name, _)| name)
-                .filter(|name| !name.contains([' ', '/']));
-            rows.extend(name.map(|name| [stem(&table), name].join("/").replace('_', "-")));
-        }
+/// Returns the name in each declaration of a rule, from the source files at or below a path.
+fn declared_names(path: &Path) -> Vec<String> {
+    if path.is_dir() {
+        let names = entries(path).flat_map(|entry| declared_names(&entry));
+        return names.collect();
     }
-    rows
+    if path.extension().is_none_or(|extension| extension != "rs") {
+        return Vec::new();
+    }
+    let source = fs::read_to_string(path).unwrap();
+    source
+        .lines()
+        .skip_while(|line| !line.ends_with("declare_rules! {"))
+        .take_while(|line| *line != "}")
+        .filter_map(|line| line.trim().strip_prefix("name: \"")?.strip_suffix("\","))
+        .map(String::from)
+        .collect()
+}
+
+fn registered_names() -> BTreeSet<String> {
+    rule_list()
+        .lines()
+        .filter_map(|line| line.strip_prefix("| `")?.split('`').next())
+        .map(String::from)
+        .collect()
+}
+
+#[test]
+fn each_declared_rule_is_registered_under_a_unique_name() {
+    let mut registered = registered_names();
+    for name in declared_names(&folder().join("../../../core")) {
+        assert!(
+            code_named(&name).is_ok(),
+            "add the file that declares {name} to registry.rs"
+        );
+        assert!(registered.remove(&name), "two rules are named {name}");
+    }
+    assert!(registered.is_empty(), "not declared: {registered:#?}");
 }
 
 #[test]
@@ -130,14 +150,14 @@ fn each_rule_has_an_input_or_a_reason() {
         let (rule, _reason) = line.split_once('\t').unwrap();
         assert!(covered.insert(rule.into()), "{rule} has an input");
     }
-    let rows = rows();
-    let lacking: Vec<&String> = rows.difference(&covered).collect();
+    let rules = registered_names();
+    let lacking: Vec<&String> = rules.difference(&covered).collect();
     assert!(
         lacking.is_empty(),
         "add an input to tests/data/rules for {lacking:#?}"
     );
-    let gone: Vec<&String> = covered.difference(&rows).collect();
-    assert!(gone.is_empty(), "no row has these names: {gone:#?}");
+    let gone: Vec<&String> = covered.difference(&rules).collect();
+    assert!(gone.is_empty(), "no rule has these names: {gone:#?}");
 }
 
 /// Users write these names into `--ignore` and comments. The table is from `docs/RULES.md` of 0.4.0.

@@ -8,9 +8,46 @@ use super::node::{Node, brokers};
 use crate::config::address::is_unknown_host;
 use crate::config::keys::{ADVERTISED, BOOTSTRAP_SERVERS, LISTENERS, VOTERS};
 use crate::config::listeners::Listener;
-use crate::problems::configuration::cluster as problem;
+use crate::problems::Detail;
+use crate::rule::declare_rules;
 use crate::rules::configuration::ConfigFinding;
 use crate::voters::reach::{Destination, is_own_machine};
+
+declare_rules! {
+    fn localhost_among_hosts(key: &str, host: &str, other: Detail<'_>, other_host: &str) {
+        name: "cluster/localhost-among-hosts",
+        code: LocalhostAmongHosts,
+        severity: Error,
+        message: "{key} has the host {host}, which is another machine on each node, but {other} \
+            has {other_host}.",
+        help: "Give a host that all nodes can resolve.",
+    }
+
+    fn localhost_in_container(key: &str, host: &str) {
+        name: "cluster/localhost-in-container",
+        code: LocalhostAmongHosts,
+        severity: Error,
+        message: "{key} has the host {host}, which is this container itself for each of the nodes.",
+        help: "Give the name of a service.",
+    }
+
+    fn address_twice(name: &str, host: &str, port: i32, other: Detail<'_>) {
+        name: "cluster/address-twice",
+        code: AddressAdvertisedTwice,
+        severity: Error,
+        message: "the listener {name} advertises {host}:{port}, as {other} does, so only one of \
+            the nodes is reached.",
+        help: "Give each node its own address.",
+    }
+
+    fn local_address_twice(name: &str, host: &str, port: i32, other: Detail<'_>) {
+        name: "cluster/local-address-twice",
+        code: ClientsMissBrokers,
+        severity: StrictNote,
+        message: "the listener {name} advertises {host}:{port}, as {other} does. A client of this \
+            listener reaches only one of the brokers.",
+    }
+}
 
 pub(super) fn compare(nodes: &[Node]) -> Vec<ConfigFinding> {
     let mut found = advertised_twice(nodes);
@@ -93,9 +130,9 @@ fn advertised_twice(nodes: &[Node]) -> Vec<ConfigFinding> {
                 (node.surroundings.container.as_ref()).is_some_and(|it| it.runner.has_pods());
             let Listener { name, host, port } = &listener;
             let problem = if (may_be_local || may_be_balanced) && !is_between_nodes {
-                problem::local_address_twice(name, host, *port, &other)
+                local_address_twice(name, host, *port, &other)
             } else {
-                problem::address_twice(name, host, *port, &other)
+                address_twice(name, host, *port, &other)
             };
             found.push(node.finding(advertising_key(node), problem).against(other));
         }
@@ -154,12 +191,12 @@ fn localhost_among_machines(nodes: &[Node]) -> Vec<ConfigFinding> {
     let found = |named: &NamedHost<'_>| {
         let NamedHost { node, key, host } = *named;
         if machines.is_some() {
-            let problem = || problem::localhost_in_container(key, host);
+            let problem = || localhost_in_container(key, host);
             return is_misled(named).then(|| node.finding(key, problem()));
         }
         let remote = remote.first()?;
         let other = remote.node.place(remote.key);
-        let problem = problem::localhost_among_hosts(key, host, &other, remote.host);
+        let problem = localhost_among_hosts(key, host, &other, remote.host);
         Some(node.finding(key, problem).against(other))
     };
     local.iter().filter_map(found).collect()

@@ -6,8 +6,43 @@ use alloc::vec::Vec;
 
 use super::node::{Node, brokers, controllers};
 use crate::config::keys::{CONTROLLER_NAMES, INTER_BROKER, LISTENERS, PROTOCOL_MAP};
-use crate::problems::configuration::cluster as problem;
+use crate::problems::Detail;
+use crate::rule::{Words, declare_rules};
 use crate::rules::configuration::ConfigFinding;
+
+declare_rules! {
+    fn controller_listener_missing(name: &str, other: Detail<'_>) {
+        name: "cluster/controller-listener-missing",
+        code: ListenerNamesDiffer,
+        severity: Error,
+        message: "the controller listener name is {name}, which {other} lacks.",
+        help: "Give all nodes the same listener name.",
+    }
+
+    fn inter_broker_listener_missing(name: &str, other: Detail<'_>) {
+        name: "cluster/inter-broker-listener-missing",
+        code: ListenerNamesDiffer,
+        severity: Error,
+        message: "the listener between brokers is {name}, which {other} lacks.",
+    }
+
+    fn protocols_of_nodes(name: &str, own: Words, other: Detail<'_>, others: Words) {
+        name: "cluster/protocols-of-nodes",
+        code: ListenerProtocolsDiffer,
+        severity: Error,
+        message: "the listener {name} has the protocol {own}, but {other} has {others}. These \
+            nodes cannot talk to each other.",
+        help: "Give all nodes the same protocol.",
+    }
+
+    fn protocols_for_clients(name: &str, own: Words, other: Detail<'_>, others: Words) {
+        name: "cluster/protocols-for-clients",
+        code: ClientsMissBrokers,
+        severity: StrictNote,
+        message: "the listener {name} has the protocol {own}, but {other} has {others}. A client \
+            of this listener reaches only some of the brokers.",
+    }
+}
 
 pub(super) fn compare(nodes: &[Node]) -> Vec<ConfigFinding> {
     let mut found = missing_controller_listeners(nodes);
@@ -27,7 +62,7 @@ fn missing_controller_listeners(nodes: &[Node]) -> Vec<ConfigFinding> {
         let lacks_it = |other: &&&Node| !other.config.listeners.controller_names.contains(&name);
         let search = || controllers.iter().find(lacks_it);
         let other = (*lacking.entry(name.clone()).or_insert_with(search))?.place(CONTROLLER_NAMES);
-        let problem = problem::controller_listener_missing(&name, &other);
+        let problem = controller_listener_missing(&name, &other);
         Some(node.finding(CONTROLLER_NAMES, problem).against(other))
     };
     nodes.iter().filter_map(missing).collect()
@@ -46,7 +81,7 @@ fn missing_inter_broker_listeners(nodes: &[Node]) -> Vec<ConfigFinding> {
         };
         let search = || brokers.iter().find(lacks_it);
         let other = (*lacking.entry(name.clone()).or_insert_with(search))?.place(LISTENERS);
-        let problem = problem::inter_broker_listener_missing(&name, &other);
+        let problem = inter_broker_listener_missing(&name, &other);
         Some(node.finding(INTER_BROKER, problem).against(other))
     };
     brokers.iter().filter_map(missing).collect()
@@ -65,8 +100,8 @@ fn differing(name: &str, users: Users, node: &Node, first: &Node) -> Option<Conf
     let (own, others) = own.zip(others).filter(|(own, others)| own != others)?;
     let other = first.place(PROTOCOL_MAP);
     let problem = match users {
-        Users::Nodes => problem::protocols_of_nodes(name, own.name(), &other, others.name()),
-        Users::Clients => problem::protocols_for_clients(name, own.name(), &other, others.name()),
+        Users::Nodes => protocols_of_nodes(name, own.name(), &other, others.name()),
+        Users::Clients => protocols_for_clients(name, own.name(), &other, others.name()),
     };
     Some(node.finding(PROTOCOL_MAP, problem).against(other))
 }

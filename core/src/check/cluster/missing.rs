@@ -6,8 +6,27 @@ use super::node::{Node, controllers};
 use crate::check::outside::OutsideNames;
 use crate::config::address::Address;
 use crate::config::keys::{BOOTSTRAP_SERVERS, VOTERS};
-use crate::problems::configuration::cluster as problem;
+use crate::rule::declare_rules;
 use crate::rules::configuration::ConfigFinding;
+
+declare_rules! {
+    pub(crate) fn voter_not_given(id: i32, host: &str) {
+        name: "cluster/voter-not-given",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: voter {id}, which is no node of these files.",
+        help: "Give its file too, or --outside-name {host}.",
+    }
+
+    fn more_servers_than_controllers(servers: usize, controllers: usize) {
+        name: "cluster/more-servers-than-controllers",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: whether the cluster has all its nodes. The number of bootstrap \
+            servers is {servers}, and that of the controllers in these files is {controllers}.",
+        help: "Give all files, or --outside-name for each other host.",
+    }
+}
 
 /// Returns whether the user has declared a controller that the nodes name, and that is no file.
 pub(super) fn any_declared(nodes: &[Node], outside: &OutsideNames) -> bool {
@@ -39,13 +58,13 @@ pub(super) fn controller(
             let mut voters = quorum.voters.iter().filter(|_| !are_voters_counted);
             let (id, address) =
                 voters.find(|(id, address)| !ids.contains(id) && !outside.has(&address.host))?;
-            return Some(node.finding(VOTERS, problem::voter_not_given(*id, &address.host)));
+            return Some(node.finding(VOTERS, voter_not_given(*id, &address.host)));
         }
         // A file does not show the names of its machine, so only the number tells.
         let servers = quorum.bootstrap_servers.iter();
         let servers = servers.filter(|server| !outside.has(&server.host));
         let servers: BTreeSet<_> = servers.map(Address::destination).collect();
-        let problem = || problem::more_servers_than_controllers(servers.len(), ids.len());
+        let problem = || more_servers_than_controllers(servers.len(), ids.len());
         (servers.len() > ids.len()).then(|| node.finding(BOOTSTRAP_SERVERS, problem()))
     })
 }

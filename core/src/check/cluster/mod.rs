@@ -1,15 +1,15 @@
 //! `kafka-storage check`: whether the configurations of several nodes form one cluster. Kafka checks
 //! each by itself, and shows these faults only once the nodes run.
 
-mod addresses;
-mod listeners;
-mod missing;
+pub(crate) mod addresses;
+pub(crate) mod listeners;
+pub(crate) mod missing;
 mod node;
-mod replicas;
+pub(crate) mod replicas;
 mod report;
-mod rules;
+pub(crate) mod rules;
 pub(crate) mod servers;
-mod voters;
+pub(crate) mod voters;
 
 use alloc::sync::Arc;
 use alloc::vec::Vec;
@@ -87,7 +87,10 @@ impl Cluster {
         review: Review,
         surroundings: Surroundings,
     ) -> Option<Node> {
-        let has_fault = review.findings.iter().any(|found| !found.code().is_note());
+        let has_fault = review
+            .findings
+            .iter()
+            .any(|found| !found.severity().is_note());
         let suspicions = review.suspicions.into_iter();
         let at_first_start = suspicions.filter_map(|one| one.judge(History::default()));
         for found in review.findings.into_iter().chain(at_first_start) {

@@ -6,9 +6,28 @@ use alloc::vec::Vec;
 use super::node::{Node, brokers};
 use crate::config::internal_topics::Replication;
 use crate::problems::Problem;
-use crate::problems::configuration::{Words, cluster as problem};
+use crate::rule::{Words, declare_rules};
 use crate::rules::configuration::Suspicion;
 use crate::shown::counted;
+
+declare_rules! {
+    /// `doctor` omits this note if the metadata log shows other brokers.
+    fn too_few_brokers(key: &str, replicas: usize, source: Words, users: Words, brokers: &str) {
+        name: "cluster/too-few-brokers",
+        code: TooFewBrokers,
+        severity: StrictNote,
+        message: "{key} is {replicas}{source}, so {users} do not work with the {brokers} seen \
+            here.",
+        help: "Lower it, unless the cluster has more.",
+    }
+
+    fn too_few_for_transactions(fault: &Problem) {
+        name: "cluster/too-few-for-transactions",
+        code: TooFewBrokers,
+        severity: Note,
+        message: "{fault}",
+    }
+}
 
 /// The controller creates no topic with more replicas than brokers (`StripedReplicaPlacer`). The nodes
 /// start nevertheless, and more brokers may come, so this is a note.
@@ -40,10 +59,10 @@ fn too_few(replication: Replication, count: usize) -> Problem {
     } = replication;
     let source = Words(if is_default { " by default" } else { "" });
     let brokers = counted(count, "broker", "brokers");
-    let fault = problem::too_few_brokers(key, replicas, source, Words(users), &brokers);
+    let fault = too_few_brokers(key, replicas, source, Words(users), &brokers);
     // Many clusters have no transactions, so `--strict` passes a default that only they need.
     if is_default && key.starts_with("transaction.") {
-        return problem::too_few_for_transactions(&fault);
+        return too_few_for_transactions(&fault);
     }
     fault
 }

@@ -10,9 +10,28 @@ use crate::config::keys::NODE_ID;
 use crate::features::KafkaRelease;
 use crate::format::{FormatError, Request, notes_on_request};
 use crate::log_directories::refuse_nested_paths;
-use crate::problems::Problem;
-use crate::problems::configuration::{cluster as problem, deployment};
+use crate::problems::{Detail, Problem};
+use crate::rule::declare_rules;
 use crate::rules::configuration::{ConfigFinding, History, Suspicion};
+
+declare_rules! {
+    fn node_id_repeated(id: i32, other: Detail<'_>) {
+        name: "cluster/node-id-repeated",
+        code: NodeIdRepeated,
+        severity: Error,
+        message: "{other} has node id {id} too.",
+        help: "Give each node a different id.",
+    }
+
+    fn replicas_share_id(id: i32) {
+        name: "deployment/replicas-share-id",
+        code: NodeIdRepeated,
+        severity: Error,
+        message: "its replicas all have node id {id}.",
+        help: "Give each node a different id: with a service for each in Compose, and from the \
+            ordinal of a StatefulSet in Kubernetes.",
+    }
+}
 
 /// Applies every rule, as at the first start of a cluster. `is_whole_cluster` is true if each of its
 /// nodes is among `nodes`.
@@ -78,9 +97,9 @@ fn repeated_node_ids(nodes: &[Node]) -> Vec<ConfigFinding> {
         if let Some(earlier) = last_with_id.insert(id, node) {
             let other = earlier.place(NODE_ID);
             let problem = if node.workload.is_some() && node.workload == earlier.workload {
-                deployment::replicas_share_id(id.get())
+                replicas_share_id(id.get())
             } else {
-                problem::node_id_repeated(id.get(), &other)
+                node_id_repeated(id.get(), &other)
             };
             found.push(node.finding(NODE_ID, problem).against(other));
         }

@@ -8,9 +8,29 @@ use super::node::{Node, controllers};
 use crate::config::address::Address;
 use crate::config::keys::BOOTSTRAP_SERVERS;
 use crate::config::listeners::Listener;
-use crate::problems::configuration::cluster as problem;
+use crate::rule::declare_rules;
 use crate::rules::configuration::ConfigFinding;
 use crate::voters::reach::Destination;
+
+declare_rules! {
+    fn no_server_listens(host: &str, port: u16) {
+        name: "cluster/no-server-listens",
+        code: ListenerMismatch,
+        severity: Error,
+        message: "no controller listens on {host}:{port} or on another bootstrap server, so the \
+            broker cannot register.",
+        help: "Give the port of a controller listener.",
+    }
+
+    fn server_may_not_listen(host: &str, port: u16) {
+        name: "cluster/server-may-not-listen",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: the bootstrap server {host}:{port}, whose port is that of no \
+            controller listener there.",
+        help: "Give the port of a controller listener.",
+    }
+}
 
 /// What is known about the port of a bootstrap server.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -38,9 +58,9 @@ pub(crate) fn judge_ports(
     let all_are_closed = (servers.clone()).all(|server| port_of(server) == ServerPort::Closed);
     let Address { host, port } = servers.find(|server| port_of(server) != ServerPort::MayBeOpen)?;
     let problem = if all_are_closed && !config.roles.is_controller {
-        problem::no_server_listens(host, *port)
+        no_server_listens(host, *port)
     } else {
-        problem::server_may_not_listen(host, *port)
+        server_may_not_listen(host, *port)
     };
     Some(node.finding(BOOTSTRAP_SERVERS, problem))
 }

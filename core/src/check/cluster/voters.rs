@@ -7,8 +7,51 @@ use super::node::{Node, controllers};
 use crate::config::address::{Address, is_unknown_host};
 use crate::config::keys::{BOOTSTRAP_SERVERS, LISTENERS, VOTERS};
 use crate::config::listeners::Listener;
-use crate::problems::configuration::cluster as problem;
+use crate::problems::Detail;
+use crate::rule::declare_rules;
 use crate::rules::configuration::{ConfigFinding, Suspicion};
+
+declare_rules! {
+    fn voter_sets_differ(other: Detail<'_>) {
+        name: "cluster/voter-sets-differ",
+        code: VoterSetsDiffer,
+        severity: Error,
+        message: "controller.quorum.voters differs from {other}.",
+        help: "Give all nodes the same list.",
+    }
+
+    fn quorum_modes_mixed(other: Detail<'_>) {
+        name: "cluster/quorum-modes-mixed",
+        code: QuorumModesMixed,
+        severity: Error,
+        message: "this controller has a dynamic quorum, but {other} has a static one. These nodes \
+            would not form one quorum.",
+    }
+
+    fn voter_address_repeated(id: i32, host: &str, port: u16) {
+        name: "cluster/voter-address-repeated",
+        code: VoterAddressRepeated,
+        severity: Error,
+        message: "voter {id} has the address {host}:{port} of another voter.",
+    }
+
+    fn voter_has_no_node(id: i32) {
+        name: "cluster/voter-without-node",
+        code: VoterWithoutNode,
+        severity: Error,
+        message: "controller.quorum.voters names node {id}, but no file or service is this \
+            controller.",
+    }
+
+    /// If the disks show other voters, they may reach this voter through a forwarded port.
+    fn voter_port_differs(id: i32, listener: &str, port: i32, other: Detail<'_>, listed: u16) {
+        name: "cluster/voter-port-differs",
+        code: ListenerMismatch,
+        severity: ErrorAtFirstStart,
+        message: "the listener {listener} has port {port}, but {other} has port {listed} for node \
+            {id}.",
+    }
+}
 
 pub(super) fn compare(nodes: &[Node], is_whole_cluster: bool) -> Vec<ConfigFinding> {
     let Some(reference) = with_static_voters(nodes) else {
@@ -69,9 +112,9 @@ fn with_static_voters(nodes: &[Node]) -> Option<&Node> {
 fn other_quorum(node: &Node, reference: &Node) -> Option<ConfigFinding> {
     let (quorum, other) = (&node.config.quorum, reference.place(VOTERS));
     let finding = if quorum.is_static() && have_other_voters(node, reference) {
-        node.finding(VOTERS, problem::voter_sets_differ(&other))
+        node.finding(VOTERS, voter_sets_differ(&other))
     } else if !quorum.is_static() && node.config.roles.is_controller {
-        node.finding(BOOTSTRAP_SERVERS, problem::quorum_modes_mixed(&other))
+        node.finding(BOOTSTRAP_SERVERS, quorum_modes_mixed(&other))
     } else {
         return None;
     };
@@ -81,13 +124,13 @@ fn other_quorum(node: &Node, reference: &Node) -> Option<ConfigFinding> {
 /// Only one node answers at an address, so the other voter is never reached
 /// (`KafkaNetworkChannel`). `QuorumConfig` does not check this.
 fn repeated_address(reference: &Node, id: i32, address: &Address) -> ConfigFinding {
-    let problem = problem::voter_address_repeated(id, &address.host, address.port);
+    let problem = voter_address_repeated(id, &address.host, address.port);
     reference.finding(VOTERS, problem)
 }
 
 /// A voter that never runs still counts for the size of the majority (`VoterSet`).
 fn voter_without_node(reference: &Node, id: i32) -> ConfigFinding {
-    reference.finding(VOTERS, problem::voter_without_node(id))
+    reference.finding(VOTERS, voter_has_no_node(id))
 }
 
 /// The other nodes connect to the port in the voter set, with the first controller listener
@@ -111,7 +154,7 @@ fn other_port(voter: &Node, listed: &Address, reference: &Node) -> Option<Suspic
     let other = reference.place(VOTERS);
     Some(Suspicion::VoterPort {
         place: voter.place(LISTENERS),
-        problem: problem::voter_port_differs(id, name, port, &other, listed.port),
+        problem: voter_port_differs(id, name, port, &other, listed.port),
         other,
     })
 }

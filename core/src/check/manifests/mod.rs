@@ -22,13 +22,23 @@ use super::unread::alone;
 use crate::config::dialect::Dialect;
 use crate::containers::format::Formatter;
 use crate::containers::kubernetes::Manifests;
-use crate::problems::configuration::inputs::keys_without_node;
+use crate::rule::declare_rules;
 use crate::rules::configuration::{ConfigFinding, Place};
 use catalog::Catalog;
 use file::ManifestFile;
 pub(super) use index::NameIndex;
 use object::{Role, without_ordinal};
 use sets::{Set, sets};
+
+declare_rules! {
+    fn keys_without_node() {
+        name: "inputs/keys-without-node",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: the file has keys of a node, but no known workload in these files \
+            runs it.",
+    }
+}
 
 /// A `ConfigMap` leads to a workload, that to another `ConfigMap`, and that to a Service.
 const ROUNDS: usize = 3;

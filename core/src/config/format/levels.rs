@@ -9,9 +9,64 @@ use crate::config::node::NodeConfig;
 use crate::config::refusal::Refusal;
 use crate::features::{Feature, FeatureError, FinalizedFeatures};
 use crate::format::{FormatError, scram_example};
-use crate::problems::Problem;
-use crate::problems::configuration::{Words, command as problem};
+use crate::problems::{Detail, Problem};
+use crate::rule::{Words, declare_rules};
 use crate::shown::Refused;
+
+declare_rules! {
+    fn several_directories(version: Detail<'_>, first: Words) {
+        name: "command/several-directories",
+        code: Usage,
+        severity: Error,
+        message: "Invalid configuration for metadata version: requirement failed: Multiple log \
+            directories (aka JBOD) are not supported in the current MetadataVersion {version}. \
+            Need {first} or higher",
+    }
+
+    fn feature_unsupported(name: Detail<'_>, supported: &str) {
+        name: "command/feature-unsupported",
+        code: UnknownFeature,
+        severity: Error,
+        message: "Unsupported feature: {name}. Supported features are: {supported}",
+    }
+
+    fn level_0_with_flag() {
+        name: "command/level-0-with-flag",
+        code: QuorumModeMismatch,
+        severity: Error,
+        message: "Cannot set kraft.version to 0 if KIP-853 configuration is present.",
+        help: "Try removing the --feature flag for kraft.version.",
+    }
+
+    fn level_0_without_voters() {
+        name: "command/level-0-without-voters",
+        code: QuorumModeMismatch,
+        severity: Error,
+        message: "Cannot set kraft.version to 0 if controller.quorum.voters is empty and one of \
+            the flags --standalone, --initial-controllers, or --no-initial-controllers is used.",
+        help: "For dynamic controllers support, try removing the --feature flag for kraft.version.",
+    }
+
+    fn level_needs_flag(level: i16) {
+        name: "command/level-needs-flag",
+        code: QuorumModeMismatch,
+        severity: Error,
+        message: "Cannot set kraft.version to {level} unless KIP-853 configuration is present.",
+        help: "Try removing the --feature flag for kraft.version.",
+    }
+
+    fn level_needs_dynamic_quorum(level: i16) {
+        name: "command/level-needs-dynamic-quorum",
+        code: QuorumModeMismatch,
+        severity: Error,
+        message: "Cannot set kraft.version to {level} unless controller.quorum.voters is empty \
+            and one of the flags --standalone, --initial-controllers, or --no-initial-controllers \
+            is used.",
+        help: "For dynamic controllers support, try using one of --standalone, \
+            --initial-controllers, or --no-initial-controllers and removing \
+            controller.quorum.voters.",
+    }
+}
 
 /// The first version with directory ids (KIP-858).
 const DIRECTORY_IDS: &str = "3.7-IV2";
@@ -43,7 +98,7 @@ impl Dialect {
         let checks_directories = matches!(self.release.name(), "3.7" | "3.8");
         let has_several = data_directories > 1;
         if checks_directories && has_several && version.find_release(DIRECTORY_IDS).is_none() {
-            return Err(problem::several_directories(&version, Words(DIRECTORY_IDS)).into());
+            return Err(several_directories(&version, Words(DIRECTORY_IDS)).into());
         }
         Ok(())
     }
@@ -88,14 +143,12 @@ impl FormatCommand<'_> {
 fn in_words_of(dialect: Dialect, error: &FeatureError) -> Option<Problem> {
     let is_by_flag = !dialect.has_quorum_in_config();
     Some(match error {
-        FeatureError::DynamicQuorumAtKRaftVersion0 if is_by_flag => problem::level_0_with_flag(),
-        FeatureError::DynamicQuorumAtKRaftVersion0 => problem::level_0_without_voters(),
+        FeatureError::DynamicQuorumAtKRaftVersion0 if is_by_flag => level_0_with_flag(),
+        FeatureError::DynamicQuorumAtKRaftVersion0 => level_0_without_voters(),
         FeatureError::StaticQuorumAtKRaftVersion { level } if is_by_flag => {
-            problem::level_needs_flag(*level)
+            level_needs_flag(*level)
         }
-        FeatureError::StaticQuorumAtKRaftVersion { level } => {
-            problem::level_needs_dynamic_quorum(*level)
-        }
+        FeatureError::StaticQuorumAtKRaftVersion { level } => level_needs_dynamic_quorum(*level),
         FeatureError::UnsupportedFeature { name } => {
             let is_listed = |feature: &&Feature| {
                 **feature != Feature::MetadataVersion
@@ -103,7 +156,7 @@ fn in_words_of(dialect: Dialect, error: &FeatureError) -> Option<Problem> {
             };
             let listed = Feature::BY_NAME.iter().filter(is_listed);
             let names: Vec<&str> = listed.map(|feature| feature.name()).collect();
-            problem::feature_unsupported(&Refused(name), &names.join(", "))
+            feature_unsupported(&Refused(name), &names.join(", "))
         }
         _ => return None,
     })

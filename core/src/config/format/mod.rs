@@ -1,10 +1,10 @@
 //! The decisions of `kafka-storage format`: a configuration and flags become the settings of a run.
 
 mod command;
-mod levels;
-mod named;
-mod restart;
-mod settings;
+pub(crate) mod levels;
+pub(crate) mod named;
+pub(crate) mod restart;
+pub(crate) mod settings;
 
 pub use command::{Disks, FormatCommand, FormatFlags, QuorumFlag, StoredIds};
 pub use named::NamedKafka;

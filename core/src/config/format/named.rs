@@ -9,7 +9,27 @@ use crate::config::release::{dialect_of, for_later_kafka, without_tag_prefix};
 use crate::features::{Feature, KafkaRelease, QuorumKind, resolve_for_kafka};
 use crate::format::Settings;
 use crate::layout::Layout;
-use crate::problems::configuration::{Words, command as problem};
+use crate::problems::Detail;
+use crate::rule::{Words, declare_rules};
+
+declare_rules! {
+    fn version_later(advice: Detail<'_>) {
+        name: "command/version-later",
+        code: Usage,
+        severity: Error,
+        message: "--kafka-version names a release whose levels this program does not know.",
+        help: "{advice}",
+    }
+
+    fn only_static_quorum(release: Words) {
+        name: "command/only-static-quorum",
+        code: Usage,
+        severity: Error,
+        message: "Kafka {release} has no dynamic quorum.",
+        help: "Leave out --standalone, --initial-controllers and --no-initial-controllers, and \
+            set controller.quorum.voters on the node.",
+    }
+}
 
 /// The Kafka that a format is for.
 #[derive(Debug, Clone)]
@@ -50,7 +70,7 @@ impl NamedKafka {
                 settings.features.release = Some(version);
                 Ok(())
             }
-            Self::Later(_) => Err(problem::version_later(&for_later_kafka()).into()),
+            Self::Later(_) => Err(version_later(&for_later_kafka()).into()),
         }
     }
 }
@@ -58,7 +78,7 @@ impl NamedKafka {
 fn hold_to(dialect: Dialect, settings: &mut Settings) -> Result<(), Refusal> {
     let quorum = settings.quorum.kind();
     if quorum == QuorumKind::Dynamic && !dialect.is_since("3.9") {
-        return Err(problem::only_static_quorum(Words(dialect.release.name())).into());
+        return Err(only_static_quorum(Words(dialect.release.name())).into());
     }
     if let Some(given) = &mut settings.cluster_id
         && !dialect.compares_ids()

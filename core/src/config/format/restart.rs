@@ -8,7 +8,17 @@ use crate::config::refusal::Refusal;
 use crate::config::storage::{Storage, is_unresolved};
 use crate::format::Settings;
 use crate::ids::{GivenClusterId, NodeId};
-use crate::problems::configuration::command as problem;
+use crate::rule::declare_rules;
+
+declare_rules! {
+    fn other_ids(path: &str, node_id: i32, cluster_id: &str) {
+        name: "command/other-ids",
+        code: ClusterIdMismatch,
+        severity: Error,
+        message: "{path} has other ids than this command: it belongs to node {node_id} of cluster \
+            {cluster_id}.",
+    }
+}
 
 /// The refusals of `--add-scram-file`. No script that was written for Kafka's tool has this flag.
 const OF_OUR_FLAGS: [Code; 3] = [
@@ -78,7 +88,7 @@ impl FormatCommand<'_> {
         if is_same_cluster && node_id == given.node_id.get() {
             return Ok(());
         }
-        let problem = problem::other_ids(&storage.metadata_log_dir, node_id, &cluster_id);
+        let problem = other_ids(&storage.metadata_log_dir, node_id, &cluster_id);
         Err(Refusal::from(problem).only_ours())
     }
 }

@@ -14,9 +14,82 @@ use crate::config::release::for_later_kafka;
 use crate::features::{Feature, KafkaRelease, MetadataVersion, parse_feature_argument};
 use crate::format::{QuorumSettings, Settings};
 use crate::ids::{GivenClusterId, Uuid};
-use crate::problems::configuration::{Words, command as problem};
+use crate::problems::Detail;
+use crate::rule::{Words, declare_rules};
 use crate::shown::Refused;
 use crate::voters::{ControllerListener, ListenerName};
+
+declare_rules! {
+    fn release_refused(error: Detail<'_>) {
+        name: "command/release-refused",
+        code: UnknownRelease,
+        severity: Error,
+        message: "{error}",
+    }
+
+    fn release_of_key_refused(error: Detail<'_>) {
+        name: "command/release-of-key-refused",
+        code: UnknownRelease,
+        severity: Error,
+        message: "{error}. It is the value of inter.broker.protocol.version.",
+    }
+
+    fn release_later(error: Detail<'_>, advice: Detail<'_>) {
+        name: "command/release-later",
+        code: UnknownRelease,
+        severity: Error,
+        message: "{error}.",
+        help: "{advice}",
+    }
+
+    fn flag_too_new(flag: Words, release: &str) {
+        name: "command/flag-too-new",
+        code: Usage,
+        severity: Error,
+        message: "unrecognized arguments: '{flag}'. Kafka {release} does not have this flag.",
+    }
+
+    fn release_and_feature() {
+        name: "command/release-and-feature",
+        code: Usage,
+        severity: Error,
+        message: "Both --release-version and --feature were set. Only one of the two flags can be \
+            set.",
+    }
+
+    fn cluster_id_malformed(id: Detail<'_>, why: Detail<'_>) {
+        name: "command/cluster-id-malformed",
+        code: Usage,
+        severity: Error,
+        message: "Cluster ID string {id} does not appear to be a valid UUID: {why}",
+    }
+
+    fn quorum_flag_missing() {
+        name: "command/quorum-flag-missing",
+        code: Usage,
+        severity: Error,
+        message: "Because controller.quorum.voters is not set on this controller, you must \
+            specify one of the following: --standalone, --initial-controllers, or \
+            --no-initial-controllers.",
+    }
+
+    fn two_voter_sets() {
+        name: "command/two-voter-sets",
+        code: Usage,
+        severity: Error,
+        message: "You cannot specify controller.quorum.voters and format the node with \
+            --initial-controllers or --standalone.",
+        help: "If you want to use dynamic quorum, please remove controller.quorum.voters and \
+            specify controller.quorum.bootstrap.servers instead.",
+    }
+
+    fn standalone_broker() {
+        name: "command/standalone-broker",
+        code: Usage,
+        severity: Error,
+        message: "You can only use --standalone on a controller.",
+    }
+}
 
 /// The settings of a run.
 #[derive(Debug)]
@@ -40,7 +113,7 @@ impl Dialect {
         }
         match Uuid::parse(text) {
             Ok(id) => Ok(GivenClusterId::as_typed(&id.to_string())),
-            Err(cause) => Err(problem::cluster_id_malformed(&Refused(text), &cause).into()),
+            Err(cause) => Err(cluster_id_malformed(&Refused(text), &cause).into()),
         }
     }
 }
@@ -112,7 +185,7 @@ impl FormatCommand<'_> {
             if dialect.is_since(first) {
                 return Ok(());
             }
-            Err(problem::flag_too_new(Words(flag), dialect.release.name()).into())
+            Err(flag_too_new(Words(flag), dialect.release.name()).into())
         };
         if flags.adds_scram {
             refuse_before("3.5", "--add-scram")?;
@@ -127,7 +200,7 @@ impl FormatCommand<'_> {
             QuorumFlag::NoInitialControllers => refuse_before("3.9", "--no-initial-controllers")?,
         }
         if !dialect.is_since("3.9") && flags.release.is_some() && !flags.features.is_empty() {
-            return Err(problem::release_and_feature().into());
+            return Err(release_and_feature().into());
         }
         Ok(())
     }
@@ -141,11 +214,11 @@ impl FormatCommand<'_> {
         let version = dialect.release.version(given, config.is_unstable);
         version.map(Some).map_err(|error| {
             Refusal::from(match flag {
-                None => problem::release_of_key_refused(&error),
+                None => release_of_key_refused(&error),
                 Some(_) if !dialect.is_known && KafkaRelease::is_later(given) => {
-                    problem::release_later(&error, &for_later_kafka())
+                    release_later(&error, &for_later_kafka())
                 }
-                Some(_) => problem::release_refused(&error),
+                Some(_) => release_refused(&error),
             })
         })
     }
@@ -176,7 +249,7 @@ impl FormatCommand<'_> {
         let is_by_flag = !self.kafka.dialect.has_quorum_in_config();
         match self.flags.quorum {
             QuorumFlag::Absent if self.lacks_quorum_flag(Some(config)) => {
-                return Err(problem::quorum_flag_missing().into());
+                return Err(quorum_flag_missing().into());
             }
             QuorumFlag::Absent if is_by_flag => settings.quorum = QuorumSettings::Static,
             QuorumFlag::NoInitialControllers if is_by_flag => {
@@ -185,7 +258,7 @@ impl FormatCommand<'_> {
             QuorumFlag::Absent | QuorumFlag::NoInitialControllers => {}
             // Two voter sets would contradict each other.
             _ if config.quorum.is_static() && !is_by_flag => {
-                return Err(problem::two_voter_sets().into());
+                return Err(two_voter_sets().into());
             }
             QuorumFlag::InitialControllers(voters) => {
                 settings.controller_listener_name = listener_name(config)?;
@@ -212,7 +285,7 @@ fn own_listener(config: &NodeConfig) -> Result<ControllerListener, Refusal> {
     let own = config.listeners.of_controller().into_iter().next();
     let own = match own {
         Some(own) if config.roles.is_controller => own,
-        _ => return Err(problem::standalone_broker().into()),
+        _ => return Err(standalone_broker().into()),
     };
     let address = match own.host.as_str() {
         "" => format!("localhost:{}", own.port),

@@ -1,8 +1,8 @@
 //! The listeners of a node, and how they have to fit its roles (`KafkaConfig.validateValues`).
 
 mod known;
-mod parse;
-mod releases;
+pub(crate) mod parse;
+pub(crate) mod releases;
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -12,12 +12,131 @@ use super::keys::{
     ADVERTISED, CONTROLLER_NAMES, EARLY_START, INTER_BROKER, INTER_BROKER_PROTOCOL, LISTENERS,
     PROTOCOL_MAP,
 };
-use super::properties::ServerProperties;
-use crate::problems::configuration::{Words, listeners as problem, reading};
+use super::properties::{ServerProperties, not_one_of};
+use crate::rule::{Words, declare_rules};
 use crate::rules::configuration::ConfigFinding;
 use parse::{PLAINTEXT, PROTOCOLS, ProtocolMap};
 
 pub(crate) use parse::{Listener, Protocol, controller_names};
+
+declare_rules! {
+    fn port_too_large(key: &str, name: &str, port: i32) {
+        name: "listeners/port-too-large",
+        code: ServerProperties,
+        severity: Error,
+        message: "{key} has the port {port} for {name}, but ports end at 65535.",
+    }
+
+    fn inter_broker_twice() {
+        name: "listeners/inter-broker-twice",
+        code: ServerProperties,
+        severity: Error,
+        message: "Only one of inter.broker.listener.name and security.inter.broker.protocol \
+            should be set.",
+    }
+
+    fn inter_broker_without_protocol(name: &str) {
+        name: "listeners/inter-broker-without-protocol",
+        code: ServerProperties,
+        severity: Error,
+        message: "Listener with name {name} defined in inter.broker.listener.name not found in \
+            listener.security.protocol.map.",
+    }
+
+    fn inter_broker_of_controller() {
+        name: "listeners/inter-broker-of-controller",
+        code: ServerProperties,
+        severity: Error,
+        message: "requirement failed: controller.listener.names must not contain an explicitly \
+            set inter.broker.listener.name configuration value when process.roles=controller'",
+    }
+
+    fn inter_broker_not_advertised(advertised: &str) {
+        name: "listeners/inter-broker-not-advertised",
+        code: ServerProperties,
+        severity: Error,
+        message: "requirement failed: inter.broker.listener.name must be a listener name defined \
+            in advertised.listeners. The valid options based on currently configured listeners \
+            are {advertised}",
+    }
+
+    fn controller_has_others() {
+        name: "listeners/controller-has-others",
+        code: ServerProperties,
+        severity: Error,
+        message: "requirement failed: The listeners config must only contain KRaft controller \
+            listeners from controller.listener.names when process.roles=controller",
+    }
+
+    fn controller_has_none() {
+        name: "listeners/controller-has-none",
+        code: ServerProperties,
+        severity: Error,
+        message: "requirement failed: controller.listener.names must contain at least one value \
+            appearing in the 'listeners' configuration when running the KRaft controller role",
+    }
+
+    fn controller_lacks_one() {
+        name: "listeners/controller-lacks-one",
+        code: ServerProperties,
+        severity: Error,
+        message: "requirement failed: controller.listener.names must only contain values \
+            appearing in the 'listeners' configuration when running the KRaft controller role",
+    }
+
+    fn broker_has_controllers() {
+        name: "listeners/broker-has-controllers",
+        code: ServerProperties,
+        severity: Error,
+        message: "requirement failed: controller.listener.names must not contain a value \
+            appearing in the 'listeners' configuration when running KRaft with just the broker \
+            role",
+    }
+
+    fn controller_without_protocol(name: &str) {
+        name: "listeners/controller-without-protocol",
+        code: ServerProperties,
+        severity: Error,
+        message: "Controller listener with name {name} defined in controller.listener.names not \
+            found in listener.security.protocol.map  (an explicit security mapping for each \
+            controller listener is required if listener.security.protocol.map is non-empty, or if \
+            there are security protocols other than PLAINTEXT in use)",
+    }
+
+    fn not_routable() {
+        name: "listeners/not-routable",
+        code: ServerProperties,
+        severity: Error,
+        message: "requirement failed: advertised.listeners cannot use the nonroutable \
+            meta-address 0.0.0.0.",
+        help: "Use a routable IP address.",
+    }
+
+    fn none_advertised() {
+        name: "listeners/none-advertised",
+        code: ServerProperties,
+        severity: Error,
+        message: "requirement failed: There must be at least one broker advertised listener. \
+            Perhaps all listeners appear in controller.listener.names?",
+    }
+
+    fn advertised_not_bound(advertised: &str, bound: &str) {
+        name: "listeners/advertised-not-bound",
+        code: ServerProperties,
+        severity: Error,
+        message: "requirement failed: advertised.listeners listener names must be equal to or a \
+            subset of the ones defined in listeners. Found {advertised}. The valid options based \
+            on the current configuration are {bound}",
+    }
+
+    fn early_not_bound(name: &str) {
+        name: "listeners/early-not-bound",
+        code: ServerProperties,
+        severity: Error,
+        message: "early.start.listeners contains listener {name}, but this is not contained in \
+            listeners or controller.listener.names",
+    }
+}
 
 const DEFAULT_LISTENER: &str = "PLAINTEXT://:9092";
 const EVERY_INTERFACE: &str = "0.0.0.0";
@@ -154,14 +273,14 @@ impl Listeners {
     ) -> Result<String, ConfigFinding> {
         let name = file.text(INTER_BROKER)?.map(|name| name.to_uppercase());
         match (name, file.text(INTER_BROKER_PROTOCOL)?) {
-            (Some(_), Some(_)) => Err(file.finding(INTER_BROKER, problem::inter_broker_twice())),
+            (Some(_), Some(_)) => Err(file.finding(INTER_BROKER, inter_broker_twice())),
             (Some(name), None) if !self.lacks_protocol(&name) => Ok(name),
             (Some(name), None) => {
-                Err(file.finding(INTER_BROKER, problem::inter_broker_without_protocol(&name)))
+                Err(file.finding(INTER_BROKER, inter_broker_without_protocol(&name)))
             }
             (None, Some(protocol)) if !PROTOCOLS.contains(&protocol.as_str()) => {
                 let allowed = Words("PLAINTEXT, SSL, SASL_PLAINTEXT, SASL_SSL");
-                let problem = reading::not_one_of(INTER_BROKER_PROTOCOL, &protocol, allowed);
+                let problem = not_one_of(INTER_BROKER_PROTOCOL, &protocol, allowed);
                 Err(file.finding(INTER_BROKER_PROTOCOL, problem))
             }
             (None, protocol) => Ok(protocol.unwrap_or_else(|| PLAINTEXT.into())),
@@ -177,7 +296,7 @@ impl Listeners {
         let has_others = roles.is_only_controller()
             && self.knows_own()
             && self.of_controller().len() != self.bound.len();
-        file.require(LISTENERS, !has_others, problem::controller_has_others)
+        file.require(LISTENERS, !has_others, controller_has_others)
     }
 
     /// Checks that such a node does not name one of its listeners as that between brokers.
@@ -190,7 +309,7 @@ impl Listeners {
             || !file.dialect.is_since("4.0")
             || !file.has(INTER_BROKER)
             || !self.controller_names.contains(&self.inter_broker(file)?);
-        file.require(INTER_BROKER, is_apart, problem::inter_broker_of_controller)
+        file.require(INTER_BROKER, is_apart, inter_broker_of_controller)
     }
 
     /// Checks that a controller listens on each controller listener. A broker only connects to
@@ -203,17 +322,15 @@ impl Listeners {
         let mut are_bound = self.controller_names.iter().map(|name| self.is_bound(name));
         if roles.is_controller && self.knows_own() {
             let has_one = !self.of_controller().is_empty();
-            file.require(CONTROLLER_NAMES, has_one, problem::controller_has_none)?;
+            file.require(CONTROLLER_NAMES, has_one, controller_has_none)?;
             let has_all = are_bound.all(|is_bound| is_bound);
-            return file.require(CONTROLLER_NAMES, has_all, problem::controller_lacks_one);
+            return file.require(CONTROLLER_NAMES, has_all, controller_lacks_one);
         }
         let has_one = roles.is_only_broker() && are_bound.any(|is_bound| is_bound);
-        file.require(LISTENERS, !has_one, problem::broker_has_controllers)?;
+        file.require(LISTENERS, !has_one, broker_has_controllers)?;
         let mut names = self.controller_names.iter().map(|name| name.to_uppercase());
         match names.find(|name| self.lacks_protocol(name)) {
-            Some(name) => {
-                Err(file.finding(PROTOCOL_MAP, problem::controller_without_protocol(&name)))
-            }
+            Some(name) => Err(file.finding(PROTOCOL_MAP, controller_without_protocol(&name))),
             None => Ok(()),
         }
     }
@@ -225,7 +342,7 @@ impl Listeners {
     ) -> Result<(), ConfigFinding> {
         let has_none =
             roles.is_broker && self.knows_those_of_broker() && self.of_broker().next().is_none();
-        file.require(ADVERTISED, !has_none, problem::none_advertised)
+        file.require(ADVERTISED, !has_none, none_advertised)
     }
 
     /// Checks that a broker advertises the listener between brokers.
@@ -239,7 +356,7 @@ impl Listeners {
         }
         let advertised = names(self.of_broker());
         let is_advertised = advertised.contains(&self.inter_broker(file)?.as_str());
-        let not_advertised = || problem::inter_broker_not_advertised(&advertised.join(","));
+        let not_advertised = || inter_broker_not_advertised(&advertised.join(","));
         file.require(INTER_BROKER, is_advertised, not_advertised)
     }
 
@@ -256,7 +373,7 @@ impl Listeners {
         let are_bound = advertised.iter().all(|name| self.is_bound(name));
         file.require(ADVERTISED, are_bound, || {
             let bound = names(self.bound.iter());
-            problem::advertised_not_bound(&advertised.join(","), &bound.join(","))
+            advertised_not_bound(&advertised.join(","), &bound.join(","))
         })
     }
 
@@ -266,7 +383,7 @@ impl Listeners {
         let mut advertised = self.of_broker().chain(&of_controller);
         let is_routable = !self.knows_those_of_broker()
             || advertised.all(|listener| listener.host != EVERY_INTERFACE);
-        file.require(ADVERTISED, is_routable, problem::not_routable)
+        file.require(ADVERTISED, is_routable, not_routable)
     }
 
     /// Checks the ports, which `KafkaConfig` takes for any number. A node stops when it binds one that
@@ -278,9 +395,7 @@ impl Listeners {
     ) -> Result<(), ConfigFinding> {
         let check = |key, Listener { name, port, .. }: &Listener| {
             let is_in_range = *port <= i32::from(u16::MAX);
-            file.require(key, is_in_range, || {
-                problem::port_too_large(key, name, *port)
-            })
+            file.require(key, is_in_range, || port_too_large(key, name, *port))
         };
         for listener in &self.bound {
             check(LISTENERS, listener)?;
@@ -303,7 +418,7 @@ impl Listeners {
         let Some(name) = names.find(|name| !name.is_empty() && is_absent(name)) else {
             return Ok(());
         };
-        Err(file.finding(EARLY_START, problem::early_not_bound(&name)))
+        Err(file.finding(EARLY_START, early_not_bound(&name)))
     }
 }
 

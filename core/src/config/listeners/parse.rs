@@ -10,8 +10,75 @@ use crate::config::keys::{CONTROLLER_NAMES, LISTENERS, PROTOCOL_MAP};
 use crate::config::properties::ServerProperties;
 use crate::java::text::{is_blank, trim};
 use crate::problems::Problem;
-use crate::problems::configuration::{Words, listeners as problem};
+use crate::rule::{Words, declare_rules};
 use crate::rules::configuration::ConfigFinding;
+
+declare_rules! {
+    fn pair_malformed(pair: &str) {
+        name: "listeners/pair-malformed",
+        code: ServerProperties,
+        severity: Error,
+        message: "Error parsing configuration property 'listener.security.protocol.map': '{pair}' \
+            is not NAME:PROTOCOL",
+    }
+
+    fn protocol_unknown(protocol: &str) {
+        name: "listeners/protocol-unknown",
+        code: ServerProperties,
+        severity: Error,
+        message: "Invalid security protocol `{protocol}` defined in listener.security.protocol.map",
+    }
+
+    fn malformed(all: &str, entry: &str) {
+        name: "listeners/malformed",
+        code: ServerProperties,
+        severity: Error,
+        message: "Error creating broker listeners from '[{all}]': Unable to parse {entry} to a \
+            broker endpoint",
+    }
+
+    fn without_protocol(all: &str, name: &str) {
+        name: "listeners/without-protocol",
+        code: ServerProperties,
+        severity: Error,
+        message: "Error creating broker listeners from '[{all}]': No security protocol defined \
+            for listener {name}",
+    }
+
+    fn name_repeated(all: &str) {
+        name: "listeners/name-repeated",
+        code: ServerProperties,
+        severity: Error,
+        message: "Error creating broker listeners from '[{all}]': Each listener must have a \
+            different name, listeners: [{all}]",
+    }
+
+    fn port_repeated(all: &str) {
+        name: "listeners/port-repeated",
+        code: ServerProperties,
+        severity: Error,
+        message: "Error creating broker listeners from '[{all}]': Each listener must have a \
+            different port, listeners: [{all}]",
+    }
+
+    fn port_of_two_addresses(all: &str, port: i32) {
+        name: "listeners/port-of-two-addresses",
+        code: ServerProperties,
+        severity: Error,
+        message: "Error creating broker listeners from '[{all}]': If you have two listeners on \
+            the same port then one needs to be IPv4 and the other IPv6, listeners: [{all}], port: \
+            {port}",
+    }
+
+    fn port_of_more_hosts(all: &str, port: i32) {
+        name: "listeners/port-of-more-hosts",
+        code: ServerProperties,
+        severity: Error,
+        message: "Error creating broker listeners from '[{all}]': Each listener must have a \
+            different port unless exactly one listener has an IPv4 address and the other IPv6 \
+            address, listeners: [{all}], port: {port}",
+    }
+}
 
 pub(super) const PLAINTEXT: &str = "PLAINTEXT";
 pub(super) const PROTOCOLS: [&str; 4] = [PLAINTEXT, "SSL", "SASL_PLAINTEXT", "SASL_SSL"];
@@ -94,11 +161,11 @@ pub(super) fn protocol_map(
     let refuse = |problem| file.finding(PROTOCOL_MAP, problem);
     for pair in pairs.split(',') {
         let parts = pair.rsplit_once(':');
-        let (name, protocol) = parts.ok_or_else(|| refuse(problem::pair_malformed(pair)))?;
+        let (name, protocol) = parts.ok_or_else(|| refuse(pair_malformed(pair)))?;
         protocols.insert(trim(name), trim(protocol));
     }
     let parse = |(name, protocol): (&str, &str)| {
-        let unknown = || refuse(problem::protocol_unknown(protocol));
+        let unknown = || refuse(protocol_unknown(protocol));
         Ok((
             name.to_uppercase(),
             Protocol::named(protocol).ok_or_else(unknown)?,
@@ -132,16 +199,15 @@ pub(super) fn listeners(
     let refuse = |problem| file.finding(key, problem);
     let mut listeners = Vec::new();
     for entry in entries {
-        let listener =
-            Listener::parse(entry).ok_or_else(|| refuse(problem::malformed(&all, entry)))?;
+        let listener = Listener::parse(entry).ok_or_else(|| refuse(malformed(&all, entry)))?;
         if protocols.is_some_and(|protocols| !protocols.contains_key(&listener.name)) {
-            return Err(refuse(problem::without_protocol(&all, &listener.name)));
+            return Err(refuse(without_protocol(&all, &listener.name)));
         }
         listeners.push(listener);
     }
     let names: BTreeSet<&String> = listeners.iter().map(|listener| &listener.name).collect();
     if names.len() < listeners.len() {
-        return Err(refuse(problem::name_repeated(&all)));
+        return Err(refuse(name_repeated(&all)));
     }
     // Advertised listeners may share a port, as behind a load balancer.
     if key == LISTENERS {
@@ -163,13 +229,13 @@ fn check_ports(listeners: &[Listener], all: &str) -> Result<(), Problem> {
         let addresses: Vec<IpAddr> = hosts.iter().filter_map(|host| host.parse().ok()).collect();
         let host_names = hosts.len().saturating_sub(addresses.len());
         if host_names > 1 {
-            return Err(problem::port_repeated(all));
+            return Err(port_repeated(all));
         }
         match addresses[..] {
             _ if hosts.len() == 1 => {}
             [first, second] if first.is_ipv4() != second.is_ipv4() && host_names == 0 => {}
-            [_, _] => return Err(problem::port_of_two_addresses(all, port)),
-            _ => return Err(problem::port_of_more_hosts(all, port)),
+            [_, _] => return Err(port_of_two_addresses(all, port)),
+            _ => return Err(port_of_more_hosts(all, port)),
         }
     }
     Ok(())

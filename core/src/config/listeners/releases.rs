@@ -1,12 +1,43 @@
 //! What only the versions before 3.9.1 refuse about the listeners of controllers. They can be
 //! advertised since KIP-853, which came with 3.9.0.
 
-use super::{EVERY_INTERFACE, Listener, Listeners};
+use super::{EVERY_INTERFACE, Listener, Listeners, not_routable};
+use crate::config::dialect::refused_by_some;
 use crate::config::identity::Roles;
 use crate::config::keys::{ADVERTISED, LISTENERS};
 use crate::config::properties::ServerProperties;
-use crate::problems::configuration::{listeners as problem, values::refused_by_some};
+use crate::problems::Problem;
+use crate::rule::declare_rules;
 use crate::rules::configuration::ConfigFinding;
+
+declare_rules! {
+    fn controller_not_routable(refusal: &Problem, name: &str) {
+        name: "listeners/controller-not-routable",
+        code: ServerProperties,
+        severity: Error,
+        message: "{refusal} Kafka 3.9.0 advertises {name} as it is bound: leave its host empty in \
+            listeners, or add it to advertised.listeners.",
+    }
+
+    fn controller_advertised() {
+        name: "listeners/controller-advertised",
+        code: ServerProperties,
+        severity: Error,
+        message: "requirement failed: The advertised.listeners config must not contain KRaft \
+            controller listeners from controller.listener.names when process.roles contains the \
+            broker role.",
+        help: "Remove them there: Kafka allows them from 3.9 on.",
+    }
+
+    fn controller_advertises() {
+        name: "listeners/controller-advertises",
+        code: ServerProperties,
+        severity: Error,
+        message: "requirement failed: The advertised.listeners config must be empty when \
+            process.roles=controller.",
+        help: "Remove the key: Kafka allows it from 3.9 on.",
+    }
+}
 
 /// The first release that is compared with these rules.
 const FIRST_COMPARED: &str = "3.5";
@@ -24,16 +55,16 @@ impl Listeners {
             _ if !dialect.is_since(FIRST_COMPARED) => return None,
             _ if dialect.is_since("3.9") => {
                 let name = &self.controller_on_every_interface()?.name;
-                let refusal = problem::controller_not_routable(&problem::not_routable(), name);
+                let refusal = controller_not_routable(&not_routable(), name);
                 (LISTENERS, refusal, "3.9.0")
             }
             _ => {
                 let mut advertised = self.advertised.as_ref()?.iter();
                 let refusal = if roles.is_only_controller() {
-                    problem::controller_advertises()
+                    controller_advertises()
                 } else {
                     advertised.find(|listener| self.is_of_controller(listener))?;
-                    problem::controller_advertised()
+                    controller_advertised()
                 };
                 (ADVERTISED, refusal, dialect.release.name())
             }

@@ -11,8 +11,43 @@ use crate::config::properties::ServerProperties;
 use crate::config::surroundings::Surroundings;
 use crate::java::text::trim;
 use crate::problems::Problem;
-use crate::problems::configuration::{Words, security as problem};
+use crate::rule::{Words, declare_rules};
 use crate::rules::configuration::ConfigFinding;
+
+declare_rules! {
+    fn url_not_allowed(key: &str, property: Words) {
+        name: "security/url-not-allowed",
+        code: SystemProperty,
+        severity: Error,
+        message: "Kafka opens the URL of {key} only if the system property {property} lists it.",
+        help: "Add -D{property}=URL to KAFKA_OPTS, with commas between several.",
+    }
+
+    fn module_not_allowed(key: &str, property: Words) {
+        name: "security/module-not-allowed",
+        code: SystemProperty,
+        severity: Error,
+        message: "Kafka refuses the login module of {key}, which the system property {property} \
+            lacks.",
+        help: "Add it there, or use another module.",
+    }
+
+    fn module_disallowed(key: &str, property: Words) {
+        name: "security/module-disallowed",
+        code: SystemProperty,
+        severity: Error,
+        message: "Kafka refuses the login module of {key}, unless the system property {property} \
+            is set and lacks it.",
+        help: "Use another module, or set that property in KAFKA_OPTS.",
+    }
+
+    fn unless_in_java_options(refusal: &Problem) {
+        name: "security/unless-in-java-options",
+        code: SystemPropertyNotSeen,
+        severity: Note,
+        message: "{refusal}",
+    }
+}
 
 const ALLOWED_MODULES: &str = "org.apache.kafka.allowed.login.modules";
 const DISALLOWED_MODULES: &str = "org.apache.kafka.disallowed.login.modules";
@@ -62,7 +97,7 @@ pub(super) fn review_module(
         Property::NotSet
     };
     if let Property::Set(_) = allowed {
-        let refusal = problem::module_not_allowed(key, Words(ALLOWED_MODULES));
+        let refusal = module_not_allowed(key, Words(ALLOWED_MODULES));
         return (!allowed.has(module)).then(|| finding(file, key, refusal, true));
     }
     let disallowed = Property::list(DISALLOWED_MODULES, surroundings);
@@ -74,7 +109,7 @@ pub(super) fn review_module(
     };
     let is_seen = |property| !matches!(property, Property::NotKnown);
     let is_certain = is_refused.is_some() && is_seen(allowed) && is_seen(disallowed);
-    let refusal = || problem::module_disallowed(key, Words(DISALLOWED_MODULES));
+    let refusal = || module_disallowed(key, Words(DISALLOWED_MODULES));
     (is_refused != Some(false)).then(|| finding(file, key, refusal(), is_certain))
 }
 
@@ -102,7 +137,7 @@ pub(super) fn review_urls(
         // A URL may have a password in it.
         let key = key_that_counts(listener, endpoint.url_key);
         if secret(file, &key)?.is_some_and(|url| !allowed.has(trim(url.reveal()))) {
-            let refusal = problem::url_not_allowed(&key, Words(ALLOWED_URLS));
+            let refusal = url_not_allowed(&key, Words(ALLOWED_URLS));
             let is_seen = !matches!(allowed, Property::NotKnown);
             into.add(finding(file, &key, refusal, is_seen));
         }
@@ -129,5 +164,5 @@ fn finding(
     if is_certain && file.dialect.is_apaches() {
         return file.finding(key, refusal);
     }
-    file.finding(key, problem::unless_in_java_options(&refusal))
+    file.finding(key, unless_in_java_options(&refusal))
 }

@@ -10,8 +10,44 @@ use super::settings::{ListenerSettings, Unknown, text};
 use crate::config::findings::Findings;
 use crate::config::known::Outline;
 use crate::java::text::trim;
-use crate::problems::configuration::{Words, security as problem};
+use crate::problems::Problem;
+use crate::rule::{Words, declare_rules};
 use crate::rules::configuration::Suspicion;
+
+declare_rules! {
+    fn super_user_malformed() {
+        name: "security/super-user-malformed",
+        code: ServerProperties,
+        severity: Error,
+        message: "super.users: expected a string in format principalType:principalName.",
+        help: "Write User:NAME for each, with semicolons between them.",
+    }
+
+    fn no_super_user(listener: &str, who: Words, effect: Words) {
+        name: "security/no-super-user",
+        code: SuperUserMissing,
+        severity: Note,
+        message: "on the listener {listener} this node is {who}, which super.users lacks. \
+            {effect}.",
+        help: "Let the nodes log in there, and name them in super.users, with semicolons between \
+            them.",
+    }
+
+    /// Once the cluster has run, the other voters may have a leader already.
+    fn locked_out(no_super_user: &Problem) {
+        name: "security/locked-out",
+        code: NodeLockedOut,
+        severity: ErrorAtFirstStart,
+        message: "{no_super_user}",
+    }
+}
+
+// What happens to a controller that is no super user.
+const NO_ELECTION: Words = Words(
+    "Voters that start together cannot elect a leader, whatever the access control entries allow",
+);
+const NO_BROKER: Words =
+    Words("Unless an access control entry allows it, a broker with this name cannot register");
 
 const AUTHORIZER: &str = "authorizer.class.name";
 const STANDARD: &str = "org.apache.kafka.metadata.authorizer.StandardAuthorizer";
@@ -44,7 +80,7 @@ pub(super) fn review(
     let super_users = list.split(';').map(trim).filter(|user| !user.is_empty());
     let super_users: Vec<&str> = super_users.collect();
     if super_users.iter().any(|user| !user.contains(':')) {
-        into.add(file.finding(SUPER_USERS, problem::super_user_malformed()));
+        into.add(file.finding(SUPER_USERS, super_user_malformed()));
         return Ok(());
     }
     // The controllers decide, and a broker does not have their keys.
@@ -77,11 +113,12 @@ pub(super) fn review(
     } else {
         AUTHORIZER
     };
-    let lacking = |effect| problem::no_super_user(&listener.name, Words(who), effect);
+    let lacking = |effect| no_super_user(&listener.name, Words(who), effect);
     match danger(node, is_open, hits_every_node) {
         Danger::LockedOut(effect) => into.suspicions.push(Suspicion::LockedOut {
             place: file.places.of(key),
-            problem: lacking(effect),
+            problem: locked_out(&lacking(effect)),
+            note: lacking(effect),
         }),
         Danger::DependsOnPeers(effect) => into.add(file.finding(key, lacking(effect))),
         Danger::None => {}
@@ -120,21 +157,21 @@ fn danger(node: Outline<'_>, is_open: bool, hits_every_node: bool) -> Danger {
     let refuses_own_broker = !is_open && node.roles.is_broker;
     let Some(quorum) = node.quorum else {
         return if refuses_own_broker && hits_every_node {
-            Danger::LockedOut(problem::NO_BROKER)
+            Danger::LockedOut(NO_BROKER)
         } else {
             Danger::None
         };
     };
     let has_peers = quorum.names_several();
     if quorum.voters.len() > 1 && hits_every_node {
-        Danger::LockedOut(problem::NO_ELECTION)
+        Danger::LockedOut(NO_ELECTION)
     } else if refuses_own_broker && (hits_every_node || !has_peers) {
-        Danger::LockedOut(problem::NO_BROKER)
+        Danger::LockedOut(NO_BROKER)
     } else if has_peers {
-        Danger::DependsOnPeers(problem::NO_ELECTION)
+        Danger::DependsOnPeers(NO_ELECTION)
     } else if is_open {
         Danger::None
     } else {
-        Danger::DependsOnPeers(problem::NO_BROKER)
+        Danger::DependsOnPeers(NO_BROKER)
     }
 }

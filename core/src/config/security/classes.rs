@@ -8,7 +8,49 @@ use crate::config::findings::Findings;
 use crate::config::keys::ZOOKEEPER;
 use crate::config::properties::ServerProperties;
 use crate::java::text::trim;
-use crate::problems::configuration::{Words, security as problem};
+use crate::problems::Problem;
+use crate::rule::{Words, declare_rules};
+
+declare_rules! {
+    fn class_removed(key: &str, class: &str, release: Words, successor: Words) {
+        name: "security/class-removed",
+        code: ClassRemoved,
+        severity: Error,
+        message: "{key} names {class}, which Kafka {release} has removed.",
+        help: "Use {successor}.",
+    }
+
+    fn class_needs_zookeeper(key: &str, class: &str, successor: Words) {
+        name: "security/class-needs-zookeeper",
+        code: ClassRemoved,
+        severity: Error,
+        message: "{key} names {class}, which needs ZooKeeper.",
+        help: "Use {successor}.",
+    }
+
+    fn class_may_be_removed(key: &str, class: &str, release: Words, successor: Words) {
+        name: "security/class-may-be-removed",
+        code: ClassNotKnown,
+        severity: Note,
+        message: "{key} names {class}, which Apache Kafka lacks from {release} on.",
+        help: "Use {successor}.",
+    }
+
+    fn class_may_not_be_loaded(unusable: &Problem) {
+        name: "security/class-may-not-be-loaded",
+        code: ClassNotKnown,
+        severity: Note,
+        message: "{unusable}",
+    }
+
+    fn class_unknown(key: &str, class: &str) {
+        name: "security/class-unknown",
+        code: ClassNotKnown,
+        severity: Note,
+        message: "{key} names {class}, which is none of the classes that Kafka has for such a key.",
+        help: "Check its spelling, or that a plugin has it.",
+    }
+}
 
 const TABLE: &str = include_str!("classes.tsv");
 
@@ -115,11 +157,11 @@ fn review_class(file: &ServerProperties<'_>, key: &str, name: &str, into: &mut F
     let is_gone = is_long_gone || may_be_gone && dialect.is_known && !dialect.is_of_vendor;
     let (removed, successor) = (Words(removed), Words(class.successor));
     let unusable = if is_gone {
-        problem::class_removed(key, name, removed, successor)
+        class_removed(key, name, removed, successor)
     } else if name == ZOOKEEPER_AUTHORIZER && !file.has(ZOOKEEPER) {
-        problem::class_needs_zookeeper(key, name, successor)
+        class_needs_zookeeper(key, name, successor)
     } else if may_be_gone {
-        problem::class_may_be_removed(key, name, removed, successor)
+        class_may_be_removed(key, name, removed, successor)
     } else {
         return;
     };
@@ -127,7 +169,7 @@ fn review_class(file: &ServerProperties<'_>, key: &str, name: &str, into: &mut F
     let problem = if is_loaded(key) {
         unusable
     } else {
-        problem::class_may_not_be_loaded(&unusable)
+        class_may_not_be_loaded(&unusable)
     };
     into.add(file.finding(key, problem));
 }
@@ -151,6 +193,6 @@ fn review_other(file: &ServerProperties<'_>, key: &str, name: &str, into: &mut F
     into.leave_out(format!("the class {name}"));
     let is_among_plugins = is_loaded(key) || key.ends_with("reporters");
     if is_in_kafkas_package(name) && is_among_plugins && file.dialect.is_since(FIRST_COMPARED) {
-        into.add(file.finding(key, problem::class_unknown(key, name)));
+        into.add(file.finding(key, class_unknown(key, name)));
     }
 }

@@ -2,16 +2,16 @@
 //!
 //! No message has a part of a password, of a key or of a JAAS line.
 
-mod allowed;
-mod authorizer;
-mod classes;
+pub(crate) mod allowed;
+pub(crate) mod authorizer;
+pub(crate) mod classes;
 mod jaas;
 mod jaas_file;
 mod java_options;
-mod principals;
-mod sasl;
+pub(crate) mod principals;
+pub(crate) mod sasl;
 mod settings;
-mod tls;
+pub(crate) mod tls;
 
 use super::findings::Findings;
 use super::known::Outline;

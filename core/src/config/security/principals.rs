@@ -7,7 +7,25 @@ use alloc::string::String;
 use super::settings::{ListenerSettings, Unknown};
 use crate::config::findings::Findings;
 use crate::java::text::trim;
-use crate::problems::configuration::{Words, security as problem};
+use crate::rule::{Words, declare_rules};
+
+declare_rules! {
+    fn invalid_rule(key: &str, rule: &str, form: Words) {
+        name: "security/invalid-rule",
+        code: ServerProperties,
+        severity: Error,
+        message: "{key}: Invalid rule: `{rule}`.",
+        help: "Write DEFAULT or {form}, with commas between the rules.",
+    }
+
+    fn invalid_pattern(key: &str, rule: &str) {
+        name: "security/invalid-pattern",
+        code: ServerProperties,
+        severity: Error,
+        message: "{key}: the pattern in `{rule}` has a bracket without its partner.",
+        help: "In a file of properties, write each \\ twice.",
+    }
+}
 
 const OF_CERTIFICATES: &str = "ssl.principal.mapping.rules";
 const OF_KERBEROS: &str = "sasl.kerberos.principal.to.local.rules";
@@ -79,8 +97,8 @@ fn add(
     let key = listener.key(general);
     let problem = match checked {
         Ok(()) => return,
-        Err(Invalid::Form(rule)) => problem::invalid_rule(&key, rule, form),
-        Err(Invalid::Pattern(rule)) => problem::invalid_pattern(&key, rule),
+        Err(Invalid::Form(rule)) => invalid_rule(&key, rule, form),
+        Err(Invalid::Pattern(rule)) => invalid_pattern(&key, rule),
     };
     into.add(listener.file.finding(&key, problem));
 }

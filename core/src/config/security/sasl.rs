@@ -1,5 +1,6 @@
 //! The mechanisms and login entries of a listener with SASL (`ChannelBuilders`, `JaasContext`).
 
+use alloc::boxed::Box;
 use alloc::collections::BTreeSet;
 use alloc::format;
 use alloc::string::String;
@@ -17,10 +18,150 @@ use crate::config::quorum::QuorumConfig;
 use crate::config::surroundings::Surroundings;
 use crate::java::text::trim;
 use crate::mask::Secret;
-use crate::problems::Problem;
-use crate::problems::configuration::security as problem;
+use crate::problems::{Detail, Problem};
 use crate::records::ScramMechanism;
+use crate::rule::declare_rules;
 use crate::rules::configuration::{ConfigFinding, ScramLogin, Suspicion};
+
+declare_rules! {
+    fn no_mechanism(listener: &str) {
+        name: "security/no-mechanism",
+        code: ListenerUnusable,
+        severity: StrictNote,
+        message: "the listener {listener} has no mechanism, so nobody can log in.",
+        help: "Name one in sasl.enabled.mechanisms.",
+    }
+
+    fn inter_broker_mechanism_not_enabled() {
+        name: "security/inter-broker-mechanism-not-enabled",
+        code: ServerProperties,
+        severity: Error,
+        message: "requirement failed: sasl.mechanism.inter.broker.protocol must be included in \
+            sasl.enabled.mechanisms when SASL is used for inter-broker communication. The default \
+            of both is GSSAPI.",
+    }
+
+    /// Turns a refusal of the node's own login into an error, if the node cannot start without it.
+    fn stops_the_broker(refusal: &Problem) {
+        name: "security/stops-the-broker",
+        code: LoginRefused,
+        severity: Error,
+        message: "{refusal}",
+    }
+
+    fn listener_lacks_own_mechanism(listener: &str, own: &str, enabled: &str) {
+        name: "security/own-mechanism-not-enabled",
+        code: ListenerUnusable,
+        severity: StrictNote,
+        message: "the listener {listener} lacks the mechanism {own}, with which this node logs in \
+            at the controllers.",
+        help: "Set sasl.mechanism.controller.protocol to one of {enabled}.",
+    }
+
+    fn own_login_incomplete(listener: &str) {
+        name: "security/own-login-incomplete",
+        code: ListenerUnusable,
+        severity: StrictNote,
+        message: "the listener {listener} is used between nodes, but its login entry lacks \
+            username or password.",
+        help: "Add both.",
+    }
+
+    fn own_login_not_accepted(listener: &str) {
+        name: "security/own-login-not-accepted",
+        code: ListenerUnusable,
+        severity: StrictNote,
+        message: "the listener {listener} refuses the login of this node itself.",
+        help: "Add user_NAME=\"PASSWORD\" to the login entry, with the values of its username and \
+            password.",
+    }
+
+    /// Only `doctor` reports this, since the users are on the node's disks.
+    fn scram_user_missing(listener: &str, mechanism: &str) {
+        name: "security/scram-user-missing",
+        code: ListenerUnusable,
+        severity: StrictNote,
+        message: "the listener {listener} refuses the login of this node itself, since the \
+            cluster has no {mechanism} credential for the username of its login entry.",
+        help: "A new cluster gets one from format --add-scram. Otherwise, use PLAIN on this \
+            listener until kafka-configs has added it.",
+    }
+
+    /// Once the cluster has run, the other voters may have a leader that knows the users.
+    fn scram_between_voters(listener: &str, mechanism: &str) {
+        name: "security/scram-between-voters",
+        code: ScramBetweenVoters,
+        severity: ErrorAtFirstStart,
+        message: "the voters log in to each other with {mechanism} on the listener {listener}, \
+            but a controller knows the users of SCRAM only after an election, even those of \
+            --add-scram. So voters that start together elect no leader.",
+        help: "Use PLAIN in sasl.mechanism.controller.protocol, or certificates.",
+    }
+
+    fn once_voters_are_added(fault: &Problem) {
+        name: "security/once-voters-are-added",
+        code: ListenerUnusable,
+        severity: Note,
+        message: "this quorum works only while it has one voter. With more, {fault}",
+    }
+
+    fn login_malformed(key: &str, why: Detail<'_>) {
+        name: "security/login-malformed",
+        code: LoginMalformed,
+        severity: Error,
+        message: "{key}: {why}",
+    }
+
+    fn no_service_name(listener: &str) {
+        name: "security/no-service-name",
+        code: LoginMissing,
+        severity: Error,
+        message: "the listener {listener} uses GSSAPI, for which the node needs \
+            sasl.kerberos.service.name or a serviceName in the login entry.",
+        help: "If Kerberos is not meant, name the mechanisms: GSSAPI is the default of \
+            sasl.enabled.mechanisms and sasl.mechanism.controller.protocol.",
+    }
+
+    fn unless_in_jaas_file(missing: &Problem) {
+        name: "security/unless-in-jaas-file",
+        code: LoginNotSeen,
+        severity: Note,
+        message: "{missing}",
+    }
+
+    fn jaas_file_not_known(listener: &str, mechanism: &str, key: &str) {
+        name: "security/jaas-file-not-known",
+        code: LoginNotSeen,
+        severity: Note,
+        message: "the listener {listener} has no key with a login entry for {mechanism}. The node \
+            starts only if its Java options name a JAAS file with one. The key would be {key}.",
+    }
+
+    fn jaas_file_not_named(listener: &str, mechanism: &str, key: &str) {
+        name: "security/jaas-file-not-named",
+        code: LoginMissing,
+        severity: Error,
+        message: "the listener {listener} has no key with a login entry for {mechanism}. Neither \
+            KAFKA_OPTS nor other Java options here have -Djava.security.auth.login.config=FILE. \
+            The key would be {key}.",
+    }
+
+    fn jaas_file_unreadable(listener: &str, mechanism: &str, key: &str, why: Detail<'_>) {
+        name: "security/jaas-file-unreadable",
+        code: NamedFileUnreadable,
+        severity: Error,
+        message: "the listener {listener} has no key with a login entry for {mechanism}. The JAAS \
+            file is unreadable: {why}. The key would be {key}.",
+    }
+
+    fn jaas_section_missing(listener: &str, mechanism: &str, key: &str, path: &str, section: &str) {
+        name: "security/jaas-section-missing",
+        code: LoginMissing,
+        severity: Error,
+        message: "the listener {listener} has no key with a login entry for {mechanism}. {path} \
+            has no section KafkaServer or {section}. The key would be {key}.",
+    }
+}
 
 const ENABLED: &str = "sasl.enabled.mechanisms";
 const TO_QUORUM: &str = "sasl.mechanism.controller.protocol";
@@ -53,7 +194,7 @@ pub(super) fn review(
         if let Some(own) = &own {
             into.extend(own_mechanism_not_enabled(listener, own, &enabled));
         } else if enabled.is_empty() {
-            into.add(listener.finding(ENABLED, problem::no_mechanism(&listener.name)));
+            into.add(listener.finding(ENABLED, no_mechanism(&listener.name)));
         }
     }
     let served = if listener.is_bound {
@@ -125,14 +266,23 @@ pub(super) fn review_scram(
     let own = own_mechanism(listener)?;
     let mut mechanisms = [ScramMechanism::Sha256, ScramMechanism::Sha512].into_iter();
     if let Some(mechanism) = mechanisms.find(|scram| Some(scram.name()) == own.as_deref()) {
-        into.suspicions.push(Suspicion::Scram(ScramLogin {
+        let between_voters = scram_between_voters(&listener.name, mechanism.name());
+        let refusal = scram_user_missing(&listener.name, mechanism.name());
+        // Without a broker, the node comes up, and other nodes may have other users.
+        let user_missing = if node.roles.is_broker {
+            stops_the_broker(&refusal)
+        } else {
+            refusal
+        };
+        into.suspicions.push(Suspicion::Scram(Box::new(ScramLogin {
             place: listener.file.places.of(TO_QUORUM),
-            listener: listener.name.clone(),
             mechanism,
             user: own_user(listener),
             lists_several_voters: node.quorum.is_some_and(QuorumConfig::lists_several_voters),
-            is_broker: node.roles.is_broker,
-        }));
+            once_voters_are_added: once_voters_are_added(&between_voters),
+            between_voters,
+            user_missing,
+        })));
     }
     Ok(())
 }
@@ -150,11 +300,7 @@ pub(super) fn review_between_brokers(
     } else {
         listener.key(ENABLED)
     };
-    into.keep(file.require(
-        &key,
-        is_enabled,
-        problem::inter_broker_mechanism_not_enabled,
-    ));
+    into.keep(file.require(&key, is_enabled, inter_broker_mechanism_not_enabled));
     Ok(())
 }
 
@@ -205,11 +351,7 @@ fn review_line(
                 surroundings,
             ));
         }
-        Err(why) => into.add(
-            listener
-                .file
-                .finding(key, problem::login_malformed(key, &why)),
-        ),
+        Err(why) => into.add(listener.file.finding(key, login_malformed(key, &why))),
     }
 }
 
@@ -248,7 +390,7 @@ fn has_own_classes(listener: &ListenerSettings<'_>) -> bool {
 /// keys.
 fn own_login_fails(listener: &ListenerSettings<'_>, key: &str, refusal: Problem) -> ConfigFinding {
     if listener.leads_to_quorum && listener.roles.is_broker {
-        return listener.finding(key, problem::stops_the_broker(&refusal));
+        return listener.finding(key, stops_the_broker(&refusal));
     }
     listener.finding(key, refusal)
 }
@@ -262,7 +404,7 @@ fn own_mechanism_not_enabled(
     if enabled.iter().any(|mechanism| mechanism == own) {
         return None;
     }
-    let refusal = problem::own_mechanism_not_enabled(&listener.name, own, &listener.key(ENABLED));
+    let refusal = listener_lacks_own_mechanism(&listener.name, own, &listener.key(ENABLED));
     Some(own_login_fails(listener, TO_QUORUM, refusal))
 }
 
@@ -286,11 +428,11 @@ fn own_plain_login_refused(
         )))
     };
     let (Some(user), Some(password)) = (entry.option("username"), entry.option("password")) else {
-        return fails(problem::own_login_incomplete(&listener.name));
+        return fails(own_login_incomplete(&listener.name));
     };
     let accepted = entry.option(&Zeroizing::new(format!("user_{user}")));
     if listener.is_bound && accepted != Some(password) {
-        return fails(problem::own_login_not_accepted(&listener.name));
+        return fails(own_login_not_accepted(&listener.name));
     }
     Ok(None)
 }
@@ -305,7 +447,7 @@ fn kerberos_without_service(
         return Ok(None);
     }
     let line = line(listener, &login_key(listener, KERBEROS))?;
-    let missing = problem::no_service_name(&listener.name);
+    let missing = no_service_name(&listener.name);
     let problem = match (line, jaas_file) {
         (Some(line), _) if !line.reveal().contains(SERVICE_NAME) => missing,
         (
@@ -316,7 +458,7 @@ fn kerberos_without_service(
                 ..
             },
         ) if has_section(listener, sections) => missing,
-        (None, JaasFile::NotRead) => problem::unless_in_jaas_file(&missing),
+        (None, JaasFile::NotRead) => unless_in_jaas_file(&missing),
         _ => return Ok(None),
     };
     Ok(Some(listener.finding(ENABLED, problem)))
@@ -345,14 +487,14 @@ fn entry_in_file(
     let problem = match jaas_file {
         JaasFile::NotKnown => {
             into.leave_out("the JAAS file");
-            problem::jaas_file_not_known(name, mechanism, &key)
+            jaas_file_not_known(name, mechanism, &key)
         }
-        JaasFile::NotNamed => problem::jaas_file_not_named(name, mechanism, &key),
+        JaasFile::NotNamed => jaas_file_not_named(name, mechanism, &key),
         JaasFile::Unreadable(why) => {
-            problem::jaas_file_unreadable(name, mechanism, &key, &why.trim_end_matches('.'))
+            jaas_file_unreadable(name, mechanism, &key, &why.trim_end_matches('.'))
         }
         JaasFile::Read { path, sections, .. } if !has_section(listener, sections) => {
-            problem::jaas_section_missing(name, mechanism, &key, path, &own_section(listener))
+            jaas_section_missing(name, mechanism, &key, path, &own_section(listener))
         }
         JaasFile::Read { .. } | JaasFile::NotRead => {
             into.leave_out("the entries of the JAAS file");

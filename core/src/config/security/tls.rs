@@ -6,10 +6,88 @@ use super::settings::{ListenerSettings, Unknown, read};
 use crate::config::findings::{Findings, NeededStore};
 use crate::config::surroundings::Surroundings;
 use crate::filesystem::ErrorKind;
-use crate::problems::configuration::Words;
-use crate::problems::configuration::security::{self as problem, clashes};
+use crate::problems::Detail;
+use crate::rule::{Words, declare_rules};
 use crate::rules::configuration::ConfigFinding;
 use crate::shown::NOT_SHOWN;
+
+declare_rules! {
+    fn stores_clash(listener: &str, key: &str, why: Words) {
+        name: "security/stores-clash",
+        code: TlsStore,
+        severity: Error,
+        message: "the listener {listener} cannot use {key}: {why}.",
+    }
+
+    fn store_without_path(listener: &str, key: &str) {
+        name: "security/store-without-path",
+        code: TlsStore,
+        severity: Error,
+        message: "the listener {listener} has an empty {key}.",
+        help: "Give it a path, or remove it.",
+    }
+
+    fn store_not_granted(key: &str) {
+        name: "security/store-not-granted",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: the file of {key}, which the sandbox or the WASI runtime does not \
+            grant.",
+    }
+
+    fn store_unreadable(listener: &str, key: &str, error: Detail<'_>) {
+        name: "security/store-unreadable",
+        code: NamedFileUnreadable,
+        severity: Error,
+        message: "the listener {listener} needs the file of {key}: {error}",
+    }
+
+    fn no_key_for_nodes(listener: &str) {
+        name: "security/no-key-for-nodes",
+        code: TlsKeyMissing,
+        severity: Error,
+        message: "the listener {listener} has TLS, but no key, so no node can connect to it.",
+        help: "Set ssl.keystore.location and ssl.keystore.password, or ssl.keystore.key for PEM.",
+    }
+
+    fn no_key_for_clients(listener: &str) {
+        name: "security/no-key-for-clients",
+        code: ListenerUnusable,
+        severity: StrictNote,
+        message: "the listener {listener} has TLS, but no key, so no client can connect to it.",
+        help: "Set ssl.keystore.location and ssl.keystore.password, or ssl.keystore.key for PEM.",
+    }
+}
+
+/// Kafka's texts for the keys of a store that contradict each other (`DefaultSslEngineFactory`).
+mod clashes {
+    use crate::rule::Words;
+
+    pub(super) const KEY_WITHOUT_PEM: Words =
+        Words("SSL private key can be specified only for PEM. Set ssl.keystore.type=PEM");
+    pub(super) const KEY_WITHOUT_CHAIN: Words =
+        Words("SSL private key is specified, but certificate chain is not specified");
+    pub(super) const KEY_AND_FILE: Words =
+        Words("Both SSL key store location and separate private key are specified");
+    pub(super) const CHAIN_WITHOUT_KEY: Words =
+        Words("SSL certificate chain is specified, but private key is not specified");
+    pub(super) const KEY_PASSWORD_WITH_PEM: Words = Words(
+        "SSL key store password cannot be specified with PEM format, only key password may be \
+         specified",
+    );
+    pub(super) const KEY_PASSWORD_WITHOUT_FILE: Words =
+        Words("SSL key store is not specified, but key store password is specified");
+    pub(super) const KEY_FILE_WITHOUT_PASSWORD: Words =
+        Words("SSL key store is specified, but key store password is not specified");
+    pub(super) const TRUSTED_WITHOUT_PEM: Words =
+        Words("SSL trust store certs can be specified only for PEM. Set ssl.truststore.type=PEM");
+    pub(super) const TRUSTED_AND_FILE: Words =
+        Words("Both SSL trust store location and separate trust certificates are specified");
+    pub(super) const TRUST_PASSWORD_WITH_PEM: Words =
+        Words("SSL trust store password cannot be specified for PEM format");
+    pub(super) const TRUST_PASSWORD_WITHOUT_FILE: Words =
+        Words("SSL trust store is not specified, but trust store password is specified");
+}
 
 const KEY_STORE: &str = "ssl.keystore.location";
 const KEY_STORE_TYPE: &str = "ssl.keystore.type";
@@ -58,14 +136,14 @@ pub(super) fn review(
         into.extend(missing_key(listener));
     }
     for Clash { key, why } in of_key.into_iter().chain(trust_store_clash(listener)?) {
-        let problem = problem::stores_clash(&listener.name, &listener.key(key), why);
+        let problem = stores_clash(&listener.name, &listener.key(key), why);
         into.add(listener.finding(key, problem));
     }
     for key in [KEY_STORE, TRUST_STORE] {
         match listener.text(key)?.as_deref() {
             None => {}
             Some("") => {
-                let problem = problem::store_without_path(&listener.name, &listener.key(key));
+                let problem = store_without_path(&listener.name, &listener.key(key));
                 into.add(listener.finding(key, problem));
             }
             Some(path) if surroundings.reads_files => into.extend(unreadable(listener, key, path)),
@@ -135,9 +213,9 @@ fn missing_key(listener: &ListenerSettings<'_>) -> Option<ConfigFinding> {
         return None;
     }
     let problem = if listener.leads_to_quorum || listener.leads_to_brokers {
-        problem::no_key_for_nodes(&listener.name)
+        no_key_for_nodes(&listener.name)
     } else {
-        problem::no_key_for_clients(&listener.name)
+        no_key_for_clients(&listener.name)
     };
     Some(listener.finding(KEY_STORE, problem))
 }
@@ -148,7 +226,7 @@ fn unreadable(listener: &ListenerSettings<'_>, key: &str, path: &str) -> Option<
         return None;
     }
     if matches!(fault.kind, ErrorKind::NotPreopened { .. }) {
-        return Some(listener.finding(key, problem::store_not_granted(&listener.key(key))));
+        return Some(listener.finding(key, store_not_granted(&listener.key(key))));
     }
     // A key that is pasted in place of its path must not be printed.
     let path = if path.contains("-----BEGIN") {
@@ -156,6 +234,6 @@ fn unreadable(listener: &ListenerSettings<'_>, key: &str, path: &str) -> Option<
     } else {
         path
     };
-    let problem = problem::store_unreadable(&listener.name, &listener.key(key), &fault.at(path));
+    let problem = store_unreadable(&listener.name, &listener.key(key), &fault.at(path));
     Some(listener.finding(key, problem))
 }

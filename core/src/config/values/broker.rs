@@ -6,8 +6,119 @@ use super::rules::{Number, Rules};
 use crate::config::keys::{PROTOCOL_VERSION, ROLES, ZOOKEEPER};
 use crate::java::number::parse_i32;
 use crate::java::text::trim;
-use crate::problems::Problem;
-use crate::problems::configuration::values as problem;
+use crate::problems::{Detail, Problem};
+use crate::rule::declare_rules;
+
+declare_rules! {
+    fn below(key: &str, least: i64) {
+        name: "values/below",
+        code: ServerProperties,
+        severity: Error,
+        message: "requirement failed: {key} must be greater than or equal to {least}",
+    }
+
+    fn no_retention(time: Detail<'_>) {
+        name: "values/no-retention",
+        code: ServerProperties,
+        severity: Error,
+        message: "requirement failed: log.retention.ms must be unlimited (-1) or, greater than or \
+            equal to 1. Here, {time}.",
+    }
+
+    fn no_cleaner_thread() {
+        name: "values/no-cleaner-thread",
+        code: ServerProperties,
+        severity: Error,
+        message: "/ by zero: log.cleaner.threads must be at least 1.",
+    }
+
+    fn no_connection() {
+        name: "values/no-connection",
+        code: ServerProperties,
+        severity: Error,
+        message: "requirement failed: max.connections.per.ip can be set to zero only if \
+            max.connections.per.ip.overrides property is set.",
+    }
+
+    fn override_malformed(entry: &str) {
+        name: "values/override-malformed",
+        code: ServerProperties,
+        severity: Error,
+        message: "Error parsing configuration property 'max.connections.per.ip.overrides': \
+            '{entry}' is not of the form ADDRESS:COUNT",
+    }
+
+    fn override_address_malformed(address: &str) {
+        name: "values/override-address-malformed",
+        code: ServerProperties,
+        severity: Error,
+        message: "max.connections.per.ip.overrides contains invalid addresses : {address}",
+    }
+
+    fn migration_without_zookeeper() {
+        name: "values/migration-without-zookeeper",
+        code: ServerProperties,
+        severity: Error,
+        message: "If using `zookeeper.metadata.migration.enable` in KRaft mode, \
+            `zookeeper.connect` must also be set.",
+    }
+
+    fn control_plane() {
+        name: "values/control-plane",
+        code: ServerProperties,
+        severity: Error,
+        message: "requirement failed: control.plane.listener.name is not supported in KRaft mode.",
+    }
+
+    fn version_before_kraft(version: &str) {
+        name: "values/version-before-kraft",
+        code: ServerProperties,
+        severity: Error,
+        message: "A non-KRaft version {version} given for inter.broker.protocol.version. The \
+            minimum version is 3.0-IV1",
+    }
+
+    fn cleaner_buffer_small() {
+        name: "values/cleaner-buffer-small",
+        code: ServerProperties,
+        severity: Error,
+        message: "requirement failed: log.cleaner.dedupe.buffer.size must be at least 1MB per \
+            cleaner thread",
+    }
+
+    fn fetch_outlasts_socket() {
+        name: "values/fetch-outlasts-socket",
+        code: ServerProperties,
+        severity: Error,
+        message: "requirement failed: replica.socket.timeout.ms should always be at least \
+            replica.fetch.wait.max.ms to prevent unnecessary socket timeouts",
+    }
+
+    fn fetch_outlasts_lag() {
+        name: "values/fetch-outlasts-lag",
+        code: ServerProperties,
+        severity: Error,
+        message: "requirement failed: replica.fetch.wait.max.ms should always be less than or \
+            equal to replica.lag.time.max.ms to prevent frequent changes in ISR",
+    }
+
+    fn queue_below_request() {
+        name: "values/queue-below-request",
+        code: ServerProperties,
+        severity: Error,
+        message: "requirement failed: queued.max.request.bytes must be larger or equal to \
+            socket.request.max.bytes",
+    }
+
+    fn delay_outlasts_idle(delay: i64, idle: i64) {
+        name: "values/delay-outlasts-idle",
+        code: ServerProperties,
+        severity: Error,
+        message: "requirement failed: connection.failed.authentication.delay.ms={delay} should \
+            always be less than connections.max.idle.ms={idle} to prevent failed authentication \
+            responses from timing out",
+    }
+}
 
 /// The keys for the time of retention. The first one that is set counts.
 pub(super) const RETENTION_TIMES: [&str; 3] = [
@@ -33,12 +144,12 @@ pub(super) fn check(rules: &mut Rules<'_>) {
 fn check_log_times(rules: &mut Rules<'_>) {
     for (key, least) in [("log.roll.ms", 1), ("log.roll.jitter.ms", 0)] {
         if rules.has(key) && rules.number(key).is_some_and(|time| time.value < least) {
-            rules.refuse(key, problem::below(key, least));
+            rules.refuse(key, below(key, least));
         }
     }
     // Each negative time means "unlimited".
     if let Some(time @ Number { value: 0, .. }) = rules.first_number(&RETENTION_TIMES) {
-        rules.refuse(time.key, problem::no_retention(&time));
+        rules.refuse(time.key, no_retention(&time));
     }
 }
 
@@ -49,9 +160,9 @@ fn check_cleaner(rules: &mut Rules<'_>) {
     };
     match buffer.value.checked_div(threads.value) {
         // Kafka divides by zero, although the range of the key allows it.
-        None => rules.refuse(threads.key, problem::no_cleaner_thread()),
+        None => rules.refuse(threads.key, no_cleaner_thread()),
         Some(bytes) if bytes <= 1 << 20 => {
-            rules.refuse_pair([buffer, threads], &problem::cleaner_buffer_small());
+            rules.refuse_pair([buffer, threads], &cleaner_buffer_small());
         }
         Some(_) => {}
     }
@@ -62,12 +173,12 @@ fn check_replica_fetch(rules: &mut Rules<'_>) {
     if let Some([wait, timeout]) = rules.numbers([WAIT, "replica.socket.timeout.ms"])
         && wait.value > timeout.value
     {
-        rules.refuse_pair([wait, timeout], &problem::fetch_outlasts_socket());
+        rules.refuse_pair([wait, timeout], &fetch_outlasts_socket());
     }
     if let Some([wait, lag]) = rules.numbers([WAIT, "replica.lag.time.max.ms"])
         && wait.value > lag.value
     {
-        rules.refuse_pair([wait, lag], &problem::fetch_outlasts_lag());
+        rules.refuse_pair([wait, lag], &fetch_outlasts_lag());
     }
 }
 
@@ -76,7 +187,7 @@ fn check_sockets(rules: &mut Rules<'_>) {
     if let Some([queued, request]) = rules.numbers(keys)
         && (1..request.value).contains(&queued.value)
     {
-        rules.refuse_pair([queued, request], &problem::queue_below_request());
+        rules.refuse_pair([queued, request], &queue_below_request());
     }
     let keys = [
         "connection.failed.authentication.delay.ms",
@@ -85,7 +196,7 @@ fn check_sockets(rules: &mut Rules<'_>) {
     if let Some([delay, idle]) = rules.numbers(keys)
         && (0..=delay.value).contains(&idle.value)
     {
-        let problem = problem::delay_outlasts_idle(delay.value, idle.value);
+        let problem = delay_outlasts_idle(delay.value, idle.value);
         rules.refuse_pair([delay, idle], &problem);
     }
 }
@@ -98,7 +209,7 @@ fn check_connections_per_address(rules: &mut Rules<'_>) {
             .text(OVERRIDES)
             .is_some_and(|text| text.chars().all(|it| it == ','))
     {
-        rules.refuse(key, problem::no_connection());
+        rules.refuse(key, no_connection());
     }
     if let Some(entries) = rules.items(OVERRIDES)
         && let Err(problem) = check_overrides(entries)
@@ -116,11 +227,11 @@ fn check_overrides(mut entries: Vec<&str>) -> Result<(), Problem> {
     for entry in entries {
         let parts = entry.rsplit_once(':');
         let Some((address, _)) = parts.filter(|(_, count)| parse_i32(trim(count)).is_some()) else {
-            return Err(problem::override_malformed(entry));
+            return Err(override_malformed(entry));
         };
         let address = trim(address);
         if !address.chars().all(is_of_host) {
-            return Err(problem::override_address_malformed(address));
+            return Err(override_address_malformed(address));
         }
     }
     Ok(())
@@ -129,15 +240,15 @@ fn check_overrides(mut entries: Vec<&str>) -> Result<(), Problem> {
 fn check_keys_of_zookeeper_mode(rules: &mut Rules<'_>) {
     let key = "zookeeper.metadata.migration.enable";
     if rules.is_on(key) && rules.lacks(ZOOKEEPER) {
-        rules.refuse(key, problem::migration_without_zookeeper());
+        rules.refuse(key, migration_without_zookeeper());
     }
     let key = "control.plane.listener.name";
     if rules.given(key).is_some() {
-        rules.refuse(key, problem::control_plane());
+        rules.refuse(key, control_plane());
     }
     if let Some(version) = rules.given(PROTOCOL_VERSION)
         && (version.starts_with(['0', '1', '2']) || version.starts_with("3.0-IV0"))
     {
-        rules.refuse(PROTOCOL_VERSION, problem::version_before_kraft(version));
+        rules.refuse(PROTOCOL_VERSION, version_before_kraft(version));
     }
 }

@@ -4,8 +4,61 @@
 use alloc::collections::BTreeSet;
 
 use super::rules::Rules;
-use crate::problems::configuration::{Words, values as problem};
+use crate::rule::{Words, declare_rules};
 use Order::{AtLeast, AtMost, Below};
+
+declare_rules! {
+    fn codec_unknown(key: &str, codec: i64) {
+        name: "values/codec-unknown",
+        code: ServerProperties,
+        severity: Error,
+        message: "Unknown compression type id: {codec}. {key} must be from 0 to 4.",
+    }
+
+    fn classic_disabled() {
+        name: "values/classic-disabled",
+        code: ServerProperties,
+        severity: Error,
+        message: "Disabling the 'classic' protocol is not supported.",
+        help: "Add it to group.coordinator.rebalance.protocols.",
+    }
+
+    fn not_one_assignor(count: usize) {
+        name: "values/not-one-assignor",
+        code: ServerProperties,
+        severity: Error,
+        message: "group.share.assignors must contain exactly one assignor, but found {count}",
+    }
+
+    fn too_many_updates(key: &str) {
+        name: "values/too-many-updates",
+        code: ServerProperties,
+        severity: Error,
+        message: "{key} must be between [0, 500]",
+    }
+
+    fn tag_repeated(key: &str) {
+        name: "values/tag-repeated",
+        code: ServerProperties,
+        severity: Error,
+        message: "{key} must not contain duplicate tag keys.",
+    }
+
+    fn out_of_order(key: &str, order: Words, other: &str) {
+        name: "values/out-of-order",
+        code: ServerProperties,
+        severity: Error,
+        message: "{key} must be {order} {other}",
+    }
+
+    fn acks_out_of_range() {
+        name: "values/acks-out-of-range",
+        code: ServerProperties,
+        severity: Error,
+        message: "offsets.commit.required.acks must be greater or equal to -1 and less or equal \
+            to offsets.topic.replication.factor",
+    }
+}
 
 /// How a number has to compare with another.
 #[derive(Debug, Clone, Copy)]
@@ -87,7 +140,7 @@ impl Rule {
             Below => (first.value < second.value, "less than"),
         };
         if !holds {
-            let problem = problem::out_of_order(&key, Words(order), &other);
+            let problem = out_of_order(&key, Words(order), &other);
             rules.refuse_pair([first, second], &problem);
         }
     }
@@ -103,7 +156,7 @@ fn check_codecs(rules: &mut Rules<'_>) {
             && let Some(codec) = rules.number(key)
             && !(0..=4).contains(&codec.value)
         {
-            rules.refuse(key, problem::codec_unknown(key, codec.value));
+            rules.refuse(key, codec_unknown(key, codec.value));
         }
     }
 }
@@ -117,7 +170,7 @@ fn check_commit_acks(rules: &mut Rules<'_>) {
     if let Some([acks, replicas]) = rules.numbers(keys)
         && !(-1..=replicas.value).contains(&acks.value)
     {
-        rules.refuse_pair([acks, replicas], &problem::acks_out_of_range());
+        rules.refuse_pair([acks, replicas], &acks_out_of_range());
     }
 }
 
@@ -128,7 +181,7 @@ fn check_protocols(rules: &mut Rules<'_>) {
         .items(key)
         .is_some_and(|items| !items.contains(&"classic"))
     {
-        rules.refuse(key, problem::classic_disabled());
+        rules.refuse(key, classic_disabled());
     }
 }
 
@@ -142,13 +195,13 @@ fn check_share_groups(rules: &mut Rules<'_>) {
         }
         let count = assignors.len();
         if count != 1 {
-            rules.refuse(key, problem::not_one_assignor(count));
+            rules.refuse(key, not_one_assignor(count));
         }
     }
     // From Kafka 4.3 on, the key's definition has this range.
     let key = "share.coordinator.snapshot.update.records.per.snapshot";
     if rules.has(key) && rules.number(key).is_some_and(|records| records.value > 500) {
-        rules.refuse(key, problem::too_many_updates(key));
+        rules.refuse(key, too_many_updates(key));
     }
 }
 
@@ -157,6 +210,6 @@ fn check_rack_tags(rules: &mut Rules<'_>) {
     if let Some(tags) = rules.items(key)
         && tags.iter().collect::<BTreeSet<_>>().len() < tags.len()
     {
-        rules.refuse(key, problem::tag_repeated(key));
+        rules.refuse(key, tag_repeated(key));
     }
 }

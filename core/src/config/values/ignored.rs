@@ -10,7 +10,63 @@ use crate::config::keys::harm_of_a_change;
 use crate::config::properties::ServerProperties;
 use crate::definitions::{Absence, Definitions, Key, Scope};
 use crate::problems::Problem;
-use crate::problems::configuration::{Words, values as problem};
+use crate::rule::{Words, declare_rules};
+
+declare_rules! {
+    fn removed(key: &str, release: &str) {
+        name: "values/removed",
+        code: RemovedKey,
+        severity: Note,
+        message: "{key} was removed in Kafka {release}, and has no effect.",
+    }
+
+    fn removed_for_advertised(key: &str) {
+        name: "values/removed-for-advertised",
+        code: RemovedKey,
+        severity: Note,
+        message: "{key} was removed in Kafka 3.0, and has no effect.",
+        help: "Use advertised.listeners.",
+    }
+
+    fn too_new(key: &str, release: &str, first: &str) {
+        name: "values/too-new",
+        code: UnknownKey,
+        severity: Note,
+        message: "Kafka {release} ignores {key}, which comes with Kafka {first}.",
+    }
+
+    fn of_topics(key: &str) {
+        name: "values/of-topics",
+        code: UnknownKey,
+        severity: Note,
+        message: "{key} is a key of topics, which a node ignores.",
+    }
+
+    fn of_topics_with_default(key: &str, meant: &str) {
+        name: "values/of-topics-with-default",
+        code: UnknownKey,
+        severity: Note,
+        message: "{key} is a key of topics, which a node ignores.",
+        help: "Did you mean {meant}?",
+    }
+
+    fn misspelled_for_disks(key: &str, meant: &str, harm: Words) {
+        name: "values/misspelled-for-disks",
+        code: UnknownKey,
+        severity: Note,
+        message: "Kafka ignores the unknown key {key}.",
+        help: "Did you mean {meant}? A node that has run without it {harm}, so remove the key \
+            there.",
+    }
+
+    fn misspelled(key: &str, meant: &str) {
+        name: "values/misspelled",
+        code: UnknownKey,
+        severity: Note,
+        message: "Kafka ignores the unknown key {key}.",
+        help: "Did you mean {meant}?",
+    }
+}
 
 /// The beginnings of keys that others than `KafkaConfig` define.
 const OTHERS: [&str; 5] = [
@@ -42,33 +98,33 @@ pub(super) fn review(file: &ServerProperties<'_>, definitions: Definitions, into
 fn of_other_release(name: &str, key: &Key, own: Definitions, dialect: Dialect) -> Option<Problem> {
     let version = dialect.version()?;
     match key.absence(own)? {
-        Absence::RemovedIn(removal) => Some(problem::removed(name, &removal)),
+        Absence::RemovedIn(removal) => Some(removed(name, &removal)),
         // A vendor may have the key earlier.
         Absence::ComesWith { .. } if dialect.is_of_vendor => None,
         Absence::ComesWith {
             version: first,
             is_patch: true,
-        } => Some(problem::too_new(name, &version.name(), &first)),
+        } => Some(too_new(name, &version.name(), &first)),
         Absence::ComesWith { version: first, .. } => {
-            Some(problem::too_new(name, own.release().name(), &first))
+            Some(too_new(name, own.release().name(), &first))
         }
     }
 }
 
 fn of_no_release(name: &str, definitions: Definitions) -> Option<Problem> {
     if BEFORE_ADVERTISED_LISTENERS.contains(&name) {
-        return Some(problem::removed_for_advertised(name));
+        return Some(removed_for_advertised(name));
     }
     if Key::find(Scope::Topic, name).is_none() {
         let meant = definitions.nearest(Scope::Broker, name)?;
         return Some(match harm_of_a_change(meant) {
-            Some(harm) => problem::misspelled_for_disks(name, meant, Words(harm)),
-            None => problem::misspelled(name, meant),
+            Some(harm) => misspelled_for_disks(name, meant, Words(harm)),
+            None => misspelled(name, meant),
         });
     }
     Some(match default_of_topics(name, definitions) {
-        Some(meant) => problem::of_topics_with_default(name, &meant),
-        None => problem::of_topics(name),
+        Some(meant) => of_topics_with_default(name, &meant),
+        None => of_topics(name),
     })
 }
 

@@ -1,12 +1,12 @@
 //! The rules about all keys of a node: each value by itself, and values against each other.
 //! [`NodeConfig`] has those about roles, listeners, directories and the quorum.
 
-mod broker;
-mod coordinators;
+pub(crate) mod broker;
+pub(crate) mod coordinators;
 mod given;
-mod ignored;
-mod rules;
-mod start;
+pub(crate) mod ignored;
+pub(crate) mod rules;
+pub(crate) mod start;
 #[cfg(test)]
 mod tests;
 
@@ -14,6 +14,7 @@ use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use super::dialect::refused_by_some;
 use super::findings::Findings;
 use super::known::Outline;
 use super::node::NodeConfig;
@@ -21,10 +22,27 @@ use super::properties::ServerProperties;
 use super::surroundings::Surroundings;
 use crate::definitions::Definitions;
 use crate::problems::Problem;
-use crate::problems::configuration::{Words, values as problem};
+use crate::rule::{Words, declare_rules};
 use crate::rules::configuration::{ConfigFinding, Place};
 use given::Given;
 use rules::{KeyFault, Rules};
+
+declare_rules! {
+    fn refused_at_start(fault: &Problem) {
+        name: "values/refused-at-start",
+        code: ValueRefused,
+        severity: StrictNote,
+        message: "Kafka refuses this value, so the node will not start: {fault}",
+    }
+
+    fn refused_later(release: Words, fault: &Problem) {
+        name: "values/refused-later",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: whether this early release takes the value. Kafka {release} does \
+            not: {fault}",
+    }
+}
 
 /// The earliest release whose rules a node may have, unless it is known to be older.
 const FIRST_ASSUMED: &str = "3.9";
@@ -48,7 +66,7 @@ pub(crate) fn review(
         for KeyFault { key, problem } in faults(&given, definitions) {
             if !refused_lines.contains(&file.places.of(&key).without_key()) {
                 let release = Words(definitions.release().name());
-                into.add(file.finding(&key, problem::refused_later(release, &problem)));
+                into.add(file.finding(&key, refused_later(release, &problem)));
             }
         }
         return;
@@ -99,9 +117,9 @@ impl Verdict {
 
     fn note(&self) -> Problem {
         if self.is_certain {
-            return problem::refused_at_start(&self.problem);
+            return refused_at_start(&self.problem);
         }
-        problem::refused_by_some(&self.releases.join(", "), &self.problem)
+        refused_by_some(&self.releases.join(", "), &self.problem)
     }
 }
 

@@ -7,10 +7,27 @@ use alloc::vec::Vec;
 use core::fmt;
 
 use super::given::Given;
-use crate::definitions::{Definitions, Scope};
+use crate::definitions::{Definitions, InvalidValue, Scope};
 use crate::java::text::trim;
-use crate::problems::Problem;
-use crate::problems::configuration::values as problem;
+use crate::problems::{Detail, Problem};
+use crate::rule::declare_rules;
+
+declare_rules! {
+    fn invalid_value(why: &InvalidValue) {
+        name: "values/invalid",
+        code: ServerProperties,
+        severity: Error,
+        message: "{why}",
+    }
+
+    /// Adds the two compared numbers, which Kafka's messages lack.
+    fn with_numbers(fault: &Problem, first: Detail<'_>, second: Detail<'_>) {
+        name: "values/with-numbers",
+        code: ServerProperties,
+        severity: Error,
+        message: "{fault}. Here, {first}, and {second}.",
+    }
+}
 
 /// A refusal, and the key of the file that it is about.
 #[derive(Debug)]
@@ -65,7 +82,7 @@ impl<'a> Rules<'a> {
                 Ok(()) => {
                     self.accepted.insert(name, value);
                 }
-                Err(invalid) => self.refuse(name, problem::invalid(&invalid)),
+                Err(invalid) => self.refuse(name, invalid_value(&invalid)),
             }
         }
     }
@@ -161,6 +178,6 @@ impl<'a> Rules<'a> {
         } else {
             second.key
         };
-        self.refuse(key, problem::with_numbers(fault, &first, &second));
+        self.refuse(key, with_numbers(fault, &first, &second));
     }
 }

@@ -6,8 +6,64 @@ use super::broker::RETENTION_TIMES;
 use super::rules::{Number, Rules};
 use crate::config::identity::BROKER;
 use crate::config::keys::ROLES;
-use crate::definitions::Scope;
-use crate::problems::configuration::{Words, values as problem};
+use crate::definitions::{InvalidValue, Scope};
+use crate::rule::{Words, declare_rules};
+
+declare_rules! {
+    fn invalid_for_topics(why: &InvalidValue, key: &str) {
+        name: "values/invalid-for-topics",
+        code: ServerProperties,
+        severity: Error,
+        message: "{why}. It is the value of {key}.",
+    }
+
+    fn recording_level_unknown(level: &str) {
+        name: "values/recording-level-unknown",
+        code: ServerProperties,
+        severity: Error,
+        message: "No enum constant org.apache.kafka.common.metrics.Sensor.RecordingLevel.{level}. \
+            metrics.recording.level must be INFO, DEBUG or TRACE.",
+    }
+
+    fn no_remote_storage_manager() {
+        name: "values/no-remote-storage-manager",
+        code: ServerProperties,
+        severity: Error,
+        message: "remote.log.storage.system.enable is true, so \
+            remote.log.storage.manager.class.name must be set.",
+    }
+
+    fn metadata_segment_small(size: i64, least: i64) {
+        name: "values/metadata-segment-small",
+        code: ServerProperties,
+        severity: Error,
+        message: "Cannot set metadata.log.segment.bytes below {least}: {size}",
+    }
+
+    fn compaction_lags_conflict(least: i64, most: i64) {
+        name: "values/compaction-lags-conflict",
+        code: ServerProperties,
+        severity: Error,
+        message: "conflict topic config setting min.compaction.lag.ms ({least}) > \
+            max.compaction.lag.ms ({most})",
+    }
+
+    fn local_retention_unlimited(unit: Words, limit: i64) {
+        name: "values/local-retention-unlimited",
+        code: ServerProperties,
+        severity: Error,
+        message: "Invalid value -1 for configuration local.retention.{unit}: Value must not be -1 \
+            as retention.{unit} value is set as {limit}",
+    }
+
+    fn local_retention_longer(unit: Words, local: i64, limit: i64) {
+        name: "values/local-retention-longer",
+        code: ServerProperties,
+        severity: Error,
+        message: "Invalid value {local} for configuration local.retention.{unit}: Value must not \
+            be more than retention.{unit} property value: {limit}",
+    }
+}
 
 const REMOTE_STORAGE: &str = "remote.log.storage.system.enable";
 
@@ -32,7 +88,7 @@ fn check_recording_level(rules: &mut Rules<'_>) {
     if let Some(level) = rules.given(key).map(str::to_uppercase)
         && !["INFO", "DEBUG", "TRACE"].contains(&&*level)
     {
-        rules.refuse(key, problem::recording_level_unknown(&level));
+        rules.refuse(key, recording_level_unknown(&level));
     }
 }
 
@@ -45,7 +101,7 @@ fn check_metadata_segments(rules: &mut Rules<'_>) {
     if let Some([size, least]) = rules.numbers(keys)
         && size.value < least.value
     {
-        let problem = problem::metadata_segment_small(size.value, least.value);
+        let problem = metadata_segment_small(size.value, least.value);
         rules.refuse_pair([size, least], &problem);
     }
 }
@@ -59,7 +115,7 @@ fn check_topic_defaults(rules: &mut Rules<'_>) {
     if let Some([least, most]) = rules.numbers(keys)
         && least.value > most.value
     {
-        let problem = problem::compaction_lags_conflict(least.value, most.value);
+        let problem = compaction_lags_conflict(least.value, most.value);
         rules.refuse_pair([least, most], &problem);
     }
     // Of all these defaults, only this one has a wider range than the topic's key.
@@ -70,7 +126,7 @@ fn check_topic_defaults(rules: &mut Rules<'_>) {
                 .definitions
                 .check(Scope::Topic, "flush.ms", &time.value.to_string())
     {
-        rules.refuse(time.key, problem::invalid_for_topics(&invalid, time.key));
+        rules.refuse(time.key, invalid_for_topics(&invalid, time.key));
     }
 }
 
@@ -98,7 +154,7 @@ fn check_remote_storage(rules: &mut Rules<'_>) {
     // `RemoteLogManager` loads the class without a check.
     let class = "remote.log.storage.manager.class.name";
     if rules.lacks(class) {
-        rules.refuse(REMOTE_STORAGE, problem::no_remote_storage_manager());
+        rules.refuse(REMOTE_STORAGE, no_remote_storage_manager());
     }
 }
 
@@ -112,8 +168,8 @@ fn check_local_retention(
 ) {
     let problem = match local.value {
         _ if limit < 0 => return,
-        -1 => problem::local_retention_unlimited(unit, limit),
-        value if value > limit => problem::local_retention_longer(unit, value, limit),
+        -1 => local_retention_unlimited(unit, limit),
+        value if value > limit => local_retention_longer(unit, value, limit),
         _ => return,
     };
     rules.refuse_pair([local, whole], &problem);

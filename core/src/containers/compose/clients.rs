@@ -10,13 +10,58 @@ use super::placement::Networks;
 use super::service::{Service, Written};
 use crate::config::address::Address;
 use crate::config::keys::ADVERTISED;
+use crate::containers::advertised::{clients_may_fail, not_advertised};
 use crate::containers::files::Files;
 use crate::containers::member::Member;
 use crate::containers::network::Found;
 use crate::problems::Problem;
-use crate::problems::configuration::deployment as problem;
+use crate::rule::declare_rules;
 use crate::rules::configuration::{ConfigFinding, Place};
 use crate::voters::reach::is_own_machine;
+
+declare_rules! {
+    fn client_port_closed(client: &str, port: i32) {
+        name: "deployment/client-port-closed",
+        code: ListenerMismatch,
+        severity: Error,
+        message: "{client} bootstraps at port {port}, which no listener for clients has.",
+        help: "Give it the port of one.",
+    }
+
+    fn client_sent_to_itself(client: &str, name: &str, host: &str) {
+        name: "deployment/client-sent-to-itself",
+        code: LocalhostAmongHosts,
+        severity: Error,
+        message: "{client} bootstraps at the listener {name}, which sends it to {host}, its own \
+            container.",
+        help: "Give it a listener that advertises the service.",
+    }
+
+    fn client_asks_itself(client: &str) {
+        name: "deployment/client-asks-itself",
+        code: LocalhostAmongHosts,
+        severity: Error,
+        message: "{client} bootstraps at localhost, which is its own container.",
+        help: "Give it the broker's service, with the port of a listener that advertises that \
+            name.",
+    }
+
+    fn client_host_unknown(client: &str) {
+        name: "deployment/client-host-unknown",
+        code: HostUnknown,
+        severity: Error,
+        message: "{client} bootstraps at a host that is no name of a service.",
+        help: "Give it the broker's service.",
+    }
+
+    fn client_in_other_network(client: &str) {
+        name: "deployment/client-in-other-network",
+        code: NoCommonNetwork,
+        severity: Error,
+        message: "{client} bootstraps at a broker with which it has no common network.",
+        help: "Put both into one network.",
+    }
+}
 
 /// The parts of the names of the variables in which clients get their brokers.
 const OF_CLIENTS: [&str; 2] = ["BOOTSTRAP", "BROKER"];
@@ -163,14 +208,14 @@ impl<'a> Clients<'a> {
                 let problem = sent_on(server, member).map(|fault| weigh(fault, server.is_used));
                 found.extend(problem.map(|problem| member.node.finding(ADVERTISED, problem)));
             } else if !member.may_open(port) {
-                let fault = problem::client_port_closed(server.client, port);
+                let fault = client_port_closed(server.client, port);
                 let is_certain = server.is_used && server.is_only_one;
                 found.push(at_variable(server, weigh(fault, is_certain)));
             }
         }
         let elsewhere = self.in_other_network.get(machine);
         if let Some(server) = elsewhere.and_then(|ports| ports.values().next()) {
-            let fault = problem::client_in_other_network(server.client);
+            let fault = client_in_other_network(server.client);
             found.push(at_variable(server, fault));
         }
         // The port shows that this broker is meant.
@@ -179,14 +224,16 @@ impl<'a> Clients<'a> {
             let port = u16::try_from(listener.port).ok();
             if let Some(server) = port.and_then(|port| self.astray.get(&port)) {
                 let fault = if is_own_machine(&server.address.host) {
-                    problem::client_asks_itself(server.client)
+                    client_asks_itself(server.client)
                 } else {
-                    problem::client_host_unknown(server.client)
+                    client_host_unknown(server.client)
                 };
                 found.push(at_variable(server, fault));
             }
         }
-        found.into_iter().min_by_key(|found| found.code().is_note())
+        found
+            .into_iter()
+            .min_by_key(|found| found.severity().is_note())
     }
 }
 
@@ -195,15 +242,15 @@ fn sent_on(server: &Server<'_>, member: &Member) -> Option<Problem> {
     let (listeners, port) = (&member.config().listeners, i32::from(server.address.port));
     let bound = listeners.bound.iter().find(|bound| bound.port == port)?;
     let Some(advertised) = member.advertised_at(port) else {
-        return Some(problem::not_advertised(&bound.name));
+        return Some(not_advertised(&bound.name));
     };
     is_own_machine(&advertised.host)
-        .then(|| problem::client_sent_to_itself(server.client, &bound.name, &advertised.host))
+        .then(|| client_sent_to_itself(server.client, &bound.name, &advertised.host))
 }
 
 fn weigh(fault: Problem, is_certain: bool) -> Problem {
     if is_certain {
         return fault;
     }
-    problem::clients_may_fail(&fault)
+    clients_may_fail(&fault)
 }

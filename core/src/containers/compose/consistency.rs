@@ -9,8 +9,91 @@ use core::net::IpAddr;
 use super::project::Project;
 use super::service::{Service, Written};
 use crate::containers::files::Files;
-use crate::problems::configuration::{Words, compose as problem};
+use crate::rule::{Words, declare_rules};
 use crate::rules::configuration::{ConfigFinding, Place};
+
+declare_rules! {
+    fn undefined(what: Words, name: &str, section: Words) {
+        name: "compose/undefined",
+        code: ComposeFile,
+        severity: Error,
+        message: "Compose refuses the {what} {name}, which the file does not define.",
+        help: "Correct the name, or add it to the top-level key {section}.",
+    }
+
+    fn maybe_undefined(what: Words, name: &str) {
+        name: "compose/maybe-undefined",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: the file does not define the {what} {name}, so Compose takes it \
+            only together with another file.",
+    }
+
+    fn profile_may_be_inactive(name: &str) {
+        name: "compose/dependency-in-profile",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: whether a profile of the service {name} is active. Without one, \
+            Compose refuses this dependency.",
+        help: "Add required: false, or set COMPOSE_PROFILES.",
+    }
+
+    fn dependency_cycle(name: &str) {
+        name: "compose/dependency-cycle",
+        code: ComposeFile,
+        severity: Error,
+        message: "Compose refuses services that wait for each other, and {name} is one.",
+        help: "Remove an item of depends_on.",
+    }
+
+    fn container_name_repeated(name: &str) {
+        name: "compose/container-name-repeated",
+        code: ComposeFile,
+        severity: Error,
+        message: "Compose refuses a second container with the name {name}.",
+        help: "Give each its own, or remove container_name.",
+    }
+
+    fn network_mode_conflict() {
+        name: "compose/networks-beside-mode",
+        code: ComposeFile,
+        severity: Error,
+        message: "Compose refuses network_mode beside networks.",
+        help: "Keep only one.",
+    }
+
+    fn mount_malformed() {
+        name: "compose/mount-malformed",
+        code: ComposeFile,
+        severity: Error,
+        message: "Compose refuses this mount, which has too many colons.",
+        help: "Write SOURCE:TARGET[:MODE].",
+    }
+
+    fn mount_target_relative() {
+        name: "compose/mount-target-relative",
+        code: ComposeFile,
+        severity: Error,
+        message: "Docker refuses a mount at a relative path.",
+        help: "Write SOURCE:/TARGET.",
+    }
+
+    fn restart_unknown() {
+        name: "compose/restart-unknown",
+        code: ComposeFile,
+        severity: Error,
+        message: "Docker refuses this restart.",
+        help: "Write always, unless-stopped, on-failure or \"no\".",
+    }
+
+    fn port_malformed() {
+        name: "compose/port-malformed",
+        code: ComposeFile,
+        severity: Error,
+        message: "Compose refuses this port.",
+        help: "Write [[IP:]HOST_PORT:]PORT, with numbers up to 65535.",
+    }
+}
 
 /// Some versions of Compose may translate `any` and `none`, which are words of `deploy.restart_policy`.
 const RESTART_POLICIES: [&str; 7] = [
@@ -50,9 +133,9 @@ pub(super) fn check(project: &Project, is_whole: bool, files: &Files<'_>) -> Vec
         let names = services.iter().flat_map(|own| used(own, section, files));
         for (name, place) in names.filter(|(name, _)| seen.insert(name.clone())) {
             let problem = if is_whole {
-                problem::undefined(Words(what), &name, Words(section))
+                undefined(Words(what), &name, Words(section))
             } else {
-                problem::maybe_undefined(Words(what), &name)
+                maybe_undefined(Words(what), &name)
             };
             found.push(ConfigFinding::new(&place, problem));
         }
@@ -63,10 +146,10 @@ pub(super) fn check(project: &Project, is_whole: bool, files: &Files<'_>) -> Vec
         found.extend(networks_beside_mode(service, files));
         found.extend(dependency_in_profile(service, project, files));
         for place in malformed(service, "ports", is_port, files) {
-            found.push(ConfigFinding::new(&place, problem::port_malformed()));
+            found.push(ConfigFinding::new(&place, port_malformed()));
         }
         for place in malformed(service, "volumes", is_mount, files) {
-            found.push(ConfigFinding::new(&place, problem::mount_malformed()));
+            found.push(ConfigFinding::new(&place, mount_malformed()));
         }
     }
     found.extend(
@@ -86,7 +169,7 @@ fn refused_by_docker(service: &Service, files: &Files<'_>) -> Vec<ConfigFinding>
         && let Some(name) = policy.split(':').next()
         && !RESTART_POLICIES.contains(&name)
     {
-        let problem = problem::restart_unknown();
+        let problem = restart_unknown();
         found.push(ConfigFinding::new(&restart.yaml.place, problem));
     }
     for item in service.items("volumes") {
@@ -96,7 +179,7 @@ fn refused_by_docker(service: &Service, files: &Files<'_>) -> Vec<ConfigFinding>
         });
         let is_relative = |mount: Mount| mount.target.starts_with(char::is_alphanumeric);
         if is_plain && mount(&item, files).is_some_and(is_relative) {
-            let problem = problem::mount_target_relative();
+            let problem = mount_target_relative();
             found.push(ConfigFinding::new(&item.yaml.place, problem));
         }
     }
@@ -176,7 +259,7 @@ fn repeated_container(
         .or_else(|| deploys.find_map(|own| own.get("replicas")));
     let replicas = replicas.and_then(|number| number.known(files)?.parse::<u32>().ok());
     let is_repeated = !earlier.insert(name.clone()) || replicas > Some(1);
-    let found = || ConfigFinding::new(&written.yaml.place, problem::container_name_repeated(&name));
+    let found = || ConfigFinding::new(&written.yaml.place, container_name_repeated(&name));
     is_repeated.then(found)
 }
 
@@ -201,16 +284,13 @@ fn dependency_in_profile(
         let profiles = other.names("profiles", files);
         is_required != Some(false) && !profiles.is_empty() && !profiles.keys().any(is_active)
     })?;
-    Some(ConfigFinding::new(
-        &place,
-        problem::dependency_in_profile(&name),
-    ))
+    Some(ConfigFinding::new(&place, profile_may_be_inactive(&name)))
 }
 
 fn networks_beside_mode(service: &Service, files: &Files<'_>) -> Option<ConfigFinding> {
     let mode = service.last("network_mode")?;
     let has_both = !mode.known(files)?.is_empty() && !service.names("networks", files).is_empty();
-    has_both.then(|| ConfigFinding::new(&mode.yaml.place, problem::networks_beside_mode()))
+    has_both.then(|| ConfigFinding::new(&mode.yaml.place, network_mode_conflict()))
 }
 
 /// Returns the lines of the items of a list that are known, and do not have the short form.
@@ -265,7 +345,7 @@ fn cycle(services: &[&Service], files: &Files<'_>) -> Option<ConfigFinding> {
             };
             match (is_done.get(name.as_str()), needs.get(name.as_str())) {
                 (Some(false), _) => {
-                    return Some(ConfigFinding::new(place, problem::dependency_cycle(name)));
+                    return Some(ConfigFinding::new(place, dependency_cycle(name)));
                 }
                 (None, Some(own)) => {
                     is_done.insert(name, false);

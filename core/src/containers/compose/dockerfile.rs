@@ -12,8 +12,17 @@ use crate::containers::reference::Reference;
 use crate::containers::runtime::{Security, Stated};
 use crate::containers::text::{Assigned, Variables};
 use crate::filesystem::join;
-use crate::problems::configuration::container as problem;
+use crate::rule::declare_rules;
 use crate::rules::configuration::{ConfigFinding, Place};
+
+declare_rules! {
+    fn instruction_not_judged(name: &str) {
+        name: "container/instruction-not-judged",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: what this {name} does to the image.",
+    }
+}
 
 /// The instructions that only describe an image.
 const HARMLESS: [&str; 5] = ["EXPOSE", "HEALTHCHECK", "LABEL", "MAINTAINER", "STOPSIGNAL"];
@@ -106,7 +115,7 @@ impl Reader<'_, '_> {
             || ["/docker", "/scripts", ".properties"]
                 .iter()
                 .any(|part| rest.contains(part));
-        let gap = problem::instruction_not_judged(if is_known { &name } else { "instruction" });
+        let gap = instruction_not_judged(if is_known { &name } else { "instruction" });
         self.built.gaps.push(ConfigFinding::new(place, gap));
     }
 

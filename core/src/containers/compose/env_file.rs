@@ -8,8 +8,42 @@ use super::interpolation::{Interpolation, Lookup, Text};
 use crate::containers::file::{File, Oddity};
 use crate::containers::limits::Expansion;
 pub(super) use crate::containers::text::{Assigned, Variables};
-use crate::problems::configuration::compose as problem;
+use crate::rule::declare_rules;
 use crate::rules::configuration::{ConfigFinding, Place};
+
+declare_rules! {
+    fn line_malformed() {
+        name: "compose/line-malformed",
+        code: ComposeFile,
+        severity: Error,
+        message: "Compose refuses this line.",
+        help: "Write NAME=VALUE.",
+    }
+
+    fn variables_in_utf16() {
+        name: "compose/variables-in-utf16",
+        code: ComposeFile,
+        severity: Error,
+        message: "Compose refuses a file of variables in UTF-16.",
+        help: "Save it as UTF-8.",
+    }
+
+    fn quote_not_closed() {
+        name: "compose/quote-not-closed",
+        code: ComposeFile,
+        severity: Error,
+        message: "the value has no closing quotation mark.",
+    }
+
+    fn carriage_return() {
+        name: "compose/carriage-return",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: the line ends with CR alone, so Compose may take the next line for \
+            a part of it.",
+        help: "Save the file with LF or CR LF.",
+    }
+}
 
 /// The reading of one file.
 pub(super) struct EnvFile<'a> {
@@ -26,16 +60,10 @@ impl EnvFile<'_> {
     pub(super) fn read(&self, variables: &mut Variables) -> Result<(), ConfigFinding> {
         match self.file.oddity {
             Some(Oddity::Utf16) => {
-                return Err(ConfigFinding::new(
-                    &self.file.whole(),
-                    problem::variables_in_utf16(),
-                ));
+                return Err(ConfigFinding::new(&self.file.whole(), variables_in_utf16()));
             }
             Some(Oddity::CarriageReturn(line)) => {
-                return Err(ConfigFinding::new(
-                    &self.file.line(line),
-                    problem::carriage_return(),
-                ));
+                return Err(ConfigFinding::new(&self.file.line(line), carriage_return()));
             }
             None => {}
         }
@@ -70,7 +98,7 @@ impl EnvFile<'_> {
         let name = name.trim();
         let is_of_name = |next: char| next.is_alphanumeric() || "_.-[]\t".contains(next);
         if !name.chars().all(is_of_name) {
-            return Err(ConfigFinding::new(place, problem::line_malformed()));
+            return Err(ConfigFinding::new(place, line_malformed()));
         }
         self.expansion.add(0, place)?;
         let (value, rest) = match rest.strip_prefix(['=', ':']) {
@@ -104,7 +132,7 @@ impl EnvFile<'_> {
             expansion: self.expansion,
             place,
         };
-        let unclosed = || ConfigFinding::new(place, problem::quote_not_closed());
+        let unclosed = || ConfigFinding::new(place, quote_not_closed());
         let text = text.trim_start_matches(is_blank);
         if let Some(inside) = text.strip_prefix('\'') {
             let (value, rest) = quoted(inside, '\'').ok_or_else(unclosed)?;

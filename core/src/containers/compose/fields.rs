@@ -4,10 +4,9 @@ use alloc::vec::Vec;
 
 use super::service::Service;
 use super::shape;
-use crate::containers::fields::Fields;
 use crate::containers::fields::Inner::{HarmlessIf, Has};
+use crate::containers::fields::{Fields, field_not_judged};
 use crate::containers::yaml::Yaml;
-use crate::problems::configuration::container as problem;
 use crate::rules::configuration::ConfigFinding;
 
 const SERVICE: Fields = Fields {
@@ -105,6 +104,6 @@ pub(super) fn gaps(service: &Service, volumes: &[&Yaml]) -> Vec<ConfigFinding> {
     let own = left_over
         .iter()
         .filter(|field| !field.name.starts_with("x-"));
-    own.map(|field| ConfigFinding::new(&field.value.place, problem::field_not_judged(field.name)))
+    own.map(|field| ConfigFinding::new(&field.value.place, field_not_judged(field.name)))
         .collect()
 }

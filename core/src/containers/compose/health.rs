@@ -10,8 +10,36 @@ use crate::containers::files::Files;
 use crate::containers::member::Member;
 use crate::containers::probes::Probe;
 use crate::containers::reference::Reference;
-use crate::problems::configuration::deployment as problem;
+use crate::problems::Problem;
+use crate::rule::declare_rules;
 use crate::rules::configuration::ConfigFinding;
+
+declare_rules! {
+    fn never_healthy(cause: &Problem, waiting: &str) {
+        name: "deployment/never-healthy",
+        code: ProbeFails,
+        severity: Error,
+        message: "the healthcheck {cause}, so {waiting} never starts.",
+        help: "Give it the address of a broker's listener.",
+    }
+
+    fn no_healthcheck(waiting: &str) {
+        name: "deployment/no-healthcheck",
+        code: ProbeFails,
+        severity: Error,
+        message: "{waiting} waits for service_healthy, but the node has no healthcheck, so it \
+            never starts.",
+        help: "Add one, or wait for service_started.",
+    }
+
+    fn may_be_unhealthy(cause: &Problem) {
+        name: "deployment/may-be-unhealthy",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: whether the healthcheck passes. It {cause}.",
+        help: "Give it the address of a broker's listener.",
+    }
+}
 
 /// For each node, the first service that waits for its health.
 pub(super) struct Waiting<'a>(BTreeMap<&'a str, &'a Service>);
@@ -51,7 +79,7 @@ pub(super) fn judge(
     if checks.is_empty() && service.last("build").is_none() && !networks.has_other_names {
         let place = (service.place.clone()).in_service(member.node.service.as_ref());
         Reference::parse(&service.last("image")?.known(files)?)?;
-        let problem = problem::no_healthcheck(&waiting?.name);
+        let problem = no_healthcheck(&waiting?.name);
         return Some(ConfigFinding::new(&place, problem));
     }
     if last("disable").is_some_and(|disable| disable.switch(files) != Some(false)) {
@@ -63,10 +91,8 @@ pub(super) fn judge(
     let probe = Probe::of_command(&words.join(" "))?;
     let failure = probe.failure(member, networks.is_alone(&member.placement), networks)?;
     let problem = match waiting {
-        Some(waiting) if failure.is_certain => {
-            problem::never_healthy(&failure.cause, &waiting.name)
-        }
-        _ => problem::may_be_unhealthy(&failure.cause),
+        Some(waiting) if failure.is_certain => never_healthy(&failure.cause, &waiting.name),
+        _ => may_be_unhealthy(&failure.cause),
     };
     let place = test.yaml.place.in_service(member.node.service.as_ref());
     Some(ConfigFinding::new(&place, problem))

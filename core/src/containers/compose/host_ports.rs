@@ -6,8 +6,18 @@ use alloc::vec::Vec;
 
 use super::service::{Service, Written};
 use crate::containers::files::Files;
-use crate::problems::configuration::container as problem;
+use crate::rule::declare_rules;
 use crate::rules::configuration::{ConfigFinding, Place};
+
+declare_rules! {
+    fn port_published_twice(port: u16, other: &str) {
+        name: "container/port-published-twice",
+        code: PortTaken,
+        severity: Error,
+        message: "{other} publishes port {port} of the host too, so only one of them starts.",
+        help: "Give each its own.",
+    }
+}
 
 /// The number of services with one port that are compared.
 const MOST_WITH_PORT: usize = 32;
@@ -52,7 +62,7 @@ pub(super) fn collisions(
                 is_shared && !is_repeated && (is_node(other.service) || is_node(own.service))
             };
             if let Some(other) = earlier.iter().take(MOST_WITH_PORT).find(collides) {
-                let problem = problem::port_published_twice(port, &other.service.name);
+                let problem = port_published_twice(port, &other.service.name);
                 found.push(ConfigFinding::new(&own.place, problem).against(other.place.clone()));
             }
             earlier.push(own);

@@ -9,12 +9,41 @@ use super::service::Service;
 use super::variables::Environment;
 use super::{fields, mounts, recognition, runtime};
 use crate::containers::files::Files;
-use crate::containers::format::{self, Build, Format, Formatter, OWN_USER, Process, image_name};
+use crate::containers::format::{
+    self, Build, Format, Formatter, OWN_USER, Process, image_name, runtime_unknown,
+    unrecognised_run,
+};
 use crate::containers::judge::{Deployment, shown_name};
 use crate::containers::krabka;
 use crate::containers::mounts::Mounts;
-use crate::problems::configuration::formatter as problem;
+use crate::rule::declare_rules;
 use crate::rules::configuration::ConfigFinding;
+
+declare_rules! {
+    fn not_awaited(name: &str) {
+        name: "formatter/not-awaited",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: whether the format ends before a node starts.",
+        help: "Let the node depend on {name}, with condition: service_completed_successfully.",
+    }
+
+    fn restarted() {
+        name: "formatter/restarted",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: a format that Docker starts again whenever it ends.",
+        help: "Remove restart.",
+    }
+
+    fn krabka_names() {
+        name: "formatter/krabka-names",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: whether the hosts of the first voters lead to the brokers of \
+            krabka.",
+    }
+}
 
 /// The services that format, by their names.
 #[derive(Default)]
@@ -71,7 +100,7 @@ fn read(
     if !has_image(service, files, |name| {
         Build::of(name) == Some(Build::Native)
     }) {
-        found.push(at(problem::runtime_unknown()));
+        found.push(at(runtime_unknown()));
     }
     if let Some(problem) = Build::Native.lacks(&process) {
         return Err(at(problem));
@@ -80,9 +109,9 @@ fn read(
         .last("restart")
         .and_then(|policy| policy.known(files));
     if matches!(restart.as_deref(), Some("always" | "unless-stopped")) {
-        found.push(at(problem::restarted()));
+        found.push(at(restarted()));
     }
-    let formatter = formatter.ok_or_else(|| at(problem::other_command()))?;
+    let formatter = formatter.ok_or_else(|| at(unrecognised_run()))?;
     let format = Format::of(process, &shown_name(&service.name), formatter)?;
     found.extend(format.iter().flat_map(Format::judge));
     Ok(format)
@@ -150,7 +179,7 @@ impl<'a> Formats<'a> {
                 found.extend(krabka::judge(format, &broker, &environment.variables));
                 found.extend(environment.unread);
                 if format.first_voters().voters.len() > 1 {
-                    found.extend(format.findings([problem::krabka_names()]));
+                    found.extend(format.findings([krabka_names()]));
                 }
                 deployment.cluster.count_node();
             }
@@ -165,7 +194,7 @@ impl<'a> Formats<'a> {
         let mut clusters = BTreeMap::<_, Vec<Format>>::new();
         for (name, (service, format)) in self.by_service {
             if !self.used.contains(name) {
-                let gap = ConfigFinding::new(&service.place, problem::not_awaited(name));
+                let gap = ConfigFinding::new(&service.place, not_awaited(name));
                 add_all(Vec::from([gap]), service, deployment);
             }
             let id = format

@@ -3,8 +3,18 @@
 use crate::containers::limits::{Expansion, check_depth};
 pub(super) use crate::containers::text::Text;
 use crate::containers::text::before;
-use crate::problems::configuration::{Words, compose as problem};
+use crate::rule::{Words, declare_rules};
 use crate::rules::configuration::{ConfigFinding, Place};
+
+declare_rules! {
+    fn interpolation_malformed() {
+        name: "compose/interpolation-malformed",
+        code: ComposeFile,
+        severity: Error,
+        message: "Compose refuses a ${{…}} of this value.",
+        help: "Write ${{NAME}} or ${{NAME:-default}}, or $$ for a $ that the container gets.",
+    }
+}
 
 /// A function that returns the value of a variable, if it is set.
 pub(super) type Lookup<'a> = &'a dyn Fn(&str) -> Option<Text>;
@@ -83,7 +93,7 @@ impl Interpolation<'_> {
 
     /// The message leaves out the value, which may be a secret.
     fn malformed(&self) -> ConfigFinding {
-        ConfigFinding::new(self.place, problem::interpolation_malformed())
+        ConfigFinding::new(self.place, interpolation_malformed())
     }
 }
 

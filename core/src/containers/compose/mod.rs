@@ -4,30 +4,30 @@
 //! bytes --yaml--> Project --for each service--> Instance, Placement --> Deployment
 //! ```
 
-mod clients;
-mod consistency;
-mod dockerfile;
-mod env_file;
+pub(crate) mod clients;
+pub(crate) mod consistency;
+pub(crate) mod dockerfile;
+pub(crate) mod env_file;
 mod fields;
-mod health;
-mod host_ports;
-mod init;
-mod interpolation;
+pub(crate) mod health;
+pub(crate) mod host_ports;
+pub(crate) mod init;
+pub(crate) mod interpolation;
 mod mounts;
 mod outline;
 mod pipelines;
 mod placement;
-mod project;
-mod published;
-mod recognition;
-mod run;
+pub(crate) mod project;
+pub(crate) mod published;
+pub(crate) mod recognition;
+pub(crate) mod run;
 mod runtime;
-mod service;
+pub(crate) mod service;
 mod shape;
-mod structure;
+pub(crate) mod structure;
 #[cfg(test)]
 mod tests;
-mod variables;
+pub(crate) mod variables;
 
 pub(crate) use outline::FileOutline;
 pub use project::implied_files;

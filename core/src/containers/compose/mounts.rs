@@ -7,9 +7,10 @@ use alloc::vec::Vec;
 
 use super::interpolation::Text;
 use super::service::{Service, Written};
+use crate::containers::fields::field_needs;
 use crate::containers::files::{Files, resolve};
 use crate::containers::mounts::{Backing, Mount, Mounts, Source};
-use crate::problems::configuration::{Words, container as problem};
+use crate::rule::Words;
 use crate::rules::configuration::ConfigFinding;
 
 /// Adds the mounts of a service, and a gap for each whose paths are not known.
@@ -27,7 +28,7 @@ pub(super) fn add_all(
     let mut add = |target: &Text, source: &Text, mount: Mount| {
         let needed = target.needed_variable("volumes");
         if let Some(name) = needed.or_else(|| source.needed_variable("volumes")) {
-            let gap = problem::field_needs(Words("volumes"), &name);
+            let gap = field_needs(Words("volumes"), &name);
             gaps.push(ConfigFinding::new(&mount.place, gap));
         }
         match target.known() {

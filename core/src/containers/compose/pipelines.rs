@@ -5,8 +5,8 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use crate::containers::fields::field_not_judged;
 use crate::containers::yaml::Yaml;
-use crate::problems::configuration::container as problem;
 use crate::rules::configuration::ConfigFinding;
 
 /// The variable that stands in for an expression of GitHub. Nobody sets it.
@@ -199,5 +199,5 @@ fn of_gitlab(job_yaml: &Yaml, document: &Yaml) -> Job {
 }
 
 fn not_judged(key: &str, value: &Yaml) -> ConfigFinding {
-    ConfigFinding::new(&value.place, problem::field_not_judged(key))
+    ConfigFinding::new(&value.place, field_not_judged(key))
 }

@@ -11,9 +11,9 @@ use super::service::{Service, Written};
 use crate::check::outside::OutsideNames;
 use crate::containers::files::Files;
 use crate::containers::network::{Found, HOST_MACHINE, Network, Placement, Profiles};
+use crate::containers::reach::host_not_given;
 use crate::containers::shell::Host;
 use crate::problems::Problem;
-use crate::problems::configuration::deployment as problem;
 use crate::rules::configuration::Place;
 use crate::voters::reach::{Destination, is_address};
 
@@ -347,7 +347,7 @@ impl Network for Networks {
     }
 
     fn unlikely(&self, _: &Placement, key: &str, host: &str) -> Problem {
-        problem::host_not_given(key, host)
+        host_not_given(key, host)
     }
 }
 

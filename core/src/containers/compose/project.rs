@@ -14,8 +14,17 @@ use crate::containers::file::File;
 use crate::containers::files::{Files, resolve, split_path};
 use crate::containers::limits::{VALUE_BYTES, check_depth};
 use crate::containers::yaml::Yaml;
-use crate::problems::configuration::{Words, compose as problem};
+use crate::rule::{Words, declare_rules};
 use crate::rules::configuration::ConfigFinding;
+
+declare_rules! {
+    fn base_not_found(name: &str) {
+        name: "compose/base-not-found",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: it extends {name}, which was not found.",
+    }
+}
 
 /// The names that Compose looks for if no file is named.
 const DEFAULT_NAMES: [&str; 4] = [
@@ -284,6 +293,5 @@ fn base_of(
         let base = document.get("services")?.get(&name.text)?;
         Some((scope.with(base), document.clone()))
     });
-    found
-        .ok_or_else(|| ConfigFinding::new(&extends.yaml.place, problem::base_not_found(&name.text)))
+    found.ok_or_else(|| ConfigFinding::new(&extends.yaml.place, base_not_found(&name.text)))
 }

@@ -5,12 +5,68 @@ use alloc::vec::Vec;
 use super::placement::{Networks, Published};
 use crate::config::keys::ADVERTISED;
 use crate::config::listeners::Listener;
+use crate::containers::advertised::{clients_may_fail, not_advertised};
 use crate::containers::member::Member;
 use crate::containers::network::{Found, Network as _};
 use crate::problems::Problem;
-use crate::problems::configuration::deployment as problem;
+use crate::rule::declare_rules;
 use crate::rules::configuration::ConfigFinding;
 use crate::voters::reach::{is_loopback, is_own_machine};
+
+declare_rules! {
+    fn published_elsewhere(name: &str, advertised: i32, target: i32, bound: i32) {
+        name: "deployment/published-elsewhere",
+        code: ListenerMismatch,
+        severity: Error,
+        message: "the listener {name} advertises port {advertised} of the machine, which leads to \
+            port {target} of the container.",
+        help: "Publish {advertised}:{bound}.",
+    }
+
+    fn published_as_other(name: &str, advertised: i32, published: i32) {
+        name: "deployment/published-as-other",
+        code: ListenerMismatch,
+        severity: Error,
+        message: "the listener {name} advertises port {advertised} of the machine, but is \
+            published on port {published}.",
+        help: "Advertise that port.",
+    }
+
+    fn not_published(name: &str, advertised: i32, bound: i32) {
+        name: "deployment/not-published",
+        code: ListenerMismatch,
+        severity: Error,
+        message: "the listener {name} advertises port {advertised} of the machine, which is not \
+            published.",
+        help: "Publish {advertised}:{bound}.",
+    }
+
+    fn published_to_loopback(name: &str, host: &str) {
+        name: "deployment/published-to-loopback",
+        code: ListenerMismatch,
+        severity: Error,
+        message: "the listener {name} has the host {host}, to which no published port leads.",
+        help: "Leave the host out of listeners.",
+    }
+
+    fn name_of_container(name: &str, host: &str) {
+        name: "deployment/name-of-container",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: whether the machine resolves {host}, which the published listener \
+            {name} advertises.",
+        help: "Advertise localhost there, or declare the name with --outside-name.",
+    }
+
+    fn published_to_nothing(port: i32) {
+        name: "deployment/published-to-nothing",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: whether clients reach the broker, since no listener has port \
+            {port}, or another published one.",
+        help: "Publish the port of a listener.",
+    }
+}
 
 /// The name that Docker gives to the machine.
 const MACHINE: &str = "host.docker.internal";
@@ -28,7 +84,7 @@ pub(super) fn judge(
     let listeners = member.config().listeners.of_broker();
     let problems = listeners
         .filter_map(|listener| leads_astray(member, members, listener, published, networks));
-    if let Some(gravest) = problems.min_by_key(|problem| problem.code().is_note()) {
+    if let Some(gravest) = problems.min_by_key(|problem| problem.severity().is_note()) {
         return Some(member.node.finding(ADVERTISED, gravest));
     }
     if let Some(problem) = serves_no_client_of_the_machine(member, published, networks) {
@@ -40,7 +96,7 @@ pub(super) fn judge(
         .first()
         .filter(|_| !published.iter().any(is_open))?;
     let place = first.place.clone().in_service(member.node.service.as_ref());
-    let problem = problem::published_to_nothing(first.target);
+    let problem = published_to_nothing(first.target);
     Some(ConfigFinding::new(&place, problem))
 }
 
@@ -61,11 +117,11 @@ fn serves_no_client_of_the_machine(
         return None;
     }
     let Some(advertised) = member.advertised_at(bound.port) else {
-        return Some(problem::not_advertised(&bound.name));
+        return Some(not_advertised(&bound.name));
     };
     let is_for_containers = networks.has_client(&member.placement, bound.port);
     (is_inner(member, advertised, networks) && !is_for_containers)
-        .then(|| problem::name_of_container(&bound.name, &advertised.host))
+        .then(|| name_of_container(&bound.name, &advertised.host))
 }
 
 /// Returns whether a listener advertises a name that only Docker gives.
@@ -99,7 +155,7 @@ fn leads_astray(
             if !is_loopback(&bound.host) {
                 return None;
             }
-            (problem::published_to_loopback(name, &bound.host), true)
+            (published_to_loopback(name, &bound.host), true)
         }
         (Some(other), _) => {
             // Another listener answers there, and may send the client to an address that works.
@@ -107,7 +163,7 @@ fn leads_astray(
                 is_inner(member, answering, networks) && !networks.publishes(answering.port)
             };
             (
-                problem::published_elsewhere(name, *port, other.target, bound.port),
+                published_elsewhere(name, *port, other.target, bound.port),
                 member.advertised_at(other.target).is_none_or(is_dead_end),
             )
         }
@@ -116,20 +172,20 @@ fn leads_astray(
         (None, Some(other)) => match other.on_host {
             // Another service may be a proxy.
             Some(on_host) => (
-                problem::published_as_other(name, *port, on_host),
+                published_as_other(name, *port, on_host),
                 !networks.publishes(*port) || is_of_a_node(*port, members, networks),
             ),
-            None => (problem::not_published(name, *port, bound.port), false),
+            None => (not_published(name, *port, bound.port), false),
         },
         (None, None) if networks.publishes(*port) || !may_be_needed(member, published) => {
             return None;
         }
-        (None, None) => (problem::not_published(name, *port, bound.port), false),
+        (None, None) => (not_published(name, *port, bound.port), false),
     };
     if is_certain && is_machine {
         return Some(fault);
     }
-    Some(problem::clients_may_fail(&fault))
+    Some(clients_may_fail(&fault))
 }
 
 fn is_of_a_node(port: i32, members: &[Member], networks: &Networks) -> bool {

@@ -12,7 +12,7 @@ use super::{fields, mounts, runtime};
 use crate::containers::command::Argument;
 use crate::containers::files::Files;
 use crate::containers::images::traits::SHARED_CONFIG;
-use crate::containers::instance::{Instance, are_of_a_node};
+use crate::containers::instance::{Instance, are_of_a_node, image_unknown};
 use crate::containers::mounts::{Mount, Mounts};
 use crate::containers::reference::Reference;
 use crate::containers::shell::Host;
@@ -20,8 +20,40 @@ use crate::containers::text::{Variables, has};
 use crate::containers::unreplaced::References;
 use crate::containers::yaml::Yaml;
 use crate::mask::is_name_of_secret;
-use crate::problems::configuration::compose as problem;
+use crate::rule::declare_rules;
 use crate::rules::configuration::{ConfigFinding, Place};
+
+declare_rules! {
+    fn dollar_in_secret(name: &str) {
+        name: "compose/dollar-in-secret",
+        code: ValueAsTyped,
+        severity: Note,
+        message: "{name} has a $, so Compose takes what follows for a variable, which is not set.",
+        help: "Set that variable. If the $ is a part of the secret, write $$.",
+    }
+
+    fn only_a_part() {
+        name: "compose/only-a-part",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: it seems to be a part, to which another file or service adds keys.",
+    }
+
+    fn no_image() {
+        name: "compose/no-image",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: it has no image.",
+        help: "Check what `docker compose config` makes of all files.",
+    }
+
+    fn image_needs(variable: &str) {
+        name: "compose/image-needs",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: its image needs the variable {variable}.",
+    }
+}
 
 /// What the other parts of a project mean for a service.
 pub(super) struct InProject<'a> {
@@ -60,16 +92,13 @@ pub(super) fn instance(
     let mut gaps = environment.unread.clone();
     gaps.extend(service.unread_base.clone());
     if project.is_fragment || is_template(service, &environment) {
-        gaps.push(ConfigFinding::new(&service.place, problem::only_a_part()));
+        gaps.push(ConfigFinding::new(&service.place, only_a_part()));
     }
     let mut findings = left_over(service, project, &environment, files);
     if let Some((name, written)) =
         (image.and_then(|it| it.needed_variable("image"))).zip(service.last("image"))
     {
-        findings.push(ConfigFinding::new(
-            &written.yaml.place,
-            problem::image_needs(&name),
-        ));
+        findings.push(ConfigFinding::new(&written.yaml.place, image_needs(&name)));
     }
     let mut runtime = runtime::of(service, project.is_awaited, files, &mut findings);
     let mounts = all_mounts(service, built.copies, project, files, &mut findings)?;
@@ -145,10 +174,7 @@ fn left_over(
     let mut found = fields::gaps(service, &volumes);
     for (name, assigned) in &environment.variables {
         if assigned.value.has_stray_dollar() && is_name_of_secret(name) {
-            found.push(ConfigFinding::new(
-                &assigned.place,
-                problem::dollar_in_secret(name),
-            ));
+            found.push(ConfigFinding::new(&assigned.place, dollar_in_secret(name)));
         }
     }
     found
@@ -240,9 +266,9 @@ fn of_other_image(service: &Service, files: &mut Files<'_>) -> Option<ConfigFind
     }
     let image = service.last("image").map(|image| image.text(files));
     let why = match image.and_then(|image| image.ok()?.needed_variable("image")) {
-        Some(name) => problem::image_needs(&name),
-        None if has_image => problem::image_unknown(&image_name(service)),
-        None => problem::no_image(),
+        Some(name) => image_needs(&name),
+        None if has_image => image_unknown(&image_name(service)),
+        None => no_image(),
     };
     let mut mounts = Mounts::default();
     let has_mounts = mounts::add_all(service, files, &mut mounts, &mut Vec::new()).is_ok();

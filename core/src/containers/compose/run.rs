@@ -23,11 +23,30 @@ use crate::containers::file::File;
 use crate::containers::files::{Files, split_path};
 use crate::containers::format::{self, Format, Formatter};
 use crate::containers::judge::{Candidate, Deployment, finish, shown_name};
+use crate::containers::limits::replicas_not_known;
 use crate::containers::member::Member;
 use crate::containers::network::{HOST_MACHINE, Placement};
 use crate::containers::probes;
-use crate::problems::configuration::{compose as problem, deployment};
+use crate::rule::declare_rules;
 use crate::rules::configuration::ConfigFinding;
+
+declare_rules! {
+    fn override_file() {
+        name: "compose/override-file",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: an override file is only a part.",
+        help: "Check the file that it changes.",
+    }
+
+    fn no_node_in_file() {
+        name: "compose/no-node",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: the file has no service that runs a node with a known image of \
+            Kafka.",
+    }
+}
 
 /// Returns whether a file is YAML by its name, or has a line that only a compose file has.
 pub fn is_compose_file(path: &str, bytes: &[u8]) -> bool {
@@ -109,7 +128,7 @@ fn check(
     let project = Project::load(&file, &overlays, files)?;
     let refusals = refusals(&project, split_path(path).1, files)?;
     if split_path(path).1.contains(".override.") {
-        return Err(ConfigFinding::new(&file.whole(), problem::override_file()).without_node());
+        return Err(ConfigFinding::new(&file.whole(), override_file()).without_node());
     }
     let mut reader = read(&project, &refusals, options, files)?;
     if reader.nodes.is_empty() {
@@ -147,7 +166,7 @@ fn check_jobs(
 }
 
 fn no_node(file: &File) -> ConfigFinding {
-    ConfigFinding::new(&file.whole(), problem::no_node()).without_node()
+    ConfigFinding::new(&file.whole(), no_node_in_file()).without_node()
 }
 
 /// Reads the services of a project, of which Compose refuses `refusals`.
@@ -173,7 +192,7 @@ fn read<'a>(
     };
     let mut notes = project.notes.iter().chain(refusals);
     // Another file may add services and networks.
-    let is_part = reader.is_fragment || notes.any(|found| found.code().is_note());
+    let is_part = reader.is_fragment || notes.any(|found| found.severity().is_note());
     reader.networks.has_other_names = project.has_external_network || is_part;
     reader.networks.outside = options.outside.clone();
     for note in &project.notes {
@@ -215,7 +234,7 @@ fn of_ports(
         let both = of_machine
             .into_iter()
             .chain(clients.judge(member, networks));
-        found.extend(both.min_by_key(|found| found.code().is_note()));
+        found.extend(both.min_by_key(|found| found.severity().is_note()));
         if let Some(service) = services.get(member.placement.number) {
             found.extend(health::judge(service, member, waiting, networks, files));
         }
@@ -321,7 +340,7 @@ impl ServiceReader<'_> {
                 return;
             };
             if attached.replicas.is_none() {
-                let gap = ConfigFinding::new(&service.place, deployment::replicas_not_known());
+                let gap = ConfigFinding::new(&service.place, replicas_not_known());
                 (self.deployment).add_unread(&gap.in_service(Some(&shown_name(&service.name))));
             }
             let format = formats.before(service, files);

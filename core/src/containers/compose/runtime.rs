@@ -4,9 +4,10 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::service::{Service, Written};
+use crate::containers::fields::{field_needs, field_not_judged};
 use crate::containers::files::Files;
 use crate::containers::runtime::{Probe, Runtime, Security, Stated, User};
-use crate::problems::configuration::{Words, container as problem};
+use crate::rule::Words;
 use crate::rules::configuration::{ConfigFinding, Place};
 
 /// Reads the fields, and adds a gap for each that is not known. `is_awaited` is true if another
@@ -20,7 +21,7 @@ pub(super) fn of(
     let mut known = |name: &'static str, value: &Written| {
         let text = value.text(files).ok()?;
         let needed = text.needed_variable(name);
-        let gap = needed.map(|variable| problem::field_needs(Words(name), &variable));
+        let gap = needed.map(|variable| field_needs(Words(name), &variable));
         gaps.extend(gap.map(|gap| ConfigFinding::new(&value.yaml.place, gap)));
         text.known().map(String::from)
     };
@@ -50,10 +51,7 @@ pub(super) fn of(
     let limit = limit.and_then(|limit| Some((known("memory", &limit)?, limit.yaml.place)));
     let memory_limit = limit.and_then(|(text, place)| {
         let Some(value) = bytes(&text) else {
-            gaps.push(ConfigFinding::new(
-                &place,
-                problem::field_not_judged("memory"),
-            ));
+            gaps.push(ConfigFinding::new(&place, field_not_judged("memory")));
             return None;
         };
         // Docker takes 0 for no limit.

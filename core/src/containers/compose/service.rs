@@ -11,8 +11,17 @@ use super::interpolation::{Interpolation, Text};
 use crate::containers::file::File;
 use crate::containers::files::{Files, resolve};
 use crate::containers::yaml::Yaml;
-use crate::problems::configuration::compose as problem;
+use crate::rule::declare_rules;
 use crate::rules::configuration::{ConfigFinding, Place};
+
+declare_rules! {
+    fn path_needs(variable: &str) {
+        name: "compose/path-needs",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: a file whose path needs the variable {variable}.",
+    }
+}
 
 /// What the paths and the variables in a part of a compose file refer to.
 #[derive(Clone, Default)]
@@ -105,10 +114,7 @@ impl Written {
         let path = self.text(files)?;
         match path.needed_variable("its path") {
             None => Ok(self.scope.resolve(&path.text)),
-            Some(name) => Err(ConfigFinding::new(
-                &self.yaml.place,
-                problem::path_needs(&name),
-            )),
+            Some(name) => Err(ConfigFinding::new(&self.yaml.place, path_needs(&name))),
         }
     }
 

@@ -13,8 +13,73 @@ use crate::containers::reference::Reference;
 use crate::containers::yaml::Yaml;
 use crate::definitions::near::is_within;
 use crate::problems::Problem;
-use crate::problems::configuration::{Words, compose as problem};
+use crate::rule::{Words, declare_rules};
 use crate::rules::configuration::ConfigFinding;
+
+declare_rules! {
+    fn key_misspelt(key: &str, meant: Words) {
+        name: "compose/key-misspelt",
+        code: ComposeFile,
+        severity: Error,
+        message: "Compose refuses the key {key}.",
+        help: "Did you mean {meant}?",
+    }
+
+    fn key_misplaced(key: &str) {
+        name: "compose/key-misplaced",
+        code: ComposeFile,
+        severity: Error,
+        message: "Compose refuses the key {key} here.",
+        help: "Check its indentation.",
+    }
+
+    fn key_unknown(key: &str) {
+        name: "compose/key-unknown",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: Compose 5.5 refuses the key {key}, which a newer one may know.",
+        help: "Begin a key of your own with x-.",
+    }
+
+    fn key_missing(subject: &str, key: Words) {
+        name: "compose/key-missing",
+        code: ComposeFile,
+        severity: Error,
+        message: "Compose refuses {subject} without {key}.",
+    }
+
+    fn type_wrong(found: Words, subject: &str, advice: Words) {
+        name: "compose/type-wrong",
+        code: ComposeFile,
+        severity: Error,
+        message: "Compose refuses {found} as {subject}.",
+        help: "{advice}.",
+    }
+
+    fn word_unknown(subject: &str, words: Words) {
+        name: "compose/word-unknown",
+        code: ComposeFile,
+        severity: Error,
+        message: "Compose refuses this {subject}.",
+        help: "Write one of {words}.",
+    }
+
+    fn service_name_malformed() {
+        name: "compose/service-name-malformed",
+        code: ComposeFile,
+        severity: Error,
+        message: "Compose refuses this name of a service.",
+        help: "Use only letters, digits and ._-.",
+    }
+
+    pub(super) fn item_is_map() {
+        name: "compose/item-is-map",
+        code: ComposeFile,
+        severity: Error,
+        message: "Compose refuses this item.",
+        help: "Write NAME=VALUE, and quote an item with `: `.",
+    }
+}
 
 /// A key of this length may have two slips. A shorter one may have one.
 const LONG_KEY: usize = 9;
@@ -53,7 +118,7 @@ pub(super) fn check(project: &Project, is_part: bool) -> Result<Vec<ConfigFindin
         walk.is_merged = is_part || index > 0;
         if !document.yaml.is_map() {
             let advice = Words("Remove it, or the --- before it");
-            let found = problem::type_wrong(kind(&document.yaml), "a document", advice);
+            let found = type_wrong(kind(&document.yaml), "a document", advice);
             return Err(refusal(&document.yaml, found));
         }
         walk.value(&document.yaml, Shape::Fields(DOCUMENT), "a document")?;
@@ -75,11 +140,11 @@ impl Walk {
     fn service(&mut self, service: &Service, is_part: bool) -> Result<(), ConfigFinding> {
         let is_of_name = |next: char| next.is_ascii_alphanumeric() || "._-".contains(next);
         if !service.name.chars().all(is_of_name) {
-            let found = problem::service_name_malformed();
+            let found = service_name_malformed();
             return Err(ConfigFinding::new(&service.place, found));
         }
         if matches!(&*service.name, "volumes" | "networks") && !service.can_run() {
-            let found = problem::key_misplaced(&service.name);
+            let found = key_misplaced(&service.name);
             return Err(ConfigFinding::new(&service.place, found));
         }
         let is_open = is_part || service.unread_base.is_some();
@@ -118,10 +183,10 @@ impl Walk {
             || value.get("image").is_some()
             || SERVICE.get(key).is_some();
         match nearest(key, keys) {
-            Some(meant) => Err(refusal(value, problem::key_misspelt(name, Words(meant)))),
-            None if is_misplaced => Err(refusal(value, problem::key_misplaced(name))),
+            Some(meant) => Err(refusal(value, key_misspelt(name, Words(meant)))),
+            None if is_misplaced => Err(refusal(value, key_misplaced(name))),
             None => {
-                self.notes.push(refusal(value, problem::key_unknown(name)));
+                self.notes.push(refusal(value, key_unknown(name)));
                 Ok(())
             }
         }
@@ -160,7 +225,7 @@ impl Walk {
                     self.field(key, field, keys)?;
                 }
                 missing.map_or(Ok(()), |key| {
-                    Err(refusal(value, problem::key_missing(subject, Words(key))))
+                    Err(refusal(value, key_missing(subject, Words(key))))
                 })
             }
             Some(Shape::Word(words)) => {
@@ -168,7 +233,7 @@ impl Walk {
                 if text.contains('$') || words.split(", ").any(|word| word == text) {
                     return Ok(());
                 }
-                Err(refusal(value, problem::word_unknown(subject, Words(words))))
+                Err(refusal(value, word_unknown(subject, Words(words))))
             }
             Some(_) => Ok(()),
         }
@@ -223,13 +288,13 @@ fn wrong_type(value: &Yaml, shape: Shape, subject: &str) -> Problem {
             "Write a map, whose lines are KEY: VALUE without a dash"
         }
         _ if value.is_map() && subject == "an item of environment" => {
-            return problem::item_is_map();
+            return item_is_map();
         }
         _ if value.is_map() => "Write a text, and quote one that has a blank behind a colon",
         _ if value.is_list() => "Write one text, and quote one that begins with [",
         _ => "Quote it",
     };
-    problem::type_wrong(kind(value), subject, Words(advice))
+    type_wrong(kind(value), subject, Words(advice))
 }
 
 /// Returns the known key with the fewest slips. Case and the kind of separators do not count.

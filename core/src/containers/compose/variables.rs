@@ -9,11 +9,29 @@ use zeroize::Zeroizing;
 use super::env_file::{Assigned, EnvFile, Variables};
 use super::interpolation::Text;
 use super::service::{Service, Written};
+use super::structure::item_is_map;
 use crate::Code;
 use crate::containers::files::Files;
 use crate::filesystem::ErrorKind;
-use crate::problems::configuration::compose as problem;
+use crate::rule::declare_rules;
 use crate::rules::configuration::ConfigFinding;
+
+declare_rules! {
+    fn value_not_text(name: &str) {
+        name: "compose/value-not-text",
+        code: ComposeFile,
+        severity: Error,
+        message: "Compose refuses a list or map for {name}.",
+        help: "Quote the value.",
+    }
+
+    fn blank_in_name() {
+        name: "compose/blank-in-name",
+        code: ComposeFile,
+        severity: Error,
+        message: "Compose refuses a blank before the =.",
+    }
+}
 
 /// The variables of a container.
 pub(super) struct Environment {
@@ -106,7 +124,7 @@ fn add_map(map: &Written, files: &Files<'_>, into: &mut Variables) -> Result<(),
                 continue;
             }
             None if yaml.is_null() => passed_on(name, &written, files)?,
-            None => return Err(ConfigFinding::new(&place, problem::value_not_text(name))),
+            None => return Err(ConfigFinding::new(&place, value_not_text(name))),
         };
         into.insert(name.into(), Assigned { place, value });
     }
@@ -121,7 +139,7 @@ fn add_list(list: &Written, files: &Files<'_>, into: &mut Variables) -> Result<(
     for yaml in list.yaml.one_or_more() {
         let (place, written) = (yaml.place.clone(), list.scope.with(yaml));
         if yaml.is_map() {
-            return Err(ConfigFinding::new(&place, problem::item_is_map()));
+            return Err(ConfigFinding::new(&place, item_is_map()));
         }
         let item = written.text(files)?;
         let (name, value): (String, _) = match item.text.split_once('=') {
@@ -132,7 +150,7 @@ fn add_list(list: &Written, files: &Files<'_>, into: &mut Variables) -> Result<(
             ),
         };
         if name.ends_with(char::is_whitespace) {
-            return Err(ConfigFinding::new(&place, problem::blank_in_name()));
+            return Err(ConfigFinding::new(&place, blank_in_name()));
         }
         into.insert(name, Assigned { place, value });
     }

@@ -7,8 +7,19 @@ use super::shell::{Shell, known};
 use super::{links, misnamed, shipped};
 use crate::config::dialect::Dialect;
 use crate::config::keys;
-use crate::problems::configuration::images as problem;
+use crate::rule::declare_rules;
 use crate::rules::configuration::ConfigFinding;
+
+declare_rules! {
+    fn service_hides_defaults(name: &str) {
+        name: "images/service-hides-defaults",
+        code: StartScript,
+        severity: Error,
+        message: "the image's start script ends: it drops its default configuration because of \
+            {name}, which Kubernetes sets for a Service.",
+        help: "Set enableServiceLinks: false in the pod.",
+    }
+}
 
 const PREFIX: &str = "KAFKA_";
 const SCRIPTS: &str = "/etc/kafka/docker";
@@ -84,7 +95,7 @@ fn write(shell: &mut Shell<'_>) -> Result<(), ConfigFinding> {
     match variables.first() {
         None => default_node(shell),
         Some(first) if variables.iter().all(|one| links::is_link(shell, &one.name)) => {
-            shell.refuse(&first.name, problem::service_hides_defaults(&first.name));
+            shell.refuse(&first.name, service_hides_defaults(&first.name));
         }
         Some(_) => {}
     }

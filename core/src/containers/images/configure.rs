@@ -6,8 +6,28 @@ use alloc::string::String;
 use super::shell::{Shell, known};
 use crate::config::keys;
 use crate::mask::masked;
-use crate::problems::configuration::images as problem;
+use crate::rule::declare_rules;
 use crate::rules::configuration::ConfigFinding;
+
+declare_rules! {
+    fn controller_advertises() {
+        name: "images/controller-advertises",
+        code: StartScript,
+        severity: Error,
+        message: "the image's start script ends: KAFKA_ADVERTISED_LISTENERS is not supported on a \
+            KRaft controller.",
+        help: "Remove it.",
+    }
+
+    fn dynamic_quorum() {
+        name: "images/dynamic-quorum",
+        code: StartScript,
+        severity: Error,
+        message: "the image's start script ends: it cannot format a controller of a dynamic \
+            quorum.",
+        help: "Set KAFKA_CONTROLLER_QUORUM_VOTERS, or replace the image's command.",
+    }
+}
 
 pub(super) const CLUSTER_ID: &str = "CLUSTER_ID";
 /// The scripts give this variable to the JVM as the port for JMX.
@@ -40,7 +60,7 @@ pub(super) fn is_only_controller(shell: &Shell<'_>) -> bool {
 pub(super) fn listeners(shell: &mut Shell<'_>) {
     if is_only_controller(shell) {
         if shell.is_filled(ADVERTISED) {
-            shell.refuse(ADVERTISED, problem::controller_advertises());
+            shell.refuse(ADVERTISED, controller_advertises());
         } else if shell.is_empty(ADVERTISED) {
             shell.unset(ADVERTISED);
         }
@@ -149,7 +169,7 @@ pub(super) fn static_quorum(shell: &mut Shell<'_>) {
     if is_controller && is_dynamic && shell.result.is_complete {
         shell.refuse(
             "KAFKA_CONTROLLER_QUORUM_BOOTSTRAP_SERVERS",
-            problem::dynamic_quorum(),
+            dynamic_quorum(),
         );
     }
 }

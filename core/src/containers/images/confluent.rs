@@ -6,10 +6,37 @@ use alloc::vec::Vec;
 
 use super::configure::{self, ADVERTISED, CLUSTER_ID, JMX_PORT, LISTENERS, NOT_KEYS, ROLES};
 use super::image::Image;
-use super::shell::{Shell, known};
+use super::shell::{Shell, known, some_builds_need};
 use super::{links, misnamed};
-use crate::problems::configuration::images as problem;
+use crate::rule::declare_rules;
 use crate::rules::configuration::ConfigFinding;
+
+declare_rules! {
+    fn deprecated(name: &str) {
+        name: "images/deprecated",
+        code: StartScript,
+        severity: Error,
+        message: "the image's start script ends: {name} is deprecated.",
+        help: "Use KAFKA_ADVERTISED_LISTENERS.",
+    }
+
+    fn proxy_port() {
+        name: "images/proxy-port",
+        code: StartScript,
+        severity: Error,
+        message: "the image's start script ends: KAFKA_REST_PORT is deprecated.",
+        help: "Use KAFKA_REST_LISTENERS.",
+    }
+
+    fn listeners_without_names() {
+        name: "images/listeners-without-names",
+        code: StartScript,
+        severity: Error,
+        message: "the image's start script ends: without KAFKA_LISTENERS, it derives listeners \
+            that lack their names, which Kafka refuses.",
+        help: "Set KAFKA_LISTENERS.",
+    }
+}
 
 const SCRIPTS: &str = "/etc/confluent/docker";
 const ZOOKEEPER: &str = "KAFKA_ZOOKEEPER_CONNECT";
@@ -95,13 +122,13 @@ pub(super) fn run(shell: &mut Shell<'_>, image: Image) -> Result<(), ConfigFindi
 fn check_ports(shell: &mut Shell<'_>, image: Image) {
     for name in DEPRECATED {
         if !links::refuse_address(shell, name) && shell.is_filled(name) {
-            shell.refuse(name, problem::deprecated(name));
+            shell.refuse(name, deprecated(name));
         }
     }
     if image != Image::ConfluentLocal {
         links::refuse_address(shell, JMX_PORT);
     } else if !links::refuse_address(shell, PROXY_PORT) && shell.is_filled(PROXY_PORT) {
-        shell.refuse(PROXY_PORT, problem::proxy_port());
+        shell.refuse(PROXY_PORT, proxy_port());
     }
 }
 
@@ -114,9 +141,9 @@ fn check_derived_listeners(shell: &mut Shell<'_>) {
         return;
     }
     if !shell.dialect.is_since("4.3") {
-        shell.refuse(LISTENERS, problem::listeners_without_names());
+        shell.refuse(LISTENERS, listeners_without_names());
     } else if shell.runs_itself() {
-        shell.note(LISTENERS, problem::some_builds_need(LISTENERS));
+        shell.note(LISTENERS, some_builds_need(LISTENERS));
     }
 }
 

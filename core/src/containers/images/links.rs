@@ -4,7 +4,18 @@
 use alloc::format;
 
 use super::shell::Shell;
-use crate::problems::configuration::images as problem;
+use crate::rule::declare_rules;
+
+declare_rules! {
+    fn address_of_service(name: &str) {
+        name: "images/address-of-service",
+        code: StartScript,
+        severity: Error,
+        message: "the image's start script ends: it misreads {name}, which Kubernetes sets to the \
+            address of a Service.",
+        help: "Set enableServiceLinks: false in the pod.",
+    }
+}
 
 /// Returns whether a variable is the `NAME_PORT` of a Service, such as `tcp://ADDRESS:9092`.
 pub(super) fn is_address(shell: &Shell<'_>, name: &str) -> bool {
@@ -31,7 +42,7 @@ pub(super) fn is_link(shell: &Shell<'_>, name: &str) -> bool {
 pub(super) fn refuse_address(shell: &mut Shell<'_>, name: &str) -> bool {
     let is_refused = is_address(shell, name);
     if is_refused {
-        shell.refuse(name, problem::address_of_service(name));
+        shell.refuse(name, address_of_service(name));
     }
     is_refused
 }

@@ -7,8 +7,45 @@ use super::bitnami::names::{CLUSTER_IDS, PREFIX};
 use super::configure::CLUSTER_ID;
 use super::shell::Shell;
 use crate::config::keys;
-use crate::problems::configuration::{Words, images as problem};
+use crate::rule::{Words, declare_rules};
 use crate::rules::configuration::ConfigFinding;
+
+declare_rules! {
+    fn prefix_not_read(name: &str, meant: &str) {
+        name: "images/prefix-not-read",
+        code: StartScript,
+        severity: Error,
+        message: "the image's start script ends: this image does not read KAFKA_CFG_*, which are \
+            Bitnami's names.",
+        help: "Rename {name} to {meant}, and the others likewise. A node that has run must keep \
+            its ids and its log directories.",
+    }
+
+    fn needed_not_read(name: &str, meant: &str) {
+        name: "images/needed-not-read",
+        code: StartScript,
+        severity: Error,
+        message: "the image's start script ends: this image does not read {name}.",
+        help: "Rename it to {meant}.",
+    }
+
+    fn not_read(name: &str, meant: &str) {
+        name: "images/not-read",
+        code: VariableNotRead,
+        severity: Note,
+        message: "this image does not read {name}.",
+        help: "Rename it to {meant}, or remove it.",
+    }
+
+    fn not_read_for_disks(name: &str, meant: &str, harm: Words) {
+        name: "images/not-read-for-disks",
+        code: VariableNotRead,
+        severity: Note,
+        message: "this image does not read {name}.",
+        help: "Remove it. Rename it to {meant} only for a node that has never run: one that has \
+            run {harm}.",
+    }
+}
 
 /// A variable without effect.
 pub(super) struct Misnamed {
@@ -41,9 +78,9 @@ pub(super) fn report(shell: &mut Shell<'_>, mut found: Vec<Misnamed>) {
         let cause = found.remove(position);
         let problem = if cause.given.starts_with(PREFIX) {
             found.retain(|one| !one.given.starts_with(PREFIX));
-            problem::prefix_not_read(&cause.given, &cause.meant)
+            prefix_not_read(&cause.given, &cause.meant)
         } else {
-            problem::needed_not_read(&cause.given, &cause.meant)
+            needed_not_read(&cause.given, &cause.meant)
         };
         let service = shell.container.place;
         let faults = &mut shell.result.script_faults;
@@ -54,8 +91,8 @@ pub(super) fn report(shell: &mut Shell<'_>, mut found: Vec<Misnamed>) {
         let name = meant.trim_start_matches(PREFIX);
         let key = name.trim_start_matches("KAFKA_").replace('_', ".");
         let problem = match keys::harm_of_a_change(&key.to_ascii_lowercase()) {
-            Some(harm) => problem::not_read_for_disks(&given, &meant, Words(harm)),
-            None => problem::not_read(&given, &meant),
+            Some(harm) => not_read_for_disks(&given, &meant, Words(harm)),
+            None => not_read(&given, &meant),
         };
         let note = ConfigFinding::new(shell.place(&given), problem);
         shell.result.script_notes.push(note);

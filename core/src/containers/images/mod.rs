@@ -4,15 +4,15 @@
 //! Container --> Shell --the image's script--> Translation --> ServerProperties::of_keys
 //! ```
 
-mod apache;
-mod bitnami;
-mod configure;
-mod confluent;
+pub(crate) mod apache;
+pub(crate) mod bitnami;
+pub(crate) mod configure;
+pub(crate) mod confluent;
 mod container;
 pub(crate) mod image;
-mod links;
-mod misnamed;
-mod shell;
+pub(crate) mod links;
+pub(crate) mod misnamed;
+pub(crate) mod shell;
 mod shipped;
 #[cfg(test)]
 mod tests;

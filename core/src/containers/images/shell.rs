@@ -15,9 +15,65 @@ use crate::config::surroundings::JAVA_OPTIONS;
 use crate::filesystem::ErrorKind;
 use crate::java::properties::{load_with_lines, loads_unchanged};
 use crate::mask::masked;
-use crate::problems::Problem;
-use crate::problems::configuration::{Words, images as problem};
+use crate::problems::{Detail, Problem};
+use crate::rule::{Words, declare_rules};
 use crate::rules::configuration::{ConfigFinding, Place};
+
+declare_rules! {
+    fn needs(name: &str, reason: Words) {
+        name: "images/needs",
+        code: StartScript,
+        severity: Error,
+        message: "the image's start script ends: it needs {name}{reason}.",
+    }
+
+    pub(crate) fn some_builds_need(name: &str) {
+        name: "images/some-builds-need",
+        code: StartScriptVaries,
+        severity: Note,
+        message: "the start script of this image may end without {name}.",
+        help: "Set the variable.",
+    }
+
+    fn file_missing(name: &str, path: &str) {
+        name: "images/file-missing",
+        code: NotFound,
+        severity: Error,
+        message: "{name} needs the file {path}, which is missing",
+    }
+
+    fn malformed_escape(error: Detail<'_>, source: &str) {
+        name: "images/malformed-escape",
+        code: ServerProperties,
+        severity: Error,
+        message: "{error}",
+        help: "In {source}, write each \\ as \\\\.",
+    }
+
+    fn several_lines(name: &str) {
+        name: "images/several-lines",
+        code: ValueAsTyped,
+        severity: Note,
+        message: "{name} has several lines, and Kafka takes each for a key.",
+        help: "Join them, or end each with \\.",
+    }
+
+    fn trailing_backslash(name: &str) {
+        name: "images/trailing-backslash",
+        code: ValueAsTyped,
+        severity: Note,
+        message: "{name} ends with \\, so the image's script may join another variable to it.",
+        help: "Write \\\\.",
+    }
+
+    fn beyond_ascii(name: &str) {
+        name: "images/beyond-ascii",
+        code: ValueAsTyped,
+        severity: Note,
+        message: "{name} has characters beyond ASCII, which Kafka reads as ISO-8859-1.",
+        help: "Write \\uXXXX.",
+    }
+}
 
 /// A value, or `None` if it is not known before the node runs.
 pub(super) type Value = Option<Zeroizing<String>>;
@@ -141,7 +197,7 @@ impl<'a> Shell<'a> {
     /// Records that the script ends, if a variable is unset or empty.
     pub(super) fn ensure(&mut self, name: &str, reason: &'static str) {
         if self.is_empty(name) {
-            self.refuse(name, problem::needs(name, Words(reason)));
+            self.refuse(name, needs(name, Words(reason)));
         }
     }
 
@@ -170,7 +226,7 @@ impl<'a> Shell<'a> {
         let Some(bytes) = self.file(path)? else {
             return Err(ConfigFinding::new(
                 self.place(source),
-                problem::file_missing(source, path),
+                file_missing(source, path),
             ));
         };
         Ok(known(
@@ -215,11 +271,11 @@ impl<'a> Shell<'a> {
         let keys = self.load(&variable.place, &variable.name, text.as_bytes())?;
         let backslashes = value.bytes().rev().take_while(|byte| *byte == b'\\');
         let surprise = if keys > 1 {
-            problem::several_lines(&variable.name)
+            several_lines(&variable.name)
         } else if backslashes.count() % 2 == 1 {
-            problem::trailing_backslash(&variable.name)
+            trailing_backslash(&variable.name)
         } else if !value.is_ascii() {
-            problem::beyond_ascii(&variable.name)
+            beyond_ascii(&variable.name)
         } else {
             return Ok(());
         };
@@ -230,9 +286,8 @@ impl<'a> Shell<'a> {
 
     /// Adds the entries that Java loads from the bytes of `source`, and returns their number.
     fn load(&mut self, place: &Place, source: &str, bytes: &[u8]) -> Result<usize, ConfigFinding> {
-        let pairs = load_with_lines(bytes).map_err(|(_, error)| {
-            ConfigFinding::new(place, problem::malformed_escape(&error, source))
-        })?;
+        let pairs = load_with_lines(bytes)
+            .map_err(|(_, error)| ConfigFinding::new(place, malformed_escape(&error, source)))?;
         let count = pairs.len();
         let entry = |(_, key, value)| Entry::at(place.clone(), key, Some(Zeroizing::new(value)));
         self.result.entries.extend(pairs.into_iter().map(entry));

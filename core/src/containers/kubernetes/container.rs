@@ -18,8 +18,17 @@ use crate::containers::reference::Reference;
 use crate::containers::runtime::{Probe, Runtime, Stated};
 use crate::containers::text::{Assigned, Text, Variables};
 use crate::containers::yaml::Yaml;
-use crate::problems::configuration::container as problem;
+use crate::rule::declare_rules;
 use crate::rules::configuration::{ConfigFinding, Place};
+
+declare_rules! {
+    fn init_container_not_judged() {
+        name: "container/init-container-not-judged",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: what this init container does before the node starts.",
+    }
+}
 
 pub(super) struct Container<'a> {
     pub(super) yaml: &'a Yaml,
@@ -102,10 +111,7 @@ impl<'a> Container<'a> {
             let has_reader = is_this_program(init) || (draft.is_some() && is_of_chart(init));
             if !has_reader && !preparation.add(init) {
                 preparation.changes_owners = true;
-                findings.push(ConfigFinding::new(
-                    &init.place,
-                    problem::init_container_not_judged(),
-                ));
+                findings.push(ConfigFinding::new(&init.place, init_container_not_judged()));
             }
         }
         let runtime = Runtime {

@@ -6,11 +6,37 @@ use alloc::vec::Vec;
 
 use super::workload::Workload;
 use crate::containers::fields::Inner::{HarmlessIf, Has};
-use crate::containers::fields::{Fields, LeftOver};
+use crate::containers::fields::{Fields, LeftOver, field_not_judged};
 use crate::containers::yaml::Yaml;
 use crate::definitions::near::is_within;
-use crate::problems::configuration::{Words, container, kubernetes as problem};
+use crate::rule::{Words, declare_rules};
 use crate::rules::configuration::ConfigFinding;
+
+declare_rules! {
+    fn field_misspelt(name: &str, meant: Words) {
+        name: "kubernetes/field-misspelt",
+        code: ManifestFile,
+        severity: Error,
+        message: "Kubernetes refuses the field {name}.",
+        help: "Did you mean {meant}?",
+    }
+
+    fn field_misplaced(name: &str) {
+        name: "kubernetes/field-misplaced",
+        code: ManifestFile,
+        severity: Error,
+        message: "Kubernetes refuses the field {name} here.",
+        help: "Check its indentation, and the kind of the workload.",
+    }
+
+    fn mount_repeated() {
+        name: "kubernetes/mount-repeated",
+        code: ManifestFile,
+        severity: Error,
+        message: "Kubernetes refuses a second mount at one mountPath.",
+        help: "Keep only one.",
+    }
+}
 
 const OBJECT: Fields = Fields {
     judged: "apiVersion kind metadata spec",
@@ -244,7 +270,7 @@ pub(super) fn of_container(yaml: &Yaml) -> Vec<ConfigFinding> {
     let mut targets = BTreeSet::new();
     for target in (yaml.items_at(&["volumeMounts"]).iter()).filter_map(|it| it.at(&["mountPath"])) {
         if !targets.insert(target.text()) {
-            found.push(ConfigFinding::new(&target.place, problem::mount_repeated()));
+            found.push(ConfigFinding::new(&target.place, mount_repeated()));
         }
     }
     found
@@ -261,13 +287,13 @@ fn finding(field: &LeftOver<'_>) -> ConfigFinding {
     };
     let has_it = |fields: &Fields| fields.names().any(|known| known == name);
     let problem = if has_it(field.among) {
-        container::field_not_judged(name)
+        field_not_judged(name)
     } else if let Some(meant) = field.among.names().find(is_near) {
-        problem::field_misspelt(name, Words(meant))
+        field_misspelt(name, Words(meant))
     } else if LEVELS.into_iter().any(has_it) {
-        problem::field_misplaced(name)
+        field_misplaced(name)
     } else {
-        container::field_not_judged(name)
+        field_not_judged(name)
     };
     ConfigFinding::new(&field.value.place, problem)
 }

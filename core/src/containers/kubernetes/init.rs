@@ -10,11 +10,63 @@ use super::objects::{Kind, Lookup, switch};
 use super::security;
 use super::variables::InPod;
 use super::workload::Pod;
-use crate::containers::format::{self, Build, Format, Process};
+use crate::containers::format::{self, Build, Format, Process, runtime_unknown};
+use crate::containers::reach::host_not_given;
 use crate::containers::yaml::Yaml;
 use crate::problems::Problem;
-use crate::problems::configuration::{deployment, formatter as problem};
+use crate::rule::declare_rules;
 use crate::rules::configuration::ConfigFinding;
+
+declare_rules! {
+    fn root_refused() {
+        name: "formatter/root-refused",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: a format as root under runAsNonRoot, which kubelet does not start.",
+        help: "Run it as the user of the node.",
+    }
+
+    fn no_volume_group() {
+        name: "formatter/no-volume-group",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: whether the format may write to a new volume.",
+        help: "Give the pod an fsGroup.",
+    }
+
+    fn exit_codes_lost() {
+        name: "formatter/exit-codes-lost",
+        code: FormatMismatch,
+        severity: Error,
+        message: "in crun, this image ends each refusal with 0, so the node starts on another \
+            node's disk.",
+        help: "Take the image krabka-format-init.",
+    }
+
+    fn runwasi_in_crun() {
+        name: "formatter/runwasi-in-crun",
+        code: FormatMismatch,
+        severity: Error,
+        message: "the image for runwasi does not start in crun.",
+        help: "Take the image krabka-format-init.",
+    }
+
+    fn variant_missing() {
+        name: "formatter/variant-missing",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: whether crun runs this image in WasmEdge, and the node in Linux.",
+        help: "Annotate the pod with module.wasm.image/variant: compat-smart.",
+    }
+
+    fn krabka_may_wait(name: &str) {
+        name: "formatter/krabka-may-wait",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: whether the voters find each other before their pods are ready.",
+        help: "Give the Service {name} publishNotReadyAddresses: true.",
+    }
+}
 
 /// The annotation with which crun runs an entry point in `WasmEdge`.
 const VARIANT: &str = "module.wasm.image/variant";
@@ -39,7 +91,7 @@ pub(super) fn judge(container: &Yaml, process: &Process, pod: InPod<'_>) -> Vec<
     let (mut found, build) = (Vec::new(), Build::of(image_name(container)));
     let security = security::of(container, pod.pod.workload.spec);
     if security.refuses_root.is_some() && process.user == Some(0) {
-        found.push(at("securityContext", problem::root_refused()));
+        found.push(at("securityContext", root_refused()));
     }
     if let Some(build) = build {
         found.extend(build.lacks(process).map(|problem| at("command", problem)));
@@ -61,14 +113,12 @@ fn under_runtime(build: Build, pod: InPod<'_>) -> Option<Problem> {
     let is_wasmtime = handler.is_some_and(|handler| handler.contains("wasmtime"));
     match build {
         Build::Native => None,
-        Build::Wasm if is_crun => Some(problem::exit_codes_lost()),
-        Build::Runwasi if is_crun => Some(problem::runwasi_in_crun()),
+        Build::Wasm if is_crun => Some(exit_codes_lost()),
+        Build::Runwasi if is_crun => Some(runwasi_in_crun()),
         Build::Init if is_crun && variant == Some("compat-smart") => None,
-        Build::Init if is_crun => Some(problem::variant_missing()),
+        Build::Init if is_crun => Some(variant_missing()),
         Build::Init | Build::Wasm | Build::Runwasi if is_wasmtime => None,
-        Build::Init | Build::Wasm | Build::Runwasi | Build::Other => {
-            Some(problem::runtime_unknown())
-        }
+        Build::Init | Build::Wasm | Build::Runwasi | Build::Other => Some(runtime_unknown()),
     }
 }
 
@@ -80,7 +130,7 @@ pub(super) fn volume_of_root(format: &Format, pod: Pod<'_>) -> Vec<ConfigFinding
         .at(&["securityContext", "fsGroup"])
         .is_some();
     let may_be_closed = !has_group && format.needs_a_group();
-    format.findings(may_be_closed.then(problem::no_volume_group))
+    format.findings(may_be_closed.then(no_volume_group))
 }
 
 /// The format of one pod.
@@ -128,13 +178,13 @@ fn unreached_voter<'a>(of_pod: &PodFormat<'a>, names: &Names<'a>) -> Option<Prob
                 Ok(service) => {
                     let service = service?;
                     let is_early = switch(&service.yaml, &["spec", "publishNotReadyAddresses"]);
-                    (is_early != Some(true)).then(|| problem::krabka_may_wait(&service.name))
+                    (is_early != Some(true)).then(|| krabka_may_wait(&service.name))
                 }
                 Err(problem) => Some(problem),
             },
-            Name::Unlikely | Name::Outside if !names.is_declared(&voter.host) => Some(
-                deployment::host_not_given("--initial-controllers", &voter.host),
-            ),
+            Name::Unlikely | Name::Outside if !names.is_declared(&voter.host) => {
+                Some(host_not_given("--initial-controllers", &voter.host))
+            }
             _ => None,
         },
     )

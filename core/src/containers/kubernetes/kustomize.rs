@@ -8,8 +8,18 @@ use super::objects::Object;
 use super::workload::Workload;
 use crate::containers::files::{resolve, split_path};
 use crate::containers::yaml::Yaml;
-use crate::problems::configuration::kubernetes as problem;
+use crate::rule::declare_rules;
 use crate::rules::configuration::ConfigFinding;
+
+declare_rules! {
+    pub(super) fn kustomization_not_applied(key: &str) {
+        name: "kubernetes/kustomization",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: what {key} of this kustomization changes.",
+        help: "Run: kubectl kustomize DIR | krabka-format check -",
+    }
+}
 
 /// The keys that list files and folders.
 const LISTS: [&str; 3] = ["resources", "bases", "components"];
@@ -129,7 +139,7 @@ impl Kustomizations {
             })?;
             Some(ConfigFinding::new(
                 &value.place,
-                problem::kustomization(key),
+                kustomization_not_applied(key),
             ))
         };
         self.above(path).into_iter().filter_map(gap).collect()

@@ -5,24 +5,24 @@
 //!                                           this program's init container --> against its node
 //! ```
 
-mod chart;
-mod container;
-mod fields;
-mod init;
+pub(crate) mod chart;
+pub(crate) mod container;
+pub(crate) mod fields;
+pub(crate) mod init;
 mod init_containers;
-mod kustomize;
-mod mounts;
-mod names;
+pub(crate) mod kustomize;
+pub(crate) mod mounts;
+pub(crate) mod names;
 mod objects;
-mod probes;
-mod refusals;
-mod resources;
-mod run;
+pub(crate) mod probes;
+pub(crate) mod refusals;
+pub(crate) mod resources;
+pub(crate) mod run;
 mod secrets;
 mod security;
-mod services;
-mod traps;
-mod variables;
+pub(crate) mod services;
+pub(crate) mod traps;
+pub(crate) mod variables;
 mod workload;
 
 pub(crate) use kustomize::is_kustomization;

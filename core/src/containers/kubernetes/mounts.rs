@@ -7,12 +7,23 @@ use alloc::string::String;
 
 use super::objects::Kind;
 use super::variables::{Environment, InPod, data, reference};
+use crate::containers::fields::field_not_judged;
 use crate::containers::mounts::{Backing, Mount, MountedText, Mounts, Source};
 use crate::containers::text::Text;
 use crate::containers::yaml::Yaml;
 use crate::filesystem::{clean, join};
-use crate::problems::configuration::{container, kubernetes as problem};
+use crate::rule::declare_rules;
 use crate::rules::configuration::{ConfigFinding, Place};
+
+declare_rules! {
+    fn volume_missing(name: &str) {
+        name: "kubernetes/volume-missing",
+        code: ManifestFile,
+        severity: Error,
+        message: "Kubernetes refuses this mount, since the pod lacks the volume {name}.",
+        help: "Correct the name, or add the volume.",
+    }
+}
 
 /// The kinds of volumes whose content goes with the pod.
 const EPHEMERAL: [&str; 6] = [
@@ -38,7 +49,7 @@ pub(super) fn of(
         let name = item.text_at(&["name"]).unwrap_or_default();
         let Some(mut mount) = volume(name, &item.place, environment, pod)? else {
             mounts.has_others = true;
-            let fault = ConfigFinding::new(&item.place, problem::volume_missing(name));
+            let fault = ConfigFinding::new(&item.place, volume_missing(name));
             environment.findings.push(fault);
             continue;
         };
@@ -47,7 +58,7 @@ pub(super) fn of(
             mounts.add(target, part(mount, below));
         } else {
             mounts.has_others = true;
-            let gap = container::field_not_judged("volumeMounts");
+            let gap = field_not_judged("volumeMounts");
             environment
                 .findings
                 .push(ConfigFinding::new(&item.place, gap));
@@ -168,7 +179,7 @@ fn describe(volume: &Yaml, mount: &mut Mount, environment: &mut Environment, pod
         "hostPath" => {
             // Two pods on one machine have the same directory.
             if workload.replicas > Some(1) {
-                let gap = container::field_not_judged(kind);
+                let gap = field_not_judged(kind);
                 environment
                     .findings
                     .push(ConfigFinding::new(&source.place, gap));

@@ -12,8 +12,71 @@ use crate::config::address::is_unknown_host;
 use crate::containers::network::{Found, Network, Placement};
 use crate::containers::yaml::Yaml;
 use crate::problems::Problem;
-use crate::problems::configuration::kubernetes as problem;
+use crate::rule::declare_rules;
 use crate::voters::reach::is_own_machine;
+
+declare_rules! {
+    pub(super) fn name_not_given(key: &str, host: &str) {
+        name: "kubernetes/name-not-given",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: the host {host} in {key}, which no Service in these files gives. A \
+            pod of a StatefulSet is POD.SERVICE, where SERVICE is its serviceName.",
+        help: "Declare another host with --outside-name.",
+    }
+
+    pub(super) fn no_cluster_dns(host: &str) {
+        name: "kubernetes/no-cluster-dns",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: the host {host}, since this pod does not ask the DNS of the \
+            cluster.",
+        help: "Set dnsPolicy: ClusterFirstWithHostNet.",
+    }
+
+    fn name_of_no_pod(key: &str, host: &str, name: &str) {
+        name: "kubernetes/name-of-no-pod",
+        code: ServiceMismatch,
+        severity: Error,
+        message: "{key} has the host {host}, which no Service in these files gives. That pod is \
+            {name}.",
+    }
+
+    fn service_missing(name: &str) {
+        name: "kubernetes/service-missing",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: the names of the pods under the Service {name}, which these files \
+            lack in the pods' namespace.",
+        help: "Add it, with clusterIP: None.",
+    }
+
+    fn service_of_other_name(name: &str, other: &str) {
+        name: "kubernetes/service-of-other-name",
+        code: ServiceMismatch,
+        severity: Error,
+        message: "the nodes have names under the Service {name}, but their headless Service is \
+            {other}.",
+        help: "Give both the same name.",
+    }
+
+    pub(super) fn no_selector(name: &str) {
+        name: "kubernetes/no-selector",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: where the Service {name} leads, since it has no selector.",
+        help: "Give it the labels of the node.",
+    }
+
+    fn selects_nothing(name: &str) {
+        name: "kubernetes/selects-nothing",
+        code: ServiceMismatch,
+        severity: Error,
+        message: "the selector of the Service {name} does not fit the labels of the node that is \
+            named under it.",
+        help: "Give both the same labels.",
+    }
+}
 
 /// The domain of a cluster, unless the user declares another.
 const CLUSTER_DOMAIN: [&str; 2] = ["cluster", "local"];
@@ -351,16 +414,16 @@ impl<'a> Names<'a> {
         match self.objects.find(Kind::Service, name, namespace, user) {
             Lookup::Found(service) => {
                 if service.yaml.at(&["spec", "selector"]).is_none() {
-                    return Err(problem::no_selector(name));
+                    return Err(no_selector(name));
                 }
                 if !pod.is_selected_by(service) {
-                    return Err(problem::selects_nothing(name));
+                    return Err(selects_nothing(name));
                 }
                 Ok(Some(service))
             }
             Lookup::Missing => Err(match self.headless_of(pod) {
-                Some(other) => problem::service_of_other_name(name, &other.name),
-                None => problem::service_missing(name),
+                Some(other) => service_of_other_name(name, &other.name),
+                None => service_missing(name),
             }),
             Lookup::Ambiguous => Ok(None),
         }
@@ -514,8 +577,8 @@ impl Network for Names<'_> {
             .pod_of(meant)
             .and_then(|pod| self.right_name(pod, host))
         {
-            Some(name) => problem::name_of_no_pod(key, host, &name),
-            None => problem::name_not_given(key, host),
+            Some(name) => name_of_no_pod(key, host, &name),
+            None => name_not_given(key, host),
         }
     }
 }

@@ -3,12 +3,32 @@
 use alloc::vec::Vec;
 
 use super::names::Names;
+use super::services::port_name_unknown;
 use super::workload::Pod;
 use crate::containers::member::Member;
 use crate::containers::probes::{Failure, Probe, Speaks};
 use crate::containers::yaml::Yaml;
-use crate::problems::configuration::{Words, kubernetes as problem};
+use crate::problems::Problem;
+use crate::rule::{Words, declare_rules};
 use crate::rules::configuration::ConfigFinding;
+
+declare_rules! {
+    fn probe_fails(cause: &Problem, effect: Words) {
+        name: "kubernetes/probe-fails",
+        code: ProbeFails,
+        severity: Error,
+        message: "the probe {cause}, so Kubernetes {effect}.",
+        help: "Give it the address of a broker's listener.",
+    }
+
+    fn probe_may_fail(cause: &Problem) {
+        name: "kubernetes/probe-may-fail",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: whether the probe passes. It {cause}.",
+        help: "Give it the address of a broker's listener.",
+    }
+}
 
 /// The probes, and what follows if one never passes.
 const PROBES: [(&str, Words); 3] = [
@@ -26,9 +46,9 @@ pub(super) fn judge(member: &Member, pod: Pod<'_>, names: &Names<'_>) -> Vec<Con
         let probe = container.at(&[key])?;
         let Failure { cause, is_certain } = failure(probe, member, pod, names)?;
         let problem = if is_certain {
-            problem::probe_fails(&cause, effect)
+            probe_fails(&cause, effect)
         } else {
-            problem::probe_may_fail(&cause)
+            probe_may_fail(&cause)
         };
         let place = probe.place.clone().in_service(member.node.service.as_ref());
         Some(ConfigFinding::new(&place, problem))
@@ -53,7 +73,7 @@ fn failure(probe: &Yaml, member: &Member, pod: Pod<'_>, names: &Names<'_>) -> Op
         .filter(|_| handler.at(&["host"]).is_none())?;
     let Some(port) = workload.port_of(port) else {
         return Some(Failure {
-            cause: problem::port_name_unknown(port.text()?),
+            cause: port_name_unknown(port.text()?),
             is_certain: false,
         });
     };

@@ -5,13 +5,113 @@ use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
 use core::ops::RangeInclusive;
 
+use super::kustomize::kustomization_not_applied;
 use super::names::{Names, is_headless};
 use super::objects::Object;
 use super::workload::{Workload, number};
 use crate::containers::yaml::Yaml;
 use crate::problems::Problem;
-use crate::problems::configuration::{Words, kubernetes as problem};
+use crate::rule::{Words, declare_rules};
 use crate::rules::configuration::ConfigFinding;
+
+declare_rules! {
+    fn other_api_version(expected: Words) {
+        name: "kubernetes/other-api-version",
+        code: ManifestFile,
+        severity: Error,
+        message: "Kubernetes has this kind in no such apiVersion.",
+        help: "Write {expected}.",
+    }
+
+    fn selector_missing() {
+        name: "kubernetes/selector-missing",
+        code: ManifestFile,
+        severity: Error,
+        message: "Kubernetes refuses a workload without selector.matchLabels.",
+        help: "Give it the labels of the template.",
+    }
+
+    fn selector_misses_template(label: &str) {
+        name: "kubernetes/selector-misses-template",
+        code: ManifestFile,
+        severity: Error,
+        message: "Kubernetes refuses this selector, since the template lacks the label {label} \
+            with this value.",
+        help: "Give both the same labels.",
+    }
+
+    fn policy_unknown() {
+        name: "kubernetes/policy-unknown",
+        code: ManifestFile,
+        severity: Error,
+        message: "Kubernetes refuses this podManagementPolicy.",
+        help: "Write Parallel or OrderedReady.",
+    }
+
+    fn port_name_malformed(name: &str, most: usize) {
+        name: "kubernetes/port-name-malformed",
+        code: ManifestFile,
+        severity: Error,
+        message: "Kubernetes refuses the port name {name}.",
+        help: "Use at most {most} small letters, digits and hyphens.",
+    }
+
+    fn port_repeated() {
+        name: "kubernetes/port-repeated",
+        code: ManifestFile,
+        severity: Error,
+        message: "Kubernetes refuses this port, since an earlier one has its name or its number.",
+        help: "Change one.",
+    }
+
+    fn port_name_missing() {
+        name: "kubernetes/port-name-missing",
+        code: ManifestFile,
+        severity: Error,
+        message: "Kubernetes refuses a port without a name in a Service with several.",
+        help: "Name each.",
+    }
+
+    fn ports_missing() {
+        name: "kubernetes/ports-missing",
+        code: ManifestFile,
+        severity: Error,
+        message: "Kubernetes refuses a Service with an address and no ports.",
+        help: "Add them, or clusterIP: None.",
+    }
+
+    fn headless_with_node_ports() {
+        name: "kubernetes/headless-with-node-ports",
+        code: ManifestFile,
+        severity: Error,
+        message: "Kubernetes refuses clusterIP: None for a NodePort or a LoadBalancer.",
+        help: "Write two Services.",
+    }
+
+    fn none_misspelt() {
+        name: "kubernetes/none-misspelt",
+        code: ManifestFile,
+        severity: Error,
+        message: "Kubernetes refuses this clusterIP.",
+        help: "Write None.",
+    }
+
+    fn node_port_without_type() {
+        name: "kubernetes/node-port-without-type",
+        code: ManifestFile,
+        severity: Error,
+        message: "Kubernetes refuses a nodePort in a Service of the type ClusterIP.",
+        help: "Set type: NodePort.",
+    }
+
+    fn node_port_unusual(port: i32) {
+        name: "kubernetes/node-port-unusual",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: whether the cluster allows the nodePort {port}. By default, they \
+            are 30000 to 32767.",
+    }
+}
 
 /// The maximum length of the name of a container's port (RFC 6335, section 5.1).
 const MOST_PORT_NAME: usize = 15;
@@ -35,7 +135,7 @@ pub(super) fn find<'a>(workloads: &[&'a Workload<'a>], names: &Names<'a>) -> Vec
         found.extend(version(workload));
         found.extend(selector(workload).map(|refused| {
             if workload.object.is_kustomized {
-                return ConfigFinding::new(refused.place(), problem::kustomization("labels"));
+                return ConfigFinding::new(refused.place(), kustomization_not_applied("labels"));
             }
             refused
         }));
@@ -58,7 +158,7 @@ fn version(workload: &Workload<'_>) -> Option<ConfigFinding> {
     let given = version.text()?;
     // A custom resource may have the same kind in a group with a domain.
     (given != expected && !given.contains('.') && !is_placeholder(given))
-        .then(|| at(version, problem::other_api_version(Words(expected))))
+        .then(|| at(version, other_api_version(Words(expected))))
 }
 
 fn selector(workload: &Workload<'_>) -> Option<ConfigFinding> {
@@ -69,19 +169,19 @@ fn selector(workload: &Workload<'_>) -> Option<ConfigFinding> {
         return None;
     }
     let Some(labels) = selector.at(&["matchLabels"]) else {
-        return Some(at(selector, problem::selector_missing()));
+        return Some(at(selector, selector_missing()));
     };
     let mut labels = labels.pairs();
     let (label, value) = labels.find(|(label, value)| workload.label(label) != value.text())?;
     let mut values = [value.text(), workload.label(label)].into_iter().flatten();
-    (!values.any(is_placeholder)).then(|| at(value, problem::selector_misses_template(label)))
+    (!values.any(is_placeholder)).then(|| at(value, selector_misses_template(label)))
 }
 
 fn policy(workload: &Workload<'_>) -> Option<ConfigFinding> {
     let policy = workload.object.yaml.at(&["spec", "podManagementPolicy"])?;
     let text = policy.text()?;
     let is_taken = matches!(text, "" | "OrderedReady" | "Parallel") || is_placeholder(text);
-    (!is_taken).then(|| at(policy, problem::policy_unknown()))
+    (!is_taken).then(|| at(policy, policy_unknown()))
 }
 
 fn port_name(container: &Yaml) -> Option<ConfigFinding> {
@@ -94,12 +194,9 @@ fn port_name(container: &Yaml) -> Option<ConfigFinding> {
             return None;
         }
         if name.len() > MOST_PORT_NAME || !name.chars().all(is_of_name) {
-            return Some(at(
-                named,
-                problem::port_name_malformed(name, MOST_PORT_NAME),
-            ));
+            return Some(at(named, port_name_malformed(name, MOST_PORT_NAME)));
         }
-        (!seen.insert(name)).then(|| at(named, problem::port_repeated()))
+        (!seen.insert(name)).then(|| at(named, port_repeated()))
     })
 }
 
@@ -111,32 +208,32 @@ fn has_node_ports(service: &Object) -> bool {
 fn address(service: &Object) -> Option<ConfigFinding> {
     let address = service.yaml.at(&["spec", "clusterIP"])?;
     if is_headless(service) {
-        return has_node_ports(service).then(|| at(address, problem::headless_with_node_ports()));
+        return has_node_ports(service).then(|| at(address, headless_with_node_ports()));
     }
     let is_misspelt = address.text()?.eq_ignore_ascii_case("none");
-    is_misspelt.then(|| at(address, problem::none_misspelt()))
+    is_misspelt.then(|| at(address, none_misspelt()))
 }
 
 fn ports(service: &Object) -> Option<ConfigFinding> {
     let spec = service.yaml.at(&["spec"])?;
     let (ports, kind) = (spec.items_at(&["ports"]), spec.text_at(&["type"]));
     if ports.is_empty() && !is_headless(service) && kind != Some("ExternalName") {
-        return Some(at(spec, problem::ports_missing()));
+        return Some(at(spec, ports_missing()));
     }
     let (mut names, mut numbers) = (BTreeSet::new(), BTreeSet::new());
     ports.iter().find_map(|port| {
         let name = port.text_at(&["name"]).unwrap_or_default();
         let protocol = port.text_at(&["protocol"]).unwrap_or("TCP");
         if name.is_empty() && ports.len() > 1 {
-            return Some(at(port, problem::port_name_missing()));
+            return Some(at(port, port_name_missing()));
         }
         if !names.insert(name) || !numbers.insert((port.text_at(&["port"])?, protocol)) {
-            return Some(at(port, problem::port_repeated()));
+            return Some(at(port, port_repeated()));
         }
         let node_port = number(port.text_at(&["nodePort"])).filter(|number| *number != 0)?;
         if matches!(kind, None | Some("ClusterIP")) {
-            return Some(at(port, problem::node_port_without_type()));
+            return Some(at(port, node_port_without_type()));
         }
-        (!NODE_PORTS.contains(&node_port)).then(|| at(port, problem::node_port_unusual(node_port)))
+        (!NODE_PORTS.contains(&node_port)).then(|| at(port, node_port_unusual(node_port)))
     })
 }

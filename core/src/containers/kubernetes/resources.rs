@@ -2,10 +2,29 @@
 
 use alloc::vec::Vec;
 
+use crate::containers::fields::field_not_judged;
 use crate::containers::runtime::Stated;
 use crate::containers::yaml::Yaml;
-use crate::problems::configuration::{container, kubernetes as problem};
+use crate::rule::declare_rules;
 use crate::rules::configuration::ConfigFinding;
+
+declare_rules! {
+    fn quantity_malformed(name: &str) {
+        name: "kubernetes/quantity-malformed",
+        code: ManifestFile,
+        severity: Error,
+        message: "Kubernetes refuses this amount of {name}.",
+        help: "Write as in 500m, 512Mi or 2Gi.",
+    }
+
+    fn request_above_limit(name: &str) {
+        name: "kubernetes/request-above-limit",
+        code: ManifestFile,
+        severity: Error,
+        message: "Kubernetes refuses a request of {name} above its limit.",
+        help: "Lower the request.",
+    }
+}
 
 const KNOWN: [&str; 3] = ["cpu", "ephemeral-storage", "memory"];
 
@@ -23,14 +42,14 @@ pub(super) fn memory_limit(yaml: &Yaml, into: &mut Vec<ConfigFinding>) -> Option
                 _ if value.is_null() => continue,
                 // A pipeline may fill in a placeholder.
                 _ if !KNOWN.contains(&name) || text.contains(['$', '{', 'e']) => {
-                    container::field_not_judged(name)
+                    field_not_judged(name)
                 }
-                None => problem::quantity_malformed(name),
+                None => quantity_malformed(name),
                 Some(own)
                     if kind == "requests"
                         && amount("limits", name).is_some_and(|most| own > most) =>
                 {
-                    problem::request_above_limit(name)
+                    request_above_limit(name)
                 }
                 Some(_) => continue,
             };

@@ -17,17 +17,82 @@ use crate::check::outside::OutsideNames;
 use crate::check::result::Checked;
 use crate::config::dialect::Dialect;
 use crate::containers::files::Files;
-use crate::containers::format::{self, Format, Formatter, OWN_USER};
+use crate::containers::format::{self, Format, Formatter, OWN_USER, unrecognised_run};
 use crate::containers::instance::{NotRunning, are_of_a_node};
 use crate::containers::judge::{Candidate, Deployment, shown_name};
 use crate::containers::krabka;
-use crate::containers::limits::MOST_REPLICAS;
+use crate::containers::limits::{MOST_REPLICAS, replicas_not_known};
 use crate::containers::network::Placement;
 use crate::containers::probes;
 use crate::containers::yaml::{self, RepeatedKeys, Yaml};
 use crate::problems::Problem;
-use crate::problems::configuration::{deployment, formatter, kubernetes as problem};
+use crate::rule::declare_rules;
 use crate::rules::configuration::{ConfigFinding, Place};
+
+declare_rules! {
+    fn node_after_format_unknown() {
+        name: "formatter/node-after-format-unknown",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: the node that starts after the format, since its image is not \
+            known.",
+    }
+
+    fn beside_the_node() {
+        name: "formatter/beside-the-node",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: a format that runs beside the node, which then does not wait for \
+            it.",
+        help: "Make it an init container.",
+    }
+
+    fn too_many_replicas(most: usize) {
+        name: "kubernetes/too-many-replicas",
+        code: ManifestFile,
+        severity: Error,
+        message: "the workload has more than {most} replicas, which is the limit of this check.",
+    }
+
+    fn no_node() {
+        name: "kubernetes/no-node",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: the manifests have no StatefulSet, Deployment or Pod with a node \
+            of Kafka.",
+    }
+
+    fn of_operator(kind: &str, name: &str) {
+        name: "kubernetes/of-operator",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: an operator makes the nodes of the {kind} {name}.",
+    }
+
+    fn of_chart(kind: &str, name: &str) {
+        name: "kubernetes/of-chart",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: the {kind} {name} installs a chart.",
+        help: "Run: helm template CHART | krabka-format check -",
+    }
+
+    fn patch(name: &str) {
+        name: "kubernetes/patch",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: {name} is only a patch.",
+        help: "Run: kubectl kustomize DIR | krabka-format check -",
+    }
+
+    fn kind_unknown(kind: &str, name: &str) {
+        name: "kubernetes/kind-unknown",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: the nodes of {name}, whose kind {kind} is not known. The known \
+            ones are StatefulSet, Deployment, ReplicaSet, DaemonSet and Pod.",
+    }
+}
 
 /// The resources from which an operator makes nodes.
 const OF_OPERATORS: [&str; 5] = [
@@ -138,7 +203,7 @@ impl Manifests {
         let note = |problem| ConfigFinding::new(place, problem);
         match Kind::of(kind) {
             Some(Kind::Workload) if is_patch(document) && names_kafka(document) => {
-                self.add_unread(&note(problem::patch(name)));
+                self.add_unread(&note(patch(name)));
             }
             Some(Kind::Workload) if is_patch(document) => {}
             Some(kind) => self.objects.push(Object::new(kind, document, path)),
@@ -148,10 +213,10 @@ impl Manifests {
                 }
             }
             None if OF_OPERATORS.contains(&kind) => {
-                self.add_unread(&note(problem::of_operator(kind, name)));
+                self.add_unread(&note(of_operator(kind, name)));
             }
             None if OF_CHARTS.contains(&kind) && name.contains("kafka") => {
-                self.add_unread(&note(problem::of_chart(kind, name)));
+                self.add_unread(&note(of_chart(kind, name)));
             }
             None if is_kustomization(document) => {
                 self.kustomizations.add(document, path);
@@ -228,7 +293,7 @@ impl Manifests {
             self.add_unread(&limit);
         }
         if let Some(first) = &self.without_node {
-            let note = ConfigFinding::new(first, problem::no_node()).without_node();
+            let note = ConfigFinding::new(first, no_node()).without_node();
             self.deployment.add_unread(&note);
         }
         self.deployment
@@ -261,7 +326,7 @@ impl<'a> PodReader<'_, 'a> {
                 let place = workload.object.yaml.at(&["spec", "replicas"]);
                 let place = &place.unwrap_or(workload.spec).place;
                 let most = usize::try_from(MOST_REPLICAS).unwrap_or(usize::MAX);
-                return Err(ConfigFinding::new(place, problem::too_many_replicas(most)));
+                return Err(ConfigFinding::new(place, too_many_replicas(most)));
             }
         }
         Ok(())
@@ -274,7 +339,7 @@ impl<'a> PodReader<'_, 'a> {
         let mut gaps = self.manifests.kustomizations.gaps(workload);
         if workload.replicas.is_none() {
             let place = &yaml.at(&["spec", "replicas"]).unwrap_or(yaml).place;
-            gaps.push(ConfigFinding::new(place, deployment::replicas_not_known()));
+            gaps.push(ConfigFinding::new(place, replicas_not_known()));
         }
         for gap in gaps {
             self.manifests.add_unread(&gap.in_service(Some(&name)));
@@ -302,7 +367,7 @@ impl<'a> PodReader<'_, 'a> {
         }
         if has_node {
             let kind = object.yaml.get("kind").unwrap_or(&object.yaml);
-            let problem = problem::kind_unknown(kind.text().unwrap_or_default(), &object.name);
+            let problem = kind_unknown(kind.text().unwrap_or_default(), &object.name);
             (self.manifests).add_unread(&ConfigFinding::new(&kind.place, problem));
         }
         Ok(())
@@ -334,12 +399,12 @@ impl<'a> PodReader<'_, 'a> {
             let of_image = format::Build::of(image_name(yaml)).map(|_| OWN_USER);
             let process = init::process(&container, pod, of_image);
             let mut found = init::judge(yaml, &process, self.in_pod(pod));
-            let has_fault = found.iter().any(|found| !found.code().is_note());
+            let has_fault = found.iter().any(|found| !found.severity().is_note());
             found.extend(container.environment.findings);
             match Format::of(process, name, self.formatter) {
                 Ok(None) => {}
                 Ok(Some(second)) if first.is_some() => {
-                    found.extend(second.findings([formatter::other_command()]));
+                    found.extend(second.findings([unrecognised_run()]));
                 }
                 Ok(Some(format)) => {
                     found.extend(format.judge());
@@ -382,14 +447,14 @@ impl<'a> PodReader<'_, 'a> {
         }
         let mut beside = pod.workload.containers().filter(|_| has_node);
         if let Some(yaml) = beside.find(|yaml| is_this_program(yaml)) {
-            let gap = ConfigFinding::new(&yaml.place, formatter::beside_the_node());
+            let gap = ConfigFinding::new(&yaml.place, beside_the_node());
             self.add_found(&[gap], &name);
         }
         let Some(format) = format else {
             return Ok(has_node);
         };
         if !has_node {
-            let gap = ConfigFinding::new(&spec.place, formatter::node_after_format_unknown());
+            let gap = ConfigFinding::new(&spec.place, node_after_format_unknown());
             self.add_found(&[gap], &name);
         }
         self.formats.push(PodFormat {

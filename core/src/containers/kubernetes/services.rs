@@ -3,18 +3,98 @@
 use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
 
-use super::names::{Name, Names, Selected, is_headless};
+use super::names::{
+    Name, Names, Selected, is_headless, name_not_given, no_cluster_dns, no_selector,
+};
 use super::objects::Object;
 use super::workload::{Pod, Workload, number};
 use crate::config::keys::{ADVERTISED, LISTENERS};
 use crate::config::listeners::Listener;
-use crate::containers::advertised::Users;
+use crate::containers::advertised::{Users, advertised_port_differs, clients_may_fail};
 use crate::containers::member::Member;
 use crate::containers::yaml::Yaml;
 use crate::problems::Problem;
-use crate::problems::configuration::{deployment, kubernetes as problem};
+use crate::rule::declare_rules;
 use crate::rules::configuration::ConfigFinding;
 use crate::voters::reach::is_own_machine;
+
+declare_rules! {
+    pub(super) fn selects_no_given_pod(name: &str) {
+        name: "kubernetes/selects-no-given-pod",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: the Service {name}, whose selector fits no pod in these files.",
+        help: "Give it the labels of the node.",
+    }
+
+    fn misses_advertiser(name: &str) {
+        name: "kubernetes/misses-advertiser",
+        code: ServiceMismatch,
+        severity: Error,
+        message: "the broker advertises the Service {name}, whose selector does not fit the \
+            labels of its pod.",
+        help: "Give both the same labels.",
+    }
+
+    fn broker_among_pods(host: &str) {
+        name: "kubernetes/broker-among-pods",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: the host {host}, at which the other brokers fetch from this one, \
+            but which leads to several pods.",
+        help: "Write POD.SERVICE.",
+    }
+
+    fn advertised_port_not_given(name: &str, port: i32) {
+        name: "kubernetes/advertised-port-not-given",
+        code: ServiceMismatch,
+        severity: Error,
+        message: "the broker advertises port {port} of the Service {name}, which lacks it.",
+        help: "Add it to its ports.",
+    }
+
+    fn advertised_leads_elsewhere(name: &str, target: i32, listener: &str, bound: i32) {
+        name: "kubernetes/advertised-leads-elsewhere",
+        code: ServiceMismatch,
+        severity: Error,
+        message: "the advertised port of the Service {name} leads to port {target}, but the \
+            listener {listener} has port {bound}.",
+        help: "Change its targetPort.",
+    }
+
+    pub(super) fn port_name_unknown(name: &str) {
+        name: "kubernetes/port-name-unknown",
+        code: ServiceMismatch,
+        severity: Error,
+        message: "asks for the port {name}, which is the name of no port of the pod",
+    }
+
+    pub(super) fn target_not_known(name: &str, cause: &Problem) {
+        name: "kubernetes/target-not-known",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: the Service {name}, which {cause}.",
+        help: "Correct its targetPort.",
+    }
+
+    fn no_port_leads_to_node(name: &str) {
+        name: "kubernetes/no-port-leads-to-node",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: the Service {name}, of whose ports none leads to a listener of the \
+            node.",
+        help: "Correct its targetPort.",
+    }
+
+    fn listener_on_service(name: &str, host: &str) {
+        name: "kubernetes/listener-on-service",
+        code: ServiceMismatch,
+        severity: Error,
+        message: "the listener {name} has the host {host}, which is the address of a Service, so \
+            the node cannot open it.",
+        help: "Leave the host out.",
+    }
+}
 
 /// The Services that concern the nodes of one cluster.
 pub(super) struct Services<'a> {
@@ -62,7 +142,7 @@ impl<'a> Services<'a> {
             .find_map(
                 |listener| match self.names.resolve(pod, &listener.host.to_lowercase()) {
                     Name::Service(service) if !is_headless(service) => {
-                        Some(problem::listener_on_service(&listener.name, &listener.host))
+                        Some(listener_on_service(&listener.name, &listener.host))
                     }
                     Name::Pod(named) if !has_finding => {
                         self.names.service_of(named, pod.workload.object).err()
@@ -82,13 +162,13 @@ impl<'a> Services<'a> {
         let problems = listeners.filter_map(|listener| {
             let users = Users::of(member, listener, self.has_several_brokers);
             let problem = self.on_the_way(member, pod, listener, users)?;
-            Some(if problem.code().is_note() {
+            Some(if problem.severity().is_note() {
                 problem
             } else {
                 users.weigh(problem)
             })
         });
-        let gravest = problems.min_by_key(|problem| problem.code().is_note())?;
+        let gravest = problems.min_by_key(|problem| problem.severity().is_note())?;
         Some(member.node.finding(ADVERTISED, gravest))
     }
 
@@ -110,7 +190,7 @@ impl<'a> Services<'a> {
             name => name,
         };
         if users == Users::Followers && name.needs_dns() && !pod.workload.has_cluster_dns() {
-            return Some(problem::no_cluster_dns(&host));
+            return Some(no_cluster_dns(&host));
         }
         match name {
             // Only the pod itself finds these names in its `/etc/hosts`.
@@ -120,25 +200,20 @@ impl<'a> Services<'a> {
             }
             Name::Own if users != Users::Followers => {
                 let is_service = self.names.has_service(&host, user);
-                (!is_service).then(|| problem::name_not_given(ADVERTISED, &host))
+                (!is_service).then(|| name_not_given(ADVERTISED, &host))
             }
             Name::Pod(named) => self.names.service_of(named, user).err(),
             Name::Service(service) => match self.names.selected(service, user) {
-                Selected::None => Some(problem::misses_advertiser(&service.name)),
-                Selected::NoSelector => Some(problem::no_selector(&service.name)),
-                Selected::Several if users == Users::Followers => {
-                    Some(problem::broker_among_pods(&host))
-                }
+                Selected::None => Some(misses_advertiser(&service.name)),
+                Selected::NoSelector => Some(no_selector(&service.name)),
+                Selected::Several if users == Users::Followers => Some(broker_among_pods(&host)),
                 Selected::One(other) if other.machine() != pod.machine() => None,
                 Selected::One(_) | Selected::Several if !is_headless(service) => {
                     let ports = ports(service);
                     let mut ports = ports.filter(|port| has(port, "port", listener.port));
                     match ports.next() {
                         Some(port) => astray(service, port, member, pod.workload, listener, bound),
-                        None => Some(problem::advertised_port_not_given(
-                            &service.name,
-                            listener.port,
-                        )),
+                        None => Some(advertised_port_not_given(&service.name, listener.port)),
                     }
                 }
                 _ => None,
@@ -162,22 +237,22 @@ impl<'a> Services<'a> {
             let problem = if pod.is_selected_by(service) {
                 astray(service, port, member, pod.workload, listener, bound)?
             } else if matches!(self.names.selected(service, service), Selected::None) {
-                problem::misses_advertiser(&service.name)
+                misses_advertiser(&service.name)
             } else {
                 return None;
             };
-            if problem.code().is_note() {
+            if problem.severity().is_note() {
                 return Some(problem);
             }
             // The address may be that of a tunnel, or of a proxy.
-            return Some(deployment::clients_may_fail(&problem));
+            return Some(clients_may_fail(&problem));
         }
         let is_for_pod = listener.name == member.config().inter_broker_listener
             && is_own_machine(&listener.host)
             && !member.listens_on(listener.port)
             && member.config().listeners.of_broker().nth(1).is_none();
-        let differs = || deployment::advertised_port_differs(&listener.name, listener.port, bound);
-        is_for_pod.then(|| deployment::clients_may_fail(&differs()))
+        let differs = || advertised_port_differs(&listener.name, listener.port, bound);
+        is_for_pod.then(|| clients_may_fail(&differs()))
     }
 
     /// Judges a Service that no address of the node names, but that its clients may bootstrap at.
@@ -192,7 +267,7 @@ impl<'a> Services<'a> {
             if !is_meant || !matches!(self.names.selected(service, service), Selected::None) {
                 return None;
             }
-            (selector, problem::selects_no_given_pod(&service.name))
+            (selector, selects_no_given_pod(&service.name))
         } else {
             // Many a Service has more ports than the node, which does no harm.
             let may_be_open = |target: Option<i32>| {
@@ -206,10 +281,7 @@ impl<'a> Services<'a> {
             {
                 return None;
             }
-            (
-                ports(service).next()?,
-                problem::no_port_leads_to_node(&service.name),
-            )
+            (ports(service).next()?, no_port_leads_to_node(&service.name))
         };
         let place = yaml.place.clone().in_service(member.node.service.as_ref());
         Some(ConfigFinding::new(&place, problem))
@@ -239,18 +311,18 @@ fn astray(
     bound: i32,
 ) -> Option<Problem> {
     let Some(target) = target(port, workload) else {
-        let cause = problem::port_name_unknown(port.text_at(&["targetPort"])?);
-        return Some(problem::target_not_known(&service.name, &cause));
+        let cause = port_name_unknown(port.text_at(&["targetPort"])?);
+        return Some(target_not_known(&service.name, &cause));
     };
     if target == bound {
         return None;
     }
-    let problem = problem::advertised_leads_elsewhere(&service.name, target, &listener.name, bound);
+    let problem = advertised_leads_elsewhere(&service.name, target, &listener.name, bound);
     // Another listener answers there, or a proxy beside the node may. With `localhost`, that listener
     // sends each other pod to itself.
     let may_serve = member.broker_listens_on(target) && !member.sends_to_localhost(target);
     if may_serve || !workload.is_alone() {
-        return Some(deployment::clients_may_fail(&problem));
+        return Some(clients_may_fail(&problem));
     }
     Some(problem)
 }

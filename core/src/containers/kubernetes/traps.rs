@@ -4,16 +4,78 @@
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
-use super::names::{Name, Names, Selected, is_headless};
+use super::names::{Name, Names, Selected, is_headless, no_cluster_dns, no_selector};
 use super::objects::{Object, switch};
 use super::probes;
-use super::services::{self, Services};
+use super::services::{self, Services, port_name_unknown, selects_no_given_pod, target_not_known};
 use super::workload::{Pod, Workload};
 use crate::containers::member::{Member, NamedController};
 use crate::containers::yaml::Yaml;
 use crate::problems::Problem;
-use crate::problems::configuration::kubernetes as problem;
+use crate::rule::declare_rules;
 use crate::rules::configuration::ConfigFinding;
+
+declare_rules! {
+    fn namespaces_differ(first: &str, second: &str) {
+        name: "kubernetes/namespaces-differ",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: the controllers are named in the namespaces {first} and {second}, \
+            but their manifests name none.",
+        help: "Give all the same one, or set metadata.namespace.",
+    }
+
+    fn server_may_be_missed(cause: &Problem) {
+        name: "kubernetes/server-may-be-missed",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: whether the node finds the controllers, since {cause}",
+    }
+
+    fn port_not_given(name: &str, port: u16) {
+        name: "kubernetes/port-not-given",
+        code: ServiceMismatch,
+        severity: Error,
+        message: "the Service {name} lacks port {port} of the controller.",
+        help: "Add it to its ports.",
+    }
+
+    fn port_leads_elsewhere(name: &str, port: u16, target: i32) {
+        name: "kubernetes/port-leads-elsewhere",
+        code: ServiceMismatch,
+        severity: Error,
+        message: "port {port} of the Service {name} leads to port {target}, which is no \
+            controller listener.",
+        help: "Change its targetPort.",
+    }
+
+    fn name_needs_readiness(name: &str) {
+        name: "kubernetes/name-needs-readiness",
+        code: NameNeedsReadiness,
+        severity: Error,
+        message: "the Service {name} leads to a controller only once its pod is ready, but the \
+            probe waits for a broker, which waits for the controller.",
+        help: "Set publishNotReadyAddresses: true.",
+    }
+
+    fn name_may_need_readiness(name: &str) {
+        name: "kubernetes/name-may-need-readiness",
+        code: ServiceUnclear,
+        severity: Note,
+        message: "the Service {name} leads to a controller only once its pod is ready, which may \
+            be too late for an election.",
+        help: "Set publishNotReadyAddresses: true.",
+    }
+
+    fn ordered_start_deadlock() {
+        name: "kubernetes/started-in-order",
+        code: NameNeedsReadiness,
+        severity: Error,
+        message: "the next voter is created only once this pod is ready, but its probe waits for \
+            a broker, which waits for a majority.",
+        help: "Set podManagementPolicy: Parallel.",
+    }
+}
 
 pub(super) fn find<'a>(names: &'a Names<'a>, members: &[Member]) -> Vec<ConfigFinding> {
     let controllers = members.iter().filter(|it| it.config().roles.is_controller);
@@ -66,15 +128,13 @@ impl<'a> Traps<'a> {
         ways.find_map(|(named, obstacle)| {
             let problem = match obstacle? {
                 Obstacle::Always(problem)
-                    if named.id.is_none() && !needs_servers && !problem.code().is_note() =>
+                    if named.id.is_none() && !needs_servers && !problem.severity().is_note() =>
                 {
-                    problem::server_may_be_missed(&problem)
+                    server_may_be_missed(&problem)
                 }
                 Obstacle::Always(problem) => problem,
-                Obstacle::UntilReady(service) if is_deadlock => {
-                    problem::name_needs_readiness(&service.name)
-                }
-                Obstacle::UntilReady(service) => problem::name_may_need_readiness(&service.name),
+                Obstacle::UntilReady(service) if is_deadlock => name_needs_readiness(&service.name),
+                Obstacle::UntilReady(service) => name_may_need_readiness(&service.name),
             };
             Some(ConfigFinding::new(&member.place(named.key), problem))
         })
@@ -89,7 +149,7 @@ impl<'a> Traps<'a> {
         });
         let (_, first) = named.next()?;
         let (key, second) = named.find(|(_, namespace)| *namespace != first)?;
-        let problem = problem::namespaces_differ(first, second);
+        let problem = namespaces_differ(first, second);
         Some(ConfigFinding::new(&member.place(key), problem))
     }
 
@@ -99,7 +159,7 @@ impl<'a> Traps<'a> {
         let always = |problem| Some(Obstacle::Always(problem));
         let name = self.names.resolve(from, &host.to_lowercase());
         if name.needs_dns() && !from.workload.has_cluster_dns() {
-            return always(problem::no_cluster_dns(host));
+            return always(no_cluster_dns(host));
         }
         let (service, target) = match name {
             Name::Pod(pod) => match self.names.service_of(pod, user) {
@@ -111,8 +171,8 @@ impl<'a> Traps<'a> {
                     Some(problem) => return always(problem),
                     None => (service, pod),
                 },
-                Selected::None => return always(problem::selects_no_given_pod(&service.name)),
-                Selected::NoSelector => return always(problem::no_selector(&service.name)),
+                Selected::None => return always(selects_no_given_pod(&service.name)),
+                Selected::NoSelector => return always(no_selector(&service.name)),
                 Selected::Several | Selected::Outside => return None,
             },
             _ => return None,
@@ -130,15 +190,15 @@ impl<'a> Traps<'a> {
         }
         let mut ports = services::ports(service);
         let Some(listed) = ports.find(|listed| services::has(listed, "port", port.into())) else {
-            return Some(problem::port_not_given(&service.name, port));
+            return Some(port_not_given(&service.name, port));
         };
         let Some(target) = services::target(listed, pod.workload) else {
-            let cause = problem::port_name_unknown(listed.text_at(&["targetPort"])?);
-            return Some(problem::target_not_known(&service.name, &cause));
+            let cause = port_name_unknown(listed.text_at(&["targetPort"])?);
+            return Some(target_not_known(&service.name, &cause));
         };
         let controller = self.controllers.get(&*pod.machine())?;
         (!controller.controller_listens_on(target))
-            .then(|| problem::port_leads_elsewhere(&service.name, port, target))
+            .then(|| port_leads_elsewhere(&service.name, port, target))
     }
 }
 
@@ -192,5 +252,5 @@ fn started_in_order(member: &Member, pod: Pod<'_>) -> Option<ConfigFinding> {
         && waits_for_quorum(member, workload);
     let place = workload.object.yaml.at(&["spec"])?.place.clone();
     let place = place.in_service(member.node.service.as_ref());
-    is_stuck.then(|| ConfigFinding::new(&place, problem::started_in_order()))
+    is_stuck.then(|| ConfigFinding::new(&place, ordered_start_deadlock()))
 }

@@ -15,8 +15,74 @@ use crate::containers::text::{self, Assigned, Text, Variables};
 use crate::containers::unreplaced::{References, Unreplaced};
 use crate::containers::yaml::Yaml;
 use crate::mask::is_name_of_secret;
-use crate::problems::configuration::{Words, kubernetes as problem};
+use crate::rule::{Words, declare_rules};
 use crate::rules::configuration::{ConfigFinding, Place};
+
+declare_rules! {
+    fn value_needs_quotes(name: &str) {
+        name: "kubernetes/value-needs-quotes",
+        code: ManifestFile,
+        severity: Error,
+        message: "Kubernetes takes only text for {name}, and no number, boolean, list or map.",
+        help: "Quote the value.",
+    }
+
+    fn env_is_no_list() {
+        name: "kubernetes/env-is-no-list",
+        code: ManifestFile,
+        severity: Error,
+        message: "Kubernetes refuses this env.",
+        help: "Write a list whose items each have a name and a value.",
+    }
+
+    fn value_beside_source(name: &str) {
+        name: "kubernetes/value-beside-source",
+        code: ManifestFile,
+        severity: Error,
+        message: "Kubernetes refuses both value and valueFrom for {name}.",
+        help: "Keep only one.",
+    }
+
+    fn field_path_unknown() {
+        name: "kubernetes/field-path-unknown",
+        code: ManifestFile,
+        severity: Error,
+        message: "Kubernetes refuses this fieldPath.",
+        help: "Write one such as metadata.name or status.podIP.",
+    }
+
+    fn not_base64(key: &str) {
+        name: "kubernetes/not-base64",
+        code: ManifestFile,
+        severity: Error,
+        message: "Kubernetes refuses the key {key}, whose value is not base64.",
+        help: "In a Secret, put plain text under stringData.",
+    }
+
+    fn object_not_given(kind: Words, name: &str) {
+        name: "kubernetes/object-not-given",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: the variables of the {kind} {name}.",
+        help: "Give exactly one file that has it.",
+    }
+
+    fn key_missing(kind: Words, name: &str, key: &str) {
+        name: "kubernetes/key-missing",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: the {kind} {name} lacks the key {key} in these files. Without it, \
+            the container does not start.",
+    }
+
+    fn object_missing(kind: Words, name: &str) {
+        name: "kubernetes/object-missing",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: the {kind} {name}, without which the pod does not start.",
+        help: "Give exactly one file that has it.",
+    }
+}
 
 /// The further booleans of YAML 1.1, which `kubectl` follows.
 const SWITCHES: [&str; 16] = [
@@ -154,7 +220,7 @@ impl Environment {
             environment.add_all(source, pod)?;
         }
         if let Some(list) = container.at(&["env"]).filter(|list| list.is_map()) {
-            let fault = ConfigFinding::new(&list.place, problem::env_is_no_list());
+            let fault = ConfigFinding::new(&list.place, env_is_no_list());
             environment.findings.push(fault);
         }
         for item in container.items_at(&["env"]) {
@@ -176,7 +242,7 @@ impl Environment {
             return Some(object);
         }
         if !source.at(&["optional"]).is_some_and(Yaml::is_on) {
-            let gap = problem::object_missing(Words(kind.name()), name);
+            let gap = object_missing(Words(kind.name()), name);
             self.missing_objects
                 .push(ConfigFinding::new(&source.place, gap));
         }
@@ -224,7 +290,7 @@ impl Environment {
             Lookup::Missing | Lookup::Ambiguous => {
                 // It may change each variable of the objects before it.
                 self.variables.clear();
-                let problem = problem::object_not_given(Words(kind.name()), name);
+                let problem = object_not_given(Words(kind.name()), name);
                 self.gaps.push(ConfigFinding::new(&source.place, problem));
                 return Ok(());
             }
@@ -248,7 +314,7 @@ impl Environment {
         };
         self.require_text(datum.yaml, datum.key, place);
         if datum.is_malformed() {
-            let fault = ConfigFinding::new(place, problem::not_base64(datum.key));
+            let fault = ConfigFinding::new(place, not_base64(datum.key));
             self.findings.push(fault);
         }
         Assigned {
@@ -261,14 +327,14 @@ impl Environment {
     pub(super) fn require_text(&mut self, value: &Yaml, name: &str, place: &Place) {
         let is_switch = value.is_plain && value.text().is_some_and(|text| SWITCHES.contains(&text));
         if value.is_typed || is_switch || value.is_map() || value.is_list() {
-            let fault = ConfigFinding::new(place, problem::value_needs_quotes(name));
+            let fault = ConfigFinding::new(place, value_needs_quotes(name));
             self.findings.push(fault);
         }
     }
 
     fn add(&mut self, item: &Yaml, container: &Yaml, pod: InPod<'_>) -> Result<(), ConfigFinding> {
         let Some(named) = item.at(&["name"]) else {
-            let fault = ConfigFinding::new(&item.place, problem::env_is_no_list());
+            let fault = ConfigFinding::new(&item.place, env_is_no_list());
             self.findings.push(fault);
             return Ok(());
         };
@@ -279,7 +345,7 @@ impl Environment {
                 .text_at(&["value"])
                 .is_some_and(|value| !value.is_empty())
             {
-                let fault = ConfigFinding::new(&place, problem::value_beside_source(name));
+                let fault = ConfigFinding::new(&place, value_beside_source(name));
                 self.findings.push(fault);
             }
             match self.referred_to(source, pod) {
@@ -311,7 +377,7 @@ impl Environment {
         let place = source.place.clone();
         if let Some(path) = source.text_at(&["fieldRef", "fieldPath"]) {
             if !is_field_path(path) {
-                let fault = ConfigFinding::new(&place, problem::field_path_unknown());
+                let fault = ConfigFinding::new(&place, field_path_unknown());
                 self.findings.push(fault);
             }
             let value = pod.pod.field(path);
@@ -328,7 +394,7 @@ impl Environment {
         }
         // A pipeline may fill in the keys of an object that the files have as a sample.
         if named.text_at(&["optional"]) != Some("true") {
-            let problem = problem::key_missing(Words(kind.name()), name, key);
+            let problem = key_missing(Words(kind.name()), name, key);
             self.findings.push(ConfigFinding::new(&place, problem));
         }
         Some(Assigned { place, value })

@@ -4,8 +4,19 @@ use alloc::vec::Vec;
 
 use super::subject::Subject;
 use crate::containers::images::Image;
-use crate::problems::configuration::container as problem;
+use crate::rule::declare_rules;
 use crate::rules::configuration::ConfigFinding;
+
+declare_rules! {
+    fn class_not_in_image(key: &str) {
+        name: "container/class-not-in-image",
+        code: FileNotMounted,
+        severity: Error,
+        message: "{key} names a class that is none of Kafka's, and the image has only Kafka's \
+            jars.",
+        help: "Remove it, or mount the plugin's jar.",
+    }
+}
 
 /// The keys whose classes a node loads in any role.
 const LOADED: [&str; 3] = [
@@ -34,10 +45,7 @@ pub(super) fn review(subject: &Subject<'_>, into: &mut Vec<ConfigFinding>) {
                 && !name.starts_with("org.apache.kafka.")
         };
         if value.split(',').map(str::trim).any(is_foreign) && has_only_kafkas_jars(subject) {
-            into.push(ConfigFinding::new(
-                &entry.place,
-                problem::class_not_in_image(key),
-            ));
+            into.push(ConfigFinding::new(&entry.place, class_not_in_image(key)));
         }
     }
 }

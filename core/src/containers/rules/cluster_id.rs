@@ -1,10 +1,38 @@
 //! What the image and its release demand of the cluster id with which the start script formats.
 
 use super::subject::{KeySource, Subject};
+use super::variables::value_needs;
 use crate::containers::images::image::Image;
 use crate::ids::Uuid;
-use crate::problems::configuration::container as problem;
+use crate::rule::declare_rules;
 use crate::rules::configuration::ConfigFinding;
+
+declare_rules! {
+    fn cluster_id_no_uuid(name: &str) {
+        name: "container/cluster-id-no-uuid",
+        code: StartScript,
+        severity: Error,
+        message: "the image's start script ends: before Kafka 3.7, {name} has to be a UUID in 22 \
+            characters of base64.",
+        help: "krabka-format random-uuid prints one.",
+    }
+
+    fn cluster_id_with_blank(name: &str) {
+        name: "container/cluster-id-with-blank",
+        code: StartScript,
+        severity: Error,
+        message: "the image's start script ends: it splits {name} at its blank.",
+        help: "krabka-format random-uuid prints an id.",
+    }
+
+    fn cluster_id_not_known(name: &str) {
+        name: "container/cluster-id-not-known",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: whether this image takes such an id in {name}.",
+        help: "For a new cluster, krabka-format random-uuid prints one.",
+    }
+}
 
 pub(super) fn review(subject: &Subject<'_>) -> Option<ConfigFinding> {
     let (variable, image) = (subject.cluster_id?, subject.reference?.image);
@@ -12,7 +40,7 @@ pub(super) fn review(subject: &Subject<'_>) -> Option<ConfigFinding> {
         // The Secret of a chart gives it to all nodes, but a variable of the check is just missing.
         let assigned = subject.variables.get(&variable.name)?;
         let needed = assigned.value.needed_variable(&variable.name)?;
-        let problem = problem::value_needs(&variable.name, &needed);
+        let problem = value_needs(&variable.name, &needed);
         return Some(ConfigFinding::new(&variable.place, problem));
     };
     if subject.key_source != KeySource::Script {
@@ -22,15 +50,15 @@ pub(super) fn review(subject: &Subject<'_>) -> Option<ConfigFinding> {
     let is_uuid = Uuid::parse(id.trim()).is_ok();
     let problem = if is_of_confluent && id.trim().contains(char::is_whitespace) {
         // Their script does not quote the variable.
-        problem::cluster_id_with_blank(&variable.name)
+        cluster_id_with_blank(&variable.name)
     } else if !is_uuid && !subject.review.dialect.compares_ids() {
         // Kafka's tool takes any text only from 3.7 on.
-        problem::cluster_id_no_uuid(&variable.name)
+        cluster_id_no_uuid(&variable.name)
     } else if !is_uuid && (image == Image::ConfluentServer || id.contains('$')) {
-        problem::cluster_id_not_known(&variable.name)
+        cluster_id_not_known(&variable.name)
     } else if image == Image::Bitnami && id.starts_with('-') {
         // Some builds pass it as a word of its own, which the tool takes for a flag.
-        problem::cluster_id_not_known(&variable.name)
+        cluster_id_not_known(&variable.name)
     } else {
         return None;
     };

@@ -12,8 +12,57 @@ use crate::containers::images::image::Image;
 use crate::containers::mounts::Source;
 use crate::filesystem::{ErrorKind, components};
 use crate::problems::Problem;
-use crate::problems::configuration::{Words, container as problem};
+use crate::rule::{Words, declare_rules};
 use crate::rules::configuration::{ConfigFinding, Place};
+
+declare_rules! {
+    fn file_not_mounted(what: Words) {
+        name: "container/file-not-mounted",
+        code: FileNotMounted,
+        severity: Error,
+        message: "{what} that this line names is neither in the image nor on a mount.",
+        help: "Correct the path, or mount the file.",
+    }
+
+    fn file_not_among_keys(what: Words) {
+        name: "container/file-not-among-keys",
+        code: FileNotMounted,
+        severity: Error,
+        message: "{what} that this line names is none of the keys that are mounted there.",
+        help: "Correct the path, or add the key.",
+    }
+
+    fn no_server_section() {
+        name: "container/no-server-section",
+        code: FileNotMounted,
+        severity: Error,
+        message: "the JAAS file that this line names has no section KafkaServer.",
+        help: "Add one.",
+    }
+
+    fn file_not_beside(what: Words) {
+        name: "container/file-not-beside",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: {what} that this line names cannot be read in the mounted \
+            directory. Without it, the node does not start.",
+    }
+
+    fn file_not_known(what: Words) {
+        name: "container/file-not-known",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: whether the container has {what} that this line names.",
+    }
+
+    fn certificates_not_mounted() {
+        name: "container/certificates-not-mounted",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: where the stores for TLS come from. Nothing is mounted at \
+            /opt/bitnami/kafka/config/certs.",
+    }
+}
 
 /// The variables that name a file with a password in `/etc/kafka/secrets`.
 const CREDENTIALS: [&str; 2] = [
@@ -63,10 +112,7 @@ pub(super) fn review(subject: &Subject<'_>, jvm: &Jvm<'_>, into: &mut Vec<Config
                 .iter()
                 .any(|path| path.contains("/certs"))
         {
-            into.push(ConfigFinding::new(
-                &store.place,
-                problem::certificates_not_mounted(),
-            ));
+            into.push(ConfigFinding::new(&store.place, certificates_not_mounted()));
         }
         return;
     }
@@ -91,12 +137,12 @@ fn missing(what: Words, path: &str, subject: &Subject<'_>) -> Option<Problem> {
     match presence(path, subject) {
         Presence::Present {
             may_have_section: false,
-        } if what == Words(JAAS_FILE) => Some(problem::no_server_section()),
+        } if what == Words(JAAS_FILE) => Some(no_server_section()),
         Presence::Present { .. } => None,
-        Presence::NotMounted => Some(problem::file_not_mounted(what)),
-        Presence::NotAmongKeys => Some(problem::file_not_among_keys(what)),
-        Presence::NotBeside => Some(problem::file_not_beside(what)),
-        Presence::NotKnown => Some(problem::file_not_known(what)),
+        Presence::NotMounted => Some(file_not_mounted(what)),
+        Presence::NotAmongKeys => Some(file_not_among_keys(what)),
+        Presence::NotBeside => Some(file_not_beside(what)),
+        Presence::NotKnown => Some(file_not_known(what)),
     }
 }
 

@@ -5,12 +5,80 @@ use alloc::vec::Vec;
 
 use super::java_option::JavaOption;
 use super::subject::{KeySource, Subject};
+use super::variables::value_needs;
 use crate::config::surroundings::JAVA_OPTIONS;
 use crate::containers::images::image::Image;
 use crate::containers::runtime::Stated;
 use crate::problems::Problem;
-use crate::problems::configuration::{Words, container as problem};
+use crate::rule::{Words, declare_rules};
 use crate::rules::configuration::{ConfigFinding, Place};
+
+declare_rules! {
+    fn option_in_quotes(name: Words) {
+        name: "container/option-in-quotes",
+        code: JavaOptions,
+        severity: Error,
+        message: "{name} has quotation marks, so Java takes the quoted word for its main class.",
+        help: "Remove them.",
+    }
+
+    fn word_without_dash(name: Words, number: usize) {
+        name: "container/word-without-dash",
+        code: JavaOptions,
+        severity: Error,
+        message: "word {number} of {name} does not begin with a dash, so Java takes it for its \
+            main class.",
+        help: "Write each option without a blank in it.",
+    }
+
+    fn option_malformed(name: Words, flag: Words) {
+        name: "container/option-malformed",
+        code: JavaOptions,
+        severity: Error,
+        message: "Java refuses the form of {flag} in {name}.",
+        help: "Write as in -Xmx512m, -XX:+UseG1GC or -XX:MaxRAMPercentage=75, with blanks between \
+            the options.",
+    }
+
+    fn option_gone(name: Words, flag: Words) {
+        name: "container/option-gone",
+        code: JavaOptions,
+        severity: Error,
+        message: "the image's Java refuses {flag} in {name}, which is an option of Java 8.",
+        help: "Remove it.",
+    }
+
+    fn option_not_known(name: Words, number: usize) {
+        name: "container/option-not-known",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: whether Java takes word {number} of {name}.",
+    }
+
+    fn two_collectors(first: Words, second: Words) {
+        name: "container/two-collectors",
+        code: JavaOptions,
+        severity: Error,
+        message: "Java refuses {second} beside {first}.",
+        help: "Choose one collector.",
+    }
+
+    fn collector_beside_default(name: Words) {
+        name: "container/collector-beside-default",
+        code: JavaOptions,
+        severity: Error,
+        message: "Java refuses {name} beside UseG1GC, which Kafka's script adds.",
+        help: "Choose the collector in KAFKA_JVM_PERFORMANCE_OPTS.",
+    }
+
+    fn heap_inverted() {
+        name: "container/heap-inverted",
+        code: JavaOptions,
+        severity: Error,
+        message: "Java refuses an -Xms above its -Xmx.",
+        help: "Give both the same size.",
+    }
+}
 
 const PERFORMANCE: &str = "KAFKA_JVM_PERFORMANCE_OPTS";
 const HEAP: &str = "KAFKA_HEAP_OPTS";
@@ -50,14 +118,14 @@ pub(super) fn review<'a>(subject: &Subject<'a>, into: &mut Vec<ConfigFinding>) -
             jvm.read(name, options, &place, subject)
         } else {
             let needed = assigned.value.needed_variable(name).unwrap_or_default();
-            Some(problem::value_needs(name, &needed))
+            Some(value_needs(name, &needed))
         };
         into.extend(problem.map(|problem| ConfigFinding::new(&place, problem)));
     }
     if let (Some(first), Some(most)) = (&jvm.first_heap, &jvm.most_heap)
         && first.value > most.value
     {
-        into.push(ConfigFinding::new(&first.place, problem::heap_inverted()));
+        into.push(ConfigFinding::new(&first.place, heap_inverted()));
     }
     into.extend(beside_default_collector(subject, &jvm));
     jvm
@@ -78,7 +146,7 @@ impl<'a> Jvm<'a> {
             return None;
         }
         if READ_BY_JAVA.contains(&name) && options.contains(['"', '\'']) {
-            return Some(problem::option_not_known(Words(name), 1));
+            return Some(option_not_known(Words(name), 1));
         }
         let mut words = (1..).zip(options.split_ascii_whitespace());
         let mut gap = None;
@@ -98,14 +166,12 @@ impl<'a> Jvm<'a> {
                     continue;
                 }
                 JavaOption::NoOption if word.starts_with(['"', '\'']) => {
-                    Some(problem::option_in_quotes(Words(name)))
+                    Some(option_in_quotes(Words(name)))
                 }
-                JavaOption::NoOption => Some(problem::word_without_dash(Words(name), number)),
-                JavaOption::Malformed(flag) => {
-                    Some(problem::option_malformed(Words(name), Words(flag)))
-                }
+                JavaOption::NoOption => Some(word_without_dash(Words(name), number)),
+                JavaOption::Malformed(flag) => Some(option_malformed(Words(name), Words(flag))),
                 JavaOption::Gone { flag, since } if earliest_java(subject) >= since => {
-                    Some(problem::option_gone(Words(name), Words(flag)))
+                    Some(option_gone(Words(name), Words(flag)))
                 }
                 JavaOption::Gone { .. } | JavaOption::NotKnown => None,
                 known => match self.take(known, place) {
@@ -116,7 +182,7 @@ impl<'a> Jvm<'a> {
             if fault.is_some() && is_certain {
                 return fault;
             }
-            gap.get_or_insert_with(|| problem::option_not_known(Words(name), number));
+            gap.get_or_insert_with(|| option_not_known(Words(name), number));
         }
         gap
     }
@@ -132,7 +198,7 @@ impl<'a> Jvm<'a> {
             JavaOption::Collector(name) => {
                 let earlier = self.collector.replace(at(name, place));
                 if let Some(earlier) = earlier.filter(|earlier| earlier.value != name) {
-                    return Err(problem::two_collectors(Words(earlier.value), Words(name)));
+                    return Err(two_collectors(Words(earlier.value), Words(name)));
                 }
             }
             JavaOption::Property { name, value } => match name {
@@ -181,6 +247,6 @@ fn beside_default_collector(subject: &Subject<'_>, jvm: &Jvm<'_>) -> Option<Conf
     if is_set || collector.value == "UseG1GC" {
         return None;
     }
-    let problem = problem::collector_beside_default(Words(collector.value));
+    let problem = collector_beside_default(Words(collector.value));
     Some(ConfigFinding::new(&collector.place, problem))
 }

@@ -4,8 +4,58 @@ use alloc::vec::Vec;
 
 use super::java::Jvm;
 use super::subject::Subject;
-use crate::problems::configuration::container as problem;
+use crate::rule::declare_rules;
 use crate::rules::configuration::ConfigFinding;
+
+declare_rules! {
+    fn heap_tiny() {
+        name: "container/heap-tiny",
+        code: JavaOptions,
+        severity: Error,
+        message: "no node starts with this -Xmx, which counts in bytes if it has no unit.",
+        help: "Write as in -Xmx1g.",
+    }
+
+    fn heap_below_buffer() {
+        name: "container/heap-below-buffer",
+        code: JavaOptions,
+        severity: Error,
+        message: "the heap cannot hold the cleaner's buffer, which has 128 MiB by default, so the \
+            broker ends with OutOfMemoryError.",
+        help: "Raise -Xmx, or lower log.cleaner.dedupe.buffer.size.",
+    }
+
+    fn heap_small() {
+        name: "container/heap-small",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: whether the node runs in so small a heap.",
+        help: "Raise -Xmx.",
+    }
+
+    fn limit_too_small() {
+        name: "container/limit-too-small",
+        code: MemoryLimit,
+        severity: Error,
+        message: "the node is killed at its start under this limit of memory.",
+        help: "Give it 1 GiB or more.",
+    }
+
+    fn limit_small() {
+        name: "container/limit-small",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: whether the node runs under so small a limit of memory.",
+    }
+
+    fn heap_above_limit() {
+        name: "container/heap-above-limit",
+        code: HeapAboveLimit,
+        severity: Note,
+        message: "-Xmx is above this limit of memory, so the node is killed if its heap grows.",
+        help: "Lower -Xmx.",
+    }
+}
 
 const MIB: u64 = 1 << 20;
 
@@ -27,21 +77,18 @@ pub(super) fn review(subject: &Subject<'_>, jvm: &Jvm<'_>, into: &mut Vec<Config
     if subject.reference.is_some_and(|image| image.is_native) {
         let limit = subject.runtime.memory_limit.as_ref();
         if let Some(limit) = limit.filter(|limit| limit.value < ENOUGH_MEMORY) {
-            into.push(ConfigFinding::new(&limit.place, problem::limit_small()));
+            into.push(ConfigFinding::new(&limit.place, limit_small()));
         }
         return;
     }
     let buffer = cleaner_buffer(subject);
     if let Some(heap) = &jvm.most_heap {
         if heap.value < LEAST_HEAP {
-            into.push(ConfigFinding::new(&heap.place, problem::heap_tiny()));
+            into.push(ConfigFinding::new(&heap.place, heap_tiny()));
         } else if heap.value <= buffer {
-            into.push(ConfigFinding::new(
-                &heap.place,
-                problem::heap_below_buffer(),
-            ));
+            into.push(ConfigFinding::new(&heap.place, heap_below_buffer()));
         } else if heap.value < buffer.saturating_add(ENOUGH_HEAP) {
-            into.push(ConfigFinding::new(&heap.place, problem::heap_small()));
+            into.push(ConfigFinding::new(&heap.place, heap_small()));
         }
     }
     let Some(limit) = &subject.runtime.memory_limit else {
@@ -54,11 +101,11 @@ pub(super) fn review(subject: &Subject<'_>, jvm: &Jvm<'_>, into: &mut Vec<Config
         2
     };
     let problem = if limit.value.saturating_mul(shares) <= buffer.saturating_add(LEAST_MEMORY) {
-        problem::limit_too_small()
+        limit_too_small()
     } else if limit.value < buffer.saturating_add(ENOUGH_MEMORY) {
-        problem::limit_small()
+        limit_small()
     } else if (jvm.most_heap.as_ref()).is_some_and(|heap| heap.value > limit.value) {
-        problem::heap_above_limit()
+        heap_above_limit()
     } else {
         return;
     };

@@ -1,18 +1,18 @@
 //! The rules about one container beside the keys of its node: what it may write, the files that it
 //! needs, its JVM, its ports, and the variables that nothing has judged.
 
-mod classes;
-mod cluster_id;
-mod files;
-mod java;
+pub(crate) mod classes;
+pub(crate) mod cluster_id;
+pub(crate) mod files;
+pub(crate) mod java;
 mod java_option;
-mod memory;
-mod mounts;
-mod ports;
-mod probes;
+pub(crate) mod memory;
+pub(crate) mod mounts;
+pub(crate) mod ports;
+pub(crate) mod probes;
 pub(super) mod subject;
-mod variables;
-mod writes;
+pub(crate) mod variables;
+pub(crate) mod writes;
 
 use alloc::vec::Vec;
 

@@ -8,8 +8,26 @@ use crate::containers::images::traits::ImageTraits;
 use crate::containers::mounts::{Backing, Mount};
 use crate::filesystem::components;
 use crate::problems::Problem;
-use crate::problems::configuration::{Words, container as problem};
+use crate::rule::{Words, declare_rules};
 use crate::rules::configuration::ConfigFinding;
+
+declare_rules! {
+    fn mount_not_judged(target: &str) {
+        name: "container/mount-not-judged",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: what the files that are mounted at {target} do to the start.",
+    }
+
+    fn image_hidden(target: &str, hidden: Words) {
+        name: "container/image-hidden",
+        code: ImageHidden,
+        severity: Error,
+        message: "the mount at {target} hides {hidden}, without which the container does not \
+            start.",
+        help: "Mount it elsewhere.",
+    }
+}
 
 /// What each start reads, beside Kafka's own files.
 const OF_SYSTEM: [&str; 8] = [
@@ -35,9 +53,8 @@ pub(super) fn review(subject: &Subject<'_>, into: &mut Vec<ConfigFinding>) {
         return;
     };
     for (target, mount) in subject.mounts.all() {
-        let problem = hides(target, mount, traits, subject).or_else(|| {
-            is_loaded(target, traits, subject).then(|| problem::mount_not_judged(target))
-        });
+        let problem = hides(target, mount, traits, subject)
+            .or_else(|| is_loaded(target, traits, subject).then(|| mount_not_judged(target)));
         into.extend(problem.map(|problem| ConfigFinding::new(&mount.place, problem)));
     }
 }
@@ -63,9 +80,9 @@ fn hides(
     let may_have_it = matches!(mount.backing, Backing::HostDirectory | Backing::NotKnown)
         || subject.runtime.has_prepared_volumes;
     Some(if may_have_it {
-        problem::mount_not_judged(target)
+        mount_not_judged(target)
     } else {
-        problem::image_hidden(target, Words(hidden))
+        image_hidden(target, Words(hidden))
     })
 }
 

@@ -6,8 +6,34 @@ use super::java::Jvm;
 use super::subject::{KeySource, Subject};
 use crate::containers::images::image::Image;
 use crate::containers::runtime::Stated;
-use crate::problems::configuration::{Words, container as problem};
+use crate::rule::{Words, declare_rules};
 use crate::rules::configuration::ConfigFinding;
+
+declare_rules! {
+    fn port_no_number(user: Words) {
+        name: "container/port-no-number",
+        code: JavaOptions,
+        severity: Error,
+        message: "Java refuses this port for {user}.",
+        help: "Write a number up to 65535.",
+    }
+
+    fn port_of_listener(user: Words, port: u16, name: &str) {
+        name: "container/port-of-listener",
+        code: PortTaken,
+        severity: Error,
+        message: "{user} takes port {port}, so the listener {name} cannot open it.",
+        help: "Choose another port.",
+    }
+
+    fn port_of_jmx(port: u16) {
+        name: "container/port-of-jmx",
+        code: PortTaken,
+        severity: Error,
+        message: "an agent and JMX both take port {port}.",
+        help: "Give each its own.",
+    }
+}
 
 pub(super) fn review(subject: &Subject<'_>, jvm: &Jvm<'_>, into: &mut Vec<ConfigFinding>) {
     let mut of_jmx = jvm.jmx_ports.clone();
@@ -28,10 +54,7 @@ pub(super) fn review(subject: &Subject<'_>, jvm: &Jvm<'_>, into: &mut Vec<Config
     let agents = jvm.agent_ports.iter().map(|port| (Words("an agent"), port));
     for (user, stated) in jmx.chain(agents) {
         let Ok(port) = stated.value.trim().parse::<u16>() else {
-            into.push(ConfigFinding::new(
-                &stated.place,
-                problem::port_no_number(user),
-            ));
+            into.push(ConfigFinding::new(&stated.place, port_no_number(user)));
             continue;
         };
         let listeners = subject.review.config.iter();
@@ -39,10 +62,8 @@ pub(super) fn review(subject: &Subject<'_>, jvm: &Jvm<'_>, into: &mut Vec<Config
         let is_of_jmx = |other: &Stated<&str>| other.value.trim().parse() == Ok(port);
         let problem = match listeners.find(|listener| listener.port == i32::from(port)) {
             _ if port == 0 => continue,
-            Some(listener) => problem::port_of_listener(user, port, &listener.name),
-            None if user != Words("JMX") && of_jmx.iter().any(is_of_jmx) => {
-                problem::port_of_jmx(port)
-            }
+            Some(listener) => port_of_listener(user, port, &listener.name),
+            None if user != Words("JMX") && of_jmx.iter().any(is_of_jmx) => port_of_jmx(port),
             None => continue,
         };
         let found = ConfigFinding::new(&stated.place, problem);

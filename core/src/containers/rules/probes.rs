@@ -3,8 +3,26 @@
 use alloc::vec::Vec;
 
 use super::subject::Subject;
-use crate::problems::configuration::container as problem;
+use crate::rule::declare_rules;
 use crate::rules::configuration::ConfigFinding;
+
+declare_rules! {
+    fn probe_lacks_program(program: &str, right: &str) {
+        name: "container/probe-lacks-program",
+        code: ProbeFails,
+        severity: Error,
+        message: "the image lacks {program}, so this probe never succeeds.",
+        help: "Write {right}.",
+    }
+
+    fn healthcheck_lacks_program(program: &str, right: &str) {
+        name: "container/healthcheck-lacks-program",
+        code: NeverHealthy,
+        severity: StrictNote,
+        message: "the image lacks {program}, so the container never becomes healthy.",
+        help: "Write {right}.",
+    }
+}
 
 pub(super) fn review(subject: &Subject<'_>, into: &mut Vec<ConfigFinding>) {
     let Some(traits) = subject.traits() else {
@@ -35,9 +53,9 @@ pub(super) fn review(subject: &Subject<'_>, into: &mut Vec<ConfigFinding>) {
             .tool(name(program))
             .unwrap_or_else(|| "nc -z localhost PORT".into());
         let problem = if probe.is_vital {
-            problem::probe_lacks_program(program, &right)
+            probe_lacks_program(program, &right)
         } else {
-            problem::healthcheck_lacks_program(program, &right)
+            healthcheck_lacks_program(program, &right)
         };
         into.push(ConfigFinding::new(&probe.command.place, problem));
     }

@@ -11,8 +11,40 @@ use crate::config::surroundings::JAVA_OPTIONS;
 use crate::containers::images::image::Image;
 use crate::containers::images::key_without_prefix;
 use crate::definitions::{Definitions, Key, Scope};
-use crate::problems::configuration::container as problem;
+use crate::rule::declare_rules;
 use crate::rules::configuration::{ConfigFinding, Place};
+
+declare_rules! {
+    pub(super) fn value_needs(name: &str, variable: &str) {
+        name: "container/value-needs",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: the value of {name}, which needs {variable}.",
+    }
+
+    fn variable_not_known(name: &str) {
+        name: "container/variable-not-known",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: what the variable {name} does to the node.",
+    }
+
+    fn variable_of_no_key(name: &str) {
+        name: "container/variable-of-no-key",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: {name} sets no key that Kafka is known to read.",
+        help: "Correct it, or remove it.",
+    }
+
+    fn variable_beside_file(name: &str) {
+        name: "container/variable-beside-file",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: {name} sets no key, since the command gives Kafka a file.",
+        help: "Put the key there.",
+    }
+}
 
 /// The variables beside keys that the rules about the JVM and the start scripts read. A name that ends
 /// with `*` stands for all with that beginning.
@@ -92,11 +124,11 @@ pub(super) fn review(subject: &Subject<'_>, into: &mut Vec<ConfigFinding>) {
         let place = subject.place_of(name);
         let has_finding = with_finding.contains(&place);
         let problem = match key {
-            _ if is_settled => problem::value_needs(name, &needed.unwrap_or_default()),
+            _ if is_settled => value_needs(name, &needed.unwrap_or_default()),
             Some(key) if has_finding && !hides_vital_key(&key, subject) => continue,
-            Some(_) => problem::variable_of_no_key(name),
-            None if key_of(name).is_some() => problem::variable_beside_file(name),
-            None => problem::variable_not_known(name),
+            Some(_) => variable_of_no_key(name),
+            None if key_of(name).is_some() => variable_beside_file(name),
+            None => variable_not_known(name),
         };
         into.push(ConfigFinding::new(&place, problem));
     }

@@ -10,9 +10,127 @@ use crate::containers::images::traits::{ImageTraits, Writers};
 use crate::containers::mounts::{Backing, Mounted, Source};
 use crate::containers::runtime::User;
 use crate::filesystem::{ErrorKind, components, is_below, join};
-use crate::problems::Problem;
-use crate::problems::configuration::{Words, container as problem};
+use crate::problems::{Detail, Problem};
+use crate::rule::{Words, declare_rules};
 use crate::rules::configuration::{ConfigFinding, Place};
+
+declare_rules! {
+    fn named_user_refused(name: Words, uid: Detail<'_>) {
+        name: "container/named-user-refused",
+        code: UserRefused,
+        severity: Error,
+        message: "the image names its user {name}, so Kubernetes cannot tell that it is not root, \
+            and does not start it.",
+        help: "Add runAsUser: {uid}.",
+    }
+
+    fn root_refused() {
+        name: "container/root-refused",
+        code: UserRefused,
+        severity: Error,
+        message: "Kubernetes does not start a container with runAsNonRoot and runAsUser: 0.",
+        help: "Remove one.",
+    }
+
+    fn user_not_known() {
+        name: "container/user-not-known",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: whether the image gives its user by number, as runAsNonRoot needs.",
+        help: "Add runAsUser.",
+    }
+
+    fn root_read_only(purpose: Words, path: &str) {
+        name: "container/root-read-only",
+        code: NotWritable,
+        severity: Error,
+        message: "{purpose} in {path}, which this makes read-only.",
+        help: "Remove it, or mount a writable volume there.",
+    }
+
+    fn mount_read_only(purpose: Words, path: &str) {
+        name: "container/mount-read-only",
+        code: NotWritable,
+        severity: Error,
+        message: "{purpose} in {path}, but this mount is read-only.",
+        help: "Mount a writable volume there, and other files elsewhere.",
+    }
+
+    fn user_cannot_write(purpose: Words, path: &str, uid: Detail<'_>) {
+        name: "container/user-cannot-write",
+        code: NotWritable,
+        severity: Error,
+        message: "{purpose} in {path}, which is closed to this user.",
+        help: "Run the container as the image's user, {uid}.",
+    }
+
+    fn group_cannot_write(purpose: Words, path: &str) {
+        name: "container/group-cannot-write",
+        code: NotWritable,
+        severity: Error,
+        message: "{purpose} in {path}, which is open only to the group 0.",
+        help: "Run the container with that group.",
+    }
+
+    fn path_of_root(purpose: Words, path: &str, data: Words) {
+        name: "container/path-of-root",
+        code: NotWritable,
+        severity: Error,
+        message: "{purpose} in {path}, which only root can create in this image.",
+        help: "For a new node, choose a path in {data}.",
+    }
+
+    fn write_not_known(purpose: Words, path: &str) {
+        name: "container/write-not-known",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: {purpose} in {path}, which may be closed to the container's user.",
+    }
+
+    fn path_relative(purpose: Words) {
+        name: "container/path-relative",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: {purpose} in a relative path.",
+        help: "Give the whole path.",
+    }
+
+    fn claim_of_root(uid: Detail<'_>) {
+        name: "container/claim-of-root",
+        code: VolumeOfRoot,
+        severity: Note,
+        message: "a new claim belongs to root in most storage classes, so the node cannot write \
+            to it.",
+        help: "Set fsGroup: {uid} in the pod's securityContext.",
+    }
+
+    fn host_path_of_root(uid: Detail<'_>) {
+        name: "container/host-path-of-root",
+        code: VolumeOfRoot,
+        severity: Note,
+        message: "a new hostPath belongs to root, whatever fsGroup says, so the node cannot write \
+            to it.",
+        help: "Give the directory to the user {uid}.",
+    }
+
+    fn directory_of_root(uid: Detail<'_>) {
+        name: "container/directory-of-root",
+        code: VolumeOfRoot,
+        severity: Note,
+        message: "this directory is missing, and Docker on Linux creates it for root, so the node \
+            cannot write to it.",
+        help: "Create it for the user {uid}.",
+    }
+
+    fn lost_and_found(path: &str) {
+        name: "container/lost-and-found",
+        code: LostAndFound,
+        severity: Note,
+        message: "the log directory {path} is the root of this claim. On ext4, that has \
+            lost+found, on which a broker stops.",
+        help: "For a new node, add a subPath.",
+    }
+}
 
 /// A directory that has to be writable.
 struct Write<'a> {
@@ -29,7 +147,7 @@ pub(super) fn review(subject: &Subject<'_>, into: &mut Vec<ConfigFinding>) {
     let mut note = None;
     for write in writes(subject) {
         match judge(&write, subject) {
-            Some(fault) if !fault.code().is_note() => return into.push(fault),
+            Some(fault) if !fault.severity().is_note() => return into.push(fault),
             Some(found) if found.is_gap() => note = Some(found),
             found => note = note.or(found),
         }
@@ -43,17 +161,17 @@ fn refused_user(subject: &Subject<'_>) -> Option<ConfigFinding> {
     let security = &subject.runtime.security;
     let place = security.refuses_root.as_ref()?;
     let problem = match (&security.user, subject.reference) {
-        (Some(user), _) if user.value == User::Id(0) => problem::root_refused(),
+        (Some(user), _) if user.value == User::Id(0) => root_refused(),
         (Some(_), _) => return None,
-        (None, None) => problem::user_not_known(),
+        (None, None) => user_not_known(),
         (None, Some(reference)) => {
             let user = reference.traits().user;
             let name = user.name?;
             // Some builds of Confluent's 8.x have the number in place of the name.
             if reference.image != Image::Apache && subject.review.dialect.is_since("4.0") {
-                problem::user_not_known()
+                user_not_known()
             } else {
-                problem::named_user_refused(Words(name), &user.uid)
+                named_user_refused(Words(name), &user.uid)
             }
         }
     };
@@ -103,10 +221,7 @@ fn writes<'a>(subject: &'a Subject<'_>) -> Vec<Write<'a>> {
 fn judge(write: &Write<'_>, subject: &Subject<'_>) -> Option<ConfigFinding> {
     let Write { purpose, path, .. } = *write;
     if !path.starts_with('/') {
-        return Some(ConfigFinding::new(
-            &write.place,
-            problem::path_relative(purpose),
-        ));
+        return Some(ConfigFinding::new(&write.place, path_relative(purpose)));
     }
     if subject.mounts.has_others {
         // That has a gap of its own.
@@ -123,10 +238,7 @@ fn judge(write: &Write<'_>, subject: &Subject<'_>) -> Option<ConfigFinding> {
     if let Some(place) = &subject.runtime.security.read_only_root
         && image_volume.is_none()
     {
-        return Some(ConfigFinding::new(
-            place,
-            problem::root_read_only(purpose, path),
-        ));
+        return Some(ConfigFinding::new(place, root_read_only(purpose, path)));
     }
     in_image(write, path, subject)
 }
@@ -139,7 +251,7 @@ fn on_mount(
     let (mount, runtime) = (found.mount, subject.runtime);
     let at_mount = |problem: Problem| Some(ConfigFinding::new(&mount.place, problem));
     if mount.is_read_only {
-        return at_mount(problem::mount_read_only(write.purpose, write.path));
+        return at_mount(mount_read_only(write.purpose, write.path));
     }
     let traits = subject.traits()?;
     let is_given_away = runtime.security.may_be_root() || runtime.has_prepared_volumes;
@@ -150,17 +262,17 @@ fn on_mount(
             in_image(write, found.target, subject)
         }
         (Backing::Claim, _) if !is_given_away && runtime.security.volume_group.is_none() => {
-            at_mount(problem::claim_of_root(&traits.user.uid))
+            at_mount(claim_of_root(&traits.user.uid))
         }
         (Backing::HostDirectory, Source::Path(source)) if !is_given_away => {
             let fault = subject.sources.file(&resolve(source, "")).err()?;
             if fault.kind != ErrorKind::NotFound {
                 return None;
             }
-            at_mount(problem::directory_of_root(&traits.user.uid))
+            at_mount(directory_of_root(&traits.user.uid))
         }
         (Backing::HostDirectory, _) if !is_given_away && runtime.runner.has_pods() => {
-            at_mount(problem::host_path_of_root(&traits.user.uid))
+            at_mount(host_path_of_root(&traits.user.uid))
         }
         _ => None,
     }
@@ -180,10 +292,10 @@ fn in_image(write: &Write<'_>, path: &str, subject: &Subject<'_>) -> Option<Conf
         && subject.has_known_files()
         && (writers.is_some() || is_known_to_be_closed(path, traits));
     let problem = match writers {
-        _ if !is_certain => problem::write_not_known(write.purpose, write.path),
-        Some(Writers::RootGroup) => problem::group_cannot_write(write.purpose, write.path),
-        Some(_) => problem::user_cannot_write(write.purpose, write.path, &traits.user.uid),
-        None => problem::path_of_root(write.purpose, write.path, Words(traits.data.path)),
+        _ if !is_certain => write_not_known(write.purpose, write.path),
+        Some(Writers::RootGroup) => group_cannot_write(write.purpose, write.path),
+        Some(_) => user_cannot_write(write.purpose, write.path, &traits.user.uid),
+        None => path_of_root(write.purpose, write.path, Words(traits.data.path)),
     };
     Some(ConfigFinding::new(place, problem))
 }
@@ -218,6 +330,6 @@ fn root_of_file_system(subject: &Subject<'_>) -> Option<ConfigFinding> {
         let is_root = mount.backing == Backing::Claim && !mount.is_part && found.below.is_empty();
         // The command may remove it.
         let is_root = is_root && !(subject.words)().contains("found");
-        is_root.then(|| ConfigFinding::new(&mount.place, problem::lost_and_found(path)))
+        is_root.then(|| ConfigFinding::new(&mount.place, lost_and_found(path)))
     })
 }

@@ -8,8 +8,26 @@ use super::words::known;
 use crate::containers::images::traits::Sh;
 use crate::containers::programs::has_directory;
 use crate::containers::text::{Text, UNKNOWN};
-use crate::problems::configuration::deployment as problem;
+use crate::rule::declare_rules;
 use crate::rules::configuration::{ConfigFinding, Place};
+
+declare_rules! {
+    fn bash_refuses() {
+        name: "deployment/bash-refuses",
+        code: CommandFails,
+        severity: Error,
+        message: "bash ends with a syntax error in the command that begins here.",
+        help: "Close each quote, if and brace, and put a command on both sides of each &&.",
+    }
+
+    fn sh_refuses() {
+        name: "deployment/sh-refuses",
+        code: CommandFails,
+        severity: Error,
+        message: "sh ends with a syntax error in the command that begins here. It is not bash in \
+            this image: run bash if the script needs that, and close each quote, if and brace.",
+    }
+}
 
 const CONDITION: Stop = Stop::NotFollowed("a condition");
 
@@ -28,8 +46,8 @@ impl Run<'_, '_> {
             (Err(Stop::Malformed), sh) if sh.is_none() || text.contains(UNKNOWN) => {
                 return Err(SYNTAX);
             }
-            (Err(Stop::Malformed), Some(Sh::Bash)) => problem::bash_refuses(),
-            (Err(Stop::Malformed), _) => problem::sh_refuses(),
+            (Err(Stop::Malformed), Some(Sh::Bash)) => bash_refuses(),
+            (Err(Stop::Malformed), _) => sh_refuses(),
             _ => return status,
         };
         let failure = ConfigFinding::new(&self.place, problem);

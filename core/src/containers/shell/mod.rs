@@ -3,10 +3,10 @@
 //! It follows only forms on which a seeded test finds bash, dash and the shell of `BusyBox` to agree
 //! with it. At the first other word it stops, and the caller reports a gap.
 
-mod builtins;
+pub(crate) mod builtins;
 mod filters;
 mod outcome;
-mod processes;
+pub(crate) mod processes;
 mod scope;
 mod syntax;
 mod words;

@@ -13,8 +13,26 @@ use crate::containers::mounted;
 use crate::containers::mounts::MountedText;
 use crate::containers::programs::{Program, recognize};
 use crate::containers::text::Text;
-use crate::problems::configuration::deployment as problem;
+use crate::rule::declare_rules;
 use crate::rules::configuration::ConfigFinding;
+
+declare_rules! {
+    fn image_lacks(program: &str) {
+        name: "deployment/image-lacks",
+        code: CommandFails,
+        severity: Error,
+        message: "its command runs {program}, which this image lacks.",
+        help: "Give the path that the image has, or take another image.",
+    }
+
+    fn not_executable(script: &str) {
+        name: "deployment/not-executable",
+        code: CommandFails,
+        severity: Error,
+        message: "its command runs {script}, which is mounted with mode 0644.",
+        help: "Give its volume defaultMode: 0755, or put bash before the path.",
+    }
+}
 
 /// The maximum number of processes inside each other.
 const MOST_PROCESSES: usize = 10;
@@ -71,7 +89,7 @@ impl Run<'_, '_> {
             Program::Mounted => self.executable(&path),
             Program::Lacking if self.setting.has_further_files => Err(PROGRAM),
             Program::Lacking => {
-                let fault = ConfigFinding::new(&self.place, problem::image_lacks(&path));
+                let fault = ConfigFinding::new(&self.place, image_lacks(&path));
                 Err(Stop::Refused(fault))
             }
             Program::NotFollowed(what) => Err(Stop::NotFollowed(what)),
@@ -126,7 +144,7 @@ impl Run<'_, '_> {
     fn executable(&mut self, path: &str) -> Status {
         let script = self.mounted(path)?.ok_or(PROGRAM)?;
         if !script.is_executable {
-            let failure = ConfigFinding::new(&self.place, problem::not_executable(path));
+            let failure = ConfigFinding::new(&self.place, not_executable(path));
             self.trace.failure.get_or_insert(failure);
             return Ok(false);
         }

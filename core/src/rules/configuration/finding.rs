@@ -7,7 +7,7 @@ use core::fmt::Display;
 use super::place::Place;
 use crate::Code;
 use crate::mask::Quoting;
-use crate::problems::{Problem, Rule};
+use crate::problems::{Problem, Rule, Severity};
 use crate::rules::Consequence;
 
 /// A fault or a note about a configuration. Its problem and its consequence cannot be changed.
@@ -29,21 +29,18 @@ struct Parts {
 }
 
 impl ConfigFinding {
-    /// Creates a finding. The node fails, unless the code of the problem is that of a note.
+    /// Creates a finding for the first start of a cluster.
     pub(crate) fn new(place: &Place, problem: Problem) -> Self {
-        let consequence = if problem.code().is_note() {
-            Consequence::Note
-        } else {
-            Consequence::Fails
-        };
-        Self::with_consequence(place, problem, consequence)
+        Self::with_history(place, problem, Consequence::Fails)
     }
 
-    pub(super) fn with_consequence(
-        place: &Place,
-        problem: Problem,
-        consequence: Consequence,
-    ) -> Self {
+    /// Creates a finding whose consequence is `by_disks`, if its severity lets the disks decide.
+    pub(super) fn with_history(place: &Place, problem: Problem, by_disks: Consequence) -> Self {
+        let consequence = match problem.severity() {
+            Severity::Error => Consequence::Fails,
+            Severity::ErrorAtFirstStart => by_disks,
+            Severity::StrictNote | Severity::Note => Consequence::Note,
+        };
         Self(Box::new(Parts {
             problem,
             consequence,
@@ -111,8 +108,12 @@ impl ConfigFinding {
         &self.0.place
     }
 
-    pub(crate) fn rule(&self) -> Option<Rule> {
+    pub(crate) fn rule(&self) -> Option<&'static Rule> {
         self.0.problem.rule()
+    }
+
+    pub(crate) fn severity(&self) -> Severity {
+        self.0.problem.severity()
     }
 
     pub(crate) fn consequence(&self) -> Consequence {

@@ -1,6 +1,7 @@
 //! The rules whose answer depends on the past of a cluster. `check` judges its first start, and
 //! `doctor` has the disks of a node.
 
+use alloc::boxed::Box;
 use alloc::string::String;
 
 use zeroize::Zeroizing;
@@ -10,7 +11,6 @@ use super::place::Place;
 use crate::image::Metadata;
 use crate::node::LoadedLog;
 use crate::problems::Problem;
-use crate::problems::configuration::security;
 use crate::records::{MetadataRecord, ScramMechanism};
 use crate::rules::Consequence;
 use crate::rules::start::Start;
@@ -80,7 +80,12 @@ fn seed<'a>(start: &Start<'a>) -> Option<&'a [MetadataRecord]> {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) enum Suspicion {
     /// A controller is no super user, and so could not start a new cluster.
-    LockedOut { place: Place, problem: Problem },
+    LockedOut {
+        place: Place,
+        problem: Problem,
+        /// Replaces the problem if an access control entry may let the node in.
+        note: Problem,
+    },
     /// A voter listens on another port than the list of voters, at `other`, has for it.
     VoterPort {
         place: Place,
@@ -90,29 +95,36 @@ pub(crate) enum Suspicion {
     /// An internal topic needs more brokers than were seen.
     TooFewBrokers { place: Place, problem: Problem },
     /// A controller logs in at the voters with SCRAM.
-    Scram(ScramLogin),
+    Scram(Box<ScramLogin>),
 }
 
 /// The login of a controller at the voters.
 #[derive(derive_more::Debug, Clone, PartialEq, Eq)]
 pub(crate) struct ScramLogin {
     pub(crate) place: Place,
-    pub(crate) listener: String,
     pub(crate) mechanism: ScramMechanism,
     /// The user, if a key shows it. No message has a part of a login entry.
     #[debug(skip)]
     pub(crate) user: Option<Zeroizing<String>>,
     pub(crate) lists_several_voters: bool,
-    pub(crate) is_broker: bool,
+    /// The problem if the quorum has several voters.
+    pub(crate) between_voters: Problem,
+    /// The problem if the node is the sole voter, but its configuration lists more.
+    pub(crate) once_voters_are_added: Problem,
+    /// The problem if the node is the sole voter, and the cluster lacks the user.
+    pub(crate) user_missing: Problem,
 }
 
 impl ScramLogin {
-    fn judge(&self, history: History<'_>) -> Option<ConfigFinding> {
-        let between_voters = security::scram_between_voters(&self.listener, self.mechanism.name());
+    fn judge(self, history: History<'_>) -> Option<ConfigFinding> {
         if history.is_sole_voter {
-            let warning = || security::once_voters_are_added(&between_voters);
-            let problem = self.user_missing(history);
-            let problem = problem.or_else(|| self.lists_several_voters.then(warning))?;
+            let problem = if self.is_user_missing(history) {
+                self.user_missing
+            } else if self.lists_several_voters {
+                self.once_voters_are_added
+            } else {
+                return None;
+            };
             return Some(ConfigFinding::new(&self.place, problem));
         }
         // The other voters may have a leader already, which knows the users.
@@ -122,27 +134,25 @@ impl ScramLogin {
             Consequence::Fails
         };
         (self.lists_several_voters || history.has_other_voters)
-            .then(|| ConfigFinding::with_consequence(&self.place, between_voters, consequence))
+            .then(|| ConfigFinding::with_history(&self.place, self.between_voters, consequence))
     }
 
-    /// Without a broker, the node comes up, and other nodes may have other users.
-    fn user_missing(&self, history: History<'_>) -> Option<Problem> {
-        if history.users?.has(self.user.as_ref()?, self.mechanism) {
-            return None;
+    fn is_user_missing(&self, history: History<'_>) -> bool {
+        match (history.users, &self.user) {
+            (Some(users), Some(user)) => !users.has(user, self.mechanism),
+            _ => false,
         }
-        let refusal = security::scram_user_missing(&self.listener, self.mechanism.name());
-        Some(if self.is_broker {
-            security::stops_the_broker(&refusal)
-        } else {
-            refusal
-        })
     }
 }
 
 impl Suspicion {
     pub(crate) fn judge(self, history: History<'_>) -> Option<ConfigFinding> {
         match self {
-            Self::LockedOut { place, problem } => Some(locked_out(&place, problem, history)),
+            Self::LockedOut {
+                place,
+                problem,
+                note,
+            } => Some(locked_out(&place, problem, note, history)),
             Self::VoterPort {
                 place,
                 problem,
@@ -156,10 +166,15 @@ impl Suspicion {
     }
 }
 
-fn locked_out(place: &Place, no_super_user: Problem, history: History<'_>) -> ConfigFinding {
+fn locked_out(
+    place: &Place,
+    problem: Problem,
+    note: Problem,
+    history: History<'_>,
+) -> ConfigFinding {
     if !history.has_other_voters && history.has_access_control_entries {
         // A sole voter needs no vote, and an entry may let its broker in.
-        return ConfigFinding::new(place, no_super_user);
+        return ConfigFinding::new(place, note);
     }
     // The other voters may have a leader already.
     let consequence = if history.has_other_voters && history.has_run {
@@ -167,7 +182,7 @@ fn locked_out(place: &Place, no_super_user: Problem, history: History<'_>) -> Co
     } else {
         Consequence::Fails
     };
-    ConfigFinding::with_consequence(place, security::locked_out(&no_super_user), consequence)
+    ConfigFinding::with_history(place, problem, consequence)
 }
 
 fn voter_port(place: &Place, problem: Problem, history: History<'_>) -> ConfigFinding {
@@ -177,5 +192,5 @@ fn voter_port(place: &Place, problem: Problem, history: History<'_>) -> ConfigFi
     } else {
         Consequence::Fails
     };
-    ConfigFinding::with_consequence(place, problem, consequence)
+    ConfigFinding::with_history(place, problem, consequence)
 }

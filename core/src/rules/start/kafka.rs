@@ -5,9 +5,7 @@ use alloc::vec::Vec;
 
 use super::census::{self, Census};
 use super::files::{self, Place};
-use super::gaps::{shorter_than_checkpoint, unexplained_gap};
 use super::segments::PartitionLog;
-use super::transactions::aborts_torn;
 use super::{
     Listed, PartitionDirectory, Reach, Start, Tell, cleaner, controller, directories, gaps,
     markers, release, settings, strays, unclean_stop,
@@ -264,6 +262,8 @@ fn worst(sorted: Vec<Finding>, accepted: &[Code]) -> Vec<Finding> {
 mod tests {
     use super::*;
     use crate::rules::Consequence::Degraded;
+    use crate::rules::start::gaps::{shorter_than_checkpoint, unexplained_gap};
+    use crate::rules::start::transactions::aborts_torn;
 
     #[test]
     fn an_accepted_loss_hides_no_other_one() {

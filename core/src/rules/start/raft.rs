@@ -49,7 +49,8 @@ problems! {
         "cannot be replayed: the record at offset {offset} does not fit: {conflict}{gap}. The broker's \
          metadata stays wrong",
         logs "Encountered metadata loading fault";
-    offsets_missing(first: i64, last: i64) => MetadataLogGap, "lacks the records at offsets {first} to {last}";
+    offsets_missing(first: i64, last: i64) => MetadataLogGap,
+        "lacks the records at offsets {first} to {last}";
     gap_at_the_end(end: i64) => MetadataLogGap,
         "has no records, and the log before it ends at offset {end}. The node hangs, without an error",
         logs "Reading KRaft snapshot and log as part of the initialization";

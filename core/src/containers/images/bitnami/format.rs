@@ -6,8 +6,37 @@ use super::names::{
     BOOTSTRAP_SERVERS, CLUSTER_IDS, INITIAL_CONTROLLERS, KRAFT_VERSION, OWN_CONTROLLER,
     SKIP_FORMAT, VOTERS, is_controller, is_yes,
 };
-use crate::containers::images::shell::Shell;
-use crate::problems::configuration::images as problem;
+use crate::containers::images::shell::{Shell, some_builds_need};
+use crate::rule::declare_rules;
+
+declare_rules! {
+    fn flag_beside_voters() {
+        name: "images/flag-beside-voters",
+        code: StartScript,
+        severity: Error,
+        message: "the image's start script ends: it formats with --standalone or \
+            --initial-controllers, which Kafka refuses beside controller.quorum.voters.",
+        help: "Set KAFKA_KRAFT_VERSION=0.",
+    }
+
+    fn only_dynamic() {
+        name: "images/only-dynamic",
+        code: StartScript,
+        severity: Error,
+        message: "the image's start script ends: it formats with --standalone or \
+            --initial-controllers, which Kafka refuses beside controller.quorum.voters.",
+        help: "Set KAFKA_KRAFT_VERSION=0, which the images read from 4.2 on.",
+    }
+
+    fn may_be_dynamic() {
+        name: "images/may-be-dynamic",
+        code: StartScriptVaries,
+        severity: Note,
+        message: "the start script of this image may format a dynamic quorum in spite of the \
+            voters, which Kafka refuses from 4.1.1 on.",
+        help: "Set KAFKA_KRAFT_VERSION=0, which the images read from 4.2 on.",
+    }
+}
 
 /// Returns whether it is certain that the script formats.
 fn formats(shell: &Shell<'_>) -> bool {
@@ -30,7 +59,7 @@ pub(super) fn check_quorum(shell: &mut Shell<'_>) {
         Builds::Static => shell.ensure(VOTERS, ""),
         Builds::Between if shell.dialect.is_known => {
             if is_controller(shell) && shell.is_empty(VOTERS) {
-                shell.note(VOTERS, problem::some_builds_need(VOTERS));
+                shell.note(VOTERS, some_builds_need(VOTERS));
             }
         }
         Builds::Dynamic if is_controller(shell) => {
@@ -57,12 +86,12 @@ fn check_flags(shell: &mut Shell<'_>) {
     match shell.text(KRAFT_VERSION) {
         Some("0") if has_choice => shell.ensure(VOTERS, " if KAFKA_KRAFT_VERSION is 0"),
         Some("" | "1") if has_voters && has_choice => {
-            shell.refuse(VOTERS, problem::flag_beside_voters());
+            shell.refuse(VOTERS, flag_beside_voters());
         }
         Some("" | "1") if has_voters && shell.dialect.has_quorum_in_config() => {
-            shell.refuse(VOTERS, problem::only_dynamic());
+            shell.refuse(VOTERS, only_dynamic());
         }
-        Some(_) if has_voters && !has_choice => shell.note(VOTERS, problem::may_be_dynamic()),
+        Some(_) if has_voters && !has_choice => shell.note(VOTERS, may_be_dynamic()),
         _ => {}
     }
 }

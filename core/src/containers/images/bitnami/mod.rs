@@ -1,11 +1,11 @@
 //! Bitnami's image (`libkafka.sh`).
 
 mod builds;
-mod format;
+pub(crate) mod format;
 pub(super) mod names;
-mod passwords;
-mod security;
-mod validation;
+pub(crate) mod passwords;
+pub(crate) mod security;
+pub(crate) mod validation;
 
 use alloc::format;
 use alloc::string::String;
@@ -13,11 +13,10 @@ use alloc::vec::Vec;
 
 use super::configure::CLUSTER_ID;
 use super::misnamed::{self, Misnamed};
-use super::shell::{Shell, known};
+use super::shell::{Shell, known, some_builds_need};
 use super::shipped;
 use crate::config::keys;
 use crate::definitions::{Key, Scope};
-use crate::problems::configuration::images as problem;
 use crate::rules::configuration::ConfigFinding;
 use builds::Builds;
 use names::{
@@ -85,7 +84,7 @@ fn run_early(shell: &mut Shell<'_>) -> Result<(), ConfigFinding> {
     if is_explicit && is_plain(LISTENERS) && is_plain(PROTOCOL_MAP) {
         shipped::add(shell, &[]);
         if shell.is_empty(NODE_ID) {
-            shell.note(BROKER_ID, problem::some_builds_need(NODE_ID));
+            shell.note(BROKER_ID, some_builds_need(NODE_ID));
         }
     } else {
         shell.result.is_complete = false;

@@ -4,7 +4,27 @@
 use super::names::{BROKER_PASSWORD, CONTROLLER_PASSWORD, PASSWORDS, USERS};
 use crate::config::dialect::Dialect;
 use crate::containers::images::shell::Shell;
-use crate::problems::configuration::images as problem;
+use crate::rule::declare_rules;
+
+declare_rules! {
+    fn default_password(name: &str) {
+        name: "images/default-password",
+        code: DefaultPassword,
+        severity: Note,
+        message: "{name} is not set, so a login has this image's default password, which \
+            everybody knows.",
+        help: "Set the variable.",
+    }
+
+    fn password_missing(name: &str) {
+        name: "images/password-missing",
+        code: PasswordMissing,
+        severity: Note,
+        message: "{name} is not set, and only images up to Kafka 4.1 are known to have a default. \
+            The logins that need it are left out.",
+        help: "Set the variable.",
+    }
+}
 
 const PASSWORD: &str = "bitnami";
 
@@ -69,8 +89,8 @@ pub(super) fn require(shell: &mut Shell<'_>, name: &str) {
 /// Notes that a login entry has the default of this variable, or lacks its password.
 pub(super) fn note(shell: &mut Shell<'_>, name: &str) {
     if shell.text(name) == Some(PASSWORD) && shell.place(name) == shell.container.place {
-        shell.note(name, problem::default_password(name));
+        shell.note(name, default_password(name));
     } else if shell.is_empty(name) && !shell.runs_itself() {
-        shell.note(name, problem::password_missing(name));
+        shell.note(name, password_missing(name));
     }
 }

@@ -13,8 +13,25 @@ use super::names::{
 };
 use super::passwords;
 use crate::containers::images::shell::{Shell, Value, known};
-use crate::problems::configuration::{Words, images as problem};
+use crate::rule::{Words, declare_rules};
 use crate::rules::configuration::ConfigFinding;
+
+declare_rules! {
+    fn lists_differ() {
+        name: "images/lists-differ",
+        code: StartScript,
+        severity: Error,
+        message: "the image's start script ends: KAFKA_CLIENT_USERS and KAFKA_CLIENT_PASSWORDS \
+            differ in length.",
+    }
+
+    fn not_one_of(name: &str, allowed: Words) {
+        name: "images/not-one-of",
+        code: StartScript,
+        severity: Error,
+        message: "the image's start script ends: {name} must be one of: {allowed}.",
+    }
+}
 
 const PLAIN: &str = "org.apache.kafka.common.security.plain.PlainLoginModule required";
 const SCRAM: &str = "org.apache.kafka.common.security.scram.ScramLoginModule required";
@@ -114,7 +131,7 @@ fn validate(shell: &mut Shell<'_>) {
     if let (Some(users), Some(passwords)) = (count(USERS), count(PASSWORDS))
         && users != passwords
     {
-        shell.refuse(USERS, problem::lists_differ());
+        shell.refuse(USERS, lists_differ());
     }
     for (name, allowed) in [
         (TLS_TYPE, "JKS PEM"),
@@ -122,7 +139,7 @@ fn validate(shell: &mut Shell<'_>) {
     ] {
         let is_allowed = |text: &str| words(allowed).any(|word| word == text);
         if !shell.text(name).is_none_or(is_allowed) {
-            shell.refuse(name, problem::not_one_of(name, Words(allowed)));
+            shell.refuse(name, not_one_of(name, Words(allowed)));
         }
     }
 }

@@ -3,7 +3,36 @@
 use super::format;
 use super::names::{CONTROLLER_NAMES, LISTENERS, NODE_ID, ROLES, is_controller, is_yes};
 use crate::containers::images::shell::Shell;
-use crate::problems::configuration::images as problem;
+use crate::rule::declare_rules;
+
+declare_rules! {
+    fn both_modes() {
+        name: "images/both-modes",
+        code: StartScript,
+        severity: Error,
+        message: "the image's start script ends: a node with roles may have \
+            KAFKA_CFG_ZOOKEEPER_CONNECT only in a migration.",
+        help: "Remove it.",
+    }
+
+    fn several_controller_listeners() {
+        name: "images/several-controller-listeners",
+        code: StartScript,
+        severity: Error,
+        message: "the image's start script ends: it takes only one name in \
+            KAFKA_CFG_CONTROLLER_LISTENER_NAMES.",
+        help: "Give one, or mount a server.properties.",
+    }
+
+    fn colons_in_host() {
+        name: "images/colons-in-host",
+        code: StartScript,
+        severity: Error,
+        message: "the image's start script ends: it finds no port behind the host [::] in \
+            KAFKA_CFG_LISTENERS.",
+        help: "Leave the host empty.",
+    }
+}
 
 const ZOOKEEPER: &str = "KAFKA_CFG_ZOOKEEPER_CONNECT";
 const MIGRATION: &str = "KAFKA_CFG_ZOOKEEPER_METADATA_MIGRATION_ENABLE";
@@ -16,7 +45,7 @@ pub(super) fn check(shell: &mut Shell<'_>) {
     } else if shell.is_filled(ZOOKEEPER) && shell.is_filled(ROLES) {
         let stays = shell.text(MIGRATION).is_some_and(|text| !is_yes(text));
         if stays {
-            shell.refuse(ZOOKEEPER, problem::both_modes());
+            shell.refuse(ZOOKEEPER, both_modes());
         }
     }
     if shell.is_filled(ROLES) {
@@ -33,7 +62,7 @@ pub(super) fn check(shell: &mut Shell<'_>) {
                 .text(LISTENERS)
                 .is_some_and(|all| !all.contains(names))
         {
-            shell.refuse(CONTROLLER_NAMES, problem::several_controller_listeners());
+            shell.refuse(CONTROLLER_NAMES, several_controller_listeners());
         }
     }
     // The script takes what follows a listener's second colon for its port.
@@ -42,6 +71,6 @@ pub(super) fn check(shell: &mut Shell<'_>) {
         .unwrap_or_default()
         .contains("://[::]")
     {
-        shell.refuse(LISTENERS, problem::colons_in_host());
+        shell.refuse(LISTENERS, colons_in_host());
     }
 }

@@ -10,10 +10,11 @@ use super::script::{Script, Step};
 use crate::config::address::UNKNOWN_HOST;
 use crate::config::entry::Entry;
 use crate::config::keys::{NODE_ID, ROLES};
+use crate::containers::draft::chart_needs;
 use crate::containers::member::FirstVoters;
 use crate::containers::mounts::Mounts;
 use crate::containers::text::{Text, Variables};
-use crate::problems::configuration::{Words, deployment as problem};
+use crate::rule::Words;
 use crate::rules::configuration::{ConfigFinding, Place};
 
 const ADVERTISED: &str = "advertised.listeners";
@@ -83,10 +84,8 @@ fn items(list: &str) -> impl Iterator<Item = &str> {
 
 impl<'a> Init<'a> {
     pub(super) fn gap(&mut self, what: &'static str) {
-        self.gaps.push(ConfigFinding::new(
-            self.place,
-            problem::chart_needs(Words(what)),
-        ));
+        self.gaps
+            .push(ConfigFinding::new(self.place, chart_needs(Words(what))));
     }
 
     fn value(&self, name: &str) -> Option<&'a Text> {

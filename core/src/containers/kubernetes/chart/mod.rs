@@ -16,10 +16,20 @@ use crate::containers::programs::is_bitnami;
 use crate::containers::reference::Reference;
 use crate::containers::yaml::Yaml;
 use crate::definitions::{Key, Scope};
-use crate::problems::configuration::deployment as problem;
+use crate::rule::declare_rules;
 use crate::rules::configuration::ConfigFinding;
 use keys::Init;
 use script::Script;
+
+declare_rules! {
+    fn chart_script_unknown() {
+        name: "deployment/chart-script-unknown",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: this init container, whose script is not that of Bitnami's chart \
+            26 to 32, or has further steps.",
+    }
+}
 
 const DRAFT: &str = "/configmaps/server.properties";
 const RESULT: &str = "/config/server.properties";
@@ -90,7 +100,7 @@ impl InitContainer<'_> {
             init.first_voters(script)
         } else {
             init.gaps
-                .push(ConfigFinding::new(place, problem::chart_script_unknown()));
+                .push(ConfigFinding::new(place, chart_script_unknown()));
             init.run_unknown();
             is_complete = !texts.iter().any(|text| names_further_key(text));
             None

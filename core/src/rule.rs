@@ -1,0 +1,127 @@
+//! How a rule of `check` is declared.
+//!
+//! To add a rule, declare it with [`declare_rules!`] in the file that has its logic, and list that
+//! file in `check/registry.rs`. Then add an input to `tests/data/rules`, and run
+//! `make troubleshooting`.
+
+use alloc::string::ToString as _;
+use core::fmt::Display;
+
+use crate::definitions::InvalidValue;
+use crate::mask::{Masked, Quoted};
+use crate::problems::{Detail, Problem, Rule};
+use crate::shown::Shown;
+
+/// Declares the rules of a file. Each rule becomes a function that returns its [`Problem`].
+///
+/// | field | meaning |
+/// |---|---|
+/// | `name` | what users write after `--ignore`. A released name never changes |
+/// | `code` | the [`Code`](crate::Code) of the rule's group |
+/// | `severity` | a [`Severity`](crate::problems::Severity) |
+/// | `message` | what is wrong. If Kafka refuses the same input, begin with Kafka's message |
+/// | `help` | optional: what to do. It is printed after the message and a space |
+///
+/// `message` and `help` are format strings, which get each parameter as its [`Filling`]. No
+/// parameter may hold a part of a JAAS login entry.
+macro_rules! declare_rules {
+    ($(
+        $(#[$attribute:meta])*
+        $visibility:vis fn $function:ident($($parameter:ident: $kind:ty),* $(,)?) {
+            name: $name:literal,
+            code: $code:ident,
+            severity: $severity:ident,
+            message: $message:literal,
+            $(help: $help:literal,)?
+        }
+    )+) => {
+        $(
+            $(#[$attribute])*
+            $visibility fn $function($($parameter: $kind),*) -> $crate::problems::Problem {
+                const RULE: $crate::problems::Rule =
+                    $crate::rule::declare_rules!(@rule $name, $code, $severity);
+                $crate::problems::Problem::of_rule(&RULE, format_args!(
+                    concat!($message $(, " ", $help)?),
+                    $($parameter = $crate::rule::Filling::filling($parameter),)*
+                ))
+            }
+        )+
+
+        pub(crate) const DECLARED_RULES: &[$crate::problems::Rule] =
+            &[$($crate::rule::declare_rules!(@rule $name, $code, $severity)),+];
+
+        pub(crate) const DECLARED_ROWS: &[$crate::rule::Row] = &[$($crate::rule::Row {
+            rule: $crate::rule::declare_rules!(@rule $name, $code, $severity),
+            text: concat!($message $(, " ", $help)?),
+        }),+];
+    };
+    (@rule $name:literal, $code:ident, $severity:ident) => {
+        $crate::problems::Rule::new(
+            $name,
+            $crate::Code::$code,
+            $crate::problems::Severity::$severity,
+        )
+    };
+}
+
+pub(crate) use declare_rules;
+
+/// A row of `docs/RULES.md`.
+pub(crate) struct Row {
+    pub(crate) rule: Rule,
+    /// The message and the help, with their placeholders.
+    pub(crate) text: &'static str,
+}
+
+/// Words of this program or of Kafka. They are constant, so they have nothing of a file.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) struct Words(pub(crate) &'static str);
+
+/// What a parameter of a rule becomes in the text. All that may come from a file is [`Quoted`].
+pub(crate) trait Filling {
+    fn filling(self) -> impl Display;
+}
+
+/// Any text may come from a file.
+impl Filling for &str {
+    fn filling(self) -> impl Display {
+        Quoted(Masked(self))
+    }
+}
+
+impl Filling for Words {
+    fn filling(self) -> impl Display {
+        self.0
+    }
+}
+
+impl Filling for &Problem {
+    fn filling(self) -> impl Display {
+        self.quoting()
+    }
+}
+
+/// A place, an id, or an error with a text of its own. Its maker has masked what it quotes.
+impl Filling for Detail<'_> {
+    fn filling(self) -> impl Display {
+        Quoted(Shown(&self.to_string()).to_string())
+    }
+}
+
+impl Filling for &InvalidValue {
+    fn filling(self) -> impl Display {
+        self.message(&|value| Quoted(Shown(value)).to_string())
+    }
+}
+
+macro_rules! numbers {
+    ($($number:ty),+) => {
+        $(impl Filling for $number {
+            fn filling(self) -> impl Display {
+                Quoted(self)
+            }
+        })+
+    };
+}
+
+numbers!(i16, u16, i32, i64, usize);
