@@ -10,13 +10,13 @@ use zeroize::Zeroizing;
 
 use super::comments::Comments;
 use super::file_kind::{FileKind, is_named_compose, is_named_yaml};
-use super::input::{Input, Part};
+use super::input::{Input, InputResult};
 use super::manifests::{ManifestFiles, NameIndex};
 use super::marks::{ShortHash, has, has_marks_of_a_node, searchable};
 use super::patterns::Patterns;
 use super::request::{Inputs, MOST_FILE_BYTES, Request};
 use super::unread::{Unread, alone};
-use super::walk::{Chart, Found, Walk, gap_for};
+use super::walk::{Chart, DirectoryWalk, DiscoveredFiles, gap_for};
 use crate::containers::files::split_path;
 use crate::filesystem::{EntryKind, ErrorKind, Fault, clean};
 use crate::rules::configuration::ConfigFinding;
@@ -38,7 +38,7 @@ pub(super) struct Collection {
     pub(super) compose: Vec<Input>,
     pub(super) manifests: ManifestFiles,
     /// The results of the files that no other file matters for.
-    pub(super) parts: Vec<Part>,
+    pub(super) parts: Vec<InputResult>,
     /// The comments of each file that has been read.
     pub(super) comments: BTreeMap<String, Comments>,
     /// False if all files have flags.
@@ -137,8 +137,8 @@ impl Collector<'_> {
         if fault.kind != ErrorKind::IsADirectory {
             return Err(fault);
         }
-        let found = Walk::search(path, &self.excluded, &mut self.index, self.inputs)?;
-        let Found {
+        let found = DirectoryWalk::search(path, &self.excluded, &mut self.index, self.inputs)?;
+        let DiscoveredFiles {
             files,
             other_compose_files,
             charts,
@@ -238,7 +238,7 @@ impl Collector<'_> {
                     checked.name_file(&input.path);
                 }
                 let position = input.position;
-                self.all.parts.push(Part { position, checked });
+                self.all.parts.push(InputResult { position, checked });
             }
             FileKind::Compose => self.all.compose.push(input),
             FileKind::Manifest => self.all.manifests.add(&input),
@@ -253,7 +253,7 @@ impl Collector<'_> {
     fn add_gap(&mut self, gap: &ConfigFinding) {
         self.all.has_configuration = true;
         let (position, checked) = (self.seen.len(), alone(gap));
-        self.all.parts.push(Part { position, checked });
+        self.all.parts.push(InputResult { position, checked });
     }
 
     /// The file may be that of any node, so it stays among those of properties.

@@ -10,7 +10,7 @@ use zeroize::Zeroizing;
 use super::cluster::Cluster;
 use super::collection::{Collection, PropertiesFile};
 use super::comments::Comments;
-use super::input::{Input, Part};
+use super::input::{Input, InputResult};
 use super::request::{Inputs, Program, Request};
 use super::result::{Checked, Finding};
 use super::unread::alone;
@@ -82,7 +82,7 @@ fn check_properties(
     request: &Request,
     dialect: Dialect,
     inputs: &dyn Inputs,
-) -> Vec<Part> {
+) -> Vec<InputResult> {
     let clusters = if request.is_each_alone {
         (0..files.len()).map(|file| Vec::from([file])).collect()
     } else {
@@ -105,7 +105,7 @@ fn check_properties(
         } else {
             cluster.check_with(&request.outside)
         };
-        Part { position, checked }
+        InputResult { position, checked }
     };
     clusters.into_iter().map(check).collect()
 }

@@ -5,7 +5,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::cell::{Cell, RefCell};
 
-use super::input::{Input, Part};
+use super::input::{Input, InputResult};
 use super::marks::{mentions_kafka, searchable};
 use super::result::Checked;
 use crate::config::providers::Sources;
@@ -18,7 +18,7 @@ const MOST_LAYERS: usize = 8;
 
 /// The results of all projects.
 pub(super) struct Projects {
-    pub(super) parts: Vec<Part>,
+    pub(super) parts: Vec<InputResult>,
     /// The files that a project with nodes has read, such as a mounted `server.properties`.
     pub(super) read: BTreeSet<String>,
 }
@@ -249,11 +249,11 @@ impl<'a> Project<'a> {
         }
     }
 
-    fn part(&self) -> Option<Part> {
+    fn part(&self) -> Option<InputResult> {
         let (position, mut checked) = (self.files.last()?.input.position, self.checked.clone());
         let paths: Vec<&str> = self.files.iter().map(|file| &*file.input.path).collect();
         checked.name_clusters(&paths.join(" + "));
-        Some(Part { position, checked })
+        Some(InputResult { position, checked })
     }
 }
 

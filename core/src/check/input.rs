@@ -20,7 +20,7 @@ pub(super) struct Input {
 }
 
 /// The result for one input, or for inputs that are checked together.
-pub(super) struct Part {
+pub(super) struct InputResult {
     pub(super) position: usize,
     pub(super) checked: Checked,
 }

@@ -4,9 +4,9 @@ use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
 /// For each number, a smaller one of its set, or itself if it is the first.
-pub(super) struct Partition(Vec<usize>);
+pub(super) struct DisjointSets(Vec<usize>);
 
-impl Partition {
+impl DisjointSets {
     /// Puts each number below `count` into a set of its own.
     pub(super) fn new(count: usize) -> Self {
         Self((0..count).collect())

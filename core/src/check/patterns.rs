@@ -11,19 +11,19 @@ struct Pattern {
     /// True after `!`, which takes a path in again.
     is_negated: bool,
     is_for_directories: bool,
-    segments: Vec<Segment>,
+    segments: Vec<PatternSegment>,
 }
 
 /// What stands between two slashes.
 #[derive(Debug)]
-enum Segment {
+enum PatternSegment {
     /// `**`, for any number of names.
     AnyNames,
-    Name(Vec<Sign>),
+    Name(Vec<GlobToken>),
 }
 
 #[derive(Debug)]
-enum Sign {
+enum GlobToken {
     /// `*`, for any number of bytes.
     AnyBytes,
     Byte(u8),
@@ -68,17 +68,18 @@ impl Pattern {
         let is_for_directories = line.ends_with(b"/");
         let line = line.strip_suffix(b"/").unwrap_or(line);
         // Without a slash, a pattern fits at any depth.
-        let mut segments = Vec::from_iter((!line.contains(&b'/')).then_some(Segment::AnyNames));
+        let mut segments =
+            Vec::from_iter((!line.contains(&b'/')).then_some(PatternSegment::AnyNames));
         let line = line.strip_prefix(b"/").unwrap_or(line);
         for segment in line.split(|byte| *byte == b'/') {
             segments.push(match segment {
-                b"**" => Segment::AnyNames,
-                _ => Segment::Name(signs(segment)?),
+                b"**" => PatternSegment::AnyNames,
+                _ => PatternSegment::Name(signs(segment)?),
             });
         }
         // `folder/**` is all below the folder, but not the folder itself.
-        if matches!(segments.last(), Some(Segment::AnyNames)) {
-            segments.push(Segment::Name(Vec::from([Sign::AnyBytes])));
+        if matches!(segments.last(), Some(PatternSegment::AnyNames)) {
+            segments.push(PatternSegment::Name(Vec::from([GlobToken::AnyBytes])));
         }
         Some(Self {
             is_negated,
@@ -88,15 +89,15 @@ impl Pattern {
     }
 
     fn fits(&self, names: &[&str], is_directory: bool) -> bool {
-        let fits_name = |segment: &Segment, name: &&str| match segment {
-            Segment::AnyNames => None,
-            Segment::Name(signs) => Some(fits(signs, name.as_bytes(), Sign::fits)),
+        let fits_name = |segment: &PatternSegment, name: &&str| match segment {
+            PatternSegment::AnyNames => None,
+            PatternSegment::Name(signs) => Some(fits(signs, name.as_bytes(), GlobToken::fits)),
         };
         (is_directory || !self.is_for_directories) && fits(&self.segments, names, fits_name)
     }
 }
 
-impl Sign {
+impl GlobToken {
     #[expect(
         clippy::trivially_copy_pass_by_ref,
         reason = "`fits` passes references"
@@ -113,20 +114,20 @@ impl Sign {
     }
 }
 
-fn signs(mut text: &[u8]) -> Option<Vec<Sign>> {
+fn signs(mut text: &[u8]) -> Option<Vec<GlobToken>> {
     let mut signs = Vec::new();
     loop {
         let (sign, rest) = match text {
             [] => return Some(signs),
             [b'\\'] => return None,
-            [b'*', rest @ ..] => (Sign::AnyBytes, rest),
+            [b'*', rest @ ..] => (GlobToken::AnyBytes, rest),
             [b'?', rest @ ..] => {
                 let (is_negated, ranges) = (true, Vec::new());
-                (Sign::Class { is_negated, ranges }, rest)
+                (GlobToken::Class { is_negated, ranges }, rest)
             }
             [b'[', b'!' | b'^', rest @ ..] => class(rest, true)?,
             [b'[', rest @ ..] => class(rest, false)?,
-            [b'\\', byte, rest @ ..] | [byte, rest @ ..] => (Sign::Byte(*byte), rest),
+            [b'\\', byte, rest @ ..] | [byte, rest @ ..] => (GlobToken::Byte(*byte), rest),
         };
         signs.push(sign);
         text = rest;
@@ -134,14 +135,14 @@ fn signs(mut text: &[u8]) -> Option<Vec<Sign>> {
 }
 
 /// Reads what follows a `[`, and returns the text behind the `]`.
-fn class(mut text: &[u8], is_negated: bool) -> Option<(Sign, &[u8])> {
+fn class(mut text: &[u8], is_negated: bool) -> Option<(GlobToken, &[u8])> {
     let mut ranges = Vec::new();
     loop {
         let (range, rest) = match text {
             // A named class, such as `[:digit:]`, excludes nothing, so its files are checked.
             [] | [b'[', b':', ..] => return None,
             [b']', rest @ ..] if !ranges.is_empty() => {
-                return Some((Sign::Class { is_negated, ranges }, rest));
+                return Some((GlobToken::Class { is_negated, ranges }, rest));
             }
             [first, b'-', last, rest @ ..] if *last != b']' && *first != b'\\' => {
                 ([*first, *last], rest)

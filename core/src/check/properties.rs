@@ -11,7 +11,7 @@ use alloc::vec::Vec;
 use zeroize::Zeroizing;
 
 use super::input::{Input, common_depth, folders};
-use super::partition::Partition;
+use super::partition::DisjointSets;
 use crate::config::keys::{ADVERTISED, BOOTSTRAP_SERVERS, LISTENERS, NODE_ID, ROLES, VOTERS};
 use crate::java::properties::load_with_lines;
 use crate::voters::reach::is_own_machine;
@@ -48,7 +48,7 @@ pub(super) fn clusters(files: &[&Input]) -> Vec<Vec<usize>> {
     let memberships: Vec<Membership<'_>> = files.iter().map(|file| Membership::of(file)).collect();
     let mut search = ClusterSearch {
         memberships: &memberships,
-        partition: Partition::new(files.len()),
+        partition: DisjointSets::new(files.len()),
         complete: BTreeSet::new(),
     };
     // In a folder, two files that each have the only controller are alternatives.
@@ -127,7 +127,7 @@ impl Address {
 
 struct ClusterSearch<'a> {
     memberships: &'a [Membership<'a>],
-    partition: Partition,
+    partition: DisjointSets,
     /// The files of the clusters that have all their controllers.
     complete: BTreeSet<usize>,
 }

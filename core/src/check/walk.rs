@@ -60,7 +60,7 @@ const OF_TOOLS: [&str; 9] = [
 
 /// What directories hold, each in the order of the names.
 #[derive(Default)]
-pub(super) struct Found {
+pub(super) struct DiscoveredFiles {
     /// The files that mention Kafka, and the kustomizations.
     pub(super) files: Vec<String>,
     /// The compose files that do not mention Kafka. They may change or name one that does.
@@ -79,7 +79,7 @@ pub(super) struct Chart {
     pub(super) files: Vec<String>,
 }
 
-pub(super) struct Walk<'a> {
+pub(super) struct DirectoryWalk<'a> {
     inputs: &'a dyn Inputs,
     excluded: &'a Patterns,
     /// Gets the manifests that do not mention Kafka.
@@ -90,7 +90,7 @@ pub(super) struct Walk<'a> {
     root_bytes: usize,
     is_in_chart: bool,
     scanner: Scanner,
-    found: Found,
+    found: DiscoveredFiles,
 }
 
 struct Ignored {
@@ -99,14 +99,14 @@ struct Ignored {
     patterns: Patterns,
 }
 
-impl<'a> Walk<'a> {
+impl<'a> DirectoryWalk<'a> {
     /// Searches a directory. Follows a link to a file, but none to a directory.
     pub(super) fn search(
         path: &str,
         excluded: &'a Patterns,
         index: &'a mut NameIndex,
         inputs: &'a dyn Inputs,
-    ) -> Result<Found, Fault> {
+    ) -> Result<DiscoveredFiles, Fault> {
         let mut walk = Self {
             inputs,
             excluded,
@@ -115,7 +115,7 @@ impl<'a> Walk<'a> {
             root_bytes: join(path, "").len(),
             is_in_chart: false,
             scanner: Scanner::new(),
-            found: Found::default(),
+            found: DiscoveredFiles::default(),
         };
         walk.add_directory(&*inputs.filesystem().open(path)?.directory, path, 0)?;
         Ok(walk.found)

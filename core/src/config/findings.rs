@@ -26,7 +26,7 @@ pub(crate) struct NeededStore {
 
 /// The findings about one node.
 #[derive(Debug, Default)]
-pub(crate) struct Findings {
+pub(crate) struct NodeFindings {
     pub(crate) found: Vec<ConfigFinding>,
     pub(crate) suspicions: Vec<Suspicion>,
     pub(crate) not_checked: BTreeSet<String>,
@@ -35,7 +35,7 @@ pub(crate) struct Findings {
     seen: BTreeSet<(Place, String)>,
 }
 
-impl Findings {
+impl NodeFindings {
     /// Adds a fault or a note, unless it is there already.
     pub(crate) fn add(&mut self, found: ConfigFinding) {
         if self
@@ -69,7 +69,7 @@ pub(crate) fn known<T>(
     file: &ServerProperties<'_>,
     key: &str,
     read: impl FnOnce(&ServerProperties<'_>) -> Result<T, ConfigFinding>,
-    into: &mut Findings,
+    into: &mut NodeFindings,
 ) -> Option<T> {
     file.is_settled(key).then(|| into.keep(read(file)))?
 }

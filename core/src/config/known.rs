@@ -3,7 +3,7 @@
 
 use alloc::string::String;
 
-use super::findings::{Findings, known};
+use super::findings::{NodeFindings, known};
 use super::identity::{self, Roles};
 use super::keys::{BROKER_ID, LOG_DIRS, METADATA_LOG_DIR, NODE_ID, ROLES};
 use super::listeners::Listeners;
@@ -48,7 +48,7 @@ pub(crate) struct KnownParts {
 
 impl KnownParts {
     /// Adds each refusal, and a note for each value that a rule lacks.
-    pub(crate) fn read(file: &ServerProperties<'_>, into: &mut Findings) -> Self {
+    pub(crate) fn read(file: &ServerProperties<'_>, into: &mut NodeFindings) -> Self {
         let roles = known(file, ROLES, Roles::read, into).unwrap_or(Roles::NOT_KNOWN);
         let node_id = node_id(file, into);
         let listeners = Listeners::read_known(file, roles, into);
@@ -62,11 +62,11 @@ impl KnownParts {
     }
 
     /// Adds only the notes. After a refusal, further ones may be its consequences.
-    pub(crate) fn note_unknown(file: &ServerProperties<'_>, into: &mut Findings) {
+    pub(crate) fn note_unknown(file: &ServerProperties<'_>, into: &mut NodeFindings) {
         if file.unresolved().is_none() {
             return;
         }
-        let mut all = Findings::default();
+        let mut all = NodeFindings::default();
         Self::read(file, &mut all);
         for found in all.found {
             if found.code() == Code::NotChecked {
@@ -87,7 +87,7 @@ impl KnownParts {
 }
 
 /// Either key gives the id, since Kafka refuses two that differ.
-fn node_id(file: &ServerProperties<'_>, into: &mut Findings) -> Option<NodeId> {
+fn node_id(file: &ServerProperties<'_>, into: &mut NodeFindings) -> Option<NodeId> {
     let broker_id = into.keep(identity::broker_id(file));
     let is_read = match broker_id {
         Some(id) => id.is_some() || file.is_settled(NODE_ID),
@@ -106,7 +106,7 @@ fn directories(
     file: &ServerProperties<'_>,
     roles: Roles,
     node_id: Option<NodeId>,
-    into: &mut Findings,
+    into: &mut NodeFindings,
 ) -> Option<Storage> {
     let log_dirs = known(file, LOG_DIRS, storage::log_dirs, into).unwrap_or_default();
     let own = into.keep(file.text(METADATA_LOG_DIR)).flatten();

@@ -4,7 +4,7 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::findings::Findings;
+use super::findings::NodeFindings;
 use super::keys;
 use super::properties::ServerProperties;
 use super::storage::{NamedPath, Storage};
@@ -153,7 +153,7 @@ pub(crate) fn review(
     file: &ServerProperties<'_>,
     storage: &Storage,
     surroundings: &Surroundings,
-    into: &mut Findings,
+    into: &mut NodeFindings,
 ) {
     // The working directory is not known.
     let paths = || {
@@ -171,7 +171,7 @@ pub(crate) fn review(
     };
     let not_known = InContainer::default();
     let own = surroundings.container.as_ref().unwrap_or(&not_known);
-    let container = Container {
+    let container = MountedContainer {
         own,
         volumes,
         storage,
@@ -193,14 +193,14 @@ pub(crate) fn review(
 }
 
 /// A container whose mounts are all known.
-struct Container<'a> {
+struct MountedContainer<'a> {
     own: &'a InContainer,
     /// The mounts that last.
     volumes: &'a [String],
     storage: &'a Storage,
 }
 
-impl Container<'_> {
+impl MountedContainer<'_> {
     fn image_volumes(&self) -> &'static [&'static str] {
         self.own.traits.map_or(&[], |traits| traits.volumes)
     }
@@ -368,7 +368,7 @@ mod tests {
             ("log.dirs=/tmp", &[Code::NoVolume]),
             ("metadata.log.dir=/tmp/kafka/../meta", &[Code::NoVolume]),
         ] {
-            let (file, mut findings) = (file("4.3.1", &[line]), Findings::default());
+            let (file, mut findings) = (file("4.3.1", &[line]), NodeFindings::default());
             let surroundings = Surroundings {
                 volumes: Some(["/tmp/kafka/".into()].into()),
                 ..Surroundings::default()

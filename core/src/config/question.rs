@@ -7,7 +7,7 @@ use super::address::Address;
 use super::node::NodeConfig;
 use super::release::Kafka;
 use super::review::Review;
-use crate::check::cluster::Node;
+use crate::check::cluster::ClusterNode;
 use crate::doctor::{Configuration, Question};
 use crate::problems::problems;
 use crate::rules::start::ConfiguredQuorum;
@@ -25,7 +25,7 @@ impl NodeConfig {
     /// Returns the question with all that `check` would find.
     pub fn question_with(&self, review: Review) -> Question {
         let (mut found, mut suspicions) = (review.findings, review.suspicions);
-        let node = Node::alone(self.clone());
+        let node = ClusterNode::alone(self.clone());
         found.extend(node.findings_alone());
         suspicions.extend(node.suspicions_alone());
         let configuration = Configuration {

@@ -5,7 +5,7 @@ use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 
 use super::address::Address;
-use super::findings::{Findings, known};
+use super::findings::{NodeFindings, known};
 use super::identity::Roles;
 use super::keys::{AUTO_JOIN, BOOTSTRAP_SERVERS, VOTERS};
 use super::properties::ServerProperties;
@@ -114,7 +114,7 @@ impl QuorumConfig {
         file: &ServerProperties<'_>,
         roles: Roles,
         id: Option<NodeId>,
-        into: &mut Findings,
+        into: &mut NodeFindings,
     ) -> Option<Self> {
         let voters = known(file, VOTERS, voters, into);
         let servers = known(file, BOOTSTRAP_SERVERS, bootstrap_servers, into);

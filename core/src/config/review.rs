@@ -7,7 +7,7 @@ use alloc::vec::Vec;
 use core::mem;
 
 use super::dialect::Dialect;
-use super::findings::{Findings, NeededFiles};
+use super::findings::{NeededFiles, NodeFindings};
 use super::known::{KnownParts, Outline};
 use super::node::NodeConfig;
 use super::numbered::{self, RefusedLine};
@@ -44,7 +44,7 @@ pub struct Review {
 impl Review {
     /// Applies every rule whose keys are known.
     pub fn of(mut file: ServerProperties<'_>, surroundings: &Surroundings) -> Self {
-        let (mut findings, dialect) = (Findings::default(), file.dialect);
+        let (mut findings, dialect) = (NodeFindings::default(), file.dialect);
         findings.leave_out("the network");
         file.is_complete = surroundings.is_complete;
         let (mut config, mut parts) = (None, None);
@@ -95,7 +95,7 @@ fn review_beyond_a_format(
     file: &ServerProperties<'_>,
     node: Outline<'_>,
     surroundings: &Surroundings,
-    into: &mut Findings,
+    into: &mut NodeFindings,
 ) {
     into.keep(node.listeners.check_port_range(file, node.roles));
     into.extend(node.listeners.refusal_of_earlier_release(file, node.roles));

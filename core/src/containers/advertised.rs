@@ -1,7 +1,7 @@
 //! Whether the address that a broker advertises for a listener leads to that listener.
 
 use super::member::Member;
-use super::network::{Found, HOST_MACHINE};
+use super::network::{HOST_MACHINE, HostTarget};
 use super::reach::{Reach, host_not_given, listener_on_loopback};
 use crate::config::keys::ADVERTISED;
 use crate::config::listeners::Listener;
@@ -47,7 +47,7 @@ declare_rules! {
 
 /// Who depends on an advertised address.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Users {
+pub(crate) enum AddressUsers {
     /// The other brokers, which fetch from it (`ReplicaFetcherManager`).
     Followers,
     /// Another container, which bootstraps at this listener.
@@ -60,7 +60,7 @@ pub(crate) enum Users {
     SomeClients,
 }
 
-impl Users {
+impl AddressUsers {
     pub(crate) fn of(member: &Member, listener: &Listener, has_other_brokers: bool) -> Self {
         let config = member.config();
         if listener.name != config.inter_broker_listener {
@@ -93,19 +93,21 @@ pub(super) fn judge(
     // Without this key, the rules about the bound hosts apply.
     listeners.advertised.as_ref()?;
     let problems = listeners.of_broker().filter_map(|listener| {
-        let mut users = Users::of(member, listener, follower.is_some());
+        let mut users = AddressUsers::of(member, listener, follower.is_some());
         let has_client = |port| reach.network.has_client(&member.placement, port);
-        if users != Users::Followers && member.bound_port(&listener.name).is_some_and(has_client) {
-            users = Users::Container;
+        if users != AddressUsers::Followers
+            && member.bound_port(&listener.name).is_some_and(has_client)
+        {
+            users = AddressUsers::Container;
         }
-        let user = follower.filter(|_| users == Users::Followers);
+        let user = follower.filter(|_| users == AddressUsers::Followers);
         let port = u16::try_from(listener.port).ok();
         let found = (user.unwrap_or(member)).find(&listener.host, port, reach.network);
         match found.machine() {
             Some(machine) if machine == &*member.placement.machine => match found {
-                Found::Direct(_) => other_port(reach, member, listener, users)
+                HostTarget::Direct(_) => other_port(reach, member, listener, users)
                     .or_else(|| other_interface(member, listener, users)),
-                Found::OtherNetwork(_) => {
+                HostTarget::OtherNetwork(_) => {
                     reach.misleads(ADVERTISED, &listener.host, &found, member)
                 }
                 _ => None,
@@ -121,8 +123,8 @@ fn other_host(
     reach: &Reach<'_>,
     member: &Member,
     listener: &Listener,
-    found: &Found,
-    users: Users,
+    found: &HostTarget,
+    users: AddressUsers,
 ) -> Option<Problem> {
     let host = listener.host.as_str();
     let other = found.machine().and_then(|machine| reach.on(machine));
@@ -132,26 +134,26 @@ fn other_host(
     }
     let misleads = || reach.misleads(ADVERTISED, host, found, member);
     let not_given = || host_not_given(ADVERTISED, host);
-    if users == Users::Followers {
+    if users == AddressUsers::Followers {
         return misleads().or_else(|| reach.unproven(ADVERTISED, host, found));
     }
     match found {
-        Found::Nothing | Found::Unlikely
-            if matches!(users, Users::AllClients | Users::Container) =>
+        HostTarget::Nothing | HostTarget::Unlikely
+            if matches!(users, AddressUsers::AllClients | AddressUsers::Container) =>
         {
             misleads()
         }
-        Found::Unlikely
-            if users == Users::SomeClients && reach.network.publishes(listener.port) =>
+        HostTarget::Unlikely
+            if users == AddressUsers::SomeClients && reach.network.publishes(listener.port) =>
         {
             Some(host_maybe_outside(ADVERTISED, host))
         }
-        Found::Nothing | Found::Unlikely | Found::NoSuchReplica => Some(not_given()),
+        HostTarget::Nothing | HostTarget::Unlikely | HostTarget::NoSuchReplica => Some(not_given()),
         // Clients may know a public name, or one of the machine.
-        Found::Outside => {
+        HostTarget::Outside => {
             let is_public = host.contains('.') || is_address(host);
             let is_on_host = &*member.placement.machine == HOST_MACHINE;
-            (users != Users::SomeClients && !is_public && !is_on_host).then(not_given)
+            (users != AddressUsers::SomeClients && !is_public && !is_on_host).then(not_given)
         }
         _ => Some(clients_may_fail(&misleads()?)),
     }
@@ -162,7 +164,7 @@ fn other_port(
     reach: &Reach<'_>,
     member: &Member,
     listener: &Listener,
-    users: Users,
+    users: AddressUsers,
 ) -> Option<Problem> {
     let bound = member.bound_port(&listener.name)?;
     // For port 0, the system chooses a free one.
@@ -171,9 +173,9 @@ fn other_port(
     }
     let differs = advertised_port_differs(&listener.name, listener.port, bound);
     // The machine's `/etc/hosts` may lead the same name to a published port.
-    let has_containers = matches!(users, Users::Followers | Users::Container);
+    let has_containers = matches!(users, AddressUsers::Followers | AddressUsers::Container);
     if !has_containers && reach.network.publishes(listener.port) {
-        return (users != Users::SomeClients).then(|| clients_may_fail(&differs));
+        return (users != AddressUsers::SomeClients).then(|| clients_may_fail(&differs));
     }
     // Another listener answers there, and may speak the same protocol.
     if member.broker_listens_on(listener.port) {
@@ -183,9 +185,9 @@ fn other_port(
 }
 
 /// The name of a container does not lead to its loopback interface. `reach` judges that for followers.
-fn other_interface(member: &Member, listener: &Listener, users: Users) -> Option<Problem> {
+fn other_interface(member: &Member, listener: &Listener, users: AddressUsers) -> Option<Problem> {
     let bound = member.bound(&listener.name)?;
-    (is_loopback(&bound.host) && users != Users::Followers)
+    (is_loopback(&bound.host) && users != AddressUsers::Followers)
         .then(|| users.weigh(listener_on_loopback(&bound.name, &bound.host)))
 }
 

@@ -5,11 +5,11 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::files::Files;
+use super::files::FileCache;
 use super::limits::MOST_DEPTH;
 use super::mounted;
 use super::programs::{BITNAMIS_ENTRYPOINT, is_bitnami};
-use super::shell::{self, Call, Followed, Setting, Stop, Trace};
+use super::shell::{self, Call, Followed, ShellContext, Stop, Trace};
 use super::skim::Skimmed;
 use super::text::{Assigned, Text, Variables};
 use crate::rule::{Words, declare_rules};
@@ -59,7 +59,7 @@ pub(crate) struct Argument {
 }
 
 /// How a container starts its node.
-pub(super) enum Start {
+pub(super) enum StartMethod {
     /// With the start script of its image.
     Script,
     /// With `kafka-server-start`.
@@ -70,7 +70,7 @@ pub(super) enum Start {
 
 /// What a command does.
 pub(super) struct Launch {
-    pub(super) start: Start,
+    pub(super) start: StartMethod,
     /// The variables that the node gets, if the command changes them.
     pub(super) variables: Option<Variables>,
     /// The gap before the start script.
@@ -81,7 +81,7 @@ pub(super) struct Launch {
 }
 
 impl Launch {
-    fn of(start: Start) -> Self {
+    fn of(start: StartMethod) -> Self {
         Self {
             start,
             variables: None,
@@ -96,11 +96,11 @@ impl Launch {
 /// that the image lacks, and at a limit.
 pub(super) fn launch(
     command: &[Argument],
-    setting: Setting<'_>,
-    files: &mut Files<'_>,
+    setting: ShellContext<'_>,
+    files: &mut FileCache<'_>,
 ) -> Result<Launch, ConfigFinding> {
     if command.is_empty() {
-        return Ok(Launch::of(Start::Script));
+        return Ok(Launch::of(StartMethod::Script));
     }
     let mut first = follow(command, setting, files);
     // What an error has left out is not known.
@@ -115,7 +115,7 @@ pub(super) fn launch(
     if depends_on_disk && let Some(texts) = started_with(&first.stop) {
         let later = follow(
             command,
-            Setting {
+            ShellContext {
                 is_formatted: true,
                 ..setting
             },
@@ -129,8 +129,11 @@ pub(super) fn launch(
         }
     }
     let (start, variables) = match first.stop {
-        Stop::Script(variables) => (Start::Script, variables),
-        Stop::Server(ref call) => (Start::Server(Call::clone(call)), call.variables.clone()),
+        Stop::Script(variables) => (StartMethod::Script, variables),
+        Stop::Server(ref call) => (
+            StartMethod::Server(Call::clone(call)),
+            call.variables.clone(),
+        ),
         Stop::Refused(finding) => return Err(finding),
         _ => return Ok(without_start(command, &first, setting, files)),
     };
@@ -143,7 +146,7 @@ pub(super) fn launch(
     })
 }
 
-fn follow(command: &[Argument], setting: Setting<'_>, files: &mut Files<'_>) -> Followed {
+fn follow(command: &[Argument], setting: ShellContext<'_>, files: &mut FileCache<'_>) -> Followed {
     let keeps_entrypoint = !command.iter().any(|word| word.is_entrypoint);
     let entrypoint =
         (keeps_entrypoint && is_bitnami(setting.reference)).then(|| Text::of(BITNAMIS_ENTRYPOINT));
@@ -181,8 +184,8 @@ fn started_with(stop: &Stop) -> Option<Vec<&str>> {
 fn without_start(
     command: &[Argument],
     followed: &Followed,
-    setting: Setting<'_>,
-    files: &mut Files<'_>,
+    setting: ShellContext<'_>,
+    files: &mut FileCache<'_>,
 ) -> Launch {
     let mut skimmed = Skimmed::default();
     for word in command {
@@ -205,23 +208,27 @@ fn without_start(
                 ConfigFinding::new(place, command_ends())
             }
         };
-        return Launch::of(Start::Nothing { why, is_client });
+        return Launch::of(StartMethod::Nothing { why, is_client });
     };
     if !skimmed.names_start_script() {
         let is_client =
             !skimmed.names_a_start() && has_all_scripts && skimmed.names_a_client_or_waits();
         let why = found(command_not_followed(Words(what)));
-        return Launch::of(Start::Nothing { why, is_client });
+        return Launch::of(StartMethod::Nothing { why, is_client });
     }
     Launch {
         variables: Some(unchanged_variables(setting.variables, &skimmed)),
         gap: Some(found(command_before_script(Words(what)))),
-        ..Launch::of(Start::Script)
+        ..Launch::of(StartMethod::Script)
     }
 }
 
 /// Adds the words of the mounted scripts that a command names, and returns whether that were all.
-fn add_scripts(skimmed: &mut Skimmed, setting: Setting<'_>, files: &mut Files<'_>) -> bool {
+fn add_scripts(
+    skimmed: &mut Skimmed,
+    setting: ShellContext<'_>,
+    files: &mut FileCache<'_>,
+) -> bool {
     let (mut seen, mut has_all) = (BTreeSet::<String>::new(), true);
     while seen.len() < MOST_DEPTH {
         let Some(path) = skimmed
@@ -264,14 +271,17 @@ fn unchanged_variables(variables: &Variables, skimmed: &Skimmed) -> Variables {
 }
 
 /// Returns what the command in `KAFKA_NODE_ID_COMMAND` prints, which Bitnami's script runs in bash.
-pub(super) fn node_id_of_bitnami(setting: Setting<'_>, files: &mut Files<'_>) -> Option<Assigned> {
+pub(super) fn node_id_of_bitnami(
+    setting: ShellContext<'_>,
+    files: &mut FileCache<'_>,
+) -> Option<Assigned> {
     let Assigned { place, value } = setting.variables.get("KAFKA_NODE_ID_COMMAND")?;
     let script = format!(
         "ID=$({}) && kafka-server-start \"$ID\"",
         value.known()?.trim_end()
     );
     let words = ["bash", "-c", &script].map(Text::of);
-    let setting = Setting {
+    let setting = ShellContext {
         reference: None,
         place,
         ..setting

@@ -1,6 +1,6 @@
 //! Whether a container has the file of credentials that its format reads.
 
-use super::mounts::{Backing, Mounts, Source};
+use super::mounts::{Backing, MountSource, Mounts};
 use super::text::Text;
 use crate::problems::{Detail, Problem};
 use crate::rule::declare_rules;
@@ -52,7 +52,7 @@ pub(super) fn judge(path: &Text, mounts: &Mounts) -> Option<Problem> {
         return Some(credentials_not_mounted());
     };
     match &mounted.mount.source {
-        Source::Texts(texts) => match texts.get(&mounted.below) {
+        MountSource::Texts(texts) => match texts.get(&mounted.below) {
             None => Some(credentials_not_among_keys()),
             // A pipeline may fill in a sample.
             Some(file) if file.text.is_empty() || file.text.contains("${") => {
@@ -64,9 +64,11 @@ pub(super) fn judge(path: &Text, mounts: &Mounts) -> Option<Problem> {
             }
         },
         // Compose gives a secret this path, and takes its content from the machine.
-        Source::NotKnown if mounted.mount.backing == Backing::Keys && mounted.below.is_empty() => {
+        MountSource::NotKnown
+            if mounted.mount.backing == Backing::Keys && mounted.below.is_empty() =>
+        {
             None
         }
-        Source::NotKnown | Source::Path(_) => Some(credentials_not_known()),
+        MountSource::NotKnown | MountSource::Path(_) => Some(credentials_not_known()),
     }
 }

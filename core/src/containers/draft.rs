@@ -34,7 +34,7 @@ pub(super) const CHARTS_FILE: &str = "/opt/bitnami/kafka/config/server.propertie
 const ROLES: &str = "KAFKA_CFG_PROCESS_ROLES";
 
 /// The result of the init container.
-pub(crate) struct Draft {
+pub(crate) struct ConfigDraft {
     pub(super) place: Place,
     pub(super) entries: Vec<Entry>,
     /// False if the file may get more keys.
@@ -47,7 +47,7 @@ pub(crate) struct Draft {
     pub(super) findings: Vec<ConfigFinding>,
 }
 
-impl Draft {
+impl ConfigDraft {
     /// Returns a gap for each thing in which the container of the node differs from the chart's.
     pub(super) fn against(
         &self,

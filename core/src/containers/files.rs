@@ -51,14 +51,14 @@ declare_rules! {
 }
 
 /// The files that have been read. Each is read and parsed once.
-pub(crate) struct Files<'a> {
+pub(crate) struct FileCache<'a> {
     pub(crate) sources: &'a dyn Sources,
     pub(crate) expansion: Expansion,
     texts: BTreeMap<String, Rc<File>>,
     parsed: BTreeMap<Arc<str>, Rc<[Yaml]>>,
 }
 
-impl<'a> Files<'a> {
+impl<'a> FileCache<'a> {
     pub(crate) fn new(sources: &'a dyn Sources) -> Self {
         Self {
             sources,

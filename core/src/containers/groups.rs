@@ -6,7 +6,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::member::{Member, NamedController};
-use super::network::{Found, HOST_MACHINE, Network};
+use super::network::{HOST_MACHINE, HostTarget, Network};
 use crate::config::address::is_unknown_host;
 use crate::voters::reach::is_own_machine;
 
@@ -14,7 +14,7 @@ use crate::voters::reach::is_own_machine;
 pub(super) const MOST_PROFILES: usize = 32;
 
 /// The nodes that are compared with each other.
-pub(super) struct Group {
+pub(super) struct NodeGroup {
     pub(super) members: Vec<Member>,
     /// True if nothing points to further nodes of their cluster.
     pub(super) is_whole: bool,
@@ -23,7 +23,7 @@ pub(super) struct Group {
 /// All groups of a deployment.
 #[derive(Default)]
 pub(super) struct Groups {
-    pub(super) groups: Vec<Group>,
+    pub(super) groups: Vec<NodeGroup>,
     /// True if a cluster has more profiles than were compared.
     pub(super) has_more: bool,
 }
@@ -93,7 +93,7 @@ fn links<'a>(
             links.push(Link::Local { machine, port });
         }
         // Each of several sole controllers may take one name for its own.
-        let may_be_itself = is_local || is_unknown_host(&host) || found == Found::Several;
+        let may_be_itself = is_local || is_unknown_host(&host) || found == HostTarget::Several;
         if is_sole_controller && (may_be_itself || found.machine() == Some(machine)) {
             continue;
         }
@@ -151,8 +151,8 @@ fn names_only_members(
         _ if is_own_machine(&address.host) => {
             !is_alone || &*member.placement.machine != HOST_MACHINE
         }
-        Found::NoSuchReplica => true,
-        Found::Nothing => !is_alone,
+        HostTarget::NoSuchReplica => true,
+        HostTarget::Nothing => !is_alone,
         found => (found.machine()).is_some_and(|machine| machines.contains_key(machine)),
     };
     member.placement.is_counted && member.controllers().all(is_inside)
@@ -171,11 +171,11 @@ impl Groups {
         let names = names.iter().copied().take(MOST_PROFILES);
         let starts_all = |name| members.iter().all(|member| starts(name, member));
         if names.len() == 0 || names.clone().any(starts_all) {
-            return self.groups.push(Group { members, is_whole });
+            return self.groups.push(NodeGroup { members, is_whole });
         }
         self.groups.extend(names.map(|name| {
             let started = members.iter().filter(|member| starts(name, member));
-            Group {
+            NodeGroup {
                 members: started.cloned().collect(),
                 is_whole: false,
             }

@@ -8,20 +8,20 @@ use core::mem::take;
 
 use zeroize::Zeroizing;
 
-use super::command::{self, Argument, Launch, Start, command_not_followed};
-use super::draft::Draft;
-use super::files::Files;
+use super::command::{self, Argument, Launch, StartMethod, command_not_followed};
+use super::draft::ConfigDraft;
+use super::files::FileCache;
 use super::hosts::known_value;
 use super::member::FirstVoters;
 use super::mounted;
-use super::mounts::{Backing, Mounts, Source};
+use super::mounts::{Backing, MountSource, Mounts};
 use super::preparation::{Preparation, path_in};
 use super::programs::is_bitnami;
 use super::reference::{Reference, Release};
 use super::rules;
 use super::rules::subject::{KeySource, Subject};
 use super::runtime::Runtime;
-use super::shell::{Host, Setting};
+use super::shell::{Host, ShellContext};
 use super::text::{Assigned, Text, Variables, has};
 use super::unreplaced::References;
 use crate::Code;
@@ -152,7 +152,7 @@ impl Reviewed {
         if preparation.format.is_some() {
             self.first_voters = preparation.first_voters();
             self.review.not_checked.remove(FIRST_VOTERS);
-        } else if let Start::Server(server) = &launch.start {
+        } else if let StartMethod::Server(server) = &launch.start {
             let gap = ConfigFinding::new(&server.place, nothing_formats());
             self.unformatted = Some(gap);
         }
@@ -179,7 +179,7 @@ pub(crate) struct Instance {
     pub(crate) service_variables: Variables,
     pub(crate) references: References,
     /// The file that an init container completes, and gives to the node in place of its variables.
-    pub(crate) draft: Option<Draft>,
+    pub(crate) draft: Option<ConfigDraft>,
     /// The notes on places that may set more variables.
     pub(crate) gaps: Vec<ConfigFinding>,
     /// The other findings of the reader.
@@ -200,17 +200,17 @@ impl Instance {
         mut self,
         machine: &str,
         dialect: Dialect,
-        files: &mut Files<'_>,
+        files: &mut FileCache<'_>,
     ) -> Result<Option<Reviewed>, ConfigFinding> {
         for (name, assigned) in self.service_variables.clone() {
             self.variables.entry(name).or_insert(assigned);
         }
         let launch = self.follow(files)?;
         let is_node = match (&launch.start, self.reference) {
-            (Start::Server(_), _)
+            (StartMethod::Server(_), _)
             | (
-                Start::Script
-                | Start::Nothing {
+                StartMethod::Script
+                | StartMethod::Nothing {
                     is_client: false, ..
                 },
                 Some(_),
@@ -232,7 +232,7 @@ impl Instance {
         let place = self.command_place.clone();
         let started = Started {
             key_source: match launch.start {
-                Start::Script => KeySource::Script,
+                StartMethod::Script => KeySource::Script,
                 _ if preparation.writes_variables => KeySource::Variables,
                 _ => KeySource::File,
             },
@@ -244,8 +244,8 @@ impl Instance {
         Ok(Some(reviewed))
     }
 
-    fn setting(&self) -> Setting<'_> {
-        Setting {
+    fn setting(&self) -> ShellContext<'_> {
+        ShellContext {
             reference: self.reference,
             place: &self.command_place,
             host: &self.host,
@@ -258,7 +258,7 @@ impl Instance {
     }
 
     /// Follows the command, and leaves the variables as the node gets them.
-    fn follow(&mut self, files: &mut Files<'_>) -> Result<Launch, ConfigFinding> {
+    fn follow(&mut self, files: &mut FileCache<'_>) -> Result<Launch, ConfigFinding> {
         let mut launch = command::launch(&self.command, self.setting(), files)?;
         if let Some(variables) = launch.variables.take() {
             self.variables = variables;
@@ -440,7 +440,7 @@ impl Instance {
             .filter(|value| value.contains('$'))
             .for_each(&mut add);
         for (_, mount) in self.mounts.all() {
-            if let Source::Texts(texts) = &mount.source {
+            if let MountSource::Texts(texts) = &mount.source {
                 for file in texts.values() {
                     add(&file.text);
                 }
@@ -468,13 +468,13 @@ impl Instance {
         launch: &Launch,
         preparation: &Preparation,
         dialect: Dialect,
-        files: &mut Files<'_>,
+        files: &mut FileCache<'_>,
     ) -> Result<Translation, ConfigFinding> {
         let image = self.reference.map(|reference| reference.image);
         self.gaps.extend(launch.gap.clone());
         let mut keys = match (&launch.start, image) {
-            (Start::Script, Some(image)) => self.translate(image, dialect, files)?,
-            (Start::Server(server), _) => {
+            (StartMethod::Script, Some(image)) => self.translate(image, dialect, files)?,
+            (StartMethod::Server(server), _) => {
                 let problem = command_not_followed(Words("an argument of the server"));
                 let gap = ConfigFinding::new(&server.place, problem);
                 let (path, overrides) =
@@ -490,7 +490,7 @@ impl Instance {
                     .extend(self.overrides(overrides, &server.place).ok_or(gap)?);
                 keys
             }
-            (Start::Nothing { why, .. }, Some(_)) => return Err(why.clone()),
+            (StartMethod::Nothing { why, .. }, Some(_)) => return Err(why.clone()),
             (_, None) => {
                 return Err(ConfigFinding::new(&self.place, image_unknown(&self.image)));
             }
@@ -524,7 +524,7 @@ impl Instance {
     fn read_as_it_is(
         &mut self,
         path: &str,
-        files: &mut Files<'_>,
+        files: &mut FileCache<'_>,
     ) -> Result<Translation, ConfigFinding> {
         let entries = mounted::entries(&self.mounts, path, &self.command_place, files)?;
         let entries =
@@ -566,7 +566,7 @@ impl Instance {
         &mut self,
         image: Image,
         dialect: Dialect,
-        files: &mut Files<'_>,
+        files: &mut FileCache<'_>,
     ) -> Result<Translation, ConfigFinding> {
         let (has_all_variables, mut variables) = (self.gaps.is_empty(), Vec::new());
         for (name, Assigned { place, value }) in &self.variables {

@@ -5,14 +5,14 @@ use alloc::string::String;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
-use super::groups::{Group, MOST_PROFILES, groups};
+use super::groups::{MOST_PROFILES, NodeGroup, groups};
 use super::instance::Reviewed;
 use super::member::{FirstVoters, Member, NamedController};
 use super::network::{Network, Placement};
 use super::reach::Reach;
 use super::{advertised, neighbours, volumes};
 use crate::Code;
-use crate::check::cluster::{Cluster, Node};
+use crate::check::cluster::{Cluster, ClusterNode};
 use crate::check::result::Checked;
 use crate::config::keys::NODE_ID;
 use crate::mask::masked;
@@ -57,7 +57,7 @@ pub(crate) fn shown_name(name: &str) -> Arc<str> {
 }
 
 /// A container that runs a node, or may do so.
-pub(crate) struct Candidate {
+pub(crate) struct NodeCandidate {
     /// The name of its service or pod.
     pub(crate) name: Arc<str>,
     /// A name that it shares with its replicas, and with no other container.
@@ -98,7 +98,7 @@ impl Deployment {
     }
 
     /// Adds the findings about one container, and keeps it if it can be compared with others.
-    pub(crate) fn add(&mut self, candidate: Candidate) {
+    pub(crate) fn add(&mut self, candidate: NodeCandidate) {
         let name = Some(candidate.name);
         let reviewed = match candidate.reviewed {
             Ok(reviewed) => reviewed,
@@ -158,12 +158,12 @@ impl Deployment {
 }
 
 /// Puts `kafka-2` before `kafka-10`.
-fn order(node: &Node) -> impl Ord {
+fn order(node: &ClusterNode) -> impl Ord {
     (node.name().len(), node.name(), node.workload())
 }
 
 fn compare(
-    Group { members, is_whole }: Group,
+    NodeGroup { members, is_whole }: NodeGroup,
     has_unknown_nodes: bool,
     network: &dyn Network,
     of_platform: PlatformRules<'_>,
@@ -185,11 +185,11 @@ fn compare(
     }
     let is_direct = members.iter().map(|one| reach.is_reached_directly(one));
     let is_direct: Vec<bool> = is_direct.collect();
-    let node = |(member, is_direct): (Member, bool)| Node {
+    let node = |(member, is_direct): (Member, bool)| ClusterNode {
         may_have_forwarded_port: !is_direct,
         ..member.node
     };
-    let nodes: Vec<Node> = members.into_iter().zip(is_direct).map(node).collect();
+    let nodes: Vec<ClusterNode> = members.into_iter().zip(is_direct).map(node).collect();
     cluster.compare(&nodes, is_whole);
 }
 

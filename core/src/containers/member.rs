@@ -4,8 +4,8 @@ use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::network::{Found, Network, Placement};
-use crate::check::cluster::Node;
+use super::network::{HostTarget, Network, Placement};
+use crate::check::cluster::ClusterNode;
 use crate::config::address::{Address, is_unknown_host};
 use crate::config::dialect::Dialect;
 use crate::config::keys::{BOOTSTRAP_SERVERS, VOTERS};
@@ -50,7 +50,7 @@ pub(super) struct StoredDirectory {
 /// A container whose keys Kafka accepts.
 #[derive(Clone)]
 pub(crate) struct Member {
-    pub(crate) node: Node,
+    pub(crate) node: ClusterNode,
     pub(crate) dialect: Dialect,
     pub(crate) placement: Placement,
     pub(super) cluster_id: Option<Variable>,
@@ -114,13 +114,15 @@ impl Member {
     }
 
     /// Resolves a host in this container.
-    pub(crate) fn find(&self, host: &str, port: Option<u16>, network: &dyn Network) -> Found {
+    pub(crate) fn find(&self, host: &str, port: Option<u16>, network: &dyn Network) -> HostTarget {
         if host.is_empty() || is_own_machine(host) || is_unknown_host(host) {
-            return Found::Elsewhere;
+            return HostTarget::Elsewhere;
         }
         match network.find(&self.placement, &host.to_lowercase(), port) {
-            found @ (Found::Direct(_) | Found::Forwarded(_) | Found::Several) => found,
-            _ if network.outside().has(host) => Found::Elsewhere,
+            found @ (HostTarget::Direct(_) | HostTarget::Forwarded(_) | HostTarget::Several) => {
+                found
+            }
+            _ if network.outside().has(host) => HostTarget::Elsewhere,
             found => found,
         }
     }
@@ -167,7 +169,7 @@ impl Member {
         (self.other_ports.as_ref()).is_none_or(|ports| ports.contains(&port))
     }
 
-    pub(crate) fn reach(&self, address: &Address, network: &dyn Network) -> Found {
+    pub(crate) fn reach(&self, address: &Address, network: &dyn Network) -> HostTarget {
         self.find(&address.host, Some(address.port), network)
     }
 }

@@ -6,7 +6,7 @@ use alloc::vec::Vec;
 
 use zeroize::Zeroizing;
 
-use super::files::Files;
+use super::files::FileCache;
 use super::hosts::known_value;
 use super::limits::Expansion;
 use super::mounts::{MountedText, Mounts};
@@ -31,7 +31,7 @@ pub(super) fn entries(
     mounts: &Mounts,
     path: &str,
     named_in: &Place,
-    files: &mut Files<'_>,
+    files: &mut FileCache<'_>,
 ) -> Result<Option<Vec<Entry>>, ConfigFinding> {
     if let Some(path) = mounts.path_of(path) {
         let file = files.read(&path, named_in)?;
@@ -49,7 +49,7 @@ pub(super) fn script(
     mounts: &Mounts,
     path: &str,
     named_in: &Place,
-    files: &mut Files<'_>,
+    files: &mut FileCache<'_>,
 ) -> Option<MountedText> {
     let Some(path) = mounts.path_of(path) else {
         return mounts.text_of(path);

@@ -25,7 +25,7 @@ pub(crate) struct MountedText {
 
 /// Where the files of a mount can be read.
 #[derive(Clone, Default)]
-pub(crate) enum Source {
+pub(crate) enum MountSource {
     #[default]
     NotKnown,
     /// The path beside the compose file.
@@ -54,7 +54,7 @@ pub(crate) enum Backing {
 pub(crate) struct Mount {
     pub(crate) place: Place,
     pub(crate) backing: Backing,
-    pub(crate) source: Source,
+    pub(crate) source: MountSource,
     /// A name for the storage, which is the same in each container that has it.
     pub(crate) storage: Option<String>,
     /// True if its content outlasts the container, or the pod.
@@ -70,7 +70,7 @@ impl Mount {
         Self {
             place: place.clone(),
             backing,
-            source: Source::NotKnown,
+            source: MountSource::NotKnown,
             storage: None,
             lasts: false,
             is_read_only: backing == Backing::Keys,
@@ -106,10 +106,10 @@ impl Mounts {
         let mut targets = Vec::new();
         for (target, mount) in &self.by_target {
             match &mount.source {
-                Source::Texts(texts) => {
+                MountSource::Texts(texts) => {
                     targets.extend(texts.keys().map(|below| clean(&join(target, below))));
                 }
-                Source::NotKnown | Source::Path(_) => targets.push(target.clone()),
+                MountSource::NotKnown | MountSource::Path(_) => targets.push(target.clone()),
             }
         }
         targets
@@ -130,7 +130,7 @@ impl Mounts {
     /// Records that the mount at a path has no files.
     pub(crate) fn mark_empty(&mut self, target: &str) {
         if let Some(mount) = self.by_target.get_mut(target) {
-            mount.source = Source::Texts(BTreeMap::new());
+            mount.source = MountSource::Texts(BTreeMap::new());
         }
     }
 
@@ -167,16 +167,16 @@ impl Mounts {
     pub(super) fn path_of(&self, path: &str) -> Option<String> {
         let Mounted { mount, below, .. } = self.find(path)?;
         match &mount.source {
-            Source::Path(source) => Some(resolve(source, &below)),
-            Source::NotKnown | Source::Texts(_) => None,
+            MountSource::Path(source) => Some(resolve(source, &below)),
+            MountSource::NotKnown | MountSource::Texts(_) => None,
         }
     }
 
     pub(crate) fn text_of(&self, path: &str) -> Option<MountedText> {
         let Mounted { mount, below, .. } = self.find(path)?;
         match &mount.source {
-            Source::Texts(texts) => texts.get(&below).cloned(),
-            Source::NotKnown | Source::Path(_) => None,
+            MountSource::Texts(texts) => texts.get(&below).cloned(),
+            MountSource::NotKnown | MountSource::Path(_) => None,
         }
     }
 

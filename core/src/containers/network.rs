@@ -37,7 +37,7 @@ pub(crate) struct Placement {
 
 /// What a host leads to.
 #[derive(Clone, PartialEq, Eq)]
-pub(crate) enum Found {
+pub(crate) enum HostTarget {
     /// This machine, on its own ports.
     Direct(Arc<str>),
     /// This machine, through an address of its own that may change the port.
@@ -59,7 +59,7 @@ pub(crate) enum Found {
     Elsewhere,
 }
 
-impl Found {
+impl HostTarget {
     pub(crate) fn machine(&self) -> Option<&str> {
         match self {
             Self::Direct(machine) | Self::Forwarded(machine) | Self::OtherNetwork(machine) => {
@@ -74,7 +74,7 @@ impl Found {
 pub(crate) trait Network {
     /// Resolves a name in lower case or an address, which is not `localhost`. `port` is the one to
     /// connect to, or `None` for a listener.
-    fn find(&self, from: &Placement, host: &str, port: Option<u16>) -> Found;
+    fn find(&self, from: &Placement, host: &str, port: Option<u16>) -> HostTarget;
 
     /// Returns the names that the user has declared.
     fn outside(&self) -> &OutsideNames;
@@ -92,6 +92,6 @@ pub(crate) trait Network {
     /// Returns a name for the containers that take an unresolved host for the same one.
     fn realm(&self, of: &Placement) -> &str;
 
-    /// Returns the problem of a host that is [`Found::Unlikely`], and that should lead to `meant`.
+    /// Returns the problem of a host that is [`HostTarget::Unlikely`], and that should lead to `meant`.
     fn unlikely(&self, meant: &Placement, key: &str, host: &str) -> Problem;
 }

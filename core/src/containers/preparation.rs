@@ -5,7 +5,7 @@ use alloc::vec::Vec;
 
 use zeroize::Zeroizing;
 
-use super::command::{Launch, Start};
+use super::command::{Launch, StartMethod};
 use super::credentials;
 use super::files::resolve;
 use super::images::Variable;
@@ -111,7 +111,7 @@ const OF_FORMAT: [&str; 15] = [
 ];
 
 /// The flag of a format about the first voters.
-enum Quorum {
+enum VotersFlag {
     Standalone,
     Listed(FirstVoters),
     Joins,
@@ -122,7 +122,7 @@ pub(super) struct Format {
     place: Place,
     /// The id, unless it comes from the variables.
     pub(super) cluster_id: Option<Variable>,
-    quorum: Option<Quorum>,
+    quorum: Option<VotersFlag>,
     /// The value of `--add-scram-file`.
     credentials: Option<Text>,
     /// True if this program names first voters without `--found-until`.
@@ -203,7 +203,7 @@ impl Preparation {
     /// Fails with a gap for a run that is not judged. `variables` are those of the node.
     pub(super) fn of(launch: &Launch, variables: &Variables) -> Result<Self, ConfigFinding> {
         let file = match &launch.start {
-            Start::Server(server) => server
+            StartMethod::Server(server) => server
                 .arguments
                 .first()
                 .and_then(|path| path_in(server, path)),
@@ -261,7 +261,7 @@ impl Preparation {
 
     pub(super) fn first_voters(&self) -> Option<FirstVoters> {
         match &self.format.as_ref()?.quorum {
-            Some(Quorum::Listed(voters)) => Some(voters.clone()),
+            Some(VotersFlag::Listed(voters)) => Some(voters.clone()),
             _ => None,
         }
     }
@@ -310,7 +310,7 @@ impl Preparation {
                 .iter()
                 .any(|key| word.text.contains(key))
             };
-            if matches!(&launch.start, Start::Server(server) if server.arguments.iter().skip(1).any(is_of_format))
+            if matches!(&launch.start, StartMethod::Server(server) if server.arguments.iter().skip(1).any(is_of_format))
             {
                 problems.push(format_not_judged(Words("other keys than the node")));
             }
@@ -341,22 +341,22 @@ impl Format {
             let voters = list
                 .known()
                 .and_then(|list| FirstVoters::parse(list, place));
-            Some(Quorum::Listed(
+            Some(VotersFlag::Listed(
                 voters.ok_or("first voters that cannot be read")?,
             ))
         } else if flags.switch(&["--standalone", "-s"]) {
-            Some(Quorum::Standalone)
+            Some(VotersFlag::Standalone)
         } else {
             flags
                 .switch(&["--no-initial-controllers", "-N"])
-                .then_some(Quorum::Joins)
+                .then_some(VotersFlag::Joins)
         };
         // Only this program has these flags, and `--from-environment` shows that it runs.
         let (mut credentials, mut is_unguarded) = (None, false);
         let mut options = RunOptions::default();
         if reads_variables {
             credentials = flags.value(&["--add-scram-file"]);
-            let founds = matches!(quorum, Some(Quorum::Standalone | Quorum::Listed(_)));
+            let founds = matches!(quorum, Some(VotersFlag::Standalone | VotersFlag::Listed(_)));
             is_unguarded = flags.value(&["--found-until"]).is_none() && founds;
             flags.value(&["--replaced-nodes"]);
             options.strict = flags.switch(&["--strict"]);
@@ -386,9 +386,9 @@ impl Format {
             None => true,
             // Whether a tool takes a flag beside static voters depends on its release.
             Some(_) if is_static => false,
-            Some(Quorum::Joins) => !is_controller,
-            Some(Quorum::Standalone) => is_controller && !config.quorum.names_several(),
-            Some(Quorum::Listed(first)) => {
+            Some(VotersFlag::Joins) => !is_controller,
+            Some(VotersFlag::Standalone) => is_controller && !config.quorum.names_several(),
+            Some(VotersFlag::Listed(first)) => {
                 is_controller && first.voters.contains_key(&config.node_id.get())
             }
         };

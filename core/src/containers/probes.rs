@@ -7,7 +7,7 @@ use alloc::vec::Vec;
 use super::images::Image;
 use super::instance::Instance;
 use super::member::Member;
-use super::network::{Found, Network};
+use super::network::{HostTarget, Network};
 use crate::config::address::{Address, is_unknown_host};
 use crate::problems::Problem;
 use crate::rule::declare_rules;
@@ -153,8 +153,8 @@ impl Probe {
         let is_local = self.host.as_deref().is_some_and(is_own_machine);
         if let Some(host) = self.host.as_deref().filter(|_| !is_local) {
             match member.find(host, None, network) {
-                Found::Direct(machine) if machine == member.placement.machine => {}
-                Found::Nothing => return failure(probed_host_unknown(host), false),
+                HostTarget::Direct(machine) if machine == member.placement.machine => {}
+                HostTarget::Nothing => return failure(probed_host_unknown(host), false),
                 _ => return None,
             }
         }

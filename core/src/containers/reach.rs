@@ -4,7 +4,7 @@ use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
 use super::member::{FirstVoters, Member, NamedController};
-use super::network::{Found, HOST_MACHINE, Network};
+use super::network::{HOST_MACHINE, HostTarget, Network};
 use crate::Code;
 use crate::check::cluster::missing::voter_not_given;
 use crate::check::cluster::servers::{self, ServerPort};
@@ -213,32 +213,35 @@ impl<'a> Reach<'a> {
         &self,
         key: &str,
         host: &str,
-        found: &Found,
+        found: &HostTarget,
         meant: &Member,
     ) -> Option<Problem> {
         match found {
-            Found::Nothing => Some(host_unknown(key, host, meant.node.name())),
-            Found::Unlikely => Some(self.network.unlikely(&meant.placement, key, host)),
-            Found::OtherNetwork(_) => Some(no_common_network(key, host)),
-            Found::Direct(machine) | Found::Forwarded(machine) => {
+            HostTarget::Nothing => Some(host_unknown(key, host, meant.node.name())),
+            HostTarget::Unlikely => Some(self.network.unlikely(&meant.placement, key, host)),
+            HostTarget::OtherNetwork(_) => Some(no_common_network(key, host)),
+            HostTarget::Direct(machine) | HostTarget::Forwarded(machine) => {
                 // Another container than a node may be a proxy.
                 let (name, other) = (meant.node.name(), self.on(machine)?.node.name());
                 (*machine != meant.placement.machine).then(|| host_of_other(key, host, other, name))
             }
-            Found::Several | Found::NoSuchReplica | Found::Outside | Found::Elsewhere => None,
+            HostTarget::Several
+            | HostTarget::NoSuchReplica
+            | HostTarget::Outside
+            | HostTarget::Elsewhere => None,
         }
     }
 
     /// Returns the gap of a host that should lead to a node, if the files do not show that it does.
-    pub(super) fn unproven(&self, key: &str, host: &str, found: &Found) -> Option<Problem> {
+    pub(super) fn unproven(&self, key: &str, host: &str, found: &HostTarget) -> Option<Problem> {
         match found {
-            Found::Direct(machine) | Found::Forwarded(machine) => {
+            HostTarget::Direct(machine) | HostTarget::Forwarded(machine) => {
                 let is_explained = self.on(machine).is_some()
                     || self.has_unknown_nodes
                     || self.network.outside().has(host);
                 (!is_explained).then(|| host_of_no_node(key, host))
             }
-            Found::Several | Found::Elsewhere => None,
+            HostTarget::Several | HostTarget::Elsewhere => None,
             _ => Some(host_not_given(key, host)),
         }
     }
@@ -255,7 +258,7 @@ impl<'a> Reach<'a> {
         let (host, found) = (address.host.as_str(), member.reach(address, self.network));
         let may_lack_nodes = !self.has_unknown_nodes && !self.network.outside().has(host);
         let problem = match id.map(|id| (id, self.controllers.get(&id))) {
-            Some((_, Some(Some(_)))) if found == Found::Several => {
+            Some((_, Some(Some(_)))) if found == HostTarget::Several => {
                 voter_among_containers(key, host)
             }
             Some((_, Some(Some(voter)))) => (self.misleads(key, host, &found, voter))
@@ -274,7 +277,7 @@ impl<'a> Reach<'a> {
 
     fn server_port(&self, member: &Member, server: &Address) -> ServerPort {
         let node = match member.reach(server, self.network) {
-            Found::Direct(machine) => self.on(&machine),
+            HostTarget::Direct(machine) => self.on(&machine),
             _ if is_own_machine(&server.host) => Some(member),
             _ => None,
         };
@@ -326,7 +329,7 @@ impl<'a> Reach<'a> {
         let controller = self.controllers.values().flatten().next()?;
         let mut problems = config.quorum.bootstrap_servers.iter().map(|server| {
             let found = member.reach(server, self.network);
-            if matches!(found, Found::Direct(_) | Found::Forwarded(_)) {
+            if matches!(found, HostTarget::Direct(_) | HostTarget::Forwarded(_)) {
                 return None;
             }
             self.misleads(BOOTSTRAP_SERVERS, &server.host, &found, controller)
@@ -341,18 +344,21 @@ impl<'a> Reach<'a> {
     fn bound(&self, member: &Member, listener: &Listener) -> Option<ConfigFinding> {
         let Listener { name, host, .. } = listener;
         let problem = match member.find(host, None, self.network) {
-            Found::Direct(machine) if machine == member.placement.machine => return None,
-            Found::Direct(_) | Found::OtherNetwork(_) | Found::Nothing => {
+            HostTarget::Direct(machine) if machine == member.placement.machine => return None,
+            HostTarget::Direct(_) | HostTarget::OtherNetwork(_) | HostTarget::Nothing => {
                 listener_host_foreign(name, host)
             }
-            Found::Unlikely | Found::NoSuchReplica => {
+            HostTarget::Unlikely | HostTarget::NoSuchReplica => {
                 self.network.unlikely(&member.placement, LISTENERS, host)
             }
             // A container in the network of the host has the names of the machine.
-            Found::Outside if &*member.placement.machine != HOST_MACHINE => {
+            HostTarget::Outside if &*member.placement.machine != HOST_MACHINE => {
                 listener_host_not_given(name, host)
             }
-            Found::Forwarded(_) | Found::Several | Found::Outside | Found::Elsewhere => {
+            HostTarget::Forwarded(_)
+            | HostTarget::Several
+            | HostTarget::Outside
+            | HostTarget::Elsewhere => {
                 return None;
             }
         };
@@ -395,7 +401,7 @@ impl<'a> Reach<'a> {
         let own = config.quorum.voters.get(&config.node_id.get())?;
         let listener = member.bound(&config.listeners.of_quorum()?)?;
         let is_by_name =
-            member.reach(own, self.network) == Found::Direct(member.placement.machine.clone());
+            member.reach(own, self.network) == HostTarget::Direct(member.placement.machine.clone());
         let is_sole = self.by_machine.len() == 1 && config.roles.is_broker;
         let problem = || listener_on_loopback(&listener.name, &listener.host);
         (is_sole && is_by_name && is_loopback(&listener.host))
@@ -408,13 +414,14 @@ impl<'a> Reach<'a> {
         let mut own = voter.controllers().filter(|named| named.id == id);
         own.all(|NamedController { address, .. }| {
             let found = voter.reach(address, self.network);
-            is_own_machine(&address.host) || found == Found::Direct(voter.placement.machine.clone())
+            is_own_machine(&address.host)
+                || found == HostTarget::Direct(voter.placement.machine.clone())
         })
     }
 }
 
 /// Returns whether another rule finds that a whole cluster lacks this voter: that about the static
 /// voters, or that about the flags of a format.
-fn is_counted(key: &str, found: &Found) -> bool {
-    key == VOTERS || *found == Found::NoSuchReplica
+fn is_counted(key: &str, found: &HostTarget) -> bool {
+    key == VOTERS || *found == HostTarget::NoSuchReplica
 }

@@ -115,14 +115,14 @@ pub(crate) struct Yaml {
     pub(crate) is_plain: bool,
     /// The first line of a scalar after `|`, whose lines are those of the file.
     pub(crate) first_line: Option<usize>,
-    content: Rc<Content>,
+    content: Rc<YamlContent>,
     /// The size with all aliases expanded.
     bytes: usize,
     /// The number of collections around the innermost value.
     depth: usize,
 }
 
-enum Content {
+enum YamlContent {
     Null,
     Text(Zeroizing<String>),
     List(Vec<Yaml>),
@@ -156,7 +156,7 @@ fn sort(pairs: &mut Vec<Pair>) -> Option<Pair> {
     repeated
 }
 
-impl Content {
+impl YamlContent {
     fn of_map(pairs: impl Iterator<Item = Pair>) -> Self {
         let mut pairs = pairs.collect();
         sort(&mut pairs);
@@ -165,7 +165,7 @@ impl Content {
 }
 
 impl Yaml {
-    fn new(place: Place, content: Content) -> Self {
+    fn new(place: Place, content: YamlContent) -> Self {
         let mut value = Self {
             place,
             replaces: false,
@@ -195,14 +195,14 @@ impl Yaml {
                 key: key.into(),
                 value: other(key, value),
             });
-            copy.content = Rc::new(Content::of_map(pairs));
+            copy.content = Rc::new(YamlContent::of_map(pairs));
         }
         copy
     }
 
     /// Returns a copy of a scalar with another text.
     pub(crate) fn with_text(&self, text: Zeroizing<String>) -> Self {
-        let content = Rc::new(Content::Text(text));
+        let content = Rc::new(YamlContent::Text(text));
         Self {
             content,
             ..self.clone()
@@ -213,13 +213,13 @@ impl Yaml {
     pub(crate) fn with_plain_text(&self, text: &str) -> Self {
         Self::new(
             self.place.clone(),
-            Content::Text(Zeroizing::new(text.into())),
+            YamlContent::Text(Zeroizing::new(text.into())),
         )
     }
 
     /// Creates a list in the place of this value.
     pub(crate) fn with_items(&self, items: Vec<Self>) -> Self {
-        Self::new(self.place.clone(), Content::List(items))
+        Self::new(self.place.clone(), YamlContent::List(items))
     }
 
     /// Creates a map in the place of this value. Of two values for a key, the later one counts.
@@ -231,7 +231,7 @@ impl Yaml {
             key: key.into(),
             value,
         });
-        Self::new(self.place.clone(), Content::of_map(pairs))
+        Self::new(self.place.clone(), YamlContent::of_map(pairs))
     }
 
     pub(crate) const fn bytes(&self) -> usize {
@@ -239,7 +239,7 @@ impl Yaml {
     }
 
     pub(crate) fn is_null(&self) -> bool {
-        matches!(*self.content, Content::Null)
+        matches!(*self.content, YamlContent::Null)
     }
 
     /// Returns whether the value is `!reset`, which removes its key.
@@ -255,16 +255,16 @@ impl Yaml {
     }
 
     pub(crate) fn is_map(&self) -> bool {
-        matches!(*self.content, Content::Map(_))
+        matches!(*self.content, YamlContent::Map(_))
     }
 
     pub(crate) fn is_list(&self) -> bool {
-        matches!(*self.content, Content::List(_))
+        matches!(*self.content, YamlContent::List(_))
     }
 
     pub(crate) fn text(&self) -> Option<&str> {
         match &*self.content {
-            Content::Text(text) => Some(text),
+            YamlContent::Text(text) => Some(text),
             _ => None,
         }
     }
@@ -272,7 +272,7 @@ impl Yaml {
     /// Returns the items of a list. Other values have none.
     pub(crate) fn items(&self) -> &[Self] {
         match &*self.content {
-            Content::List(items) => items,
+            YamlContent::List(items) => items,
             _ => &[],
         }
     }
@@ -280,8 +280,8 @@ impl Yaml {
     /// Returns the items of a list, or else a text or a map as the only item.
     pub(crate) fn one_or_more(&self) -> &[Self] {
         match &*self.content {
-            Content::Null | Content::List(_) => self.items(),
-            Content::Text(_) | Content::Map(_) => core::slice::from_ref(self),
+            YamlContent::Null | YamlContent::List(_) => self.items(),
+            YamlContent::Text(_) | YamlContent::Map(_) => core::slice::from_ref(self),
         }
     }
 
@@ -316,7 +316,7 @@ impl Yaml {
 
     fn map(&self) -> &[Pair] {
         match &*self.content {
-            Content::Map(pairs) => pairs,
+            YamlContent::Map(pairs) => pairs,
             _ => &[],
         }
     }
@@ -367,7 +367,7 @@ fn read_all(
     expansion: &Expansion,
     repeated_keys: RepeatedKeys,
 ) -> Result<Vec<Yaml>, ConfigFinding> {
-    let mut reader = Reader::new(&file.text, file, expansion, repeated_keys);
+    let mut reader = YamlReader::new(&file.text, file, expansion, repeated_keys);
     let documents = reader.documents();
     let Some(mut text) = reader.mended else {
         return documents;
@@ -383,10 +383,10 @@ fn read_all(
         }
         text = next;
     }
-    Reader::new(&text, file, expansion, repeated_keys).documents()
+    YamlReader::new(&text, file, expansion, repeated_keys).documents()
 }
 
-struct Reader<'a> {
+struct YamlReader<'a> {
     parser: Parser<'a, StrInput<'a>>,
     text: &'a str,
     /// The text without the error that has ended the reading, if that is none for Go.
@@ -402,7 +402,7 @@ struct Reader<'a> {
     repeated_keys: RepeatedKeys,
 }
 
-impl<'a> Reader<'a> {
+impl<'a> YamlReader<'a> {
     fn new(
         text: &'a str,
         file: &'a File,
@@ -486,7 +486,7 @@ impl<'a> Reader<'a> {
         };
         let tag = tag.as_deref().map(Tag::suffix);
         let is_reset = tag == Some("reset");
-        let mut value = Yaml::new(place, if is_reset { Content::Null } else { content });
+        let mut value = Yaml::new(place, if is_reset { YamlContent::Null } else { content });
         value.replaces = is_reset || tag == Some("override");
         value.is_typed = is_typed && !is_reset;
         value.is_plain = has_no_quotes;
@@ -535,17 +535,17 @@ impl<'a> Reader<'a> {
         Ok(value.clone())
     }
 
-    fn list(&mut self, depth: usize) -> Result<Content, ConfigFinding> {
+    fn list(&mut self, depth: usize) -> Result<YamlContent, ConfigFinding> {
         let mut items = Vec::new();
         loop {
             match self.event()? {
-                Event::SequenceEnd { .. } => return Ok(Content::List(items)),
+                Event::SequenceEnd { .. } => return Ok(YamlContent::List(items)),
                 event => items.push(self.value(event, depth)?),
             }
         }
     }
 
-    fn map(&mut self, depth: usize) -> Result<Content, ConfigFinding> {
+    fn map(&mut self, depth: usize) -> Result<YamlContent, ConfigFinding> {
         let mut pairs = Vec::with_capacity(2);
         loop {
             let event = self.event()?;
@@ -565,7 +565,7 @@ impl<'a> Reader<'a> {
             return Err(ConfigFinding::new(&value.place, key_repeated(&key)));
         }
         let Some(position) = pairs.iter().position(|pair| *pair.key == *MERGE_KEY) else {
-            return Ok(Content::Map(pairs));
+            return Ok(YamlContent::Map(pairs));
         };
         let merged = pairs.remove(position).value;
         if merged.is_null() || !merged.one_or_more().iter().all(Yaml::is_map) {
@@ -573,7 +573,7 @@ impl<'a> Reader<'a> {
         }
         // The map's own keys count before merged ones, and an earlier map before a later one.
         let others = merged.one_or_more().iter().rev().flat_map(Yaml::map);
-        Ok(Content::of_map(others.cloned().chain(pairs)))
+        Ok(YamlContent::of_map(others.cloned().chain(pairs)))
     }
 }
 
@@ -583,11 +583,13 @@ fn is_plain(style: ScalarStyle, tag: Option<&Tag>) -> bool {
         && tag.is_none_or(|tag| tag.is_yaml_core_schema() && !tag.is_yaml_core_schema_tag("str"))
 }
 
-fn typed(text: &str, style: ScalarStyle, tag: Option<&Tag>) -> Content {
+fn typed(text: &str, style: ScalarStyle, tag: Option<&Tag>) -> YamlContent {
     let text = if is_plain(style, tag) {
         scalar::plain(text)
     } else {
         Some(text.into())
     };
-    text.map_or(Content::Null, |text| Content::Text(Zeroizing::new(text)))
+    text.map_or(YamlContent::Null, |text| {
+        YamlContent::Text(Zeroizing::new(text))
+    })
 }

@@ -4,7 +4,7 @@ use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec::Vec;
 use core::ptr;
 
-use super::node::{Node, brokers};
+use super::node::{ClusterNode, brokers};
 use crate::config::address::is_unknown_host;
 use crate::config::keys::{ADVERTISED, BOOTSTRAP_SERVERS, LISTENERS, VOTERS};
 use crate::config::listeners::Listener;
@@ -49,13 +49,13 @@ declare_rules! {
     }
 }
 
-pub(super) fn compare(nodes: &[Node]) -> Vec<ConfigFinding> {
+pub(super) fn compare(nodes: &[ClusterNode]) -> Vec<ConfigFinding> {
     let mut found = advertised_twice(nodes);
     found.extend(localhost_among_machines(nodes));
     found
 }
 
-fn advertising_key(node: &Node) -> &'static str {
+fn advertising_key(node: &ClusterNode) -> &'static str {
     if node.config.listeners.advertised.is_some() {
         ADVERTISED
     } else {
@@ -63,7 +63,7 @@ fn advertising_key(node: &Node) -> &'static str {
     }
 }
 
-fn is_between_brokers(node: &Node, listener: &Listener) -> bool {
+fn is_between_brokers(node: &ClusterNode, listener: &Listener) -> bool {
     node.config.roles.is_broker && listener.name == node.config.inter_broker_listener
 }
 
@@ -73,7 +73,7 @@ fn is_every_interface(host: &str) -> bool {
 }
 
 /// Returns the listeners that others learn from the node itself. A static quorum has its own list.
-fn advertised(node: &Node) -> Vec<Listener> {
+fn advertised(node: &ClusterNode) -> Vec<Listener> {
     let config = &node.config;
     let mut all = Vec::new();
     if config.roles.is_broker {
@@ -86,7 +86,7 @@ fn advertised(node: &Node) -> Vec<Listener> {
 }
 
 /// Returns where an advertised listener leads, if that is known.
-fn destination(node: &Node, listener: &Listener) -> Option<Destination> {
+fn destination(node: &ClusterNode, listener: &Listener) -> Option<Destination> {
     // For port 0, the system chooses a free one.
     let port = u16::try_from(listener.port)
         .ok()
@@ -104,7 +104,7 @@ fn destination(node: &Node, listener: &Listener) -> Option<Destination> {
 
 /// Only one node answers at an address, so nobody reaches the other one. The controller registers
 /// both nevertheless (`ClusterControlManager`).
-fn advertised_twice(nodes: &[Node]) -> Vec<ConfigFinding> {
+fn advertised_twice(nodes: &[ClusterNode]) -> Vec<ConfigFinding> {
     let (mut first_at, mut found) = (BTreeMap::new(), Vec::new());
     for node in nodes {
         for listener in advertised(node) {
@@ -142,13 +142,13 @@ fn advertised_twice(nodes: &[Node]) -> Vec<ConfigFinding> {
 
 /// A host that nodes connect to, and the place that names it.
 struct NamedHost<'a> {
-    node: &'a Node,
+    node: &'a ClusterNode,
     key: &'static str,
     host: &'a str,
 }
 
 /// Returns the hosts of the controllers, and those at which other nodes reach this node.
-fn hosts_between_nodes(node: &Node, has_other_brokers: bool) -> Vec<NamedHost<'_>> {
+fn hosts_between_nodes(node: &ClusterNode, has_other_brokers: bool) -> Vec<NamedHost<'_>> {
     let (quorum, listeners) = (&node.config.quorum, &node.config.listeners);
     let named = |key, host| NamedHost { node, key, host };
     let mut hosts = Vec::new();
@@ -176,8 +176,8 @@ fn hosts_between_nodes(node: &Node, has_other_brokers: bool) -> Vec<NamedHost<'_
 
 /// Each node resolves `localhost` to itself (`NetworkClient`). That is right only if all nodes share
 /// one machine. Where the machines are not known, another host in the files shows that they do not.
-fn localhost_among_machines(nodes: &[Node]) -> Vec<ConfigFinding> {
-    let machines: Option<BTreeSet<&str>> = nodes.iter().map(Node::machine).collect();
+fn localhost_among_machines(nodes: &[ClusterNode]) -> Vec<ConfigFinding> {
+    let machines: Option<BTreeSet<&str>> = nodes.iter().map(ClusterNode::machine).collect();
     if machines.as_ref().map_or(nodes.len(), BTreeSet::len) < 2 {
         return Vec::new();
     }

@@ -4,7 +4,7 @@ use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::node::{Node, brokers, controllers};
+use super::node::{ClusterNode, brokers, controllers};
 use crate::config::keys::{CONTROLLER_NAMES, INTER_BROKER, LISTENERS, PROTOCOL_MAP};
 use crate::problems::Detail;
 use crate::rule::{Words, declare_rules};
@@ -44,7 +44,7 @@ declare_rules! {
     }
 }
 
-pub(super) fn compare(nodes: &[Node]) -> Vec<ConfigFinding> {
+pub(super) fn compare(nodes: &[ClusterNode]) -> Vec<ConfigFinding> {
     let mut found = missing_controller_listeners(nodes);
     found.extend(missing_inter_broker_listeners(nodes));
     found.extend(protocols_of_controllers(nodes));
@@ -54,12 +54,13 @@ pub(super) fn compare(nodes: &[Node]) -> Vec<ConfigFinding> {
 
 /// A node looks up the leader's endpoint by the name of its own first controller listener
 /// (`KafkaRaftClient`), and each controller may become the leader.
-fn missing_controller_listeners(nodes: &[Node]) -> Vec<ConfigFinding> {
-    let controllers: Vec<&Node> = controllers(nodes).collect();
+fn missing_controller_listeners(nodes: &[ClusterNode]) -> Vec<ConfigFinding> {
+    let controllers: Vec<&ClusterNode> = controllers(nodes).collect();
     let mut lacking = BTreeMap::new();
-    let missing = |node: &Node| {
+    let missing = |node: &ClusterNode| {
         let name = node.config.listeners.of_quorum()?;
-        let lacks_it = |other: &&&Node| !other.config.listeners.controller_names.contains(&name);
+        let lacks_it =
+            |other: &&&ClusterNode| !other.config.listeners.controller_names.contains(&name);
         let search = || controllers.iter().find(lacks_it);
         let other = (*lacking.entry(name.clone()).or_insert_with(search))?.place(CONTROLLER_NAMES);
         let problem = controller_listener_missing(&name, &other);
@@ -70,12 +71,12 @@ fn missing_controller_listeners(nodes: &[Node]) -> Vec<ConfigFinding> {
 
 /// A follower looks up the leader's endpoint by the name of its own listener between brokers
 /// (`ReplicaManager`), and each broker may lead a partition.
-fn missing_inter_broker_listeners(nodes: &[Node]) -> Vec<ConfigFinding> {
-    let brokers: Vec<&Node> = brokers(nodes).collect();
+fn missing_inter_broker_listeners(nodes: &[ClusterNode]) -> Vec<ConfigFinding> {
+    let brokers: Vec<&ClusterNode> = brokers(nodes).collect();
     let mut lacking = BTreeMap::new();
-    let missing = |node: &&Node| {
+    let missing = |node: &&ClusterNode| {
         let name = node.config.inter_broker_listener.clone();
-        let lacks_it = |other: &&&Node| {
+        let lacks_it = |other: &&&ClusterNode| {
             let mut listeners = other.config.listeners.of_broker();
             listeners.all(|listener| listener.name != name)
         };
@@ -89,41 +90,46 @@ fn missing_inter_broker_listeners(nodes: &[Node]) -> Vec<ConfigFinding> {
 
 /// The side that connects to a listener.
 #[derive(Clone, Copy)]
-enum Users {
+enum ConnectingSide {
     Nodes,
     Clients,
 }
 
 /// Returns a finding if a node has another protocol for a listener than the first node.
-fn differing(name: &str, users: Users, node: &Node, first: &Node) -> Option<ConfigFinding> {
+fn differing(
+    name: &str,
+    users: ConnectingSide,
+    node: &ClusterNode,
+    first: &ClusterNode,
+) -> Option<ConfigFinding> {
     let [own, others] = [node, first].map(|node| node.config.listeners.protocol(name));
     let (own, others) = own.zip(others).filter(|(own, others)| own != others)?;
     let other = first.place(PROTOCOL_MAP);
     let problem = match users {
-        Users::Nodes => protocols_of_nodes(name, own.name(), &other, others.name()),
-        Users::Clients => protocols_for_clients(name, own.name(), &other, others.name()),
+        ConnectingSide::Nodes => protocols_of_nodes(name, own.name(), &other, others.name()),
+        ConnectingSide::Clients => protocols_for_clients(name, own.name(), &other, others.name()),
     };
     Some(node.finding(PROTOCOL_MAP, problem).against(other))
 }
 
 /// A node connects with the protocol of its own map, whatever the controller speaks
 /// (`KafkaRaftManager.buildNetworkClient`). Only the first controller listener of a node is used.
-fn protocols_of_controllers(nodes: &[Node]) -> Vec<ConfigFinding> {
-    let of_quorum = |node: &Node| node.config.listeners.of_quorum();
+fn protocols_of_controllers(nodes: &[ClusterNode]) -> Vec<ConfigFinding> {
+    let of_quorum = |node: &ClusterNode| node.config.listeners.of_quorum();
     let used: BTreeSet<String> = nodes.iter().filter_map(of_quorum).collect();
     let (mut first_with, mut found) = (BTreeMap::new(), Vec::new());
     for node in controllers(nodes) {
         let names = node.config.listeners.controller_names.iter();
         for name in names.filter(|name| used.contains(*name)) {
             let first = first_with.entry(name).or_insert(node);
-            found.extend(differing(name, Users::Nodes, node, first));
+            found.extend(differing(name, ConnectingSide::Nodes, node, first));
         }
     }
     for node in nodes.iter().filter(|node| !node.config.roles.is_controller) {
         if let Some(name) = of_quorum(node)
             && let Some(first) = first_with.get(&name)
         {
-            found.extend(differing(&name, Users::Nodes, node, first));
+            found.extend(differing(&name, ConnectingSide::Nodes, node, first));
         }
     }
     found
@@ -131,7 +137,7 @@ fn protocols_of_controllers(nodes: &[Node]) -> Vec<ConfigFinding> {
 
 /// A follower does the same towards a leader (`BrokerBlockingSender`), and a client has one protocol
 /// for all brokers.
-fn protocols_of_brokers(nodes: &[Node]) -> Vec<ConfigFinding> {
+fn protocols_of_brokers(nodes: &[ClusterNode]) -> Vec<ConfigFinding> {
     let used = brokers(nodes).map(|node| &node.config.inter_broker_listener);
     let used: BTreeSet<&String> = used.collect();
     let (mut first_with, mut found) = (BTreeMap::new(), Vec::new());
@@ -139,9 +145,9 @@ fn protocols_of_brokers(nodes: &[Node]) -> Vec<ConfigFinding> {
         for listener in node.config.listeners.of_broker() {
             let name = &listener.name;
             let users = if used.contains(name) {
-                Users::Nodes
+                ConnectingSide::Nodes
             } else {
-                Users::Clients
+                ConnectingSide::Clients
             };
             let first = first_with.entry(name).or_insert(node);
             found.extend(differing(name, users, node, first));

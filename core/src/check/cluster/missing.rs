@@ -2,7 +2,7 @@
 
 use alloc::collections::BTreeSet;
 
-use super::node::{Node, controllers};
+use super::node::{ClusterNode, controllers};
 use crate::check::outside::OutsideNames;
 use crate::config::address::Address;
 use crate::config::keys::{BOOTSTRAP_SERVERS, VOTERS};
@@ -29,7 +29,7 @@ declare_rules! {
 }
 
 /// Returns whether the user has declared a controller that the nodes name, and that is no file.
-pub(super) fn any_declared(nodes: &[Node], outside: &OutsideNames) -> bool {
+pub(super) fn any_declared(nodes: &[ClusterNode], outside: &OutsideNames) -> bool {
     let ids = ids(nodes);
     nodes.iter().any(|node| {
         let quorum = &node.config.quorum;
@@ -39,7 +39,7 @@ pub(super) fn any_declared(nodes: &[Node], outside: &OutsideNames) -> bool {
     })
 }
 
-fn ids(nodes: &[Node]) -> BTreeSet<i32> {
+fn ids(nodes: &[ClusterNode]) -> BTreeSet<i32> {
     let ids = controllers(nodes).map(|node| node.config.node_id.get());
     ids.collect()
 }
@@ -47,7 +47,7 @@ fn ids(nodes: &[Node]) -> BTreeSet<i32> {
 /// Returns the gap of the first controller that is named, but is neither a file nor declared.
 /// `are_voters_counted` is true if the rule about static voters has been applied.
 pub(super) fn controller(
-    nodes: &[Node],
+    nodes: &[ClusterNode],
     outside: &OutsideNames,
     are_voters_counted: bool,
 ) -> Option<ConfigFinding> {

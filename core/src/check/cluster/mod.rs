@@ -21,8 +21,8 @@ use crate::config::properties::ServerProperties;
 use crate::config::review::Review;
 use crate::config::surroundings::Surroundings;
 use crate::rules::configuration::{ConfigFinding, History};
-pub(crate) use node::Node;
-use report::Report;
+pub(crate) use node::ClusterNode;
+use report::ClusterReport;
 
 /// The files of a cluster, or its containers.
 #[derive(Debug, Default)]
@@ -30,8 +30,8 @@ pub struct Cluster {
     /// The number of files.
     files: usize,
     /// The files that Kafka accepts.
-    nodes: Vec<Node>,
-    report: Report,
+    nodes: Vec<ClusterNode>,
+    report: ClusterReport,
 }
 
 impl Cluster {
@@ -86,7 +86,7 @@ impl Cluster {
         service: Option<Arc<str>>,
         review: Review,
         surroundings: Surroundings,
-    ) -> Option<Node> {
+    ) -> Option<ClusterNode> {
         let has_fault = review
             .findings
             .iter()
@@ -108,10 +108,10 @@ impl Cluster {
             return None;
         };
         self.count_node();
-        Some(Node {
+        Some(ClusterNode {
             service,
             surroundings,
-            ..Node::alone(config)
+            ..ClusterNode::alone(config)
         })
     }
 
@@ -147,7 +147,7 @@ impl Cluster {
     }
 
     /// Applies the rules between the nodes of one cluster. `is_whole` is true if it has no others.
-    pub(crate) fn compare(&mut self, nodes: &[Node], is_whole: bool) {
+    pub(crate) fn compare(&mut self, nodes: &[ClusterNode], is_whole: bool) {
         self.report.add_group(nodes);
         for found in rules::all(nodes, is_whole) {
             self.report.add(&found);

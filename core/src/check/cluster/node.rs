@@ -9,7 +9,7 @@ use crate::rules::configuration::{ConfigFinding, Place};
 
 /// A node, and where it runs.
 #[derive(Debug, Clone)]
-pub(crate) struct Node {
+pub(crate) struct ClusterNode {
     /// Its service or its pod, if it runs in a container.
     pub(crate) service: Option<Arc<str>>,
     /// A name that it shares with its replicas, if it runs in a container.
@@ -20,7 +20,7 @@ pub(crate) struct Node {
     pub(crate) surroundings: Surroundings,
 }
 
-impl Node {
+impl ClusterNode {
     pub(crate) fn alone(config: NodeConfig) -> Self {
         Self {
             service: None,
@@ -52,10 +52,10 @@ impl Node {
     }
 }
 
-pub(super) fn controllers(nodes: &[Node]) -> impl Iterator<Item = &Node> + Clone {
+pub(super) fn controllers(nodes: &[ClusterNode]) -> impl Iterator<Item = &ClusterNode> + Clone {
     nodes.iter().filter(|node| node.config.roles.is_controller)
 }
 
-pub(super) fn brokers(nodes: &[Node]) -> impl Iterator<Item = &Node> + Clone {
+pub(super) fn brokers(nodes: &[ClusterNode]) -> impl Iterator<Item = &ClusterNode> + Clone {
     nodes.iter().filter(|node| node.config.roles.is_broker)
 }

@@ -3,7 +3,7 @@
 use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
 
-use super::node::{Node, brokers};
+use super::node::{ClusterNode, brokers};
 use crate::config::internal_topics::Replication;
 use crate::problems::Problem;
 use crate::rule::{Words, declare_rules};
@@ -31,7 +31,7 @@ declare_rules! {
 
 /// The controller creates no topic with more replicas than brokers (`StripedReplicaPlacer`). The nodes
 /// start nevertheless, and more brokers may come, so this is a note.
-pub(super) fn compare(nodes: &[Node], is_whole_cluster: bool) -> Vec<Suspicion> {
+pub(super) fn compare(nodes: &[ClusterNode], is_whole_cluster: bool) -> Vec<Suspicion> {
     if !is_whole_cluster && !matches!(nodes, [node] if seems_alone(node)) {
         return Vec::new();
     }
@@ -68,6 +68,6 @@ fn too_few(replication: Replication, count: usize) -> Problem {
 }
 
 /// Returns whether a node is the only controller that it names.
-fn seems_alone(node: &Node) -> bool {
+fn seems_alone(node: &ClusterNode) -> bool {
     node.config.roles.is_controller && !node.config.quorum.names_several()
 }

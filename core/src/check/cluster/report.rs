@@ -6,7 +6,7 @@ use alloc::string::String;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
-use super::node::Node;
+use super::node::ClusterNode;
 use crate::check::result::{Checked, Finding};
 use crate::check::verdict::ClusterVerdict;
 use crate::config::node::NodeConfig;
@@ -18,7 +18,7 @@ const MOST_NAMED: usize = 3;
 
 /// What a check has found so far.
 #[derive(Debug, Clone, Default)]
-pub(super) struct Report {
+pub(super) struct ClusterReport {
     /// The number of nodes that all rules were applied to.
     pub(super) nodes: usize,
     /// The number of nodes of which some keys are not known.
@@ -27,18 +27,18 @@ pub(super) struct Report {
     pub(super) releases: BTreeSet<String>,
     /// The position of each file among the others.
     files: BTreeMap<String, usize>,
-    rows: Vec<Row>,
+    rows: Vec<FileFinding>,
     /// The row of each finding about a service. Services that share a line get one finding.
     shared: BTreeMap<Wording, usize>,
     /// The services and pods that count as nodes, and the files of all nodes that do.
     counted: BTreeSet<Arc<str>>,
     counted_files: BTreeSet<Arc<str>>,
-    groups: Vec<Group>,
+    groups: Vec<ComparedNodes>,
 }
 
 /// Nodes that were compared with each other.
 #[derive(Debug, Clone)]
-struct Group {
+struct ComparedNodes {
     /// The file and the service of its first node.
     file: String,
     first: String,
@@ -54,13 +54,13 @@ struct Wording {
 }
 
 #[derive(Debug, Clone)]
-struct Row {
+struct FileFinding {
     file: usize,
     finding: Finding,
     services: Vec<Arc<str>>,
 }
 
-impl Report {
+impl ClusterReport {
     /// Returns the position of a file, which comes last if it is new.
     pub(super) fn name_file(&mut self, path: &str) -> usize {
         let next = self.files.len();
@@ -85,7 +85,7 @@ impl Report {
                 return row.services.push(Arc::clone(service));
             }
         }
-        self.rows.push(Row {
+        self.rows.push(FileFinding {
             file,
             finding,
             services: Vec::from_iter(service),
@@ -100,12 +100,12 @@ impl Report {
             .extend(line.map(|line| Arc::clone(&line.path)));
     }
 
-    pub(super) fn add_group(&mut self, nodes: &[Node]) {
+    pub(super) fn add_group(&mut self, nodes: &[ClusterNode]) {
         let Some(first) = nodes.first() else {
             return;
         };
         let line = first.config.places.whole.in_file();
-        self.groups.push(Group {
+        self.groups.push(ComparedNodes {
             file: line.map_or("", |line| &line.path).into(),
             first: first.name().into(),
             services: nodes
@@ -131,7 +131,7 @@ impl Report {
             };
             row.finding.stops_the_rules = !row.finding.code.is_note() && !is_counted;
         }
-        let findings = self.rows.into_iter().map(Row::finish);
+        let findings = self.rows.into_iter().map(FileFinding::finish);
         let mut checked = Checked {
             not_checked: self.not_checked.into_iter().collect(),
             releases: self.releases,
@@ -170,7 +170,7 @@ impl Report {
     /// A finding about no service is about all clusters. The nodes that were compared with no others
     /// have a verdict of their own.
     fn several_clusters(&self) -> Vec<ClusterVerdict> {
-        let verdict = |group: &Group| ClusterVerdict {
+        let verdict = |group: &ComparedNodes| ClusterVerdict {
             name: format!("{} ({})", group.file, group.first),
             nodes: group.nodes,
             ..ClusterVerdict::default()
@@ -215,7 +215,7 @@ impl Report {
     }
 }
 
-impl Row {
+impl FileFinding {
     /// Puts the services before the message.
     fn finish(mut self) -> Finding {
         // The nodes without a profile are compared once for each profile.

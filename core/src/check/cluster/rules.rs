@@ -4,7 +4,7 @@ use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 use core::slice;
 
-use super::node::Node;
+use super::node::ClusterNode;
 use super::{addresses, listeners, replicas, voters};
 use crate::config::keys::NODE_ID;
 use crate::features::KafkaRelease;
@@ -35,7 +35,7 @@ declare_rules! {
 
 /// Applies every rule, as at the first start of a cluster. `is_whole_cluster` is true if each of its
 /// nodes is among `nodes`.
-pub(super) fn all(nodes: &[Node], is_whole_cluster: bool) -> Vec<ConfigFinding> {
+pub(super) fn all(nodes: &[ClusterNode], is_whole_cluster: bool) -> Vec<ConfigFinding> {
     let at_first_start = |suspicions: Vec<Suspicion>| {
         (suspicions.into_iter()).filter_map(|one| one.judge(History::default()))
     };
@@ -50,7 +50,7 @@ pub(super) fn all(nodes: &[Node], is_whole_cluster: bool) -> Vec<ConfigFinding> 
 }
 
 /// For `doctor`, which has rules of its own about the directories. The others need two nodes.
-impl Node {
+impl ClusterNode {
     pub(crate) fn findings_alone(&self) -> Vec<ConfigFinding> {
         let nodes = slice::from_ref(self);
         let mut found = voters::compare(nodes, false);
@@ -67,7 +67,7 @@ impl Node {
 }
 
 /// Returns the request of a format without flags. The paths do not depend on the release.
-fn request(node: &Node) -> Option<Request> {
+fn request(node: &ClusterNode) -> Option<Request> {
     let mut settings = node.config.settings();
     settings.features.release = Some(KafkaRelease::LATEST.latest(false).name().into());
     settings.check().ok()
@@ -75,7 +75,7 @@ fn request(node: &Node) -> Option<Request> {
 
 /// Returns what a format would say about the paths. A broker takes each directory in a log directory
 /// for a partition, and stops on another name (`LogManager.loadLogs`).
-fn directories(node: &Node) -> Vec<ConfigFinding> {
+fn directories(node: &ClusterNode) -> Vec<ConfigFinding> {
     let Some(request) = request(node) else {
         return Vec::new();
     };
@@ -90,7 +90,7 @@ fn directories(node: &Node) -> Vec<ConfigFinding> {
 
 /// Brokers and controllers share one space of ids. The controller refuses the second broker with an
 /// id (`ClusterControlManager.registerBroker`).
-fn repeated_node_ids(nodes: &[Node]) -> Vec<ConfigFinding> {
+fn repeated_node_ids(nodes: &[ClusterNode]) -> Vec<ConfigFinding> {
     let (mut last_with_id, mut found) = (BTreeMap::new(), Vec::new());
     for node in nodes {
         let id = node.config.node_id;

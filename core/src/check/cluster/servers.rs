@@ -4,7 +4,7 @@ use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::node::{Node, controllers};
+use super::node::{ClusterNode, controllers};
 use crate::config::address::Address;
 use crate::config::keys::BOOTSTRAP_SERVERS;
 use crate::config::listeners::Listener;
@@ -46,7 +46,7 @@ pub(crate) enum ServerPort {
 /// Returns the finding about the bootstrap servers of a node. A broker needs one that answers, or it
 /// cannot register and ends (`RequestManager`). A controller may know the voters from its log.
 pub(crate) fn judge_ports(
-    node: &Node,
+    node: &ClusterNode,
     port_of: &dyn Fn(&Address) -> ServerPort,
 ) -> Option<ConfigFinding> {
     let config = &node.config;
@@ -66,7 +66,10 @@ pub(crate) fn judge_ports(
 }
 
 /// Applies the rule to files, in which only a listener shows the host of a controller.
-pub(super) fn compare(nodes: &[Node], is_declared: &dyn Fn(&str) -> bool) -> Vec<ConfigFinding> {
+pub(super) fn compare(
+    nodes: &[ClusterNode],
+    is_declared: &dyn Fn(&str) -> bool,
+) -> Vec<ConfigFinding> {
     let mut by_host = BTreeMap::<String, BTreeSet<i32>>::new();
     for node in controllers(nodes) {
         let listeners = &node.config.listeners;
@@ -83,7 +86,7 @@ pub(super) fn compare(nodes: &[Node], is_declared: &dyn Fn(&str) -> bool) -> Vec
     }
     let all_ports: BTreeSet<i32> = by_host.values().flatten().copied().collect();
     let count = controllers(nodes).count();
-    let judge = |node: &Node| {
+    let judge = |node: &ClusterNode| {
         // Controllers that the files lack may share a host with those that they have.
         let has_all = node.config.quorum.bootstrap_servers.len() <= count;
         judge_ports(node, &|server| {

@@ -4,7 +4,7 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::node::Node;
+use super::node::ClusterNode;
 use super::{Cluster, rules};
 use crate::check::Finding;
 use crate::config::surroundings::Surroundings;
@@ -159,12 +159,12 @@ fn codes_on_machines(brokers: &[[&str; 3]]) -> Vec<&'static str> {
             "listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,HOST:PLAINTEXT",
             "advertised.listeners",
         ];
-        Node {
+        ClusterNode {
             surroundings: Surroundings {
                 machine: Some(machine.into()),
                 ..Surroundings::default()
             },
-            ..Node::alone(accepted(&[&shared[..], lines].concat()))
+            ..ClusterNode::alone(accepted(&[&shared[..], lines].concat()))
         }
     };
     let controller = [

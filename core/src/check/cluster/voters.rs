@@ -3,7 +3,7 @@
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec::Vec;
 
-use super::node::{Node, controllers};
+use super::node::{ClusterNode, controllers};
 use crate::config::address::{Address, is_unknown_host};
 use crate::config::keys::{BOOTSTRAP_SERVERS, LISTENERS, VOTERS};
 use crate::config::listeners::Listener;
@@ -53,7 +53,7 @@ declare_rules! {
     }
 }
 
-pub(super) fn compare(nodes: &[Node], is_whole_cluster: bool) -> Vec<ConfigFinding> {
+pub(super) fn compare(nodes: &[ClusterNode], is_whole_cluster: bool) -> Vec<ConfigFinding> {
     let Some(reference) = with_static_voters(nodes) else {
         return Vec::new();
     };
@@ -72,7 +72,7 @@ pub(super) fn compare(nodes: &[Node], is_whole_cluster: bool) -> Vec<ConfigFindi
 }
 
 /// Compares the port of each voter with the one that the list of voters has for it.
-pub(super) fn compare_ports(nodes: &[Node]) -> Vec<Suspicion> {
+pub(super) fn compare_ports(nodes: &[ClusterNode]) -> Vec<Suspicion> {
     let Some(reference) = with_static_voters(nodes) else {
         return Vec::new();
     };
@@ -85,7 +85,7 @@ pub(super) fn compare_ports(nodes: &[Node]) -> Vec<Suspicion> {
         .collect()
 }
 
-fn controllers_by_id(nodes: &[Node]) -> BTreeMap<i32, &Node> {
+fn controllers_by_id(nodes: &[ClusterNode]) -> BTreeMap<i32, &ClusterNode> {
     let mut by_id = BTreeMap::new();
     for node in controllers(nodes) {
         by_id.entry(node.config.node_id.get()).or_insert(node);
@@ -93,7 +93,7 @@ fn controllers_by_id(nodes: &[Node]) -> BTreeMap<i32, &Node> {
     by_id
 }
 
-fn have_other_voters(node: &Node, other: &Node) -> bool {
+fn have_other_voters(node: &ClusterNode, other: &ClusterNode) -> bool {
     let (own, others) = (&node.config.quorum.voters, &other.config.quorum.voters);
     let mut addresses = own.values().zip(others.values());
     own.keys().ne(others.keys()) || addresses.any(|(own, other)| own.differs_from(other))
@@ -101,7 +101,7 @@ fn have_other_voters(node: &Node, other: &Node) -> bool {
 
 /// Returns the node whose voters the others are compared with. A controller's list counts more than
 /// a broker's, since it decides the elections.
-fn with_static_voters(nodes: &[Node]) -> Option<&Node> {
+fn with_static_voters(nodes: &[ClusterNode]) -> Option<&ClusterNode> {
     controllers(nodes)
         .chain(nodes)
         .find(|node| node.config.quorum.is_static())
@@ -109,7 +109,7 @@ fn with_static_voters(nodes: &[Node]) -> Option<&Node> {
 
 /// Each node of a static quorum counts a majority among its own voters (`QuorumState`). A broker may
 /// find a static quorum through bootstrap servers, but a controller would only observe it.
-fn other_quorum(node: &Node, reference: &Node) -> Option<ConfigFinding> {
+fn other_quorum(node: &ClusterNode, reference: &ClusterNode) -> Option<ConfigFinding> {
     let (quorum, other) = (&node.config.quorum, reference.place(VOTERS));
     let finding = if quorum.is_static() && have_other_voters(node, reference) {
         node.finding(VOTERS, voter_sets_differ(&other))
@@ -123,19 +123,19 @@ fn other_quorum(node: &Node, reference: &Node) -> Option<ConfigFinding> {
 
 /// Only one node answers at an address, so the other voter is never reached
 /// (`KafkaNetworkChannel`). `QuorumConfig` does not check this.
-fn repeated_address(reference: &Node, id: i32, address: &Address) -> ConfigFinding {
+fn repeated_address(reference: &ClusterNode, id: i32, address: &Address) -> ConfigFinding {
     let problem = voter_address_repeated(id, &address.host, address.port);
     reference.finding(VOTERS, problem)
 }
 
 /// A voter that never runs still counts for the size of the majority (`VoterSet`).
-fn voter_without_node(reference: &Node, id: i32) -> ConfigFinding {
+fn voter_without_node(reference: &ClusterNode, id: i32) -> ConfigFinding {
     reference.finding(VOTERS, voter_has_no_node(id))
 }
 
 /// The other nodes connect to the port in the voter set, with the first controller listener
 /// (`KafkaRaftManager`). The advertised port counts too, since a port may be forwarded.
-fn other_port(voter: &Node, listed: &Address, reference: &Node) -> Option<Suspicion> {
+fn other_port(voter: &ClusterNode, listed: &Address, reference: &ClusterNode) -> Option<Suspicion> {
     if voter.may_have_forwarded_port {
         return None;
     }

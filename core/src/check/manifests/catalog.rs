@@ -5,11 +5,11 @@ use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec::Vec;
 
 use super::file::ManifestFile;
-use super::object::{Object, References, Role};
+use super::object::{ManifestObject, References, Role};
 use crate::check::input::{common_depth, folders};
 
 pub(super) struct Catalog<'a> {
-    pub(super) objects: Vec<Object<'a>>,
+    pub(super) objects: Vec<ManifestObject<'a>>,
     by_name: BTreeMap<&'a str, Vec<usize>>,
     /// The folders above each file.
     folders: Vec<Vec<&'a str>>,
@@ -25,7 +25,7 @@ pub(super) struct Nearness {
 
 /// A workload, with all that it and its data name.
 pub(super) struct Workload<'a> {
-    pub(super) object: &'a Object<'a>,
+    pub(super) object: &'a ManifestObject<'a>,
     pub(super) references: References<'a>,
     /// The positions of its `ConfigMap`s, Secrets and claims.
     pub(super) data: BTreeSet<usize>,
@@ -36,7 +36,7 @@ impl<'a> Catalog<'a> {
         let (mut objects, mut by_name) = (Vec::new(), BTreeMap::<_, Vec<usize>>::new());
         for (position, file) in files.iter().enumerate() {
             for yaml in file.objects() {
-                let object = Object::of(position, yaml);
+                let object = ManifestObject::of(position, yaml);
                 by_name.entry(object.name).or_default().push(objects.len());
                 objects.push(object);
             }
@@ -61,17 +61,17 @@ impl<'a> Catalog<'a> {
         }
     }
 
-    fn named(&self, name: &str, role: Role) -> impl Iterator<Item = (usize, &Object<'a>)> {
+    fn named(&self, name: &str, role: Role) -> impl Iterator<Item = (usize, &ManifestObject<'a>)> {
         let positions = self.by_name.get(name).into_iter().flatten();
         let objects = positions.filter_map(|at| Some((*at, self.objects.get(*at)?)));
         objects.filter(move |(_, object)| object.role == role)
     }
 
     /// Returns the positions of the nearest objects with a name. Several may be equally near.
-    pub(super) fn find(&self, name: &str, role: Role, user: &Object<'_>) -> Vec<usize> {
+    pub(super) fn find(&self, name: &str, role: Role, user: &ManifestObject<'_>) -> Vec<usize> {
         // A host may lie in another namespace.
         let is_host = matches!(role, Role::Service | Role::Workload);
-        let rank = |object: &Object<'_>| {
+        let rank = |object: &ManifestObject<'_>| {
             let is_inside = user.may_share_namespace(object);
             (is_inside || is_host).then(|| (is_inside, self.nearness(user.file, object.file)))
         };
@@ -94,7 +94,7 @@ impl<'a> Catalog<'a> {
     }
 
     /// Returns whether a file is nearer to another workload with the name of `user`.
-    pub(super) fn is_of_twin(&self, file: usize, user: &Object<'_>) -> bool {
+    pub(super) fn is_of_twin(&self, file: usize, user: &ManifestObject<'_>) -> bool {
         let own = || self.nearness(user.file, file);
         let twins = self.named(user.name, Role::Workload);
         let mut elsewhere = twins.filter(|(_, twin)| twin.file != user.file);
@@ -105,7 +105,7 @@ impl<'a> Catalog<'a> {
         let workloads = self.objects.iter();
         let workloads = workloads.filter(|object| object.role == Role::Workload);
         let mut of_data = BTreeMap::new();
-        let with_data = |object: &'a Object<'a>| {
+        let with_data = |object: &'a ManifestObject<'a>| {
             let (mut references, mut data) = (object.references(), BTreeSet::new());
             for name in &references.data {
                 for role in [Role::ConfigMap, Role::Secret, Role::Claim] {
@@ -113,7 +113,7 @@ impl<'a> Catalog<'a> {
                 }
             }
             for position in &data {
-                let read = || self.objects.get(*position).map(Object::references);
+                let read = || self.objects.get(*position).map(ManifestObject::references);
                 if let Some(more) = of_data.entry(*position).or_insert_with(read) {
                     references.hosts.extend(&more.hosts);
                     references.has_marks_of_a_node |= more.has_marks_of_a_node;

@@ -36,7 +36,7 @@ pub(super) enum Role {
     Other,
 }
 
-pub(super) struct Object<'a> {
+pub(super) struct ManifestObject<'a> {
     /// The position of its file.
     pub(super) file: usize,
     pub(super) yaml: &'a Yaml,
@@ -55,7 +55,7 @@ pub(super) struct References<'a> {
     pub(super) has_marks_of_a_node: bool,
 }
 
-impl<'a> Object<'a> {
+impl<'a> ManifestObject<'a> {
     pub(super) fn of(file: usize, yaml: &'a Yaml) -> Self {
         let role = match yaml.text_at(&["kind"]).unwrap_or_default() {
             "StatefulSet" | "Deployment" | "ReplicaSet" | "DaemonSet" | "Pod" => Role::Workload,

@@ -9,9 +9,9 @@ use alloc::vec::Vec;
 
 use super::catalog::{Catalog, Workload};
 use super::file::{ManifestFile, Reason};
-use super::object::{Object, Role, without_ordinal};
+use super::object::{ManifestObject, Role, without_ordinal};
 use crate::check::marks::ShortHash;
-use crate::check::partition::Partition;
+use crate::check::partition::DisjointSets;
 use crate::containers::files::{resolve, split_path};
 use crate::containers::yaml::Yaml;
 use crate::filesystem::clean;
@@ -42,7 +42,7 @@ pub(super) fn sets(files: &[ManifestFile]) -> Vec<Set> {
             .filter(is_node)
             .map(|node| node.object)
             .collect(),
-        partition: Partition::new(files.len()),
+        partition: DisjointSets::new(files.len()),
         used: BTreeMap::new(),
         selected: BTreeMap::new(),
     };
@@ -60,22 +60,22 @@ pub(super) fn sets(files: &[ManifestFile]) -> Vec<Set> {
 struct SetSearch<'a> {
     files: &'a [ManifestFile],
     catalog: &'a Catalog<'a>,
-    nodes: Vec<&'a Object<'a>>,
+    nodes: Vec<&'a ManifestObject<'a>>,
     /// The sets of files.
-    partition: Partition,
+    partition: DisjointSets,
     /// The positions of the objects that the workloads of each file use.
     used: BTreeMap<usize, BTreeSet<usize>>,
     /// The nodes that each Service leads to, one for each file.
-    selected: BTreeMap<usize, Vec<&'a Object<'a>>>,
+    selected: BTreeMap<usize, Vec<&'a ManifestObject<'a>>>,
 }
 
 impl<'a> SetSearch<'a> {
-    fn used_by(&mut self, workload: &Object<'_>) -> &mut BTreeSet<usize> {
+    fn used_by(&mut self, workload: &ManifestObject<'_>) -> &mut BTreeSet<usize> {
         self.used.entry(workload.file).or_default()
     }
 
     /// Workloads of one name are alternatives, whatever they share.
-    fn join(&mut self, node: &Object<'_>, other: &Object<'_>) {
+    fn join(&mut self, node: &ManifestObject<'_>, other: &ManifestObject<'_>) {
         if node.name != other.name {
             self.partition.join(node.file, other.file);
         }
@@ -122,7 +122,7 @@ impl<'a> SetSearch<'a> {
     }
 
     /// A file that does not parse may have what a node lacks. Its fault then explains the lack.
-    fn join_unparsed(&mut self, name: &str, node: &Object<'_>) {
+    fn join_unparsed(&mut self, name: &str, node: &ManifestObject<'_>) {
         let (hash, catalog) = (ShortHash::of(name.as_bytes()), self.catalog);
         let files = self.files.iter().enumerate();
         let having = files.filter(|(at, file)| {
@@ -133,15 +133,15 @@ impl<'a> SetSearch<'a> {
         }
     }
 
-    fn selected_by(&mut self, position: usize) -> Vec<&'a Object<'a>> {
+    fn selected_by(&mut self, position: usize) -> Vec<&'a ManifestObject<'a>> {
         let (catalog, nodes) = (self.catalog, &self.nodes);
         let nearest = || {
             let Some(service) = catalog.objects.get(position) else {
                 return Vec::new();
             };
-            let nearness = |node: &Object<'_>| catalog.nearness(service.file, node.file);
+            let nearness = |node: &ManifestObject<'_>| catalog.nearness(service.file, node.file);
             let selected = nodes.iter().copied().filter(|node| service.selects(node));
-            let mut selected: Vec<&Object<'_>> = selected.collect();
+            let mut selected: Vec<&ManifestObject<'_>> = selected.collect();
             let best = selected.iter().map(|node| nearness(node)).max();
             selected.retain(|node| Some(nearness(node)) == best);
             selected.dedup_by_key(|node| node.file);
@@ -172,8 +172,9 @@ impl<'a> SetSearch<'a> {
     /// Adds the kustomizations that list the file of a node or its folder, and those that list them.
     fn add_kustomizations(&mut self) {
         let (files, objects) = (self.files, &self.catalog.objects);
-        let path_of = |object: &Object<'_>| files.get(object.file).map_or("", |file| &file.path);
-        let folder_of = |object: &Object<'_>| clean(split_path(path_of(object)).0);
+        let path_of =
+            |object: &ManifestObject<'_>| files.get(object.file).map_or("", |file| &file.path);
+        let folder_of = |object: &ManifestObject<'_>| clean(split_path(path_of(object)).0);
         let mut listing = BTreeMap::<String, Vec<usize>>::new();
         for (position, object) in objects.iter().enumerate() {
             if object.role == Role::Kustomization {

@@ -14,12 +14,12 @@ const DYNAMIC: [&str; 2] = [
 ];
 
 /// Directories that are all empty, or all those of node 1.
-enum Directories {
+enum FakeDisks {
     Empty,
     Formatted,
 }
 
-impl Disks for Directories {
+impl Disks for FakeDisks {
     fn ids(&self, _: &str) -> Option<StoredIds> {
         matches!(self, Self::Formatted).then(|| StoredIds {
             cluster_id: Some(CLUSTER_ID.into()),
@@ -39,7 +39,7 @@ fn choose(version: &str, changes: &[&str], quorum: QuorumFlag<'_>) -> Result<Set
         ..FormatFlags::default()
     };
     let kafka = Kafka::new(parse_version(version, "test"));
-    let command = FormatCommand::new(flags, &kafka, &Directories::Empty);
+    let command = FormatCommand::new(flags, &kafka, &FakeDisks::Empty);
     Ok(command.choose(&read(version, changes)?)?.settings)
 }
 
@@ -67,7 +67,7 @@ fn refuses_a_flag_that_came_after_the_release() {
 #[test]
 fn waives_only_an_uncertain_refusal_on_a_formatted_node() {
     let storage = accepted(&[]).storage;
-    let continues = |version, refusal: &Refusal, disks: &Directories| {
+    let continues = |version, refusal: &Refusal, disks: &FakeDisks| {
         let flags = FormatFlags {
             cluster_id: CLUSTER_ID,
             ignore_formatted: true,
@@ -79,12 +79,8 @@ fn waives_only_an_uncertain_refusal_on_a_formatted_node() {
     };
     let of_kafka = Refusal::new(Code::ServerProperties, "refused");
     let ours = of_kafka.clone().only_ours();
-    assert!(continues("4.3.1", &ours, &Directories::Formatted));
-    assert!(continues(
-        "4.3.1-vendor",
-        &of_kafka,
-        &Directories::Formatted
-    ));
-    assert!(!continues("4.3.1", &of_kafka, &Directories::Formatted));
-    assert!(!continues("4.3.1", &ours, &Directories::Empty));
+    assert!(continues("4.3.1", &ours, &FakeDisks::Formatted));
+    assert!(continues("4.3.1-vendor", &of_kafka, &FakeDisks::Formatted));
+    assert!(!continues("4.3.1", &of_kafka, &FakeDisks::Formatted));
+    assert!(!continues("4.3.1", &ours, &FakeDisks::Empty));
 }

@@ -6,7 +6,7 @@ use super::{
     AFTER_THE_VOTERS, BEFORE_THE_VOTERS, Listeners, bound_entries, controller_names,
     is_inter_broker_settled, parse,
 };
-use crate::config::findings::{Findings, known};
+use crate::config::findings::{NodeFindings, known};
 use crate::config::identity::Roles;
 use crate::config::keys::{ADVERTISED, CONTROLLER_NAMES, LISTENERS, PROTOCOL_MAP};
 use crate::config::properties::ServerProperties;
@@ -16,7 +16,7 @@ impl Listeners {
     pub(crate) fn read_known(
         file: &ServerProperties<'_>,
         roles: Roles,
-        into: &mut Findings,
+        into: &mut NodeFindings,
     ) -> Self {
         let names = known(file, CONTROLLER_NAMES, controller_names, into);
         let bound = known(file, LISTENERS, bound_entries, into);
@@ -54,7 +54,7 @@ impl Listeners {
     pub(crate) fn known_inter_broker(
         &self,
         file: &ServerProperties<'_>,
-        into: &mut Findings,
+        into: &mut NodeFindings,
     ) -> Option<String> {
         is_inter_broker_settled(file).then(|| into.keep(self.inter_broker(file)))?
     }

@@ -142,16 +142,16 @@ const DEFAULT_LISTENER: &str = "PLAINTEXT://:9092";
 const EVERY_INTERFACE: &str = "0.0.0.0";
 
 /// A rule about the listeners. It holds if a key that it needs is not known.
-type Rule = fn(&Listeners, &ServerProperties<'_>, Roles) -> Result<(), ConfigFinding>;
+type ListenerCheck = fn(&Listeners, &ServerProperties<'_>, Roles) -> Result<(), ConfigFinding>;
 
 /// The rules that Kafka applies before it looks for the node among the voters.
-pub(crate) const BEFORE_THE_VOTERS: [Rule; 2] = [
+pub(crate) const BEFORE_THE_VOTERS: [ListenerCheck; 2] = [
     Listeners::check_only_controller,
     Listeners::check_apart_from_brokers,
 ];
 
 /// The later rules, in Kafka's order.
-pub(crate) const AFTER_THE_VOTERS: [Rule; 5] = [
+pub(crate) const AFTER_THE_VOTERS: [ListenerCheck; 5] = [
     Listeners::check_controller_names,
     Listeners::check_any_advertised,
     Listeners::check_inter_broker_advertised,
@@ -200,7 +200,7 @@ impl Listeners {
     /// Returns the first refusal.
     pub(crate) fn check(
         &self,
-        in_order: &[Rule],
+        in_order: &[ListenerCheck],
         file: &ServerProperties<'_>,
         roles: Roles,
     ) -> Result<(), ConfigFinding> {

@@ -6,7 +6,7 @@ use alloc::string::String;
 
 use super::java_options::Property;
 use super::settings::{ListenerSettings, Unknown, secret, text};
-use crate::config::findings::Findings;
+use crate::config::findings::NodeFindings;
 use crate::config::properties::ServerProperties;
 use crate::config::surroundings::Surroundings;
 use crate::java::text::trim;
@@ -117,7 +117,7 @@ pub(super) fn review_module(
 pub(super) fn review_urls(
     listener: &ListenerSettings<'_>,
     surroundings: &Surroundings,
-    into: &mut Findings,
+    into: &mut NodeFindings,
 ) -> Result<(), Unknown> {
     let (file, allowed) = (listener.file, Property::list(ALLOWED_URLS, surroundings));
     // Kafka 3.9.1 has the property too, but allows each URL without it.

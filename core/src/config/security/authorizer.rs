@@ -7,7 +7,7 @@ use zeroize::Zeroizing;
 
 use super::sasl::own_user;
 use super::settings::{ListenerSettings, Unknown, text};
-use crate::config::findings::Findings;
+use crate::config::findings::NodeFindings;
 use crate::config::known::Outline;
 use crate::java::text::trim;
 use crate::problems::Problem;
@@ -69,7 +69,7 @@ enum Principal {
 pub(super) fn review(
     listener: &ListenerSettings<'_>,
     node: Outline<'_>,
-    into: &mut Findings,
+    into: &mut NodeFindings,
 ) -> Result<(), Unknown> {
     let file = listener.file;
     if text(file, AUTHORIZER)?.as_deref() != Some(STANDARD) {

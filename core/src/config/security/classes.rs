@@ -4,7 +4,7 @@
 use alloc::format;
 
 use super::settings::{LISTENER_PREFIX, ListenerSettings, settle, text};
-use crate::config::findings::Findings;
+use crate::config::findings::NodeFindings;
 use crate::config::keys::ZOOKEEPER;
 use crate::config::properties::ServerProperties;
 use crate::java::text::trim;
@@ -98,7 +98,7 @@ impl Class {
 pub(super) fn review(
     file: &ServerProperties<'_>,
     listeners: &[ListenerSettings<'_>],
-    into: &mut Findings,
+    into: &mut NodeFindings,
 ) {
     for key in file.keys() {
         let has_suffix = key.trim_end_matches(".name").rsplit('.').next() == Some("class");
@@ -123,7 +123,7 @@ pub(super) fn review_login_module(
     file: &ServerProperties<'_>,
     key: &str,
     module: &str,
-    into: &mut Findings,
+    into: &mut NodeFindings,
 ) {
     if module.starts_with("com.sun.security.") || is_in_kafkas_package(module) {
         review_class(file, key, module, into);
@@ -141,7 +141,7 @@ fn is_class_name(name: &str) -> bool {
     name.contains('.') && name.chars().all(is_allowed)
 }
 
-fn review_class(file: &ServerProperties<'_>, key: &str, name: &str, into: &mut Findings) {
+fn review_class(file: &ServerProperties<'_>, key: &str, name: &str, into: &mut NodeFindings) {
     let dialect = file.dialect;
     let has_come = |class: &Class| class.since.is_none_or(|since| dialect.is_since(since));
     let Some(class) = Class::named(name).filter(has_come) else {
@@ -182,7 +182,7 @@ fn is_loaded(key: &str) -> bool {
 }
 
 /// Plugins and vendors use Kafka's packages too, so an unknown name there is no fault.
-fn review_other(file: &ServerProperties<'_>, key: &str, name: &str, into: &mut Findings) {
+fn review_other(file: &ServerProperties<'_>, key: &str, name: &str, into: &mut NodeFindings) {
     // An assignor may have a short name, and an empty value names no class.
     if name.is_empty() || key.ends_with(".assignors") && !name.contains('.') {
         return;

@@ -16,17 +16,17 @@ pub(super) const MOST_BYTES: usize = 256 << 10;
 const FLAGS: [&str; 4] = ["REQUIRED", "REQUISITE", "SUFFICIENT", "OPTIONAL"];
 
 /// A part of a login entry.
-type Part = Zeroizing<String>;
+type LoginText = Zeroizing<String>;
 
 /// `MODULE FLAG [NAME=VALUE]... ;`
 pub(super) struct LoginEntry {
-    pub(super) module: Part,
+    pub(super) module: LoginText,
     options: Vec<LoginOption>,
 }
 
 struct LoginOption {
-    name: Part,
-    value: Part,
+    name: LoginText,
+    value: LoginText,
 }
 
 /// The reason why Kafka refuses a line.
@@ -58,7 +58,8 @@ impl LoginEntry {
         let mut tokens = Tokens(line.chars().peekable());
         let module = tokens.text().filter(|module| !module.is_empty());
         let module = module.ok_or(Malformed::NoModule)?;
-        let is_flag = |flag: &Part| FLAGS.contains(&Zeroizing::new(flag.to_uppercase()).as_str());
+        let is_flag =
+            |flag: &LoginText| FLAGS.contains(&Zeroizing::new(flag.to_uppercase()).as_str());
         tokens.text().filter(is_flag).ok_or(Malformed::NoFlag)?;
         let mut options = Vec::new();
         loop {
@@ -66,7 +67,7 @@ impl LoginEntry {
                 Token::Sign(';') => break,
                 Token::Text(name) => name,
                 // Kafka takes any other token for an option without a name.
-                Token::Sign(_) | Token::Number => Part::default(),
+                Token::Sign(_) | Token::Number => LoginText::default(),
             };
             let has_equals_sign = matches!(tokens.next(), Some(Token::Sign('=')));
             let number = options.len().saturating_add(1);
@@ -91,7 +92,7 @@ impl LoginEntry {
 
 /// Returns the names before the opening braces of a JAAS file. Java's `ConfigFile` has the same
 /// comments and quotation marks.
-pub(super) fn section_names(file: &str) -> Vec<Part> {
+pub(super) fn section_names(file: &str) -> Vec<LoginText> {
     let (mut names, mut last_text) = (Vec::new(), None);
     for token in Tokens(file.chars().peekable()) {
         match token {
@@ -105,7 +106,7 @@ pub(super) fn section_names(file: &str) -> Vec<Part> {
 
 enum Token {
     /// A word, or what is between quotation marks.
-    Text(Part),
+    Text(LoginText),
     Number,
     Sign(char),
 }
@@ -131,7 +132,7 @@ impl Iterator for Tokens<'_> {
 
 impl Tokens<'_> {
     /// Takes the next token, and returns its text if it has one.
-    fn text(&mut self) -> Option<Part> {
+    fn text(&mut self) -> Option<LoginText> {
         match self.next()? {
             Token::Text(text) => Some(text),
             Token::Number | Token::Sign(_) => None,
@@ -162,7 +163,7 @@ impl Tokens<'_> {
         Token::Number
     }
 
-    fn word(&mut self, first: char) -> Part {
+    fn word(&mut self, first: char) -> LoginText {
         let mut word = Zeroizing::new(String::from(first));
         let goes_on = |next: &char| is_letter(*next) || matches!(next, '0'..='9' | '.' | '-');
         while let Some(character) = self.0.next_if(goes_on) {
@@ -172,8 +173,8 @@ impl Tokens<'_> {
     }
 
     /// The end of the line stands for a missing quotation mark.
-    fn quoted(&mut self, quote: char) -> Part {
-        let mut text = Part::default();
+    fn quoted(&mut self, quote: char) -> LoginText {
+        let mut text = LoginText::default();
         let goes_on = |character: &char| *character != quote && !is_line_end(*character);
         while let Some(character) = self.0.next().filter(goes_on) {
             match character {

@@ -13,7 +13,7 @@ pub(crate) mod sasl;
 mod settings;
 pub(crate) mod tls;
 
-use super::findings::Findings;
+use super::findings::NodeFindings;
 use super::known::Outline;
 use super::properties::ServerProperties;
 use super::surroundings::Surroundings;
@@ -25,7 +25,7 @@ pub(crate) fn review(
     file: &ServerProperties<'_>,
     node: Option<Outline<'_>>,
     surroundings: &Surroundings,
-    into: &mut Findings,
+    into: &mut NodeFindings,
 ) {
     let listeners = node.map(|node| ListenerSettings::all(file, node));
     let listeners = listeners.unwrap_or_default();
@@ -57,7 +57,7 @@ fn review_with_defaults(
     node: Outline<'_>,
     listeners: &[ListenerSettings<'_>],
     surroundings: &Surroundings,
-    into: &mut Findings,
+    into: &mut NodeFindings,
 ) {
     let named = |name| ListenerSettings::named(name, file, node);
     let between_brokers = node.inter_broker_listener.and_then(named);

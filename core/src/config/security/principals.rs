@@ -5,7 +5,7 @@ use alloc::format;
 use alloc::string::String;
 
 use super::settings::{ListenerSettings, Unknown};
-use crate::config::findings::Findings;
+use crate::config::findings::NodeFindings;
 use crate::java::text::trim;
 use crate::rule::{Words, declare_rules};
 
@@ -41,7 +41,7 @@ enum Invalid<'a> {
 /// Judges a listener with the protocol SSL. One with SASL does not read the key.
 pub(super) fn review_certificates(
     listener: &ListenerSettings<'_>,
-    into: &mut Findings,
+    into: &mut NodeFindings,
 ) -> Result<(), Unknown> {
     if let Some(rules) = rules(listener, OF_CERTIFICATES, into)? {
         let form = Words("RULE:PATTERN/REPLACEMENT/[L|U]");
@@ -54,7 +54,7 @@ pub(super) fn review_certificates(
 /// Judges a listener that uses GSSAPI.
 pub(super) fn review_kerberos(
     listener: &ListenerSettings<'_>,
-    into: &mut Findings,
+    into: &mut NodeFindings,
 ) -> Result<(), Unknown> {
     if let Some(rules) = rules(listener, OF_KERBEROS, into)? {
         let form = Words("RULE:[NUMBER:FORMAT](PATTERN)s/PATTERN/REPLACEMENT/[g][/L|/U]");
@@ -68,7 +68,7 @@ pub(super) fn review_kerberos(
 fn rules(
     listener: &ListenerSettings<'_>,
     general: &str,
-    into: &mut Findings,
+    into: &mut NodeFindings,
 ) -> Result<Option<String>, Unknown> {
     let rules = listener.text(general)?;
     let Some(rules) = rules.filter(|rules| !rules.is_empty() && listener.is_settled(general))
@@ -92,7 +92,7 @@ fn add(
     general: &str,
     checked: Result<(), Invalid<'_>>,
     form: Words,
-    into: &mut Findings,
+    into: &mut NodeFindings,
 ) {
     let key = listener.key(general);
     let problem = match checked {

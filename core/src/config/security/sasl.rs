@@ -12,7 +12,7 @@ use super::jaas::{self, LoginEntry};
 use super::jaas_file::{JaasFile, SERVICE_NAME};
 use super::settings::{ListenerSettings, Unknown, secret, settle, text};
 use super::{allowed, classes, principals};
-use crate::config::findings::Findings;
+use crate::config::findings::NodeFindings;
 use crate::config::known::Outline;
 use crate::config::quorum::QuorumConfig;
 use crate::config::surroundings::Surroundings;
@@ -181,7 +181,7 @@ pub(super) fn review(
     listener: &ListenerSettings<'_>,
     jaas_file: &JaasFile,
     surroundings: &Surroundings,
-    into: &mut Findings,
+    into: &mut NodeFindings,
 ) -> Result<(), Unknown> {
     into.leave_out("whether logins succeed");
     let enabled = enabled_mechanisms(listener)?;
@@ -236,7 +236,7 @@ pub(super) fn review(
 pub(super) fn review_given(
     listener: &ListenerSettings<'_>,
     surroundings: &Surroundings,
-    into: &mut Findings,
+    into: &mut NodeFindings,
 ) -> Result<(), Unknown> {
     let mut used = Vec::new();
     if listener.is_bound && listener.is_settled(ENABLED) {
@@ -258,7 +258,7 @@ pub(super) fn review_given(
 pub(super) fn review_scram(
     listener: &ListenerSettings<'_>,
     node: Outline<'_>,
-    into: &mut Findings,
+    into: &mut NodeFindings,
 ) -> Result<(), Unknown> {
     if !listener.leads_to_quorum || !node.roles.is_controller || has_own_classes(listener) {
         return Ok(());
@@ -290,7 +290,7 @@ pub(super) fn review_scram(
 /// `KafkaConfig.validateValues` demands this of each node, even of one that is only a controller.
 pub(super) fn review_between_brokers(
     listener: &ListenerSettings<'_>,
-    into: &mut Findings,
+    into: &mut NodeFindings,
 ) -> Result<(), Unknown> {
     let file = listener.file;
     let own = text(file, TO_BROKERS)?.unwrap_or_else(|| KERBEROS.into());
@@ -339,7 +339,7 @@ fn review_line(
     key: &str,
     line: &Secret,
     surroundings: &Surroundings,
-    into: &mut Findings,
+    into: &mut NodeFindings,
 ) {
     match LoginEntry::parse(trim(line.reveal())) {
         Ok(LoginEntry { module, .. }) => {
@@ -477,7 +477,7 @@ fn entry_in_file(
     listener: &ListenerSettings<'_>,
     mechanism: &str,
     jaas_file: &JaasFile,
-    into: &mut Findings,
+    into: &mut NodeFindings,
 ) -> Option<ConfigFinding> {
     let (name, key) = (&listener.name, login_key(listener, mechanism));
     let mechanism = match mechanism {

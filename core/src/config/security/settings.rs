@@ -5,7 +5,7 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use crate::config::findings::Findings;
+use crate::config::findings::NodeFindings;
 use crate::config::identity::Roles;
 use crate::config::keys::{LISTENERS, PROTOCOL_MAP};
 use crate::config::known::Outline;
@@ -23,7 +23,7 @@ pub(super) const LISTENER_PREFIX: &str = "listener.name.";
 pub(super) struct Unknown(pub(super) String);
 
 /// Lists the value that has ended a rule as not checked.
-pub(super) fn settle(result: Result<(), Unknown>, into: &mut Findings) {
+pub(super) fn settle(result: Result<(), Unknown>, into: &mut NodeFindings) {
     if let Err(Unknown(key)) = result {
         into.leave_out(format!("the value of {key}"));
     }

@@ -3,7 +3,7 @@
 use zeroize::Zeroizing;
 
 use super::settings::{ListenerSettings, Unknown, read};
-use crate::config::findings::{Findings, NeededStore};
+use crate::config::findings::{NeededStore, NodeFindings};
 use crate::config::surroundings::Surroundings;
 use crate::filesystem::ErrorKind;
 use crate::problems::Detail;
@@ -125,7 +125,7 @@ const fn clash(key: &'static str, why: Words) -> Option<Clash> {
 pub(super) fn review(
     listener: &ListenerSettings<'_>,
     surroundings: &Surroundings,
-    into: &mut Findings,
+    into: &mut NodeFindings,
 ) -> Result<(), Unknown> {
     into.leave_out("certificates, keys and their passwords");
     if listener.has(ENGINE) {

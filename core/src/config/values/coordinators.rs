@@ -69,14 +69,14 @@ enum Order {
 }
 
 /// A rule between two keys, whose names lack the prefix of their kind of group.
-struct Rule {
+struct KeyOrdering {
     key: &'static str,
     order: Order,
     other: &'static str,
 }
 
-const fn rule(key: &'static str, order: Order, other: &'static str) -> Rule {
-    Rule { key, order, other }
+const fn rule(key: &'static str, order: Order, other: &'static str) -> KeyOrdering {
+    KeyOrdering { key, order, other }
 }
 
 const CONSUMER: &str = "group.consumer.";
@@ -85,7 +85,7 @@ const STREAMS: &str = "group.streams.";
 
 /// The rules in Kafka's order. Each holds for every kind of group that has both of its keys.
 #[rustfmt::skip]
-const RULES: [Rule; 19] = [
+const RULES: [KeyOrdering; 19] = [
     rule("max.heartbeat.interval.ms", AtLeast, "min.heartbeat.interval.ms"),
     rule("heartbeat.interval.ms", AtLeast, "min.heartbeat.interval.ms"),
     rule("heartbeat.interval.ms", AtMost, "max.heartbeat.interval.ms"),
@@ -107,7 +107,8 @@ const RULES: [Rule; 19] = [
     rule("max.share.sessions", AtLeast, "max.size"),
 ];
 
-const HEARTBEAT_WITHIN_SESSION: Rule = rule("heartbeat.interval.ms", Below, "session.timeout.ms");
+const HEARTBEAT_WITHIN_SESSION: KeyOrdering =
+    rule("heartbeat.interval.ms", Below, "session.timeout.ms");
 
 pub(super) fn check(rules: &mut Rules<'_>) {
     for prefix in [CONSUMER, SHARE, STREAMS] {
@@ -128,7 +129,7 @@ pub(super) fn check(rules: &mut Rules<'_>) {
     check_rack_tags(rules);
 }
 
-impl Rule {
+impl KeyOrdering {
     fn apply(&self, prefix: &str, rules: &mut Rules<'_>) {
         let [key, other] = [self.key, self.other].map(|name| [prefix, name].concat());
         let Some([first, second]) = rules.numbers([&key, &other]) else {

@@ -3,7 +3,7 @@
 use alloc::collections::BTreeMap;
 use alloc::string::String;
 
-use crate::config::findings::Findings;
+use crate::config::findings::NodeFindings;
 use crate::config::known::Outline;
 use crate::config::properties::ServerProperties;
 use crate::config::surroundings::Surroundings;
@@ -14,7 +14,7 @@ pub(super) const LISTENER_PREFIX: &str = "listener.name.";
 
 /// A key of the file.
 #[derive(Debug)]
-pub(super) struct Setting {
+pub(super) struct GivenSetting {
     pub(super) key: Key,
     /// The value, if it is known before the node runs.
     pub(super) value: Option<String>,
@@ -22,21 +22,21 @@ pub(super) struct Setting {
 
 /// The settings of a node. Secrets are not among them, so that no message can show one.
 #[derive(Debug)]
-pub(super) struct Given<'a> {
+pub(super) struct GivenSettings<'a> {
     pub(super) file: &'a ServerProperties<'a>,
     /// The settings by their names in the file.
-    pub(super) settings: BTreeMap<&'a str, Setting>,
+    pub(super) settings: BTreeMap<&'a str, GivenSetting>,
     /// True if a key that the file lacks has its default.
     pub(super) is_complete: bool,
 }
 
-impl<'a> Given<'a> {
+impl<'a> GivenSettings<'a> {
     /// Reads the values. Those that cannot be resolved are added to `into`, if a rule needs them.
     pub(super) fn read(
         file: &'a ServerProperties<'a>,
         node: Option<Outline<'_>>,
         surroundings: &Surroundings,
-        into: &mut Findings,
+        into: &mut NodeFindings,
     ) -> Self {
         let mut settings = BTreeMap::new();
         for name in file.keys() {
@@ -50,7 +50,7 @@ impl<'a> Given<'a> {
                 Some(_) => provided(name, file, surroundings, into),
                 None => into.keep(file.text(name)).flatten(),
             };
-            settings.insert(name, Setting { key, value });
+            settings.insert(name, GivenSetting { key, value });
         }
         Self {
             file,
@@ -78,7 +78,7 @@ fn provided(
     name: &str,
     file: &ServerProperties<'_>,
     surroundings: &Surroundings,
-    into: &mut Findings,
+    into: &mut NodeFindings,
 ) -> Option<String> {
     let resolved = surroundings.reads_files.then(|| file.text(name).ok()?);
     let value = resolved.flatten().filter(|value| !value.contains("${"));

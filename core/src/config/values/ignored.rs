@@ -5,7 +5,7 @@ use alloc::string::String;
 
 use super::given::LISTENER_PREFIX;
 use crate::config::dialect::Dialect;
-use crate::config::findings::Findings;
+use crate::config::findings::NodeFindings;
 use crate::config::keys::harm_of_a_change;
 use crate::config::properties::ServerProperties;
 use crate::definitions::{Absence, Definitions, Key, Scope};
@@ -80,7 +80,11 @@ const OTHERS: [&str; 5] = [
 /// Keys that Kafka 3.0 removed, so that the table lacks them, but that old examples still have.
 const BEFORE_ADVERTISED_LISTENERS: [&str; 2] = ["advertised.host.name", "advertised.port"];
 
-pub(super) fn review(file: &ServerProperties<'_>, definitions: Definitions, into: &mut Findings) {
+pub(super) fn review(
+    file: &ServerProperties<'_>,
+    definitions: Definitions,
+    into: &mut NodeFindings,
+) {
     for name in file.keys() {
         if OTHERS.iter().any(|prefix| name.starts_with(prefix)) {
             continue;

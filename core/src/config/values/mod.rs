@@ -15,7 +15,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::dialect::refused_by_some;
-use super::findings::Findings;
+use super::findings::NodeFindings;
 use super::known::Outline;
 use super::node::NodeConfig;
 use super::properties::ServerProperties;
@@ -24,7 +24,7 @@ use crate::definitions::Definitions;
 use crate::problems::Problem;
 use crate::rule::{Words, declare_rules};
 use crate::rules::configuration::{ConfigFinding, Place};
-use given::Given;
+use given::GivenSettings;
 use rules::{KeyFault, Rules};
 
 declare_rules! {
@@ -52,7 +52,7 @@ pub(crate) fn review(
     file: &ServerProperties<'_>,
     node: Option<Outline<'_>>,
     surroundings: &Surroundings,
-    into: &mut Findings,
+    into: &mut NodeFindings,
 ) {
     let own = file.dialect.definitions();
     let Some(definitions) = own.or_else(|| Definitions::of_all_releases().next()) else {
@@ -60,7 +60,7 @@ pub(crate) fn review(
     };
     let refused_lines = into.found.iter().map(|found| found.place().without_key());
     let refused_lines: BTreeSet<Place> = refused_lines.collect();
-    let given = Given::read(file, node, surroundings, into);
+    let given = GivenSettings::read(file, node, surroundings, into);
     if own.is_none() {
         // The table begins after this release. What its first one refuses, this one may still take.
         for KeyFault { key, problem } in faults(&given, definitions) {
@@ -84,11 +84,11 @@ pub(crate) fn notes(file: &ServerProperties<'_>, config: &NodeConfig) -> Vec<Con
     let Some(definitions) = file.dialect.definitions() else {
         return Vec::new();
     };
-    let given = Given::read(
+    let given = GivenSettings::read(
         file,
         Some(config.outline()),
         &Surroundings::default(),
-        &mut Findings::default(),
+        &mut NodeFindings::default(),
     );
     let verdicts = verdicts(&given, definitions).into_iter();
     verdicts
@@ -98,7 +98,7 @@ pub(crate) fn notes(file: &ServerProperties<'_>, config: &NodeConfig) -> Vec<Con
 
 /// The refusal of a key by one release or more.
 #[derive(Debug)]
-struct Verdict {
+struct KeyRefusal {
     key: String,
     /// The reason of the latest of these releases.
     problem: Problem,
@@ -107,7 +107,7 @@ struct Verdict {
     is_certain: bool,
 }
 
-impl Verdict {
+impl KeyRefusal {
     fn fault_or_note(&self) -> Problem {
         if self.is_certain {
             return self.problem.clone();
@@ -125,7 +125,7 @@ impl Verdict {
 
 /// Judges the keys. If the release is not known, or a vendor may have changed it, only what every
 /// release refuses is certain.
-fn verdicts(given: &Given<'_>, own: Definitions) -> Vec<Verdict> {
+fn verdicts(given: &GivenSettings<'_>, own: Definitions) -> Vec<KeyRefusal> {
     let dialect = given.file.dialect;
     let releases: Vec<Definitions> = if dialect.is_apaches() {
         [own].into()
@@ -137,10 +137,10 @@ fn verdicts(given: &Given<'_>, own: Definitions) -> Vec<Verdict> {
         let near = Definitions::of_all_releases().filter(is_near);
         near.map(|release| release.with_patch(None)).collect()
     };
-    let mut verdicts = BTreeMap::<String, Verdict>::new();
+    let mut verdicts = BTreeMap::<String, KeyRefusal>::new();
     for definitions in &releases {
         for KeyFault { key, problem } in faults(given, *definitions) {
-            let verdict = verdicts.entry(key.clone()).or_insert(Verdict {
+            let verdict = verdicts.entry(key.clone()).or_insert(KeyRefusal {
                 key,
                 problem: problem.clone(),
                 releases: Vec::new(),
@@ -151,13 +151,14 @@ fn verdicts(given: &Given<'_>, own: Definitions) -> Vec<Verdict> {
             verdict.is_certain = verdict.releases.len() == releases.len();
         }
     }
-    let concerns_node =
-        |verdict: &Verdict| !dialect.is_known || verdict.releases.contains(&own.release().name());
+    let concerns_node = |verdict: &KeyRefusal| {
+        !dialect.is_known || verdict.releases.contains(&own.release().name())
+    };
     verdicts.into_values().filter(concerns_node).collect()
 }
 
 /// Returns what one release refuses: at most one fault for each key.
-fn faults(given: &Given<'_>, definitions: Definitions) -> Vec<KeyFault> {
+fn faults(given: &GivenSettings<'_>, definitions: Definitions) -> Vec<KeyFault> {
     let mut rules = Rules::new(given, definitions);
     rules.check_each_value();
     coordinators::check(&mut rules);

@@ -6,7 +6,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::fmt;
 
-use super::given::Given;
+use super::given::GivenSettings;
 use crate::definitions::{Definitions, InvalidValue, Scope};
 use crate::java::text::trim;
 use crate::problems::{Detail, Problem};
@@ -54,7 +54,7 @@ impl fmt::Display for Number<'_> {
 /// The settings of a node as one release reads them, and the faults so far.
 #[derive(Debug)]
 pub(super) struct Rules<'a> {
-    given: &'a Given<'a>,
+    given: &'a GivenSettings<'a>,
     pub(super) definitions: Definitions,
     /// The values that the release accepts by themselves.
     accepted: BTreeMap<&'a str, &'a str>,
@@ -62,7 +62,7 @@ pub(super) struct Rules<'a> {
 }
 
 impl<'a> Rules<'a> {
-    pub(super) const fn new(given: &'a Given<'a>, definitions: Definitions) -> Self {
+    pub(super) const fn new(given: &'a GivenSettings<'a>, definitions: Definitions) -> Self {
         Self {
             given,
             definitions,

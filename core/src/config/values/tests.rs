@@ -5,7 +5,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use crate::config::dialect::Dialect;
-use crate::config::findings::Findings;
+use crate::config::findings::NodeFindings;
 use crate::config::node::NodeConfig;
 use crate::config::properties::ServerProperties;
 use crate::config::surroundings::Surroundings;
@@ -16,15 +16,15 @@ const PROVIDER: [&str; 2] = [
     "config.providers.e.class=org.apache.kafka.common.config.provider.EnvVarConfigProvider",
 ];
 
-fn reviewed(file: &ServerProperties<'_>, surroundings: &Surroundings) -> Findings {
-    let mut findings = Findings::default();
+fn reviewed(file: &ServerProperties<'_>, surroundings: &Surroundings) -> NodeFindings {
+    let mut findings = NodeFindings::default();
     let config = findings.keep(NodeConfig::read(file));
     let outline = config.as_ref().map(NodeConfig::outline);
     super::review(file, outline, surroundings, &mut findings);
     findings
 }
 
-fn lines(findings: &Findings) -> Vec<String> {
+fn lines(findings: &NodeFindings) -> Vec<String> {
     let found = findings.found.iter();
     found
         .map(|found| {

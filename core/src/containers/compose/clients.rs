@@ -7,13 +7,13 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use super::placement::Networks;
-use super::service::{Service, Written};
+use super::service::{ScopedValue, Service};
 use crate::config::address::Address;
 use crate::config::keys::ADVERTISED;
 use crate::containers::advertised::{clients_may_fail, not_advertised};
-use crate::containers::files::Files;
+use crate::containers::files::FileCache;
 use crate::containers::member::Member;
-use crate::containers::network::Found;
+use crate::containers::network::HostTarget;
 use crate::problems::Problem;
 use crate::rule::declare_rules;
 use crate::rules::configuration::{ConfigFinding, Place};
@@ -96,8 +96,8 @@ pub(super) struct Clients<'a> {
 fn servers_in<'a>(
     client: &'a str,
     name: Option<&str>,
-    value: &Written,
-    files: &Files<'_>,
+    value: &ScopedValue,
+    files: &FileCache<'_>,
 ) -> Option<Vec<Server<'a>>> {
     let written = value.yaml.text()?;
     let name = name.or_else(|| written.split('=').next())?;
@@ -121,7 +121,7 @@ fn servers_in<'a>(
     Some(addresses.map(server).collect())
 }
 
-fn servers_of<'a>(service: &'a Service, files: &Files<'_>) -> Vec<Server<'a>> {
+fn servers_of<'a>(service: &'a Service, files: &FileCache<'_>) -> Vec<Server<'a>> {
     // A later definition takes the place of a variable, so only one list is certain.
     let lists = service.merged("environment");
     let mut servers = Vec::new();
@@ -152,7 +152,7 @@ impl<'a> Clients<'a> {
         services: &[&'a Service],
         nodes: &BTreeSet<String>,
         networks: &Networks,
-        files: &Files<'_>,
+        files: &FileCache<'_>,
     ) -> Self {
         let mut clients = Self::default();
         for (number, service) in services.iter().enumerate() {
@@ -165,10 +165,10 @@ impl<'a> Clients<'a> {
                     Some(machine) => clients.near.entry(machine).or_default(),
                     None if may_stray && is_own_machine(host) => &mut clients.astray,
                     None => match networks.find_from(number, host, None) {
-                        Found::OtherNetwork(machine) if is_certain => {
+                        HostTarget::OtherNetwork(machine) if is_certain => {
                             clients.in_other_network.entry(machine).or_default()
                         }
-                        Found::Nothing if may_stray => &mut clients.astray,
+                        HostTarget::Nothing if may_stray => &mut clients.astray,
                         _ => continue,
                     },
                 };

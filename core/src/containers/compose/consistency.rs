@@ -7,8 +7,8 @@ use alloc::vec::Vec;
 use core::net::IpAddr;
 
 use super::project::Project;
-use super::service::{Service, Written};
-use crate::containers::files::Files;
+use super::service::{ScopedValue, Service};
+use crate::containers::files::FileCache;
 use crate::rule::{Words, declare_rules};
 use crate::rules::configuration::{ConfigFinding, Place};
 
@@ -110,7 +110,11 @@ const RESTART_POLICIES: [&str; 7] = [
 type Names = BTreeMap<String, Place>;
 
 /// Returns the findings. `is_whole` is true if no other file is likely to define more names.
-pub(super) fn check(project: &Project, is_whole: bool, files: &Files<'_>) -> Vec<ConfigFinding> {
+pub(super) fn check(
+    project: &Project,
+    is_whole: bool,
+    files: &FileCache<'_>,
+) -> Vec<ConfigFinding> {
     let mut services: Vec<&Service> = project.services.values().collect();
     services.retain(|service| service.items("profiles").is_empty());
     services.sort_by_key(|service| &service.place);
@@ -162,7 +166,7 @@ pub(super) fn check(project: &Project, is_whole: bool, files: &Files<'_>) -> Vec
 }
 
 /// Returns what Compose passes on, and Docker refuses when it creates the container.
-fn refused_by_docker(service: &Service, files: &Files<'_>) -> Vec<ConfigFinding> {
+fn refused_by_docker(service: &Service, files: &FileCache<'_>) -> Vec<ConfigFinding> {
     let mut found = Vec::new();
     if let Some(restart) = service.last("restart")
         && let Some(policy) = restart.known(files)
@@ -187,8 +191,8 @@ fn refused_by_docker(service: &Service, files: &Files<'_>) -> Vec<ConfigFinding>
 }
 
 /// Returns the entries of a top-level section that a service names.
-fn used(service: &Service, section: &str, files: &Files<'_>) -> Names {
-    let named = |item: &Written, name: Option<String>| Some((name?, item.yaml.place.clone()));
+fn used(service: &Service, section: &str, files: &FileCache<'_>) -> Names {
+    let named = |item: &ScopedValue, name: Option<String>| Some((name?, item.yaml.place.clone()));
     match section {
         "networks" => service.names(section, files),
         "services" => service.names("depends_on", files),
@@ -206,7 +210,8 @@ fn used(service: &Service, section: &str, files: &Files<'_>) -> Names {
                 .collect()
         }
         _ => {
-            let source = |item: &Written| item.get("source").as_ref().unwrap_or(item).known(files);
+            let source =
+                |item: &ScopedValue| item.get("source").as_ref().unwrap_or(item).known(files);
             let items = service.items(section);
             items
                 .iter()
@@ -222,7 +227,7 @@ struct Mount {
     volume: Option<String>,
 }
 
-fn mount(item: &Written, files: &Files<'_>) -> Option<Mount> {
+fn mount(item: &ScopedValue, files: &FileCache<'_>) -> Option<Mount> {
     let field = |key| item.get(key)?.known(files);
     if item.yaml.is_map() {
         let is_volume = field("type").is_some_and(|kind| kind == "volume");
@@ -249,7 +254,7 @@ fn mount(item: &Written, files: &Files<'_>) -> Option<Mount> {
 fn repeated_container(
     service: &Service,
     earlier: &mut BTreeSet<String>,
-    files: &Files<'_>,
+    files: &FileCache<'_>,
 ) -> Option<ConfigFinding> {
     let written = service.last("container_name")?;
     let name = written.known(files).filter(|name| !name.is_empty())?;
@@ -267,7 +272,7 @@ fn repeated_container(
 fn dependency_in_profile(
     service: &Service,
     project: &Project,
-    files: &Files<'_>,
+    files: &FileCache<'_>,
 ) -> Option<ConfigFinding> {
     let scope = &service.definitions.last()?.scope;
     let active = scope
@@ -287,7 +292,7 @@ fn dependency_in_profile(
     Some(ConfigFinding::new(&place, profile_may_be_inactive(&name)))
 }
 
-fn networks_beside_mode(service: &Service, files: &Files<'_>) -> Option<ConfigFinding> {
+fn networks_beside_mode(service: &Service, files: &FileCache<'_>) -> Option<ConfigFinding> {
     let mode = service.last("network_mode")?;
     let has_both = !mode.known(files)?.is_empty() && !service.names("networks", files).is_empty();
     has_both.then(|| ConfigFinding::new(&mode.yaml.place, network_mode_conflict()))
@@ -298,7 +303,7 @@ fn malformed(
     service: &Service,
     key: &str,
     has_form: fn(&str) -> bool,
-    files: &Files<'_>,
+    files: &FileCache<'_>,
 ) -> Vec<Place> {
     let mut items = service.items(key);
     items.retain(|item| item.known(files).is_some_and(|text| !has_form(&text)));
@@ -327,7 +332,7 @@ fn is_port(text: &str) -> bool {
 }
 
 /// Returns the fault of one service that waits for itself, through `depends_on`.
-fn cycle(services: &[&Service], files: &Files<'_>) -> Option<ConfigFinding> {
+fn cycle(services: &[&Service], files: &FileCache<'_>) -> Option<ConfigFinding> {
     let needs = services
         .iter()
         .map(|own| (own.name.as_str(), own.names("depends_on", files)));

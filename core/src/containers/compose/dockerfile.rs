@@ -5,9 +5,9 @@ use alloc::vec::Vec;
 
 use super::interpolation::{Interpolation, Text};
 use super::runtime::set_user;
-use super::service::Written;
-use crate::containers::files::{Files, resolve};
-use crate::containers::mounts::{Backing, Mount, Source};
+use super::service::ScopedValue;
+use crate::containers::files::{FileCache, resolve};
+use crate::containers::mounts::{Backing, Mount, MountSource};
 use crate::containers::reference::Reference;
 use crate::containers::runtime::{Security, Stated};
 use crate::containers::text::{Assigned, Variables};
@@ -44,7 +44,7 @@ pub(super) struct Built {
 }
 
 /// Returns `None` if the Dockerfile cannot be read, or has no known base.
-pub(super) fn read(build: &Written, files: &mut Files<'_>) -> Option<Built> {
+pub(super) fn read(build: &ScopedValue, files: &mut FileCache<'_>) -> Option<Built> {
     let context = match build.get("context") {
         Some(context) => context.path(files).ok()?,
         None if build.yaml.is_map() => build.scope.resolve("."),
@@ -68,7 +68,7 @@ pub(super) fn read(build: &Written, files: &mut Files<'_>) -> Option<Built> {
         .expansion
         .add(file.text.len(), &build.yaml.place)
         .ok()?;
-    let mut reader = Reader {
+    let mut reader = DockerfileReader {
         built: Built::default(),
         arguments: Variables::new(),
         build,
@@ -92,16 +92,16 @@ pub(super) fn read(build: &Written, files: &mut Files<'_>) -> Option<Built> {
     reader.built.base.is_some().then_some(reader.built)
 }
 
-struct Reader<'a, 'f> {
+struct DockerfileReader<'a, 'f> {
     built: Built,
     /// The values of `ARG`.
     arguments: Variables,
-    build: &'a Written,
+    build: &'a ScopedValue,
     context: &'a str,
-    files: &'a Files<'f>,
+    files: &'a FileCache<'f>,
 }
 
-impl Reader<'_, '_> {
+impl DockerfileReader<'_, '_> {
     fn add(&mut self, instruction: &str, place: &Place) {
         let (name, rest) = instruction
             .split_once([' ', '\t'])
@@ -238,7 +238,7 @@ impl Reader<'_, '_> {
             target.into()
         };
         let mut copy = Mount::at(place, Backing::NotKnown);
-        copy.source = Source::Path(resolve(self.context, source.trim_start_matches('/')));
+        copy.source = MountSource::Path(resolve(self.context, source.trim_start_matches('/')));
         self.built.copies.push((target, copy));
         Some(())
     }

@@ -6,7 +6,7 @@ use alloc::vec::Vec;
 
 use super::placement::Networks;
 use super::service::Service;
-use crate::containers::files::Files;
+use crate::containers::files::FileCache;
 use crate::containers::member::Member;
 use crate::containers::probes::Probe;
 use crate::containers::reference::Reference;
@@ -48,7 +48,7 @@ impl<'a> Waiting<'a> {
     pub(super) fn of(
         services: &[&'a Service],
         nodes: &'a BTreeSet<String>,
-        files: &Files<'_>,
+        files: &FileCache<'_>,
     ) -> Self {
         let mut waiting = BTreeMap::new();
         for service in services {
@@ -70,7 +70,7 @@ pub(super) fn judge(
     member: &Member,
     waiting: &Waiting<'_>,
     networks: &Networks,
-    files: &Files<'_>,
+    files: &FileCache<'_>,
 ) -> Option<ConfigFinding> {
     let checks = service.merged("healthcheck");
     let last = |key| checks.iter().rev().find_map(|check| check.get(key));
@@ -98,7 +98,7 @@ pub(super) fn judge(
     Some(ConfigFinding::new(&place, problem))
 }
 
-fn waits_for_health(service: &Service, name: &str, files: &Files<'_>) -> bool {
+fn waits_for_health(service: &Service, name: &str, files: &FileCache<'_>) -> bool {
     let mut lists = service.merged("depends_on").into_iter().rev();
     let condition = lists.find_map(|list| list.get(name)?.get("condition")?.known(files));
     condition.as_deref() == Some("service_healthy")

@@ -4,8 +4,8 @@ use alloc::collections::BTreeMap;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::service::{Service, Written};
-use crate::containers::files::Files;
+use super::service::{ScopedValue, Service};
+use crate::containers::files::FileCache;
 use crate::rule::declare_rules;
 use crate::rules::configuration::{ConfigFinding, Place};
 
@@ -37,7 +37,7 @@ struct Published<'a> {
 pub(super) fn collisions(
     services: &[&Service],
     is_node: &dyn Fn(&Service) -> bool,
-    files: &Files<'_>,
+    files: &FileCache<'_>,
 ) -> Vec<ConfigFinding> {
     let (mut by_port, mut found) = (BTreeMap::<u16, Vec<Published<'_>>>::new(), Vec::new());
     let runs_here = |service: &&&Service| {
@@ -74,8 +74,8 @@ pub(super) fn collisions(
 /// Reads `[ADDRESS:]HOST_PORT:PORT[/tcp]`, or the long form.
 fn read<'a>(
     service: &'a Service,
-    item: &Written,
-    files: &Files<'_>,
+    item: &ScopedValue,
+    files: &FileCache<'_>,
 ) -> Option<(u16, Published<'a>)> {
     let field = |key| {
         item.get(key)

@@ -8,7 +8,7 @@ use super::dockerfile::Built;
 use super::service::Service;
 use super::variables::Environment;
 use super::{fields, mounts, recognition, runtime};
-use crate::containers::files::Files;
+use crate::containers::files::FileCache;
 use crate::containers::format::{
     self, Build, Format, Formatter, OWN_USER, Process, image_name, runtime_unknown,
     unrecognised_run,
@@ -53,7 +53,7 @@ pub(super) struct Formats<'a> {
     used: BTreeSet<&'a str>,
 }
 
-fn has_image(service: &Service, files: &Files<'_>, is_meant: fn(&str) -> bool) -> bool {
+fn has_image(service: &Service, files: &FileCache<'_>, is_meant: fn(&str) -> bool) -> bool {
     let image = service
         .last("image")
         .and_then(|image| image.text(files).ok());
@@ -64,7 +64,7 @@ fn has_image(service: &Service, files: &Files<'_>, is_meant: fn(&str) -> bool) -
 fn process(
     service: &Service,
     of_image: Option<u32>,
-    files: &Files<'_>,
+    files: &FileCache<'_>,
     found: &mut Vec<ConfigFinding>,
 ) -> Result<Process, ConfigFinding> {
     let command = recognition::command(service, &Built::default(), files)?;
@@ -92,7 +92,7 @@ fn add_all(found: Vec<ConfigFinding>, service: &Service, deployment: &mut Deploy
 fn read(
     service: &Service,
     formatter: Option<&dyn Formatter>,
-    files: &Files<'_>,
+    files: &FileCache<'_>,
     found: &mut Vec<ConfigFinding>,
 ) -> Result<Option<Format>, ConfigFinding> {
     let process = process(service, Some(OWN_USER), files, found)?;
@@ -121,7 +121,7 @@ impl<'a> Formats<'a> {
     pub(super) fn read(
         services: &[&'a Service],
         formatter: Option<&dyn Formatter>,
-        files: &Files<'_>,
+        files: &FileCache<'_>,
         deployment: &mut Deployment,
     ) -> Self {
         let mut formats = Self::default();
@@ -143,7 +143,7 @@ impl<'a> Formats<'a> {
     }
 
     /// Returns the format that has ended before a node starts.
-    pub(super) fn before(&mut self, node: &Service, files: &Files<'_>) -> Option<&Format> {
+    pub(super) fn before(&mut self, node: &Service, files: &FileCache<'_>) -> Option<&Format> {
         if self.by_service.is_empty() {
             return None;
         }
@@ -163,7 +163,7 @@ impl<'a> Formats<'a> {
     pub(super) fn add_krabka(
         &mut self,
         service: &Service,
-        files: &mut Files<'_>,
+        files: &mut FileCache<'_>,
         deployment: &mut Deployment,
     ) -> bool {
         if self.by_service.is_empty() || !has_image(service, files, krabka::is_krabka) {
@@ -190,7 +190,7 @@ impl<'a> Formats<'a> {
     }
 
     /// Adds the gap of each format that no node waits for, and compares those of each cluster.
-    pub(super) fn finish(self, files: &Files<'_>, deployment: &mut Deployment) {
+    pub(super) fn finish(self, files: &FileCache<'_>, deployment: &mut Deployment) {
         let mut clusters = BTreeMap::<_, Vec<Format>>::new();
         for (name, (service, format)) in self.by_service {
             if !self.used.contains(name) {

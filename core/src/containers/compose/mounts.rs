@@ -6,17 +6,17 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::interpolation::Text;
-use super::service::{Service, Written};
+use super::service::{ScopedValue, Service};
 use crate::containers::fields::field_needs;
-use crate::containers::files::{Files, resolve};
-use crate::containers::mounts::{Backing, Mount, Mounts, Source};
+use crate::containers::files::{FileCache, resolve};
+use crate::containers::mounts::{Backing, Mount, MountSource, Mounts};
 use crate::rule::Words;
 use crate::rules::configuration::ConfigFinding;
 
 /// Adds the mounts of a service, and a gap for each whose paths are not known.
 pub(super) fn add_all(
     service: &Service,
-    files: &Files<'_>,
+    files: &FileCache<'_>,
     mounts: &mut Mounts,
     gaps: &mut Vec<ConfigFinding>,
 ) -> Result<(), ConfigFinding> {
@@ -66,8 +66,8 @@ pub(super) fn add_all(
 }
 
 /// Returns the names of the volumes of Docker that a service mounts.
-pub(super) fn volume_names(service: &Service, files: &Files<'_>) -> Vec<String> {
-    let name = |volume: &Written| {
+pub(super) fn volume_names(service: &Service, files: &FileCache<'_>) -> Vec<String> {
+    let name = |volume: &ScopedValue| {
         let (source, _) = source_and_target(volume, files).ok()?;
         source.known().map(String::from)
     };
@@ -75,7 +75,7 @@ pub(super) fn volume_names(service: &Service, files: &Files<'_>) -> Vec<String> 
 }
 
 /// Returns the source of the mount at a path.
-pub(super) fn volume_at(service: &Service, path: &str, files: &Files<'_>) -> Option<String> {
+pub(super) fn volume_at(service: &Service, path: &str, files: &FileCache<'_>) -> Option<String> {
     service.items("volumes").iter().rev().find_map(|volume| {
         let (source, target) = source_and_target(volume, files).ok()?;
         source
@@ -88,8 +88,8 @@ pub(super) fn volume_at(service: &Service, path: &str, files: &Files<'_>) -> Opt
 /// Returns the volumes without a definition of their own that exactly one service mounts.
 pub(super) fn unshared_volumes(
     services: &[&Service],
-    definitions: &BTreeMap<&str, Vec<Written>>,
-    files: &Files<'_>,
+    definitions: &BTreeMap<&str, Vec<ScopedValue>>,
+    files: &FileCache<'_>,
 ) -> BTreeSet<String> {
     let mut is_shared = BTreeMap::new();
     for name in services
@@ -102,7 +102,7 @@ pub(super) fn unshared_volumes(
             .or_insert(false);
     }
     let is_plain = |name: &str| {
-        let is_bare = |own: &Written| own.yaml.pairs().all(|(key, _)| key == "driver");
+        let is_bare = |own: &ScopedValue| own.yaml.pairs().all(|(key, _)| key == "driver");
         definitions
             .get(name)
             .is_some_and(|all| all.iter().all(is_bare))
@@ -111,7 +111,7 @@ pub(super) fn unshared_volumes(
     is_shared.into_keys().collect()
 }
 
-fn is_read_only(volume: &Written, files: &Files<'_>) -> bool {
+fn is_read_only(volume: &ScopedValue, files: &FileCache<'_>) -> bool {
     if let Some(switch) = volume.get("read_only") {
         return switch.switch(files) == Some(true);
     }
@@ -122,7 +122,7 @@ fn is_read_only(volume: &Written, files: &Files<'_>) -> bool {
 
 /// A source is a path beside the compose file, one on the machine of the containers, or the name of a
 /// volume. A volume without a name belongs to one container.
-fn mount_of(volume: &Written, source: Option<&str>) -> Mount {
+fn mount_of(volume: &ScopedValue, source: Option<&str>) -> Mount {
     let place = &volume.yaml.place;
     if volume.yaml.text_at(&["type"]) == Some("tmpfs") {
         return Mount::at(place, Backing::Empty);
@@ -138,7 +138,7 @@ fn mount_of(volume: &Written, source: Option<&str>) -> Mount {
             let path = volume.scope.resolve(path);
             mount.backing = Backing::HostDirectory;
             mount.storage = Some(path.clone());
-            mount.source = Source::Path(path);
+            mount.source = MountSource::Path(path);
         }
         Some(path) if path.contains(['/', '\\']) => {
             mount.backing = Backing::HostDirectory;
@@ -157,7 +157,10 @@ fn mount_of(volume: &Written, source: Option<&str>) -> Mount {
 }
 
 /// Reads `[SOURCE:]TARGET[:MODE]`, or the long form.
-fn source_and_target(volume: &Written, files: &Files<'_>) -> Result<(Text, Text), ConfigFinding> {
+fn source_and_target(
+    volume: &ScopedValue,
+    files: &FileCache<'_>,
+) -> Result<(Text, Text), ConfigFinding> {
     if let Some(target) = volume.get("target") {
         let source = volume.get("source").map(|source| source.text(files));
         return Ok((source.transpose()?.unwrap_or_default(), target.text(files)?));

@@ -4,7 +4,7 @@ use alloc::collections::BTreeSet;
 use alloc::string::String;
 
 use super::project::is_default_name;
-use crate::containers::files::{Files, split_path};
+use crate::containers::files::{FileCache, split_path};
 use crate::containers::instance::NotRunning;
 use crate::containers::yaml::Yaml;
 
@@ -24,7 +24,7 @@ pub(crate) struct FileOutline {
 
 impl FileOutline {
     pub(crate) fn of(path: &str, bytes: &[u8]) -> Self {
-        let mut files = Files::new(&NotRunning);
+        let mut files = FileCache::new(&NotRunning);
         let Ok(file) = files.add(path, bytes) else {
             return Self::default();
         };

@@ -7,10 +7,10 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use super::interpolation::Text;
-use super::service::{Service, Written};
+use super::service::{ScopedValue, Service};
 use crate::check::outside::OutsideNames;
-use crate::containers::files::Files;
-use crate::containers::network::{Found, HOST_MACHINE, Network, Placement, Profiles};
+use crate::containers::files::FileCache;
+use crate::containers::network::{HOST_MACHINE, HostTarget, Network, Placement, Profiles};
 use crate::containers::reach::host_not_given;
 use crate::containers::shell::Host;
 use crate::problems::Problem;
@@ -59,7 +59,7 @@ pub(super) struct Published {
 
 impl Published {
     /// Reads `[[IP:]PORT:]TARGET[/PROTOCOL]`, or the long form. A range is not known.
-    fn of(port: &Written, files: &Files<'_>) -> Option<Self> {
+    fn of(port: &ScopedValue, files: &FileCache<'_>) -> Option<Self> {
         let short = match port.get("target") {
             Some(target) => {
                 let on_host = port.get("published").map(|number| number.known(files));
@@ -83,7 +83,7 @@ impl Published {
 }
 
 /// A service that has a name.
-struct Named {
+struct NamedService {
     service: usize,
     /// The network in which an alias holds. Other names hold in all networks of the service.
     network: Option<String>,
@@ -93,7 +93,7 @@ struct Named {
 #[derive(Default)]
 pub(super) struct Networks {
     services: Vec<Attached>,
-    names: BTreeMap<String, Vec<Named>>,
+    names: BTreeMap<String, Vec<NamedService>>,
     /// The ports of the machine in `ports`.
     published: BTreeSet<u16>,
     /// True if containers have names that the file does not show.
@@ -107,8 +107,8 @@ pub(super) struct Networks {
 
 impl Networks {
     /// Adds a service, and returns its number. A value that Compose would refuse is not known.
-    pub(super) fn add(&mut self, service: &Service, files: &Files<'_>) -> usize {
-        let text = |value: &Written| value.text(files).unwrap_or_else(|_| Text::unset(""));
+    pub(super) fn add(&mut self, service: &Service, files: &FileCache<'_>) -> usize {
+        let text = |value: &ScopedValue| value.text(files).unwrap_or_else(|_| Text::unset(""));
         let number = self.services.len();
         let networks = self.attach(service, number, files);
         let own = ["container_name", "hostname"].map(|key| service.last(key).map(|it| text(&it)));
@@ -177,8 +177,13 @@ impl Networks {
     }
 
     /// Adds the names that a service has in each of its networks, and returns these networks.
-    fn attach(&mut self, service: &Service, number: usize, files: &Files<'_>) -> BTreeSet<String> {
-        let text = |value: &Written| value.text(files).unwrap_or_else(|_| Text::unset(""));
+    fn attach(
+        &mut self,
+        service: &Service,
+        number: usize,
+        files: &FileCache<'_>,
+    ) -> BTreeSet<String> {
+        let text = |value: &ScopedValue| value.text(files).unwrap_or_else(|_| Text::unset(""));
         let mut networks = BTreeSet::new();
         for written in service.merged("networks") {
             for name in written.yaml.items() {
@@ -210,7 +215,7 @@ impl Networks {
                     .names
                     .entry(Destination::new(name, 0).host)
                     .or_default();
-                named.push(Named { service, network });
+                named.push(NamedService { service, network });
             }
             _ => self.has_other_names = true,
         }
@@ -224,7 +229,7 @@ impl Networks {
     pub(super) fn other_machine(&self, number: usize, host: &str) -> Option<Arc<str>> {
         let from = self.services.get(number)?;
         match self.among(self.names.get(&host.to_lowercase())?, from)? {
-            Found::Direct(machine) if machine != from.machine => Some(machine),
+            HostTarget::Direct(machine) if machine != from.machine => Some(machine),
             _ => None,
         }
     }
@@ -258,18 +263,18 @@ impl Networks {
     }
 
     /// Resolves a host for the service with this number.
-    pub(super) fn find_from(&self, number: usize, host: &str, port: Option<u16>) -> Found {
+    pub(super) fn find_from(&self, number: usize, host: &str, port: Option<u16>) -> HostTarget {
         let Some(from) = self.services.get(number) else {
-            return Found::Outside;
+            return HostTarget::Outside;
         };
         let host = Destination::new(host, 0).host;
         if from.extra_hosts.contains(&host) {
-            return Found::Elsewhere;
+            return HostTarget::Elsewhere;
         }
         let linked = from.links.get(&host);
         let is_own_name = from.host.name.known() == Some(&host) && &*from.machine != HOST_MACHINE;
         if !from.is_in_dns && linked.is_none() && !is_own_name {
-            return Found::Outside;
+            return HostTarget::Outside;
         }
         let host = linked.unwrap_or(&host).as_str();
         let named = self.names.get(host);
@@ -279,23 +284,25 @@ impl Networks {
             || host.contains('.')
             || is_address(host);
         match named.map(|named| self.among(named, from)) {
-            Some(Some(Found::Direct(machine))) if &*machine == HOST_MACHINE => Found::Outside,
-            Some(Some(found @ (Found::Direct(_) | Found::Several))) => found,
-            _ if may_be_outside || self.may_be_generated(host) => Found::Outside,
+            Some(Some(HostTarget::Direct(machine))) if &*machine == HOST_MACHINE => {
+                HostTarget::Outside
+            }
+            Some(Some(found @ (HostTarget::Direct(_) | HostTarget::Several))) => found,
+            _ if may_be_outside || self.may_be_generated(host) => HostTarget::Outside,
             Some(Some(found)) => found,
             // Another profile may start the service.
-            Some(None) => Found::Outside,
-            None if port.is_some_and(|port| self.published.contains(&port)) => Found::Unlikely,
-            None => Found::Nothing,
+            Some(None) => HostTarget::Outside,
+            None if port.is_some_and(|port| self.published.contains(&port)) => HostTarget::Unlikely,
+            None => HostTarget::Nothing,
         }
     }
 
-    fn among(&self, named: &[Named], from: &Attached) -> Option<Found> {
+    fn among(&self, named: &[NamedService], from: &Attached) -> Option<HostTarget> {
         if named.len() > MOST_WITH_NAME {
-            return Some(Found::Several);
+            return Some(HostTarget::Several);
         }
         let (mut found, mut elsewhere) = (None, None);
-        for Named { service, network } in named {
+        for NamedService { service, network } in named {
             let service = self.services.get(*service)?;
             let machine = Arc::clone(&service.machine);
             let is_near = match (&from.networks, &service.networks, network) {
@@ -307,21 +314,22 @@ impl Networks {
                 continue;
             }
             if !is_near {
-                elsewhere =
-                    Some(elsewhere.map_or(Found::OtherNetwork(machine), |_| Found::Nothing));
+                elsewhere = Some(
+                    elsewhere.map_or(HostTarget::OtherNetwork(machine), |_| HostTarget::Nothing),
+                );
             } else if service.replicas != Some(1) || found.as_ref().is_some_and(|it| *it != machine)
             {
-                return Some(Found::Several);
+                return Some(HostTarget::Several);
             } else {
                 found = Some(machine);
             }
         }
-        found.map(Found::Direct).or(elsewhere)
+        found.map(HostTarget::Direct).or(elsewhere)
     }
 }
 
 impl Network for Networks {
-    fn find(&self, from: &Placement, host: &str, port: Option<u16>) -> Found {
+    fn find(&self, from: &Placement, host: &str, port: Option<u16>) -> HostTarget {
         self.find_from(from.number, host, port)
     }
 
@@ -352,7 +360,7 @@ impl Network for Networks {
 }
 
 /// Reads `NAME=ADDRESS`, `NAME:ADDRESS` or a map, and `CONTAINER[:NAME]`.
-fn extra_hosts(service: &Service, files: &Files<'_>) -> BTreeSet<String> {
+fn extra_hosts(service: &Service, files: &FileCache<'_>) -> BTreeSet<String> {
     let mut names = BTreeSet::new();
     for entry in service.merged("extra_hosts") {
         names.extend(entry.yaml.pairs().map(|(name, _)| name.to_lowercase()));
@@ -372,7 +380,7 @@ fn extra_hosts(service: &Service, files: &Files<'_>) -> BTreeSet<String> {
 }
 
 /// Reads `SERVICE[:NAME]`.
-fn links(service: &Service, files: &Files<'_>) -> BTreeMap<String, String> {
+fn links(service: &Service, files: &FileCache<'_>) -> BTreeMap<String, String> {
     let link = |text: String| {
         let (service, name) = text.split_once(':').unwrap_or((&text, &text));
         (name.to_lowercase(), service.to_lowercase())

@@ -8,10 +8,10 @@ use alloc::vec::Vec;
 
 use super::env_file::{EnvFile, Variables};
 use super::interpolation::Text;
-use super::service::{Scope, Service, Written};
+use super::service::{ComposeScope, ScopedValue, Service};
 use crate::Code;
 use crate::containers::file::File;
-use crate::containers::files::{Files, resolve, split_path};
+use crate::containers::files::{FileCache, resolve, split_path};
 use crate::containers::limits::{VALUE_BYTES, check_depth};
 use crate::containers::yaml::Yaml;
 use crate::rule::{Words, declare_rules};
@@ -54,7 +54,7 @@ pub(super) struct Project {
     /// True if Compose takes the file if none is named, and `COMPOSE_FILE` names no others.
     pub(super) is_default: bool,
     /// The documents of all files but those that are only extended, in the order of their merging.
-    pub(super) documents: Vec<Written>,
+    pub(super) documents: Vec<ScopedValue>,
 }
 
 impl Project {
@@ -62,11 +62,11 @@ impl Project {
     pub(super) fn load(
         file: &File,
         overlays: &[Rc<File>],
-        files: &mut Files<'_>,
+        files: &mut FileCache<'_>,
     ) -> Result<Self, ConfigFinding> {
         let (folder, name) = split_path(&file.path);
         let dotenv = files.read_implied(&resolve(folder, ".env"), &file.whole())?;
-        let scope = scope_of(folder, dotenv.as_slice(), &Scope::default(), files)?;
+        let scope = scope_of(folder, dotenv.as_slice(), &ComposeScope::default(), files)?;
         let mut project = Self::default();
         project.add(file, &scope, files, 0)?;
         for overlay in overlays {
@@ -86,7 +86,7 @@ impl Project {
 
     /// Takes a document that names no other file, and has no `.env`.
     pub(super) fn of_document(document: &Yaml, folder: &str) -> Self {
-        let (mut project, scope) = (Self::default(), Scope::default().in_folder(folder));
+        let (mut project, scope) = (Self::default(), ComposeScope::default().in_folder(folder));
         for (name, yaml) in document.get("services").into_iter().flat_map(Yaml::pairs) {
             let mut service = Service::new(name, yaml.place.clone());
             service.definitions.push(scope.with(yaml));
@@ -96,7 +96,7 @@ impl Project {
     }
 
     /// Returns the entries of a section such as `volumes`, each with its definitions in their order.
-    pub(super) fn section(&self, key: &str) -> BTreeMap<&str, Vec<Written>> {
+    pub(super) fn section(&self, key: &str) -> BTreeMap<&str, Vec<ScopedValue>> {
         let mut entries = BTreeMap::<_, Vec<_>>::new();
         for document in &self.documents {
             let Some(section) = document.yaml.get(key) else {
@@ -121,7 +121,7 @@ impl Project {
     }
 
     /// Returns whether a service is in a network that other projects can name.
-    fn shares_a_network(&self, files: &Files<'_>) -> bool {
+    fn shares_a_network(&self, files: &FileCache<'_>) -> bool {
         let mut used = BTreeSet::new();
         for service in self.services.values() {
             let names = service.names("networks", files);
@@ -132,14 +132,16 @@ impl Project {
         }
         let mut items = self.services.values().flat_map(|own| own.items("networks"));
         let may_use_all = items.any(|item| !item.yaml.is_map() && item.known(files).is_none());
-        let last =
-            |definitions: &[Written], key| definitions.iter().rev().find_map(|own| own.get(key));
+        let last = |definitions: &[ScopedValue], key| {
+            definitions.iter().rev().find_map(|own| own.get(key))
+        };
         let project = last(&self.documents, "name").and_then(|name| name.known(files));
         self.section("networks").iter().any(|(key, definitions)| {
             // `docker compose config` prints this name for each network that has none.
             let generated = project.as_ref().map(|project| format!("{project}_{key}"));
-            let is_chosen = |name: Written| generated.is_none() || name.known(files) != generated;
-            let is_on = |external: Written| external.switch(files) != Some(false);
+            let is_chosen =
+                |name: ScopedValue| generated.is_none() || name.known(files) != generated;
+            let is_on = |external: ScopedValue| external.switch(files) != Some(false);
             (may_use_all || used.contains(*key))
                 && (last(definitions, "external").is_some_and(is_on)
                     || last(definitions, "name").is_some_and(is_chosen))
@@ -150,8 +152,8 @@ impl Project {
     fn add(
         &mut self,
         file: &File,
-        scope: &Scope,
-        files: &mut Files<'_>,
+        scope: &ComposeScope,
+        files: &mut FileCache<'_>,
         depth: usize,
     ) -> Result<(), ConfigFinding> {
         for document in files.documents(file)?.iter() {
@@ -192,11 +194,11 @@ impl Project {
     fn include(
         &mut self,
         include: &Yaml,
-        outer: &Scope,
-        files: &mut Files<'_>,
+        outer: &ComposeScope,
+        files: &mut FileCache<'_>,
         depth: usize,
     ) -> Result<(), ConfigFinding> {
-        let read_all = |paths: &Yaml, files: &mut Files<'_>| {
+        let read_all = |paths: &Yaml, files: &mut FileCache<'_>| {
             let paths = paths.one_or_more().iter();
             let read = paths.map(|path| outer.with(path).file(files));
             read.collect::<Result<Vec<_>, _>>()
@@ -234,9 +236,9 @@ pub fn implied_files(path: &str) -> Vec<String> {
 fn scope_of(
     folder: &str,
     dotenv: &[Rc<File>],
-    outer: &Scope,
-    files: &Files<'_>,
-) -> Result<Scope, ConfigFinding> {
+    outer: &ComposeScope,
+    files: &FileCache<'_>,
+) -> Result<ComposeScope, ConfigFinding> {
     let lookup = |name: &str| -> Option<Text> { outer.variable(name, files) };
     let mut variables = Variables::new();
     for file in dotenv {
@@ -254,12 +256,12 @@ fn scope_of(
 /// Adds a definition to a service, behind the definitions that it extends.
 fn extend(
     service: &mut Service,
-    definition: Written,
+    definition: ScopedValue,
     document: &Yaml,
-    files: &mut Files<'_>,
+    files: &mut FileCache<'_>,
     depth: usize,
 ) -> Result<(), ConfigFinding> {
-    let Written { yaml, .. } = &definition;
+    let ScopedValue { yaml, .. } = &definition;
     files.expansion.add(yaml.bytes(), &yaml.place)?;
     let based = definition.get("extends").map_or(Ok(()), |extends| {
         check_depth(depth, &extends.yaml.place, Words("extends"))?;
@@ -272,10 +274,10 @@ fn extend(
 
 /// Returns the definition that `extends` names, and the document that has it.
 fn base_of(
-    extends: &Written,
+    extends: &ScopedValue,
     document: &Yaml,
-    files: &mut Files<'_>,
-) -> Result<(Written, Yaml), ConfigFinding> {
+    files: &mut FileCache<'_>,
+) -> Result<(ScopedValue, Yaml), ConfigFinding> {
     let name = extends.get("service").unwrap_or_else(|| extends.clone());
     let name = name.text(files)?;
     let (scope, documents) = match extends.get("file") {

@@ -7,7 +7,7 @@ use crate::config::keys::ADVERTISED;
 use crate::config::listeners::Listener;
 use crate::containers::advertised::{clients_may_fail, not_advertised};
 use crate::containers::member::Member;
-use crate::containers::network::{Found, Network as _};
+use crate::containers::network::{HostTarget, Network as _};
 use crate::problems::Problem;
 use crate::rule::declare_rules;
 use crate::rules::configuration::ConfigFinding;
@@ -127,7 +127,7 @@ fn serves_no_client_of_the_machine(
 /// Returns whether a listener advertises a name that only Docker gives.
 fn is_inner(member: &Member, listener: &Listener, networks: &Networks) -> bool {
     let found = member.find(&listener.host, None, networks);
-    matches!(found, Found::Direct(_))
+    matches!(found, HostTarget::Direct(_))
         && !listener.host.contains(['.', ':'])
         && !networks.outside().has(&listener.host)
 }
@@ -143,7 +143,8 @@ fn leads_astray(
     let Listener { name, host, port } = listener;
     let is_machine = is_own_machine(host) || host == MACHINE;
     let found = member.find(host, None, networks);
-    let is_outside = !host.is_empty() && !matches!(found, Found::Direct(_) | Found::Several);
+    let is_outside =
+        !host.is_empty() && !matches!(found, HostTarget::Direct(_) | HostTarget::Several);
     let bound = member.bound(name).filter(|_| is_outside)?;
     let to_listener = published.iter().find(|other| other.target == bound.port);
     let advertised = published

@@ -6,11 +6,11 @@ use alloc::vec::Vec;
 
 use super::dockerfile::{self, Built};
 use super::interpolation::Text;
-use super::service::{Service, Written};
+use super::service::{ScopedValue, Service};
 use super::variables::Environment;
 use super::{fields, mounts, runtime};
 use crate::containers::command::Argument;
-use crate::containers::files::Files;
+use crate::containers::files::FileCache;
 use crate::containers::images::traits::SHARED_CONFIG;
 use crate::containers::instance::{Instance, are_of_a_node, image_unknown};
 use crate::containers::mounts::{Mount, Mounts};
@@ -63,7 +63,7 @@ pub(super) struct InProject<'a> {
     /// True if another service starts only once this one is healthy.
     pub(super) is_awaited: bool,
     /// The definitions of the project's volumes.
-    pub(super) volumes: &'a BTreeMap<&'a str, Vec<Written>>,
+    pub(super) volumes: &'a BTreeMap<&'a str, Vec<ScopedValue>>,
     /// The volumes that the project creates, and that only one service mounts.
     pub(super) unshared_volumes: &'a BTreeSet<String>,
 }
@@ -72,7 +72,7 @@ pub(super) struct InProject<'a> {
 pub(super) fn instance(
     service: &Service,
     project: &InProject<'_>,
-    files: &mut Files<'_>,
+    files: &mut FileCache<'_>,
 ) -> Result<Option<Instance>, ConfigFinding> {
     let image = service.last("image").map(|image| image.text(files));
     let image = image.transpose()?;
@@ -85,7 +85,7 @@ pub(super) fn instance(
         _ => built.base,
     };
     let command = command(service, &built, files);
-    if reference.is_none() && !command.as_ref().is_ok_and(Command::starts_kafka) {
+    if reference.is_none() && !command.as_ref().is_ok_and(ServiceCommand::starts_kafka) {
         return of_other_image(service, files).map_or(Ok(None), Err);
     }
     let (command, mut environment) = (command?, Environment::of(service, files)?);
@@ -139,7 +139,7 @@ fn all_mounts(
     service: &Service,
     copies: Vec<(String, Mount)>,
     project: &InProject<'_>,
-    files: &Files<'_>,
+    files: &FileCache<'_>,
     findings: &mut Vec<ConfigFinding>,
 ) -> Result<Mounts, ConfigFinding> {
     let mut mounts = Mounts::default();
@@ -161,7 +161,7 @@ fn left_over(
     service: &Service,
     project: &InProject<'_>,
     environment: &Environment,
-    files: &Files<'_>,
+    files: &FileCache<'_>,
 ) -> Vec<ConfigFinding> {
     let names = mounts::volume_names(service, files);
     let volumes = names
@@ -190,12 +190,12 @@ fn image_name(service: &Service) -> String {
 }
 
 /// The entrypoint and the command of a service.
-pub(super) struct Command {
+pub(super) struct ServiceCommand {
     pub(super) arguments: Vec<Argument>,
     pub(super) place: Place,
 }
 
-impl Command {
+impl ServiceCommand {
     fn starts_kafka(&self) -> bool {
         let mut arguments = self.arguments.iter();
         arguments.any(|argument| argument.value.text.contains("kafka-server-start"))
@@ -205,8 +205,8 @@ impl Command {
 pub(super) fn command(
     service: &Service,
     built: &Built,
-    files: &Files<'_>,
-) -> Result<Command, ConfigFinding> {
+    files: &FileCache<'_>,
+) -> Result<ServiceCommand, ConfigFinding> {
     let (mut arguments, mut place) = (Vec::new(), service.place.clone());
     // An entrypoint of the service discards the command of the image.
     let of_image = (built.command.as_ref()).filter(|_| service.last("entrypoint").is_none());
@@ -247,7 +247,7 @@ pub(super) fn command(
             }));
         }
     }
-    Ok(Command { arguments, place })
+    Ok(ServiceCommand { arguments, place })
 }
 
 /// Returns whether a service seems to be only there for `extends`, perhaps in another file.
@@ -259,7 +259,7 @@ fn is_template(service: &Service, environment: &Environment) -> bool {
 }
 
 /// Returns the note on a service that may run a node, although its image is not known.
-fn of_other_image(service: &Service, files: &mut Files<'_>) -> Option<ConfigFinding> {
+fn of_other_image(service: &Service, files: &mut FileCache<'_>) -> Option<ConfigFinding> {
     let has_image = service.last("image").or(service.last("build")).is_some();
     if !has_image && service.unread_base.is_some() {
         return service.unread_base.clone();

@@ -12,7 +12,7 @@ use super::pipelines::{self, Job};
 use super::placement::Networks;
 use super::project::Project;
 use super::recognition::InProject;
-use super::service::{Service, Written};
+use super::service::{ScopedValue, Service};
 use super::{consistency, health, host_ports, mounts, published, recognition, structure};
 use crate::check::cluster::Cluster;
 use crate::check::outside::OutsideNames;
@@ -20,9 +20,9 @@ use crate::check::result::Checked;
 use crate::config::dialect::Dialect;
 use crate::config::providers::Sources;
 use crate::containers::file::File;
-use crate::containers::files::{Files, split_path};
+use crate::containers::files::{FileCache, split_path};
 use crate::containers::format::{self, Format, Formatter};
-use crate::containers::judge::{Candidate, Deployment, finish, shown_name};
+use crate::containers::judge::{Deployment, NodeCandidate, finish, shown_name};
 use crate::containers::limits::replicas_not_known;
 use crate::containers::member::Member;
 use crate::containers::network::{HOST_MACHINE, Placement};
@@ -101,7 +101,7 @@ pub(crate) fn check_compose(
     options: ComposeOptions<'_>,
     sources: &dyn Sources,
 ) -> Checked {
-    check(path, bytes, overlays, options, &mut Files::new(sources)).unwrap_or_else(|found| {
+    check(path, bytes, overlays, options, &mut FileCache::new(sources)).unwrap_or_else(|found| {
         let mut cluster = Cluster::default();
         cluster.add_found(&found);
         finish(cluster)
@@ -113,7 +113,7 @@ fn check(
     bytes: &[u8],
     overlays: &[Overlay<'_>],
     options: ComposeOptions<'_>,
-    files: &mut Files<'_>,
+    files: &mut FileCache<'_>,
 ) -> Result<Checked, ConfigFinding> {
     let file = files.add(path, bytes)?;
     let documents = files.documents(&file)?;
@@ -142,7 +142,7 @@ fn check_jobs(
     jobs: &[Job],
     file: &File,
     options: ComposeOptions<'_>,
-    files: &mut Files<'_>,
+    files: &mut FileCache<'_>,
 ) -> Result<Checked, ConfigFinding> {
     let mut results = Vec::new();
     for job in jobs {
@@ -174,7 +174,7 @@ fn read<'a>(
     project: &'a Project,
     refusals: &[ConfigFinding],
     options: ComposeOptions<'_>,
-    files: &mut Files<'_>,
+    files: &mut FileCache<'_>,
 ) -> Result<ServiceReader<'a>, ConfigFinding> {
     let mut services: Vec<&Service> = project.services.values().collect();
     services.sort_by_key(|service| (files.position(&service.place), &service.place));
@@ -226,7 +226,7 @@ fn of_ports(
     clients: &Clients<'_>,
     waiting: &Waiting<'_>,
     networks: &Networks,
-    files: &Files<'_>,
+    files: &FileCache<'_>,
 ) -> Vec<ConfigFinding> {
     let mut found = Vec::new();
     for member in members {
@@ -246,7 +246,7 @@ fn of_ports(
 fn refusals(
     project: &Project,
     name: &str,
-    files: &Files<'_>,
+    files: &FileCache<'_>,
 ) -> Result<Vec<ConfigFinding>, ConfigFinding> {
     // Other YAML, such as the values of a chart, may have the key `services` too.
     if !structure::is_about_kafka(project, files) {
@@ -288,7 +288,7 @@ struct ServiceReader<'a> {
     is_fragment: bool,
     /// The services for whose health another one waits.
     awaited: BTreeSet<String>,
-    volumes: BTreeMap<&'a str, Vec<Written>>,
+    volumes: BTreeMap<&'a str, Vec<ScopedValue>>,
     unshared_volumes: BTreeSet<String>,
     services: Vec<&'a Service>,
     networks: Networks,
@@ -298,7 +298,7 @@ struct ServiceReader<'a> {
 }
 
 impl ServiceReader<'_> {
-    fn check(mut self, files: &Files<'_>) -> Checked {
+    fn check(mut self, files: &FileCache<'_>) -> Checked {
         let clients = Clients::of(&self.services, &self.nodes, &self.networks, files);
         self.networks.ports_of_clients = clients.used_ports();
         let (services, networks) = (&self.services, &self.networks);
@@ -308,7 +308,7 @@ impl ServiceReader<'_> {
         self.deployment.check(networks, &rules)
     }
 
-    fn add(&mut self, service: &Service, formats: &mut Formats<'_>, files: &mut Files<'_>) {
+    fn add(&mut self, service: &Service, formats: &mut Formats<'_>, files: &mut FileCache<'_>) {
         let number = self.networks.add(service, files);
         let Some(attached) = self.networks.service(number) else {
             return;
@@ -350,7 +350,7 @@ impl ServiceReader<'_> {
                 }
             }
             self.nodes.insert(service.name.clone());
-            self.deployment.add(Candidate {
+            self.deployment.add(NodeCandidate {
                 name: shown_name(&service.name),
                 workload: service.name.as_str().into(),
                 placement: Placement {

@@ -3,9 +3,9 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::service::{Service, Written};
+use super::service::{ScopedValue, Service};
 use crate::containers::fields::{field_needs, field_not_judged};
-use crate::containers::files::Files;
+use crate::containers::files::FileCache;
 use crate::containers::runtime::{Probe, Runtime, Security, Stated, User};
 use crate::rule::Words;
 use crate::rules::configuration::{ConfigFinding, Place};
@@ -15,10 +15,10 @@ use crate::rules::configuration::{ConfigFinding, Place};
 pub(super) fn of(
     service: &Service,
     is_awaited: bool,
-    files: &Files<'_>,
+    files: &FileCache<'_>,
     gaps: &mut Vec<ConfigFinding>,
 ) -> Runtime {
-    let mut known = |name: &'static str, value: &Written| {
+    let mut known = |name: &'static str, value: &ScopedValue| {
         let text = value.text(files).ok()?;
         let needed = text.needed_variable(name);
         let gap = needed.map(|variable| field_needs(Words(name), &variable));
@@ -108,7 +108,7 @@ fn bytes(text: &str) -> Option<u64> {
     digits.checked_mul(unit)?.checked_div(scale)
 }
 
-fn healthcheck(service: &Service, is_awaited: bool, files: &Files<'_>) -> Option<Probe> {
+fn healthcheck(service: &Service, is_awaited: bool, files: &FileCache<'_>) -> Option<Probe> {
     let mut checks = service.merged("healthcheck").into_iter().rev();
     if checks.clone().any(|check| check.get("disable").is_some()) {
         return None;

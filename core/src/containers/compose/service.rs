@@ -9,7 +9,7 @@ use alloc::vec::Vec;
 use super::env_file::Variables;
 use super::interpolation::{Interpolation, Text};
 use crate::containers::file::File;
-use crate::containers::files::{Files, resolve};
+use crate::containers::files::{FileCache, resolve};
 use crate::containers::yaml::Yaml;
 use crate::rule::declare_rules;
 use crate::rules::configuration::{ConfigFinding, Place};
@@ -25,13 +25,13 @@ declare_rules! {
 
 /// What the paths and the variables in a part of a compose file refer to.
 #[derive(Clone, Default)]
-pub(super) struct Scope {
+pub(super) struct ComposeScope {
     folder: Rc<str>,
     /// The `.env` of each project, the outermost first.
     dotenvs: Rc<[Rc<Variables>]>,
 }
 
-impl Scope {
+impl ComposeScope {
     /// Returns the scope of a project inside this one.
     pub(super) fn inner(&self, folder: &str, dotenv: Variables) -> Self {
         let dotenvs = self.dotenvs.iter().cloned();
@@ -48,15 +48,15 @@ impl Scope {
         }
     }
 
-    pub(super) fn with(&self, yaml: &Yaml) -> Written {
-        Written {
+    pub(super) fn with(&self, yaml: &Yaml) -> ScopedValue {
+        ScopedValue {
             yaml: yaml.clone(),
             scope: self.clone(),
         }
     }
 
     /// Returns a variable of the environment, or else of a `.env`.
-    pub(super) fn variable(&self, name: &str, files: &Files<'_>) -> Option<Text> {
+    pub(super) fn variable(&self, name: &str, files: &FileCache<'_>) -> Option<Text> {
         let of_dotenv = || self.dotenvs.iter().find_map(|dotenv| dotenv.get(name));
         let of_process = files.sources.variable(name).map(Text::of);
         of_process.or_else(|| Some(of_dotenv()?.value.clone()))
@@ -69,12 +69,12 @@ impl Scope {
 
 /// A value in its scope.
 #[derive(Clone)]
-pub(super) struct Written {
+pub(super) struct ScopedValue {
     pub(super) yaml: Yaml,
-    pub(super) scope: Scope,
+    pub(super) scope: ComposeScope,
 }
 
-impl Written {
+impl ScopedValue {
     pub(super) fn get(&self, key: &str) -> Option<Self> {
         Some(self.scope.with(self.yaml.get(key)?))
     }
@@ -86,7 +86,7 @@ impl Written {
     }
 
     /// Returns the text with its variables replaced. It is empty for a value that is no text.
-    pub(super) fn text(&self, files: &Files<'_>) -> Result<Text, ConfigFinding> {
+    pub(super) fn text(&self, files: &FileCache<'_>) -> Result<Text, ConfigFinding> {
         let interpolation = Interpolation {
             lookup: &|name| self.scope.variable(name, files),
             expansion: &files.expansion,
@@ -96,13 +96,13 @@ impl Written {
     }
 
     /// Returns the text if all of it is known, and Compose takes it.
-    pub(super) fn known(&self, files: &Files<'_>) -> Option<String> {
+    pub(super) fn known(&self, files: &FileCache<'_>) -> Option<String> {
         self.yaml.text()?;
         self.text(files).ok()?.known().map(Into::into)
     }
 
     /// Returns the value of a switch, in each of the spellings that Compose takes.
-    pub(super) fn switch(&self, files: &Files<'_>) -> Option<bool> {
+    pub(super) fn switch(&self, files: &FileCache<'_>) -> Option<bool> {
         match self.known(files)?.to_ascii_lowercase().as_str() {
             "true" | "yes" | "y" | "on" => Some(true),
             "false" | "no" | "n" | "off" => Some(false),
@@ -110,7 +110,7 @@ impl Written {
         }
     }
 
-    pub(super) fn path(&self, files: &Files<'_>) -> Result<String, ConfigFinding> {
+    pub(super) fn path(&self, files: &FileCache<'_>) -> Result<String, ConfigFinding> {
         let path = self.text(files)?;
         match path.needed_variable("its path") {
             None => Ok(self.scope.resolve(&path.text)),
@@ -119,7 +119,7 @@ impl Written {
     }
 
     /// Reads the file that the value names.
-    pub(super) fn file(&self, files: &mut Files<'_>) -> Result<Rc<File>, ConfigFinding> {
+    pub(super) fn file(&self, files: &mut FileCache<'_>) -> Result<Rc<File>, ConfigFinding> {
         let path = self.path(files)?;
         files.read(&path, &self.yaml.place)
     }
@@ -130,7 +130,7 @@ pub(super) struct Service {
     pub(super) name: String,
     pub(super) place: Place,
     /// The definitions. A later one changes the earlier ones.
-    pub(super) definitions: Vec<Written>,
+    pub(super) definitions: Vec<ScopedValue>,
     /// The note on a definition that it extends, if that cannot be read.
     pub(super) unread_base: Option<ConfigFinding>,
 }
@@ -152,7 +152,7 @@ impl Service {
     }
 
     /// Returns the values of a key that Compose merges, in their order.
-    pub(super) fn merged(&self, key: &str) -> Vec<Written> {
+    pub(super) fn merged(&self, key: &str) -> Vec<ScopedValue> {
         let mut values = Vec::new();
         for value in self.definitions.iter().filter_map(|own| own.get(key)) {
             if value.yaml.replaces {
@@ -167,12 +167,12 @@ impl Service {
     }
 
     /// Returns the value of a key that a later definition replaces, unless it is null.
-    pub(super) fn last(&self, key: &str) -> Option<Written> {
+    pub(super) fn last(&self, key: &str) -> Option<ScopedValue> {
         self.merged(key).pop().filter(|last| !last.yaml.is_null())
     }
 
     /// Returns the known names in a key that is a list of names, or a map by names.
-    pub(super) fn names(&self, key: &str, files: &Files<'_>) -> BTreeMap<String, Place> {
+    pub(super) fn names(&self, key: &str, files: &FileCache<'_>) -> BTreeMap<String, Place> {
         let mut names = BTreeMap::new();
         for value in self.merged(key) {
             for item in value.yaml.items() {
@@ -191,8 +191,8 @@ impl Service {
     }
 
     /// Returns the items of a list that Compose merges.
-    pub(super) fn items(&self, key: &str) -> Vec<Written> {
+    pub(super) fn items(&self, key: &str) -> Vec<ScopedValue> {
         let lists = self.merged(key);
-        lists.iter().flat_map(Written::one_or_more).collect()
+        lists.iter().flat_map(ScopedValue::one_or_more).collect()
     }
 }

@@ -5,9 +5,9 @@ use alloc::format;
 use alloc::vec::Vec;
 
 use super::project::Project;
-use super::service::{Service, Written};
+use super::service::{ScopedValue, Service};
 use super::shape::{DOCUMENT, Keys, SERVICE, Shape};
-use crate::containers::files::Files;
+use crate::containers::files::FileCache;
 use crate::containers::limits::MOST_DEPTH;
 use crate::containers::reference::Reference;
 use crate::containers::yaml::Yaml;
@@ -86,8 +86,8 @@ const LONG_KEY: usize = 9;
 
 /// Returns whether a service has a known image of Kafka or the roles of a node, also below a
 /// misspelt `services`.
-pub(super) fn is_about_kafka(project: &Project, files: &Files<'_>) -> bool {
-    let is_node = |definition: &Written| {
+pub(super) fn is_about_kafka(project: &Project, files: &FileCache<'_>) -> bool {
+    let is_node = |definition: &ScopedValue| {
         let image = definition.get("image").and_then(|own| own.text(files).ok());
         let has_roles = |environment: &Yaml| {
             let items = environment.one_or_more().iter().filter_map(Yaml::text);
@@ -97,7 +97,7 @@ pub(super) fn is_about_kafka(project: &Project, files: &Files<'_>) -> bool {
         image.is_some_and(|image| Reference::parse(&image.text).is_some())
             || definition.yaml.get("environment").is_some_and(has_roles)
     };
-    let has_misspelt_node = |document: &Written| {
+    let has_misspelt_node = |document: &ScopedValue| {
         let mut pairs = document.yaml.pairs();
         pairs.any(|(key, services)| {
             nearest(key, DOCUMENT) == Some("services")
@@ -113,7 +113,7 @@ pub(super) fn is_about_kafka(project: &Project, files: &Files<'_>) -> bool {
 /// Fails with the first fault, or returns the notes. `is_part` is true if the project changes
 /// another file.
 pub(super) fn check(project: &Project, is_part: bool) -> Result<Vec<ConfigFinding>, ConfigFinding> {
-    let mut walk = Walk::default();
+    let mut walk = SchemaWalk::default();
     for (index, document) in project.documents.iter().enumerate() {
         walk.is_merged = is_part || index > 0;
         if !document.yaml.is_map() {
@@ -130,13 +130,13 @@ pub(super) fn check(project: &Project, is_part: bool) -> Result<Vec<ConfigFindin
 }
 
 #[derive(Default)]
-struct Walk {
+struct SchemaWalk {
     /// True if Compose merges the value with another before it looks, so that it may lack parts.
     is_merged: bool,
     notes: Vec<ConfigFinding>,
 }
 
-impl Walk {
+impl SchemaWalk {
     fn service(&mut self, service: &Service, is_part: bool) -> Result<(), ConfigFinding> {
         let is_of_name = |next: char| next.is_ascii_alphanumeric() || "._-".contains(next);
         if !service.name.chars().all(is_of_name) {
@@ -149,13 +149,13 @@ impl Walk {
         }
         let is_open = is_part || service.unread_base.is_some();
         let mut earlier = BTreeSet::new();
-        for (index, Written { yaml, .. }) in service.definitions.iter().enumerate() {
+        for (index, ScopedValue { yaml, .. }) in service.definitions.iter().enumerate() {
             self.is_merged = yaml.is_null() && (is_open || index > 0);
             self.value(yaml, Shape::Named(&Shape::Any), "a service")?;
             // Compose looks at a base only together with the definitions that extend it.
             let later = service.definitions.iter().skip(index.saturating_add(1));
             let heirs = later.take_while(|own| own.yaml.get("extends").is_some());
-            let heirs: Vec<&Written> = heirs.take(MOST_DEPTH).collect();
+            let heirs: Vec<&ScopedValue> = heirs.take(MOST_DEPTH).collect();
             for (key, value) in yaml.pairs() {
                 let is_changed = heirs.iter().any(|own| own.yaml.get(key).is_some());
                 self.is_merged = !earlier.insert(key) || is_open;

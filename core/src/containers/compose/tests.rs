@@ -8,13 +8,13 @@ use alloc::vec::Vec;
 use super::project::Project;
 use super::variables::Environment;
 use crate::config::providers::Sources;
-use crate::containers::files::Files;
+use crate::containers::files::FileCache;
 use crate::filesystem::{ErrorKind, Fault, Operation};
 
 /// A folder with `.env`, and with this text in `k.env`.
-struct Folder<'a>(&'a str);
+struct EnvFolder<'a>(&'a str);
 
-impl Sources for Folder<'_> {
+impl Sources for EnvFolder<'_> {
     fn variable(&self, _: &str) -> Option<String> {
         None
     }
@@ -34,8 +34,8 @@ fn value(environment: &str, env_file: &str) -> Option<String> {
         "x-a: &a {{V: a}}\nx-b: &b {{V: b}}\nservices:\n k:\n  env_file: k.env\n  environment:\n   \
          {environment}"
     );
-    let folder = Folder(env_file);
-    let mut files = Files::new(&folder);
+    let folder = EnvFolder(env_file);
+    let mut files = FileCache::new(&folder);
     let file = files.add("c.yaml", text.as_bytes()).unwrap();
     let project = Project::load(&file, &[], &mut files).unwrap();
     let environment = Environment::of(&project.services["k"], &mut files).unwrap();

@@ -8,10 +8,10 @@ use zeroize::Zeroizing;
 
 use super::env_file::{Assigned, EnvFile, Variables};
 use super::interpolation::Text;
-use super::service::{Service, Written};
+use super::service::{ScopedValue, Service};
 use super::structure::item_is_map;
 use crate::Code;
-use crate::containers::files::Files;
+use crate::containers::files::FileCache;
 use crate::filesystem::ErrorKind;
 use crate::rule::declare_rules;
 use crate::rules::configuration::ConfigFinding;
@@ -42,7 +42,7 @@ pub(super) struct Environment {
 
 impl Environment {
     /// Reads the variables. Those of `environment` count before those of a file.
-    pub(super) fn of(service: &Service, files: &mut Files<'_>) -> Result<Self, ConfigFinding> {
+    pub(super) fn of(service: &Service, files: &mut FileCache<'_>) -> Result<Self, ConfigFinding> {
         let mut own = Variables::new();
         for environment in service.merged("environment") {
             add_map(&environment, files, &mut own)?;
@@ -78,12 +78,12 @@ impl Environment {
     }
 }
 
-fn path_of(env_file: &Written) -> Written {
+fn path_of(env_file: &ScopedValue) -> ScopedValue {
     env_file.get("path").unwrap_or_else(|| env_file.clone())
 }
 
 /// Returns the items of `env_file`. A later one with the same path takes the place of the first.
-fn env_files(service: &Service, files: &Files<'_>) -> Vec<Written> {
+fn env_files(service: &Service, files: &FileCache<'_>) -> Vec<ScopedValue> {
     let (mut positions, mut items) = (BTreeMap::new(), BTreeMap::new());
     for (index, item) in service.items("env_file").into_iter().enumerate() {
         let path = path_of(&item).known(files);
@@ -95,7 +95,7 @@ fn env_files(service: &Service, files: &Files<'_>) -> Vec<Written> {
 }
 
 /// Returns whether Compose passes over an item of `env_file`.
-fn is_optional_and_absent(item: &Written, files: &Files<'_>) -> bool {
+fn is_optional_and_absent(item: &ScopedValue, files: &FileCache<'_>) -> bool {
     let is_absent = |path: String| {
         let bytes = files.sources.file(&path).map(Zeroizing::new);
         bytes.is_err_and(|fault| fault.kind == ErrorKind::NotFound)
@@ -106,7 +106,11 @@ fn is_optional_and_absent(item: &Written, files: &Files<'_>) -> bool {
 }
 
 /// Returns the value of a variable that is only named: Compose passes its own on.
-fn passed_on(name: &str, written: &Written, files: &Files<'_>) -> Result<Text, ConfigFinding> {
+fn passed_on(
+    name: &str,
+    written: &ScopedValue,
+    files: &FileCache<'_>,
+) -> Result<Text, ConfigFinding> {
     let value = written.scope.variable(name, files);
     let value = value.unwrap_or_else(|| Text::unset(name));
     files.expansion.add(value.text.len(), &written.yaml.place)?;
@@ -114,7 +118,11 @@ fn passed_on(name: &str, written: &Written, files: &Files<'_>) -> Result<Text, C
 }
 
 /// Adds the form `NAME: VALUE`.
-fn add_map(map: &Written, files: &Files<'_>, into: &mut Variables) -> Result<(), ConfigFinding> {
+fn add_map(
+    map: &ScopedValue,
+    files: &FileCache<'_>,
+    into: &mut Variables,
+) -> Result<(), ConfigFinding> {
     for (name, yaml) in map.yaml.pairs() {
         let (place, written) = (yaml.place.clone(), map.scope.with(yaml));
         let value = match yaml.text() {
@@ -132,7 +140,11 @@ fn add_map(map: &Written, files: &Files<'_>, into: &mut Variables) -> Result<(),
 }
 
 /// Adds the form `- NAME=VALUE`. Where Compose merges definitions, a text counts as one item.
-fn add_list(list: &Written, files: &Files<'_>, into: &mut Variables) -> Result<(), ConfigFinding> {
+fn add_list(
+    list: &ScopedValue,
+    files: &FileCache<'_>,
+    into: &mut Variables,
+) -> Result<(), ConfigFinding> {
     if list.yaml.is_map() {
         return Ok(());
     }

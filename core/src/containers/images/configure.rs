@@ -101,16 +101,16 @@ pub(super) fn tls(shell: &mut Shell<'_>, is_used: Option<bool>) -> Result<(), Co
         _ if asks_clients == Some(false) => Some(false),
         other => other,
     };
-    secret(shell, "KEYSTORE", Secret::Store, is_used)?;
-    secret(shell, "KEY", Secret::Password, is_used)?;
-    secret(shell, "KEYSTORE", Secret::Password, is_used)?;
-    secret(shell, "TRUSTSTORE", Secret::Store, trusts)?;
-    secret(shell, "TRUSTSTORE", Secret::Password, trusts)
+    secret(shell, "KEYSTORE", SecretFileKind::Store, is_used)?;
+    secret(shell, "KEY", SecretFileKind::Password, is_used)?;
+    secret(shell, "KEYSTORE", SecretFileKind::Password, is_used)?;
+    secret(shell, "TRUSTSTORE", SecretFileKind::Store, trusts)?;
+    secret(shell, "TRUSTSTORE", SecretFileKind::Password, trusts)
 }
 
 /// What a file in `/etc/kafka/secrets` holds.
 #[derive(Clone, Copy)]
-enum Secret {
+enum SecretFileKind {
     Store,
     Password,
 }
@@ -118,12 +118,12 @@ enum Secret {
 fn secret(
     shell: &mut Shell<'_>,
     subject: &str,
-    secret: Secret,
+    secret: SecretFileKind,
     is_needed: Option<bool>,
 ) -> Result<(), ConfigFinding> {
     let (given, derived) = match secret {
-        Secret::Store => ("FILENAME", "LOCATION"),
-        Secret::Password => ("CREDENTIALS", "PASSWORD"),
+        SecretFileKind::Store => ("FILENAME", "LOCATION"),
+        SecretFileKind::Password => ("CREDENTIALS", "PASSWORD"),
     };
     let given = ["KAFKA_SSL_", subject, "_", given].concat();
     if is_needed == Some(true) {
@@ -141,8 +141,8 @@ fn secret(
     };
     let value = match (name.map(|name| format!("{SECRETS}/{name}")), secret) {
         (None, _) => None,
-        (Some(path), Secret::Store) => known(path),
-        (Some(path), Secret::Password) => shell.content(&path, &given)?,
+        (Some(path), SecretFileKind::Store) => known(path),
+        (Some(path), SecretFileKind::Password) => shell.content(&path, &given)?,
     };
     shell.export(&format!("KAFKA_SSL_{subject}_{derived}"), value, &given);
     Ok(())

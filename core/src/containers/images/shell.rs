@@ -76,10 +76,10 @@ declare_rules! {
 }
 
 /// A value, or `None` if it is not known before the node runs.
-pub(super) type Value = Option<Zeroizing<String>>;
+pub(super) type VariableValue = Option<Zeroizing<String>>;
 
 #[expect(clippy::unnecessary_wraps, reason = "it makes a value of a text")]
-pub(super) fn known(text: impl Into<String>) -> Value {
+pub(super) fn known(text: impl Into<String>) -> VariableValue {
     Some(Zeroizing::new(text.into()))
 }
 
@@ -151,7 +151,7 @@ impl<'a> Shell<'a> {
     }
 
     /// Sets a variable. It gets the place of the variable `source`, from which its value comes.
-    pub(super) fn export(&mut self, name: &str, value: Value, source: &str) {
+    pub(super) fn export(&mut self, name: &str, value: VariableValue, source: &str) {
         let variable = Variable::at(self.place(source).clone(), name.into(), value);
         self.insert(variable);
     }
@@ -219,7 +219,7 @@ impl<'a> Shell<'a> {
     }
 
     /// Returns `$(cat PATH)`. The variable `source` names the file.
-    pub(super) fn content(&self, path: &str, source: &str) -> Result<Value, ConfigFinding> {
+    pub(super) fn content(&self, path: &str, source: &str) -> Result<VariableValue, ConfigFinding> {
         if self.container.files.is_none() {
             return Ok(None);
         }
@@ -250,7 +250,7 @@ impl<'a> Shell<'a> {
     }
 
     /// Adds an entry that Kafka reads as it is given.
-    pub(super) fn set(&mut self, key: &str, value: Value, source: &str) {
+    pub(super) fn set(&mut self, key: &str, value: VariableValue, source: &str) {
         let entry = Entry::at(self.place(source).clone(), key.into(), value);
         self.result.entries.push(entry);
     }

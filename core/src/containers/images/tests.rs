@@ -65,9 +65,9 @@ const TLS: [&str; 4] = [
     "KAFKA_SSL_KEYSTORE_CREDENTIALS=password",
 ];
 
-struct Files;
+struct FakeSources;
 
-impl Sources for Files {
+impl Sources for FakeSources {
     fn variable(&self, _: &str) -> Option<String> {
         None
     }
@@ -124,7 +124,7 @@ fn reads_passwords_only_in_the_container() {
     assert_eq!(location, "/etc/kafka/secrets/k.jks");
     assert_eq!(value(&outside, "ssl.key.password"), "?");
     assert_refused(&outside, &[]);
-    container.files = Some(&Files);
+    container.files = Some(&FakeSources);
     let inside = run_in(Image::Apache, "4.3.1", &container);
     assert_eq!(value(&inside, "ssl.keystore.password"), "secret");
 }
@@ -133,7 +133,7 @@ fn reads_passwords_only_in_the_container() {
 fn appends_the_variables_to_apaches_mounted_file() {
     let variables = variables(&["KAFKA_NODE_ID=2"]);
     let mut container = Container::at(&Place::Defaults, &variables);
-    container.files = Some(&Files);
+    container.files = Some(&FakeSources);
     let node = run_in(Image::Apache, "4.3.1", &container);
     assert_eq!(value(&node, "node.id"), "2");
     assert_eq!(value(&node, "listeners"), "A://:1");

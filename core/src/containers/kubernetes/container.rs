@@ -5,12 +5,12 @@ use alloc::vec::Vec;
 use super::chart::{InitContainer, is_of_chart};
 use super::init_containers::Preparation;
 use super::names::is_headless;
-use super::objects::{Kind, Lookup, MOST_WITH_NAME};
+use super::objects::{Lookup, MOST_WITH_NAME, ObjectKind};
 use super::variables::{Environment, InPod};
 use super::{fields, mounts, resources, security};
 use crate::config::surroundings::Runner;
 use crate::containers::command::Argument;
-use crate::containers::draft::Draft;
+use crate::containers::draft::ConfigDraft;
 use crate::containers::format::{self, Build};
 use crate::containers::instance::{Instance, are_of_a_node};
 use crate::containers::mounts::Mounts;
@@ -30,7 +30,7 @@ declare_rules! {
     }
 }
 
-pub(super) struct Container<'a> {
+pub(super) struct PodContainer<'a> {
     pub(super) yaml: &'a Yaml,
     pub(super) environment: Environment,
     /// `command` and `args`, and their line.
@@ -49,7 +49,7 @@ fn reference(container: &Yaml) -> Option<Reference> {
     Reference::parse(container.text_at(&["image"])?)
 }
 
-impl<'a> Container<'a> {
+impl<'a> PodContainer<'a> {
     pub(super) fn of(yaml: &'a Yaml, pod: InPod<'_>) -> Result<Self, ConfigFinding> {
         let mut environment = Environment::of(yaml, pod)?;
         let (mut arguments, mut command_place) = (Vec::new(), yaml.place.clone());
@@ -175,12 +175,12 @@ fn probes(container: &Yaml) -> Vec<Probe> {
 }
 
 /// Returns the keys that the init container of Bitnami's chart gives a node with these mounts.
-fn draft(of_node: &Mounts, pod: InPod<'_>) -> Result<Option<Draft>, ConfigFinding> {
+fn draft(of_node: &Mounts, pod: InPod<'_>) -> Result<Option<ConfigDraft>, ConfigFinding> {
     let mut all = pod.pod.workload.spec.items_at(&["initContainers"]).iter();
     let Some(yaml) = all.find(|yaml| is_of_chart(yaml)) else {
         return Ok(None);
     };
-    let container = Container::of(yaml, pod)?;
+    let container = PodContainer::of(yaml, pod)?;
     let init = InitContainer {
         yaml,
         arguments: &container.arguments,
@@ -200,12 +200,15 @@ fn service_variables(own: &Variables, pod: InPod<'_>) -> Variables {
     let mut names = Vec::from(["kafka", "kafka-jmx", "kafka-rest"]);
     // In a container without keys, any of them takes the place of the image's default file.
     if !own.keys().any(|name| name.starts_with("KAFKA_")) {
-        let services = pod.objects.of_kind(Kind::Service).take(MOST_WITH_NAME);
+        let services = pod
+            .objects
+            .of_kind(ObjectKind::Service)
+            .take(MOST_WITH_NAME);
         let services = services.map(|service| service.name.as_str());
         names.extend(services.filter(|name| name.starts_with("kafka-")));
     }
     let variable = |name: &str| {
-        let Lookup::Found(service) = pod.find(Kind::Service, name) else {
+        let Lookup::Found(service) = pod.find(ObjectKind::Service, name) else {
             return None;
         };
         let is_alias = service.yaml.text_at(&["spec", "type"]) == Some("ExternalName");

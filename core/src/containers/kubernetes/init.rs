@@ -4,9 +4,9 @@ use alloc::collections::BTreeMap;
 use alloc::string::ToString as _;
 use alloc::vec::Vec;
 
-use super::container::{Container, image_name};
+use super::container::{PodContainer, image_name};
 use super::names::{Name, Names};
-use super::objects::{Kind, Lookup, switch};
+use super::objects::{Lookup, ObjectKind, switch};
 use super::security;
 use super::variables::InPod;
 use super::workload::Pod;
@@ -72,7 +72,11 @@ declare_rules! {
 const VARIANT: &str = "module.wasm.image/variant";
 
 /// Returns a container as the rules about a format see it. `of_image` is the user of its image.
-pub(super) fn process(container: &Container<'_>, pod: Pod<'_>, of_image: Option<u32>) -> Process {
+pub(super) fn process(
+    container: &PodContainer<'_>,
+    pod: Pod<'_>,
+    of_image: Option<u32>,
+) -> Process {
     let security = security::of(container.yaml, pod.workload.spec);
     let words = container.arguments.iter();
     Process {
@@ -104,7 +108,7 @@ pub(super) fn judge(container: &Yaml, process: &Process, pod: InPod<'_>) -> Vec<
 fn under_runtime(build: Build, pod: InPod<'_>) -> Option<Problem> {
     let workload = pod.pod.workload;
     let class = workload.spec.text_at(&["runtimeClassName"]);
-    let handler = class.map(|name| match pod.find(Kind::RuntimeClass, name) {
+    let handler = class.map(|name| match pod.find(ObjectKind::RuntimeClass, name) {
         Lookup::Found(class) => class.yaml.text_at(&["handler"]).unwrap_or(name),
         Lookup::Missing | Lookup::Ambiguous => name,
     });

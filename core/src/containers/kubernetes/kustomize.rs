@@ -4,7 +4,7 @@ use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::objects::Object;
+use super::objects::KubernetesObject;
 use super::workload::Workload;
 use crate::containers::files::{resolve, split_path};
 use crate::containers::yaml::Yaml;
@@ -113,7 +113,7 @@ impl Kustomizations {
     }
 
     /// Moves each object into the namespace of its kustomizations. If they differ, it may be in any.
-    pub(super) fn apply_namespaces(&self, objects: &mut [Object]) {
+    pub(super) fn apply_namespaces(&self, objects: &mut [KubernetesObject]) {
         for in_file in objects.chunk_by_mut(|first, second| first.path == second.path) {
             let path = in_file.first().map_or("", |object| &object.path);
             let (namespaces, is_kustomized) = (self.namespaces(path), self.may_add_labels(path));

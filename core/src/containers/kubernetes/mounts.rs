@@ -5,10 +5,10 @@ use alloc::format;
 use alloc::rc::Rc;
 use alloc::string::String;
 
-use super::objects::Kind;
+use super::objects::ObjectKind;
 use super::variables::{Environment, InPod, data, reference};
 use crate::containers::fields::field_not_judged;
-use crate::containers::mounts::{Backing, Mount, MountedText, Mounts, Source};
+use crate::containers::mounts::{Backing, Mount, MountSource, MountedText, Mounts};
 use crate::containers::text::Text;
 use crate::containers::yaml::Yaml;
 use crate::filesystem::{clean, join};
@@ -75,10 +75,10 @@ fn part(mut mount: Mount, below: &str) -> Mount {
     mount.is_part = true;
     let below = clean(below);
     mount.storage = mount.storage.map(|storage| join(&storage, &below));
-    if let Source::Texts(texts) = &mut mount.source {
+    if let MountSource::Texts(texts) = &mut mount.source {
         mount.source = match texts.remove(&below) {
-            Some(text) => Source::Texts([(String::new(), text)].into()),
-            None => Source::NotKnown,
+            Some(text) => MountSource::Texts([(String::new(), text)].into()),
+            None => MountSource::NotKnown,
         };
     }
     mount
@@ -137,7 +137,7 @@ fn volume(
         )?;
     }
     if is_known {
-        mount.source = Source::Texts(texts);
+        mount.source = MountSource::Texts(texts);
     }
     Ok(Some(mount))
 }
@@ -169,7 +169,7 @@ fn describe(volume: &Yaml, mount: &mut Mount, environment: &mut Environment, pod
         "persistentVolumeClaim" => {
             let claim = text("claimName");
             mount.storage = Some(format!("claim:{}/{claim}", workload.namespace));
-            environment.require(Kind::Claim, claim, source, pod);
+            environment.require(ObjectKind::Claim, claim, source, pod);
             Backing::Claim
         }
         "nfs" => {
@@ -192,7 +192,7 @@ fn describe(volume: &Yaml, mount: &mut Mount, environment: &mut Environment, pod
 
 /// Adds the files of a `ConfigMap` or a `Secret`, and returns whether it is among the manifests.
 fn add_texts(
-    kind: Kind,
+    kind: ObjectKind,
     source: &Yaml,
     is_executable: bool,
     environment: &mut Environment,
@@ -218,7 +218,7 @@ fn add_texts(
         };
         // A finding never shows a line of a Secret, but the line that names it.
         let (place, first_line) = match kind {
-            Kind::Secret => (source.place.clone(), None),
+            ObjectKind::Secret => (source.place.clone(), None),
             _ if datum.is_encoded => (datum.yaml.place.clone(), None),
             _ => (datum.yaml.place.clone(), datum.yaml.first_line),
         };

@@ -5,11 +5,11 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::objects::{Kind, Lookup, MOST_WITH_NAME, Object, Objects};
+use super::objects::{KubernetesObject, Lookup, MOST_WITH_NAME, ObjectKind, Objects};
 use super::workload::{DOMAIN, POD_NAME, Pod, Workload, number};
 use crate::check::outside::OutsideNames;
 use crate::config::address::is_unknown_host;
-use crate::containers::network::{Found, Network, Placement};
+use crate::containers::network::{HostTarget, Network, Placement};
 use crate::containers::yaml::Yaml;
 use crate::problems::Problem;
 use crate::rule::declare_rules;
@@ -88,7 +88,7 @@ pub(super) enum Name<'a> {
     Own,
     /// The name of a pod under the Service of its workload.
     Pod(Pod<'a>),
-    Service(&'a Object),
+    Service(&'a KubernetesObject),
     NoSuchReplica,
     /// It begins like the name of a pod or a Service, but is none.
     Unlikely,
@@ -107,14 +107,14 @@ impl Name<'_> {
 
 /// A name in the zone of the Services: `[POD.]SERVICE.NAMESPACE`.
 #[derive(Clone, Copy)]
-struct Record<'h> {
+struct DnsRecord<'h> {
     pod: Option<&'h str>,
     service: &'h str,
     /// `None` for the namespace of a pod whose manifest names none.
     namespace: Option<&'h str>,
 }
 
-impl<'h> Record<'h> {
+impl<'h> DnsRecord<'h> {
     /// Reads `[POD.]SERVICE`.
     fn of(labels: &[&'h str], namespace: Option<&'h str>) -> Option<Self> {
         let (service, before) = labels.split_last()?;
@@ -173,18 +173,18 @@ pub(super) struct Names<'a> {
     by_pod_name: BTreeMap<&'a str, Vec<&'a Workload<'a>>>,
     by_label: BTreeMap<[&'a str; 2], Vec<&'a Workload<'a>>>,
     /// The Services by the values in their selectors, and by their names.
-    services: BTreeMap<&'a str, Vec<&'a Object>>,
-    by_node_port: BTreeMap<i32, Vec<(&'a Object, &'a Yaml)>>,
-    by_address: BTreeMap<&'a str, &'a Object>,
+    services: BTreeMap<&'a str, Vec<&'a KubernetesObject>>,
+    by_node_port: BTreeMap<i32, Vec<(&'a KubernetesObject, &'a Yaml)>>,
+    by_address: BTreeMap<&'a str, &'a KubernetesObject>,
     outside: &'a OutsideNames,
 }
 
-pub(super) fn is_headless(service: &Object) -> bool {
+pub(super) fn is_headless(service: &KubernetesObject) -> bool {
     service.yaml.text_at(&["spec", "clusterIP"]) == Some("None")
 }
 
 /// Returns whether a Service may be applied together with a workload, in its namespace.
-fn is_near(service: &Object, workload: &Workload<'_>) -> bool {
+fn is_near(service: &KubernetesObject, workload: &Workload<'_>) -> bool {
     workload.object.may_be_in(service.namespace.as_deref())
         && workload.object.profiles.go_with(&service.profiles)
 }
@@ -206,7 +206,7 @@ fn is_own(pod: Pod<'_>, host: &str) -> bool {
         return true;
     }
     // A manifest without a namespace may be applied in any.
-    let record = Record::in_full(&host.split('.').collect::<Vec<_>>());
+    let record = DnsRecord::in_full(&host.split('.').collect::<Vec<_>>());
     record.is_some_and(|record| {
         workload.object.namespace.is_none()
             && record.pod.is_some()
@@ -231,7 +231,7 @@ impl<'a> Names<'a> {
             by_address: BTreeMap::new(),
             outside,
         };
-        for service in objects.of_kind(Kind::Service) {
+        for service in objects.of_kind(ObjectKind::Service) {
             names.add_service(service);
         }
         for workload in workloads {
@@ -256,7 +256,7 @@ impl<'a> Names<'a> {
         Some(self.workloads.get(placement.number)?.pod(placement.replica))
     }
 
-    fn add_service(&mut self, service: &'a Object) {
+    fn add_service(&mut self, service: &'a KubernetesObject) {
         let selector = service.yaml.at(&["spec", "selector"]).into_iter();
         let values = selector.flat_map(Yaml::pairs).filter_map(|(label, value)| {
             let value = value.text()?;
@@ -287,7 +287,7 @@ impl<'a> Names<'a> {
     pub(super) fn services_near(
         &self,
         workload: &Workload<'a>,
-    ) -> impl Iterator<Item = &'a Object> + use<'a> {
+    ) -> impl Iterator<Item = &'a KubernetesObject> + use<'a> {
         let values = workload.labels().filter_map(|(_, value)| value.text());
         let words = values
             .chain([&*workload.object.name])
@@ -304,7 +304,7 @@ impl<'a> Names<'a> {
         &self,
         number: i32,
         workload: &Workload<'_>,
-    ) -> Option<(&'a Object, &'a Yaml)> {
+    ) -> Option<(&'a KubernetesObject, &'a Yaml)> {
         let mut all = self.by_node_port.get(&number)?.iter().take(MOST_WITH_NAME);
         all.find(|(service, _)| is_near(service, workload)).copied()
     }
@@ -313,8 +313,8 @@ impl<'a> Names<'a> {
         self.outside.has(host)
     }
 
-    pub(super) fn has_service(&self, name: &str, user: &Object) -> bool {
-        let found = (self.objects).find(Kind::Service, name, user.namespace.as_deref(), user);
+    pub(super) fn has_service(&self, name: &str, user: &KubernetesObject) -> bool {
+        let found = (self.objects).find(ObjectKind::Service, name, user.namespace.as_deref(), user);
         !matches!(found, Lookup::Missing) || self.outside.has(name)
     }
 
@@ -343,9 +343,9 @@ impl<'a> Names<'a> {
         let in_domain = host.split_once(".svc.").filter(|_| is_declared);
         further.extend(in_domain.map(|(before, _)| format!("{before}.{DOMAIN}")));
         let further = further.iter().filter_map(|name| {
-            Record::in_full(&name.trim_end_matches('.').split('.').collect::<Vec<_>>())
+            DnsRecord::in_full(&name.trim_end_matches('.').split('.').collect::<Vec<_>>())
         });
-        let mut records = Record::searched(host, user.namespace.as_deref()).chain(further);
+        let mut records = DnsRecord::searched(host, user.namespace.as_deref()).chain(further);
         match records.find_map(|record| self.look_up(record, user)) {
             Some(Name::Pod(pod)) if is_declared && self.service_of(pod, user).is_err() => {
                 Name::Elsewhere
@@ -361,11 +361,11 @@ impl<'a> Names<'a> {
         }
     }
 
-    fn look_up(&self, record: Record<'_>, user: &Object) -> Option<Name<'a>> {
+    fn look_up(&self, record: DnsRecord<'_>, user: &KubernetesObject) -> Option<Name<'a>> {
         if let Some(pod) = record.pod {
             return self.pod(pod, Some(record.service), record.namespace, user);
         }
-        match (self.objects).find(Kind::Service, record.service, record.namespace, user) {
+        match (self.objects).find(ObjectKind::Service, record.service, record.namespace, user) {
             Lookup::Found(service) => Some(Name::Service(service)),
             Lookup::Ambiguous => Some(Name::Elsewhere),
             Lookup::Missing => None,
@@ -373,8 +373,12 @@ impl<'a> Names<'a> {
     }
 
     /// Returns the namespace that a host names for a pod or a Service whose manifest names none.
-    pub(super) fn named_namespace<'h>(&self, host: &'h str, user: &Object) -> Option<&'h str> {
-        let mut records = Record::searched(host, None);
+    pub(super) fn named_namespace<'h>(
+        &self,
+        host: &'h str,
+        user: &KubernetesObject,
+    ) -> Option<&'h str> {
+        let mut records = DnsRecord::searched(host, None);
         let (record, name) =
             records.find_map(|record| Some((record, self.look_up(record, user)?)))?;
         let object = match name {
@@ -386,10 +390,10 @@ impl<'a> Names<'a> {
     }
 
     /// Returns whether a host that nothing gives has the form of a name inside the cluster.
-    fn seems_inside(&self, host: &str, user: &Object) -> bool {
+    fn seems_inside(&self, host: &str, user: &KubernetesObject) -> bool {
         let labels: Vec<&str> = host.trim_end_matches('.').split('.').collect();
         let is_service = |name| {
-            let found = self.objects.find(Kind::Service, name, None, user);
+            let found = self.objects.find(ObjectKind::Service, name, None, user);
             !matches!(found, Lookup::Missing)
         };
         match *labels {
@@ -407,11 +411,14 @@ impl<'a> Names<'a> {
     pub(super) fn service_of(
         &self,
         pod: Pod<'a>,
-        user: &Object,
-    ) -> Result<Option<&'a Object>, Problem> {
+        user: &KubernetesObject,
+    ) -> Result<Option<&'a KubernetesObject>, Problem> {
         let (workload, name) = (pod.workload, pod.workload.subdomain().unwrap_or_default());
         let namespace = workload.object.namespace.as_deref();
-        match self.objects.find(Kind::Service, name, namespace, user) {
+        match self
+            .objects
+            .find(ObjectKind::Service, name, namespace, user)
+        {
             Lookup::Found(service) => {
                 if service.yaml.at(&["spec", "selector"]).is_none() {
                     return Err(no_selector(name));
@@ -435,7 +442,7 @@ impl<'a> Names<'a> {
         name: &str,
         subdomain: Option<&str>,
         namespace: Option<&str>,
-        user: &Object,
+        user: &KubernetesObject,
     ) -> Option<Name<'a>> {
         let of_set = name.rsplit_once('-').map(|(set, _)| set);
         let named = of_set.into_iter().chain([name]);
@@ -463,7 +470,7 @@ impl<'a> Names<'a> {
 
     /// Returns a headless Service that selects a pod. If the files have it, they are taken to have
     /// all Services that give the pod a name.
-    fn headless_of(&self, pod: Pod<'a>) -> Option<&'a Object> {
+    fn headless_of(&self, pod: Pod<'a>) -> Option<&'a KubernetesObject> {
         let mut services = self.services_near(pod.workload);
         services.find(|service| is_headless(service) && pod.is_selected_by(service))
     }
@@ -479,7 +486,7 @@ impl<'a> Names<'a> {
         let subdomain = pod.workload.subdomain()?;
         self.headless_of(pod)?;
         let is_wrong = labels.next().is_none_or(|second| {
-            let service = self.objects.find(Kind::Service, second, None, user);
+            let service = self.objects.find(ObjectKind::Service, second, None, user);
             // Outside DNS may know any other domain.
             let is_inside =
                 host.contains(".svc") || second == user.name || matches!(service, Lookup::Found(_));
@@ -492,7 +499,11 @@ impl<'a> Names<'a> {
     }
 
     /// Returns whether a Service also leads to pods of another workload.
-    pub(super) fn selects_others(&self, service: &'a Object, workload: &Workload<'a>) -> bool {
+    pub(super) fn selects_others(
+        &self,
+        service: &'a KubernetesObject,
+        workload: &Workload<'a>,
+    ) -> bool {
         let Some(selector) = service.yaml.at(&["spec", "selector"]) else {
             return false;
         };
@@ -518,7 +529,11 @@ impl<'a> Names<'a> {
         rarest.into_iter().flatten().copied()
     }
 
-    pub(super) fn selected(&self, service: &'a Object, user: &Object) -> Selected<'a> {
+    pub(super) fn selected(
+        &self,
+        service: &'a KubernetesObject,
+        user: &KubernetesObject,
+    ) -> Selected<'a> {
         let Some(selector) = service.yaml.at(&["spec", "selector"]) else {
             if service.yaml.at(&["spec", "externalName"]).is_some() {
                 return Selected::Outside;
@@ -543,24 +558,24 @@ impl<'a> Names<'a> {
 }
 
 impl Network for Names<'_> {
-    fn find(&self, from: &Placement, host: &str, _: Option<u16>) -> Found {
+    fn find(&self, from: &Placement, host: &str, _: Option<u16>) -> HostTarget {
         let Some(pod) = self.pod_of(from) else {
-            return Found::Outside;
+            return HostTarget::Outside;
         };
         match self.resolve(pod, host) {
-            Name::Own => Found::Direct(from.machine.clone()),
-            Name::Pod(pod) => Found::Direct(pod.machine()),
+            Name::Own => HostTarget::Direct(from.machine.clone()),
+            Name::Pod(pod) => HostTarget::Direct(pod.machine()),
             Name::Service(service) => match self.selected(service, pod.workload.object) {
-                Selected::One(pod) if is_headless(service) => Found::Direct(pod.machine()),
-                Selected::One(pod) => Found::Forwarded(pod.machine()),
-                Selected::Several => Found::Several,
+                Selected::One(pod) if is_headless(service) => HostTarget::Direct(pod.machine()),
+                Selected::One(pod) => HostTarget::Forwarded(pod.machine()),
+                Selected::Several => HostTarget::Several,
                 // The rules about Services report one that selects no pod.
-                Selected::None | Selected::NoSelector | Selected::Outside => Found::Elsewhere,
+                Selected::None | Selected::NoSelector | Selected::Outside => HostTarget::Elsewhere,
             },
-            Name::NoSuchReplica => Found::NoSuchReplica,
-            Name::Unlikely => Found::Unlikely,
-            Name::Outside => Found::Outside,
-            Name::Elsewhere => Found::Elsewhere,
+            Name::NoSuchReplica => HostTarget::NoSuchReplica,
+            Name::Unlikely => HostTarget::Unlikely,
+            Name::Outside => HostTarget::Outside,
+            Name::Elsewhere => HostTarget::Elsewhere,
         }
     }
 

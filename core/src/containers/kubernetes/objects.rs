@@ -13,7 +13,7 @@ use crate::containers::yaml::Yaml;
 const DEFAULT_NAMESPACE: &str = "default";
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Kind {
+pub(super) enum ObjectKind {
     /// Anything that runs pods. They have one space of names here, since the pods have one.
     Workload,
     /// An object of another kind that has containers.
@@ -25,7 +25,7 @@ pub(super) enum Kind {
     Claim,
 }
 
-impl Kind {
+impl ObjectKind {
     pub(super) fn of(kind: &str) -> Option<Self> {
         match kind {
             "StatefulSet" | "Deployment" | "ReplicaSet" | "DaemonSet" | "Pod" => {
@@ -53,8 +53,8 @@ impl Kind {
 }
 
 #[derive(Clone)]
-pub(super) struct Object {
-    pub(super) kind: Kind,
+pub(super) struct KubernetesObject {
+    pub(super) kind: ObjectKind,
     pub(super) name: String,
     /// `None` if the command that applies the file chooses it.
     pub(super) namespace: Option<String>,
@@ -65,8 +65,8 @@ pub(super) struct Object {
     pub(super) profiles: Profiles,
 }
 
-impl Object {
-    pub(super) fn new(kind: Kind, yaml: &Yaml, path: &Arc<str>) -> Self {
+impl KubernetesObject {
+    pub(super) fn new(kind: ObjectKind, yaml: &Yaml, path: &Arc<str>) -> Self {
         let text = |key| yaml.text_at(&["metadata", key]).map(String::from);
         Self {
             kind,
@@ -93,7 +93,7 @@ fn is_namespace(name: &str) -> bool {
 
 /// The answer to the search for an object.
 pub(super) enum Lookup<'a> {
-    Found(&'a Object),
+    Found(&'a KubernetesObject),
     Missing,
     /// Several files have it, and nothing shows which of them is applied.
     Ambiguous,
@@ -103,7 +103,7 @@ pub(super) enum Lookup<'a> {
 pub(super) const MOST_WITH_NAME: usize = 64;
 
 pub(super) struct Objects {
-    all: Vec<Object>,
+    all: Vec<KubernetesObject>,
     by_name: BTreeMap<String, Vec<usize>>,
     /// The namespace that a pod takes for its own, if its workload names none.
     pub(super) namespace: String,
@@ -111,13 +111,13 @@ pub(super) struct Objects {
 
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 struct Identity<'a> {
-    kind: Kind,
+    kind: ObjectKind,
     name: &'a str,
     namespace: Option<&'a str>,
 }
 
 impl Objects {
-    pub(super) fn new(mut all: Vec<Object>) -> Self {
+    pub(super) fn new(mut all: Vec<KubernetesObject>) -> Self {
         remove_owned(&mut all);
         let mut definitions = BTreeMap::<Identity<'_>, BTreeMap<&str, usize>>::new();
         for (index, object) in all.iter().enumerate() {
@@ -151,17 +151,17 @@ impl Objects {
         }
     }
 
-    pub(super) fn of_kind(&self, kind: Kind) -> impl Iterator<Item = &Object> {
+    pub(super) fn of_kind(&self, kind: ObjectKind) -> impl Iterator<Item = &KubernetesObject> {
         self.all.iter().filter(move |object| object.kind == kind)
     }
 
     /// Finds an object in a namespace, among those that are applied together with `user`.
     pub(super) fn find(
         &self,
-        kind: Kind,
+        kind: ObjectKind,
         name: &str,
         namespace: Option<&str>,
-        user: &Object,
+        user: &KubernetesObject,
     ) -> Lookup<'_> {
         let named = self.by_name.get(name).map_or(&[][..], Vec::as_slice);
         if named.len() > MOST_WITH_NAME {
@@ -183,11 +183,13 @@ impl Objects {
 
 /// Removes the pods and the `ReplicaSet`s that another workload has made, as `kubectl get all` lists
 /// them.
-fn remove_owned(all: &mut Vec<Object>) {
-    let identity = |kind: Option<&str>, name: Option<&str>, object: &Object| {
+fn remove_owned(all: &mut Vec<KubernetesObject>) {
+    let identity = |kind: Option<&str>, name: Option<&str>, object: &KubernetesObject| {
         [kind, name, object.namespace.as_deref()].map(|part| part.map(String::from))
     };
-    let workloads = all.iter().filter(|object| object.kind == Kind::Workload);
+    let workloads = all
+        .iter()
+        .filter(|object| object.kind == ObjectKind::Workload);
     let owners =
         workloads.map(|owner| identity(owner.yaml.text_at(&["kind"]), Some(&owner.name), owner));
     let owners: BTreeSet<_> = owners.collect();

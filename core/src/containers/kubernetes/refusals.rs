@@ -7,7 +7,7 @@ use core::ops::RangeInclusive;
 
 use super::kustomize::kustomization_not_applied;
 use super::names::{Names, is_headless};
-use super::objects::Object;
+use super::objects::KubernetesObject;
 use super::workload::{Workload, number};
 use crate::containers::yaml::Yaml;
 use crate::problems::Problem;
@@ -200,12 +200,12 @@ fn port_name(container: &Yaml) -> Option<ConfigFinding> {
     })
 }
 
-fn has_node_ports(service: &Object) -> bool {
+fn has_node_ports(service: &KubernetesObject) -> bool {
     let kind = service.yaml.text_at(&["spec", "type"]);
     matches!(kind, Some("NodePort" | "LoadBalancer"))
 }
 
-fn address(service: &Object) -> Option<ConfigFinding> {
+fn address(service: &KubernetesObject) -> Option<ConfigFinding> {
     let address = service.yaml.at(&["spec", "clusterIP"])?;
     if is_headless(service) {
         return has_node_ports(service).then(|| at(address, headless_with_node_ports()));
@@ -214,7 +214,7 @@ fn address(service: &Object) -> Option<ConfigFinding> {
     is_misspelt.then(|| at(address, none_misspelt()))
 }
 
-fn ports(service: &Object) -> Option<ConfigFinding> {
+fn ports(service: &KubernetesObject) -> Option<ConfigFinding> {
     let spec = service.yaml.at(&["spec"])?;
     let (ports, kind) = (spec.items_at(&["ports"]), spec.text_at(&["type"]));
     if ports.is_empty() && !is_headless(service) && kind != Some("ExternalName") {

@@ -4,11 +4,11 @@ use alloc::format;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
-use super::container::{Container, image_name, is_this_program};
+use super::container::{PodContainer, image_name, is_this_program};
 use super::init::{self, PodFormat};
 use super::kustomize::{Kustomizations, is_kustomization};
 use super::names::Names;
-use super::objects::{Kind, Object, Objects};
+use super::objects::{KubernetesObject, ObjectKind, Objects};
 use super::variables::InPod;
 use super::workload::{Pod, Workload, has_containers, is_patch, names_kafka};
 use super::{fields, refusals, secrets, traps};
@@ -16,10 +16,10 @@ use crate::Code;
 use crate::check::outside::OutsideNames;
 use crate::check::result::Checked;
 use crate::config::dialect::Dialect;
-use crate::containers::files::Files;
+use crate::containers::files::FileCache;
 use crate::containers::format::{self, Format, Formatter, OWN_USER, unrecognised_run};
 use crate::containers::instance::{NotRunning, are_of_a_node};
-use crate::containers::judge::{Candidate, Deployment, shown_name};
+use crate::containers::judge::{Deployment, NodeCandidate, shown_name};
 use crate::containers::krabka;
 use crate::containers::limits::{MOST_REPLICAS, replicas_not_known};
 use crate::containers::network::Placement;
@@ -132,7 +132,7 @@ pub fn is_manifest<'a>(lines: impl Iterator<Item = &'a [u8]>) -> bool {
 
 /// Parses a file, within limits of its own.
 pub(crate) fn parse_manifests(path: &str, bytes: &[u8]) -> Result<Vec<Yaml>, ConfigFinding> {
-    let mut files = Files::new(&NotRunning);
+    let mut files = FileCache::new(&NotRunning);
     let file = files.add(path, bytes)?;
     yaml::parse(&file, &files.expansion, RepeatedKeys::LastCounts)
 }
@@ -141,8 +141,8 @@ pub(crate) fn parse_manifests(path: &str, bytes: &[u8]) -> Result<Vec<Yaml>, Con
 #[derive(derive_more::Debug)]
 #[debug("Manifests")]
 pub struct Manifests {
-    files: Files<'static>,
-    objects: Vec<Object>,
+    files: FileCache<'static>,
+    objects: Vec<KubernetesObject>,
     deployment: Deployment,
     kustomizations: Kustomizations,
     /// The first file, until something is said about a node.
@@ -153,7 +153,7 @@ pub struct Manifests {
 impl Default for Manifests {
     fn default() -> Self {
         Self {
-            files: Files::new(&NotRunning),
+            files: FileCache::new(&NotRunning),
             objects: Vec::new(),
             deployment: Deployment::default(),
             kustomizations: Kustomizations::default(),
@@ -201,12 +201,14 @@ impl Manifests {
         let name = document.text_at(&["metadata", "name"]).unwrap_or_default();
         let place = &document.get("kind").unwrap_or(document).place;
         let note = |problem| ConfigFinding::new(place, problem);
-        match Kind::of(kind) {
-            Some(Kind::Workload) if is_patch(document) && names_kafka(document) => {
+        match ObjectKind::of(kind) {
+            Some(ObjectKind::Workload) if is_patch(document) && names_kafka(document) => {
                 self.add_unread(&note(patch(name)));
             }
-            Some(Kind::Workload) if is_patch(document) => {}
-            Some(kind) => self.objects.push(Object::new(kind, document, path)),
+            Some(ObjectKind::Workload) if is_patch(document) => {}
+            Some(kind) => self
+                .objects
+                .push(KubernetesObject::new(kind, document, path)),
             None if kind.ends_with("List") => {
                 for item in document.items_at(&["items"]) {
                     self.add_document(item, path);
@@ -222,7 +224,11 @@ impl Manifests {
                 self.kustomizations.add(document, path);
             }
             None if has_containers(document) => {
-                (self.objects).push(Object::new(Kind::OtherWorkload, document, path));
+                (self.objects).push(KubernetesObject::new(
+                    ObjectKind::OtherWorkload,
+                    document,
+                    path,
+                ));
             }
             None => {}
         }
@@ -250,7 +256,7 @@ impl Manifests {
     fn with_decoys(&self) -> Option<Self> {
         Some(Self {
             objects: secrets::with_decoys(&self.objects)?,
-            files: Files::new(&NotRunning),
+            files: FileCache::new(&NotRunning),
             deployment: self.deployment.with_same_findings(),
             kustomizations: self.kustomizations.clone(),
             without_node: self.without_node.clone(),
@@ -266,7 +272,7 @@ impl Manifests {
     ) -> Checked {
         self.kustomizations.apply_namespaces(&mut self.objects);
         let objects = Objects::new(core::mem::take(&mut self.objects));
-        let workloads = objects.of_kind(Kind::Workload);
+        let workloads = objects.of_kind(ObjectKind::Workload);
         let workloads = workloads.filter_map(|object| Workload::of(object, &objects.namespace));
         let workloads: Vec<Workload<'_>> = workloads.collect();
         let mut reader = PodReader {
@@ -279,7 +285,7 @@ impl Manifests {
         };
         let mut numbered = workloads.iter().enumerate();
         let read = numbered.try_for_each(|(number, workload)| reader.add(number, workload));
-        let mut others = objects.of_kind(Kind::OtherWorkload);
+        let mut others = objects.of_kind(ObjectKind::OtherWorkload);
         let read = read.and_then(|()| others.try_for_each(|object| reader.add_other(object)));
         let names = Names::new(&objects, &workloads, outside);
         let refused = refusals::find(&reader.with_nodes, &names);
@@ -347,7 +353,7 @@ impl<'a> PodReader<'_, 'a> {
     }
 
     /// Adds the gap of an object of another kind, if it may run a node. A `Job` often runs a client.
-    fn add_other(&mut self, object: &Object) -> Result<(), ConfigFinding> {
+    fn add_other(&mut self, object: &KubernetesObject) -> Result<(), ConfigFinding> {
         let Some(workload) = Workload::of(object, &self.objects.namespace) else {
             return Ok(());
         };
@@ -358,7 +364,7 @@ impl<'a> PodReader<'_, 'a> {
         };
         let mut has_node = false;
         for yaml in workload.containers() {
-            let container = Container::of(yaml, pod)?;
+            let container = PodContainer::of(yaml, pod)?;
             let mut words = container.arguments.iter();
             has_node |= are_of_a_node(&container.environment.variables)
                 || words.any(|word| word.value.text.contains("kafka-server-start"))
@@ -373,8 +379,8 @@ impl<'a> PodReader<'_, 'a> {
         Ok(())
     }
 
-    fn container(&self, yaml: &'a Yaml, pod: Pod<'a>) -> Result<Container<'a>, ConfigFinding> {
-        Container::of(yaml, self.in_pod(pod))
+    fn container(&self, yaml: &'a Yaml, pod: Pod<'a>) -> Result<PodContainer<'a>, ConfigFinding> {
+        PodContainer::of(yaml, self.in_pod(pod))
     }
 
     fn in_pod(&self, pod: Pod<'a>) -> InPod<'_> {
@@ -475,7 +481,7 @@ impl<'a> PodReader<'_, 'a> {
     /// Returns whether the container runs a node, or may do so.
     fn add_kafka(
         &mut self,
-        mut container: Container<'a>,
+        mut container: PodContainer<'a>,
         number: usize,
         pod: Pod<'a>,
         format: Option<&Format>,
@@ -495,7 +501,7 @@ impl<'a> PodReader<'_, 'a> {
         if let (Some(format), Ok(reviewed)) = (format, &mut reviewed) {
             self.add_found(&format.against_kafka(reviewed, user), &name);
         }
-        self.manifests.deployment.add(Candidate {
+        self.manifests.deployment.add(NodeCandidate {
             name,
             workload: format!("{}/{}/{place}", workload.namespace, workload.object.name).into(),
             placement: Placement {

@@ -12,18 +12,24 @@ use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use zeroize::Zeroizing;
 
-use super::objects::{Kind, Object};
+use super::objects::{KubernetesObject, ObjectKind};
 use super::variables::Datum;
 use crate::check::result::{Checked, Finding};
 use crate::containers::yaml::Yaml;
 
 /// Returns the objects with other values in their Secrets, or `None` if they have no Secret.
-pub(super) fn with_decoys(objects: &[Object]) -> Option<Vec<Object>> {
-    if objects.iter().all(|object| object.kind != Kind::Secret) {
+pub(super) fn with_decoys(objects: &[KubernetesObject]) -> Option<Vec<KubernetesObject>> {
+    if objects
+        .iter()
+        .all(|object| object.kind != ObjectKind::Secret)
+    {
         return None;
     }
     let mut copies = objects.to_vec();
-    for secret in copies.iter_mut().filter(|copy| copy.kind == Kind::Secret) {
+    for secret in copies
+        .iter_mut()
+        .filter(|copy| copy.kind == ObjectKind::Secret)
+    {
         secret.yaml = secret.yaml.with_values(&|key, map| match key {
             "data" => map.with_values(&|key, yaml| decoy(key, yaml, true)),
             "stringData" => map.with_values(&|key, yaml| decoy(key, yaml, false)),

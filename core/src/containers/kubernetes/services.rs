@@ -6,11 +6,11 @@ use alloc::vec::Vec;
 use super::names::{
     Name, Names, Selected, is_headless, name_not_given, no_cluster_dns, no_selector,
 };
-use super::objects::Object;
+use super::objects::KubernetesObject;
 use super::workload::{Pod, Workload, number};
 use crate::config::keys::{ADVERTISED, LISTENERS};
 use crate::config::listeners::Listener;
-use crate::containers::advertised::{Users, advertised_port_differs, clients_may_fail};
+use crate::containers::advertised::{AddressUsers, advertised_port_differs, clients_may_fail};
 use crate::containers::member::Member;
 use crate::containers::yaml::Yaml;
 use crate::problems::Problem;
@@ -160,7 +160,7 @@ impl<'a> Services<'a> {
             .of_broker()
             .filter(|_| config.roles.is_broker);
         let problems = listeners.filter_map(|listener| {
-            let users = Users::of(member, listener, self.has_several_brokers);
+            let users = AddressUsers::of(member, listener, self.has_several_brokers);
             let problem = self.on_the_way(member, pod, listener, users)?;
             Some(if problem.severity().is_note() {
                 problem
@@ -178,18 +178,21 @@ impl<'a> Services<'a> {
         member: &Member,
         pod: Pod<'a>,
         listener: &Listener,
-        users: Users,
+        users: AddressUsers,
     ) -> Option<Problem> {
         let (user, host) = (pod.workload.object, listener.host.to_lowercase());
         let bound = member.bound_port(&listener.name)?;
         let name = match self.names.resolve(pod, &host) {
             // Without a host, Kafka advertises the full name of the pod.
-            _ if host.is_empty() && users == Users::Followers && !pod.workload.is_on_host() => {
+            _ if host.is_empty()
+                && users == AddressUsers::Followers
+                && !pod.workload.is_on_host() =>
+            {
                 Name::Own
             }
             name => name,
         };
-        if users == Users::Followers && name.needs_dns() && !pod.workload.has_cluster_dns() {
+        if users == AddressUsers::Followers && name.needs_dns() && !pod.workload.has_cluster_dns() {
             return Some(no_cluster_dns(&host));
         }
         match name {
@@ -198,7 +201,7 @@ impl<'a> Services<'a> {
                 pod.workload.subdomain()?;
                 self.names.service_of(pod, user).err()
             }
-            Name::Own if users != Users::Followers => {
+            Name::Own if users != AddressUsers::Followers => {
                 let is_service = self.names.has_service(&host, user);
                 (!is_service).then(|| name_not_given(ADVERTISED, &host))
             }
@@ -206,7 +209,9 @@ impl<'a> Services<'a> {
             Name::Service(service) => match self.names.selected(service, user) {
                 Selected::None => Some(misses_advertiser(&service.name)),
                 Selected::NoSelector => Some(no_selector(&service.name)),
-                Selected::Several if users == Users::Followers => Some(broker_among_pods(&host)),
+                Selected::Several if users == AddressUsers::Followers => {
+                    Some(broker_among_pods(&host))
+                }
                 Selected::One(other) if other.machine() != pod.machine() => None,
                 Selected::One(_) | Selected::Several if !is_headless(service) => {
                     let ports = ports(service);
@@ -256,7 +261,12 @@ impl<'a> Services<'a> {
     }
 
     /// Judges a Service that no address of the node names, but that its clients may bootstrap at.
-    fn unnamed(&self, service: &'a Object, member: &Member, pod: Pod<'a>) -> Option<ConfigFinding> {
+    fn unnamed(
+        &self,
+        service: &'a KubernetesObject,
+        member: &Member,
+        pod: Pod<'a>,
+    ) -> Option<ConfigFinding> {
         let workload = pod.workload;
         let selector = service.yaml.at(&["spec", "selector"])?;
         let targets = || ports(service).map(|port| target(port, workload));
@@ -288,7 +298,7 @@ impl<'a> Services<'a> {
     }
 }
 
-pub(super) fn ports(service: &Object) -> impl Iterator<Item = &Yaml> {
+pub(super) fn ports(service: &KubernetesObject) -> impl Iterator<Item = &Yaml> {
     service.yaml.items_at(&["spec", "ports"]).iter()
 }
 
@@ -303,7 +313,7 @@ pub(super) fn target(port: &Yaml, workload: &Workload<'_>) -> Option<i32> {
 
 /// Returns the problem of a port of a Service that should lead to the port `bound`.
 fn astray(
-    service: &Object,
+    service: &KubernetesObject,
     port: &Yaml,
     member: &Member,
     workload: &Workload<'_>,

@@ -5,7 +5,7 @@ use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
 use super::names::{Name, Names, Selected, is_headless, no_cluster_dns, no_selector};
-use super::objects::{Object, switch};
+use super::objects::{KubernetesObject, switch};
 use super::probes;
 use super::services::{self, Services, port_name_unknown, selects_no_given_pod, target_not_known};
 use super::workload::{Pod, Workload};
@@ -102,7 +102,7 @@ pub(super) fn find<'a>(names: &'a Names<'a>, members: &[Member]) -> Vec<ConfigFi
 enum Obstacle<'a> {
     Always(Problem),
     /// This Service leads to the controller only once the broker beside it has found a leader.
-    UntilReady(&'a Object),
+    UntilReady(&'a KubernetesObject),
 }
 
 struct Traps<'a> {
@@ -184,7 +184,12 @@ impl<'a> Traps<'a> {
     }
 
     /// A Service with an address forwards only the ports that it lists.
-    fn port_mismatch(&self, service: &Object, pod: Pod<'_>, port: u16) -> Option<Problem> {
+    fn port_mismatch(
+        &self,
+        service: &KubernetesObject,
+        pod: Pod<'_>,
+        port: u16,
+    ) -> Option<Problem> {
         if is_headless(service) {
             return None;
         }
@@ -211,7 +216,7 @@ fn opens_late(member: &Member) -> bool {
     member.dialect.is_since("3.5")
 }
 
-fn publishes_unready(service: &Object) -> bool {
+fn publishes_unready(service: &KubernetesObject) -> bool {
     switch(&service.yaml, &["spec", "publishNotReadyAddresses"]) == Some(true)
 }
 

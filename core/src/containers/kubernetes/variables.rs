@@ -8,7 +8,7 @@ use base64::engine::general_purpose::STANDARD;
 use base64::{DecodeError, Engine as _};
 use zeroize::Zeroizing;
 
-use super::objects::{Kind, Lookup, Object, Objects};
+use super::objects::{KubernetesObject, Lookup, ObjectKind, Objects};
 use super::workload::Pod;
 use crate::containers::limits::Expansion;
 use crate::containers::text::{self, Assigned, Text, Variables};
@@ -99,7 +99,7 @@ pub(super) struct InPod<'a> {
 }
 
 impl<'a> InPod<'a> {
-    pub(super) fn find(self, kind: Kind, name: &str) -> Lookup<'a> {
+    pub(super) fn find(self, kind: ObjectKind, name: &str) -> Lookup<'a> {
         let user = self.pod.workload.object;
         (self.objects).find(kind, name, user.namespace.as_deref(), user)
     }
@@ -136,7 +136,7 @@ impl Datum<'_> {
             }
     }
 
-    fn value(&self, object: &Object) -> Text {
+    fn value(&self, object: &KubernetesObject) -> Text {
         match self.text() {
             Some(text) if !is_for_envsubst(&text) => Text::of(text.as_str()),
             _ => unknown_key(object.kind, &object.name),
@@ -145,14 +145,14 @@ impl Datum<'_> {
 }
 
 /// The maps with the keys, and whether each is in base64. A later map counts before an earlier one.
-const fn maps(kind: Kind) -> [(&'static str, bool); 2] {
+const fn maps(kind: ObjectKind) -> [(&'static str, bool); 2] {
     match kind {
-        Kind::Secret => [("data", true), ("stringData", false)],
+        ObjectKind::Secret => [("data", true), ("stringData", false)],
         _ => [("binaryData", true), ("data", false)],
     }
 }
 
-pub(super) fn data(object: &Object) -> impl Iterator<Item = Datum<'_>> {
+pub(super) fn data(object: &KubernetesObject) -> impl Iterator<Item = Datum<'_>> {
     maps(object.kind).into_iter().flat_map(|(map, is_encoded)| {
         let pairs = object.yaml.get(map).into_iter().flat_map(Yaml::pairs);
         pairs.map(move |(key, yaml)| Datum {
@@ -163,7 +163,7 @@ pub(super) fn data(object: &Object) -> impl Iterator<Item = Datum<'_>> {
     })
 }
 
-fn datum<'a>(object: &'a Object, key: &'a str) -> Option<Datum<'a>> {
+fn datum<'a>(object: &'a KubernetesObject, key: &'a str) -> Option<Datum<'a>> {
     let mut maps = maps(object.kind).into_iter().rev();
     maps.find_map(|(map, is_encoded)| {
         let yaml = object.yaml.get(map)?.get(key)?;
@@ -175,7 +175,7 @@ fn datum<'a>(object: &'a Object, key: &'a str) -> Option<Datum<'a>> {
     })
 }
 
-fn unknown_key(kind: Kind, name: &str) -> Text {
+fn unknown_key(kind: ObjectKind, name: &str) -> Text {
     Text::unset(&format!("the {} {name}", kind.name()))
 }
 
@@ -233,11 +233,11 @@ impl Environment {
     /// Returns the object that `source` names. The pod does not start without it, unless it is optional.
     pub(super) fn require<'a>(
         &mut self,
-        kind: Kind,
+        kind: ObjectKind,
         name: &str,
         source: &Yaml,
         pod: InPod<'a>,
-    ) -> Option<&'a Object> {
+    ) -> Option<&'a KubernetesObject> {
         if let Lookup::Found(object) = pod.find(kind, name) {
             return Some(object);
         }
@@ -307,9 +307,14 @@ impl Environment {
     }
 
     /// A finding never shows a line of a Secret, but the line that names it.
-    fn assigned(&mut self, datum: &Datum<'_>, object: &Object, named_in: &Place) -> Assigned {
+    fn assigned(
+        &mut self,
+        datum: &Datum<'_>,
+        object: &KubernetesObject,
+        named_in: &Place,
+    ) -> Assigned {
         let place = match object.kind {
-            Kind::Secret => named_in,
+            ObjectKind::Secret => named_in,
             _ => &datum.yaml.place,
         };
         self.require_text(datum.yaml, datum.key, place);
@@ -441,8 +446,10 @@ impl Environment {
 }
 
 /// Returns the `ConfigMap` or the `Secret` that one of two keys names.
-pub(super) fn reference<'a>(source: &'a Yaml, keys: [&str; 2]) -> Option<(Kind, &'a Yaml)> {
-    let mut kinds = [Kind::ConfigMap, Kind::Secret].into_iter().zip(keys);
+pub(super) fn reference<'a>(source: &'a Yaml, keys: [&str; 2]) -> Option<(ObjectKind, &'a Yaml)> {
+    let mut kinds = [ObjectKind::ConfigMap, ObjectKind::Secret]
+        .into_iter()
+        .zip(keys);
     kinds.find_map(|(kind, key)| Some((kind, source.at(&[key])?)))
 }
 

@@ -5,7 +5,7 @@ use alloc::string::{String, ToString as _};
 use alloc::sync::Arc;
 use core::ops::Range;
 
-use super::objects::{Object, switch};
+use super::objects::{KubernetesObject, switch};
 use crate::containers::shell::Host;
 use crate::containers::text::Text;
 use crate::containers::yaml::Yaml;
@@ -18,7 +18,7 @@ const POD_INDEX: &str = "apps.kubernetes.io/pod-index";
 pub(super) const DOMAIN: &str = "svc.cluster.local";
 
 pub(super) struct Workload<'a> {
-    pub(super) object: &'a Object,
+    pub(super) object: &'a KubernetesObject,
     /// The `metadata` and the `spec` of its pods.
     template: &'a Yaml,
     pub(super) spec: &'a Yaml,
@@ -78,7 +78,7 @@ pub(super) fn names_kafka(yaml: &Yaml) -> bool {
 }
 
 impl<'a> Workload<'a> {
-    pub(super) fn of(object: &'a Object, default_namespace: &'a str) -> Option<Self> {
+    pub(super) fn of(object: &'a KubernetesObject, default_namespace: &'a str) -> Option<Self> {
         let (yaml, template) = (&object.yaml, template_of(&object.yaml)?);
         let kind = yaml.text_at(&["kind"])?;
         let number = |keys: &[&str], default: u32| match yaml.at(keys) {
@@ -221,7 +221,7 @@ impl Pod<'_> {
         name.clone()
     }
 
-    pub(super) fn is_selected_by(self, service: &Object) -> bool {
+    pub(super) fn is_selected_by(self, service: &KubernetesObject) -> bool {
         let selector = service.yaml.at(&["spec", "selector"]);
         selector.is_some_and(|labels| self.workload.selected_by(labels).contains(&self.ordinal))
     }

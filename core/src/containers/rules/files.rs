@@ -9,7 +9,7 @@ use super::java::Jvm;
 use super::subject::{KeySource, Subject};
 use crate::containers::files::resolve;
 use crate::containers::images::image::Image;
-use crate::containers::mounts::Source;
+use crate::containers::mounts::MountSource;
 use crate::filesystem::{ErrorKind, components};
 use crate::problems::Problem;
 use crate::rule::{Words, declare_rules};
@@ -167,14 +167,14 @@ fn presence(path: &str, subject: &Subject<'_>) -> Presence {
         return Presence::NotKnown;
     };
     match &found.mount.source {
-        Source::Texts(texts) => match texts.get(&found.below) {
+        MountSource::Texts(texts) => match texts.get(&found.below) {
             // A key store has no text.
             Some(file) if file.text.is_empty() => present(b"KafkaServer"),
             Some(file) => present(file.text.as_bytes()),
             None if subject.mounts.has_others => Presence::NotKnown,
             None => Presence::NotAmongKeys,
         },
-        Source::Path(source) => {
+        MountSource::Path(source) => {
             let bytes = subject.sources.file(&resolve(source, &found.below));
             match bytes.map(Zeroizing::new) {
                 Ok(bytes) => present(&bytes),
@@ -182,6 +182,6 @@ fn presence(path: &str, subject: &Subject<'_>) -> Presence {
                 Err(_) => Presence::NotBeside,
             }
         }
-        Source::NotKnown => Presence::NotKnown,
+        MountSource::NotKnown => Presence::NotKnown,
     }
 }

@@ -7,7 +7,7 @@ use crate::config::storage::{NamedPath, Storage};
 use crate::containers::files::resolve;
 use crate::containers::images::image::Image;
 use crate::containers::images::traits::{ImageTraits, Writers};
-use crate::containers::mounts::{Backing, Mounted, Source};
+use crate::containers::mounts::{Backing, MountSource, Mounted};
 use crate::containers::runtime::User;
 use crate::filesystem::{ErrorKind, components, is_below, join};
 use crate::problems::{Detail, Problem};
@@ -264,7 +264,7 @@ fn on_mount(
         (Backing::Claim, _) if !is_given_away && runtime.security.volume_group.is_none() => {
             at_mount(claim_of_root(&traits.user.uid))
         }
-        (Backing::HostDirectory, Source::Path(source)) if !is_given_away => {
+        (Backing::HostDirectory, MountSource::Path(source)) if !is_given_away => {
             let fault = subject.sources.file(&resolve(source, "")).err()?;
             if fault.kind != ErrorKind::NotFound {
                 return None;

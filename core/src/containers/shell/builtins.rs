@@ -2,8 +2,8 @@
 
 use super::filters::{before_ordinal, is_short_line, matched_ordinal, number};
 use super::outcome::{OWN_VARIABLE, SYNTAX, Status, Stop};
-use super::scope::{Run, is_of_the_shell};
-use super::syntax::{Branch, Command, Item, Parser, Simple, Word, is_name};
+use super::scope::{Interpreter, is_of_the_shell};
+use super::syntax::{Branch, Item, Parser, ShellCommand, Simple, Word, is_name};
 use super::words::known;
 use crate::containers::images::traits::Sh;
 use crate::containers::programs::has_directory;
@@ -31,7 +31,7 @@ declare_rules! {
 
 const CONDITION: Stop = Stop::NotFollowed("a condition");
 
-impl Run<'_, '_> {
+impl Interpreter<'_, '_> {
     pub(super) fn script(&mut self, text: &str) -> Status {
         self.charge(text.len())?;
         let is_bash = self.scope.sh == Some(Sh::Bash);
@@ -69,8 +69,8 @@ impl Run<'_, '_> {
             let is_tested = is_tested || is_joined || item.is_negated;
             let has_succeeded = match &item.command {
                 _ if item.runs_after == Some(!status) => continue,
-                Command::Block(branches) => self.block(branches, is_tested)?,
-                Command::Simple(simple) => match self.simple(simple)? {
+                ShellCommand::Block(branches) => self.block(branches, is_tested)?,
+                ShellCommand::Simple(simple) => match self.simple(simple)? {
                     false if self.scope.exits_on_error && !is_tested => {
                         return Err(Stop::Exited(false));
                     }

@@ -11,12 +11,12 @@ mod scope;
 mod syntax;
 mod words;
 
-use super::files::Files;
+use super::files::FileCache;
 use super::text::Text;
 use crate::rules::configuration::Place;
 pub(crate) use outcome::{Call, Stop, Trace};
-pub(crate) use scope::{Host, Setting};
-use scope::{Run, Scope};
+pub(crate) use scope::{Host, ShellContext};
+use scope::{Interpreter, ProcessState};
 
 /// How far a command was followed.
 pub(crate) struct Followed {
@@ -30,18 +30,18 @@ pub(crate) struct Followed {
 pub(crate) fn follow(
     words: &[Text],
     first_line: Option<Place>,
-    setting: Setting<'_>,
-    files: &mut Files<'_>,
+    setting: ShellContext<'_>,
+    files: &mut FileCache<'_>,
 ) -> Followed {
-    let mut run = Run {
+    let mut run = Interpreter {
         setting,
         files,
-        scope: Scope::default(),
+        scope: ProcessState::default(),
         place: setting.place.clone(),
         trace: Trace::default(),
     };
     (run.scope.exported, run.scope.first_line) = (setting.variables.clone(), first_line);
     let stop = run.program(words).map_or_else(|stop| stop, Stop::Exited);
-    let Run { place, trace, .. } = run;
+    let Interpreter { place, trace, .. } = run;
     Followed { stop, place, trace }
 }

@@ -5,7 +5,7 @@ use core::mem;
 
 use super::filters::number;
 use super::outcome::{Call, OWN_VARIABLE, PROGRAM, Status, Stop};
-use super::scope::{Run, is_of_the_shell};
+use super::scope::{Interpreter, is_of_the_shell};
 use super::words::known;
 use crate::containers::files::resolve;
 use crate::containers::images::traits::Sh;
@@ -37,7 +37,7 @@ declare_rules! {
 /// The maximum number of processes inside each other.
 const MOST_PROCESSES: usize = 10;
 
-impl Run<'_, '_> {
+impl Interpreter<'_, '_> {
     /// Runs a process, whose variables end with it.
     pub(super) fn child(&mut self, body: impl FnOnce(&mut Self) -> Status) -> Status {
         for (name, assigned) in self.scope.exported.iter().chain(&self.scope.local) {

@@ -4,7 +4,7 @@ use alloc::string::String;
 
 use super::outcome::{OWN_VARIABLE, Stop, Trace, UNSET};
 use super::syntax::{is_among, is_name};
-use crate::containers::files::Files;
+use crate::containers::files::FileCache;
 use crate::containers::images::traits::Sh;
 use crate::containers::mounts::Mounts;
 use crate::containers::reference::Reference;
@@ -34,7 +34,7 @@ pub(crate) struct Host {
 
 /// What a command finds in its container.
 #[derive(Clone, Copy)]
-pub(crate) struct Setting<'a> {
+pub(crate) struct ShellContext<'a> {
     pub(crate) reference: Option<Reference>,
     /// The line of the command.
     pub(crate) place: &'a Place,
@@ -51,7 +51,7 @@ pub(crate) struct Setting<'a> {
 
 /// The state of one process.
 #[derive(Clone, Default)]
-pub(super) struct Scope {
+pub(super) struct ProcessState {
     pub(super) exported: Variables,
     pub(super) local: Variables,
     /// `${BASH_REMATCH[1]}`, if it is known.
@@ -67,16 +67,16 @@ pub(super) struct Scope {
     pub(super) depth: usize,
 }
 
-pub(super) struct Run<'a, 'f> {
-    pub(super) setting: Setting<'a>,
-    pub(super) files: &'a mut Files<'f>,
-    pub(super) scope: Scope,
+pub(super) struct Interpreter<'a, 'f> {
+    pub(super) setting: ShellContext<'a>,
+    pub(super) files: &'a mut FileCache<'f>,
+    pub(super) scope: ProcessState,
     /// The line of the present command.
     pub(super) place: Place,
     pub(super) trace: Trace,
 }
 
-impl Run<'_, '_> {
+impl Interpreter<'_, '_> {
     /// Counts work towards the limit of the check.
     pub(super) fn charge(&self, bytes: usize) -> Result<(), Stop> {
         let added = self.files.expansion.add(bytes, &self.place);

@@ -21,7 +21,7 @@ const REDIRECTIONS: &str = ">&2,1>&2,2>&1,>/dev/null,> /dev/null,2>/dev/null,2> 
 /// What may follow the name in `${…}`. A sign comes before those with which it begins.
 const SIGNS: [&str; 10] = [":-", ":?", "##", "%%", "//", "[1]", "-", "#", "%", ":"];
 
-pub(super) enum Part<'a> {
+pub(super) enum WordPart<'a> {
     Literal(&'a str),
     /// The name, one of [`SIGNS`] or none, and what follows that.
     Variable(&'a str, &'a str, Word<'a>),
@@ -33,7 +33,7 @@ pub(super) enum Part<'a> {
 #[derive(Default)]
 pub(super) struct Word<'a> {
     /// Each part, and whether it is quoted.
-    pub(super) parts: Vec<(Part<'a>, bool)>,
+    pub(super) parts: Vec<(WordPart<'a>, bool)>,
     pub(super) written: &'a str,
 }
 
@@ -58,7 +58,7 @@ pub(super) struct Branch<'a> {
     pub(super) body: Vec<Item<'a>>,
 }
 
-pub(super) enum Command<'a> {
+pub(super) enum ShellCommand<'a> {
     Simple(Simple<'a>),
     Block(Vec<Branch<'a>>),
 }
@@ -67,7 +67,7 @@ pub(super) struct Item<'a> {
     /// The status after which it runs: true behind `&&`, and false behind `||`.
     pub(super) runs_after: Option<bool>,
     pub(super) is_negated: bool,
-    pub(super) command: Command<'a>,
+    pub(super) command: ShellCommand<'a>,
 }
 
 pub(super) const fn is_of_name(character: char) -> bool {
@@ -156,8 +156,8 @@ impl<'a> Parser<'a> {
             }
             let is_negated = self.keyword("!");
             let command = match self.peek() {
-                "if" | "{" => Command::Block(self.nested(Self::block)?),
-                _ => Command::Simple(self.simple()?),
+                "if" | "{" => ShellCommand::Block(self.nested(Self::block)?),
+                _ => ShellCommand::Simple(self.simple()?),
             };
             items.push(Item {
                 runs_after,
@@ -233,7 +233,7 @@ impl<'a> Parser<'a> {
     fn pattern(&mut self) -> Result<Word<'a>, Stop> {
         let written = self.take_until(char::is_whitespace);
         before_ordinal(written).ok_or(SYNTAX)?;
-        let parts = Vec::from([(Part::Literal(written), true)]);
+        let parts = Vec::from([(WordPart::Literal(written), true)]);
         let word = Word { parts, written };
         self.is_bash.then_some(word).ok_or(Stop::Malformed)
     }
@@ -248,7 +248,7 @@ impl<'a> Parser<'a> {
             if plain.contains('\r') || (!is_exact && plain.contains(['~', '{', '}'])) {
                 return Err(SYNTAX);
             }
-            parts.push((Part::Literal(plain), is_quoted));
+            parts.push((WordPart::Literal(plain), is_quoted));
             let (literal, length) = match self.rest.as_bytes() {
                 [] if is_quoted => return Err(Stop::Malformed),
                 [b'"' | b'\'' | b'\\', ..] if ends != WORD_ENDS => return Err(EXPANSION),
@@ -277,36 +277,36 @@ impl<'a> Parser<'a> {
                 }
                 _ => break,
             };
-            parts.push((Part::Literal(literal.ok_or(SYNTAX)?), true));
+            parts.push((WordPart::Literal(literal.ok_or(SYNTAX)?), true));
             self.take(length);
         }
         let written = before(from_start, self.rest);
         Ok(Word { parts, written })
     }
 
-    fn expansion(&mut self, is_quoted: bool) -> Result<Part<'a>, Stop> {
+    fn expansion(&mut self, is_quoted: bool) -> Result<WordPart<'a>, Stop> {
         let (part, end) = if self.takes("`") {
             let rest = self.take_until(|next| "`\\".contains(next));
             let mut inner = Self { rest, ..*self };
             let pipeline = inner.pipeline().ok().filter(|_| inner.rest.is_empty());
-            (Part::Output(pipeline.ok_or(SYNTAX)?), "`")
+            (WordPart::Output(pipeline.ok_or(SYNTAX)?), "`")
         } else if self.takes("$((") {
-            (Part::Sum(self.word("()")?), "))")
+            (WordPart::Sum(self.word("()")?), "))")
         } else if self.takes("$(") {
-            (Part::Output(self.pipeline()?), ")")
+            (WordPart::Output(self.pipeline()?), ")")
         } else {
             let has_braces = self.takes("$") && self.takes("{");
             let name = self.take_until(|next| !is_of_name(next));
             if name.is_empty() && !has_braces && is_quoted && self.rest.starts_with('"') {
-                return Ok(Part::Literal("$"));
+                return Ok(WordPart::Literal("$"));
             } else if !is_name(name) || self.rest.starts_with("\\\n") {
                 return Err(SYNTAX);
             } else if !has_braces || self.takes("}") {
-                return Ok(Part::Variable(name, "", Word::default()));
+                return Ok(WordPart::Variable(name, "", Word::default()));
             }
             let sign = SIGNS.into_iter().find(|sign| self.takes(sign));
             let sign = sign.ok_or(SYNTAX)?;
-            (Part::Variable(name, sign, self.word("}()")?), "}")
+            (WordPart::Variable(name, sign, self.word("}()")?), "}")
         };
         self.takes(end).then_some(part).ok_or(SYNTAX)
     }

@@ -5,8 +5,8 @@ use alloc::vec::Vec;
 
 use super::filters::{self, is_short_line, number};
 use super::outcome::{EXPANSION, Stop, UNSET};
-use super::scope::Run;
-use super::syntax::{Part, Simple, Word};
+use super::scope::Interpreter;
+use super::syntax::{Simple, Word, WordPart};
 use crate::containers::images::traits::Sh;
 use crate::containers::text::Text;
 
@@ -29,7 +29,7 @@ const SPECIAL: [char; 7] = [' ', '\t', '\n', '*', '?', '[', '\\'];
 
 const OUTPUT: Stop = Stop::NotFollowed("the output of a program");
 
-impl Run<'_, '_> {
+impl Interpreter<'_, '_> {
     /// Returns the words that a program gets. Splitting changes nothing for an `echo` that is only
     /// shown, and `export` and `[[` do not split.
     pub(super) fn arguments(&self, words: &[Word<'_>], is_shown: bool) -> Result<Vec<Text>, Stop> {
@@ -53,9 +53,9 @@ impl Run<'_, '_> {
         let mut result = Expanded::default();
         for (part, is_quoted) in &word.parts {
             let value = match part {
-                Part::Literal(text) => self.scope.source.part(text),
-                Part::Variable(name, sign, operand) => self.variable(name, sign, operand)?,
-                Part::Output(pipeline) => match self.output(pipeline) {
+                WordPart::Literal(text) => self.scope.source.part(text),
+                WordPart::Variable(name, sign, operand) => self.variable(name, sign, operand)?,
+                WordPart::Output(pipeline) => match self.output(pipeline) {
                     // Such an error ends only the shell of the substitution.
                     Err(Stop::Malformed) => return Err(EXPANSION),
                     output => {
@@ -64,10 +64,10 @@ impl Run<'_, '_> {
                         output.value
                     }
                 },
-                Part::Sum(expression) => self.sum(&self.inner(expression)?).ok_or(EXPANSION)?,
+                WordPart::Sum(expression) => self.sum(&self.inner(expression)?).ok_or(EXPANSION)?,
             };
             self.charge(value.text.len())?;
-            let is_open = !is_quoted && !matches!(part, Part::Literal(_));
+            let is_open = !is_quoted && !matches!(part, WordPart::Literal(_));
             result.may_split |= is_open && value.text.contains(SPECIAL);
             result.value.append(value);
         }

@@ -12,7 +12,7 @@ use crate::doctor::{Effect, Entry, Examination, Verdict};
 use crate::filesystem::Fault;
 use crate::format::SCHEMA;
 use crate::mask::{Trust, masked_log_line};
-use crate::problems::causes::{Cause, Kind};
+use crate::problems::causes::{Cause, CauseKind};
 use crate::shown::{Shown, counted, joined};
 use crate::{Code, ExitCode};
 
@@ -180,14 +180,14 @@ impl<'a> Answer<'a> {
                 .iter()
                 .flat_map(|sign| sign.split('…'))
                 .collect();
-            let trust = if hit.kind == Kind::Quotes {
+            let trust = if hit.kind == CauseKind::Quotes {
                 Trust::None
             } else {
                 Trust::Known
             };
             quote(&mut entry, &hit.quote, &texts, trust);
         }
-        let follows = matches!(hit.kind, Kind::Waits | Kind::GivesUp);
+        let follows = matches!(hit.kind, CauseKind::Waits | CauseKind::GivesUp);
         Ranked { entry, follows }
     }
 

@@ -6,7 +6,7 @@ use memchr::memmem;
 
 use super::line::{Level, Line};
 use super::signs::Signs;
-use crate::problems::causes::Kind;
+use crate::problems::causes::CauseKind;
 
 /// The number of bytes that are kept of a line.
 const MOST_QUOTED_BYTES: usize = 1024;
@@ -57,7 +57,7 @@ impl Quote {
 #[derive(Debug, Clone)]
 pub(super) struct Hit {
     pub(super) cause: usize,
-    pub(super) kind: Kind,
+    pub(super) kind: CauseKind,
     pub(super) quote: Quote,
 }
 
@@ -138,7 +138,8 @@ impl Entry {
         for (position, (part, _)) in self.seen.iter().enumerate() {
             for sign in signs.part(*part).into_iter().flat_map(|part| &part.signs) {
                 let kind = signs.causes.get(sign.cause).map(|cause| cause.kind);
-                let counts = self.is_error() || matches!(kind, Some(Kind::Refuses | Kind::Waits));
+                let counts =
+                    self.is_error() || matches!(kind, Some(CauseKind::Refuses | CauseKind::Waits));
                 if counts
                     && sign.parts.iter().all(has)
                     && best.is_none_or(|(cause, _)| sign.cause < cause)

@@ -3,7 +3,7 @@
 use alloc::vec::Vec;
 
 use super::entry::{Hit, Quote};
-use crate::problems::causes::{Kind, Mark, Stage};
+use crate::problems::causes::{CauseKind, Mark, Stage};
 
 const SECONDS_A_DAY: u32 = 24 * 60 * 60;
 
@@ -159,7 +159,10 @@ impl Start {
             Mark::Signalled => self.end = self.end.or(Some(End::Signalled(number))),
         }
         if self.is_up() && !was_up {
-            self.before_up = self.cause.take().filter(|it| it.hit.kind == Kind::Ends);
+            self.before_up = self
+                .cause
+                .take()
+                .filter(|it| it.hit.kind == CauseKind::Ends);
             (self.error, self.gave_up, self.waits_since) = (None, None, None);
             self.waits.clear();
         }
@@ -190,7 +193,7 @@ impl Start {
     /// Returns whether this entry may still explain a sum. Those after the fatal one show its effects.
     fn has_only_a_sum(&self) -> bool {
         let is_in_time = (self.fatal_entry).is_none_or(|fatal| fatal == self.now.entries);
-        is_in_time && (self.cause.as_ref()).is_some_and(|it| it.hit.kind == Kind::Sums)
+        is_in_time && (self.cause.as_ref()).is_some_and(|it| it.hit.kind == CauseKind::Sums)
     }
 
     pub(super) fn add_error(&mut self, error: Quote) {
@@ -207,21 +210,21 @@ impl Start {
         let at = self.now;
         match hit.kind {
             // Clients of a node that is up are refused too.
-            Kind::Refuses | Kind::Waits if self.is_up() => {}
-            Kind::Sums if self.cause.is_none() => {
+            CauseKind::Refuses | CauseKind::Waits if self.is_up() => {}
+            CauseKind::Sums if self.cause.is_none() => {
                 let recent = self.before_up.take().filter(|it| !at.is_long_after(it.at));
                 let hit = recent.map_or(hit, |it| it.hit);
                 self.cause = Some(Timed { hit, at });
             }
-            Kind::Ends if self.has_only_a_sum() => self.cause = Some(Timed { hit, at }),
-            Kind::Ends | Kind::Quotes | Kind::Sums | Kind::Refuses => {
+            CauseKind::Ends if self.has_only_a_sum() => self.cause = Some(Timed { hit, at }),
+            CauseKind::Ends | CauseKind::Quotes | CauseKind::Sums | CauseKind::Refuses => {
                 self.cause.get_or_insert(Timed { hit, at });
             }
-            Kind::GivesUp => {
+            CauseKind::GivesUp => {
                 self.gave_up.get_or_insert(hit);
             }
-            Kind::Waits if self.end.is_some() || self.gave_up.is_some() => {}
-            Kind::Waits => {
+            CauseKind::Waits if self.end.is_some() || self.gave_up.is_some() => {}
+            CauseKind::Waits => {
                 self.waits_since.get_or_insert(at);
                 self.waits.retain(|wait| wait.hit.cause != hit.cause);
                 self.waits.push(Timed { hit, at });

@@ -13,8 +13,8 @@ use crate::Code;
 /// Defines the rows of a file: kind, codes, signs, meaning, and the sentences of the next step.
 macro_rules! causes {
     ($($kind:ident $($code:ident)|+, $($sign:literal)|+, $meaning:literal, $($step:expr),+;)+) => {
-        pub(super) const ROWS: &[super::Written] = &[$(super::Written {
-            kind: super::Kind::$kind,
+        pub(super) const ROWS: &[super::CauseRow] = &[$(super::CauseRow {
+            kind: super::CauseKind::$kind,
             codes: &[$(crate::Code::$code),+],
             signs: &[$($sign),+],
             meaning: $meaning,
@@ -60,7 +60,7 @@ const AMBIGUOUS_LINES: [&str; 5] = [
 
 /// When a sign counts.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Kind {
+pub(crate) enum CauseKind {
     /// In an error, or in what a script or Java prints.
     Ends,
     /// Likewise. The line repeats a word of a command, which may be a part of a secret.
@@ -75,8 +75,8 @@ pub(crate) enum Kind {
     GivesUp,
 }
 
-struct Written {
-    kind: Kind,
+struct CauseRow {
+    kind: CauseKind,
     codes: &'static [Code],
     signs: &'static [&'static str],
     meaning: &'static str,
@@ -86,7 +86,7 @@ struct Written {
 /// A row of the table.
 #[derive(Debug)]
 pub(crate) struct Cause {
-    pub(crate) kind: Kind,
+    pub(crate) kind: CauseKind,
     /// The likeliest code first. The log does not tell them apart.
     pub(crate) codes: Vec<Code>,
     pub(crate) signs: Vec<&'static str>,
@@ -106,7 +106,7 @@ pub(crate) fn all() -> Vec<Cause> {
         configuration::ROWS,
         quorum::ROWS,
     ];
-    let written = |row: &Written| Cause {
+    let written = |row: &CauseRow| Cause {
         kind: row.kind,
         codes: row.codes.into(),
         signs: row.signs.into(),
@@ -125,7 +125,7 @@ pub(crate) fn all() -> Vec<Cause> {
         if !causes.iter().any(|cause| cause.signs.contains(&line)) {
             let explained = codes.first().and_then(|code| explanation(*code));
             causes.push(Cause {
-                kind: Kind::Ends,
+                kind: CauseKind::Ends,
                 codes,
                 signs: [line].into(),
                 meaning: explained.map_or("", |it| it.meaning),

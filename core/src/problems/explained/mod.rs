@@ -17,11 +17,11 @@ use crate::Code;
 pub(super) struct Section {
     pub(super) title: &'static str,
     pub(super) introduction: &'static str,
-    pub(super) rows: &'static [Row],
+    pub(super) rows: &'static [ExplainedCodes],
 }
 
 /// Codes with one explanation.
-pub(super) struct Row {
+pub(super) struct ExplainedCodes {
     pub(super) codes: &'static [Code],
     pub(super) meaning: &'static str,
     pub(super) help: &'static str,

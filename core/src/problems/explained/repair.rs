@@ -1,6 +1,6 @@
 //! The codes of `repair`.
 
-use super::{Row, Section};
+use super::{ExplainedCodes, Section};
 use crate::Code;
 
 pub(super) const A_REPAIR: Section = Section {
@@ -8,7 +8,7 @@ pub(super) const A_REPAIR: Section = Section {
     introduction: "A refused [repair](DOCTOR.md#remedies) moves nothing. A running node gives \
                    `locked`.",
     rows: &[
-        Row {
+        ExplainedCodes {
             codes: &[Code::FindingGone],
             meaning: "The disks do not have the finding that the command was printed for. They \
                       are another node's, the node has run since, or something else has mended or \
@@ -16,18 +16,18 @@ pub(super) const A_REPAIR: Section = Section {
             help: "Run `doctor` again, and use its command. For `--old-log`, check `KEPT`, or ask \
                    `quorum` for a new plan.",
         },
-        Row {
+        ExplainedCodes {
             codes: &[Code::MountNotConfirmed],
             meaning: "The node lacks a disk, and the empty directory may be its mount point.",
             help: "Mount the old disk. If it is lost, mount a new one, and give `--mounted=yes`.",
         },
-        Row {
+        ExplainedCodes {
             codes: &[Code::StopNotConfirmed],
             meaning: "krabka has run on the directories, or they have no file of Apache Kafka. \
                       krabka takes no lock, so `repair` cannot see whether it runs.",
             help: "Stop the node, and give `--stopped=yes`.",
         },
-        Row {
+        ExplainedCodes {
             codes: &[Code::RepairRecord],
             meaning: "The record of an earlier run of this command is damaged, or names more log \
                       directories than were given.",

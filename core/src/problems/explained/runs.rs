@@ -1,100 +1,100 @@
 //! The codes with which a command line, a configuration or a log directory is refused.
 
-use super::{Row, Section};
+use super::{ExplainedCodes, Section};
 use crate::Code;
 
 pub(super) const THE_COMMAND_LINE: Section = Section {
     title: "The command line",
     introduction: "These errors end the run with exit code 2, 4 or 5. The run changes nothing.",
     rows: &[
-        Row {
+        ExplainedCodes {
             codes: &[Code::Usage],
             meaning: "The command line does not parse.",
             help: "The message names the argument. `--help` lists the flags.",
         },
-        Row {
+        ExplainedCodes {
             codes: &[Code::ReleaseRequired],
             meaning: "`--kafka-layout` is given without a release.",
             help: "Add `--release-version` with the lowest release that the brokers run.",
         },
-        Row {
+        ExplainedCodes {
             codes: &[Code::InvalidCredential, Code::ScramFileInvalid],
             meaning: "A SCRAM credential, or the named line of the file, is malformed.",
             help: "See [Credentials](CLI.md#credentials).",
         },
-        Row {
+        ExplainedCodes {
             codes: &[Code::ScramFileUnreadable],
             meaning: "The file of credentials cannot be read.",
             help: "Check the path and the permissions.",
         },
-        Row {
+        ExplainedCodes {
             codes: &[Code::ScramFileEmpty],
             meaning: "The file holds no credential. Perhaps the secret is not mounted.",
             help: "Check the mount.",
         },
-        Row {
+        ExplainedCodes {
             codes: &[Code::InvalidAccessControlEntry],
             meaning: "An access control entry is malformed.",
             help: "See [Access control entries](CLI.md#access-control-entries).",
         },
-        Row {
+        ExplainedCodes {
             codes: &[Code::UnknownRelease, Code::UnknownFeature],
             meaning: "There is no such release or feature, or it is not stable yet. For \
                       `doctor -c`, the node's Kafka is none that this program knows.",
             help: "The message lists the choices.",
         },
-        Row {
+        ExplainedCodes {
             codes: &[Code::ReleaseGivenTwice],
             meaning: "Both `--release-version` and `--feature metadata.version` are given.",
             help: "Keep one of them.",
         },
-        Row {
+        ExplainedCodes {
             codes: &[Code::UnstableMetadataVersion],
             meaning: "The `metadata.version` is not stable yet.",
             help: "Use an older version, or `--unstable-feature-versions-enable`.",
         },
-        Row {
+        ExplainedCodes {
             codes: &[Code::UnknownFeatureLevel, Code::UnknownMetadataVersion],
             meaning: "The feature has no such level, or the level is not stable yet.",
             help: "`krabka-format version-mapping` prints the levels of a release.",
         },
-        Row {
+        ExplainedCodes {
             codes: &[Code::RepeatedFeature, Code::RepeatedVoter],
             meaning: "A feature, or a voter's node id, is given twice.",
             help: "Keep one of them.",
         },
-        Row {
+        ExplainedCodes {
             codes: &[Code::QuorumModeMismatch],
             meaning: "The level of `kraft.version` does not match the quorum mode.",
             help: "Leave out `--feature kraft.version`.",
         },
-        Row {
+        ExplainedCodes {
             codes: &[Code::UnmetDependency],
             meaning: "A feature level needs a higher level of another feature.",
             help: "`krabka-format feature-dependencies` prints the required levels.",
         },
-        Row {
+        ExplainedCodes {
             codes: &[Code::ScramUnsupported],
             meaning: "The release has no SCRAM credentials in its metadata log.",
             help: "Use 3.5-IV2 or newer.",
         },
-        Row {
+        ExplainedCodes {
             codes: &[Code::InvalidVoter, Code::NoVoters],
             meaning: "`--initial-controllers` is malformed or empty.",
             help: "Write `ID@HOST:PORT:DIRECTORY_ID`.",
         },
-        Row {
+        ExplainedCodes {
             codes: &[Code::ReservedVoterDirectoryId],
             meaning: "The directory id of a voter is reserved. No node starts with it.",
             help: "Generate another id: `krabka-format random-uuid`.",
         },
-        Row {
+        ExplainedCodes {
             codes: &[Code::VoterDirectoryIdMismatch],
             meaning: "`--directory-id` is not the id that `--initial-controllers` has for this \
                       node.",
             help: "Give the same id in both flags.",
         },
-        Row {
+        ExplainedCodes {
             codes: &[Code::RecordTooLong],
             meaning: "A record cannot be written: a name or the record is too long, or a Rust \
                       program passed an invalid record.",
@@ -108,13 +108,13 @@ pub(super) const LOG_DIRECTORIES: Section = Section {
     introduction: "These errors end the run with exit code 3, except for `not-formatted`. The run \
                    changes nothing.",
     rows: &[
-        Row {
+        ExplainedCodes {
             codes: &[Code::NestedLogDirectories],
             meaning: "The command names two log directories, and one of them lies inside the \
                       other.",
             help: "Put them side by side. [Kafka has exceptions](KAFKA.md#nested-directories).",
         },
-        Row {
+        ExplainedCodes {
             codes: &[Code::ForeignDirectory],
             meaning: "The directory has no `meta.properties`, but holds files that the formatter \
                       did not write. Without `--kafka-layout`, the `bootstrap.checkpoint` of an \
@@ -122,40 +122,40 @@ pub(super) const LOG_DIRECTORIES: Section = Section {
             help: "Check the path. A node's data may be in a subdirectory. For a new node on a \
                    mounted volume, use a new subdirectory.",
         },
-        Row {
+        ExplainedCodes {
             codes: &[Code::MetaPropertiesLinked],
             meaning: "`meta.properties` is a symbolic link.",
             help: "Replace the link with the file itself.",
         },
-        Row {
+        ExplainedCodes {
             codes: &[Code::BrokerDirectory],
             meaning: "The directory holds files of a broker, but no `meta.properties`.",
             help: "Do not empty it. [Restore the file](DOCTOR.md#remedies).",
         },
-        Row {
+        ExplainedCodes {
             codes: &[Code::MetadataLogDirectoryUnreadable],
             meaning: "The metadata log directory cannot be read.",
             help: "One of the lines before this message has the reason.",
         },
-        Row {
+        ExplainedCodes {
             codes: &[Code::ClusterIdMismatch],
             meaning: "A directory belongs to another cluster, or with `--kafka-layout` spells the \
                       cluster id differently. In `check`, a line of the file has another cluster \
                       id than the first line, or none.",
             help: "Check the mounts and `--cluster-id`.",
         },
-        Row {
+        ExplainedCodes {
             codes: &[Code::NodeIdMismatch],
             meaning: "A directory belongs to another node.",
             help: "Check the mounts and `--node-id`. Kafka's text speaks of removing all data: \
                    give a new node new directories instead.",
         },
-        Row {
+        ExplainedCodes {
             codes: &[Code::ReservedDirectoryId],
             meaning: "A directory has a reserved directory id.",
             help: "Comment out `directory.id` in its `meta.properties`. The broker adds a new id.",
         },
-        Row {
+        ExplainedCodes {
             codes: &[Code::DuplicateDirectoryId],
             meaning: "Two directories have the same directory id: one is a copy of the other. In \
                       `check`, two nodes have the same directory id.",
@@ -163,35 +163,35 @@ pub(super) const LOG_DIRECTORIES: Section = Section {
                    `meta.properties` is, [restore that file](DOCTOR.md#remedies). In `check`, \
                    give each node its own directory id.",
         },
-        Row {
+        ExplainedCodes {
             codes: &[Code::DirectoryIdMismatch],
             meaning: "The id of the metadata log directory differs from `--directory-id`.",
             help: "Leave out the flag, or correct it.",
         },
-        Row {
+        ExplainedCodes {
             codes: &[Code::DirectoryIdTaken],
             meaning: "Another log directory already has the id that is requested for the metadata \
                       log directory.",
             help: "Give another id.",
         },
-        Row {
+        ExplainedCodes {
             codes: &[Code::AlreadyFormatted],
             meaning: "The directory is formatted.",
             help: "Add `--ignore-formatted` to leave it as it is.",
         },
-        Row {
+        ExplainedCodes {
             codes: &[Code::NodeNotReplaced],
             meaning: "A log directory is empty after the time of `--found-until`, and \
                       `--replaced-nodes` lacks this node. Nothing was written.",
             help: "See [lost volumes](KUBERNETES.md#lost-volumes) before you name the node.",
         },
-        Row {
+        ExplainedCodes {
             codes: &[Code::MisplacedMetadataLog],
             meaning: "A data directory holds a metadata log, but another directory is to become \
                       the metadata log directory. No broker starts with these directories.",
             help: "Name the data directory with `--metadata-log-dir`.",
         },
-        Row {
+        ExplainedCodes {
             codes: &[Code::NotFormatted],
             meaning: "`info`: the directory is not formatted yet. Exit code 1.",
             help: "Format it.",
@@ -203,67 +203,67 @@ pub(super) const NODES_THAT_DO_NOT_FORM_ONE_CLUSTER: Section = Section {
     title: "Nodes that do not form one cluster",
     introduction: "If there is such an error, `check` ends with exit code 3.",
     rows: &[
-        Row {
+        ExplainedCodes {
             codes: &[Code::ClusterIdMissing],
             meaning: "The first command line has no cluster id, so its node would generate a new \
                       one.",
             help: "Generate an id with `krabka-format random-uuid`, and give it to all nodes.",
         },
-        Row {
+        ExplainedCodes {
             codes: &[Code::NodeIdRepeated],
             meaning: "Two nodes have the same id.",
             help: "Give each node its own id.",
         },
-        Row {
+        ExplainedCodes {
             codes: &[Code::NoFirstVoter],
             meaning: "All nodes join a quorum, but no node starts the quorum. In `doctor -c`, a \
                       controller has neither stored nor configured voters.",
             help: "Give one node `--standalone`, or the first controllers \
                    `--initial-controllers`.",
         },
-        Row {
+        ExplainedCodes {
             codes: &[Code::QuorumModesMixed],
             meaning: "The nodes have different quorum modes.",
             help: "Use one mode. Only nodes with `--no-initial-controllers` may join nodes with \
                    `--standalone` or `--initial-controllers`. With `--kafka-layout`, such nodes \
                    may also join a static quorum.",
         },
-        Row {
+        ExplainedCodes {
             codes: &[Code::SeveralStandalone],
             meaning: "Several nodes have `--standalone`. Each of these nodes would start its own \
                       cluster.",
             help: "Keep `--standalone` on one node, and give the others \
                    `--no-initial-controllers`.",
         },
-        Row {
+        ExplainedCodes {
             codes: &[Code::VoterSetsDiffer],
             meaning: "The nodes have different `--initial-controllers`, or record different names \
                       of the controller listener.",
             help: "Give all nodes the same list, and the same `--controller-listener-name`.",
         },
-        Row {
+        ExplainedCodes {
             codes: &[Code::VoterWithoutNode],
             meaning: "The file that `check` reads has no line for one of the voters.",
             help: "Add a line for the voter, or remove the voter from `--initial-controllers`.",
         },
-        Row {
+        ExplainedCodes {
             codes: &[Code::VoterAddressRepeated],
             meaning: "Several voters have the same host and port.",
             help: "Correct `--initial-controllers`.",
         },
-        Row {
+        ExplainedCodes {
             codes: &[Code::ListenerMismatch],
             meaning: "`--controller-listener` is not the address that `--initial-controllers` has \
                       for the node.",
             help: "Correct one of the two addresses.",
         },
-        Row {
+        ExplainedCodes {
             codes: &[Code::LayoutsMixed],
             meaning: "Only some of the nodes have `--kafka-layout`.",
             help: "Give `--kafka-layout` to all nodes if they run Apache Kafka, and to none if \
                    they run krabka.",
         },
-        Row {
+        ExplainedCodes {
             codes: &[Code::FeaturesMismatch, Code::SeedsMismatch],
             meaning: "Nodes without `--no-initial-controllers` differ in features, releases, \
                       credentials or access control entries. Or a joining node with \
@@ -278,104 +278,104 @@ pub(super) const KAFKA_STORAGE: Section = Section {
     introduction: "[`kafka-storage`](KAFKA.md#in-place-of-kafka-storage) also uses the codes \
                    above.",
     rows: &[
-        Row {
+        ExplainedCodes {
             codes: &[Code::ServerProperties],
             meaning: "Kafka refuses the configuration, or a path in it is plainly an accident.",
             help: "Correct the key that the message names.",
         },
-        Row {
+        ExplainedCodes {
             codes: &[Code::StartScript],
             meaning: "The start script of the image ends before it starts Kafka.",
             help: "Set or remove the variable that the message names.",
         },
-        Row {
+        ExplainedCodes {
             codes: &[Code::CommandFails],
             meaning: "The command of a container ends before it starts its node.",
             help: "Correct the line that the message names. In Apache's and Bitnami's images, `sh` is \
                    not bash.",
         },
-        Row {
+        ExplainedCodes {
             codes: &[Code::RefusalWaived],
             meaning: "A check has failed, but the command [continues](KAFKA.md#at-every-start), \
                       since Kafka's tool may accept this, or a rerun does not need it.",
             help: "Correct what the note names before you format a new node.",
         },
-        Row {
+        ExplainedCodes {
             codes: &[Code::ComposeFile],
             meaning: "Compose refuses the file, or it is beyond the \
                       [limits](CONFIGURATION.md#limits) of `check`.",
             help: "Correct the line. `docker compose config` shows what Compose reads.",
         },
-        Row {
+        ExplainedCodes {
             codes: &[Code::NotChecked],
             meaning: "A value, a node or a file cannot be resolved before the node runs, so the \
                       rules that need it were left out. `--strict` then fails.",
             help: "Set the variable that it names, or run `doctor -c` on the node.",
         },
-        Row {
+        ExplainedCodes {
             codes: &[Code::ValueAsTyped],
             meaning: "Java takes quotes, a trailing comment or a byte order mark as text, and \
                       drops a single backslash.",
             help: "Remove them, or write `/`.",
         },
-        Row {
+        ExplainedCodes {
             codes: &[Code::RepeatedKey],
             meaning: "Two lines of a file give one key different values. The later one counts.",
             help: "Remove the line that is not meant.",
         },
-        Row {
+        ExplainedCodes {
             codes: &[Code::ConflictMarkers],
             meaning: "The file has the markers of a merge conflict. Kafka reads both sides.",
             help: "Finish the merge.",
         },
-        Row {
+        ExplainedCodes {
             codes: &[Code::UnknownKey, Code::RemovedKey],
             meaning: "Kafka ignores the key. It is misspelt, or belongs to topics or to another \
                       release.",
             help: "Correct the key, or remove it. If a plugin reads it, no action is needed. A node \
                    that has run must keep its id, its log directories and its voters.",
         },
-        Row {
+        ExplainedCodes {
             codes: &[Code::StartScriptVaries],
             meaning: "Some start scripts of such an image end with these variables. The tag does not \
                       tell which script this image has.",
             help: "Set the variable that the note names. If the node starts, no action is needed.",
         },
-        Row {
+        ExplainedCodes {
             codes: &[Code::VariableNotRead],
             meaning: "The variable has the name that another image reads, so it has no effect.",
             help: "Remove it, or rename it. A node that has run must keep its ids, its log \
                    directories and its voters.",
         },
-        Row {
+        ExplainedCodes {
             codes: &[Code::DefaultPassword, Code::PasswordMissing],
             meaning: "A listener with SASL needs a password that no variable sets. Bitnami's image \
                       has [a public default, or none](KAFKA.md#bitnamis-passwords).",
             help: "Set the variable that the note names.",
         },
-        Row {
+        ExplainedCodes {
             codes: &[Code::ValueRefused],
             meaning: "Kafka refuses a value that `format` does not need. Or some releases refuse \
                       it, and the node's Kafka is not known, or is a vendor's build.",
             help: "Correct the value. `check --kafka-version` judges it for one \
                    release.",
         },
-        Row {
+        ExplainedCodes {
             codes: &[Code::ForeignKept],
             meaning: "The directory was formatted around other files.",
             help: "Check the path. `doctor -c` says whether the node starts.",
         },
-        Row {
+        ExplainedCodes {
             codes: &[Code::TemporaryLogDirectory],
             meaning: "`check`: a log directory is under `/tmp`, which the system may empty.",
             help: "Use a disk that lasts.",
         },
-        Row {
+        ExplainedCodes {
             codes: &[Code::ListenerNamesDiffer],
             meaning: "`check`: a node asks a controller for a listener that it does not have.",
             help: "Use the same `controller.listener.names` in all files.",
         },
-        Row {
+        ExplainedCodes {
             codes: &[Code::LocalhostAmongHosts],
             meaning: "`check`: `localhost` is one of several hosts. It means a different machine \
                       on each node.",

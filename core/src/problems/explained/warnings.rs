@@ -1,51 +1,51 @@
 //! The codes of likely mistakes in a format.
 
-use super::{Row, Section};
+use super::{ExplainedCodes, Section};
 use crate::Code;
 
 pub(super) const WARNINGS: Section = Section {
     title: "Likely mistakes in a format",
     introduction: "[CLI.md](CLI.md#warnings-and---strict) lists all warnings that `--strict` refuses.",
     rows: &[
-        Row {
+        ExplainedCodes {
             codes: &[Code::StrictRefusal],
             meaning: "A format with `--strict` has warnings. It writes nothing.",
             help: "Fix each warning, or add `--ignore CODE` to the format.",
         },
-        Row {
+        ExplainedCodes {
             codes: &[Code::FormattedFor],
             meaning: "A first format names neither Kafka nor krabka, so it writes krabka's files. \
                       Apache Kafka may ignore the users, ACLs and feature levels in them.",
             help: "Add `--kafka-version` or `--krabka-version`. For Kafka, format new directories \
                    before the node starts.",
         },
-        Row {
+        ExplainedCodes {
             codes: &[Code::ClusterIdMalformed],
             meaning: "The cluster id is empty or `null`, has white space or quotes around it, or contains a \
                       control character.",
             help: "Check the variable or the file that supplies it. `krabka-format random-uuid` \
                    generates an id for a new cluster.",
         },
-        Row {
+        ExplainedCodes {
             codes: &[Code::UnexpandedVariable],
             meaning: "An id, a path, a user, a password or an ACL contains text such as `$(NAME)`, \
                       `${NAME}` or `{{ name }}`, or a path begins with `~`.",
             help: "In a shell, use double quotes. In Kubernetes, define the variable in `env`, and \
                    write `$(NAME)`. Nothing expands variables in a credentials file.",
         },
-        Row {
+        ExplainedCodes {
             codes: &[Code::NewDirectory],
             meaning: "A node that has already run gets a new log directory. It may be the mount \
                       point of a disk that is not mounted.",
             help: "Check the mounts. For a new disk, name the node in `--replaced-nodes` for one run.",
         },
-        Row {
+        ExplainedCodes {
             codes: &[Code::OwnerMismatch],
             meaning: "The volume belongs to another user or group, who could not write the new \
                       files.",
             help: "Run the format as the node's user. If it already is, ignore the warning.",
         },
-        Row {
+        ExplainedCodes {
             codes: &[Code::CredentialsIgnored],
             meaning: "SCRAM credentials or ACLs will have no effect. The node is not an initial \
                       controller or already has a metadata log, or a later credential replaces one.",

@@ -24,17 +24,17 @@ pub(crate) struct History<'a> {
     has_other_brokers: bool,
     has_access_control_entries: bool,
     is_sole_voter: bool,
-    users: Option<Users<'a>>,
+    users: Option<ScramUsers<'a>>,
 }
 
 /// The place of the users of SCRAM that a sole voter will have.
 #[derive(Debug, Clone, Copy)]
-enum Users<'a> {
+enum ScramUsers<'a> {
     InLog(&'a Metadata),
     Seeded(&'a [MetadataRecord]),
 }
 
-impl Users<'_> {
+impl ScramUsers<'_> {
     fn has(self, user: &str, mechanism: ScramMechanism) -> bool {
         match self {
             Self::InLog(metadata) => {
@@ -64,9 +64,9 @@ impl<'a> History<'a> {
             },
             is_sole_voter: start.node_id.is_some_and(|id| start.voters == [id]),
             users: if start.log.is_some_and(LoadedLog::has_begun) {
-                metadata.map(Users::InLog)
+                metadata.map(ScramUsers::InLog)
             } else {
-                seed(start).map(Users::Seeded)
+                seed(start).map(ScramUsers::Seeded)
             },
         }
     }

@@ -12,7 +12,7 @@ use super::names::{
     TRUSTSTORE, USERS,
 };
 use super::passwords;
-use crate::containers::images::shell::{Shell, Value, known};
+use crate::containers::images::shell::{Shell, VariableValue, known};
 use crate::rule::{Words, declare_rules};
 use crate::rules::configuration::ConfigFinding;
 
@@ -303,7 +303,7 @@ fn peer(shell: &Shell<'_>, listener: &str) -> Option<Peer> {
     )
 }
 
-fn login_entry(shell: &Shell<'_>, peer: Peer, is_plain: bool) -> Value {
+fn login_entry(shell: &Shell<'_>, peer: Peer, is_plain: bool) -> VariableValue {
     let mut entry = Zeroizing::new(String::from(if is_plain { PLAIN } else { SCRAM }));
     let mut accepted = Vec::new();
     if is_plain && peer != Peer::Controller {

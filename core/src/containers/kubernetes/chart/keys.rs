@@ -6,7 +6,7 @@ use alloc::vec::Vec;
 
 use zeroize::Zeroizing;
 
-use super::script::{Script, Step};
+use super::script::{Script, ScriptStep};
 use crate::config::address::UNKNOWN_HOST;
 use crate::config::entry::Entry;
 use crate::config::keys::{NODE_ID, ROLES};
@@ -21,24 +21,24 @@ const ADVERTISED: &str = "advertised.listeners";
 const ADDRESS: &str = "advertised-address-placeholder";
 
 /// The placeholders of single passwords, and the variables with their values.
-const PASSWORDS: [(Step, &str, &str); 4] = [
+const PASSWORDS: [(ScriptStep, &str, &str); 4] = [
     (
-        Step::BrokerPassword,
+        ScriptStep::BrokerPassword,
         "interbroker-password-placeholder",
         "KAFKA_INTER_BROKER_PASSWORD",
     ),
     (
-        Step::BrokerSecret,
+        ScriptStep::BrokerSecret,
         "interbroker-client-secret-placeholder",
         "KAFKA_INTER_BROKER_CLIENT_SECRET",
     ),
     (
-        Step::ControllerPassword,
+        ScriptStep::ControllerPassword,
         "controller-password-placeholder",
         "KAFKA_CONTROLLER_PASSWORD",
     ),
     (
-        Step::ControllerSecret,
+        ScriptStep::ControllerSecret,
         "controller-client-secret-placeholder",
         "KAFKA_CONTROLLER_CLIENT_SECRET",
     ),
@@ -150,7 +150,7 @@ impl<'a> Init<'a> {
         // Each version of the chart writes this key, which Kafka ignores.
         self.entries.retain(|entry| entry.key != "logs.dir");
         self.set_node_id(self.text("KAFKA_MIN_ID").and_then(number));
-        if script.has(Step::Advertise) {
+        if script.has(ScriptStep::Advertise) {
             let host = self.own_host(script);
             if host.is_none() {
                 self.gap("the names of the pod's Service");
@@ -159,10 +159,10 @@ impl<'a> Init<'a> {
         }
         let is_enabled = script.controllers.is_some()
             || matches!(self.text("EXTERNAL_ACCESS_ENABLED"), Some("yes" | "true"));
-        if script.has(Step::External) && is_enabled {
+        if script.has(ScriptStep::External) && is_enabled {
             self.add_external(script);
         }
-        if script.has(Step::Tls) {
+        if script.has(ScriptStep::Tls) {
             self.add_stores(script);
         }
         self.add_passwords(script);
@@ -321,7 +321,7 @@ impl<'a> Init<'a> {
                 None => self.gap(PASSWORD),
             }
         }
-        if !script.has(Step::ClientPasswords) {
+        if !script.has(ScriptStep::ClientPasswords) {
             return;
         }
         let Some(passwords) = self.password("KAFKA_CLIENT_PASSWORDS", script) else {

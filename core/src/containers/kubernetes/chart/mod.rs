@@ -9,7 +9,7 @@ use alloc::vec::Vec;
 
 use super::variables::{Environment, InPod};
 use crate::containers::command::Argument;
-use crate::containers::draft::{CHARTS_FILE, Draft};
+use crate::containers::draft::{CHARTS_FILE, ConfigDraft};
 use crate::containers::mounted;
 use crate::containers::mounts::Mounts;
 use crate::containers::programs::is_bitnami;
@@ -68,7 +68,7 @@ impl InitContainer<'_> {
         &self,
         of_node: &Mounts,
         pod: InPod<'_>,
-    ) -> Result<Option<Draft>, ConfigFinding> {
+    ) -> Result<Option<ConfigDraft>, ConfigFinding> {
         let is_shared = |own, path| {
             self.mounts
                 .storage_of(own)
@@ -116,7 +116,7 @@ impl InitContainer<'_> {
             None => {}
         }
         init.gaps.extend(self.environment.findings.clone());
-        Ok(Some(Draft {
+        Ok(Some(ConfigDraft {
             place: place.clone(),
             entries: init.entries,
             is_complete,

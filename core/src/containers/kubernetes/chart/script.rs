@@ -9,7 +9,7 @@ use sha2::{Digest as _, Sha256};
 
 /// A part of the script, in the order in which the chart writes them.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Step {
+pub(super) enum ScriptStep {
     Helpers,
     DefineExternal,
     DefineTls,
@@ -31,15 +31,15 @@ pub(super) enum Step {
 }
 
 /// The lines of a step in some versions of the chart.
-pub(super) struct Part {
-    step: Step,
+pub(super) struct StepVariant {
+    step: ScriptStep,
     lines: usize,
     /// The first half of their SHA-256.
     digest: u128,
 }
 
-pub(super) const fn part(step: Step, lines: usize, digest: u128) -> Part {
-    Part {
+pub(super) const fn part(step: ScriptStep, lines: usize, digest: u128) -> StepVariant {
+    StepVariant {
         step,
         lines,
         digest,
@@ -57,7 +57,7 @@ const AROUND_VALUES: [[&str; 2]; 4] = [
 /// A script of the chart.
 #[derive(Debug, Default)]
 pub(super) struct Script {
-    steps: BTreeSet<Step>,
+    steps: BTreeSet<ScriptStep>,
     /// The number of controllers, from chart 32 on.
     pub(super) controllers: Option<String>,
     /// The name of the release, before chart 32.
@@ -70,7 +70,7 @@ pub(super) struct Script {
 
 impl Script {
     /// Returns `None` unless the text consists of known parts that fit together.
-    pub(super) fn recognize(text: &str, parts: &[Part]) -> Option<Self> {
+    pub(super) fn recognize(text: &str, parts: &[StepVariant]) -> Option<Self> {
         let (mut script, mut lines) = (Self::default(), Vec::<String>::new());
         for line in text.split('\n').map(|line| line.trim_start_matches(' ')) {
             let is_continued = lines.last().is_some_and(|last| last.ends_with("\\\n"));
@@ -91,7 +91,7 @@ impl Script {
         (rest.is_empty() && script.is_whole()).then_some(script)
     }
 
-    pub(super) fn has(&self, step: Step) -> bool {
+    pub(super) fn has(&self, step: ScriptStep) -> bool {
         self.steps.contains(&step)
     }
 
@@ -126,16 +126,24 @@ impl Script {
     fn is_whole(&self) -> bool {
         let has_password = self
             .steps
-            .range(Step::BrokerPassword..Step::CloseSasl)
+            .range(ScriptStep::BrokerPassword..ScriptStep::CloseSasl)
             .next()
             .is_some();
-        let of_sasl = [Step::OpenSasl, Step::CloseSasl, Step::Sasl];
-        [Step::Helpers, Step::Identity, Step::Finish]
-            .iter()
-            .all(|step| self.has(*step))
+        let of_sasl = [
+            ScriptStep::OpenSasl,
+            ScriptStep::CloseSasl,
+            ScriptStep::Sasl,
+        ];
+        [
+            ScriptStep::Helpers,
+            ScriptStep::Identity,
+            ScriptStep::Finish,
+        ]
+        .iter()
+        .all(|step| self.has(*step))
             && of_sasl.iter().all(|step| self.has(*step) == has_password)
-            && self.has(Step::DefineTls) == self.has(Step::Tls)
-            && (self.has(Step::DefineExternal) || !self.has(Step::External))
+            && self.has(ScriptStep::DefineTls) == self.has(ScriptStep::Tls)
+            && (self.has(ScriptStep::DefineExternal) || !self.has(ScriptStep::External))
     }
 }
 
@@ -157,10 +165,22 @@ mod tests {
     const TEXT: &str = "# A comment\none\n\n  two i < 3; x\nthree\n";
 
     /// The digests are from `printf 'one\n' | sha256sum`, and so on.
-    const PARTS: [Part; 3] = [
-        part(Step::Helpers, 1, 0x2c8b_08da_5ce6_0398_e1f1_9af0_e5dc_cc74),
-        part(Step::Identity, 1, 0xc8f3_b26f_6d07_84f5_2735_a101_909a_63da),
-        part(Step::Finish, 1, 0xf693_6912_1844_81f5_edd4_c304_ce27_c5a1),
+    const PARTS: [StepVariant; 3] = [
+        part(
+            ScriptStep::Helpers,
+            1,
+            0x2c8b_08da_5ce6_0398_e1f1_9af0_e5dc_cc74,
+        ),
+        part(
+            ScriptStep::Identity,
+            1,
+            0xc8f3_b26f_6d07_84f5_2735_a101_909a_63da,
+        ),
+        part(
+            ScriptStep::Finish,
+            1,
+            0xf693_6912_1844_81f5_edd4_c304_ce27_c5a1,
+        ),
     ];
 
     #[test]
