@@ -89,7 +89,7 @@ test: test-tools test-programs
 
 test-kafka: test-tools test-programs
 	scripts/kafka
-	$(TALLY) $(CARGO) test $(TESTED) --no-fail-fast --test conformance --test quorum --test doctor --test swap --test cluster --test keys --test starts
+	$(TALLY) $(CARGO) test $(TESTED) --no-fail-fast --test conformance --test kafka_quorum --test kafka_doctor --test swap --test cluster --test keys --test starts
 
 test-nodes: test-programs
 	TEST_PROFILE=$(TEST_PROFILE) tests/kafka/nodes $(SUITE)

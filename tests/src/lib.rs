@@ -1,5 +1,5 @@
 //! The test kit of krabka-format. Like any other code, it is documented and
-//! tested (`tests/kit.rs`).
+//! tested (`tests/test_utilities`).
 //!
 //! - [`memory`] is a file system in memory that fails, crashes and loses
 //!   unsynced data when a test says so.
@@ -7,12 +7,14 @@
 //!   that a test sets.
 //! - [`formatter`] is one of several concurrent runs over this file system. A test
 //!   advances each run step by step.
+//! - [`interruptions`] crashes or fails a run at each step, and checks the result.
 //! - [`dumped`] captures what the core's dump prints for a file in memory.
 //! - [`forms`] runs the same invocation of the program natively, sandboxed, in
 //!   Node.js and in wasmtime.
 //! - [`fuzz`] has the checks that must hold for any bytes.
 //! - [`suite`] runs each case in every form of [`forms`].
-//! - [`storage`] runs the program `kafka-storage` from a shell.
+//! - [`command_line`] and [`doctor`] run commands in a case of a suite.
+//! - [`storage`] runs the program `kafka-storage` from a shell, often on a [`combined_node`].
 //! - [`starts`] has configurations, and what real nodes did with them.
 //! - [`kept_logs`] keeps the logs of real nodes, and asks `doctor` about them.
 //! - [`releases`] has the recorded answers of that program in each release of Kafka.
@@ -38,11 +40,15 @@
 
 pub mod accidents;
 pub mod cold;
+pub mod combined_node;
+pub mod command_line;
+pub mod doctor;
 pub mod dumped;
 pub mod formatter;
 pub mod forms;
 pub mod fuzz;
 pub mod golden;
+pub mod interruptions;
 pub mod kept_logs;
 pub mod memory;
 pub mod not_shown;

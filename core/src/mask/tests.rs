@@ -1,4 +1,4 @@
-//! What is hidden, and what stays. `tests/tests/storage/secrets.rs` looks for secrets in every output.
+//! What is hidden, and what stays. `tests/tests/check/secrets.rs` looks for secrets in every output.
 
 use zeroize::Zeroizing;
 

@@ -6,10 +6,10 @@ use std::collections::BTreeSet;
 use krabka_format_cli::FormatInvocation;
 use krabka_format_core::filesystem::join;
 use krabka_format_core::meta_properties::MetaProperties;
-use krabka_format_tests::memory::{Content, Contents, MemoryFilesystem};
-use krabka_format_tests::platform::{MemoryPlatform, invocation};
 
-use crate::runs::Run;
+use super::run::Run;
+use crate::memory::{Content, Contents, MemoryFilesystem};
+use crate::platform::{MemoryPlatform, invocation};
 
 /// The use of an id that was drawn.
 #[derive(Debug, Clone, Copy)]
@@ -20,16 +20,20 @@ enum Drawn {
 
 /// A run, with its steps and results when nothing disturbs it.
 #[derive(Debug)]
-pub(crate) struct Expected {
-    pub(crate) run: Run,
-    pub(crate) invocation: FormatInvocation,
-    pub(crate) steps: Vec<String>,
+pub struct Expected {
+    /// The command line and the initial disk.
+    pub run: Run,
+    /// The parsed command line.
+    pub invocation: FormatInvocation,
+    /// The file system operations, in order.
+    pub steps: Vec<String>,
     initial: Contents,
     draws: Vec<(Drawn, [u8; 16])>,
 }
 
 impl Expected {
-    pub(crate) fn of(run: Run) -> Self {
+    /// Executes the run without faults, and records its steps and results.
+    pub fn of(run: Run) -> Self {
         let mut invocation = invocation(&run.arguments());
         invocation.settings.like_kafka_storage = run.name.starts_with("kafka-storage");
         let disk = (run.build)();
@@ -55,7 +59,10 @@ impl Expected {
     /// Checks the disk after a crash or a fault. Then runs the same command
     /// again, and checks that it finishes the job. The result must be correct,
     /// and must survive another crash.
-    pub(crate) fn check(&self, disk: &MemoryFilesystem, seed: u64) -> Result<(), String> {
+    ///
+    /// # Errors
+    /// Describes the violated invariant.
+    pub fn check(&self, disk: &MemoryFilesystem, seed: u64) -> Result<(), String> {
         let left = disk.contents();
         self.check_foreign(&left)?;
         self.check_formatted(&left)?;
@@ -194,7 +201,8 @@ fn role(run: &Run, left: &Contents, bytes: &[u8; 16]) -> Option<Drawn> {
     None
 }
 
-pub(crate) fn is_formatted(contents: &Contents, path: &str) -> bool {
+/// Returns whether the directory `path` has a `meta.properties`.
+pub fn is_formatted(contents: &Contents, path: &str) -> bool {
     contents.contains_key(&join(path, "meta.properties"))
 }
 
@@ -216,7 +224,10 @@ fn below(contents: &Contents, path: &str) -> Contents {
 }
 
 /// Checks that a crash now would lose nothing.
-pub(crate) fn check_durable(disk: &MemoryFilesystem) -> Result<(), String> {
+///
+/// # Errors
+/// Describes the violated invariant.
+pub fn check_durable(disk: &MemoryFilesystem) -> Result<(), String> {
     let done = disk.contents();
     for state in disk.crash_states_up_to(64) {
         compare(&done, &state.disk.contents())

@@ -28,9 +28,9 @@ mod failure;
 mod sample;
 
 use std::collections::BTreeMap;
-use std::env;
 use std::process::ExitCode;
 use std::sync::Arc;
+use std::{env, mem};
 
 use libtest_mimic::{Arguments, Failed, Trial};
 
@@ -50,6 +50,8 @@ pub struct Suite {
     forms: BTreeMap<Form, Result<(), Unavailable>>,
     in_ci: bool,
     sample: Sample,
+    /// The name of the current group and `::`. Empty outside a group.
+    prefix: String,
     trials: Vec<Trial>,
     /// The number of trials that the sample leaves out.
     left_out: usize,
@@ -72,11 +74,21 @@ impl Suite {
     /// # Panics
     /// If `forms` has the native form, or [`FORMS_VARIABLE`] names an unknown form.
     pub fn sampled_in(forms: &[Form]) -> Self {
-        let suite = Self::new();
-        if sample::all_cases_are_wanted() {
-            return suite;
+        Self::new().with_sample(Sample::requested_in(forms))
+    }
+
+    /// Adds a group of cases, whose trials are called `FORM::name::CASE`. The forms in `sampled`
+    /// run only a [sample](Self::sampled_in) of the group.
+    #[must_use]
+    pub fn group(mut self, name: &str, sampled: &[Form], cases: impl FnOnce(Self) -> Self) -> Self {
+        let prefix = mem::replace(&mut self.prefix, format!("{name}::"));
+        let sample = mem::take(&mut self.sample);
+        let suite = cases(self.with_sample(Sample::requested_in(sampled)));
+        Self {
+            sample,
+            prefix,
+            ..suite
         }
-        suite.with_sample(Sample::in_forms(forms))
     }
 
     fn with_sample(mut self, sample: Sample) -> Self {
@@ -95,6 +107,7 @@ impl Suite {
             forms,
             in_ci,
             sample: Sample::default(),
+            prefix: String::new(),
             trials: Vec::new(),
             left_out: 0,
         }
@@ -142,7 +155,7 @@ impl Suite {
                 continue;
             }
             let (form, case) = (*form, Arc::clone(&case));
-            let trial_name = format!("{form}::{name}");
+            let trial_name = format!("{form}::{}{name}", self.prefix);
             let run = move || failure::of(|| case(&Context::new(form)));
             let trial = match available.as_ref().and(needed.as_ref()) {
                 Ok(()) if self.sample.leaves_out(form, name, forms) => {
@@ -167,14 +180,13 @@ impl Suite {
         name: &str,
         case: impl FnOnce(&[Form]) + Send + 'static,
     ) -> Self {
+        let name = format!("{}{name}", self.prefix);
         let wanted = self.forms.iter().filter(|(form, _)| forms.contains(form));
         let (run, missing): (Vec<_>, Vec<_>) = wanted.partition(|(_, available)| available.is_ok());
         let run: Vec<Form> = run.into_iter().map(|(form, _)| *form).collect();
         let trial = match missing.first() {
-            Some((_, Err(unavailable))) if self.in_ci => {
-                failing(name.to_owned(), &unavailable.to_string())
-            }
-            _ if run.len() < 2 => ignored(name.to_owned(), "a comparison needs two forms"),
+            Some((_, Err(unavailable))) if self.in_ci => failing(name, &unavailable.to_string()),
+            _ if run.len() < 2 => ignored(name, "a comparison needs two forms"),
             _ => {
                 for (form, available) in missing {
                     if let Err(unavailable) = available {
@@ -192,6 +204,7 @@ impl Suite {
     /// Adds a case that needs no form.
     #[must_use]
     pub fn plain(mut self, name: &str, case: impl FnOnce() + Send + 'static) -> Self {
+        let name = format!("{}{name}", self.prefix);
         self.trials.push(Trial::test(name, || failure::of(case)));
         self
     }
@@ -401,6 +414,31 @@ mod tests {
         assert_eq!(names, ["native::123456789", "wasmtime::123456789"]);
         assert_eq!(suite.left_out, 2);
         assert_eq!(outcome(suite, &[]), (2, 0, 0));
+    }
+
+    #[test]
+    fn gives_a_group_its_own_prefix_and_sample() {
+        let suite = Suite::of(forms(&Form::ALL), false)
+            .with_sample(Sample::in_forms(&Form::GUESTS))
+            .group("group", &[], |suite| {
+                suite
+                    .case("123456789", |_| {})
+                    .case_across(&Form::ALL, "across", |_| {})
+                    .plain("plain", || {})
+            })
+            .case("123456789", |_| {});
+        let names: Vec<&str> = suite.trials.iter().map(Trial::name).collect();
+        let expected = [
+            "native::group::123456789",
+            "sandboxed::group::123456789",
+            "node::group::123456789",
+            "wasmtime::group::123456789",
+            "group::across",
+            "group::plain",
+            "native::123456789",
+            "wasmtime::123456789",
+        ];
+        assert_eq!(names, expected);
     }
 
     #[test]

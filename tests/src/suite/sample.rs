@@ -28,6 +28,14 @@ impl Sample {
         }
     }
 
+    /// Creates a sample for `forms`, unless [`ALL_CASES_VARIABLE`] switches sampling off.
+    pub(super) fn requested_in(forms: &[Form]) -> Self {
+        if all_cases_are_wanted() {
+            return Self::default();
+        }
+        Self::in_forms(forms)
+    }
+
     /// Returns whether `form` leaves out the case `name`, which was written for `case_forms`.
     ///
     /// Only the name decides, so a failure repeats, and a new case moves no other.
@@ -43,7 +51,7 @@ impl Sample {
 }
 
 /// Returns whether [`ALL_CASES_VARIABLE`] asks for every case in every form.
-pub(super) fn all_cases_are_wanted() -> bool {
+fn all_cases_are_wanted() -> bool {
     env::var_os(ALL_CASES_VARIABLE).is_some_and(|value| !value.is_empty())
 }
 

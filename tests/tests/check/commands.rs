@@ -1,9 +1,8 @@
 //! What the command of a container comes to. `shells.rs` compares the shell itself with real ones.
 
+use krabka_format_tests::combined_node::ID;
 use krabka_format_tests::storage::{Home, Ran};
 use serde_json::json;
-
-use crate::ID;
 
 const FILE: &str = "process.roles=broker,controller
 node.id=1

@@ -2,10 +2,9 @@
 
 use krabka_format_core::Code;
 use krabka_format_core::config::{ConfigFinding, Review, Surroundings};
+use krabka_format_tests::combined_node::{FORMAT, STATIC, node};
 use krabka_format_tests::random::Random;
 use krabka_format_tests::starts::{Keys, Outcome, SECRET, VERSIONS, cases, review_keys};
-
-use super::{FORMAT, STATIC, node};
 
 /// Kafka 4.3.1 refuses each of these lines with this message.
 const REFUSED: [(&str, &str); 4] = [

@@ -1,4 +1,4 @@
-//! `kafka-storage check`.
+//! `check` on properties files.
 
 use krabka_format_tests::storage::Home;
 use krabka_format_tests::tree::Tree;

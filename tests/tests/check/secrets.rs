@@ -3,12 +3,11 @@
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use krabka_format_core::config::masked_lines;
+use krabka_format_tests::combined_node::{FORMAT, ID, STATIC, node};
 use krabka_format_tests::memory::MemoryFilesystem;
 use krabka_format_tests::platform::MemoryPlatform;
 use krabka_format_tests::random::Random;
 use krabka_format_tests::storage::Home;
-
-use super::{FORMAT, ID, STATIC, node};
 
 /// Each part of a planted secret begins with these letters, which no message has.
 const MARK: &str = "qzx";

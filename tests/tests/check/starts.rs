@@ -2,13 +2,12 @@
 
 use std::fs;
 
+use krabka_format_tests::combined_node::{FORMAT, STATIC, node};
 use krabka_format_tests::golden::unpack;
 use krabka_format_tests::schema::assert_valid;
 use krabka_format_tests::starts::{Outcome, SECRET, Site, VERSIONS, cases};
 use krabka_format_tests::storage::Home;
 use serde_json::json;
-
-use super::{FORMAT, STATIC, node};
 
 #[test]
 fn finds_what_is_recorded_for_each_case() {

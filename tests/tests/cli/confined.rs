@@ -2,11 +2,11 @@
 
 use std::os::unix::fs::symlink;
 
+use krabka_format_tests::command_line::CLUSTER;
 use krabka_format_tests::forms::{Form, Invocation, Run};
 use krabka_format_tests::golden;
 use krabka_format_tests::suite::{Context, Suite};
 
-use crate::CLUSTER;
 use crate::front_door::NODE;
 
 /// Kafka refuses it as a number, so `check` would quote it.

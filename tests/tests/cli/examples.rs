@@ -5,11 +5,11 @@ use std::os::unix::fs::symlink;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
+use krabka_format_tests::command_line::CLUSTER;
 use krabka_format_tests::forms::{Form, binary};
 use krabka_format_tests::golden;
 use krabka_format_tests::suite::{Context, Suite};
 
-use crate::CLUSTER;
 use crate::tasks::prompted;
 
 pub(crate) fn cases(suite: Suite) -> Suite {

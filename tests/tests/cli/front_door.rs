@@ -2,12 +2,11 @@
 
 use std::process::Command;
 
+use krabka_format_tests::command_line::CLUSTER;
 use krabka_format_tests::forms::{Form, Run};
 use krabka_format_tests::suite::{Context, Suite};
 use krabka_format_tests::{golden, storage};
 use serde_json::Value;
-
-use crate::CLUSTER;
 
 pub(crate) const NODE: &str = "\
 process.roles=broker,controller

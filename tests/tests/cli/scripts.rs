@@ -1,11 +1,10 @@
 //! Commands and flags for scripts: `random-uuid`, `--quiet`, `--codes`, and flags of `dump`.
 
 use krabka_format_core::ids::Uuid;
+use krabka_format_tests::command_line::CLUSTER;
 use krabka_format_tests::schema::assert_valid;
 use krabka_format_tests::suite::{Context, Suite};
 use serde_json::Value;
-
-use crate::CLUSTER;
 
 pub(crate) fn cases(suite: Suite) -> Suite {
     suite

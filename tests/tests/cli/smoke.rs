@@ -2,14 +2,12 @@
 //! invalid one.
 #![expect(clippy::disallowed_methods, reason = "the suite reads the guest")]
 
-use std::process::ExitCode;
-
 use krabka_format_tests::forms::{Form, guest};
 use krabka_format_tests::suite::{Context, Suite};
 use sha2::{Digest as _, Sha256};
 
-fn main() -> ExitCode {
-    Suite::new()
+pub(crate) fn cases(suite: Suite) -> Suite {
+    suite
         .case("version_exits_0", |context| {
             let run = context.run(&["--version"]);
             run.assert_code(0).assert_stdout_contains("krabka-format ");
@@ -26,7 +24,6 @@ fn main() -> ExitCode {
             run.assert_code(2).assert_stderr_contains("--no-such-flag");
             context.assert_unchanged(&before);
         })
-        .run()
 }
 
 /// Checks that the embedded guest is the same file that the other forms run.

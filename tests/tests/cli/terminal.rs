@@ -1,11 +1,10 @@
 //! The findings of `check` and `doctor` in a terminal of 80 by 24.
 
+use krabka_format_tests::command_line::{CLUSTER, answer_in, shown, shown_with};
 use krabka_format_tests::forms::Form;
 use krabka_format_tests::golden::{node_state, shell};
 use krabka_format_tests::suite::{Context, Suite};
 
-use crate::CLUSTER;
-use crate::doctor::answer_in;
 use crate::front_door::NODE;
 
 pub(crate) fn cases(suite: Suite) -> Suite {
@@ -33,24 +32,6 @@ pub(crate) fn cases(suite: Suite) -> Suite {
             "terminal_gets_a_layout_of_its_own",
             believed,
         )
-}
-
-fn shown_with(context: &Context, no_color: &str, line: &str, exit: i32) -> String {
-    let script = r#"script -qec "stty cols 80 rows 24; $*" /dev/null"#;
-    let invocation = context.invocation(&line.split(' ').collect::<Vec<_>>());
-    let invocation = invocation.variable("NO_COLOR", no_color);
-    let run = invocation.under(["sh", "-c", script, "sh"]).run();
-    run.assert_code(exit).stdout.replace('\r', "")
-}
-
-pub(crate) fn shown(context: &Context, line: &str, exit: i32) -> String {
-    let text = shown_with(context, "1", line, exit);
-    assert!(!text.contains('\u{1b}'), "{text}");
-    assert!(
-        text.lines().all(|line| line.chars().count() <= 80),
-        "{text}"
-    );
-    text
 }
 
 /// Returns the part of a source line that the next line marks.

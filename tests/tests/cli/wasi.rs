@@ -1,8 +1,6 @@
 //! The .wasm in foreign runtimes: the preopened directories, their names in the
 //! guest, the message if none of them is suitable, and the end of a failed run.
 
-use std::process::ExitCode;
-
 use krabka_format_tests::forms::{Form, Invocation, Run};
 use krabka_format_tests::suite::{Context, Suite};
 
@@ -13,7 +11,7 @@ const CLUSTER_ID: &str = "AQIDBAUGBwgJCgsMDQ4PEA";
 /// A case and its name.
 type Case = (&'static str, fn(&Context));
 
-fn main() -> ExitCode {
+pub(crate) fn cases(mut suite: Suite) -> Suite {
     let cases: [Case; 13] = [
         ("formats_a_preopened_directory_itself", itself),
         ("formats_a_directory_below_a_preopened_one", below),
@@ -41,7 +39,6 @@ fn main() -> ExitCode {
         ("refuses_every_path_if_nothing_is_preopened", none_at_all),
         ("ignores_the_flag_sandbox", sandbox_flag),
     ];
-    let mut suite = Suite::new();
     for (name, case) in cases {
         suite = suite.case_in(&Form::FOREIGN, REASON, name, case);
     }
@@ -59,7 +56,6 @@ fn main() -> ExitCode {
             "ignores_trailing_slashes_of_a_guest_name",
             trailing_slash_of_a_name,
         )
-        .run()
 }
 
 /// Returns the command that formats these guest paths, the first as the

@@ -2,7 +2,6 @@
 //! byte.
 
 use std::collections::BTreeMap;
-use std::process::ExitCode;
 
 use krabka_format_core::features::{Feature, MetadataVersion, bootstrap_levels};
 use krabka_format_core::records::krabka::{manifest, read_records_file, records_file};
@@ -42,8 +41,8 @@ const SECONDS: [&str; 6] = [
     "253402300799",
 ];
 
-fn main() -> ExitCode {
-    let mut suite = Suite::new()
+pub(crate) fn cases(suite: Suite) -> Suite {
+    let mut suite = suite
         .case(
             "writes_krabkas_bootstrap_files_in_every_quorum_mode",
             every_quorum_mode,
@@ -72,7 +71,7 @@ fn main() -> ExitCode {
             assert_meta_properties(context, seconds);
         });
     }
-    suite.run()
+    suite
 }
 
 /// Formats `d` with fixed ids at a fixed time.

@@ -1,10 +1,9 @@
 //! Disks and arguments of a Kafka that is newer than the known versions.
 
+use krabka_format_tests::command_line::{codes, typed};
 use krabka_format_tests::forms::{Form, Run};
 use krabka_format_tests::golden::{self, shell, unpack};
 use krabka_format_tests::suite::{Context, Suite};
-
-use crate::{codes, typed};
 
 const DISKS: [&str; 3] = ["meta-properties-2", "quorum-state-2", "record-type-30"];
 const RERUN: &str = "--strict -g --log-dir @/d";

@@ -1,12 +1,11 @@
 //! The log directories that released commits wrote, with the command lines that wrote them.
 
+use krabka_format_tests::command_line::{CLUSTER, typed};
 use krabka_format_tests::forms::Form;
 use krabka_format_tests::golden::{shell, unpack};
 use krabka_format_tests::schema::assert_valid;
 use krabka_format_tests::suite::{Context, Suite};
 use serde_json::{Value, json};
-
-use crate::{CLUSTER, typed};
 
 pub(crate) fn cases(suite: Suite) -> Suite {
     suite

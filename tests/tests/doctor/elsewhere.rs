@@ -1,14 +1,13 @@
-//! What `doctor` says about records in the wrong place, and what INV-11 refuses. The suite `accidents`
+//! What `doctor` says about records in the wrong place, and what INV-11 refuses. `repair/accidents`
 //! counts the records that come back.
 
+use krabka_format_tests::command_line::paste;
+use krabka_format_tests::doctor::{ASIDE, OURS, doctor, findings, json, while_running};
 use krabka_format_tests::forms::Form;
 use krabka_format_tests::golden::{node_state, shell, unpack};
 use krabka_format_tests::schema::assert_valid;
 use krabka_format_tests::suite::{Context, Suite};
 use serde_json::Value;
-
-use crate::doctor::{ASIDE, OURS, doctor, findings, json, while_running};
-use crate::pasted::paste;
 
 const NODE: [&str; 2] = ["d1", "d2"];
 const OLD_ASIDE: &str = "__cluster_metadata-0.aside-stray";

@@ -2,14 +2,15 @@
 
 use std::fs;
 
+use krabka_format_tests::command_line::{CLUSTER, typed};
+use krabka_format_tests::doctor::{doctor, findings, json};
 use krabka_format_tests::golden::{node_state, shell};
 use krabka_format_tests::schema::assert_valid;
 use krabka_format_tests::suite::{Context, Suite};
 use krabka_format_tests::used_disks::UsedState;
 use serde_json::Value;
 
-use crate::doctor::{doctor, findings, json, remedy};
-use crate::{CLUSTER, typed};
+use crate::verdicts::remedy;
 
 pub(crate) fn cases(suite: Suite) -> Suite {
     suite

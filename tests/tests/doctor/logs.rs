@@ -3,13 +3,12 @@
 use std::fs;
 
 use krabka_format_core::Code;
+use krabka_format_tests::command_line::shown;
 use krabka_format_tests::forms::{Form, Run};
 use krabka_format_tests::kept_logs::{KeptLogs, codes};
 use krabka_format_tests::suite::{Context, Suite};
 use krabka_format_tests::{golden, schema};
 use serde_json::{Value, json};
-
-use crate::terminal::shown;
 
 const OTHER_NODE: &str = "other-node.node-id-mismatch";
 const LOST_FOUND: &str = "lost-found.lost-and-found";

@@ -11,15 +11,15 @@ use std::path::Path;
 use std::time::SystemTime;
 use std::{env, fs};
 
+use krabka_format_tests::command_line::paste;
+use krabka_format_tests::doctor::{ASIDE, findings, json};
 use krabka_format_tests::forms::Form;
 use krabka_format_tests::golden::{self, shell, unpack};
 use krabka_format_tests::suite::{Context, Suite};
 use krabka_format_tests::used_disks::UsedState;
 use serde_json::Value;
 
-use crate::doctor::{ASIDE, findings, json};
 use crate::name_of_table;
-use crate::pasted::paste;
 
 pub(crate) fn cases(suite: Suite) -> Suite {
     let tables = [

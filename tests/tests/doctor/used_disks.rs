@@ -1,10 +1,9 @@
 //! `doctor` against what real nodes did on the disks of `tests/data/used-disks`.
 
+use krabka_format_tests::doctor::{OURS, findings, json};
 use krabka_format_tests::schema::assert_valid;
 use krabka_format_tests::suite::{Context, Suite};
 use krabka_format_tests::used_disks::UsedState;
-
-use crate::doctor::{OURS, findings, json};
 
 pub(crate) fn cases(suite: Suite) -> Suite {
     const REASON: &str = "the same guest takes long to start elsewhere";

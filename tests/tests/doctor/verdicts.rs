@@ -2,20 +2,19 @@
 
 use std::collections::BTreeSet;
 use std::fs;
-use std::process::{Command, Stdio};
+use std::process::Command;
 
-use krabka_format_tests::forms::{Form, Run};
+use krabka_format_tests::command_line::{CLUSTER, answer_in, paste, typed};
+use krabka_format_tests::doctor::{ASIDE, OURS, doctor, findings, json, while_running};
+use krabka_format_tests::forms::Form;
 use krabka_format_tests::golden::{self, node_state, shell, unpack};
 use krabka_format_tests::not_shown;
 use krabka_format_tests::schema::assert_valid;
 use krabka_format_tests::suite::{Context, Suite};
 use serde_json::Value;
 
-use crate::pasted::paste;
-use crate::{CLUSTER, name_of_table, typed};
+use crate::name_of_table;
 
-pub(crate) const OURS: [Form; 2] = [Form::Native, Form::Sandboxed];
-pub(crate) const ASIDE: &str = "__cluster_metadata-999";
 const NO_PERMISSIONS: &str = "WASI shows neither permissions nor locks";
 
 pub(crate) fn cases(mut suite: Suite) -> Suite {
@@ -69,24 +68,6 @@ pub(crate) fn cases(mut suite: Suite) -> Suite {
             "doctor_sees_missing_permissions",
             permissions,
         )
-}
-
-/// Runs `doctor` in the directory of the case, which a foreign runtime gets whole.
-pub(crate) fn doctor(context: &Context, arguments: &[&str]) -> Run {
-    let invocation = context.invocation(&[&["doctor"], arguments].concat());
-    invocation.preopened(context.dir(), ".").run()
-}
-
-pub(crate) fn json(context: &Context, arguments: &[&str]) -> Value {
-    let run = doctor(context, &[&["--json"], arguments].concat());
-    let answer: Value = serde_json::from_str(&run.stdout).unwrap_or_else(|_| panic!("{run}"));
-    let code = answer["exitCode"].as_i64().expect("a number");
-    run.assert_code(code.try_into().expect("it is small"));
-    answer
-}
-
-pub(crate) fn findings(answer: &Value) -> &[Value] {
-    answer["findings"].as_array().expect("an array")
 }
 
 /// Runs the commands of all findings that are not notes. No file may be lost.
@@ -414,37 +395,6 @@ fn documents(context: &Context) {
             "{line}\n{printed}"
         );
     }
-}
-
-/// Returns the lines that a document shows as the answer to a command.
-pub(crate) fn answer_in<'a>(document: &'a str, command: &str) -> Vec<&'a str> {
-    let typed = format!("    $ krabka-format {command}");
-    let after = document.lines().skip_while(|line| *line != typed).skip(1);
-    let block = after.take_while(|line| line.is_empty() || line.starts_with("    "));
-    let shown: Vec<&str> = block
-        .take_while(|line| !line.starts_with("    $ "))
-        .map(str::trim)
-        .filter(|line| !line.is_empty())
-        .collect();
-    assert!(shown.len() > 3, "{command}");
-    shown
-}
-
-/// Calls a function while a process has locked `d1` and `d2` as Java does.
-pub(crate) fn while_running<T>(context: &Context, call: impl FnOnce() -> T) -> T {
-    let hold = "import fcntl,sys; all=[open(d+'/.lock','w') for d in ('d1','d2')]; \
-                [fcntl.lockf(f,fcntl.LOCK_EX) for f in all]; print(flush=True); sys.stdin.read()";
-    let mut node = Command::new("python3");
-    node.args(["-c", hold]).current_dir(context.dir());
-    let mut node = node
-        .stdin(Stdio::piped())
-        .stdout(Stdio::piped())
-        .spawn()
-        .expect("it starts");
-    std::io::Read::read_exact(node.stdout.as_mut().unwrap(), &mut [0]).expect("it has the lock");
-    let result = call();
-    node.wait().expect("it ends with its input");
-    result
 }
 
 fn running(context: &Context) {

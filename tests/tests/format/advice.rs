@@ -1,9 +1,8 @@
 //! Advice on the disks of a real node. `node-states/states.tsv` says what the node did on each.
 
+use krabka_format_tests::command_line::{codes, typed};
 use krabka_format_tests::golden::{node_state, shell};
 use krabka_format_tests::suite::{Context, Suite};
-
-use crate::{codes, typed};
 
 const RERUN: &str = "-g --kafka-layout -r4.3 --log-dir=@/d1,@/d2";
 const ALONE: &str = "--node-id=1 -s --controller-listener=127.0.0.1:21093";

@@ -1,11 +1,10 @@
 //! A format for one broker, and a node that runs the other. `layouts.rs` in `tests/kafka` shows what
 //! real nodes do, and asks `doctor` after their start.
 
+use krabka_format_tests::command_line::{CLUSTER, typed};
 use krabka_format_tests::schema::assert_valid;
 use krabka_format_tests::suite::{Context, Suite};
 use serde_json::Value;
-
-use crate::{CLUSTER, typed};
 
 const USER: &str = "--add-scram SCRAM-SHA-256=[name=alice,password=example]";
 const STANDALONE: &str = "--standalone --controller-listener c1:9093";

@@ -1,8 +1,7 @@
 //! `--found-until`. `tests/kafka/tests/quorum/manifests.rs` starts real nodes on such directories.
 
+use krabka_format_tests::command_line::{CLUSTER, codes, typed};
 use krabka_format_tests::suite::{Context, Suite};
-
-use crate::{CLUSTER, codes, typed};
 
 const LISTED: &str = "4znU-ou9Taa06bmEJxsjnw";
 const PAST: &str = "--found-until=2020-01-01T00:00:00Z";

@@ -5,10 +5,9 @@ use krabka_format_core::records::ControlRecord::{
     KRaftVersion, KRaftVoters, SnapshotFooter, SnapshotHeader,
 };
 use krabka_format_core::records::kafka::Snapshot;
+use krabka_format_tests::command_line::{CLUSTER, codes, typed};
 use krabka_format_tests::golden::{shell, unpack};
 use krabka_format_tests::suite::{Context, Suite};
-
-use crate::{CLUSTER, codes, typed};
 
 const CHECKPOINT: &str = "__cluster_metadata-0/00000000000000000000-0000000000.checkpoint";
 

@@ -1,12 +1,11 @@
 //! Log directories that Apache Kafka runs on, and krabka does not.
 
 use krabka_format_core::meta_properties::KafkaMetaProperties;
+use krabka_format_tests::command_line::{CLUSTER, codes, typed};
 use krabka_format_tests::golden::{self, node_state, shell};
 use krabka_format_tests::schema::assert_valid;
 use krabka_format_tests::suite::{Context, Suite};
 use serde_json::Value;
-
-use crate::{CLUSTER, codes, typed};
 
 const KAFKA: &str = "-g --kafka-layout -r4.3";
 const HYPHENATED: &str = "01020304-0506-0708-090a-0b0c0d0e0f10";

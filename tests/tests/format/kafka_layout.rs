@@ -3,10 +3,9 @@
 
 use krabka_format_core::records::MetadataRecord;
 use krabka_format_core::records::kafka::Snapshot;
+use krabka_format_tests::command_line::CLUSTER;
 use krabka_format_tests::forms::Run;
 use krabka_format_tests::suite::{Context, Suite};
-
-use crate::CLUSTER;
 
 const CHECKPOINT: &str = "__cluster_metadata-0/00000000000000000000-0000000000.checkpoint";
 

@@ -1,11 +1,10 @@
 //! `--kafka-version` of a format, against the recorded answers of each release's own tool.
 
+use krabka_format_tests::command_line::{CLUSTER, codes, typed};
 use krabka_format_tests::forms::{Form, Run};
 use krabka_format_tests::releases::{Recorded, recorded};
 use krabka_format_tests::suite::{Context, Suite};
 use serde_json::Value;
-
-use crate::{CLUSTER, codes, typed};
 
 pub(crate) fn cases(suite: Suite) -> Suite {
     suite

@@ -1,11 +1,10 @@
 //! `--krabka-version` and `KRABKA_VERSION`. The levels and messages are those of the scenarios in
 //! krabka's own formatter, before and after release 4.4 became stable there.
 
+use krabka_format_tests::command_line::{CLUSTER, codes, typed};
 use krabka_format_tests::forms::Run;
 use krabka_format_tests::suite::{Context, Suite};
 use serde_json::{Value, json};
-
-use crate::{CLUSTER, codes, typed};
 
 pub(crate) fn cases(suite: Suite) -> Suite {
     suite

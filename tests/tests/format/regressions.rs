@@ -2,7 +2,6 @@
 
 use std::ffi::OsStr;
 use std::os::unix::ffi::OsStrExt as _;
-use std::process::ExitCode;
 
 use krabka_format_cli::{Inputs, Invocation};
 use krabka_format_core::format::plan;
@@ -11,8 +10,8 @@ use krabka_format_tests::memory::MemoryFilesystem;
 use krabka_format_tests::platform::Counting;
 use krabka_format_tests::suite::{Context, Suite};
 
-fn main() -> ExitCode {
-    Suite::new()
+pub(crate) fn cases(suite: Suite) -> Suite {
+    suite
         .plain(
             "syncs_a_parent_of_several_log_directories_once",
             syncs_a_parent_of_several_log_directories_once,
@@ -25,7 +24,6 @@ fn main() -> ExitCode {
             "refuses_a_name_that_is_not_utf_8_in_a_data_directory",
             refuses_a_name_that_is_not_utf_8_in_a_data_directory,
         )
-        .run()
 }
 
 /// Checks steps 1 to 3 of `docs/DURABILITY.md`. Before the first rename, each directory that got a

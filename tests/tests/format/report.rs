@@ -6,7 +6,6 @@
 
 use std::fs;
 use std::os::unix::fs::PermissionsExt as _;
-use std::process::ExitCode;
 
 use krabka_format_tests::forms::{Form, Run};
 use krabka_format_tests::schema::assert_valid;
@@ -16,14 +15,13 @@ use sha2::{Digest as _, Sha256};
 
 const CLUSTER: &str = "AQIDBAUGBwgJCgsMDQ4PEA";
 
-fn main() -> ExitCode {
-    Suite::new()
+pub(crate) fn cases(suite: Suite) -> Suite {
+    suite
         .case("a_report_says_what_is_on_disk", on_disk)
         .case("a_rerun_reports_that_nothing_changed", rerun)
         .case("a_dry_run_reports_what_would_be_done", dry_run)
         .case("a_refusal_reports_its_code", refused)
         .case("a_failed_run_reports_what_it_left", failed)
-        .run()
 }
 
 /// Parses the report, which must be the only line on standard output.

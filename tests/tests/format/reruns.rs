@@ -1,9 +1,8 @@
 //! Commands that must not be refused, and refusals that must name the next step.
 
+use krabka_format_tests::command_line::{codes, typed};
 use krabka_format_tests::golden::shell;
 use krabka_format_tests::suite::{Context, Suite};
-
-use crate::{codes, typed};
 
 const FORMAT: &str = "--kafka-version v4.3.1 --strict -g --node-id 1";
 

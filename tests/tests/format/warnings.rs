@@ -1,15 +1,15 @@
-//! The warnings of a format with flags, and `--strict`. `storage/warnings.rs` has `kafka-storage`.
+//! The warnings of a format with flags, and `--strict`. `kafka_storage/warnings.rs` has
+//! `kafka-storage`.
 
 use std::fs;
 use std::os::unix::fs::{MetadataExt as _, PermissionsExt as _, chown};
 
+use krabka_format_tests::command_line::{CLUSTER, invocation};
 use krabka_format_tests::forms::{Form, Run, Unavailable};
 use krabka_format_tests::golden::{shell, unpack};
 use krabka_format_tests::schema::assert_valid;
 use krabka_format_tests::suite::{Context, Suite};
 use serde_json::Value;
-
-use crate::{CLUSTER, invocation};
 
 const KAFKA: &str = "--kafka-version 4.3.1 --node-id 1 -g";
 const USER: &str = "-S SCRAM-SHA-256=[name=alice,password=example]";

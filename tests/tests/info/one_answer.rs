@@ -1,9 +1,8 @@
 //! `info`, `dump --verify` and `--ignore-formatted` on the same disks, before the first start.
 
+use krabka_format_tests::command_line::{CLUSTER, typed};
 use krabka_format_tests::golden::shell;
 use krabka_format_tests::suite::{Context, Suite};
-
-use crate::{CLUSTER, typed};
 
 const KAFKA: &str = "--kafka-layout -r4.3";
 

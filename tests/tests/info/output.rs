@@ -3,12 +3,11 @@
 use std::fs;
 use std::os::unix::fs::symlink;
 
+use krabka_format_tests::command_line::CLUSTER;
 use krabka_format_tests::forms::Run;
 use krabka_format_tests::schema::assert_valid;
 use krabka_format_tests::suite::{Context, Suite};
 use serde_json::Value;
-
-use crate::CLUSTER;
 
 pub(crate) fn cases(suite: Suite) -> Suite {
     suite

@@ -1,10 +1,9 @@
 //! The command lines with which images, operators and roles call Kafka's tool. Each runs twice, as
 //! at a first start and at a restart.
 
+use krabka_format_tests::combined_node::{DYNAMIC, FORMAT, ID, STATIC, node};
 use krabka_format_tests::storage::Home;
 use serde_json::{Value, json};
-
-use crate::{DYNAMIC, FORMAT, ID, STATIC, node};
 
 /// Returns what the node will start with.
 #[track_caller]

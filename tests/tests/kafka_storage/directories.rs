@@ -1,9 +1,8 @@
 //! Directories that hold something already.
 
+use krabka_format_tests::combined_node::{DYNAMIC, FORMAT, STATIC, node};
 use krabka_format_tests::golden;
 use krabka_format_tests::tree::Tree;
-
-use crate::{DYNAMIC, FORMAT, STATIC, node};
 
 #[test]
 fn formats_around_foreign_files_and_changes_none() {

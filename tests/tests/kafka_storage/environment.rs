@@ -3,9 +3,8 @@
 use std::fs;
 use std::os::unix::fs::PermissionsExt as _;
 
+use krabka_format_tests::combined_node::{FORMAT, ID, STATIC, node};
 use krabka_format_tests::storage::Home;
-
-use crate::{FORMAT, ID, STATIC, node};
 
 /// Exports the variables of a broker, with the prefix of an image.
 fn broker(prefix: &str) -> String {

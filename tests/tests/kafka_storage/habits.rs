@@ -1,9 +1,8 @@
 //! Files as editors and people write them. The names of the directories follow from the rules of
 //! `java.util.Properties`.
 
+use krabka_format_tests::combined_node::{COMBINED, DYNAMIC, FORMAT, STATIC, node};
 use krabka_format_tests::storage::Home;
-
-use crate::{COMBINED, DYNAMIC, FORMAT, STATIC, node};
 
 #[test]
 fn gives_kafkas_result_with_a_note() {

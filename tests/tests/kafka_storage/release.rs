@@ -1,9 +1,8 @@
 //! Which Kafka the program stands in for. The versions are those of each release's own tool.
 
+use krabka_format_tests::combined_node::{COMBINED, FORMAT, ID, STATIC, node};
 use krabka_format_tests::storage::Home;
 use serde_json::json;
-
-use crate::{COMBINED, FORMAT, ID, STATIC, node};
 
 const JAR: &str = "jar() { mkdir -p $1; touch $1/kafka-metadata-$2.jar; }; rm -r libs;";
 

@@ -1,10 +1,9 @@
 //! The warnings of `kafka-storage format`, and `--strict`.
 
+use krabka_format_tests::combined_node::{DYNAMIC, FORMAT, ID, STATIC, node};
 use krabka_format_tests::golden::unpack;
 use krabka_format_tests::storage::Home;
 use krabka_format_tests::tree::Tree;
-
-use crate::{DYNAMIC, FORMAT, ID, STATIC, node};
 
 const USER: &str = "-S 'SCRAM-SHA-256=[name=alice,password=example]'";
 

@@ -1,5 +1,9 @@
 //! `quorum` on the disks of real quorums. In each archive of `tests/data/quorums`, `live` has the last
 //! answer of `kafka-metadata-quorum`. `tests/kafka/tests/quorum/dead` records them.
+#![expect(
+    clippy::disallowed_methods,
+    reason = "the tests read and change real files themselves"
+)]
 
 mod disasters;
 mod one_plan;
@@ -9,8 +13,9 @@ mod plans;
 mod reports;
 
 use std::fs;
+use std::process::ExitCode;
 
-use krabka_format_tests::forms::Run;
+use krabka_format_tests::forms::{Form, Run};
 use krabka_format_tests::golden::{shell, unpack};
 use krabka_format_tests::schema::assert_valid;
 use krabka_format_tests::suite::{Context, Suite};
@@ -19,7 +24,11 @@ use serde_json::Value;
 const ALL: [&str; 4] = ["n1", "n2", "n3", "n4"];
 const SEGMENT: &str = "__cluster_metadata-0/00000000000000000000.log";
 
-pub(crate) fn cases(suite: Suite) -> Suite {
+fn main() -> ExitCode {
+    cases(Suite::sampled_in(&Form::FOREIGN)).run()
+}
+
+fn cases(suite: Suite) -> Suite {
     let parts = [
         disasters::cases,
         one_plan::cases,

@@ -2,6 +2,7 @@
 
 use std::fs;
 
+use krabka_format_tests::command_line::codes;
 use krabka_format_tests::golden::{shell, unpack};
 use krabka_format_tests::suite::{Context, Suite};
 use serde_json::{Value, json};
@@ -11,7 +12,6 @@ use super::operator::{
     command_of, disaster, empty_the_preallocated, follow, partitions, prepare, run, state,
 };
 use super::{ask, quorum};
-use crate::codes;
 
 pub(super) fn cases(suite: Suite) -> Suite {
     suite

@@ -1,5 +1,6 @@
 //! Follows the steps of a plan, without starting a node.
 
+use krabka_format_tests::command_line::paste;
 use krabka_format_tests::forms::{Form, Run};
 use krabka_format_tests::golden::{shell, unpack};
 use krabka_format_tests::schema::assert_valid;
@@ -7,7 +8,6 @@ use krabka_format_tests::suite::Context;
 use serde_json::Value;
 
 use super::{ask, quorum};
-use crate::pasted::paste;
 
 /// The commands of a plan, which have all succeeded.
 pub(super) struct Followed {

@@ -1,11 +1,13 @@
 //! `restore` and `quorum` on the disks of `tests/data/cold-clusters`. The suite `recovery` starts the
-//! nodes too.
+//! nodes too. `legacy` tests `--restore-from`.
 #![allow(
     clippy::disallowed_methods,
     reason = "the tests look at the real file system, beside the program under test"
 )]
 
 mod compared;
+mod crashes;
+mod legacy;
 mod records;
 mod released;
 mod script;

@@ -32,7 +32,7 @@ const CONFORMANCE: &str = "tests/kafka/tests/conformance";
 
 /// The tests of each row of docs/DIVERGENCES.md, by the beginnings of their
 /// names. A dash means that no test compares the row with Kafka.
-const ROWS: &str = "tests/tests/divergences/rows.tsv";
+const ROWS: &str = "tests/tests/compatibility/divergences/rows.tsv";
 
 /// The beginnings of paths in somebody's home directory.
 const MACHINE_PATHS: [&str; 3] = ["/home/", "/root/.", "/Users/"];

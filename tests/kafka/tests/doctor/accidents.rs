@@ -1,7 +1,7 @@
 //! Real nodes count their records after the remedies for `tests/data/accidents`.
 //!
 //! `ACCIDENTS='root- cron-'` chooses the rows whose names begin so. `KRABKA_FORMAT_SEED` and
-//! `KRABKA_FORMAT_ACCIDENTS` choose the random ones, as in `tests/tests/accidents`.
+//! `KRABKA_FORMAT_ACCIDENTS` choose the random ones, as in `tests/tests/repair/accidents`.
 
 use std::env;
 

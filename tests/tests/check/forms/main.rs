@@ -1,15 +1,20 @@
 //! The command `check`, which compares the flags of all nodes of a cluster
 //! before any node is formatted.
 
+use std::process::ExitCode;
+
+use krabka_format_tests::command_line::CLUSTER;
 use krabka_format_tests::forms::{Form, Run};
 use krabka_format_tests::saved;
 use krabka_format_tests::schema::assert_valid;
 use krabka_format_tests::suite::{Context, Suite};
 use serde_json::Value;
 
-use crate::CLUSTER;
+fn main() -> ExitCode {
+    cases(Suite::sampled_in(&Form::FOREIGN)).run()
+}
 
-pub(crate) fn cases(suite: Suite) -> Suite {
+fn cases(suite: Suite) -> Suite {
     suite
         .case("check_finds_nothing_wrong_with_the_example", example)
         .case("check_names_each_line_that_is_wrong", findings)
@@ -80,7 +85,7 @@ fn found(run: &Run) -> Vec<(u64, String)> {
 
 /// Checks the example file of docs/CLI.md.
 fn example(context: &Context) {
-    let text = include_str!("../../../docs/examples/three-controllers.nodes");
+    let text = include_str!("../../../../docs/examples/three-controllers.nodes");
     context.write("nodes", text);
     let run = context.run(&["check", &context.path("nodes")]);
     // Many readers copy the cluster id too.

@@ -6,8 +6,8 @@
 //!
 //! The forms differ where a platform has a limit, and the run has to say so: see `outcome::Limits`.
 //! Credentials are such a case. WASI has no file modes, so in a foreign runtime their files do not
-//! get mode 0600, and a note says that. The sandbox's host sets the mode itself. `seeds::readers`
-//! checks both the modes and the note.
+//! get mode 0600, and a note says that. The sandbox's host sets the mode itself.
+//! `format/seeds/readers.rs` checks both the modes and the note.
 #![expect(
     clippy::disallowed_methods,
     reason = "the suite builds real trees itself"
@@ -16,8 +16,6 @@
 mod outcome;
 mod rows;
 mod scene;
-
-use std::process::ExitCode;
 
 use krabka_format_tests::forms::Form;
 use krabka_format_tests::suite::Suite;
@@ -30,15 +28,14 @@ use scene::Scene;
 /// The forms that can run as another user.
 const OWN_FORMS: [Form; 2] = [Form::Native, Form::Sandboxed];
 
-fn main() -> ExitCode {
-    let mut suite = Suite::new();
+pub(crate) fn cases(mut suite: Suite) -> Suite {
     for row in ROWS {
         suite = suite.case_across(&Form::ALL, row.name, |forms| compare(row, forms, false));
     }
     for row in ROWS_AS_NOBODY {
         suite = suite.case_across(&OWN_FORMS, row.name, |forms| compare(row, forms, true));
     }
-    suite.run()
+    suite
 }
 
 fn compare(row: &Row, forms: &[Form], as_nobody: bool) {

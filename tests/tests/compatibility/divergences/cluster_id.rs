@@ -2,7 +2,7 @@
 
 use krabka_format_tests::suite::{Context, Suite};
 
-use crate::support::{
+use super::support::{
     ALL_FORMATTED, CLUSTER, ID, ID_HYPHENATED, TABLE_FORMS, TABLE_REASON, assert_random, done,
     done_with, formatted, formatting, misused, refused,
 };

@@ -2,7 +2,7 @@
 
 use krabka_format_tests::suite::{Context, Suite};
 
-use crate::support::{CLUSTER, TABLE_FORMS, TABLE_REASON, done, formatted, formatting, misused};
+use super::support::{CLUSTER, TABLE_FORMS, TABLE_REASON, done, formatted, formatting, misused};
 
 pub(crate) fn cases(suite: Suite) -> Suite {
     suite

@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 
 use krabka_format_tests::suite::{Context, Suite};
 
-use crate::cluster_id::{REFUSED, refusal};
-use crate::support::{
+use super::cluster_id::{REFUSED, refusal};
+use super::support::{
     CLUSTER, ID, ID_HYPHENATED, TABLE_FORMS, TABLE_REASON, assert_random, done, done_with,
     formatted, formatting, misused, refused,
 };

@@ -2,7 +2,7 @@
 
 use krabka_format_tests::suite::{Context, Suite};
 
-use crate::support::{CLUSTER, done, formatted, formatting, misused, refused};
+use super::support::{CLUSTER, done, formatted, formatting, misused, refused};
 
 pub(crate) fn cases(suite: Suite) -> Suite {
     suite

@@ -2,7 +2,7 @@
 
 use krabka_format_tests::suite::{Context, Suite};
 
-use crate::support::{ID, TABLE_FORMS, TABLE_REASON, misused, refused};
+use super::support::{ID, TABLE_FORMS, TABLE_REASON, misused, refused};
 
 const COMMON: &[&str] = &["--log-dir", "d", "--node-id", "1"];
 

@@ -2,7 +2,7 @@
 
 use krabka_format_tests::suite::{Context, Suite};
 
-use crate::support::{ALL_FORMATTED, CLUSTER, ID, done, formatted, formatting, refused};
+use super::support::{ALL_FORMATTED, CLUSTER, ID, done, formatted, formatting, refused};
 
 pub(crate) fn cases(suite: Suite) -> Suite {
     suite

@@ -3,7 +3,7 @@
 use krabka_format_tests::golden;
 use krabka_format_tests::suite::{Context, Suite};
 
-use crate::support::{ALL_FORMATTED, CLUSTER, ID, done, notes};
+use super::support::{ALL_FORMATTED, CLUSTER, ID, done, notes};
 
 pub(crate) fn cases(suite: Suite) -> Suite {
     suite

@@ -6,7 +6,7 @@ use krabka_format_core::records::kafka::snapshot::{Snapshot, SnapshotRecords};
 use krabka_format_tests::golden;
 use krabka_format_tests::suite::{Context, Suite};
 
-use crate::support::{CHECKPOINT, CLUSTER, ID};
+use super::support::{CHECKPOINT, CLUSTER, ID};
 
 /// The time of the runs whose zero checkpoint is compared with Kafka's, in seconds.
 const NOW_S: i64 = 1_796_021_602;

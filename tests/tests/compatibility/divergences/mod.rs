@@ -24,12 +24,9 @@ mod restarts;
 mod states;
 mod support;
 
-use std::process::ExitCode;
-
-use krabka_format_tests::forms::Form;
 use krabka_format_tests::suite::Suite;
 
-fn main() -> ExitCode {
+pub(crate) fn cases(suite: Suite) -> Suite {
     [
         cluster_id::cases,
         command_line::cases,
@@ -46,8 +43,5 @@ fn main() -> ExitCode {
         states::cases,
     ]
     .into_iter()
-    .fold(Suite::sampled_in(&Form::GUESTS), |suite, cases| {
-        cases(suite)
-    })
-    .run()
+    .fold(suite, |suite, cases| cases(suite))
 }

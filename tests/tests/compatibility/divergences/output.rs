@@ -4,7 +4,7 @@
 use krabka_format_tests::golden;
 use krabka_format_tests::suite::{Context, Suite};
 
-use crate::support::{
+use super::support::{
     CHECKPOINT, CLUSTER, ID, NO_RETRY_AFTER_THE_SEAM, TABLE_FORMS, TABLE_REASON, done, done_with,
     formatted, formatting, misused, refused,
 };

@@ -3,7 +3,7 @@
 use krabka_format_tests::golden;
 use krabka_format_tests::suite::{Context, Suite};
 
-use crate::support::{CLUSTER, TABLE_FORMS, TABLE_REASON, done, refused};
+use super::support::{CLUSTER, TABLE_FORMS, TABLE_REASON, done, refused};
 
 /// The last stable level of metadata.version, 4.3-IV0.
 const LAST_STABLE: i16 = 30;

@@ -6,7 +6,7 @@ use krabka_format_tests::memory::{Content, Contents};
 use krabka_format_tests::suite::{Context, Suite};
 use krabka_format_tests::tree::Tree;
 
-use crate::support::{ALL_FORMATTED, CLUSTER, ID, notes};
+use super::support::{ALL_FORMATTED, CLUSTER, ID, notes};
 
 /// The names of all files that a run writes, in the order of writing.
 const NAMES: [&str; 5] = [

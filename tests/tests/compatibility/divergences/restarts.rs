@@ -5,7 +5,7 @@ use krabka_format_tests::forms::Run;
 use krabka_format_tests::golden::shell;
 use krabka_format_tests::suite::{Context, Suite};
 
-use crate::support::{ALL_FORMATTED, CLUSTER};
+use super::support::{ALL_FORMATTED, CLUSTER};
 
 const INSIDE_METADATA: &str = "-r 4.1 --metadata-log-dir m --log-dir m/in";
 

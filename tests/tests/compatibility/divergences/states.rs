@@ -4,7 +4,7 @@ use std::os::unix::fs::symlink;
 
 use krabka_format_tests::suite::{Context, Suite};
 
-use crate::support::{CLUSTER, done, done_with, formatted, formatting, refused};
+use super::support::{CLUSTER, done, done_with, formatted, formatting, refused};
 
 pub(crate) fn cases(suite: Suite) -> Suite {
     suite

@@ -9,15 +9,14 @@
 mod doctor;
 mod full;
 mod hostile;
-mod mount;
+pub(crate) mod mount;
 mod path;
 mod read_only;
 mod stdout;
 
 use std::collections::BTreeMap;
-use std::process::ExitCode;
 
-use krabka_format_tests::forms::{Form, Invocation, Run};
+use krabka_format_tests::forms::{Form, Invocation, Run, Unavailable};
 use krabka_format_tests::memory::Content;
 use krabka_format_tests::suite::{Context, Suite};
 use krabka_format_tests::tree::Tree;
@@ -28,15 +27,13 @@ const DIRECTORY_ID: &str = "MDAwMDAwMDAwMDAwMDAwMA";
 /// The forms that can run as another user, and without standard output.
 const OWN_FORMS: [Form; 2] = [Form::Native, Form::Sandboxed];
 
-fn main() -> ExitCode {
-    let mounts = mount::in_a_namespace_of_its_own();
-    let suite = Suite::new();
-    let suite = full::add(suite, &mounts);
-    let suite = read_only::add(suite, &mounts);
-    let suite = doctor::add(suite, &mounts);
+pub(crate) fn cases(suite: Suite, mounts: &Result<(), Unavailable>) -> Suite {
+    let suite = full::add(suite, mounts);
+    let suite = read_only::add(suite, mounts);
+    let suite = doctor::add(suite, mounts);
     let suite = path::add(suite);
     let suite = hostile::add(suite);
-    stdout::add(suite).run()
+    stdout::add(suite)
 }
 
 /// Returns the command that formats the directory `name` of the case. The quorum is dynamic, so the

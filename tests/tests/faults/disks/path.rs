@@ -7,7 +7,7 @@ use krabka_format_tests::suite::{Context, Suite};
 
 use super::{OWN_FORMS, assert_whole, dry_then_real, format};
 
-const REASON: &str = "the suite same_in_all_forms compares the other forms with these";
+const REASON: &str = "cli/same_in_all_forms compares the other forms with these";
 
 /// More bytes than the name of a file can have.
 const TOO_LONG: usize = 300;

@@ -7,8 +7,8 @@ use std::process::{Command, Stdio};
 use krabka_format_tests::forms::{Form, Unavailable};
 use krabka_format_tests::suite::{Context, Suite};
 
-use crate::scene::{self, Scene};
-use crate::strace;
+use super::scene::{self, Scene};
+use super::strace;
 
 /// The words that run a program as the first process of its own PID namespace.
 const FIRST: [&str; 5] = ["unshare", "--user", "--map-root-user", "--pid", "--fork"];

@@ -7,8 +7,8 @@ use krabka_format_tests::forms::{Form, Run, Unavailable};
 use krabka_format_tests::suite::{Context, Suite};
 use krabka_format_tests::tree::Tree;
 
-use crate::scene::{self, Scene};
-use crate::strace;
+use super::scene::{self, Scene};
+use super::strace;
 
 /// The system calls of the native binary, with and without `--sandbox`. Each has the operation in
 /// the message, and the possible errors.

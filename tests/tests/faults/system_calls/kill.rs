@@ -4,8 +4,8 @@
 use krabka_format_tests::forms::{Form, Unavailable};
 use krabka_format_tests::suite::{Context, Suite};
 
-use crate::scene::{self, Scene};
-use crate::strace;
+use super::scene::{self, Scene};
+use super::strace;
 
 /// The calls of both forms. Each form makes some of them.
 const CALLS: [&str; 8] = [

@@ -18,16 +18,14 @@ mod scene;
 mod strace;
 mod system;
 
-use std::process::ExitCode;
-
 use krabka_format_tests::suite::Suite;
 
-fn main() -> ExitCode {
+pub(crate) fn cases(suite: Suite) -> Suite {
     let traced = strace::available();
-    let suite = kill::add(Suite::new(), &traced);
+    let suite = kill::add(suite, &traced);
     let suite = fail::add(suite, &traced);
     let suite = read::add(suite, &traced);
     let suite = repair::add(suite, &traced);
     let suite = system::add(suite, &traced);
-    end::add(suite, &traced).run()
+    end::add(suite, &traced)
 }

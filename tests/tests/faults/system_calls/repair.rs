@@ -8,7 +8,7 @@ use krabka_format_tests::golden::{node_state, shell};
 use krabka_format_tests::suite::{Context, Suite};
 use serde_json::Value;
 
-use crate::strace;
+use super::strace;
 
 const CALLS: [&str; 6] = [
     "mkdirat",

@@ -5,9 +5,9 @@
 use krabka_format_tests::forms::{Form, Unavailable};
 use krabka_format_tests::suite::{Context, Suite};
 
-use crate::fail::last_lines;
-use crate::scene::{self, Scene};
-use crate::strace;
+use super::fail::last_lines;
+use super::scene::{self, Scene};
+use super::strace;
 
 /// The calls that `failed_calls` leaves out. Most of them are about files. The module `fail` tests
 /// those that open, lock, change or sync something. Three other calls can't fail in a way that

@@ -10,7 +10,7 @@ mod refused;
 use std::collections::BTreeSet;
 use std::fs::{self, File};
 use std::io::{BufRead as _, BufReader};
-use std::process::{Child, Command, ExitCode, Stdio};
+use std::process::{Child, Command, Stdio};
 use std::thread;
 
 use krabka_format_tests::forms::{Form, Invocation, Run, Unavailable};
@@ -25,9 +25,9 @@ type Case = (&'static str, fn(&Context));
 /// The number of pairs of processes.
 const PAIRS: usize = 12;
 
-fn main() -> ExitCode {
+pub(crate) fn cases(suite: Suite) -> Suite {
     let python = python();
-    let suite = Suite::new()
+    let suite = suite
         .case_in(&LOCKING, REASON, "two_processes_leave_one_set", |context| {
             pairs(context, context.form());
         })
@@ -68,12 +68,9 @@ fn main() -> ExitCode {
         ("reports_the_lock_before_a_broker", refused::beside_a_broker),
         ("reports_a_broker_in_a_dry_run", refused::broker_dry_run),
     ];
-    of_brokers
-        .into_iter()
-        .fold(suite, |suite, (name, case)| {
-            suite.case_where(&python, &LOCKING, REASON, name, case)
-        })
-        .run()
+    of_brokers.into_iter().fold(suite, |suite, (name, case)| {
+        suite.case_where(&python, &LOCKING, REASON, name, case)
+    })
 }
 
 /// Checks a directory that another process has locked.

@@ -3,7 +3,7 @@
 use krabka_format_tests::forms::Form;
 use krabka_format_tests::suite::{Context, Suite};
 
-use crate::given::{
+use super::given::{
     CLUSTER, DIRECTORY, OTHER_CLUSTER, OTHER_DIRECTORY, causes, file, marker, properties, refused,
     run,
 };

@@ -7,7 +7,7 @@ use krabka_format_core::records::krabka::read_records_file;
 use krabka_format_tests::forms::Run;
 use krabka_format_tests::suite::{Context, Suite};
 
-use crate::given::{
+use super::given::{
     CLUSTER, DIRECTORY, GIVEN, OTHER_DIRECTORY, State, bytes, causes, marker, node, properties,
 };
 

@@ -4,7 +4,7 @@
 use krabka_format_tests::forms::Run;
 use krabka_format_tests::suite::{Context, Suite};
 
-use crate::given::{
+use super::given::{
     CLUSTER, DIRECTORY, OTHER_CLUSTER, OTHER_DIRECTORY, formatting, link, marker, node, properties,
     refused,
 };

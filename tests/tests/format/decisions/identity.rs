@@ -7,7 +7,7 @@ use std::os::unix::fs::MetadataExt as _;
 use krabka_format_tests::forms::{Form, Run};
 use krabka_format_tests::suite::{Context, Suite};
 
-use crate::given::{
+use super::given::{
     CHECKPOINT, CLUSTER, DIRECTORY, OURS, bytes, causes, file, formatting, link, marker,
     properties, refused, refused_line, run,
 };

@@ -4,7 +4,7 @@
 use krabka_format_tests::golden;
 use krabka_format_tests::suite::Suite;
 
-use crate::given::{
+use super::given::{
     CHECKPOINT, CLUSTER, DIRECTORY, OTHER_DIRECTORY, causes, file, formatting, marker, properties,
     refused, run,
 };

@@ -4,7 +4,7 @@
 
 use krabka_format_tests::suite::Suite;
 
-use crate::given::{causes, file, refused};
+use super::given::{causes, file, refused};
 
 const SEGMENT: &str = "00000000000000000000.log";
 

@@ -22,13 +22,9 @@ mod notes;
 mod states;
 mod values;
 
-use std::process::ExitCode;
-
-use krabka_format_tests::forms::Form;
 use krabka_format_tests::suite::Suite;
 
-fn main() -> ExitCode {
-    let suite = Suite::sampled_in(&Form::GUESTS);
+pub(crate) fn cases(suite: Suite) -> Suite {
     let suite = command_line::cases(suite);
     let suite = values::cases(suite);
     let suite = identity::cases(suite);
@@ -39,5 +35,5 @@ fn main() -> ExitCode {
     let suite = ids::cases(suite);
     let suite = checks::cases(suite);
     let suite = notes::cases(suite);
-    dry_run::cases(suite).run()
+    dry_run::cases(suite)
 }

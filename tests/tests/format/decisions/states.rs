@@ -8,7 +8,7 @@ use std::process::Command;
 use krabka_format_tests::forms::Run;
 use krabka_format_tests::suite::{Context, Suite};
 
-use crate::given::{
+use super::given::{
     CHECKPOINT, CLUSTER, DIRECTORY, GIVEN, OURS, State, bytes, causes, file, formatting, marker,
     node, properties, refused, run,
 };

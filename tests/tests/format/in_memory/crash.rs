@@ -1,45 +1,14 @@
 //! A crash at every step of every run, with every state that the crash may
 //! leave.
 
-use krabka_format_tests::memory::{CrashState, MemoryFilesystem};
+use krabka_format_tests::interruptions::{Expected, check_end, disk, states};
+use krabka_format_tests::memory::CrashState;
 use krabka_format_tests::platform::MemoryPlatform;
 
-use crate::expected::{Expected, check_durable};
 use crate::runs;
 
 /// The maximum number of states that are visited for one crash.
 const STATES_MAX: usize = 4096;
-
-/// Returns the states after a crash at step `step`, with step `skipped` left
-/// out.
-pub(crate) fn states(
-    expected: &Expected,
-    skipped: Option<usize>,
-    step: usize,
-    most: usize,
-) -> Vec<CrashState> {
-    let disk = disk(expected, skipped);
-    disk.crash_at(step);
-    let code = MemoryPlatform::new(&disk).execute(&expected.invocation);
-    assert_eq!(code, 4, "{}, step {step}", expected.run.name);
-    disk.crash_states_up_to(most)
-}
-
-/// Checks that a successful run leaves only durable changes.
-pub(crate) fn check_end(expected: &Expected, skipped: Option<usize>) -> Result<(), String> {
-    let disk = disk(expected, skipped);
-    let code = MemoryPlatform::new(&disk).execute(&expected.invocation);
-    assert_eq!(code, 0, "{}", expected.run.name);
-    check_durable(&disk)
-}
-
-fn disk(expected: &Expected, skipped: Option<usize>) -> MemoryFilesystem {
-    let disk = (expected.run.build)();
-    if let Some(skipped) = skipped {
-        disk.skip_at(skipped);
-    }
-    disk
-}
 
 /// The variable that limits the crash test to one state. Its value is the id
 /// that a failure printed.

@@ -1,4 +1,4 @@
-//! Whole runs on a file system in memory. The tests check the order of their
+//! Whole formats on a file system in memory. The tests check the order of their
 //! steps, and their results after crashes, after faults and on hostile
 //! directory trees.
 //!
@@ -7,15 +7,11 @@
 mod at_once;
 mod crash;
 mod dry;
-mod expected;
 mod faults;
 mod hostile;
-mod kit;
 mod mutation;
 mod plans;
 mod refused;
-mod repair;
-mod restore;
 mod runs;
 mod swapped;
 mod twice;

@@ -3,11 +3,10 @@
 use std::collections::BTreeSet;
 
 use krabka_format_core::filesystem::ErrorKind;
+use krabka_format_tests::interruptions::{Expected, check_durable, check_end, states};
 use krabka_format_tests::memory::MemoryFilesystem;
 use krabka_format_tests::platform::MemoryPlatform;
 
-use crate::crash::{check_end, states};
-use crate::expected::{Expected, check_durable};
 use crate::runs;
 
 /// The maximum number of states that are visited for one crash.

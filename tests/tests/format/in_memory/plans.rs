@@ -3,11 +3,11 @@
 //! directory is synced before the first rename. The metadata log directory is published last.
 //! Nothing is synced twice in a row.
 
+use krabka_format_tests::interruptions::{Expected, Run};
 use krabka_format_tests::memory::MemoryFilesystem;
 use krabka_format_tests::platform::MemoryPlatform;
 
-use crate::expected::Expected;
-use crate::runs::{self, Run};
+use crate::runs;
 
 /// Returns the operations of a run, without the sizes of files.
 fn operations(run: &Run) -> Vec<String> {

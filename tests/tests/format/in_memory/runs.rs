@@ -2,33 +2,9 @@
 
 use krabka_format_core::ids::{ClusterId, DirectoryId, NodeId, Uuid};
 use krabka_format_core::meta_properties::MetaProperties;
+use krabka_format_tests::interruptions::Run;
 use krabka_format_tests::memory::MemoryFilesystem;
 use krabka_format_tests::platform::{FIXED_MS, MemoryPlatform};
-
-/// A command line, and the disk on which it runs.
-#[derive(Debug, Clone)]
-pub(crate) struct Run {
-    pub(crate) name: &'static str,
-    /// The disk before the run.
-    pub(crate) build: fn() -> MemoryFilesystem,
-    /// The arguments, after `--node-id 1`.
-    pub(crate) arguments: &'static [&'static str],
-    /// The log directories that are formatted in the end, the metadata log
-    /// directory first.
-    pub(crate) directories: &'static [&'static str],
-    /// The entries of the initial disk that may change. The formatter may remove or replace them,
-    /// or a crash may undo their creation.
-    pub(crate) leftovers: &'static [&'static str],
-}
-
-impl Run {
-    pub(crate) fn arguments(&self) -> Vec<&'static str> {
-        ["--node-id", "1"]
-            .into_iter()
-            .chain(self.arguments.iter().copied())
-            .collect()
-    }
-}
 
 /// The cluster of the directories that are formatted before a run.
 pub(crate) const CLUSTER: [u8; 16] = *b"\x10cluster\x40\0\x80\0....";

@@ -6,10 +6,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use krabka_format_core::ExitCode;
 use krabka_format_core::format::{self, Plan};
 use krabka_format_core::log_directories::{Progress, Step, apply, confirm, observe};
+use krabka_format_tests::interruptions::Expected;
 use krabka_format_tests::memory::{Contents, CrashState, MemoryFilesystem};
 use krabka_format_tests::platform::{Counting, FIXED_MS};
 
-use crate::expected::Expected;
 use crate::runs;
 
 /// The maximum number of states that are visited for one crash.

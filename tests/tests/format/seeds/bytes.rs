@@ -6,7 +6,7 @@ use krabka_format_tests::forms::Form;
 use krabka_format_tests::golden;
 use krabka_format_tests::suite::{Context, Suite};
 
-use crate::support::{
+use super::support::{
     ACL, CHECKPOINT, DYNAMIC, SALT, bytes, credentials, format, kafka_records, krabka_records,
     node, users,
 };

@@ -2,7 +2,7 @@
 
 use krabka_format_tests::suite::{Context, Suite};
 
-use crate::support::{
+use super::support::{
     ACL, SALT, TABLE_FORMS, TABLE_REASON, credentials, format, krabka_records, refused, salted,
 };
 
@@ -72,7 +72,7 @@ fn order(context: &Context) {
             arguments.extend(*flags);
         }
         let before = context.tree();
-        let run = context.run(&crate::support::node(context, &arguments));
+        let run = context.run(&super::support::node(context, &arguments));
         run.assert_code(*code).assert_stdout("");
         // At exit code 4, the last line says whether a retry can help.
         let cause = run.stderr.lines().rev().nth(usize::from(*code == 4));

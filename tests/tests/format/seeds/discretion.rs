@@ -11,7 +11,7 @@ use std::time::Duration;
 use krabka_format_tests::forms::Form;
 use krabka_format_tests::suite::{Context, Suite};
 
-use crate::support::{TABLE_FORMS, TABLE_REASON, krabka_records, node, users};
+use super::support::{TABLE_FORMS, TABLE_REASON, krabka_records, node, users};
 
 /// The secret is valid base64, so that it can also be a salt or a salted
 /// password.

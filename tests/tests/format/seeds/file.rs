@@ -7,7 +7,7 @@ use krabka_format_tests::forms::Form;
 use krabka_format_tests::suite::{Context, Suite};
 use krabka_format_tests::{golden, saved};
 
-use crate::support::{
+use super::support::{
     DYNAMIC, credentials, format, kafka_records, krabka_records, node, refused, salted, users,
 };
 

@@ -3,7 +3,7 @@
 
 use krabka_format_tests::suite::{Context, Suite};
 
-use crate::support::{
+use super::support::{
     ACL, CLUSTER_ID, TABLE_FORMS, TABLE_REASON, format, krabka_records, node, refused, users,
 };
 

@@ -3,7 +3,7 @@
 
 use krabka_format_tests::suite::{Context, Suite};
 
-use crate::support::{ACL, CLUSTER_ID, bytes, format, node, salted};
+use super::support::{ACL, CLUSTER_ID, bytes, format, node, salted};
 
 pub(crate) fn cases(suite: Suite) -> Suite {
     suite

@@ -15,12 +15,9 @@ mod lines;
 mod readers;
 mod support;
 
-use std::process::ExitCode;
-
-use krabka_format_tests::forms::Form;
 use krabka_format_tests::suite::Suite;
 
-fn main() -> ExitCode {
+pub(crate) fn cases(suite: Suite) -> Suite {
     [
         bytes::cases,
         checks::cases,
@@ -31,8 +28,5 @@ fn main() -> ExitCode {
         readers::cases,
     ]
     .into_iter()
-    .fold(Suite::sampled_in(&Form::GUESTS), |suite, cases| {
-        cases(suite)
-    })
-    .run()
+    .fold(suite, |suite, cases| cases(suite))
 }

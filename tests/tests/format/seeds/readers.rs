@@ -9,7 +9,7 @@ use krabka_format_tests::golden;
 use krabka_format_tests::suite::{Context, Suite};
 use serde_json::Value;
 
-use crate::support::{ACL, CHECKPOINT, DYNAMIC, format, node, salted};
+use super::support::{ACL, CHECKPOINT, DYNAMIC, format, node, salted};
 
 /// The files of the metadata log directory that contain the seeds.
 const SEEDED: [&str; 3] = ["bootstrap.json", "bootstrap.records.bin", CHECKPOINT];

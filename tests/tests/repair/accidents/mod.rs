@@ -16,7 +16,7 @@ use std::env;
 
 use krabka_format_tests::accidents::{Accident, Judgement, Operator, Row};
 
-use crate::tally::Tally;
+use tally::Tally;
 
 fn number(variable: &str, default: u64) -> u64 {
     env::var(variable).map_or(default, |value| value.parse().expect(variable))

@@ -2,6 +2,8 @@
 
 use std::fs;
 
+use krabka_format_tests::command_line::paste;
+use krabka_format_tests::doctor::{ASIDE, doctor, findings, json, while_running};
 use krabka_format_tests::forms::{Form, Run, require_root};
 use krabka_format_tests::golden::{node_state, shell, unpack};
 use krabka_format_tests::memory::Contents;
@@ -9,8 +11,7 @@ use krabka_format_tests::schema::assert_valid;
 use krabka_format_tests::suite::{Context, Suite};
 use serde_json::{Value, json};
 
-use crate::doctor::{ASIDE, doctor, findings, json, while_running};
-use crate::pasted::{command_for, paste};
+use crate::pasted::command_for;
 
 type Case = fn(&Context);
 

@@ -3,14 +3,12 @@
 
 use std::fs;
 use std::os::unix::fs::MetadataExt as _;
-use std::process::Command;
 
-use krabka_format_tests::forms::binary;
+use krabka_format_tests::command_line::paste;
+use krabka_format_tests::doctor::{ASIDE, OURS, doctor, findings, json, while_running};
 use krabka_format_tests::golden::{node_state, shell, unpack};
 use krabka_format_tests::suite::{Context, Suite};
 use serde_json::Value;
-
-use crate::doctor::{ASIDE, OURS, doctor, findings, json, while_running};
 
 const NODE: [&str; 2] = ["d1", "d2"];
 const NO_PERMISSIONS: &str = "WASI shows neither permissions nor locks";
@@ -40,18 +38,6 @@ pub(crate) fn cases(suite: Suite) -> Suite {
         .case("pasted_after_a_failed_copy", after_a_failed_copy)
         .case("pasted_without_the_disk", without_the_disk)
         .case("pasted_beside_copies", beside_copies)
-}
-
-/// Runs a script in the directory of the case, and returns whether it has succeeded.
-pub(crate) fn paste(context: &Context, script: &str) -> bool {
-    let programs = binary().parent().expect("it is in a folder").to_owned();
-    let mut sh = Command::new("sh");
-    sh.args(["-c", &format!("PATH=$PROGRAMS:$PATH\n{script}")]);
-    let run = sh
-        .env("PROGRAMS", programs)
-        .current_dir(context.dir())
-        .output();
-    run.expect("sh starts").status.success()
 }
 
 fn assert_refused(context: &Context, script: &str) {

@@ -2,15 +2,14 @@
 
 use std::collections::BTreeSet;
 
+use krabka_format_tests::interruptions::{
+    Expected, check_each, check_end, copy, crash_again, is_formatted, states,
+};
 use krabka_format_tests::memory::{CrashState, MemoryFilesystem};
 use krabka_format_tests::platform::{MemoryPlatform, invocation};
 use serde_json::Value;
 
 use super::runs::{self, ZERO_CHECKPOINT, log_of};
-use crate::crash::{check_end, states};
-use crate::expected::{Expected, is_formatted};
-use crate::faults::check_each;
-use crate::twice::{copy, crash_again};
 
 /// Returns the different states that a crash may leave, at most `most` for each step.
 fn different_states(expected: &Expected, most: usize) -> Vec<CrashState> {

@@ -1,4 +1,5 @@
-//! `--restore-from` in memory, on the logs of real nodes.
+//! `--restore-from` in memory, on the logs of real nodes. `forms/` runs the program on real
+//! disks, as the suite `restore_legacy_forms`.
 
 mod checked;
 mod crashes;

@@ -4,11 +4,10 @@ use std::path::Path;
 use std::sync::LazyLock;
 
 use krabka_format_tests::golden;
+use krabka_format_tests::interruptions::Run;
 use krabka_format_tests::memory::{Content, Contents, MemoryFilesystem};
 use krabka_format_tests::tree::Tree;
 use krabka_format_tests::used_disks::killed_cluster;
-
-use crate::runs::Run;
 
 pub(super) const ZERO_CHECKPOINT: &str =
     "/d1/__cluster_metadata-0/00000000000000000000-0000000000.checkpoint";

@@ -2,7 +2,9 @@
 
 use krabka_format_tests::suite::{Context, Suite};
 
-use crate::given::{CLUSTER, DIRECTORY, OTHER_DIRECTORY, assert_notes, marker, properties, run};
+use crate::decisions::given::{
+    CLUSTER, DIRECTORY, OTHER_DIRECTORY, assert_notes, marker, properties, run,
+};
 
 /// Sample ids from the documentation of Kafka and of its images.
 const SAMPLES: [&str; 10] = [

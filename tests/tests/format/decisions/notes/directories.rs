@@ -2,7 +2,7 @@
 
 use krabka_format_tests::suite::{Context, Suite};
 
-use crate::given::{
+use crate::decisions::given::{
     CLUSTER, DIRECTORY, OTHER_DIRECTORY, assert_notes, marker, properties, refused, run,
 };
 

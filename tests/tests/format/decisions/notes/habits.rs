@@ -2,7 +2,7 @@
 
 use krabka_format_tests::suite::{Context, Suite};
 
-use crate::given::{CLUSTER, node, refused_line};
+use crate::decisions::given::{CLUSTER, node, refused_line};
 
 pub(crate) fn cases(suite: Suite) -> Suite {
     suite

@@ -1,11 +1,17 @@
 //! `--restore-from` on the disks of three combined nodes, after a kill. Node 1 survives, and its
-//! metadata log directory `n1/d1` is the source. The suite `in_memory` has the crashes.
+//! metadata log directory `n1/d1` is the source. `../crashes.rs` has the crashes.
+#![expect(
+    clippy::disallowed_methods,
+    reason = "the tests read and change real files themselves"
+)]
 
-mod forms;
 mod refused;
 mod restored;
+mod same_output;
 
-use krabka_format_tests::forms::{Invocation, Run};
+use std::process::ExitCode;
+
+use krabka_format_tests::forms::{Form, Invocation, Run};
 use krabka_format_tests::schema::assert_valid;
 use krabka_format_tests::suite::{Context, Suite};
 use krabka_format_tests::used_disks::killed_cluster;
@@ -18,8 +24,12 @@ const FLAGS: &str = "--kafka-layout --restore-from n1/d1 --lost-nodes 2,3 --init
 /// The first file that is copied after the snapshot.
 const FIRST_SEGMENT: &str = "00000000000000000308.log";
 
-pub(crate) fn cases(suite: Suite) -> Suite {
-    restored::cases(refused::cases(forms::cases(suite)))
+fn main() -> ExitCode {
+    cases(Suite::sampled_in(&Form::FOREIGN)).run()
+}
+
+fn cases(suite: Suite) -> Suite {
+    restored::cases(refused::cases(same_output::cases(suite)))
 }
 
 fn disks(context: &Context) {

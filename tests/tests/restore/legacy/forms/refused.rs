@@ -2,11 +2,11 @@
 
 use std::fs::File;
 
+use krabka_format_tests::doctor::{OURS, while_running};
 use krabka_format_tests::golden::{shell, unpack};
 use krabka_format_tests::suite::{Context, Suite};
 
 use super::{FIRST_SEGMENT, command, disks, node_2, report};
-use crate::doctor::{OURS, while_running};
 
 /// A change of the disks or of the command line, and the refusal.
 struct Row {

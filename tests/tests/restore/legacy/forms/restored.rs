@@ -1,5 +1,6 @@
 //! What a restore writes and reports, and what `doctor` says of the result.
 
+use krabka_format_tests::command_line::codes;
 use krabka_format_tests::golden::{shell, unpack};
 use krabka_format_tests::schema::assert_valid;
 use krabka_format_tests::suite::{Context, Suite};
@@ -7,7 +8,6 @@ use krabka_format_tests::tree::Tree;
 use serde_json::{Value, json};
 
 use super::{FIRST_SEGMENT, FLAGS, command, disks, node_2, report};
-use crate::codes;
 
 const LOG: &str = "__cluster_metadata-0";
 

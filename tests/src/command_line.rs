@@ -1,0 +1,78 @@
+//! Runs command lines as a user types them, and reads their output.
+
+use std::process::Command;
+
+use crate::forms::{Invocation, Run, binary};
+use crate::suite::Context;
+
+/// The cluster id that the cases share.
+pub const CLUSTER: &str = "AQIDBAUGBwgJCgsMDQ4PEA";
+
+/// Runs a command line, in which `@/` stands for the directory of the case.
+pub fn typed(context: &Context, line: &str) -> Run {
+    invocation(context, line).run()
+}
+
+/// Returns the invocation that [`typed`] runs.
+pub fn invocation(context: &Context, line: &str) -> Invocation {
+    let words = line.split_whitespace().chain(["--codes"]);
+    let words: Vec<String> = words
+        .map(|word| word.replace("@/", &context.path("")))
+        .collect();
+    context.invocation(&words)
+}
+
+/// Returns the codes on standard error, except that of a runtime that cannot sync directories.
+pub fn codes(run: &Run) -> Vec<&str> {
+    let lines = run.stderr.lines();
+    let codes = lines.filter_map(|line| Some(line.strip_suffix(']')?.rsplit_once('[')?.1));
+    codes
+        .filter(|code| *code != "directories-not-synced")
+        .collect()
+}
+
+/// Runs a script in the directory of the case, and returns whether it has succeeded.
+pub fn paste(context: &Context, script: &str) -> bool {
+    let programs = binary().parent().expect("it is in a folder").to_owned();
+    let mut sh = Command::new("sh");
+    sh.args(["-c", &format!("PATH=$PROGRAMS:$PATH\n{script}")]);
+    let run = sh
+        .env("PROGRAMS", programs)
+        .current_dir(context.dir())
+        .output();
+    run.expect("sh starts").status.success()
+}
+
+/// Returns the output in a terminal of 80 by 24, with this value of `NO_COLOR`.
+pub fn shown_with(context: &Context, no_color: &str, line: &str, exit: i32) -> String {
+    let script = r#"script -qec "stty cols 80 rows 24; $*" /dev/null"#;
+    let invocation = context.invocation(&line.split(' ').collect::<Vec<_>>());
+    let invocation = invocation.variable("NO_COLOR", no_color);
+    let run = invocation.under(["sh", "-c", script, "sh"]).run();
+    run.assert_code(exit).stdout.replace('\r', "")
+}
+
+/// Returns the output in a terminal without colours, and asserts that each line fits.
+pub fn shown(context: &Context, line: &str, exit: i32) -> String {
+    let text = shown_with(context, "1", line, exit);
+    assert!(!text.contains('\u{1b}'), "{text}");
+    assert!(
+        text.lines().all(|line| line.chars().count() <= 80),
+        "{text}"
+    );
+    text
+}
+
+/// Returns the lines that a document shows as the answer to a command.
+pub fn answer_in<'a>(document: &'a str, command: &str) -> Vec<&'a str> {
+    let typed = format!("    $ krabka-format {command}");
+    let after = document.lines().skip_while(|line| *line != typed).skip(1);
+    let block = after.take_while(|line| line.is_empty() || line.starts_with("    "));
+    let shown: Vec<&str> = block
+        .take_while(|line| !line.starts_with("    $ "))
+        .map(str::trim)
+        .filter(|line| !line.is_empty())
+        .collect();
+    assert!(shown.len() > 3, "{command}");
+    shown
+}

@@ -1,0 +1,51 @@
+//! Runs `doctor` in the directory of a case, and simulates a running node.
+
+use std::process::{Command, Stdio};
+
+use serde_json::Value;
+
+use crate::forms::{Form, Run};
+use crate::suite::Context;
+
+/// The forms that can see permissions and locks.
+pub const OURS: [Form; 2] = [Form::Native, Form::Sandboxed];
+
+/// The directory into which a repair moves files.
+pub const ASIDE: &str = "__cluster_metadata-999";
+
+/// Runs `doctor` in the directory of the case, which a foreign runtime gets whole.
+pub fn doctor(context: &Context, arguments: &[&str]) -> Run {
+    let invocation = context.invocation(&[&["doctor"], arguments].concat());
+    invocation.preopened(context.dir(), ".").run()
+}
+
+/// Runs `doctor --json`, and asserts that the answer contains the exit code.
+pub fn json(context: &Context, arguments: &[&str]) -> Value {
+    let run = doctor(context, &[&["--json"], arguments].concat());
+    let answer: Value = serde_json::from_str(&run.stdout).unwrap_or_else(|_| panic!("{run}"));
+    let code = answer["exitCode"].as_i64().expect("a number");
+    run.assert_code(code.try_into().expect("it is small"));
+    answer
+}
+
+/// Returns the findings of a JSON answer.
+pub fn findings(answer: &Value) -> &[Value] {
+    answer["findings"].as_array().expect("an array")
+}
+
+/// Calls a function while a process has locked `d1` and `d2` as Java does.
+pub fn while_running<T>(context: &Context, call: impl FnOnce() -> T) -> T {
+    let hold = "import fcntl,sys; all=[open(d+'/.lock','w') for d in ('d1','d2')]; \
+                [fcntl.lockf(f,fcntl.LOCK_EX) for f in all]; print(flush=True); sys.stdin.read()";
+    let mut node = Command::new("python3");
+    node.args(["-c", hold]).current_dir(context.dir());
+    let mut node = node
+        .stdin(Stdio::piped())
+        .stdout(Stdio::piped())
+        .spawn()
+        .expect("it starts");
+    std::io::Read::read_exact(node.stdout.as_mut().unwrap(), &mut [0]).expect("it has the lock");
+    let result = call();
+    node.wait().expect("it ends with its input");
+    result
+}

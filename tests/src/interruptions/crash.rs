@@ -1,0 +1,79 @@
+//! Crashes a run, and lists the states that the crash may leave.
+
+use super::expected::{Expected, check_durable};
+use crate::memory::{CrashState, MemoryFilesystem};
+use crate::platform::MemoryPlatform;
+
+/// The maximum number of states that are visited after the second crash.
+const SECOND_MAX: usize = 6;
+
+/// Returns the states after a crash at step `step`, with step `skipped` left
+/// out.
+pub fn states(
+    expected: &Expected,
+    skipped: Option<usize>,
+    step: usize,
+    most: usize,
+) -> Vec<CrashState> {
+    let disk = disk(expected, skipped);
+    disk.crash_at(step);
+    let code = MemoryPlatform::new(&disk).execute(&expected.invocation);
+    assert_eq!(code, 4, "{}, step {step}", expected.run.name);
+    disk.crash_states_up_to(most)
+}
+
+/// Checks that a successful run leaves only durable changes.
+///
+/// # Errors
+/// Describes the violated invariant.
+pub fn check_end(expected: &Expected, skipped: Option<usize>) -> Result<(), String> {
+    let disk = disk(expected, skipped);
+    let code = MemoryPlatform::new(&disk).execute(&expected.invocation);
+    assert_eq!(code, 0, "{}", expected.run.name);
+    check_durable(&disk)
+}
+
+/// Returns the initial disk of the run. The disk leaves out step `skipped`.
+pub fn disk(expected: &Expected, skipped: Option<usize>) -> MemoryFilesystem {
+    let disk = (expected.run.build)();
+    if let Some(skipped) = skipped {
+        disk.skip_at(skipped);
+    }
+    disk
+}
+
+/// Runs the same command on the disk that the first crash left, and crashes it
+/// at each of its steps. Returns the number of checked states.
+pub fn crash_again(expected: &Expected, first: &CrashState) -> usize {
+    let mut visited = 0;
+    for step in 0.. {
+        let disk = copy(&first.disk);
+        disk.crash_at(step);
+        MemoryPlatform::new(&disk)
+            .seeded(2)
+            .execute(&expected.invocation);
+        if disk.steps().len() <= step {
+            break;
+        }
+        for second in disk.crash_states_up_to(SECOND_MAX) {
+            visited += 1;
+            if let Err(violation) = expected.check(&second.disk, 3) {
+                panic!(
+                    "{}: crash state {}, then {}, before {:?}: {violation}",
+                    expected.run.name,
+                    first.id,
+                    second.id,
+                    disk.steps().last(),
+                );
+            }
+        }
+    }
+    visited
+}
+
+/// Copies a durable disk. The copy is the only state that a crash can leave.
+pub fn copy(disk: &MemoryFilesystem) -> MemoryFilesystem {
+    let mut states = disk.crash_states();
+    assert_eq!(states.len(), 1, "only a durable disk is copied");
+    states.remove(0).disk
+}

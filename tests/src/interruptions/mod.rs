@@ -1,0 +1,11 @@
+//! Interrupts a format in memory, and checks the invariants of docs/DURABILITY.md.
+
+mod crash;
+mod expected;
+mod faults;
+mod run;
+
+pub use crash::{check_end, copy, crash_again, disk, states};
+pub use expected::{Expected, check_durable, is_formatted};
+pub use faults::check_each;
+pub use run::Run;

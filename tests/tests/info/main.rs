@@ -1,0 +1,20 @@
+//! The command `info`.
+#![expect(
+    clippy::disallowed_methods,
+    reason = "the tests read and change real files themselves"
+)]
+
+mod one_answer;
+mod output;
+
+use std::process::ExitCode;
+
+use krabka_format_tests::forms::Form;
+use krabka_format_tests::suite::Suite;
+
+fn main() -> ExitCode {
+    Suite::new()
+        .group("one_answer", &Form::FOREIGN, one_answer::cases)
+        .group("output", &Form::FOREIGN, output::cases)
+        .run()
+}

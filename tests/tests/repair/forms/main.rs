@@ -1,0 +1,20 @@
+//! The command line of `repair`, in every form.
+#![expect(
+    clippy::disallowed_methods,
+    reason = "the tests read and change real files themselves"
+)]
+
+mod command_line;
+mod pasted;
+
+use std::process::ExitCode;
+
+use krabka_format_tests::forms::Form;
+use krabka_format_tests::suite::Suite;
+
+fn main() -> ExitCode {
+    Suite::new()
+        .group("command_line", &Form::FOREIGN, command_line::cases)
+        .group("pasted", &Form::FOREIGN, pasted::cases)
+        .run()
+}
