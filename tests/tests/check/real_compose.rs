@@ -195,7 +195,7 @@ fn agrees_on_the_table() {
 }
 
 #[test]
-fn agrees_on_each_wrong_value() {
+fn slow_agrees_on_each_wrong_value() {
     let cases = VALUES.iter().flat_map(|(key, [_, wrong])| {
         let case =
             move |value| format!("  app:\n    image: alpine\n    {key}: {value}\n{SECTIONS}");
@@ -228,7 +228,7 @@ fn drawn(random: &mut Random) -> String {
 }
 
 #[test]
-fn agrees_on_drawn_files() {
+fn slow_agrees_on_drawn_files() {
     let mut random = Random::new(54);
     compare(&(0..20).map(|_| drawn(&mut random)).collect::<Vec<_>>());
 }

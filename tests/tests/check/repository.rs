@@ -435,7 +435,7 @@ fn waits_for_no_pipe_that_nobody_writes_to() {
 }
 
 #[test]
-fn reads_a_long_stream_and_objects_of_json_in_a_row() {
+fn slow_reads_a_long_stream() {
     let home = Home::bare();
     let other = |number| {
         let data = "x".repeat(100_000);
@@ -450,6 +450,11 @@ fn reads_a_long_stream_and_objects_of_json_in_a_row() {
     let findings = &check(&home, "- <long")["findings"];
     assert_eq!(findings.as_array().unwrap().len(), 1, "{findings}");
     assert_eq!(findings[0]["line"], line);
+}
+
+#[test]
+fn limits_a_stream_and_reads_objects_of_json_in_a_row() {
+    let home = Home::bare();
     home.bash("head -c 67108865 /dev/zero | krabka-format check -")
         .says(2, "longer than 64 MiB");
     let map = json!({"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "bus-id"},

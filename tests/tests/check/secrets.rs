@@ -251,7 +251,7 @@ fn assert_no_secret(printed: &[String], input: &str) {
 }
 
 #[test]
-fn no_damage_brings_a_secret_into_any_output() {
+fn slow_no_damage_brings_a_secret_into_any_output() {
     let mut random = Random::new(53);
     let mut with_a_mask = 0;
     for (name, template) in [

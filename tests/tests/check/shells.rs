@@ -421,16 +421,16 @@ fn agrees_with_bash() {
 }
 
 #[test]
-fn agrees_with_bash_under_the_name_sh() {
+fn slow_agrees_with_bash_under_the_name_sh() {
     compare_generated(&BASH_AS_SH, 2);
 }
 
 #[test]
-fn agrees_with_the_shell_of_busybox() {
+fn slow_agrees_with_the_shell_of_busybox() {
     compare_generated(&ASH, 3);
 }
 
 #[test]
-fn agrees_with_dash() {
+fn slow_agrees_with_dash() {
     compare_generated(&DASH, 4);
 }

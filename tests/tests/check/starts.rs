@@ -10,9 +10,18 @@ use krabka_format_tests::storage::Home;
 use serde_json::json;
 
 #[test]
-fn finds_what_is_recorded_for_each_case() {
+fn slow_finds_what_is_recorded_for_each_case() {
+    assert_recorded_answers(1);
+}
+
+#[test]
+fn finds_what_is_recorded_for_every_eighth_case() {
+    assert_recorded_answers(8);
+}
+
+fn assert_recorded_answers(stride: usize) {
     let mut wrong = Vec::new();
-    for case in cases() {
+    for case in cases().into_iter().step_by(stride) {
         for version in VERSIONS {
             let site = Site::new(&case, version, Vec::new());
             site.home.write("key.p12", "");

@@ -35,6 +35,9 @@ const STRAY: Damage = damage(
      truncate -s 240 *-stray/*index; : > users-0/00000000000000000000.log",
 );
 
+/// The damages of the quick tests. The slow tests take all of [`DAMAGES`].
+const QUICK_DAMAGES: [Damage; 2] = [STRAY, EMPTY_MARKER];
+
 const DAMAGES: [Damage; 15] = [
     STRAY,
     damage("cd d2/orders-1; gzip *13.log; : > 00000000000000000013.log"),
@@ -177,7 +180,16 @@ fn finished(contents: &Contents) -> Contents {
 
 #[test]
 fn finishes_the_repair_after_a_crash_at_any_step() {
-    for case in DAMAGES.iter().map(Case::of) {
+    check_each_crash(&QUICK_DAMAGES);
+}
+
+#[test]
+fn slow_finishes_each_kind_of_repair_after_a_crash_at_any_step() {
+    check_each_crash(&DAMAGES);
+}
+
+fn check_each_crash(damages: &[Damage]) {
+    for case in damages.iter().map(Case::of) {
         let mut met = BTreeSet::new();
         for step in 0..case.steps.len() {
             for state in case.killed_at(step).crash_states_up_to(64) {
@@ -187,15 +199,23 @@ fn finishes_the_repair_after_a_crash_at_any_step() {
                 }
             }
         }
-        println!("{:6} crash states: {}", met.len(), case.name);
-        assert!(met.len() > 8);
+        assert!(met.len() > 8, "{} states: {}", met.len(), case.name);
     }
 }
 
-/// A failed run leaves changes that are not synced. The second run has to make them durable too.
 #[test]
 fn finishes_the_repair_after_a_fault_at_any_step() {
-    for case in DAMAGES.iter().map(Case::of) {
+    check_each_fault(&QUICK_DAMAGES);
+}
+
+#[test]
+fn slow_finishes_each_kind_of_repair_after_a_fault_at_any_step() {
+    check_each_fault(&DAMAGES);
+}
+
+/// A failed run leaves changes that are not synced. The second run has to make them durable too.
+fn check_each_fault(damages: &[Damage]) {
+    for case in damages.iter().map(Case::of) {
         for (step, what) in case.steps.iter().enumerate() {
             let disk = case.disk();
             disk.fail_halfway_at(step, ErrorKind::NoSpace);

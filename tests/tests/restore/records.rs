@@ -76,7 +76,7 @@ impl Site {
 }
 
 #[test]
-fn drawn_damage_loses_no_record_unnamed() {
+fn slow_drawn_damage_loses_no_record_unnamed() {
     let seeds = env::var("SEEDS").map_or(30, |count| count.parse().unwrap());
     let mut named = 0;
     for seed in 0..seeds {

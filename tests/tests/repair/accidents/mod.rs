@@ -23,7 +23,7 @@ fn number(variable: &str, default: u64) -> u64 {
 }
 
 #[test]
-fn random_accidents_lose_no_record() {
+fn slow_random_accidents_lose_no_record() {
     let seed = number("KRABKA_FORMAT_SEED", 1);
     let mut tally = Tally::default();
     for index in 0..number("KRABKA_FORMAT_ACCIDENTS", 80) {
