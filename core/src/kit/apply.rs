@@ -3,12 +3,12 @@
 use alloc::format;
 
 use super::answer::{Answer, command};
-use super::contents::{Mend, Part, Plan, Receipt, State};
+use super::checksums::id_of;
 use super::directories::Directories;
 use super::error::KitError;
-use super::sealed::id_of;
+use super::schema::{Mend, Part, Plan, Receipt, State};
 use super::store::{Kit, PLAN, SEGMENT, require};
-use super::{Node, files, nodes, work};
+use super::{Node, disk_changes, files, nodes};
 use crate::Code;
 use crate::filesystem::join;
 use crate::layout::{ASIDE, METADATA_PARTITION, is_snapshot_or_segment};
@@ -112,7 +112,7 @@ impl Site<'_> {
             if last == Some(&receipt) {
                 return Err(KitError::AppliedBefore(node_id));
             }
-            let work = work::of(&plan, node_id, part, &self.directories)?;
+            let work = disk_changes::of(&plan, node_id, part, &self.directories)?;
             let id = Identified {
                 is_of_restore: true,
                 work: &work,

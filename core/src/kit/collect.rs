@@ -5,12 +5,12 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::answer::{Answer, command};
-use super::contents::Report;
+use super::checksums::describe;
 use super::directories::Directories;
 use super::error::KitError;
-use super::sealed::describe;
+use super::schema::Report;
 use super::store::Kit;
-use super::{Node, files, nodes, replicas};
+use super::{Node, files, nodes, scan};
 use crate::Code;
 use crate::filesystem::{FsError, join};
 use crate::format::Remark;
@@ -41,7 +41,7 @@ pub(super) fn run(
     let mut report = begin(&directories, node)?;
     report.is_quick = is_quick;
     answer.node_id = Some(report.node_id);
-    let has_election = replicas::read(&directories, &mut report, machine)?;
+    let has_election = scan::read(&directories, &mut report, machine)?;
     let is_formatted = report
         .stamp
         .directories

@@ -6,9 +6,9 @@ use alloc::vec::Vec;
 
 use sha2::{Digest as _, Sha256};
 
-use super::contents::Stamp;
+use super::checksums::{describe, hexadecimal};
 use super::error::KitError;
-use super::sealed::{describe, hexadecimal};
+use super::schema::Stamp;
 use crate::filesystem::{EntryKind, FsError, Identity, Opened, join};
 use crate::ids::Uuid;
 use crate::layout::{

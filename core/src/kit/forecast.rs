@@ -5,9 +5,9 @@ use alloc::vec::Vec;
 
 use serde::Serialize;
 
-use super::aftermath::OpenTransaction;
-use super::mends::{Hole, SetAside};
-use super::sealed::id_of;
+use super::checksums::id_of;
+use super::replica_selection::{Hole, SetAside};
+use super::restored_state::OpenTransaction;
 use crate::format::{KeptTopic, PartitionLoss, StrayTopic};
 
 #[derive(Debug, Default, Serialize)]

@@ -5,8 +5,8 @@ use alloc::string::String;
 
 use super::answer::Answer;
 use super::forecast::{Forecast, LogSetAside};
-use super::mends::SetAside;
 use super::nodes;
+use super::replica_selection::SetAside;
 use crate::Code;
 use crate::layout::ASIDE;
 use crate::restore::notes::capped;

@@ -8,8 +8,8 @@ use alloc::vec::Vec;
 
 use sha2::{Digest as _, Sha256};
 
-use super::contents::Report;
 use super::error::KitError;
+use super::schema::Report;
 use super::{Wishes, files, nodes};
 use crate::Code;
 use crate::ids::Uuid;

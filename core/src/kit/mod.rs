@@ -8,35 +8,35 @@
 //! | file | job |
 //! |---|---|
 //! | `collect`, `plan`, `apply`, `verify` | the four commands |
-//! | `store`, `sealed`, `contents` | the folder, its checksums, and what its files have |
+//! | `store`, `checksums`, `schema` | the folder, its checksums, and what its files have |
 //! | `directories` | the log directories of one node, and whether it has run |
-//! | `replicas`, `flaw` | what a survivor holds, and what is left of a damaged replica |
+//! | `scan`, `damage` | what a survivor holds, and what is left of a damaged replica |
 //! | `members` | the source, and the fate of each node |
-//! | `mends`, `offsets` | which replicas stay in service, and what only the others have |
-//! | `aftermath`, `script` | what is left to do in the running cluster |
-//! | `work` | a node's part as a repair |
+//! | `replica_selection`, `offsets` | which replicas stay in service, and what only the others have |
+//! | `restored_state`, `script` | what is left to do in the running cluster |
+//! | `disk_changes` | a node's part as a repair |
 //! | `answer`, `forecast`, `forecast_text`, `error` | the result as a value, and in words |
 
-mod aftermath;
 mod answer;
 mod apply;
+mod checksums;
 mod collect;
-mod contents;
+mod damage;
 mod directories;
+mod disk_changes;
 mod error;
-mod flaw;
 mod forecast;
 mod forecast_text;
 mod members;
-mod mends;
 mod offsets;
 mod plan;
-mod replicas;
+mod replica_selection;
+mod restored_state;
+mod scan;
+mod schema;
 mod script;
-mod sealed;
 mod store;
 mod verify;
-mod work;
 
 use alloc::collections::BTreeSet;
 use alloc::string::String;

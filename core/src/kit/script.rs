@@ -5,8 +5,8 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::aftermath::Aftermath;
 use super::forecast::Forecast;
+use super::restored_state::Aftermath;
 use crate::format::Restored;
 use crate::image::{Configured, Metadata};
 use crate::restore::counters::QUORUM_EPOCH_MARGIN;

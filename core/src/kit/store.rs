@@ -9,9 +9,9 @@ use alloc::vec::Vec;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
-use super::contents::{Plan, Receipt, Report, State};
+use super::checksums::{describe, id_of, seal, unseal};
 use super::error::KitError;
-use super::sealed::{describe, id_of, seal, unseal};
+use super::schema::{Plan, Receipt, Report, State};
 use crate::filesystem::{EntryKind, ErrorKind, FsError, ReadFile, Readers, join};
 use crate::layout::METADATA_PARTITION;
 use crate::remedy::LogFile;

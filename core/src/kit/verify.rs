@@ -3,9 +3,9 @@
 use alloc::format;
 
 use super::answer::{Answer, command};
+use super::checksums::id_of;
 use super::error::KitError;
 use super::nodes;
-use super::sealed::id_of;
 use super::store::{Kit, SCRIPT, require};
 use crate::filesystem::join;
 use crate::remedy::command_with;

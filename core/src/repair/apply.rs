@@ -14,7 +14,7 @@ use super::folder::Folder;
 use super::plan::Plan;
 use super::progress::{is_copied, is_done};
 use super::record::{Attempt, BEGUN, DONE, names};
-use super::salvaged::Salvaged;
+use super::salvage_reader::Salvaged;
 use super::{Machine, RepairError};
 use crate::filesystem::{ErrorKind, FsError, Owner, ReadFile, join_all};
 use crate::ids::{DirectoryId, NodeId};

@@ -7,34 +7,34 @@
 //! | file | job |
 //! |---|---|
 //! | `disks`, `folder` | the open log directories, and their locks |
-//! | `judge` | what `doctor`, or the plan of a restore, offers now |
+//! | `diagnose` | what `doctor`, or the plan of a restore, offers now |
 //! | `record` | the folder of a repair, and the file by which a second run finishes it |
-//! | `earlier`, `progress` | the record of an earlier run, and which of its changes are done |
+//! | `previous_run`, `progress` | the record of an earlier run, and which of its changes are done |
 //! | `plan` | whether to begin, to go on, or to refuse |
 //! | `apply` | the renames, in an order that survives a crash |
-//! | `watch` | a node that starts in spite of the lock |
+//! | `start_detector` | a node that starts in spite of the lock |
 //! | `create` | new files and folders, which appear whole and with the node's owner |
-//! | `restoring`, `salvaged` | a node's part of a restore |
+//! | `node_restore`, `salvage_reader` | a node's part of a restore |
 //! | `report`, `error` | the result as a value |
 
 mod apply;
 mod create;
+mod diagnose;
 mod disks;
-mod earlier;
 mod error;
 mod folder;
-mod judge;
+mod node_restore;
 mod plan;
+mod previous_run;
 mod progress;
 mod record;
 mod report;
-mod restoring;
-mod salvaged;
-mod watch;
+mod salvage_reader;
+mod start_detector;
 
 use self::disks::Disks;
 use self::plan::Decision;
-use self::watch::Watch;
+use self::start_detector::Watch;
 use crate::doctor::{OpenLinked, Question, may_run_unlocked};
 use crate::filesystem::Filesystem;
 use crate::ids::Entropy;
@@ -44,8 +44,8 @@ use crate::remedy::Work;
 pub use crate::remedy::{FindingId, InvalidFindingId};
 pub(crate) use error::RepairError;
 pub(crate) use folder::Folder;
+pub(crate) use node_restore::{Pending, Stopped};
 pub use report::{Outcome, RepairStep, RepairStepKind, Report};
-pub(crate) use restoring::{Pending, Stopped};
 
 /// One call of `repair`.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -147,9 +147,9 @@ fn decide(
     disks: &Disks,
     machine: &mut Machine<'_>,
 ) -> Result<Decision, RepairError> {
-    let offers = judge::offers(request, machine);
+    let offers = diagnose::offers(request, machine);
     disks.require_stopped()?;
-    let earlier = earlier::latest(disks, request.id)?;
+    let earlier = previous_run::latest(disks, request.id)?;
     let decision = plan::decide(request, &offers, earlier)?;
     if let Decision::Do(plan) = &decision {
         disks.require_changeable(&plan.record.work)?;

@@ -2,7 +2,7 @@
 
 use alloc::collections::BTreeSet;
 
-use super::earlier::{Earlier, Recorded};
+use super::previous_run::{Earlier, Recorded};
 use super::progress::Stage;
 use super::record::{Attempt, Record};
 use super::{RepairError, Request};

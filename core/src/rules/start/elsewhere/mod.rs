@@ -7,33 +7,33 @@
 //! | file | job |
 //! |---|---|
 //! | `logs` | the logs in service |
-//! | `finds`, `owner` | the files with records, and whose they are |
+//! | `found_files`, `owner` | the files with records, and whose they are |
 //! | `nested` | a log directory below the given one |
-//! | `plan`, `whole`, `segments`, `way_back` | whether the records come back, and how |
-//! | `answer` | the findings, and what they replace |
+//! | `comparison`, `whole_directory`, `segments`, `recovery` | whether the records come back, and how |
+//! | `findings` | the findings, and what they replace |
 //! | `aside` | the folders of things set aside |
 //! | `guard` | INV-11, which every remedy passes |
 //!
 //! Unlike the other rules, these ask for their facts: which files are compared depends on what the
 //! earlier ones held.
 
-mod answer;
 mod aside;
-mod finds;
+mod comparison;
+mod findings;
+mod found_files;
 mod guard;
 mod logs;
 mod nested;
 mod owner;
-mod plan;
+mod recovery;
 mod segments;
-mod way_back;
-mod whole;
+mod whole_directory;
 
 use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
 
-use self::answer::Answer;
-use self::finds::Finds;
+use self::findings::Answer;
+use self::found_files::Finds;
 use self::guard::Guard;
 use self::logs::{Logs, METADATA};
 use super::files::METADATA_TOPIC_ID;
@@ -163,7 +163,8 @@ fn judge_tree<'a>(logs: &Logs<'a>, tree: &Tree, answer: &mut Answer<'a, '_>) {
         // A restore sets the old metadata log aside on purpose.
         pieces.retain(|piece| log != METADATA || !piece.is_aside());
         let is_anothers = |file: &Target| of_other_nodes.iter().any(|outer| file.is_within(outer));
-        let is_linked = |it: &finds::Piece<'_>| it.directory.linked_files.contains(it.file.name());
+        let is_linked =
+            |it: &found_files::Piece<'_>| it.directory.linked_files.contains(it.file.name());
         let obstacle = if pieces.iter().any(|it| is_anothers(&it.file)) {
             Some(Obstacle::OtherNode)
         } else if pieces.iter().any(is_linked) {
@@ -171,10 +172,11 @@ fn judge_tree<'a>(logs: &Logs<'a>, tree: &Tree, answer: &mut Answer<'a, '_>) {
         } else {
             is_unsettled.then_some(Obstacle::OtherFault)
         };
-        match plan::judge(logs, log, &pieces, obstacle) {
+        match comparison::judge(logs, log, &pieces, obstacle) {
             Ok(outcome) => answer.of_log(log, outcome),
             Err(why) => {
-                let places: BTreeSet<&Target> = pieces.iter().map(finds::Piece::place).collect();
+                let places: BTreeSet<&Target> =
+                    pieces.iter().map(found_files::Piece::place).collect();
                 for place in places {
                     finds.rest.note(place.clone(), why.clone());
                 }

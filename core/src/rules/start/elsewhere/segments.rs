@@ -4,9 +4,9 @@ use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec::Vec;
 use core::cmp::Reverse;
 
-use super::finds::Piece;
+use super::found_files::Piece;
 use super::logs::{LogName, Logs, METADATA};
-use super::way_back::{Plan, Stop};
+use super::recovery::{Plan, Stop};
 use crate::layout::{LEADER_EPOCHS, PARTITION_METADATA};
 use crate::node::names::snapshot_in;
 use crate::node::search::{Content, Extent, FoundDirectory, Kept, NotRead, Segments};

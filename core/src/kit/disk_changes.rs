@@ -7,10 +7,10 @@ use alloc::vec::Vec;
 
 use sha2::{Digest as _, Sha256};
 
-use super::contents::{Mend, Part, Plan, Salvage};
+use super::checksums::id_of;
 use super::directories::Directories;
 use super::error::KitError;
-use super::sealed::id_of;
+use super::schema::{Mend, Part, Plan, Salvage};
 use super::store::{PLAN, is_name};
 use crate::filesystem::{FsError, join};
 use crate::ids::{DirectoryId, NodeId, Uuid};

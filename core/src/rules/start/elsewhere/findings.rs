@@ -4,11 +4,11 @@
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec::Vec;
 
-use super::finds::Piece;
+use super::comparison::{Outcome, has_peers};
+use super::found_files::Piece;
 use super::logs::{LogName, Logs, METADATA, is_loss};
 use super::owner::Owner;
-use super::plan::{Outcome, has_peers};
-use super::way_back::Plan;
+use super::recovery::Plan;
 use crate::Code;
 use crate::layout::{ASIDE, is_aside};
 use crate::node::names::from_offset;

@@ -4,10 +4,10 @@ use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec::Vec;
 use core::ops::RangeInclusive;
 
-use super::finds::Piece;
+use super::found_files::Piece;
 use super::logs::{LogName, Logs, METADATA};
-use super::way_back::{Plan, Stop};
-use super::{segments, whole};
+use super::recovery::{Plan, Stop};
+use super::{segments, whole_directory};
 use crate::layout::QUORUM_STATE;
 use crate::node::names::{is_leftover, snapshot_in};
 use crate::node::search::{Content, FoundDirectory, Kept, NotRead, Segments};
@@ -59,7 +59,7 @@ pub(super) fn judge<'a>(
     };
     // A rename needs no comparison, however large the partition is.
     if comparison.obstacle.is_none() {
-        let planned = whole::plan(logs, log, home, pieces).transpose();
+        let planned = whole_directory::plan(logs, log, home, pieces).transpose();
         match planned
             .map(|planned| comparison.allowed(planned))
             .transpose()?

@@ -3,10 +3,10 @@
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
-use super::finds::Piece;
+use super::found_files::Piece;
 use super::guard::has_all;
 use super::logs::{LogName, Logs, METADATA};
-use super::way_back::{Plan, Stop};
+use super::recovery::{Plan, Stop};
 use crate::layout::{CLEANER_OFFSETS, PARTITION_METADATA, ZERO_CHECKPOINT};
 use crate::node::names::{is_auxiliary, is_kafkas, snapshot_in};
 use crate::node::search::{Content, FoundDirectory, Look, NotRead};

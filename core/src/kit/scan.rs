@@ -5,10 +5,10 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::contents::{Details, Report};
 use super::directories::Directories;
 use super::error::KitError;
-use super::{files, flaw};
+use super::schema::{Details, Report};
+use super::{damage, files};
 use crate::Code;
 use crate::doctor::{self, Effect, Entry, Question, walk};
 use crate::filesystem::join;
@@ -150,7 +150,7 @@ fn is_mended(finding: &Finding, directories: &[String]) -> bool {
         || entry == Some(METADATA_PARTITION) && directories.first().and_then(below).is_some()
         || finding.code() == Code::ReadOnly
         || OUTDATED.contains(&finding.code())
-        || is_live && flaw::MENDED.contains(&finding.code())
+        || is_live && damage::MENDED.contains(&finding.code())
 }
 
 /// The replicas of a directory that is left out would count as lost.
@@ -196,11 +196,11 @@ fn details(
     if let Some(code) = reach
         .faults
         .iter()
-        .find(|code| !flaw::MENDED.contains(code))
+        .find(|code| !damage::MENDED.contains(code))
     {
         return Err(unfit(format!("has the fault {}", code.name())));
     }
-    let flaw = flaw::examine(search, partition, facts, reach);
+    let flaw = damage::examine(search, partition, facts, reach);
     let open = || facts.open_transactions.iter();
     Ok(Details {
         epochs: facts.files.epochs.clone(),

@@ -8,12 +8,12 @@ use alloc::vec::Vec;
 
 use super::apply::{self, OpenSource, rename, sync_former_parent};
 use super::disks::Disks;
-use super::earlier::{self, Earlier};
 use super::folder::Folder;
 use super::plan::Plan;
+use super::previous_run::{self, Earlier};
 use super::progress::{Progress, Stage, is_done};
 use super::record::{Attempt, BEGUN, DONE, Record, names};
-use super::watch::Watch;
+use super::start_detector::Watch;
 use super::{Machine, RepairError, create};
 use crate::filesystem::{Filesystem, FsError, join};
 use crate::layout::METADATA_PARTITION;
@@ -128,7 +128,7 @@ impl<'a> Stopped<'a> {
         for earlier in Pending::all(home)?.iter().filter(|it| !it.is_finished) {
             give_up(home, &earlier.attempt)?;
         }
-        let mut attempt = match earlier::latest(&self.disks, id)? {
+        let mut attempt = match previous_run::latest(&self.disks, id)? {
             Earlier::Nothing(free) => free,
             Earlier::Unfinished(used) | Earlier::Finished(used) => used.attempt.next(),
         };

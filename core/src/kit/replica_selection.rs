@@ -10,9 +10,9 @@ use core::cmp::Reverse;
 
 use serde::Serialize;
 
-use super::contents::{Details, Flaw, Mend};
 use super::members::Reports;
 use super::offsets::Offsets;
+use super::schema::{Details, Flaw, Mend};
 use crate::ids::Uuid;
 use crate::node::{EpochStart, HeldTopic, LogEnd, NO_EPOCH, partition_key};
 use crate::rules::quorum::leaders::latest_of;

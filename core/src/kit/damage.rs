@@ -4,8 +4,8 @@
 use alloc::vec::Vec;
 use core::ops::Range;
 
-use super::contents::Flaw;
 use super::offsets::Offsets;
+use super::schema::Flaw;
 use crate::Code;
 use crate::node::search::{NotRead, Search, Sifted};
 use crate::node::{LogEnd, NO_EPOCH, PartitionFacts, PartitionFiles, Segment};
