@@ -5,7 +5,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::group::Group;
-use super::repairs::Patient;
+use super::repairs::StoppedNode;
 use super::{Assumed, Effect, Entry, Examination, Verdict};
 use crate::filesystem::Filesystem;
 use crate::format::SCHEMA;
@@ -70,11 +70,11 @@ impl Collector {
     /// Adds the commands that change the node, in the order of the answer.
     pub(super) fn prescribe(
         &mut self,
-        patient: &Patient<'_>,
+        stopped_node: &StoppedNode<'_>,
         filesystem: &dyn Filesystem,
     ) -> Vec<Offer> {
         self.groups.sort_by_key(|group| group.entry.consequence);
-        let prescription = patient.prescribe(&mut self.groups, filesystem);
+        let prescription = stopped_node.prescribe(&mut self.groups, filesystem);
         self.command = prescription.command;
         prescription.offers
     }

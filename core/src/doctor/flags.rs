@@ -97,7 +97,11 @@ impl<'a> Needed<'a> {
         };
         add("broker", 'b', self.broker.map(broker_name));
         // No other file is moved for the sake of a release.
-        if self.has_old_aside || work.spots().any(|spot| spot.name() == BOOTSTRAP_CHECKPOINT) {
+        if self.has_old_aside
+            || work
+                .entry_paths()
+                .any(|entry_path| entry_path.name() == BOOTSTRAP_CHECKPOINT)
+        {
             add("kafka-version", 'k', given.kafka.map(KafkaVersion::name));
         }
         add("roles", 'r', given.roles.and_then(role_names));

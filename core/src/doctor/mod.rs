@@ -18,7 +18,7 @@ use alloc::vec::Vec;
 
 use self::collect::Collector;
 use self::flags::Needed;
-use self::repairs::Patient;
+use self::repairs::StoppedNode;
 use crate::Code;
 use crate::features::KafkaVersion;
 use crate::filesystem::Filesystem;
@@ -173,8 +173,8 @@ pub(crate) fn examine_for_repair(
         }
         found.put_entries_first(configuration.entries(Some(start)));
     }
-    let patient = Patient::of(question, start, Needed::of(question, &node, inferred));
-    let offered = patient.map(|patient| found.prescribe(&patient, filesystem));
+    let stopped_node = StoppedNode::of(question, start, Needed::of(question, &node, inferred));
+    let offered = stopped_node.map(|stopped_node| found.prescribe(&stopped_node, filesystem));
     let assumed = assume::told(question, start);
     let not_read = assume::not_read(question, start);
     Examined {

@@ -21,7 +21,7 @@ const STOP_FIRST: &str = "krabka may run here, and takes no lock: make sure that
 const COVERED: &str = "The command of another finding covers this too.";
 
 /// A stopped node whose id is known. No other gets a command that changes it.
-pub(super) struct Patient<'a> {
+pub(super) struct StoppedNode<'a> {
     question: &'a Question,
     start: &'a Start<'a>,
     node_id: i32,
@@ -34,7 +34,7 @@ pub(super) struct Prescription {
     pub(super) command: Option<String>,
 }
 
-impl<'a> Patient<'a> {
+impl<'a> StoppedNode<'a> {
     pub(super) fn of(
         question: &'a Question,
         start: &'a Start<'a>,
@@ -180,8 +180,8 @@ impl<'a> Patient<'a> {
 /// Small files go last: while one is half replaced, a second run could not judge the rest again.
 fn together(mut all: Vec<Work>) -> Option<Work> {
     all.sort_by_cached_key(|work| {
-        let has_only_small_files = work.changes().all(|it| is_auxiliary(it.spot.name()));
-        (has_only_small_files, work.spots().next().cloned())
+        let has_only_small_files = work.changes().all(|it| is_auxiliary(it.entry_path.name()));
+        (has_only_small_files, work.entry_paths().next().cloned())
     });
     all.into_iter().reduce(|mut work, next| {
         work.add(next);

@@ -7,7 +7,7 @@ use alloc::vec::Vec;
 use super::group::Group;
 use crate::meta_properties::FILE_NAME;
 use crate::node::Listing;
-use crate::remedy::{Action, Change, Condition, Edit, Spot, Target, Work};
+use crate::remedy::{Action, Change, Condition, Edit, EntryPath, Target, Work};
 use crate::rules::start::Start;
 
 /// The work of one entry.
@@ -32,7 +32,7 @@ impl Workplace<'_> {
     /// afterwards, it would not be found again.
     pub(super) fn share_out(&self, groups: &[Group]) -> Vec<Share> {
         let mut shares = alloc::vec![Share::default(); groups.len()];
-        let mut changed_by: BTreeMap<Spot, usize> = BTreeMap::new();
+        let mut changed_by: BTreeMap<EntryPath, usize> = BTreeMap::new();
         let numbered = groups.iter().enumerate();
         let all = numbered.flat_map(|(own, group)| group.remedies.iter().map(move |it| (own, it)));
         let mut all: Vec<_> = all.collect();
@@ -48,14 +48,14 @@ impl Workplace<'_> {
                 are_all_returned &= !remedy.puts_back();
                 continue;
             };
-            let changer = |spot: &Spot| {
-                let of_holder = || changed_by.get(&spot.holder()?);
-                changed_by.get(spot).or_else(of_holder).copied()
+            let changer = |entry_path: &EntryPath| {
+                let of_holder = || changed_by.get(&entry_path.holder()?);
+                changed_by.get(entry_path).or_else(of_holder).copied()
             };
             let taker = match remedy.condition() {
                 Condition::AfterReturns if !are_all_returned => continue,
                 Condition::PutsBack | Condition::AfterReturns => returner,
-                Condition::Always => work.spots().filter_map(changer).min().unwrap_or(own),
+                Condition::Always => work.entry_paths().filter_map(changer).min().unwrap_or(own),
                 Condition::Accepted(losses) => {
                     if let Some(share) = shares.get_mut(own) {
                         share.losses.extend_from_slice(losses);
@@ -65,7 +65,7 @@ impl Workplace<'_> {
                 }
             };
             for change in work.changes() {
-                changed_by.entry(change.spot.clone()).or_insert(taker);
+                changed_by.entry(change.entry_path.clone()).or_insert(taker);
             }
             if let Some(share) = shares.get_mut(own) {
                 share.is_helped |= taker != own;
@@ -81,29 +81,29 @@ impl Workplace<'_> {
     fn work(&self, actions: &[Action]) -> Option<Work> {
         let (mut work, mut part) = (Work::default(), Vec::new());
         for action in actions {
-            let (spot, edit) = match action {
+            let (entry_path, edit) = match action {
                 Action::CopyAside(target) if self.is_linked(target) => return None,
                 Action::CopyAside(target) => {
-                    work.copies.push(self.spot(target)?);
+                    work.copies.push(self.entry_path(target)?);
                     continue;
                 }
                 Action::MoveAsideIfThere(target) if !self.listing(target)?.has(&target.entry) => {
                     continue;
                 }
                 Action::MoveAside(target) | Action::MoveAsideIfThere(target) => {
-                    (self.spot(target)?, Edit::MoveAside)
+                    (self.entry_path(target)?, Edit::MoveAside)
                 }
                 Action::Write { target, lines } => {
                     let text = lines.iter().flat_map(|line| [line, "\n"]).collect();
-                    (self.spot(target)?, Edit::Write(text))
+                    (self.entry_path(target)?, Edit::Write(text))
                 }
                 Action::Rename { target, name } | Action::RenameAside { target, name } => {
-                    (self.spot(target)?, Edit::Rename(name.clone()))
+                    (self.entry_path(target)?, Edit::Rename(name.clone()))
                 }
-                Action::Replace(target) => (self.spot(target)?, Edit::Replace),
+                Action::Replace(target) => (self.entry_path(target)?, Edit::Replace),
                 Action::Return { from, to, size, by } => {
-                    let (from, size, by) = (self.spot(from)?, *size, *by);
-                    (self.spot(to)?, Edit::Return { from, size, by })
+                    let (from, size, by) = (self.entry_path(from)?, *size, *by);
+                    (self.entry_path(to)?, Edit::Return { from, size, by })
                 }
                 Action::AddDirectory {
                     directory,
@@ -111,16 +111,16 @@ impl Workplace<'_> {
                 } => {
                     work.needs_mount |= may_be_unmounted;
                     let marker = Target::new(directory, FILE_NAME);
-                    (self.spot(&marker)?, self.add_directory()?)
+                    (self.entry_path(&marker)?, self.add_directory()?)
                 }
                 Action::GiveTo { .. }
                 | Action::Restore { .. }
                 | Action::AskCluster(_)
                 | Action::Show { .. } => return None,
             };
-            part.push(Change { spot, edit });
+            part.push(Change { entry_path, edit });
         }
-        work.parts.push(part);
+        work.groups.push(part);
         Some(work)
     }
 
@@ -138,17 +138,17 @@ impl Workplace<'_> {
 
     /// Returns `None` for an entry that `repair` cannot reach: it follows no link in a log
     /// directory, and a name that is not UTF-8 is not known.
-    fn spot(&self, target: &Target) -> Option<Spot> {
+    fn entry_path(&self, target: &Target) -> Option<EntryPath> {
         let mut paths = self.paths.iter();
-        let spot = Spot {
+        let entry_path = EntryPath {
             disk: paths.position(|path| *path == target.directory)?,
             entry: target.entry.clone(),
         };
-        let holder = spot.holder();
+        let holder = entry_path.holder();
         let is_behind_link =
             holder.is_some_and(|it| self.is_linked(&Target::new(&target.directory, &it.entry)));
-        let is_known = !spot.entry.contains(char::REPLACEMENT_CHARACTER);
-        (is_known && !is_behind_link).then_some(spot)
+        let is_known = !entry_path.entry.contains(char::REPLACEMENT_CHARACTER);
+        (is_known && !is_behind_link).then_some(entry_path)
     }
 
     fn listing(&self, target: &Target) -> Option<&Listing> {

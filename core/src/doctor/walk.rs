@@ -7,7 +7,7 @@ use crate::Code;
 use crate::node::search::Search;
 use crate::node::{OpenNode, PartitionFacts, SegmentReader};
 use crate::rules::Finding;
-use crate::rules::start::elsewhere::{self, Guarded, Leads};
+use crate::rules::start::elsewhere::{self, Guarded, SearchRoots};
 use crate::rules::start::kafka::Judge;
 use crate::rules::start::{PartitionDirectory, Reach, Start, Tell, krabka};
 
@@ -19,7 +19,7 @@ pub(super) fn kafka(
     reader: &mut SegmentReader<'_>,
     search: &Search<'_>,
 ) -> Vec<Guarded> {
-    let (mut later, mut leads) = (Vec::new(), Leads::default());
+    let (mut later, mut leads) = (Vec::new(), SearchRoots::default());
     let tell = &mut |finding| later.push(finding);
     let purpose = Purpose::Repair {
         search,
@@ -27,7 +27,7 @@ pub(super) fn kafka(
     };
     let mut findings = partitions(start, accepted, open, reader, tell, purpose);
     findings.append(&mut later);
-    elsewhere::judge(start, search, leads, findings)
+    elsewhere::check(start, search, leads, findings)
 }
 
 /// What a walk gathers besides the findings.
@@ -35,7 +35,7 @@ pub(crate) enum Purpose<'a> {
     /// The entries in which records may be out of place.
     Repair {
         search: &'a Search<'a>,
-        leads: &'a mut Leads,
+        leads: &'a mut SearchRoots,
     },
     /// The ends of the logs.
     Compare(Collect<'a>),

@@ -1,4 +1,5 @@
-//! The result of a command as a value. `docs/schema/restore.schema.json` describes it as JSON.
+//! The result of a restore command. Text and JSON output are both rendered from this value, so they
+//! report the same facts. `docs/schema/restore.schema.json` describes the JSON.
 
 use alloc::format;
 use alloc::string::{String, ToString as _};
@@ -26,14 +27,14 @@ pub struct Answer {
     pub(super) node_id: Option<i32>,
     pub(super) plan_id: Option<String>,
     pub(super) forecast: Option<Forecast>,
-    /// The nodes of which the kit has no current receipt.
+    /// The nodes that have no receipt for the current plan.
     pub(super) awaited_nodes: Vec<i32>,
-    /// The result in words, by paragraphs.
+    /// The paragraphs of the human-readable result.
     pub summary: Vec<String>,
-    /// The losses, and what else to know.
+    /// Losses and warnings.
     pub notes: Vec<Remark>,
     /// What to do now.
-    pub next: Vec<Next>,
+    pub next: Vec<NextStep>,
     /// Why the command was refused, or has failed.
     pub error: Option<Failure>,
 }
@@ -41,10 +42,10 @@ pub struct Answer {
 /// A next step.
 #[derive(Debug, Serialize)]
 #[non_exhaustive]
-pub struct Next {
+pub struct NextStep {
     /// What to do.
     pub text: String,
-    /// The command, with capital words for what only the operator knows.
+    /// The command to run, with upper-case placeholders for the operator to fill in.
     pub command: Option<String>,
 }
 
@@ -75,16 +76,16 @@ impl Answer {
         encoded(self)
     }
 
-    pub(super) fn say(&mut self, text: impl Into<String>) {
+    pub(super) fn add_summary(&mut self, text: impl Into<String>) {
         self.summary.push(text.into());
     }
 
-    pub(super) fn note(&mut self, code: Code, text: impl Into<String>) {
+    pub(super) fn add_note(&mut self, code: Code, text: impl Into<String>) {
         self.notes.push(Remark::new(code, text.into()));
     }
 
-    pub(super) fn then(&mut self, text: impl Into<String>, command: Option<String>) {
-        self.next.push(Next {
+    pub(super) fn add_next_step(&mut self, text: impl Into<String>, command: Option<String>) {
+        self.next.push(NextStep {
             text: text.into(),
             command,
         });
@@ -96,11 +97,12 @@ impl Answer {
     }
 }
 
-pub(super) fn command(step: &str, kit: &str) -> Option<String> {
-    let rest = if step == "apply" {
+/// Formats the command line of a restore step.
+pub(super) fn restore_command(step: &str, kit: &str) -> Option<String> {
+    let placeholders = if step == "apply" {
         "--node-id N DIR..."
     } else {
         ""
     };
-    command_with(&format!("krabka-format restore {step}"), kit, rest)
+    command_with(&format!("krabka-format restore {step}"), kit, placeholders)
 }

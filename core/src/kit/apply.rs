@@ -1,75 +1,87 @@
-//! `restore apply`: does the part of one node, or takes it back, and adds a receipt.
+//! `restore apply`: applies or reverts the plan on one node, and adds a receipt to the kit.
+//!
+//! The plan is only valid for the disks that `collect` saw. Before the first change, this module
+//! verifies the kit's checksums, locks the node, and checks that a survivor is unchanged and that a
+//! replacement disk is empty.
+//!
+//! `verify` trusts receipts. A receipt is therefore written after the last change, and revoked
+//! before the first step of an undo.
 
 use alloc::format;
 
-use super::answer::{Answer, command};
-use super::checksums::id_of;
-use super::directories::Directories;
+use super::answer::{Answer, restore_command};
+use super::checksums::content_id;
+use super::directories::LogDirectories;
 use super::error::KitError;
-use super::schema::{Mend, Part, Plan, Receipt, State};
-use super::store::{Kit, PLAN, SEGMENT, require};
-use super::{Node, disk_changes, files, nodes};
+use super::schema::{NodePlan, Plan, Receipt, ReceiptState, ReplicaAction};
+use super::store::{Kit, PLAN, SEGMENT, verify_file};
+use super::{Node, disk_changes, files, format_nodes};
 use crate::Code;
 use crate::filesystem::join;
 use crate::layout::{ASIDE, METADATA_PARTITION, is_snapshot_or_segment};
 use crate::remedy::Identified;
-use crate::repair::{Folder, Machine, Pending, Stopped};
+use crate::repair::{Folder, LockedNode, Machine, PendingRestore};
 use crate::shown::counted;
 
-struct Site<'a> {
+/// Refusals which show that the node may no longer be as its receipt says.
+const INVALIDATES_RECEIPT: [Code; 4] = [
+    Code::NodeChanged,
+    Code::NodeUnfit,
+    Code::RestorePending,
+    Code::Locked,
+];
+
+/// The node that the command runs on.
+struct TargetNode<'a> {
     kit: Kit,
     node_id: i32,
-    directories: Directories<'a>,
+    directories: LogDirectories<'a>,
 }
 
 pub(super) fn run(
     path: &str,
     node: &Node,
-    undoes: bool,
+    undo: bool,
     machine: &mut Machine<'_>,
     answer: &mut Answer,
 ) -> Result<(), KitError> {
     answer.node_id = node.id;
-    let site = Site {
+    let target = TargetNode {
         node_id: node.id.ok_or(KitError::NoNodeId)?,
         kit: Kit::open(path, machine)?,
-        directories: Directories::open(files(machine), &node.paths, path)?,
+        directories: LogDirectories::open(files(machine), &node.paths, path)?,
     };
-    site.directories.require_node(site.node_id)?;
-    let receipts = site.kit.receipts()?;
-    let result = if undoes {
-        site.undo(machine, answer)
+    target.directories.require_node(target.node_id)?;
+    let receipts = target.kit.receipts()?;
+    let result = if undo {
+        target.undo(machine, answer)
     } else {
-        site.apply(&receipts, machine, answer)
+        target.apply(&receipts, machine, answer)
     };
-    // Otherwise, the receipts of an old kit would pass after the cluster has run.
+    // Invalidate the receipt, or `verify` would accept an old kit after the cluster has run.
     if let Err(error) = &result
-        && [
-            Code::NodeChanged,
-            Code::NodeUnfit,
-            Code::RestorePending,
-            Code::Locked,
-        ]
-        .contains(&error.code())
-        && let Some(latest) = receipts.into_iter().rfind(|it| it.node_id == site.node_id)
-        && latest.state == State::Applied
+        && INVALIDATES_RECEIPT.contains(&error.code())
+        && let Some(latest) = receipts
+            .into_iter()
+            .rfind(|stored| stored.node_id == target.node_id)
+        && latest.state == ReceiptState::Applied
     {
-        site.kit.add_receipt(&Receipt {
-            state: State::Doubted,
+        target.kit.add_receipt(&Receipt {
+            state: ReceiptState::Invalidated,
             ..latest
         })?;
-        answer.say(format!(
+        answer.add_summary(format!(
             "The receipt of node {} no longer counts.",
-            site.node_id
+            target.node_id
         ));
     }
     result
 }
 
-impl Site<'_> {
-    fn lock<'a>(&self, machine: &Machine<'a>) -> Result<Stopped<'a>, KitError> {
+impl TargetNode<'_> {
+    fn lock<'a>(&self, machine: &Machine<'a>) -> Result<LockedNode<'a>, KitError> {
         self.directories.require_stopped()?;
-        Ok(Stopped::lock(
+        Ok(LockedNode::lock(
             machine.filesystem,
             &self.directories.paths(),
         )?)
@@ -81,20 +93,22 @@ impl Site<'_> {
         machine: &mut Machine<'_>,
         answer: &mut Answer,
     ) -> Result<(), KitError> {
-        let (plan, node_id) = (self.kit.plan()?, self.node_id);
+        let plan = self.kit.plan()?;
+        let node_id = self.node_id;
         let receipt = Receipt {
             node_id,
-            plan: id_of(&plan),
-            state: State::Applied,
+            plan: content_id(&plan),
+            state: ReceiptState::Applied,
         };
         answer.plan_id = Some(receipt.plan.clone());
-        let Some(part) = plan.parts.get(&node_id) else {
-            return Err(KitError::NoPart {
+        let Some(node_plan) = plan.node_plans.get(&node_id) else {
+            return Err(KitError::NodeNotInPlan {
                 given: node_id,
-                planned: nodes(plan.parts.into_keys()),
+                planned: format_nodes(plan.node_plans.into_keys()),
             });
         };
-        let (log, mut node) = (self.source_log(&plan)?, self.lock(machine)?);
+        let log = self.open_verified_source_log(&plan)?;
+        let mut node = self.lock(machine)?;
         let source = &|name: &str| {
             if name == plan.segment.name {
                 self.kit.folder.open_below(&[SEGMENT])
@@ -102,17 +116,19 @@ impl Site<'_> {
                 log.open_below(&[name])
             }
         };
-        if let Some(pending) = self.pending(Some(&receipt.plan))? {
-            node.finish(pending, source, machine)?;
+        if let Some(pending) = self.matching_pending_restore(Some(&receipt.plan))? {
+            node.resume(pending, source, machine)?;
         } else {
-            self.require_as_collected(part)?;
-            let last = receipts
-                .iter()
-                .rfind(|it| it.node_id == node_id && it.state != State::Doubted);
-            if last == Some(&receipt) {
+            self.require_unchanged_since_collect(node_plan)?;
+            let last_receipt = receipts.iter().rfind(|stored| {
+                stored.node_id == node_id && stored.state != ReceiptState::Invalidated
+            });
+            // The receipt was issued for other directories, or the node has run and lost its disks
+            // again.
+            if last_receipt == Some(&receipt) {
                 return Err(KitError::AppliedBefore(node_id));
             }
-            let work = disk_changes::of(&plan, node_id, part, &self.directories)?;
+            let work = disk_changes::for_node(&plan, node_id, node_plan, &self.directories)?;
             let id = Identified {
                 is_of_restore: true,
                 work: &work,
@@ -125,88 +141,87 @@ impl Site<'_> {
             node.begin(id, work, source, machine)?;
         }
         self.kit.add_receipt(&receipt)?;
-        answer.awaited_nodes = self.kit.awaited(&plan)?;
-        if part.stamp.is_none() && node.is_roots() {
-            answer.note(Code::OwnedByRoot, "the new files belong to root. If Kafka runs as another user, give it the log directories with chown -R.");
+        answer.awaited_nodes = self.kit.nodes_without_receipt(&plan)?;
+        if node_plan.fingerprint.is_none() && node.is_owned_by_root() {
+            answer.add_note(Code::OwnedByRoot, "the new files belong to root. If Kafka runs as another user, give it the log directories with chown -R.");
         }
-        self.tell(&receipt, part, answer);
+        self.report_success(&receipt, node_plan, answer);
         Ok(())
     }
 
-    fn tell(&self, receipt: &Receipt, part: &Part, answer: &mut Answer) {
-        answer.say(format!(
+    fn report_success(&self, receipt: &Receipt, node_plan: &NodePlan, answer: &mut Answer) {
+        answer.add_summary(format!(
             "Node {} has applied plan {}.",
             self.node_id, receipt.plan
         ));
-        if part.stamp.is_some() {
-            let count = part
-                .mends
+        if node_plan.fingerprint.is_some() {
+            let count = node_plan
+                .replica_actions
                 .values()
-                .filter(|it| matches!(it, Mend::SetAside))
+                .filter(|action| matches!(action, ReplicaAction::SetAside))
                 .count();
-            let what = match count {
+            let subject = match count {
                 0 => "Its old metadata log is".into(),
                 _ => format!(
                     "Its old metadata log and {} are",
                     counted(count, "replica", "replicas")
                 ),
             };
-            answer.say(format!(
-                "{what} in {ASIDE}. Until the node starts, --undo puts all back."
+            answer.add_summary(format!(
+                "{subject} in {ASIDE}. Until the node starts, --undo puts all back."
             ));
         }
         let kit = &self.kit.folder.path;
         if !answer.awaited_nodes.is_empty() {
-            let awaited = nodes(answer.awaited_nodes.iter().copied());
-            answer.then(
+            let awaited = format_nodes(answer.awaited_nodes.iter().copied());
+            answer.add_next_step(
                 format!("This kit has no receipt of {awaited}. Apply it there:"),
-                command("apply", kit),
+                restore_command("apply", kit),
             );
         }
-        answer.then(
+        answer.add_next_step(
             "Start no node yet. Merge all copies of the kit, and verify:",
-            command("verify", kit),
+            restore_command("verify", kit),
         );
     }
 
     fn undo(&self, machine: &Machine<'_>, answer: &mut Answer) -> Result<(), KitError> {
-        let (mut node, node_id) = (self.lock(machine)?, self.node_id);
-        let pending = self.pending(None)?.ok_or(KitError::NothingToUndo)?;
+        let mut node = self.lock(machine)?;
+        let node_id = self.node_id;
+        let pending = self
+            .matching_pending_restore(None)?
+            .ok_or(KitError::NothingToUndo)?;
         let plan = pending.log.plan.clone();
         answer.plan_id = Some(plan.clone());
-        // After a crash in between, no receipt may vouch for the node.
+        // Revoke the receipt first, so that `verify` fails if the undo is interrupted.
         self.kit.add_receipt(&Receipt {
             node_id,
             plan,
-            state: State::Undone,
+            state: ReceiptState::Undone,
         })?;
         node.undo(&pending)?;
-        answer.say(format!("Node {node_id} is as it was before the plan."));
-        answer.then("Start no node while another has applied that plan. Undo it on all, or apply a plan here:", command("apply", &self.kit.folder.path));
+        answer.add_summary(format!("Node {node_id} is as it was before the plan."));
+        answer.add_next_step("Start no node while another has applied that plan. Undo it on all, or apply a plan here:", restore_command("apply", &self.kit.folder.path));
         Ok(())
     }
 
-    /// Returns the log of the source, once all that a node gets has its checksum.
-    fn source_log(&self, plan: &Plan) -> Result<Folder, KitError> {
+    /// Opens the kit's copy of the source log, after verifying every file that the node will
+    /// receive.
+    fn open_verified_source_log(&self, plan: &Plan) -> Result<Folder, KitError> {
         let kit = &self.kit.folder;
-        let is_named = plan
+        let has_valid_names = plan
             .copies
             .iter()
             .chain([&plan.segment])
-            .all(|it| is_snapshot_or_segment(&it.name));
-        let source = self
-            .kit
-            .survivors()?
-            .remove(&plan.source)
-            .filter(|_| is_named);
-        let source = kit.enter(
-            &source
-                .ok_or_else(|| KitError::Damaged(join(&kit.path, PLAN)))?
-                .name,
-        )?;
-        require(kit, SEGMENT, &plan.segment, u64::MAX)?;
+            .all(|file| is_snapshot_or_segment(&file.name));
+        let source_entry = match self.kit.survivors()?.remove(&plan.source) {
+            Some(entry) if has_valid_names => entry,
+            _ => return Err(KitError::Damaged(join(&kit.path, PLAN))),
+        };
+        let source = kit.enter(&source_entry.name)?;
+        verify_file(kit, SEGMENT, &plan.segment, u64::MAX)?;
         for file in &plan.copies {
-            require(
+            verify_file(
                 &source,
                 &join(METADATA_PARTITION, &file.name),
                 file,
@@ -216,8 +231,12 @@ impl Site<'_> {
         Ok(source.enter(METADATA_PARTITION)?)
     }
 
-    /// Returns what an earlier run has begun or done, if it was for this node and these directories.
-    fn pending(&self, plan: Option<&str>) -> Result<Option<Pending>, KitError> {
+    /// Returns the restore that an earlier run left on these directories. Fails if that restore was
+    /// for another node, plan or set of directories.
+    fn matching_pending_restore(
+        &self,
+        plan: Option<&str>,
+    ) -> Result<Option<PendingRestore>, KitError> {
         let Some(pending) = self.directories.pending()? else {
             return Ok(None);
         };
@@ -228,30 +247,44 @@ impl Site<'_> {
                 node_id: log.node_id,
             });
         }
-        let found = self.directories.ids();
-        let mut fits = found.len() == log.directories.len();
-        for (disk, (directory, id)) in self.directories.all.iter().zip(found).enumerate().skip(1) {
-            let is_due =
-                pending.formats(disk) && !id.is_some_and(|id| log.directories.contains(&id));
-            fits &= id.as_ref() == log.directories.get(disk)
-                || is_due && directory.content()?.is_none();
+        if !self.has_directories_of(&pending)? {
+            return Err(KitError::OtherDirectories(self.node_id));
         }
-        fits.then_some(Some(pending))
-            .ok_or(KitError::OtherDirectories(self.node_id))
+        Ok(Some(pending))
     }
 
-    fn require_as_collected(&self, part: &Part) -> Result<(), KitError> {
-        if let Some(stamp) = &part.stamp {
-            if stamp.directories != self.directories.ids() {
+    /// Returns whether the data directories are those on which `pending` was started.
+    fn has_directories_of(&self, pending: &PendingRestore) -> Result<bool, KitError> {
+        let expected_ids = &pending.log.directories;
+        let found_ids = self.directories.ids();
+        let mut all_match = found_ids.len() == expected_ids.len();
+        for (disk, directory) in self.directories.all.iter().enumerate().skip(1) {
+            let id = found_ids.get(disk).and_then(Option::as_ref);
+            if id == expected_ids.get(disk) {
+                continue;
+            }
+            // An interrupted run may not have formatted this replacement disk yet.
+            let is_out_of_order = id.is_some_and(|id| expected_ids.contains(id));
+            let awaits_format = pending.has_yet_to_format(disk) && !is_out_of_order;
+            all_match &= awaits_format && directory.first_data_entry()?.is_none();
+        }
+        Ok(all_match)
+    }
+
+    /// Checks that surviving disks are unchanged since `collect`, and that the others are empty.
+    fn require_unchanged_since_collect(&self, node_plan: &NodePlan) -> Result<(), KitError> {
+        if let Some(fingerprint) = &node_plan.fingerprint {
+            if fingerprint.directories != self.directories.ids() {
                 return Err(KitError::OtherDirectories(self.node_id));
             }
-            if *stamp != self.directories.stamp()? {
+            if *fingerprint != self.directories.fingerprint()? {
                 return Err(KitError::Changed(self.node_id));
             }
         }
-        let all = self.directories.all.iter();
-        for lost in all.filter(|it| part.stamp.is_none() || it.marker.is_none()) {
-            if let Some(entry) = lost.content()? {
+        for directory in &self.directories.all {
+            let is_replacement =
+                node_plan.fingerprint.is_none() || directory.meta_properties.is_none();
+            if is_replacement && let Some(entry) = directory.first_data_entry()? {
                 return Err(KitError::NotEmpty(entry));
             }
         }

@@ -1,4 +1,8 @@
-//! The checksums of a kit. One changed digit could let a stale replica lead.
+//! Checksums and ids for the files of a kit.
+//!
+//! Kits are copied by hand, and one corrupt digit could make a stale replica the leader. Every JSON
+//! file is therefore wrapped in an envelope with a version and a SHA-256 checksum, which are
+//! verified before the content is parsed. This detects accidents, not tampering.
 
 use alloc::format;
 use alloc::string::String;
@@ -17,7 +21,7 @@ const VERSION: u32 = 1;
 /// The number of hexadecimal digits in the id of a report or a plan.
 const ID_DIGITS: usize = 16;
 
-pub(super) fn hexadecimal(digest: Sha256) -> String {
+pub(super) fn to_hex(digest: Sha256) -> String {
     let digits = digest
         .finalize()
         .into_iter()
@@ -27,15 +31,21 @@ pub(super) fn hexadecimal(digest: Sha256) -> String {
         .collect()
 }
 
-pub(super) fn id_of(value: &impl Serialize) -> String {
-    let mut id = hexadecimal(Sha256::new_with_prefix(encoded(value)));
+/// Returns the id of a value: the first digits of the digest of its JSON.
+pub(super) fn content_id(value: &impl Serialize) -> String {
+    let mut id = to_hex(Sha256::new_with_prefix(encoded(value)));
     id.truncate(ID_DIGITS);
     id
 }
 
-/// Digests the first bytes of a file.
-pub(super) fn describe(name: &str, file: &mut dyn ReadFile, most: u64) -> Result<LogFile, Fault> {
-    let (size, mut digest) = (file.size().min(most), Sha256::new());
+/// Returns the size and checksum of a file's first `max_bytes` bytes.
+pub(super) fn checksum_file(
+    name: &str,
+    file: &mut dyn ReadFile,
+    max_bytes: u64,
+) -> Result<LogFile, Fault> {
+    let size = file.size().min(max_bytes);
+    let mut digest = Sha256::new();
     in_blocks(file, size, &mut |block| {
         digest.update(block);
         Ok(())
@@ -43,23 +53,23 @@ pub(super) fn describe(name: &str, file: &mut dyn ReadFile, most: u64) -> Result
     Ok(LogFile {
         name: name.into(),
         size,
-        sha256: hexadecimal(digest),
+        sha256: to_hex(digest),
     })
 }
 
-pub(super) fn seal(value: &impl Serialize) -> String {
+pub(super) fn to_envelope(value: &impl Serialize) -> String {
     let content = encoded(value);
-    let sha256 = hexadecimal(Sha256::new_with_prefix(&content));
+    let sha256 = to_hex(Sha256::new_with_prefix(&content));
     format!("{{\"version\":{VERSION},\"sha256\":\"{sha256}\",\"content\":{content}}}\n")
 }
 
-pub(super) fn unseal<T: DeserializeOwned>(bytes: &[u8], path: &str) -> Result<T, KitError> {
+pub(super) fn from_envelope<T: DeserializeOwned>(bytes: &[u8], path: &str) -> Result<T, KitError> {
     let damaged = || KitError::Damaged(path.into());
     let text = str::from_utf8(bytes).ok();
-    let parts = text.and_then(|text| text.strip_prefix("{\"version\":")?.split_once(','));
-    let (version, rest) = parts.ok_or_else(damaged)?;
+    let fields = text.and_then(|text| text.strip_prefix("{\"version\":")?.split_once(','));
+    let (version, rest) = fields.ok_or_else(damaged)?;
     match version.parse().map_err(|_| damaged())? {
-        VERSION => content(rest)
+        VERSION => verified_content(rest)
             .and_then(|json| serde_json::from_str(json).ok())
             .ok_or_else(damaged),
         version => Err(KitError::Version {
@@ -69,10 +79,10 @@ pub(super) fn unseal<T: DeserializeOwned>(bytes: &[u8], path: &str) -> Result<T,
     }
 }
 
-fn content(rest: &str) -> Option<&str> {
-    let (stated, content) = rest
+fn verified_content(rest: &str) -> Option<&str> {
+    let (expected, content) = rest
         .strip_prefix("\"sha256\":\"")?
         .split_once("\",\"content\":")?;
     let content = content.trim_end().strip_suffix('}')?;
-    (hexadecimal(Sha256::new_with_prefix(content)) == stated).then_some(content)
+    (to_hex(Sha256::new_with_prefix(content)) == expected).then_some(content)
 }

@@ -1,16 +1,19 @@
-//! `restore collect`: adds the report and the metadata log of a survivor to the kit.
+//! `restore collect`: adds a survivor's report and metadata log to the kit.
+//!
+//! This step only reads the log directories, and takes no lock. It checks that the node is stopped
+//! before and after the scan, and records a fingerprint so that `apply` detects any later start.
 
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::answer::{Answer, command};
-use super::checksums::describe;
-use super::directories::Directories;
+use super::answer::{Answer, restore_command};
+use super::checksums::checksum_file;
+use super::directories::LogDirectories;
 use super::error::KitError;
-use super::schema::Report;
+use super::schema::NodeReport;
 use super::store::Kit;
-use super::{Node, files, nodes, scan};
+use super::{Node, files, format_nodes, scan};
 use crate::Code;
 use crate::filesystem::{FsError, join};
 use crate::format::Remark;
@@ -27,62 +30,75 @@ pub(super) fn run(
     machine: &mut Machine<'_>,
     answer: &mut Answer,
 ) -> Result<(), KitError> {
-    // Reading may take hours, so a wrong kit is refused first.
+    // Reject an unusable kit now, because the scan may take hours.
     Kit::find(path, machine)?;
-    let directories = Directories::open(files(machine), &node.paths, path)?;
+    let directories = LogDirectories::open(files(machine), &node.paths, path)?;
     directories.require_stopped()?;
-    // Such a log would outrank every true one, also that of a survivor which its plan has overlooked.
+    // A restored log has a raised epoch, so it would be chosen over the originals, including that
+    // of a survivor which the earlier plan overlooked.
     if let Some(pending) = directories.pending()? {
         return Err(KitError::Pending {
             plan: pending.log.plan,
             node_id: pending.log.node_id,
         });
     }
-    let mut report = begin(&directories, node)?;
+    let mut report = new_report(&directories, node)?;
     report.is_quick = is_quick;
     answer.node_id = Some(report.node_id);
-    let has_election = scan::read(&directories, &mut report, machine)?;
+    let has_quorum_state = scan::scan_replicas(&directories, &mut report, machine)?;
     let is_formatted = report
-        .stamp
+        .fingerprint
         .directories
         .first()
         .is_some_and(Option::is_some);
-    let home = directories.home().filter(|_| is_formatted);
-    if let Some(home) = home {
-        report.files = log_files(home, has_election)?;
+    let metadata_dir = directories.metadata_dir().filter(|_| is_formatted);
+    if let Some(metadata_dir) = metadata_dir {
+        report.files = log_files(metadata_dir, has_quorum_state)?;
     }
     directories.require_stopped()?;
-    let kit = Kit::find(path, machine)?.map_or_else(|| Kit::create(path, machine), Ok)?;
-    kit.add_report(&report, home)?;
-    answer.say(summary(&report));
+    let kit = match Kit::find(path, machine)? {
+        Some(kit) => kit,
+        None => Kit::create(path, machine)?,
+    };
+    kit.add_report(&report, metadata_dir)?;
+    answer.add_summary(summary(&report));
     answer.notes = report.notes;
-    answer.say(format!(
+    answer.add_summary(format!(
         "The kit has {}. Keep it private: a metadata log holds keys.",
-        nodes(kit.survivors()?.into_keys())
+        format_nodes(kit.survivors()?.into_keys())
     ));
     let text = "Keep all nodes stopped. Collect each node that has a disk left, into this kit or \
                 one that you copy over it. Then plan:";
-    answer.then(text, command("plan", path));
+    answer.add_next_step(text, restore_command("plan", path));
     Ok(())
 }
 
-/// The stamp comes before all reading, so that `apply` notices a node that has run meanwhile.
-fn begin(directories: &Directories<'_>, node: &Node) -> Result<Report, KitError> {
-    let mut empty = Vec::new();
-    for directory in directories.all.iter().filter(|it| it.marker.is_none()) {
+/// Identifies the node and fingerprints its disks. The fingerprint precedes the scan, so that
+/// `apply` also detects a node that ran during the scan.
+fn new_report(directories: &LogDirectories<'_>, node: &Node) -> Result<NodeReport, KitError> {
+    let mut empty_paths = Vec::new();
+    for directory in directories
+        .all
+        .iter()
+        .filter(|directory| directory.meta_properties.is_none())
+    {
         let path = Shown(&directory.path);
-        if directory.content()?.is_some() {
+        if directory.first_data_entry()?.is_some() {
             return Err(KitError::Unfit(format!(
                 "{path} has entries, but no readable {FILE_NAME}"
             )));
         }
-        empty.push(path);
+        empty_paths.push(path);
     }
-    let marker = directories.all.iter().find_map(|it| it.marker.as_ref());
-    let (Some(marker), Some(_)) = (marker, directories.content()?) else {
+    let meta_properties = directories
+        .all
+        .iter()
+        .find_map(|directory| directory.meta_properties.as_ref());
+    let has_data = directories.first_data_entry()?.is_some();
+    let Some(meta_properties) = meta_properties.filter(|_| has_data) else {
         return Err(KitError::NothingToCollect);
     };
-    let node_id = node.id.unwrap_or(marker.node_id());
+    let node_id = node.id.unwrap_or(meta_properties.node_id());
     directories.require_node(node_id)?;
     let remark = |path| {
         let text = format!(
@@ -90,53 +106,54 @@ fn begin(directories: &Directories<'_>, node: &Node) -> Result<Report, KitError>
         );
         Remark::new(Code::DiskMissing, text)
     };
-    Ok(Report {
+    Ok(NodeReport {
         node_id,
-        cluster_id: marker.cluster_id_text().into(),
-        stamp: directories.stamp()?,
-        notes: empty.into_iter().map(remark).collect(),
-        ..Report::default()
+        cluster_id: meta_properties.cluster_id_text().into(),
+        fingerprint: directories.fingerprint()?,
+        notes: empty_paths.into_iter().map(remark).collect(),
+        ..NodeReport::default()
     })
 }
 
-/// Leaves out the files that Kafka builds anew, so that their damage costs no log.
-fn log_files(home: &Folder, has_election: bool) -> Result<Vec<LogFile>, FsError> {
+/// Lists the files to copy into the kit. Files that Kafka rebuilds are omitted, so that damage to
+/// them does not disqualify the log.
+fn log_files(metadata_dir: &Folder, has_quorum_state: bool) -> Result<Vec<LogFile>, FsError> {
     let mut paths = Vec::from([String::from(FILE_NAME)]);
-    if home.kind(METADATA_PARTITION)?.is_some() {
-        for entry in home.enter(METADATA_PARTITION)?.list()? {
+    if metadata_dir.kind(METADATA_PARTITION)?.is_some() {
+        for entry in metadata_dir.enter(METADATA_PARTITION)?.list()? {
             let name = &entry.name;
             let has_records = is_snapshot_or_segment(name);
-            if has_records || name == QUORUM_STATE && has_election {
+            if has_records || name == QUORUM_STATE && has_quorum_state {
                 paths.push(join(METADATA_PARTITION, name));
             }
         }
     }
-    let described = |path: &String| {
-        let mut file = home.open_below(&path.split('/').collect::<Vec<_>>())?;
-        describe(path, file.as_mut(), u64::MAX).map_err(home.at(path))
+    let checksum = |path: &String| {
+        let mut file = metadata_dir.open_below(&path.split('/').collect::<Vec<_>>())?;
+        checksum_file(path, file.as_mut(), u64::MAX).map_err(metadata_dir.at(path))
     };
-    paths.iter().map(described).collect()
+    paths.iter().map(checksum).collect()
 }
 
-fn summary(report: &Report) -> String {
+fn summary(report: &NodeReport) -> String {
     let topics = report.holdings.topics.iter();
     let replicas = counted(
-        topics.map(|it| it.replicas.len()).sum::<usize>(),
+        topics.map(|topic| topic.replicas.len()).sum::<usize>(),
         "replica",
         "replicas",
     );
     let damaged = report
         .details
         .values()
-        .filter(|it| it.flaw.is_some())
+        .filter(|details| details.damage.is_some())
         .count();
-    let read = if report.is_quick {
+    let coverage = if report.is_quick {
         "Only their ends were read"
     } else {
         "Every batch was read"
     };
     format!(
-        "Collected node {}, with {replicas}. {read}, and {damaged} showed damage or a loss.",
+        "Collected node {}, with {replicas}. {coverage}, and {damaged} showed damage or a loss.",
         report.node_id
     )
 }

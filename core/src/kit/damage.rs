@@ -1,19 +1,23 @@
-//! What is left of a damaged replica. Kafka would cut it at the first damage, or serve it with a batch
-//! that no follower can fetch.
+//! Works out what can be salvaged from a damaged replica.
+//!
+//! Kafka would truncate the log at the first damage, or serve a batch that no follower can fetch. A
+//! salvage keeps the valid batches on both sides of the damage instead. The lost offsets are
+//! recorded, so that replicas are compared by the records they really have. Nothing is written
+//! here.
 
 use alloc::vec::Vec;
 use core::ops::Range;
 
-use super::offsets::Offsets;
-use super::schema::Flaw;
+use super::offsets::OffsetSet;
+use super::schema::Damage;
 use crate::Code;
-use crate::node::search::{NotRead, Search, Sifted};
+use crate::node::search::{NotRead, Search, SegmentScan};
 use crate::node::{LogEnd, NO_EPOCH, PartitionFacts, PartitionFiles, Segment};
 use crate::remedy::{ByteRange, Target};
 use crate::rules::start::Reach;
 
-/// The faults of a replica that a salvage ends.
-pub(super) const MENDED: [Code; 9] = [
+/// The errors that a salvage fixes.
+pub(super) const SALVAGEABLE: [Code; 9] = [
     Code::AbortedRecordsServed,
     Code::CutAtStart,
     Code::DamagedBatch,
@@ -25,21 +29,21 @@ pub(super) const MENDED: [Code; 9] = [
     Code::WrongIndex,
 ];
 
-/// Those of them that cost no record.
-const OF_INDEXES: [Code; 2] = [Code::AbortedRecordsServed, Code::WrongIndex];
+/// The errors that only affect indexes, and lose no records.
+const INDEX_ERRORS: [Code; 2] = [Code::AbortedRecordsServed, Code::WrongIndex];
 
-/// The sound batches of a log so far.
-struct Sound {
-    first: i64,
+/// Accumulates the valid batches of a log, segment by segment.
+struct SalvagedLog {
+    first_base: i64,
     end: LogEnd,
     holes: Vec<Range<i64>>,
-    /// True if offsets that are left out now are lost, and not compacted.
+    /// True if a gap before the next batch is due to damage rather than compaction.
     is_after_damage: bool,
-    flaw: Flaw,
+    damage: Damage,
 }
 
-impl Sound {
-    fn add(&mut self, offsets: &Range<i64>, epoch: Option<i32>) {
+impl SalvagedLog {
+    fn add_valid_range(&mut self, offsets: &Range<i64>, epoch: Option<i32>) {
         if core::mem::take(&mut self.is_after_damage) {
             self.holes.push(self.end.offset..offsets.start);
         }
@@ -49,32 +53,42 @@ impl Sound {
         };
     }
 
-    fn add_sifted(&mut self, segment: &Segment, sifted: Sifted) {
-        self.flaw.misfits = self.flaw.misfits.saturating_add(sifted.misfits);
+    fn add_damaged_segment(&mut self, segment: &Segment, scan: SegmentScan) {
+        self.damage.out_of_order_batches = self
+            .damage
+            .out_of_order_batches
+            .saturating_add(scan.out_of_order_batches);
         let mut kept = Vec::new();
-        for stretch in sifted.stretches {
-            let Range { start, end } = stretch.bytes;
+        for run in scan.valid_runs {
+            let Range { start, end } = run.bytes;
             self.is_after_damage |= start > 0;
-            self.add(&stretch.offsets, Some(stretch.epoch));
+            self.add_valid_range(&run.offsets, Some(run.epoch));
             kept.push(ByteRange { start, end });
         }
         self.is_after_damage |= kept.last().map_or(0, |last| last.end) < segment.size;
-        // An empty last segment would put the end of the log behind offsets that it does not have.
-        let stays = !kept.is_empty() || segment.base == self.first;
-        if !stays || ByteRange::total(&kept) < segment.size {
-            self.flaw
+        // Drop a segment without valid batches, unless it is the first. An empty last segment would
+        // move the end of the log past offsets that the log does not have.
+        let keeps_segment = !kept.is_empty() || segment.base == self.first_base;
+        if !keeps_segment || ByteRange::total(&kept) < segment.size {
+            self.damage
                 .salvage
                 .segments
-                .insert(segment.name.clone(), stays.then_some(kept));
+                .insert(segment.name.clone(), keeps_segment.then_some(kept));
         }
     }
 }
 
-/// Lists the segments, each with the offsets that it may have.
-fn with_bounds<'a>(facts: &'a PartitionFacts, reach: &Reach) -> Vec<(&'a Segment, Range<i64>)> {
-    let mut next_bases = facts.segments.iter().skip(1).map(|it| it.base);
+/// A segment, and the range in which its offsets must lie.
+struct BoundedSegment<'a> {
+    segment: &'a Segment,
+    bounds: Range<i64>,
+}
+
+fn bounded_segments<'a>(facts: &'a PartitionFacts, reach: &Reach) -> Vec<BoundedSegment<'a>> {
+    let mut next_bases = facts.segments.iter().skip(1).map(|segment| segment.base);
     let bounded = |segment: &'a Segment| {
-        // Compaction leaves the end of a log alone. A changed offset there would make it look the longest.
+        // Compaction never touches the last segment, so an offset jump there is corruption unless a
+        // checkpoint confirms it. The jump would make this replica look like the longest.
         let jump = segment
             .batches
             .last_jump
@@ -83,7 +97,10 @@ fn with_bounds<'a>(facts: &'a PartitionFacts, reach: &Reach) -> Vec<(&'a Segment
             .next()
             .or(jump)
             .unwrap_or(segment.base.saturating_add(i32::MAX.into()));
-        (segment, segment.base..end)
+        BoundedSegment {
+            segment,
+            bounds: segment.base..end,
+        }
     };
     facts.segments.iter().map(bounded).collect()
 }
@@ -91,7 +108,7 @@ fn with_bounds<'a>(facts: &'a PartitionFacts, reach: &Reach) -> Vec<(&'a Segment
 fn is_damaged(segment: &Segment, bounds: &Range<i64>, files: &PartitionFiles) -> bool {
     let walk = &segment.batches;
     let is_unknown =
-        |epoch: Option<i32>, offset| epoch.is_some_and(|it| !files.knows_epoch(it, offset));
+        |epoch: Option<i32>, offset| epoch.is_some_and(|epoch| !files.knows_epoch(epoch, offset));
     walk.damage.is_some()
         || walk.rest.is_some()
         || segment.end() > bounds.end
@@ -100,76 +117,80 @@ fn is_damaged(segment: &Segment, bounds: &Range<i64>, files: &PartitionFiles) ->
         || is_unknown(walk.epoch, segment.end().saturating_sub(1))
 }
 
-/// Reads the damaged segments again, and makes `reach` that of the salvaged log.
-pub(super) fn examine(
+/// Rereads the damaged segments, and updates `reach` to describe the salvaged log. Returns `None`
+/// if the replica needs no salvage.
+pub(super) fn assess(
     search: &Search<'_>,
     partition: &Target,
     facts: &PartitionFacts,
     reach: &mut Reach,
-) -> Result<Option<Flaw>, NotRead> {
-    let (segments, files) = (with_bounds(facts, reach), &facts.files);
+) -> Result<Option<Damage>, NotRead> {
+    let segments = bounded_segments(facts, reach);
+    let files = &facts.files;
     let lacks_epochs = matches!(files.first_epoch, Some(Err(_)));
-    let has_faults = !reach.faults.is_empty() || lacks_epochs;
-    if !has_faults
-        && !segments
+    let has_errors = !reach.faults.is_empty() || lacks_epochs;
+    let needs_salvage = has_errors
+        || segments
             .iter()
-            .any(|(it, bounds)| is_damaged(it, bounds, files))
-    {
+            .any(|bounded| is_damaged(bounded.segment, &bounded.bounds, files));
+    if !needs_salvage {
         return Ok(None);
     }
     let has_gaps = reach.faults.contains(&Code::RecordsMissing);
-    let first = facts.segments.first().map_or(0, |it| it.base);
-    // A leader that has lost its beginning makes the others delete theirs. Without the epochs, nothing
-    // shows that retention has deleted it.
-    let beginning = files
+    let first_base = facts.segments.first().map_or(0, |segment| segment.base);
+    // Missing first segments count as a hole, because followers delete whatever precedes the
+    // leader's start. Only the epoch checkpoint can show that retention removed those segments.
+    let expected_start = files
         .epochs
         .first()
-        .map_or(if lacks_epochs { 0 } else { first }, |it| it.offset);
+        .map_or(if lacks_epochs { 0 } else { first_base }, |start| {
+            start.offset
+        });
     let is_tiered = reach.checkpointed.log_start == Some(0);
-    let mut sound = Sound {
-        first,
+    let mut salvaged = SalvagedLog {
+        first_base,
         end: LogEnd {
             epoch: NO_EPOCH,
-            offset: first,
+            offset: first_base,
         },
-        holes: (has_faults && !is_tiered)
-            .then_some(beginning..first)
-            .into_iter()
-            .collect(),
+        holes: Vec::new(),
         is_after_damage: false,
-        flaw: Flaw::default(),
+        damage: Damage::default(),
     };
-    for (segment, bounds) in &segments {
-        sound.is_after_damage |= has_gaps;
+    if has_errors && !is_tiered {
+        salvaged.holes.push(expected_start..first_base);
+    }
+    for BoundedSegment { segment, bounds } in &segments {
+        salvaged.is_after_damage |= has_gaps;
         if is_damaged(segment, bounds, files) {
-            sound.add_sifted(
-                segment,
-                search.sift(&partition.file(&segment.name), bounds, files)?,
-            );
+            let scan = search.scan_segment(&partition.file(&segment.name), bounds, files)?;
+            salvaged.add_damaged_segment(segment, scan);
         } else if segment.size > 0 {
-            sound.add(&(segment.base..segment.end()), segment.batches.epoch);
-        } else if segment.base != sound.end.offset {
-            sound.add_sifted(segment, Sifted::default());
+            salvaged.add_valid_range(&(segment.base..segment.end()), segment.batches.epoch);
+        } else if segment.base != salvaged.end.offset {
+            salvaged.add_damaged_segment(segment, SegmentScan::default());
         }
     }
-    let (mut flaw, deleted) = (
-        sound.flaw,
-        Offsets::of(0..reach.checkpointed.log_start.unwrap_or(0)),
-    );
-    flaw.holes = Offsets::from(sound.holes).without(&deleted);
-    // A kill leaves a torn batch at the end, which Kafka cuts.
-    if !has_faults && flaw.holes.is_empty() && flaw.misfits == 0 && sound.end == reach.end {
+    let mut damage = salvaged.damage;
+    let deleted = OffsetSet::from_range(0..reach.checkpointed.log_start.unwrap_or(0));
+    damage.holes = OffsetSet::from(salvaged.holes).difference(&deleted);
+    // A torn last batch is normal after a crash, and Kafka truncates it safely.
+    if !has_errors
+        && damage.holes.is_empty()
+        && damage.out_of_order_batches == 0
+        && salvaged.end == reach.end
+    {
         return Ok(None);
     }
-    // Kafka finds the epochs again when it builds the indexes.
-    flaw.salvage.rebuilds_epochs = lacks_epochs;
-    flaw.salvage.rebuilds_indexes =
-        lacks_epochs || reach.faults.iter().any(|code| OF_INDEXES.contains(code));
-    flaw.salvage.replays_from = flaw.holes.first();
-    reach.end = sound.end;
-    reach.faults.retain(|code| !OF_INDEXES.contains(code));
-    reach
-        .faults
-        .extend((!flaw.holes.is_empty() || flaw.misfits > 0).then_some(Code::RecordsMissing));
-    Ok(Some(flaw))
+    // Kafka rebuilds the epoch checkpoint while it rebuilds the indexes.
+    damage.salvage.rebuilds_epochs = lacks_epochs;
+    damage.salvage.rebuilds_indexes =
+        lacks_epochs || reach.faults.iter().any(|code| INDEX_ERRORS.contains(code));
+    damage.salvage.replays_from = damage.holes.first();
+    reach.end = salvaged.end;
+    reach.faults.retain(|code| !INDEX_ERRORS.contains(code));
+    if !damage.holes.is_empty() || damage.out_of_order_batches > 0 {
+        reach.faults.push(Code::RecordsMissing);
+    }
+    Ok(Some(damage))
 }

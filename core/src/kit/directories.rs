@@ -1,4 +1,8 @@
-//! The log directories of one node, and whether it has run.
+//! Read-only access to the log directories of one node.
+//!
+//! A plan refers to directories by index, so `collect` and `apply` must order them alike: the
+//! metadata log directory first, then the others as given. Directories may not overlap or contain
+//! the kit, because Kafka refuses to start with an unknown folder in a log directory.
 
 use alloc::format;
 use alloc::string::String;
@@ -6,9 +10,9 @@ use alloc::vec::Vec;
 
 use sha2::{Digest as _, Sha256};
 
-use super::checksums::{describe, hexadecimal};
+use super::checksums::{checksum_file, to_hex};
 use super::error::KitError;
-use super::schema::Stamp;
+use super::schema::DiskFingerprint;
 use crate::filesystem::{EntryKind, FsError, Identity, Opened, join};
 use crate::ids::Uuid;
 use crate::layout::{
@@ -19,35 +23,38 @@ use crate::meta_properties::MetaProperties;
 use crate::node::names::is_auxiliary;
 use crate::node::{Depth, DirectoryFacts, Files};
 use crate::partition_name::PartitionName;
-use crate::repair::{Folder, Pending};
+use crate::repair::{Folder, PendingRestore};
 
 pub(super) struct LogDirectory {
     pub(super) path: String,
     /// `None` if it does not exist.
     pub(super) folder: Option<Folder>,
-    pub(super) marker: Option<MetaProperties>,
+    /// The content of `meta.properties`, if the file is readable.
+    pub(super) meta_properties: Option<MetaProperties>,
 }
 
-/// The metadata log directory comes first.
-pub(super) struct Directories<'a> {
+/// The log directories of a node, starting with the metadata log directory.
+pub(super) struct LogDirectories<'a> {
     pub(super) all: Vec<LogDirectory>,
     files: Files<'a>,
 }
 
-/// Where a path leads, whether or not it exists.
+/// The position of a path in the file system. The path need not exist.
 struct Location {
+    /// The directory itself, or its nearest existing ancestor.
     nearest: Identity,
     above: Vec<Identity>,
+    /// The components below `nearest` that do not exist.
     missing: Vec<String>,
 }
 
 impl Location {
-    fn of(opened: &Opened) -> Result<Self, FsError> {
+    fn new(opened: &Opened) -> Result<Self, FsError> {
         Ok(Self {
             nearest: opened
                 .directory
                 .identity()
-                .map_err(|it| it.at(&opened.path))?,
+                .map_err(|fault| fault.at(&opened.path))?,
             above: opened.above.clone(),
             missing: opened.missing.clone(),
         })
@@ -59,59 +66,77 @@ impl Location {
     }
 }
 
-impl<'a> Directories<'a> {
+impl<'a> LogDirectories<'a> {
     pub(super) fn open(files: Files<'a>, paths: &[String], kit: &str) -> Result<Self, KitError> {
-        let open = |path: &str| files.filesystem.open(path).map_err(|it| it.at(path));
-        let of_kit = Location::of(&open(kit)?)?;
-        let (mut all, mut locations) = (Vec::new(), Vec::new());
-        let mut has_home = false;
+        let open = |path: &str| files.filesystem.open(path).map_err(|fault| fault.at(path));
+        let kit_location = Location::new(&open(kit)?)?;
+        let mut all = Vec::new();
+        let mut locations = Vec::new();
+        let mut has_metadata_dir = false;
         for path in paths {
             let opened = open(path)?;
-            let location = Location::of(&opened)?;
-            if of_kit.is_within(&location) {
+            let location = Location::new(&opened)?;
+            if kit_location.is_within(&location) {
                 return Err(KitError::InLogDirectory(kit.into()));
             }
             if locations
                 .iter()
-                .any(|it| location.is_within(it) || it.is_within(&location))
+                .any(|other| location.is_within(other) || other.is_within(&location))
             {
                 return Err(KitError::Overlapping(path.clone()));
             }
             locations.push(location);
-            let directory = LogDirectory::of(path, opened);
-            let is_home = !has_home && directory.is_home()?;
-            has_home |= is_home;
-            all.insert(if is_home { 0 } else { all.len() }, directory);
+            let directory = LogDirectory::new(path, opened);
+            let is_metadata_dir = !has_metadata_dir && directory.is_metadata_dir()?;
+            has_metadata_dir |= is_metadata_dir;
+            all.insert(if is_metadata_dir { 0 } else { all.len() }, directory);
         }
         Ok(Self { all, files })
     }
 
     pub(super) fn paths(&self) -> Vec<String> {
-        self.all.iter().map(|it| it.path.clone()).collect()
+        self.all
+            .iter()
+            .map(|directory| directory.path.clone())
+            .collect()
     }
 
-    pub(super) fn home(&self) -> Option<&Folder> {
+    pub(super) fn metadata_dir(&self) -> Option<&Folder> {
         self.all.first()?.folder.as_ref()
     }
 
     fn folders(&self) -> impl Iterator<Item = &Folder> {
-        self.all.iter().filter_map(|it| it.folder.as_ref())
+        self.all
+            .iter()
+            .filter_map(|directory| directory.folder.as_ref())
     }
 
-    pub(super) fn pending(&self) -> Result<Option<Pending>, KitError> {
-        Ok(self.home().map(Pending::find).transpose()?.flatten())
+    pub(super) fn pending(&self) -> Result<Option<PendingRestore>, KitError> {
+        Ok(self
+            .metadata_dir()
+            .map(PendingRestore::find)
+            .transpose()?
+            .flatten())
     }
 
     pub(super) fn require_stopped(&self) -> Result<(), KitError> {
         let locked = self
             .folders()
-            .find(|it| it.handle.file_locked_by(BROKER_LOCK).is_some());
-        locked.map_or(Ok(()), |it| Err(KitError::Running(it.path.clone())))
+            .find(|folder| folder.handle.file_locked_by(BROKER_LOCK).is_some());
+        match locked {
+            Some(folder) => Err(KitError::Running(folder.path.clone())),
+            None => Ok(()),
+        }
     }
 
     pub(super) fn require_node(&self, given: i32) -> Result<(), KitError> {
-        for LogDirectory { path, marker, .. } in &self.all {
-            if let Some(found) = marker
+        for LogDirectory {
+            path,
+            meta_properties,
+            ..
+        } in &self.all
+        {
+            if let Some(found) = meta_properties
                 .as_ref()
                 .map(MetaProperties::node_id)
                 .filter(|id| *id != given)
@@ -126,31 +151,37 @@ impl<'a> Directories<'a> {
         Ok(())
     }
 
+    /// Returns each directory's id: `None` if unformatted, and zero if formatted without an id.
     pub(super) fn ids(&self) -> Vec<Option<Uuid>> {
-        let id = |marker: &MetaProperties| marker.directory_id().map_or(Uuid::ZERO, |id| id.0);
+        let id = |meta_properties: &MetaProperties| {
+            meta_properties.directory_id().map_or(Uuid::ZERO, |id| id.0)
+        };
         self.all
             .iter()
-            .map(|it| it.marker.as_ref().map(id))
+            .map(|directory| directory.meta_properties.as_ref().map(id))
             .collect()
     }
 
     /// Returns the path of an entry that may hold records.
-    pub(super) fn content(&self) -> Result<Option<String>, FsError> {
+    pub(super) fn first_data_entry(&self) -> Result<Option<String>, FsError> {
         self.all
             .iter()
-            .find_map(|it| it.content().transpose())
+            .find_map(|directory| directory.first_data_entry().transpose())
             .transpose()
     }
 
-    /// Digests the election, and the names and sizes of all segments and snapshots.
-    pub(super) fn stamp(&self) -> Result<Stamp, FsError> {
+    /// Hashes `quorum-state` and the names and sizes of all segments and snapshots.
+    pub(super) fn fingerprint(&self) -> Result<DiskFingerprint, FsError> {
         let mut digest = Sha256::new();
-        for (number, directory) in self.all.iter().enumerate() {
-            let Some((disk, marker)) = directory.folder.as_ref().zip(directory.marker.as_ref())
+        for (index, directory) in self.all.iter().enumerate() {
+            let Some((disk, meta_properties)) = directory
+                .folder
+                .as_ref()
+                .zip(directory.meta_properties.as_ref())
             else {
                 continue;
             };
-            digest.update(format!("{number} {}\n", marker.cluster_id_text()));
+            digest.update(format!("{index} {}\n", meta_properties.cluster_id_text()));
             for entry in disk.list()? {
                 if is_aside(&entry.name) || PartitionName::parse_as_kafka(&entry.name).is_none() {
                     continue;
@@ -158,31 +189,31 @@ impl<'a> Directories<'a> {
                 digest.update(&entry.name);
                 let log = match entry.kind {
                     EntryKind::Directory => disk.enter(&entry.name)?,
-                    EntryKind::SymbolicLink => self.linked(join(&disk.path, &entry.name))?,
+                    EntryKind::SymbolicLink => self.open_symlink(join(&disk.path, &entry.name))?,
                     EntryKind::File | EntryKind::Other => continue,
                 };
-                self.add_log(&log, &mut digest)?;
+                self.hash_log(&log, &mut digest)?;
             }
         }
-        Ok(Stamp {
+        Ok(DiskFingerprint {
             directories: self.ids(),
-            digest: hexadecimal(digest),
+            digest: to_hex(digest),
         })
     }
 
-    fn linked(&self, path: String) -> Result<Folder, FsError> {
+    fn open_symlink(&self, path: String) -> Result<Folder, FsError> {
         let opened = self
             .files
             .filesystem
             .open(&path)
-            .map_err(|it| it.at(&path))?;
+            .map_err(|fault| fault.at(&path))?;
         Ok(Folder {
             handle: opened.directory,
             path,
         })
     }
 
-    fn add_log(&self, log: &Folder, digest: &mut Sha256) -> Result<(), FsError> {
+    fn hash_log(&self, log: &Folder, digest: &mut Sha256) -> Result<(), FsError> {
         for entry in log.list()? {
             let name = &entry.name;
             let opened = match entry.kind {
@@ -195,11 +226,9 @@ impl<'a> Directories<'a> {
             digest.update(name);
             digest.update(file.size().to_be_bytes());
             if name == QUORUM_STATE {
-                digest.update(
-                    describe(name, file.as_mut(), u64::MAX)
-                        .map_err(log.at(name))?
-                        .sha256,
-                );
+                let checksum =
+                    checksum_file(name, file.as_mut(), u64::MAX).map_err(log.at(name))?;
+                digest.update(checksum.sha256);
             }
         }
         Ok(())
@@ -207,36 +236,37 @@ impl<'a> Directories<'a> {
 }
 
 impl LogDirectory {
-    fn of(path: &str, opened: Opened) -> Self {
+    fn new(path: &str, opened: Opened) -> Self {
         let folder = opened.missing.is_empty().then(|| Folder {
             handle: opened.directory,
             path: path.into(),
         });
         let facts = folder
             .as_ref()
-            .map(|it| DirectoryFacts::observe(path, it.handle.as_ref(), Depth::Names));
-        let marker = facts.and_then(|facts| facts.properties().cloned());
+            .map(|folder| DirectoryFacts::observe(path, folder.handle.as_ref(), Depth::Names));
+        let meta_properties = facts.and_then(|facts| facts.properties().cloned());
         Self {
             path: path.into(),
             folder,
-            marker,
+            meta_properties,
         }
     }
 
-    fn is_home(&self) -> Result<bool, KitError> {
+    fn is_metadata_dir(&self) -> Result<bool, KitError> {
         let Some(folder) = &self.folder else {
             return Ok(false);
         };
-        Ok(folder.kind(METADATA_PARTITION)?.is_some() || Pending::find(folder)?.is_some())
+        Ok(folder.kind(METADATA_PARTITION)?.is_some() || PendingRestore::find(folder)?.is_some())
     }
 
-    /// Returns the path of an entry that neither a format nor a start without a quorum leaves.
-    pub(super) fn content(&self) -> Result<Option<String>, FsError> {
+    /// Returns the path of the first entry that may hold records. Files created by formatting, or
+    /// by a start that never reached a quorum, do not count.
+    pub(super) fn first_data_entry(&self) -> Result<Option<String>, FsError> {
         let Some(folder) = &self.folder else {
             return Ok(None);
         };
         for entry in folder.list()? {
-            let is_bare = match entry.kind {
+            let has_no_data = match entry.kind {
                 EntryKind::Directory if entry.name == METADATA_PARTITION => {
                     has_no_records(&folder.enter(&entry.name)?)?
                 }
@@ -244,7 +274,7 @@ impl LogDirectory {
                 EntryKind::File => is_auxiliary(&entry.name),
                 EntryKind::SymbolicLink | EntryKind::Other => false,
             };
-            if !is_bare {
+            if !has_no_data {
                 return Ok(Some(join(&self.path, &entry.name)));
             }
         }

@@ -1,4 +1,8 @@
-//! Turns the part of a node into renames and new files.
+//! Converts the plan for one node into an ordered list of renames and new files.
+//!
+//! The first change moves `meta.properties` out of the metadata log directory, and the last change
+//! writes the new one. Kafka does not start without that file, so it never runs on a half-restored
+//! node. This module only lists the changes; `repair` makes them.
 
 use alloc::collections::BTreeSet;
 use alloc::format;
@@ -7,90 +11,92 @@ use alloc::vec::Vec;
 
 use sha2::{Digest as _, Sha256};
 
-use super::checksums::id_of;
-use super::directories::Directories;
+use super::checksums::content_id;
+use super::directories::LogDirectories;
 use super::error::KitError;
-use super::schema::{Mend, Part, Plan, Salvage};
-use super::store::{PLAN, is_name};
+use super::schema::{NodePlan, Plan, ReplicaAction, Salvage};
+use super::store::{PLAN, is_plain_name};
 use crate::filesystem::{FsError, join};
 use crate::ids::{DirectoryId, NodeId, Uuid};
 use crate::layout::{LEADER_EPOCHS, METADATA_PARTITION};
 use crate::log_directories::restoring::COMMENT;
 use crate::meta_properties::{FILE_NAME, MetaProperties};
 use crate::node::names::numbered;
-use crate::remedy::{Change, Edit, RestoredLog, Spot, Work};
+use crate::remedy::{Change, Edit, EntryPath, RestoredLog, Work};
 use crate::repair::Folder;
 use crate::rules::quorum::recovery::voters::derived_id;
 
-struct Draft<'a> {
-    directories: &'a Directories<'a>,
-    copies: Vec<Spot>,
+/// The index of the metadata log directory.
+const METADATA_DISK: usize = 0;
+
+struct WorkBuilder<'a> {
+    directories: &'a LogDirectories<'a>,
+    copies: Vec<EntryPath>,
     changes: Vec<Change>,
 }
 
-pub(super) fn of(
+pub(super) fn for_node(
     plan: &Plan,
     node_id: i32,
-    part: &Part,
-    directories: &Directories<'_>,
+    node_plan: &NodePlan,
+    directories: &LogDirectories<'_>,
 ) -> Result<Work, KitError> {
     let node = NodeId::new(node_id).map_err(|_| KitError::Damaged(PLAN.into()))?;
-    let marker = |id: Uuid| {
+    let meta_properties_text = |id: Uuid| {
         let properties = MetaProperties::spelled(&plan.cluster_id, node, DirectoryId(id));
         let bytes = properties.write_spelled(plan.time_ms.div_euclid(1000), &plan.cluster_id);
         String::from_utf8_lossy(&bytes).into_owned()
     };
-    let mut draft = Draft {
+    let mut builder = WorkBuilder {
         directories,
         copies: Vec::new(),
         changes: Vec::new(),
     };
-    draft.move_aside(0, FILE_NAME)?;
-    draft.move_aside(0, METADATA_PARTITION)?;
-    for (name, mend) in &part.mends {
-        draft.mend(name, mend)?;
+    builder.move_aside(METADATA_DISK, FILE_NAME)?;
+    builder.move_aside(METADATA_DISK, METADATA_PARTITION)?;
+    for (name, action) in &node_plan.replica_actions {
+        builder.add_replica_action(name, action)?;
     }
-    let mut ids = Vec::from([part.directory_id]);
+    let mut ids = Vec::from([node_plan.directory_id]);
     for (disk, kept) in directories.ids().into_iter().enumerate().skip(1) {
-        if let Some(kept) = kept.filter(|_| part.stamp.is_some()) {
+        if let Some(kept) = kept.filter(|_| node_plan.fingerprint.is_some()) {
             ids.push(kept);
             continue;
         }
-        let id = derived_id(
-            Sha256::new_with_prefix(format!("{} {disk}", id_of(plan))),
-            node_id,
-        );
-        draft.move_aside(disk, METADATA_PARTITION)?;
-        draft.move_aside(disk, FILE_NAME)?;
-        draft.add(disk, FILE_NAME, Edit::Write(marker(id)));
+        // Format a replacement disk. Its id derives from the plan, so a rerun assigns the same id.
+        let seed = Sha256::new_with_prefix(format!("{} {disk}", content_id(plan)));
+        let id = derived_id(seed, node_id);
+        builder.move_aside(disk, METADATA_PARTITION)?;
+        builder.move_aside(disk, FILE_NAME)?;
+        builder.add(disk, FILE_NAME, Edit::Write(meta_properties_text(id)));
         ids.push(id);
     }
     let log = RestoredLog {
-        plan: id_of(plan),
+        plan: content_id(plan),
         node_id,
         directories: ids,
         files: plan.copies.iter().chain([&plan.segment]).cloned().collect(),
     };
     let comment = format!("{}#plan {}\n", String::from_utf8_lossy(COMMENT), log.plan);
-    draft.add(0, METADATA_PARTITION, Edit::Restore(log));
-    // The comment takes the place of Java's empty one.
+    builder.add(METADATA_DISK, METADATA_PARTITION, Edit::Restore(log));
+    // Replace the empty comment with which Java begins a properties file.
     let text = [
         &comment,
-        marker(part.directory_id).trim_start_matches("#\n"),
+        meta_properties_text(node_plan.directory_id).trim_start_matches("#\n"),
     ]
     .concat();
-    draft.add(0, FILE_NAME, Edit::Write(text));
+    builder.add(METADATA_DISK, FILE_NAME, Edit::Write(text));
     Ok(Work {
-        copies: draft.copies,
-        parts: [draft.changes].into(),
+        copies: builder.copies,
+        groups: [builder.changes].into(),
         needs_mount: false,
     })
 }
 
-impl<'a> Draft<'a> {
+impl<'a> WorkBuilder<'a> {
     fn add(&mut self, disk: usize, entry: &str, edit: Edit) {
         self.changes.push(Change {
-            spot: Spot {
+            entry_path: EntryPath {
                 disk,
                 entry: entry.into(),
             },
@@ -99,63 +105,68 @@ impl<'a> Draft<'a> {
     }
 
     /// Returns a log directory, if it has this entry.
-    fn holder(&self, disk: usize, name: &str) -> Result<Option<&'a Folder>, FsError> {
+    fn directory_with(&self, disk: usize, name: &str) -> Result<Option<&'a Folder>, FsError> {
         match self
             .directories
             .all
             .get(disk)
-            .and_then(|it| it.folder.as_ref())
+            .and_then(|directory| directory.folder.as_ref())
         {
-            Some(folder) if is_name(name) => Ok(folder.kind(name)?.map(|_| folder)),
+            Some(folder) if is_plain_name(name) => Ok(folder.kind(name)?.map(|_| folder)),
             _ => Ok(None),
         }
     }
 
     fn move_aside(&mut self, disk: usize, name: &str) -> Result<(), FsError> {
-        if self.holder(disk, name)?.is_some() {
+        if self.directory_with(disk, name)?.is_some() {
             self.add(disk, name, Edit::MoveAside);
         }
         Ok(())
     }
 
-    fn mend(&mut self, partition: &str, mend: &Mend) -> Result<(), KitError> {
+    fn add_replica_action(
+        &mut self,
+        partition: &str,
+        action: &ReplicaAction,
+    ) -> Result<(), KitError> {
         for disk in 0..self.directories.all.len() {
-            let Some(holder) = self.holder(disk, partition)? else {
+            let Some(directory) = self.directory_with(disk, partition)? else {
                 continue;
             };
             let names = || -> Result<Vec<String>, FsError> {
-                Ok(holder
+                Ok(directory
                     .enter(partition)?
                     .list()?
                     .into_iter()
-                    .map(|it| it.name)
+                    .map(|entry| entry.name)
                     .collect())
             };
-            match mend {
-                Mend::SetAside => self.add(disk, partition, Edit::MoveAside),
-                Mend::Salvage(salvage) => self.salvage(disk, partition, &names()?, salvage),
-                Mend::SaveFrom(offset) => self.save(disk, partition, &names()?, *offset),
+            match action {
+                ReplicaAction::SetAside => self.add(disk, partition, Edit::MoveAside),
+                ReplicaAction::Salvage(salvage) => {
+                    self.salvage(disk, partition, &names()?, salvage);
+                }
+                ReplicaAction::CopyTailFrom(offset) => {
+                    self.copy_tail(disk, partition, &names()?, *offset);
+                }
             }
             return Ok(());
         }
         Err(KitError::Damaged(PLAN.into()))
     }
 
-    /// Kafka builds the indexes of a segment that has none, and the state of the producers with them.
-    /// An old snapshot would end a transaction by a lost marker, which no follower can fetch.
+    /// Rewrites the damaged segments, and sets aside the files derived from them. Kafka rebuilds
+    /// missing indexes, and the producer state with them. An old producer snapshot could treat a
+    /// transaction as ended by a lost marker, which no follower can fetch.
     fn salvage(&mut self, disk: usize, partition: &str, names: &[String], salvage: &Salvage) {
-        let base = |name: &String| numbered(name).map(|it| it.offset);
+        let base = |name: &String| numbered(name).map(|file| file.offset);
         let mut changed: BTreeSet<i64> = salvage.segments.keys().filter_map(base).collect();
-        // The index of the last segment may lead behind an end that is lost.
-        changed.extend(
-            names
-                .iter()
-                .filter(|name| is_segment(name))
-                .filter_map(base)
-                .max(),
-        );
+        // The index of the last segment may point past a lost tail.
+        let segments = names.iter().filter(|name| is_segment(name));
+        changed.extend(segments.filter_map(base).max());
         for name in names {
-            let (path, kept) = (&join(partition, name), salvage.segments.get(name));
+            let path = &join(partition, name);
+            let kept = salvage.segments.get(name);
             let is_after_hole = salvage
                 .replays_from
                 .is_some_and(|lost| base(name) > Some(lost));
@@ -177,13 +188,14 @@ impl<'a> Draft<'a> {
         }
     }
 
-    fn save(&mut self, disk: usize, partition: &str, names: &[String], offset: i64) {
+    /// Copies aside the segment that contains `offset`, and all later segments.
+    fn copy_tail(&mut self, disk: usize, partition: &str, names: &[String], offset: i64) {
         for name in names.iter().rev().filter(|name| is_segment(name)) {
-            self.copies.push(Spot {
+            self.copies.push(EntryPath {
                 disk,
                 entry: join(partition, name),
             });
-            if numbered(name).is_some_and(|it| it.offset <= offset) {
+            if numbered(name).is_some_and(|segment| segment.offset <= offset) {
                 return;
             }
         }

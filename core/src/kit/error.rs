@@ -1,4 +1,4 @@
-//! The reasons why a command is refused, or stops.
+//! The errors of `restore`. Each maps to a stable [`Code`], on which scripts can rely.
 
 use alloc::string::String;
 
@@ -97,7 +97,7 @@ pub(super) enum KitError {
         "The plan has no part for node {given}. It is for {planned}. If this node has records, \
              collect it, and plan again."
     )]
-    NoPart { given: i32, planned: String },
+    NodeNotInPlan { given: i32, planned: String },
     #[error("The plan takes this disk for lost, but it has {}. Keep it. If the node has survived or has \
              run, collect it, and plan again. Otherwise, give it an empty directory.", Shown(.0))]
     NotEmpty(String),
@@ -115,7 +115,7 @@ pub(super) enum KitError {
         "The kit has no report of {0}, which the cluster knows as a broker. Run restore collect there. \
              Name a broker in --lost-brokers only if all its disks are lost."
     )]
-    BrokersUnseen(String),
+    BrokersNotCollected(String),
     #[error(
         "--retired-brokers has node {0}, which is a voter. Restore it, and remove it afterwards."
     )]
@@ -125,7 +125,7 @@ pub(super) enum KitError {
     #[error(
         "No survivor has a sound metadata log. {0}. Keep all disks, and ask krabka-format doctor."
     )]
-    NoSoundLog(String),
+    NoValidLog(String),
     #[error(
         "The plan was not stored, since it takes readable records out of service. To accept just \
              these losses, run it again with --accept-loss={0}"
@@ -161,15 +161,15 @@ impl KitError {
             | Self::DirectoryLeftOut(_)
             | Self::Unfit(_)
             | Self::NoTopicId(_)
-            | Self::NoPart { .. }
+            | Self::NodeNotInPlan { .. }
             | Self::NotEmpty(_)
             | Self::OtherDirectories(_) => Code::NodeUnfit,
             Self::NoNodeId => Code::Usage,
             Self::Plan(_)
-            | Self::BrokersUnseen(_)
+            | Self::BrokersNotCollected(_)
             | Self::RetiredVoter(_)
             | Self::NotOneCluster(_)
-            | Self::NoSoundLog(_) => Code::NoPlan,
+            | Self::NoValidLog(_) => Code::NoPlan,
             Self::LossNotAccepted(_) => Code::LossNotAccepted,
             Self::Restore(error) => error.code(),
             Self::Repair(error) => error.code(),

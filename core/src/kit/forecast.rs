@@ -1,12 +1,15 @@
-//! What a plan says: the nodes, and all that is lost.
+//! The predicted outcome of a plan, including every known loss.
+//!
+//! The id for `--accept-loss` is a digest of the losses, so consent to one loss never covers
+//! another (INV-11). Serialised names and field order are part of that digest.
 
 use alloc::string::String;
 use alloc::vec::Vec;
 
 use serde::Serialize;
 
-use super::checksums::id_of;
-use super::replica_selection::{Hole, SetAside};
+use super::checksums::content_id;
+use super::replica_selection::{Hole, SetAsideReplica};
 use super::restored_state::OpenTransaction;
 use crate::format::{KeptTopic, PartitionLoss, StrayTopic};
 
@@ -18,15 +21,16 @@ pub(super) struct Forecast {
     pub(super) source: i32,
     pub(super) source_end_offset: i64,
     pub(super) source_ends_at: String,
-    /// True if the source may be stale.
-    pub(super) cleanup_held: bool,
+    /// True if retention and compaction are suspended because the source may be stale.
+    #[serde(rename = "cleanupHeld")]
+    pub(super) cleanup_suspended: bool,
     pub(super) clients_wait: bool,
     /// The survivors whose batches were not all read.
     pub(super) quick_nodes: Vec<i32>,
-    pub(super) damaged_logs: Vec<LogSetAside>,
+    pub(super) damaged_logs: Vec<SetAsideLog>,
     pub(super) losses: Vec<PartitionLoss>,
     pub(super) holes: Vec<Hole>,
-    pub(super) set_aside: Vec<SetAside>,
+    pub(super) set_aside: Vec<SetAsideReplica>,
     pub(super) open_transactions: Vec<OpenTransaction>,
     pub(super) kept_topics: Vec<KeptTopic>,
     pub(super) stray_topics: Vec<StrayTopic>,
@@ -36,24 +40,28 @@ pub(super) struct Forecast {
 
 #[derive(Debug, Serialize)]
 #[serde(rename_all = "camelCase")]
-pub(super) struct LogSetAside {
+pub(super) struct SetAsideLog {
     pub(super) node_id: i32,
-    /// True if it may have committed records that the source lacks.
+    /// True if the damaged log may have committed records that the source lacks.
     pub(super) is_loss: bool,
 }
 
 impl Forecast {
-    /// Returns a digest of all records that go out of service, so that it covers no others (INV-11).
-    pub(super) fn loss(&self) -> Option<String> {
-        let replicas: Vec<_> = self.set_aside.iter().filter(|it| it.is_loss).collect();
-        let logs: Vec<_> = self.damaged_logs.iter().filter(|it| it.is_loss).collect();
+    /// Returns the id that `--accept-loss` must give, or `None` if the plan needs no consent.
+    pub(super) fn compute_loss_id(&self) -> Option<String> {
+        let replicas: Vec<_> = self
+            .set_aside
+            .iter()
+            .filter(|replica| replica.is_loss)
+            .collect();
+        let logs: Vec<_> = self.damaged_logs.iter().filter(|log| log.is_loss).collect();
         let is_needed = !replicas.is_empty() || !logs.is_empty();
-        is_needed.then(|| id_of(&(replicas, logs, &self.source_ends_at)))
+        is_needed.then(|| content_id(&(replicas, logs, &self.source_ends_at)))
     }
 
     /// Returns whether the disks show a loss, or may be too old to show one.
     pub(super) const fn is_lossy(&self) -> bool {
-        self.cleanup_held
+        self.cleanup_suspended
             || !self.losses.is_empty()
             || !self.holes.is_empty()
             || self.loss_id.is_some()

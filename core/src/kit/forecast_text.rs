@@ -1,57 +1,60 @@
-//! A forecast in words.
+//! Renders a forecast as text. Lists of partitions are capped so that a large cluster stays
+//! readable. The JSON forecast is complete.
 
 use alloc::format;
 use alloc::string::String;
 
 use super::answer::Answer;
-use super::forecast::{Forecast, LogSetAside};
-use super::nodes;
-use super::replica_selection::SetAside;
+use super::forecast::{Forecast, SetAsideLog};
+use super::format_nodes;
+use super::replica_selection::SetAsideReplica;
 use crate::Code;
 use crate::layout::ASIDE;
 use crate::restore::notes::capped;
 use crate::shown::{Shown, counted};
 
 impl Forecast {
-    pub(super) fn tell(&self, answer: &mut Answer) {
-        answer.say(format!(
+    pub(super) fn render(&self, answer: &mut Answer) {
+        answer.add_summary(format!(
             "Survived: {}.",
-            nodes(self.survivors.iter().copied())
+            format_nodes(self.survivors.iter().copied())
         ));
         if !self.lost_nodes.is_empty() {
-            answer.say(format!(
+            answer.add_summary(format!(
                 "Lost with all disks: {}. If such a disk is left, collect it, and plan again. Later, never \
-                 start a node on it.", nodes(self.lost_nodes.iter().copied())));
+                 start a node on it.", format_nodes(self.lost_nodes.iter().copied())));
         }
-        answer.say(format!(
+        answer.add_summary(format!(
             "The metadata is that of node {}, up to {}.",
             self.source, self.source_ends_at
         ));
-        if !self.cleanup_held {
-            answer.say("If the cluster ran on after that, as after a backup, add --from-backups.");
+        if !self.cleanup_suspended {
+            answer.add_summary(
+                "If the cluster ran on after that, as after a backup, add --from-backups.",
+            );
         }
         if !self.is_lossy() {
-            answer.say("The disks show no partition that has lost committed records.");
+            answer.add_summary("The disks show no partition that has lost committed records.");
         }
-        self.tell_replicas(answer);
-        for LogSetAside { node_id, is_loss } in &self.damaged_logs {
+        self.render_replicas(answer);
+        for SetAsideLog { node_id, is_loss } in &self.damaged_logs {
             let loss = if *is_loss {
                 "It may have later records than the source."
             } else {
                 "The source has all committed records."
             };
-            answer.note(
+            answer.add_note(
                 Code::ReplicaSetAside,
                 format!("the metadata log of node {node_id} is damaged, and is set aside. {loss}"),
             );
         }
         if !self.quick_nodes.is_empty() {
-            answer.note(Code::ReplicasNotCompared, format!(
+            answer.add_note(Code::ReplicasNotCompared, format!(
                 "--quick has skipped the older batches of {}. Damage there is not seen, and may lead.",
-                nodes(self.quick_nodes.iter().copied())));
+                format_nodes(self.quick_nodes.iter().copied())));
         }
-        if self.cleanup_held {
-            answer.note(Code::CleanupHeld,
+        if self.cleanup_suspended {
+            answer.add_note(Code::CleanupHeld,
                 "the cluster may have run on after that time. Its later records, topics and settings are \
                  then gone, and no survivor can name them. Deletion and compaction are held, so disks \
                  fill until you release them with finish.sh. Review users and ACLs: revoked ones may be \
@@ -59,25 +62,25 @@ impl Forecast {
         }
     }
 
-    fn tell_replicas(&self, answer: &mut Answer) {
-        let holes = self.holes.iter().map(|it| {
+    fn render_replicas(&self, answer: &mut Answer) {
+        let holes = self.holes.iter().map(|hole| {
             format!(
                 "{}-{} has lost {}.",
-                Shown(&it.topic),
-                it.partition,
-                it.offsets
+                Shown(&hole.topic),
+                hole.partition,
+                hole.offsets
             )
         });
         answer
             .notes
             .extend(capped(Code::ReplicasLost, holes, self.holes.len()));
-        let aside = self.set_aside.iter().map(set_aside);
+        let aside = self.set_aside.iter().map(describe_set_aside);
         answer
             .notes
             .extend(capped(Code::ReplicaSetAside, aside, self.set_aside.len()));
-        let open = self.open_transactions.iter().map(|it| format!(
+        let open = self.open_transactions.iter().map(|transaction| format!(
             "{}-{} has an open transaction of producer {}, from offset {}. finish.sh sees to it.",
-            Shown(&it.topic), it.partition, it.producer_id, it.start_offset));
+            Shown(&transaction.topic), transaction.partition, transaction.producer_id, transaction.start_offset));
         answer.notes.extend(capped(
             Code::OpenTransaction,
             open,
@@ -86,21 +89,21 @@ impl Forecast {
     }
 }
 
-fn set_aside(replica: &SetAside) -> String {
-    let SetAside {
+fn describe_set_aside(replica: &SetAsideReplica) -> String {
+    let SetAsideReplica {
         node_id,
         partition,
         only_here,
         ..
     } = replica;
     let name = format!("{}-{partition} on node {node_id}", Shown(&replica.topic));
-    let misfits = (replica.misfits > 0).then(|| {
-        let batches = counted(replica.misfits, "batch", "batches");
+    let out_of_order_batches = (replica.out_of_order_batches > 0).then(|| {
+        let batches = counted(replica.out_of_order_batches, "batch", "batches");
         format!(
             "{name} has {batches} with a wrong offset or epoch, which will be only in {ASIDE}. "
         )
     });
-    let fate = if only_here.is_empty() && !replica.is_whole_replica {
+    let outcome = if only_here.is_empty() && !replica.is_whole_replica {
         "The rest stays.".into()
     } else if only_here.is_empty() {
         format!("{name} is set aside, and fetched again.")
@@ -109,14 +112,14 @@ fn set_aside(replica: &SetAside) -> String {
             "{name} is set aside, and fetched again. The leader lacks its {only_here}, which will be only in {ASIDE}."
         )
     } else {
-        let were = if replica.is_loss {
+        let commit_status = if replica.is_loss {
             "Some were committed."
         } else {
             "They may never have been acknowledged."
         };
         format!(
-            "{name} has records at {only_here} that a later leader has replaced. {were} A copy goes to {ASIDE}."
+            "{name} has records at {only_here} that a later leader has replaced. {commit_status} A copy goes to {ASIDE}."
         )
     };
-    [misfits.unwrap_or_default(), fate].concat()
+    [out_of_order_batches.unwrap_or_default(), outcome].concat()
 }

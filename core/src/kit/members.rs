@@ -1,5 +1,10 @@
-//! The source of a plan, and the fate of each node. Every node gets the restored log, so no old quorum
-//! is left, and a survivor needs no sound log of its own.
+//! Chooses the source metadata log and the nodes of the restored cluster.
+//!
+//! All survivors must belong to one cluster with one history. Every registered broker must be
+//! collected or known to be lost, because an overlooked broker may have the latest records.
+//!
+//! Every node receives the restored log. No old quorum can therefore form again, and a survivor
+//! does not need a valid metadata log of its own.
 
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::format;
@@ -9,8 +14,8 @@ use alloc::vec::Vec;
 use sha2::{Digest as _, Sha256};
 
 use super::error::KitError;
-use super::schema::Report;
-use super::{Wishes, files, nodes};
+use super::schema::NodeReport;
+use super::{PlanOptions, files, format_nodes};
 use crate::Code;
 use crate::ids::Uuid;
 use crate::node::{Coverage, LogEnd, Replica, Replicas};
@@ -22,13 +27,14 @@ use crate::rules::{Consequence, Finding};
 use crate::shown::Shown;
 use crate::voters::VoterSet;
 
-pub(super) type Reports = BTreeMap<i32, Report>;
+/// The latest report of each survivor, by node id.
+pub(super) type Reports = BTreeMap<i32, NodeReport>;
 
 /// The metadata logs in a kit.
-pub(super) struct Logs {
-    pub(super) sound: Replicas,
+pub(super) struct MetadataLogs {
+    pub(super) valid: Replicas,
     pub(super) damaged: Vec<DamagedLog>,
-    /// The latest epoch that any of them has heard of.
+    /// The highest quorum epoch in any log, including the damaged logs.
     pub(super) known_epoch: i32,
 }
 
@@ -36,7 +42,7 @@ pub(super) struct DamagedLog {
     pub(super) node_id: i32,
     /// The end of what comes before the damage.
     pub(super) end: LogEnd,
-    pub(super) fault: String,
+    pub(super) reason: String,
 }
 
 /// The nodes of the restored cluster.
@@ -49,39 +55,43 @@ pub(super) struct Members {
     pub(super) voters: Option<VoterSet>,
 }
 
-impl Logs {
+impl MetadataLogs {
+    /// Separates valid logs from damaged ones, skips empty logs, and replays the latest valid log.
     pub(super) fn read(paths: &[String], machine: &mut Machine<'_>) -> Self {
         let files = files(machine);
-        let mut sound = Replicas::observe(files, paths, BTreeMap::new(), machine.output);
-        let known_epoch = sound.all.iter().map(Replica::known_epoch).fold(0, i32::max);
-        let (quorum, mut kept, mut damaged) = (Quorum::of(&sound), Vec::new(), Vec::new());
-        for log in &sound.all {
-            let (node_id, end) = (log.node_id(), log.end());
+        let mut valid = Replicas::observe(files, paths, BTreeMap::new(), machine.output);
+        let known_epoch = valid.all.iter().map(Replica::known_epoch).fold(0, i32::max);
+        let quorum = Quorum::of(&valid);
+        let mut kept = Vec::new();
+        let mut damaged = Vec::new();
+        for log in &valid.all {
+            let node_id = log.node_id();
+            let end = log.end();
             let has_bytes = log.summary.is_cut || end.offset > 0 || quorum.is_flawed(log);
             match judge_source(&quorum, log) {
-                Err(Unsafe::Unfit(fault)) if has_bytes => damaged.push(DamagedLog {
+                Err(Unsafe::Unfit(reason)) if has_bytes => damaged.push(DamagedLog {
                     node_id,
                     end,
-                    fault,
+                    reason,
                 }),
                 _ if end.offset == 0 => {}
                 _ => kept.push(log.path.clone()),
             }
         }
         if kept != paths {
-            sound = Replicas::observe(files, &kept, BTreeMap::new(), machine.output);
+            valid = Replicas::observe(files, &kept, BTreeMap::new(), machine.output);
         }
-        if let Some(number) = recovery::source(&Quorum::of(&sound)).map(|it| it.number) {
-            sound.replay(number, files, machine.output);
+        if let Some(number) = recovery::source(&Quorum::of(&valid)).map(|source| source.number) {
+            valid.replay(number, files, machine.output);
         }
         Self {
-            sound,
+            valid,
             damaged,
             known_epoch,
         }
     }
 
-    /// Returns the latest log, if all survivors are of its cluster and its history.
+    /// Returns the latest valid log. Fails if the survivors differ in cluster id or history.
     pub(super) fn source<'a>(
         &self,
         quorum: &Quorum<'a>,
@@ -90,28 +100,30 @@ impl Logs {
         let mut replayed = quorum
             .members
             .iter()
-            .filter(|it| it.summary.coverage == Coverage::Whole);
+            .filter(|log| log.summary.coverage == Coverage::Whole);
         let Some(source) = replayed.next() else {
-            let fault = self.damaged.first().map(|it| it.fault.clone());
-            return Err(KitError::NoSoundLog(
-                fault.unwrap_or_else(|| "None has records".into()),
+            let reason = self.damaged.first().map(|log| log.reason.clone());
+            return Err(KitError::NoValidLog(
+                reason.unwrap_or_else(|| "None has records".into()),
             ));
         };
         judge_source(quorum, source).map_err(PlanRefusal::from)?;
         if let Some(other) = reports
             .values()
-            .find(|it| Some(&*it.cluster_id) != source.cluster_id())
+            .find(|report| Some(&*report.cluster_id) != source.cluster_id())
         {
-            let (id, cluster, first) = (other.node_id, Shown(&other.cluster_id), source.node_id());
+            let id = other.node_id;
+            let cluster = Shown(&other.cluster_id);
+            let first = source.node_id();
             return Err(KitError::NotOneCluster(format!(
                 "Node {id} has the cluster id {cluster}, and node {first} has another"
             )));
         }
-        let is_grave = |it: &Finding| {
-            it.consequence() != Consequence::Note
-                && ![Code::NotAVoter, Code::VotersBehind].contains(&it.code())
+        let is_conflict = |finding: &Finding| {
+            finding.consequence() != Consequence::Note
+                && ![Code::NotAVoter, Code::VotersBehind].contains(&finding.code())
         };
-        match quorum.judge().into_iter().find(is_grave) {
+        match quorum.judge().into_iter().find(is_conflict) {
             Some(finding) => Err(KitError::NotOneCluster(finding.message())),
             None => Ok(source),
         }
@@ -119,27 +131,30 @@ impl Logs {
 }
 
 impl Members {
-    pub(super) fn of(
+    /// Combines the source's metadata with the operator's options, and refuses contradictions.
+    pub(super) fn resolve(
         quorum: &Quorum<'_>,
         source: &Replica,
         reports: &Reports,
-        wishes: &Wishes,
+        options: &PlanOptions,
     ) -> Result<Self, KitError> {
-        let (circumstances, retired) = (&wishes.circumstances, &wishes.retired_brokers);
+        let circumstances = &options.circumstances;
+        let retired = &options.retired_brokers;
         let survivors: BTreeSet<i32> = reports.keys().copied().collect();
         let brokers = source.summary.brokers.clone().unwrap_or_default();
         let old_voters = &voter_ids_of(source) | &quorum.voter_ids();
         let voter_ids = voters::ids(quorum, &old_voters, &survivors, circumstances)?;
-        let declared = &circumstances.lost_brokers | retired;
-        let lost = &without(&old_voters, &survivors) | &declared;
-        require_none(&declared & &survivors, Unsafe::BothFates)?;
-        require_none(
-            without(&declared, &(&brokers | &old_voters)),
+        let declared_lost = &circumstances.lost_brokers | retired;
+        // A voter that was not collected counts as lost. A broker must be declared lost.
+        let lost = &difference(&old_voters, &survivors) | &declared_lost;
+        require_empty(&declared_lost & &survivors, Unsafe::BothFates)?;
+        require_empty(
+            difference(&declared_lost, &(&brokers | &old_voters)),
             Unsafe::UnknownLost,
         )?;
-        let unseen = without(&brokers, &(&survivors | &lost));
-        if !unseen.is_empty() {
-            return Err(KitError::BrokersUnseen(nodes(unseen)));
+        let unaccounted = difference(&brokers, &(&survivors | &lost));
+        if !unaccounted.is_empty() {
+            return Err(KitError::BrokersNotCollected(format_nodes(unaccounted)));
         }
         if voter_ids.is_empty() {
             return Err(PlanRefusal::AddressesNotKnown.into());
@@ -153,8 +168,8 @@ impl Members {
         if let Some(id) = voter_ids.intersection(retired).next() {
             return Err(KitError::RetiredVoter(*id));
         }
-        let starting = &(&voter_ids | &survivors) | &without(&brokers, retired);
-        let directory_ids = directory_ids(&starting, reports, circumstances.earlier_restores);
+        let starting_nodes = &(&voter_ids | &survivors) | &difference(&brokers, retired);
+        let directory_ids = directory_ids(&starting_nodes, reports, circumstances.earlier_restores);
         let mut members = Self {
             survivors,
             lost,
@@ -176,33 +191,37 @@ impl Members {
     }
 }
 
-fn without(ids: &BTreeSet<i32>, others: &BTreeSet<i32>) -> BTreeSet<i32> {
+fn difference(ids: &BTreeSet<i32>, others: &BTreeSet<i32>) -> BTreeSet<i32> {
     ids.difference(others).copied().collect()
 }
 
-fn require_none(ids: BTreeSet<i32>, why: fn(String) -> Unsafe) -> Result<(), PlanRefusal> {
+fn require_empty(ids: BTreeSet<i32>, refusal: fn(String) -> Unsafe) -> Result<(), PlanRefusal> {
     if ids.is_empty() {
         return Ok(());
     }
-    Err(why(listed(ids.into_iter())).into())
+    Err(refusal(listed(ids.into_iter())).into())
 }
 
-/// A survivor keeps its id, since its partitions are assigned to it.
+/// Assigns the ids of the metadata log directories. A survivor keeps its id, because partitions are
+/// assigned to it. New ids derive from the reports, so planning twice gives the same plan.
 fn directory_ids(
-    starting: &BTreeSet<i32>,
+    starting_nodes: &BTreeSet<i32>,
     reports: &Reports,
     earlier_restores: u8,
 ) -> BTreeMap<i32, Uuid> {
-    let mut facts = Sha256::new_with_prefix([earlier_restores]);
+    let mut seed = Sha256::new_with_prefix([earlier_restores]);
     for report in reports.values() {
-        facts.update(&report.stamp.digest);
+        seed.update(&report.fingerprint.digest);
     }
-    let id_of = |node_id: &i32| {
+    let directory_id_of = |node_id: &i32| {
         let kept = reports
             .get(node_id)
-            .and_then(|it| *it.stamp.directories.first()?);
+            .and_then(|report| *report.fingerprint.directories.first()?);
         kept.filter(|id| *id != Uuid::ZERO)
-            .unwrap_or_else(|| voters::derived_id(facts.clone(), *node_id))
+            .unwrap_or_else(|| voters::derived_id(seed.clone(), *node_id))
     };
-    starting.iter().map(|id| (*id, id_of(id))).collect()
+    starting_nodes
+        .iter()
+        .map(|id| (*id, directory_id_of(id)))
+        .collect()
 }

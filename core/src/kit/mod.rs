@@ -1,21 +1,34 @@
-//! The recovery of a stopped cluster: `krabka-format restore`. One folder, the kit, travels between the
-//! machines, and holds all state. `docs/RESTORE.md` is the operator's page.
+//! `krabka-format restore`: recovers a stopped cluster. `docs/RESTORE.md` is the operator's guide.
+//!
+//! After a cold start, Kafka may elect a short or empty replica, and the other replicas then
+//! truncate their logs to match. A restore compares the replicas offline and gives every node a
+//! metadata log that names the right leaders. All state lives in one folder, the *kit*, which the
+//! operator copies between machines. A *survivor* is a node with at least one disk left. The
+//! *source* is the survivor with the latest valid metadata log.
+//!
+//! Guarantees:
+//!
+//! - Only `apply` changes log directories. It runs as a repair, so it never deletes data and can
+//!   resume after a crash (INV-10).
+//! - A plan that takes committed records out of service is stored only after the operator has
+//!   accepted that exact loss (INV-11).
+//! - `verify` succeeds only if every node has applied the current plan.
 //!
 //! ```text
-//! disks --collect--> reports, logs --plan--> parts, segment, script --apply--> receipts --verify
+//! disks --collect--> reports, logs --plan--> plan, segment, script --apply--> receipts --verify
 //! ```
 //!
 //! | file | job |
 //! |---|---|
 //! | `collect`, `plan`, `apply`, `verify` | the four commands |
-//! | `store`, `checksums`, `schema` | the folder, its checksums, and what its files have |
+//! | `store`, `checksums`, `schema` | the folder, its checksums, and its file formats |
 //! | `directories` | the log directories of one node, and whether it has run |
 //! | `scan`, `damage` | what a survivor holds, and what is left of a damaged replica |
-//! | `members` | the source, and the fate of each node |
+//! | `members` | the source, and the nodes of the restored cluster |
 //! | `replica_selection`, `offsets` | which replicas stay in service, and what only the others have |
 //! | `restored_state`, `script` | what is left to do in the running cluster |
-//! | `disk_changes` | a node's part as a repair |
-//! | `answer`, `forecast`, `forecast_text`, `error` | the result as a value, and in words |
+//! | `disk_changes` | converts a node's plan into a repair |
+//! | `answer`, `forecast`, `forecast_text`, `error` | the result as a value, and as text |
 
 mod answer;
 mod apply;
@@ -48,7 +61,7 @@ use crate::repair::Machine;
 use crate::rules::quorum::listed;
 use crate::shown::with_noun;
 
-pub use answer::{Answer, Next};
+pub use answer::{Answer, NextStep};
 
 /// One of the four commands.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -57,39 +70,39 @@ pub enum Step {
     Collect {
         /// The survivor.
         node: Node,
-        /// True if only what Kafka's start reads is read.
+        /// Read only the batches that Kafka reads at startup.
         is_quick: bool,
     },
     /// Store the plan.
-    Plan(Wishes),
-    /// Do a node's part.
+    Plan(PlanOptions),
+    /// Apply the plan to one node.
     Apply {
         /// The node.
         node: Node,
-        /// True if the part is taken back instead.
-        undoes: bool,
+        /// Revert the plan instead of applying it.
+        undo: bool,
     },
     /// Check the receipts.
     Verify,
 }
 
-/// A node, as the operator names it.
+/// A node, as given on the command line.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Node {
-    /// Its id, if it is given.
+    /// The node id, if given.
     pub id: Option<i32>,
-    /// Its log directories, the metadata log directory first.
+    /// The log directories, starting with the metadata log directory.
     pub paths: Vec<String>,
 }
 
-/// What the operator tells a plan.
+/// The options of `restore plan`: facts that the disks cannot show.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub struct Wishes {
-    /// As for `quorum`.
+pub struct PlanOptions {
+    /// The options shared with the `quorum` command.
     pub circumstances: Circumstances,
     /// The lost brokers that will never start again.
     pub retired_brokers: BTreeSet<i32>,
-    /// True if a survivor is an old copy, which its disks may not show.
+    /// True if a survivor comes from a backup, so the metadata may be stale.
     pub has_backups: bool,
     /// The id of the loss that is accepted (INV-11).
     pub accepted_loss: Option<String>,
@@ -102,8 +115,8 @@ pub fn run(kit: &str, step: &Step, machine: &mut Machine<'_>) -> Answer {
         Step::Collect { node, is_quick } => {
             collect::run(kit, node, *is_quick, machine, &mut answer)
         }
-        Step::Plan(wishes) => plan::run(kit, wishes, machine, &mut answer),
-        Step::Apply { node, undoes } => apply::run(kit, node, *undoes, machine, &mut answer),
+        Step::Plan(options) => plan::run(kit, options, machine, &mut answer),
+        Step::Apply { node, undo } => apply::run(kit, node, *undo, machine, &mut answer),
         Step::Verify => verify::run(kit, machine, &mut answer),
     };
     if let Err(error) = result {
@@ -121,7 +134,7 @@ fn files<'a>(machine: &Machine<'a>) -> Files<'a> {
     }
 }
 
-/// Writes `node 1`, or `nodes 1, 2`.
-fn nodes(ids: impl IntoIterator<Item = i32>) -> String {
+/// Formats ids as `node 1` or `nodes 1, 2`.
+fn format_nodes(ids: impl IntoIterator<Item = i32>) -> String {
     with_noun("node", &listed(ids.into_iter()))
 }

@@ -1,7 +1,14 @@
-//! Which replicas stay in service, and what only the others have (INV-11).
+//! Chooses the surviving replica of each partition, and what happens to the other replicas.
 //!
-//! A replica with a hole joins the ISR as soon as it has the leader's end, and a rebalance then makes it
-//! the leader. So it is set aside, unless it is the one that saves the most records.
+//! Replicas are never merged. Records that only a discarded replica has are kept on disk and
+//! reported, and the operator must accept their loss (INV-11). The exception is a tail that a later
+//! leader replaced and that is not known to be committed: it is copied aside without consent.
+//!
+//! A *hole* is a range of offsets lost to damage. Kafka cannot see holes: a replica with a hole
+//! joins the ISR once it reaches the leader's end offset, and a rebalance can then make it the
+//! leader. Such a replica is therefore set aside, unless it preserves the most records.
+//!
+//! This module does no I/O.
 
 use alloc::collections::BTreeMap;
 use alloc::string::String;
@@ -11,33 +18,34 @@ use core::cmp::Reverse;
 use serde::Serialize;
 
 use super::members::Reports;
-use super::offsets::Offsets;
-use super::schema::{Details, Flaw, Mend};
+use super::offsets::OffsetSet;
+use super::schema::{Damage, ReplicaAction, ReplicaDetails};
 use crate::ids::Uuid;
 use crate::node::{EpochStart, HeldTopic, LogEnd, NO_EPOCH, partition_key};
 use crate::rules::quorum::leaders::latest_of;
 
 /// What the plan does about the replicas of all nodes.
 #[derive(Default)]
-pub(super) struct Mends {
-    pub(super) of_nodes: BTreeMap<i32, BTreeMap<String, Mend>>,
-    pub(super) set_aside: Vec<SetAside>,
+pub(super) struct ReplicaSelection {
+    pub(super) actions_by_node: BTreeMap<i32, BTreeMap<String, ReplicaAction>>,
+    pub(super) set_aside: Vec<SetAsideReplica>,
     pub(super) holes: Vec<Hole>,
 }
 
 /// A replica, or its tail, that goes out of service.
 #[derive(Debug, Serialize)]
 #[serde(rename_all = "camelCase")]
-pub(super) struct SetAside {
+pub(super) struct SetAsideReplica {
     pub(super) node_id: i32,
     pub(super) topic: String,
     pub(super) partition: i32,
     pub(super) is_whole_replica: bool,
-    /// The offsets of its records that the leader lacks.
-    pub(super) only_here: Offsets,
-    /// The number of its batches that are out of order, if the leader may lack their records.
-    pub(super) misfits: u64,
-    /// False if there are none of either, or if they are a tail that nothing shows to be committed.
+    /// The offsets that this replica has and the leader lacks.
+    pub(super) only_here: OffsetSet,
+    /// The number of out-of-order batches whose records the leader may lack.
+    #[serde(rename = "misfits")]
+    pub(super) out_of_order_batches: u64,
+    /// True if the operator must consent with `--accept-loss`.
     pub(super) is_loss: bool,
 }
 
@@ -46,196 +54,261 @@ pub(super) struct SetAside {
 pub(super) struct Hole {
     pub(super) topic: String,
     pub(super) partition: i32,
-    pub(super) offsets: Offsets,
+    pub(super) offsets: OffsetSet,
 }
 
+/// One node's replica of a partition.
 struct Candidate<'a> {
     node_id: i32,
     partition: i32,
     end: LogEnd,
     high_watermark: i64,
-    details: Option<&'a Details>,
+    details: Option<&'a ReplicaDetails>,
 }
 
 impl Candidate<'_> {
-    fn flaw(&self) -> Option<&Flaw> {
-        self.details?.flaw.as_ref()
+    fn damage(&self) -> Option<&Damage> {
+        self.details?.damage.as_ref()
     }
 
-    fn holes(&self) -> Offsets {
-        self.flaw().map(|it| it.holes.clone()).unwrap_or_default()
+    fn holes(&self) -> OffsetSet {
+        self.damage()
+            .map(|damage| damage.holes.clone())
+            .unwrap_or_default()
+    }
+
+    fn has_holes(&self) -> bool {
+        self.damage().is_some_and(|damage| !damage.holes.is_empty())
     }
 
     fn epochs(&self) -> &[EpochStart] {
-        self.details.map_or(&[], |it| &it.epochs)
+        self.details.map_or(&[], |details| &details.epochs)
     }
 
-    fn end_of(&self, epoch: i32) -> i64 {
-        let later = self
+    /// Returns the offset at which a leader epoch ends in this log.
+    fn epoch_end_offset(&self, epoch: i32) -> i64 {
+        let next_epoch = self
             .epochs()
             .iter()
-            .find(|it| it.epoch > epoch && it.epoch <= self.end.epoch);
-        later.map_or(self.end.offset, |it| it.offset.min(self.end.offset))
+            .find(|start| start.epoch > epoch && start.epoch <= self.end.epoch);
+        next_epoch.map_or(self.end.offset, |start| start.offset.min(self.end.offset))
     }
 
-    /// Returns the offset up to which two logs have one history (`LeaderEpochFileCache.endOffsetFor`).
-    fn parting(&self, other: &Self) -> i64 {
-        let earlier = self.end.epoch.min(other.end.epoch);
-        if earlier == NO_EPOCH || self.end.epoch == other.end.epoch {
+    /// Returns the offset at which two logs diverge, as Kafka's `LeaderEpochFileCache.endOffsetFor`
+    /// would find it.
+    fn divergence_offset(&self, other: &Self) -> i64 {
+        let lower_epoch = self.end.epoch.min(other.end.epoch);
+        if lower_epoch == NO_EPOCH || self.end.epoch == other.end.epoch {
             return self.end.offset.min(other.end.offset);
         }
         let is_common = |epoch: &i32| {
-            *epoch <= earlier
+            *epoch <= lower_epoch
                 && other
                     .epochs()
-                    .binary_search_by_key(epoch, |it| it.epoch)
+                    .binary_search_by_key(epoch, |start| start.epoch)
                     .is_ok()
         };
         let epoch = self
             .epochs()
             .iter()
-            .map(|it| it.epoch)
+            .map(|start| start.epoch)
             .rfind(is_common)
-            .unwrap_or(earlier);
-        self.end_of(epoch).min(other.end_of(epoch))
+            .unwrap_or(lower_epoch);
+        self.epoch_end_offset(epoch)
+            .min(other.epoch_end_offset(epoch))
     }
 
-    /// What lies before the leader's start was deleted on purpose, unless it is a hole.
-    fn beyond(&self, leader: &Self) -> Offsets {
-        let shared = Offsets::of(0..self.parting(leader)).without(&leader.holes());
-        let start = self.epochs().first().map_or(0, |it| it.offset);
-        Offsets::of(start..self.end.offset)
-            .without(&self.holes())
-            .without(&shared)
+    /// Returns the offsets that this replica has and `leader` lacks. Offsets below the leader's
+    /// start were deleted on purpose, so they count only if they are one of the leader's holes.
+    fn offsets_missing_from(&self, leader: &Self) -> OffsetSet {
+        let shared =
+            OffsetSet::from_range(0..self.divergence_offset(leader)).difference(&leader.holes());
+        let start = self.epochs().first().map_or(0, |first| first.offset);
+        OffsetSet::from_range(start..self.end.offset)
+            .difference(&self.holes())
+            .difference(&shared)
     }
 }
 
-/// Returns the replica that the others have to match.
-fn best<'a, 'b>(all: &'a [Candidate<'b>]) -> Option<&'a Candidate<'b>> {
-    let sound = all.iter().filter(|it| it.holes().is_empty());
-    let latest = latest_of(sound.clone().map(|it| it.end));
-    let sound = sound
-        .filter(|it| Some(it.end) == latest)
-        .min_by_key(|it| it.flaw().is_some());
-    let later = all
+/// Returns the replica that the others must match. This is the latest replica without holes, unless
+/// a later replica with holes loses fewer records.
+fn choose_leader<'a, 'b>(replicas: &'a [Candidate<'b>]) -> Option<&'a Candidate<'b>> {
+    let complete = replicas.iter().filter(|replica| !replica.has_holes());
+    let latest_complete_end = latest_of(complete.clone().map(|replica| replica.end));
+    let best_complete = complete
+        .filter(|replica| Some(replica.end) == latest_complete_end)
+        .min_by_key(|replica| replica.damage().is_some());
+    let later_with_holes = replicas
         .iter()
-        .filter(|it| !it.holes().is_empty() && Some(it.end) > latest);
-    let lost_with = |leader: &Candidate<'_>| {
-        all.iter()
-            .fold(Offsets::default(), |lost, it| lost.with(&it.beyond(leader)))
-            .count()
-    };
-    sound
+        .filter(|replica| replica.has_holes() && Some(replica.end) > latest_complete_end);
+    best_complete
         .into_iter()
-        .chain(later)
-        .min_by_key(|it| (lost_with(it), !it.holes().is_empty(), Reverse(it.end)))
+        .chain(later_with_holes)
+        .min_by_key(|leader| LeaderRank {
+            lost_offsets: count_lost_offsets(replicas, leader),
+            has_holes: leader.has_holes(),
+            end: Reverse(leader.end),
+        })
 }
 
-impl Mends {
-    /// Takes the replicas that are set aside out of the reports, so that none of them leads.
+/// The criteria for a leader, most important first. The lowest rank wins.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct LeaderRank {
+    lost_offsets: i64,
+    has_holes: bool,
+    end: Reverse<LogEnd>,
+}
+
+/// Counts the offsets that some replica has and `leader` lacks.
+fn count_lost_offsets(replicas: &[Candidate<'_>], leader: &Candidate<'_>) -> i64 {
+    let mut lost = OffsetSet::default();
+    for replica in replicas {
+        lost = lost.union(&replica.offsets_missing_from(leader));
+    }
+    lost.count()
+}
+
+/// A topic that was deleted and created again has the same name, but another id.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct TopicKey<'a> {
+    name: &'a str,
+    id: Uuid,
+}
+
+/// What each node holds of one topic, by node id.
+type TopicByNode<'a> = BTreeMap<i32, &'a HeldTopic>;
+
+fn group_by_topic(reports: &Reports) -> BTreeMap<TopicKey<'_>, TopicByNode<'_>> {
+    let mut topics: BTreeMap<_, TopicByNode<'_>> = BTreeMap::new();
+    for (node_id, report) in reports {
+        for topic in &report.holdings.topics {
+            let key = TopicKey {
+                name: &topic.name,
+                id: topic.id,
+            };
+            topics.entry(key).or_default().insert(*node_id, topic);
+        }
+    }
+    topics
+}
+
+/// Lists all replicas of a topic, ordered by partition and then by node id.
+fn list_candidates<'a>(by_node: &TopicByNode<'_>, reports: &'a Reports) -> Vec<Candidate<'a>> {
+    let mut candidates = Vec::new();
+    for (&node_id, topic) in by_node {
+        let report = reports.get(&node_id);
+        for (position, replica) in topic.replicas.iter().enumerate() {
+            let key = partition_key(&topic.name, replica.partition);
+            candidates.push(Candidate {
+                node_id,
+                partition: replica.partition,
+                end: replica.end(),
+                high_watermark: topic.high_watermark(position),
+                details: report.and_then(|report| report.details.get(&key)),
+            });
+        }
+    }
+    candidates.sort_by_key(|candidate| candidate.partition);
+    candidates
+}
+
+impl ReplicaSelection {
+    /// Decides every partition. Replicas that are set aside are removed from `reports`, so that
+    /// none of them is elected later.
     pub(super) fn choose(reports: &mut Reports) -> Self {
-        let mut mends = Self::default();
-        let mut topics: BTreeMap<(&str, Uuid), BTreeMap<i32, &HeldTopic>> = BTreeMap::new();
-        for (node_id, report) in &*reports {
-            for topic in &report.holdings.topics {
-                topics
-                    .entry((&topic.name, topic.id))
-                    .or_default()
-                    .insert(*node_id, topic);
+        let mut selection = Self::default();
+        for (topic, by_node) in group_by_topic(reports) {
+            let candidates = list_candidates(&by_node, reports);
+            for replicas in candidates.chunk_by(|left, right| left.partition == right.partition) {
+                selection.add_partition(topic.name, replicas);
             }
         }
-        for ((name, _), shares) in topics {
-            let mut all = Vec::new();
-            for (node_id, topic) in shares {
-                let details = |index| {
-                    reports
-                        .get(&node_id)?
-                        .details
-                        .get(&partition_key(name, index))
-                };
-                all.extend(
-                    topic
-                        .replicas
-                        .iter()
-                        .enumerate()
-                        .map(|(place, it)| Candidate {
-                            node_id,
-                            partition: it.partition,
-                            end: it.end(),
-                            high_watermark: topic.high_watermark(place),
-                            details: details(it.partition),
-                        }),
-                );
-            }
-            all.sort_by_key(|it| it.partition);
-            for replicas in all.chunk_by(|one, next| one.partition == next.partition) {
-                mends.partition(name, replicas);
-            }
-        }
-        for (node_id, own) in &mends.of_nodes {
-            let holdings = reports.get_mut(node_id).map(|it| &mut it.holdings);
-            for topic in holdings.into_iter().flat_map(|it| &mut it.topics) {
-                let mend = |index| own.get(&partition_key(&topic.name, index));
-                topic
-                    .replicas
-                    .retain(|it| !matches!(mend(it.partition), Some(Mend::SetAside)));
+        selection.remove_set_aside_replicas(reports);
+        selection
+    }
+
+    fn remove_set_aside_replicas(&self, reports: &mut Reports) {
+        for (node_id, actions) in &self.actions_by_node {
+            let Some(report) = reports.get_mut(node_id) else {
+                continue;
+            };
+            for topic in &mut report.holdings.topics {
+                topic.replicas.retain(|replica| {
+                    let key = partition_key(&topic.name, replica.partition);
+                    !matches!(actions.get(&key), Some(ReplicaAction::SetAside))
+                });
+                // High watermarks are stored by position, and the positions may have shifted.
                 topic.high_watermarks.clear();
             }
         }
-        mends
     }
 
-    fn partition(&mut self, topic: &str, all: &[Candidate<'_>]) {
-        let Some(leader) = best(all) else {
+    fn add_partition(&mut self, topic: &str, replicas: &[Candidate<'_>]) {
+        let Some(leader) = choose_leader(replicas) else {
             return;
         };
-        let partition = leader.partition;
-        let committed = all.iter().map(|it| it.high_watermark).fold(0, i64::max);
-        let offsets = leader
-            .holes()
-            .with(&Offsets::of(leader.end.offset..committed));
+        // Any replica's high watermark proves that the offsets below it were committed.
+        let committed_end = replicas
+            .iter()
+            .map(|replica| replica.high_watermark)
+            .fold(0, i64::max);
+        let missing_tail = OffsetSet::from_range(leader.end.offset..committed_end);
+        let offsets = leader.holes().union(&missing_tail);
         if !offsets.is_empty() {
             self.holes.push(Hole {
                 topic: topic.into(),
-                partition,
+                partition: leader.partition,
                 offsets,
             });
         }
-        for replica in all {
-            let (node_id, only_here) = (replica.node_id, replica.beyond(leader));
-            let is_whole_replica = replica.holes() != leader.holes()
-                || replica.flaw().is_some() && !only_here.is_empty();
-            let mend = match (only_here.first(), replica.flaw()) {
-                _ if is_whole_replica => Mend::SetAside,
-                (Some(offset), _) => Mend::SaveFrom(offset),
-                (None, Some(flaw)) => Mend::Salvage(flaw.salvage.clone()),
-                (None, None) => continue,
-            };
-            let is_covered = leader.flaw().is_none()
-                && (leader.end > replica.end || !replica.holes().is_empty());
-            let misfits = replica
-                .flaw()
-                .filter(|_| !is_covered)
-                .map_or(0, |it| it.misfits);
-            if misfits > 0 || !matches!(mend, Mend::Salvage(_)) {
-                let is_loss = misfits > 0
-                    || only_here
-                        .first()
-                        .is_some_and(|first| is_whole_replica || first < replica.high_watermark);
-                self.set_aside.push(SetAside {
-                    node_id,
-                    topic: topic.into(),
-                    partition,
-                    is_whole_replica,
-                    only_here,
-                    misfits,
-                    is_loss,
-                });
-            }
-            self.of_nodes
-                .entry(node_id)
-                .or_default()
-                .insert(partition_key(topic, partition), mend);
+        for replica in replicas {
+            self.add_replica(topic, replica, leader);
         }
+    }
+
+    /// Decides what happens to one replica, which may be the leader itself.
+    fn add_replica(&mut self, topic: &str, replica: &Candidate<'_>, leader: &Candidate<'_>) {
+        let Candidate {
+            node_id, partition, ..
+        } = *replica;
+        let only_here = replica.offsets_missing_from(leader);
+        // Replication only appends and truncates, so it cannot reconcile different holes.
+        let is_whole_replica = replica.holes() != leader.holes()
+            || (replica.damage().is_some() && !only_here.is_empty());
+        let action = if is_whole_replica {
+            ReplicaAction::SetAside
+        } else if let Some(offset) = only_here.first() {
+            ReplicaAction::CopyTailFrom(offset)
+        } else if let Some(damage) = replica.damage() {
+            ReplicaAction::Salvage(damage.salvage.clone())
+        } else {
+            return;
+        };
+
+        // The true offsets of out-of-order batches are unknown. An undamaged leader is taken to
+        // have their records if it fills the replica's holes or ends later.
+        let is_covered_by_leader =
+            leader.damage().is_none() && (leader.end > replica.end || replica.has_holes());
+        let out_of_order_batches = match replica.damage() {
+            Some(damage) if !is_covered_by_leader => damage.out_of_order_batches,
+            _ => 0,
+        };
+        if out_of_order_batches > 0 || !matches!(action, ReplicaAction::Salvage(_)) {
+            // A replaced tail above the high watermark may never have been acknowledged.
+            let loses_offsets = only_here
+                .first()
+                .is_some_and(|first| is_whole_replica || first < replica.high_watermark);
+            self.set_aside.push(SetAsideReplica {
+                node_id,
+                topic: topic.into(),
+                partition,
+                is_whole_replica,
+                only_here,
+                out_of_order_batches,
+                is_loss: out_of_order_batches > 0 || loses_offsets,
+            });
+        }
+        let actions = self.actions_by_node.entry(node_id).or_default();
+        actions.insert(partition_key(topic, partition), action);
     }
 }

@@ -1,5 +1,11 @@
-//! What the restored cluster will be like: where each partition ends, which transactions are open, and
-//! whether its clean-up has to be held.
+//! Predicts the state of the restored cluster: end offsets and open transactions.
+//!
+//! The prediction uses the same `walk_image` as the writer of the new metadata segment, so
+//! `finish.sh` and the restored log describe the same partitions.
+//!
+//! Stale metadata may have a shorter retention than the cluster last used. This module also
+//! computes the topic settings that suspend retention and compaction until the operator has
+//! reviewed them.
 
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::String;
@@ -18,41 +24,44 @@ use crate::rules::quorum::leaders::{Loss, latest_of};
 use crate::rules::quorum::losses::Lost;
 use crate::rules::quorum::outlook::{Change, walk_image};
 
-/// A held setting has this added to its value, so the cluster itself remembers the old one, also through
-/// another restore. `finish.sh` knows these three numbers.
-const HELD: i64 = 4_000_000_000_000_000_000;
-const HELD_UNSET: i64 = 3_000_000_000_000_000_000;
-/// Kafka demands that the longest lag is at least the shortest.
-const HELD_UNSET_MAXIMUM: i64 = 5_000_000_000_000_000_000;
+/// Added to a setting to suspend it. The original value can be recovered by subtraction, even after
+/// a second restore. `finish.sh` uses this constant and the next two.
+const SUSPENDED: i64 = 4_000_000_000_000_000_000;
+/// Suspends a setting that the topic did not override.
+const SUSPENDED_UNSET: i64 = 3_000_000_000_000_000_000;
+/// The same for `max.compaction.lag.ms`, which Kafka requires to be at least the minimum lag.
+const SUSPENDED_UNSET_MAX_LAG: i64 = 5_000_000_000_000_000_000;
 
-/// A limit of 30,000 years, or of a petabyte, needs no holding.
+/// A limit of 30,000 years or a petabyte deletes nothing, and need not be suspended.
 const UNLIMITED: i64 = 1_000_000_000_000_000;
 
-/// Clients check `cleanup.policy`, so compaction is held by its lag.
-const HELD_KEYS: [(&str, i64); 4] = [
-    ("max.compaction.lag.ms", HELD_UNSET_MAXIMUM),
-    ("min.compaction.lag.ms", HELD_UNSET),
-    ("retention.bytes", HELD_UNSET),
-    ("retention.ms", HELD_UNSET),
+/// Compaction is suspended through its lag, because clients validate `cleanup.policy`.
+const CLEANUP_KEYS: [&str; 4] = [
+    MAX_COMPACTION_LAG,
+    "min.compaction.lag.ms",
+    "retention.bytes",
+    "retention.ms",
 ];
+const MAX_COMPACTION_LAG: &str = "max.compaction.lag.ms";
 
-/// Kafka chooses the clean-up of these, and their coordinators need it.
-const INTERNAL: [&str; 3] = [
+/// Never suspended: Kafka configures these topics, and their coordinators rely on cleanup.
+const INTERNAL_TOPICS: [&str; 3] = [
     "__consumer_offsets",
     "__share_group_state",
     "__transaction_state",
 ];
 
 #[derive(Default)]
-pub(super) struct Aftermath {
-    /// The end of each partition of a topic, from 0 on.
-    pub(super) ends: BTreeMap<String, Vec<i64>>,
+pub(super) struct RestoredState {
+    /// The end offsets of each topic, indexed by partition.
+    pub(super) end_offsets: BTreeMap<String, Vec<i64>>,
     pub(super) open_transactions: Vec<OpenTransaction>,
     /// The partitions that are led by a replica from before they were moved.
     pub(super) moved: BTreeMap<String, Vec<Lost>>,
     /// True if the disks have topics or elections that the source lacks.
-    pub(super) outruns_source: bool,
-    created: BTreeMap<Uuid, String>,
+    pub(super) is_ahead_of_source: bool,
+    /// The topics that the restore creates because only the disks know them.
+    created_topics: BTreeMap<Uuid, String>,
 }
 
 #[derive(Debug, Serialize)]
@@ -66,19 +75,19 @@ pub(super) struct OpenTransaction {
     pub(super) last_offset: Option<i64>,
 }
 
-impl Aftermath {
-    pub(super) fn of(inputs: &Inputs<'_>, metadata: &Metadata, reports: &Reports) -> Self {
-        let mut aftermath = Self::default();
+impl RestoredState {
+    pub(super) fn predict(inputs: &Inputs<'_>, metadata: &Metadata, reports: &Reports) -> Self {
+        let mut state = Self::default();
         let Ok(_) = walk_image::<Infallible>(inputs, metadata, &mut |change| {
-            aftermath.add(&change, metadata, reports);
+            state.record_change(&change, metadata, reports);
             Ok(())
         });
-        aftermath
+        state
     }
 
-    fn add(&mut self, change: &Change<'_>, metadata: &Metadata, reports: &Reports) {
+    fn record_change(&mut self, change: &Change<'_>, metadata: &Metadata, reports: &Reports) {
         if let Change::CreateTopic { name, id } = *change {
-            self.created.insert(id, name.into());
+            self.created_topics.insert(id, name.into());
         }
         let Change::Partition {
             topic_id,
@@ -89,30 +98,30 @@ impl Aftermath {
         else {
             return;
         };
-        let known = metadata.topics.with_id(topic_id).map(|it| &it.name);
-        let Some(topic) = self.created.get(&topic_id).or(known) else {
+        let name_in_source = metadata.topics.with_id(topic_id).map(|topic| &topic.name);
+        let Some(topic) = self.created_topics.get(&topic_id).or(name_in_source) else {
             return;
         };
-        let (index, latest) = (logged.index, latest_of(held.iter().map(|it| it.end)));
-        self.ends
+        let index = logged.index;
+        let latest = latest_of(held.iter().map(|replica| replica.end));
+        self.end_offsets
             .entry(topic.clone())
             .or_default()
             .push(latest.map_or(0, |end| end.offset));
         let Some(leader) = held
             .iter()
-            .filter(|it| Some(it.end) == latest)
-            .max_by_key(|it| it.is_whole)
+            .filter(|replica| Some(replica.end) == latest)
+            .max_by_key(|replica| replica.is_whole)
         else {
             return;
         };
-        let is_later = logged
+        let is_newer_than_source = logged
             .partition
-            .is_none_or(|it| leader.end.epoch > it.leader_epoch);
-        self.outruns_source |= is_later;
-        if let Some(node_id) = next
-            .added
-            .first()
-            .filter(|_| next.loss.is_none() && !is_later)
+            .is_none_or(|partition| leader.end.epoch > partition.leader_epoch);
+        self.is_ahead_of_source |= is_newer_than_source;
+        if let Some(node_id) = next.added.first()
+            && next.loss.is_none()
+            && !is_newer_than_source
         {
             let loss = Loss::OutOfSync(*node_id);
             self.moved
@@ -122,42 +131,54 @@ impl Aftermath {
         }
         let details = reports
             .get(&leader.node_id)
-            .and_then(|it| it.details.get(&partition_key(topic, index)));
-        for (&producer_id, &start_offset) in details.iter().flat_map(|it| &it.open_transactions) {
+            .and_then(|report| report.details.get(&partition_key(topic, index)));
+        for (&producer_id, &start_offset) in details
+            .iter()
+            .flat_map(|details| &details.open_transactions)
+        {
             self.open_transactions.push(OpenTransaction {
                 topic: topic.clone(),
                 partition: index,
                 producer_id,
                 start_offset,
-                last_offset: details.and_then(|it| it.open_until.get(&producer_id).copied()),
+                last_offset: details
+                    .and_then(|details| details.open_until.get(&producer_id).copied()),
             });
         }
     }
 
-    /// Returns the settings with which no topic loses a record. A broker begins its clean-up before it
-    /// has read a default of the cluster, so each topic gets its own.
-    pub(super) fn holds<'a>(&self, metadata: &'a Metadata) -> Vec<TopicSetting<'a>> {
-        let created: BTreeSet<&String> = self.created.values().collect();
+    /// Returns the settings that suspend retention and compaction. They are set per topic, because
+    /// a broker starts cleanup before it has read the cluster-wide defaults.
+    pub(super) fn suspend_cleanup<'a>(&self, metadata: &'a Metadata) -> Vec<TopicSetting<'a>> {
+        let created_topics: BTreeSet<&String> = self.created_topics.values().collect();
         let mut settings = Vec::new();
-        for topic in metadata.topics.iter().map(|it| &it.name) {
-            if INTERNAL.contains(&topic.as_str())
-                || created.contains(topic)
-                || !self.ends.contains_key(topic)
+        for topic in metadata.topics.iter().map(|topic| &topic.name) {
+            if INTERNAL_TOPICS.contains(&topic.as_str())
+                || created_topics.contains(topic)
+                || !self.end_offsets.contains_key(topic)
             {
                 continue;
             }
             let stored = metadata
                 .configurations
                 .get(&(Configured::Topic, topic.clone()));
-            for (key, unset) in HELD_KEYS {
-                let value = match stored.and_then(|all| all.get(key)?.trim().parse().ok()) {
-                    None => unset,
-                    Some(old @ 0..UNLIMITED) => HELD.saturating_add(old),
-                    Some(_) => continue,
-                };
-                settings.push(TopicSetting { topic, key, value });
+            for key in CLEANUP_KEYS {
+                let current = stored.and_then(|config| config.get(key)?.trim().parse().ok());
+                if let Some(value) = suspended_value(key, current) {
+                    settings.push(TopicSetting { topic, key, value });
+                }
             }
         }
         settings
+    }
+}
+
+/// Returns the value that suspends a setting, or `None` if the current value can stay.
+fn suspended_value(key: &str, current: Option<i64>) -> Option<i64> {
+    match current {
+        None if key == MAX_COMPACTION_LAG => Some(SUSPENDED_UNSET_MAX_LAG),
+        None => Some(SUSPENDED_UNSET),
+        Some(value @ 0..UNLIMITED) => Some(SUSPENDED.saturating_add(value)),
+        Some(_) => None,
     }
 }

@@ -1,13 +1,15 @@
-//! Reads the partitions of a survivor by the rules of `doctor`. A fault that a restore is not known to
-//! mend ends the run.
+//! Scans the partitions of a survivor with the rules of `doctor`.
+//!
+//! Only errors that a restore is known to fix are tolerated. Any other error refuses the node, so a
+//! new rule in `doctor` cannot let an unreliable replica into a plan.
 
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::directories::Directories;
+use super::directories::LogDirectories;
 use super::error::KitError;
-use super::schema::{Details, Report};
+use super::schema::{NodeReport, ReplicaDetails};
 use super::{damage, files};
 use crate::Code;
 use crate::doctor::{self, Effect, Entry, Question, walk};
@@ -26,8 +28,8 @@ use crate::rules::start::{Given, PartitionDirectory, Reach, Start};
 use crate::rules::{Consequence, Finding};
 use crate::shown::Shown;
 
-/// The findings that the restored log, and its choice of leaders, make void.
-const OUTDATED: [Code; 11] = [
+/// Findings that no longer apply once the node has the restored log and its leaders.
+const SUPERSEDED_BY_RESTORE: [Code; 11] = [
     Code::DataDirectory,
     Code::DirectoryIdChanged,
     Code::DiskMissing,
@@ -42,22 +44,25 @@ const OUTDATED: [Code; 11] = [
 ];
 
 /// The findings of `doctor` on records that Kafka does not serve.
-const OUT_OF_PLACE: [Code; 4] = [
+const MISPLACED_RECORDS: [Code; 4] = [
     Code::LogDirectoryBelow,
     Code::NotSearched,
     Code::RecordsElsewhere,
     Code::StrayDirectory,
 ];
 
-/// Adds the replicas to a report. Returns whether `quorum-state` can be read.
-pub(super) fn read(
-    directories: &Directories<'_>,
-    report: &mut Report,
+/// Adds the node's replicas to `report`. Returns whether `quorum-state` is readable.
+pub(super) fn scan_replicas(
+    directories: &LogDirectories<'_>,
+    report: &mut NodeReport,
     machine: &mut Machine<'_>,
 ) -> Result<bool, KitError> {
     let files = files(machine);
-    let formatted = directories.all.iter().filter(|it| it.marker.is_some());
-    let paths: Vec<String> = formatted.map(|it| it.path.clone()).collect();
+    let formatted = directories
+        .all
+        .iter()
+        .filter(|directory| directory.meta_properties.is_some());
+    let paths: Vec<String> = formatted.map(|directory| directory.path.clone()).collect();
     let mut facts: Vec<_> = paths
         .iter()
         .map(|path| directory(files, path, Depth::Seed))
@@ -67,49 +72,44 @@ pub(super) fn read(
     if node.facts.broker == Layout::Krabka {
         return Err(PlanRefusal::from(Unsafe::Krabka(format!("Node {}", report.node_id))).into());
     }
-    let start = &Start::assume(
-        &node,
-        Given {
-            node_id: Some(report.node_id),
-            ..Given::default()
-        },
-    );
+    let given = Given {
+        node_id: Some(report.node_id),
+        ..Given::default()
+    };
+    let start = &Start::assume(&node, given);
     require_all_directories(start, directories)?;
-    let (mut census, search) = (Census::new(start, true), Search::new(&open, files, true));
-    let (mut unread, mut unmended, mut is_suspect) = (None, None, false);
+    let mut census = Census::new(start, true);
+    let search = Search::new(&open, files, true);
+    let mut read_error = None;
+    let mut blocking_error = None;
+    let mut has_findings = false;
     let mut has_strangers = start.log.is_some_and(|log| log.files.has_strangers);
-    let mut tell = |finding: Finding| {
-        is_suspect = true;
-        if !is_mended(&finding, &paths) {
-            unmended.get_or_insert(KitError::Unfit(finding.message()));
+    let mut on_finding = |finding: Finding| {
+        has_findings = true;
+        if !is_tolerated(&finding, &paths) {
+            blocking_error.get_or_insert(KitError::Unfit(finding.message()));
         }
     };
     let reader = &mut SegmentReader::new(!report.is_quick, machine.output);
-    let collect =
-        &mut |at: PartitionDirectory<'_>, facts: &PartitionFacts, mut reach: Option<Reach>| {
-            if let Some(reach) = reach
-                .as_mut()
-                .filter(|_| at.parsed.state == PartitionState::Live)
-            {
-                match details(&search, at, facts, reach) {
-                    Ok(details) if details == Details::default() => {}
-                    Ok(details) => drop(report.details.insert(at.name.into(), details)),
-                    Err(error) => _ = unread.get_or_insert(error),
-                }
+    let on_partition = &mut |location: PartitionDirectory<'_>,
+                             facts: &PartitionFacts,
+                             mut reach: Option<Reach>| {
+        if let Some(reach) = &mut reach
+            && location.parsed.state == PartitionState::Live
+        {
+            match replica_details(&search, location, facts, reach) {
+                Ok(details) if details == ReplicaDetails::default() => {}
+                Ok(details) => drop(report.details.insert(location.name.into(), details)),
+                Err(error) => _ = read_error.get_or_insert(error),
             }
-            has_strangers |= facts.files.has_strangers;
-            census.add(at, facts, reach.as_ref());
-        };
-    let markers = walk::partitions(
-        start,
-        &[],
-        &open,
-        reader,
-        &mut tell,
-        walk::Purpose::Compare(collect),
-    );
-    markers.into_iter().for_each(tell);
-    if let Some(error) = unmended.or(unread) {
+        }
+        has_strangers |= facts.files.has_strangers;
+        census.add(location, facts, reach.as_ref());
+    };
+    let purpose = walk::Purpose::Compare(on_partition);
+    let markers = walk::partitions(start, &[], &open, reader, &mut on_finding, purpose);
+    markers.into_iter().for_each(on_finding);
+    if let Some(error) = blocking_error.or(read_error) {
         return Err(error);
     }
     report.holdings = census.finish();
@@ -120,19 +120,20 @@ pub(super) fn read(
     }
     report.is_clean = start
         .listed()
-        .all(|on| on.disk.is_clean || !on.disk.has_partitions());
-    if is_suspect || has_strangers {
-        look_elsewhere(paths, report, machine)?;
+        .all(|log_dir| log_dir.disk.is_clean || !log_dir.disk.has_partitions());
+    if has_findings || has_strangers {
+        check_misplaced_records(paths, report, machine)?;
     }
     Ok(start.log.is_some_and(|log| log.election().is_some()))
 }
 
-fn is_mended(finding: &Finding, directories: &[String]) -> bool {
+/// Returns whether a restore can proceed despite a finding.
+fn is_tolerated(finding: &Finding, directories: &[String]) -> bool {
     // A restore would move or replace the file, whose content is not known (INV-13).
     if finding.code() == Code::NewerFormat {
         return false;
     }
-    let below = |directory: &String| {
+    let relative_path = |directory: &String| {
         finding
             .path()?
             .strip_prefix(directory.trim_end_matches('/'))?
@@ -140,80 +141,92 @@ fn is_mended(finding: &Finding, directories: &[String]) -> bool {
     };
     let entry = directories
         .iter()
-        .find_map(below)
-        .and_then(|it| it.split('/').next());
+        .find_map(relative_path)
+        .and_then(|path| path.split('/').next());
     let is_live = entry
         .and_then(PartitionName::parse_as_kafka)
-        .is_some_and(|it| it.state == PartitionState::Live);
-    // The plan judges its copy of the metadata log, and `apply` whether it can write.
+        .is_some_and(|name| name.state == PartitionState::Live);
+    let is_in_metadata_log =
+        entry == Some(METADATA_PARTITION) && directories.first().and_then(relative_path).is_some();
+    // `plan` checks the copy of the metadata log, and `apply` checks write access.
+    let is_checked_later = is_in_metadata_log || finding.code() == Code::ReadOnly;
+    let is_salvageable = is_live && damage::SALVAGEABLE.contains(&finding.code());
     finding.consequence() == Consequence::Note
-        || entry == Some(METADATA_PARTITION) && directories.first().and_then(below).is_some()
-        || finding.code() == Code::ReadOnly
-        || OUTDATED.contains(&finding.code())
-        || is_live && damage::MENDED.contains(&finding.code())
+        || is_checked_later
+        || is_salvageable
+        || SUPERSEDED_BY_RESTORE.contains(&finding.code())
 }
 
-/// The replicas of a directory that is left out would count as lost.
+/// Checks that each registered log directory is given or has a replacement. The replicas in an
+/// omitted directory would otherwise count as lost.
 fn require_all_directories(
     start: &Start<'_>,
-    directories: &Directories<'_>,
+    directories: &LogDirectories<'_>,
 ) -> Result<(), KitError> {
     let known = start.image().zip(start.node_id);
     let Some(broker) = known.and_then(|(image, id)| image.metadata.brokers.get(&id)) else {
         return Ok(());
     };
     let given = directories.ids();
-    // A metadata log directory of its own replaces no disk.
-    let has_own = start.listed().next().is_some_and(|on| !on.disk.is_used());
-    let for_partitions = given.iter().skip(has_own.into());
-    let new = for_partitions.filter(|id| id.is_none_or(|id| !broker.directories.contains(&id)));
+    // A dedicated metadata log directory does not replace a data disk.
+    let has_dedicated_metadata_dir = start
+        .listed()
+        .next()
+        .is_some_and(|log_dir| !log_dir.disk.is_used());
+    let for_partitions = given.iter().skip(has_dedicated_metadata_dir.into());
+    let replacements =
+        for_partitions.filter(|id| id.is_none_or(|id| !broker.directories.contains(&id)));
     let mut missing = broker
         .directories
         .iter()
         .filter(|id| !given.contains(&Some(**id)));
     // A node that was restored on empty disks has registered none of them until it has a quorum.
-    let is_new =
-        start.listed().all(|on| !on.disk.is_used()) && start.listed().any(|on| on.disk.is_restored);
-    match missing.nth(new.count()) {
-        Some(id) if !is_new || given.len() < broker.directories.len() => {
+    let is_freshly_restored = start.listed().all(|log_dir| !log_dir.disk.is_used())
+        && start.listed().any(|log_dir| log_dir.disk.is_restored);
+    match missing.nth(replacements.count()) {
+        Some(id) if !is_freshly_restored || given.len() < broker.directories.len() => {
             Err(KitError::DirectoryLeftOut(*id))
         }
         _ => Ok(()),
     }
 }
 
-fn details(
+fn replica_details(
     search: &Search<'_>,
-    at: PartitionDirectory<'_>,
+    location: PartitionDirectory<'_>,
     facts: &PartitionFacts,
     reach: &mut Reach,
-) -> Result<Details, KitError> {
-    let partition = &Target::new(at.on.path, at.name);
-    let unfit = |why: String| KitError::Unfit(format!("{} {why}", Shown(&partition.path())));
+) -> Result<ReplicaDetails, KitError> {
+    let partition = &Target::new(location.on.path, location.name);
+    let unfit = |reason: String| KitError::Unfit(format!("{} {reason}", Shown(&partition.path())));
     if facts.files.stored_topic_id().is_none() && facts.end() > 0 {
         return Err(KitError::NoTopicId(partition.path()));
     }
     if let Some(code) = reach
         .faults
         .iter()
-        .find(|code| !damage::MENDED.contains(code))
+        .find(|code| !damage::SALVAGEABLE.contains(code))
     {
         return Err(unfit(format!("has the fault {}", code.name())));
     }
-    let flaw = damage::examine(search, partition, facts, reach);
+    let damage = damage::assess(search, partition, facts, reach);
     let open = || facts.open_transactions.iter();
-    Ok(Details {
+    Ok(ReplicaDetails {
         epochs: facts.files.epochs.clone(),
-        open_transactions: open().map(|(id, it)| (*id, *it.start())).collect(),
-        open_until: open().map(|(id, it)| (*id, *it.end())).collect(),
-        flaw: flaw.map_err(|why| unfit(format!("is damaged, and was not read, since {why}")))?,
+        open_transactions: open()
+            .map(|(id, offsets)| (*id, *offsets.start()))
+            .collect(),
+        open_until: open().map(|(id, offsets)| (*id, *offsets.end())).collect(),
+        damage: damage
+            .map_err(|reason| unfit(format!("is damaged, and was not read, since {reason}")))?,
     })
 }
 
-/// Missing records may lie elsewhere on the disk. A repair comes first if it brings them back.
-fn look_elsewhere(
+/// Searches the disks for misplaced records. Refuses the node if `repair` can put records back,
+/// because the plan would otherwise treat those records as lost.
+fn check_misplaced_records(
     paths: Vec<String>,
-    report: &mut Report,
+    report: &mut NodeReport,
     machine: &mut Machine<'_>,
 ) -> Result<(), KitError> {
     let log = join(paths.first().map_or("", String::as_str), METADATA_PARTITION);
@@ -228,19 +241,22 @@ fn look_elsewhere(
         machine.open_linked,
         machine.output,
     );
-    let is_cut = |it: &Entry| it.code == Code::MetadataLogCut && it.consequence != Effect::Note;
-    report.is_log_short = answer.findings.iter().any(is_cut);
+    let is_truncated = |finding: &Entry| {
+        finding.code == Code::MetadataLogCut && finding.consequence != Effect::Note
+    };
+    report.is_log_truncated = answer.findings.iter().any(is_truncated);
     for entry in answer
         .findings
         .into_iter()
-        .filter(|it| OUT_OF_PLACE.contains(&it.code))
+        .filter(|finding| MISPLACED_RECORDS.contains(&finding.code))
     {
-        // What lies in the metadata log would go aside with it (INV-11).
+        // Files inside the metadata log's folder would be set aside with that folder (INV-11).
         let is_in_log = entry.paths.iter().any(|path| path.starts_with(&log));
         if entry.consequence != Effect::Note && (entry.command.is_some() || is_in_log) {
             return Err(KitError::Unfit(entry.message));
         }
-        let (id, message) = (report.node_id, entry.message);
+        let id = report.node_id;
+        let message = entry.message;
         let text = format!(
             "on node {id}, {message}. The restore does not use such entries, and doctor lists them."
         );

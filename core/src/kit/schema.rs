@@ -1,4 +1,7 @@
-//! What the files of a kit have. `docs/FORMAT.md` describes them.
+//! The JSON files of a kit, as described in `docs/FORMAT.md`.
+//!
+//! The ids of reports, plans and receipts are digests of this JSON. Serialised names and the order
+//! of fields must therefore stay the same, or existing kits stop matching their receipts.
 
 use alloc::collections::BTreeMap;
 use alloc::string::String;
@@ -6,7 +9,7 @@ use alloc::vec::Vec;
 
 use serde::{Deserialize, Serialize};
 
-use super::offsets::Offsets;
+use super::offsets::OffsetSet;
 use crate::format::Remark;
 use crate::ids::Uuid;
 use crate::node::{EpochStart, Holdings};
@@ -15,68 +18,75 @@ use crate::remedy::{ByteRange, LogFile};
 /// What `collect` has seen on one survivor.
 #[derive(Debug, Default, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub(super) struct Report {
+pub(super) struct NodeReport {
     pub(super) node_id: i32,
     pub(super) cluster_id: String,
-    pub(super) stamp: Stamp,
-    /// The copies beside the report, by their paths.
+    #[serde(rename = "stamp")]
+    pub(super) fingerprint: DiskFingerprint,
+    /// The files copied into the report's folder, with relative paths.
     pub(super) files: Vec<LogFile>,
     pub(super) is_quick: bool,
+    /// True if every log directory with partitions was shut down cleanly.
     pub(super) is_clean: bool,
-    /// True if the metadata log was longer. Its copy may not show that.
-    pub(super) is_log_short: bool,
+    /// True if the metadata log has lost its tail. The copy in the kit may not show this.
+    #[serde(rename = "isLogShort")]
+    pub(super) is_log_truncated: bool,
     pub(super) holdings: Holdings,
-    /// By the name of the partition's directory.
-    pub(super) details: BTreeMap<String, Details>,
-    /// What the plan has to pass on.
+    /// Keyed by partition directory name.
+    pub(super) details: BTreeMap<String, ReplicaDetails>,
+    /// Warnings that `plan` repeats.
     pub(super) notes: Vec<Remark>,
 }
 
-/// By this, `apply` knows the disks again.
+/// A fingerprint with which `apply` detects changes since `collect`.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub(super) struct Stamp {
+pub(super) struct DiskFingerprint {
     /// The id of each log directory, or `None` for an empty one.
     pub(super) directories: Vec<Option<Uuid>>,
-    /// The digest of all that a start changes.
+    /// A digest of the file names, sizes and quorum state that change when the node runs.
     pub(super) digest: String,
 }
 
-/// What a plan needs of a replica besides its end.
+/// What planning needs to know about a replica besides its end offset.
 #[derive(Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
-pub(super) struct Details {
+pub(super) struct ReplicaDetails {
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub(super) epochs: Vec<EpochStart>,
     /// The first offset of each open transaction, by its producer.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub(super) open_transactions: BTreeMap<i64, i64>,
-    /// The last offset of each. By this, the script knows that it has saved all records.
+    /// The last offset of each open transaction. `finish.sh` uses it to confirm that it has saved
+    /// the whole transaction.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub(super) open_until: BTreeMap<i64, i64>,
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub(super) flaw: Option<Flaw>,
+    #[serde(rename = "flaw")]
+    pub(super) damage: Option<Damage>,
 }
 
-/// The damage of a replica. Its end in the holdings is that after the salvage.
+/// The damage of a replica. `Report::holdings` has the replica's end after the salvage.
 #[derive(Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub(super) struct Flaw {
-    /// The offsets before its end that it has lost.
-    pub(super) holes: Offsets,
+pub(super) struct Damage {
+    /// The offsets missing below the end of the log.
+    pub(super) holes: OffsetSet,
     /// The number of batches with the right checksum, but an offset or an epoch that does not fit.
-    pub(super) misfits: u64,
+    #[serde(rename = "misfits")]
+    pub(super) out_of_order_batches: u64,
     pub(super) salvage: Salvage,
 }
 
-/// What makes a damaged replica one that Kafka loads whole, and that others can fetch.
+/// The changes after which Kafka loads a damaged replica in full and followers can fetch it.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub(super) struct Salvage {
-    /// The sound bytes of each damaged segment, or `None` if it has no further use.
+    /// The valid byte ranges of each damaged segment. `None` sets the whole segment aside.
     pub(super) segments: BTreeMap<String, Option<Vec<ByteRange>>>,
     pub(super) rebuilds_indexes: bool,
     pub(super) rebuilds_epochs: bool,
-    /// The first lost offset. What Kafka has noted of transactions since then may rest on lost batches.
+    /// The first lost offset. Transaction state after this offset may depend on lost batches, and
+    /// must be rebuilt.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(super) replays_from: Option<i64>,
 }
@@ -88,55 +98,64 @@ pub(super) struct Plan {
     pub(super) cluster_id: String,
     /// The id of each survivor's report.
     pub(super) reports: BTreeMap<i32, String>,
+    /// The node whose metadata log is restored.
     pub(super) source: i32,
-    /// The time of its last record, for the comment in `meta.properties`.
+    /// The time of the source's last record, for the comment in `meta.properties`.
     pub(super) time_ms: i64,
     /// The files of the source that each node gets.
     pub(super) copies: Vec<LogFile>,
     pub(super) segment: LogFile,
     pub(super) script: LogFile,
-    pub(super) parts: BTreeMap<i32, Part>,
+    #[serde(rename = "parts")]
+    pub(super) node_plans: BTreeMap<i32, NodePlan>,
+    /// True if clients must stay away until `finish.sh` allows them.
     pub(super) clients_wait: bool,
     /// What to change in the configurations, if an address changes.
     pub(super) configuration: Option<String>,
 }
 
-/// The part of one node.
+/// What the plan does on one node.
 #[derive(Debug, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub(super) struct Part {
-    /// That of its metadata log directory.
+pub(super) struct NodePlan {
+    /// The id of the node's metadata log directory.
     pub(super) directory_id: Uuid,
     /// `None` if the node is lost.
-    pub(super) stamp: Option<Stamp>,
-    /// By the name of the partition's directory.
-    pub(super) mends: BTreeMap<String, Mend>,
+    #[serde(rename = "stamp")]
+    pub(super) fingerprint: Option<DiskFingerprint>,
+    /// Keyed by partition directory name.
+    #[serde(rename = "mends")]
+    pub(super) replica_actions: BTreeMap<String, ReplicaAction>,
 }
 
 /// What happens to a replica.
 #[derive(Debug, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub(super) enum Mend {
+pub(super) enum ReplicaAction {
+    /// Move the replica aside, so that the broker fetches it again from the leader.
     SetAside,
+    /// Rewrite the damaged segments with only their valid batches.
     Salvage(Salvage),
-    /// Kafka will cut it at this offset, so the segments from there on are copied aside.
-    SaveFrom(i64),
+    /// Copy the segments from this offset on aside, because Kafka will truncate the log here.
+    #[serde(rename = "saveFrom")]
+    CopyTailFrom(i64),
 }
 
-/// What `apply` has found last on a node.
+/// The result of a run of `apply` on a node.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub(super) struct Receipt {
     pub(super) node_id: i32,
     pub(super) plan: String,
-    pub(super) state: State,
+    pub(super) state: ReceiptState,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub(super) enum State {
+pub(super) enum ReceiptState {
     Applied,
     Undone,
-    /// A later run has not found the disks as the earlier one had left them.
-    Doubted,
+    /// A later run could not confirm that the disks are still as `apply` left them.
+    #[serde(rename = "doubted")]
+    Invalidated,
 }

@@ -1,4 +1,7 @@
-//! Fills `finish.sh` with the facts of a plan. They stay text: the script reads them as rows.
+//! Generates `finish.sh`, which completes a restore in the running cluster.
+//!
+//! The plan's facts are inserted as rows of data with control characters escaped, never as shell
+//! code, because names come from the disks.
 
 use alloc::collections::BTreeSet;
 use alloc::format;
@@ -6,7 +9,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::forecast::Forecast;
-use super::restored_state::Aftermath;
+use super::restored_state::RestoredState;
 use crate::format::Restored;
 use crate::image::{Configured, Metadata};
 use crate::restore::counters::QUORUM_EPOCH_MARGIN;
@@ -27,7 +30,7 @@ pub(super) struct Script<'a> {
     pub(super) cluster_id: &'a str,
     pub(super) metadata: &'a Metadata,
     pub(super) restored: &'a Restored,
-    pub(super) aftermath: &'a Aftermath,
+    pub(super) restored_state: &'a RestoredState,
     pub(super) retired_brokers: &'a BTreeSet<i32>,
     pub(super) forecast: &'a Forecast,
 }
@@ -47,8 +50,21 @@ impl Script<'_> {
                 .iter()
                 .map(|id| format!("retired {id}")),
         );
-        for ((kind, owner), settings) in &self.metadata.configurations {
-            let is_retired = owner
+        self.add_throttles(&mut rows);
+        self.add_unclean_elections(&mut rows);
+        self.add_open_transactions(&mut rows);
+        self.add_end_offsets(&mut rows);
+        let escaped: Vec<String> = rows
+            .iter()
+            .map(|row| format!("{}", Shown(row.trim_end())))
+            .collect();
+        TEMPLATE.replacen("@FACTS@", &escaped.join("\n"), 1)
+    }
+
+    /// The script removes replication throttles, which would stall the new replicas.
+    fn add_throttles(&self, rows: &mut Vec<String>) {
+        for ((kind, entity), settings) in &self.metadata.configurations {
+            let is_retired = entity
                 .parse()
                 .is_ok_and(|id| self.retired_brokers.contains(&id));
             let kind = match kind {
@@ -57,34 +73,45 @@ impl Script<'_> {
                 _ => continue,
             };
             if THROTTLES.iter().any(|key| settings.contains_key(*key)) {
-                rows.push(format!("throttle {kind} {owner}"));
+                rows.push(format!("throttle {kind} {entity}"));
             }
         }
+    }
+
+    /// The restore disables unclean elections. The script restores the earlier settings.
+    fn add_unclean_elections(&self, rows: &mut Vec<String>) {
         for setting in &self.restored.unclean_elections {
-            let (kind, owner) = (&setting.entity_type, &setting.entity_name);
+            let kind = &setting.entity_type;
+            let entity = &setting.entity_name;
             rows.push(if setting.was_stored {
-                format!("unclean --add-config={UNCLEAN}=true {kind} {owner}")
+                format!("unclean --add-config={UNCLEAN}=true {kind} {entity}")
             } else {
-                format!("unclean --delete-config={UNCLEAN} {kind} {owner}")
+                format!("unclean --delete-config={UNCLEAN} {kind} {entity}")
             });
         }
-        for open in &self.forecast.open_transactions {
-            let last = open
+    }
+
+    /// An open transaction hides all later records from `read_committed` consumers.
+    fn add_open_transactions(&self, rows: &mut Vec<String>) {
+        for transaction in &self.forecast.open_transactions {
+            let last = transaction
                 .last_offset
-                .map_or_else(String::new, |it| format!("{it}"));
+                .map_or_else(String::new, |offset| format!("{offset}"));
             rows.push(format!(
                 "open {} {} {} {} {last}",
-                open.topic, open.partition, open.producer_id, open.start_offset
+                transaction.topic,
+                transaction.partition,
+                transaction.producer_id,
+                transaction.start_offset
             ));
         }
-        for (topic, ends) in &self.aftermath.ends {
-            let with_records = ends.iter().enumerate().filter(|(_, end)| **end > 0);
+    }
+
+    /// The script resets group offsets beyond these ends, or consumers would skip new records.
+    fn add_end_offsets(&self, rows: &mut Vec<String>) {
+        for (topic, end_offsets) in &self.restored_state.end_offsets {
+            let with_records = end_offsets.iter().enumerate().filter(|(_, end)| **end > 0);
             rows.extend(with_records.map(|(index, end)| format!("end {topic} {index} {end}")));
         }
-        let rows: Vec<String> = rows
-            .iter()
-            .map(|row| format!("{}", Shown(row.trim_end())))
-            .collect();
-        TEMPLATE.replacen("@FACTS@", &rows.join("\n"), 1)
     }
 }

@@ -1,5 +1,10 @@
-//! The folder of a kit. A report and a receipt each get a name of their own, so a plain copy of one kit
-//! over another loses neither, and the latest of each node counts.
+//! Reads and writes the kit folder.
+//!
+//! - Each report and receipt has a unique name, and the latest of each node counts. Kits can
+//!   therefore be merged with a plain copy.
+//! - Entries are written under a temporary name, synced and renamed, so a crash leaves no partial
+//!   entry under a final name.
+//! - Only the owner can read the kit, because a metadata log contains credentials.
 
 use alloc::collections::BTreeMap;
 use alloc::format;
@@ -9,9 +14,9 @@ use alloc::vec::Vec;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
-use super::checksums::{describe, id_of, seal, unseal};
+use super::checksums::{checksum_file, content_id, from_envelope, to_envelope};
 use super::error::KitError;
-use super::schema::{Plan, Receipt, Report, State};
+use super::schema::{NodeReport, Plan, Receipt, ReceiptState};
 use crate::filesystem::{EntryKind, ErrorKind, FsError, ReadFile, Readers, join};
 use crate::layout::METADATA_PARTITION;
 use crate::remedy::LogFile;
@@ -25,16 +30,17 @@ pub(super) const SEGMENT: &str = "segment";
 pub(super) const SCRIPT: &str = "finish.sh";
 const PARTIAL: &str = "partial-";
 
-const MOST_BYTES: usize = 1 << 30;
+const MAX_JSON_BYTES: usize = 1 << 30;
 
 pub(super) struct Kit {
     pub(super) folder: Folder,
     now_ms: i64,
 }
 
-/// An entry with the name `KIND-NODE-NUMBER-ID`. The number is the time, unless that would not rise.
+/// A report or receipt, named `KIND-NODE-NUMBER-ID`. The number is a timestamp, raised if necessary
+/// to exceed the node's previous number.
 #[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) struct Filed {
+pub(super) struct KitEntry {
     node_id: i32,
     number: i64,
     pub(super) id: String,
@@ -46,9 +52,12 @@ impl Kit {
         Self::find(path, machine)?.ok_or_else(|| KitError::NoKit(path.into()))
     }
 
-    /// Returns `None` for a folder that can become a kit.
+    /// Opens a kit. Returns `None` if the folder is missing or empty, and so can become a kit.
     pub(super) fn find(path: &str, machine: &Machine<'_>) -> Result<Option<Self>, KitError> {
-        let opened = machine.filesystem.open(path).map_err(|it| it.at(path))?;
+        let opened = machine
+            .filesystem
+            .open(path)
+            .map_err(|fault| fault.at(path))?;
         if !opened.missing.is_empty() {
             return Ok(None);
         }
@@ -57,17 +66,19 @@ impl Kit {
             path: path.into(),
         };
         let entries = folder.list()?;
-        let mut own = entries
+        let mut kit_entries = entries
             .iter()
-            .filter(|it| !it.name.starts_with(PARTIAL) && it.name != "lost+found");
+            .filter(|entry| !entry.name.starts_with(PARTIAL) && entry.name != "lost+found");
         if folder.kind(MARKER)?.is_none() {
-            return own
-                .next()
-                .map_or(Ok(None), |_| Err(KitError::NoKit(path.into())));
+            return match kit_entries.next() {
+                None => Ok(None),
+                Some(_) => Err(KitError::NoKit(path.into())),
+            };
         }
-        read::<String>(&folder, MARKER)?;
-        // `cp -r kit kit` does that, and its survivors would count as lost.
-        for entry in own.filter(|it| it.kind == EntryKind::Directory) {
+        read_json::<String>(&folder, MARKER)?;
+        // `cp -r kit kit` nests one kit in another. The survivors in the inner kit would count as
+        // lost.
+        for entry in kit_entries.filter(|entry| entry.kind == EntryKind::Directory) {
             if folder.kind_below(&[&entry.name, MARKER])?.is_some() {
                 return Err(KitError::Nested(join(path, &entry.name)));
             }
@@ -79,13 +90,16 @@ impl Kit {
     }
 
     pub(super) fn create(path: &str, machine: &Machine<'_>) -> Result<Self, KitError> {
-        let opened = machine.filesystem.open(path).map_err(|it| it.at(path))?;
+        let opened = machine
+            .filesystem
+            .open(path)
+            .map_err(|fault| fault.at(path))?;
         let mut folder = Folder {
             handle: opened.directory,
             path: opened.path,
         };
         for name in &opened.missing {
-            folder = new_folder(&folder, name)?;
+            folder = create_private_folder(&folder, name)?;
         }
         folder.path = path.into();
         let kit = Self {
@@ -97,21 +111,21 @@ impl Kit {
     }
 
     /// Lists the entries of a kind, by node and number.
-    fn filed(&self, kind: &str) -> Result<Vec<Filed>, FsError> {
+    fn list_entries(&self, kind: &str) -> Result<Vec<KitEntry>, FsError> {
         let parse = |name: &str| {
-            let mut parts = name.strip_prefix(kind)?.strip_prefix('-')?.splitn(3, '-');
-            Some(Filed {
-                node_id: parts.next()?.parse().ok()?,
-                number: parts.next()?.parse().ok()?,
-                id: parts.next()?.into(),
+            let mut fields = name.strip_prefix(kind)?.strip_prefix('-')?.splitn(3, '-');
+            Some(KitEntry {
+                node_id: fields.next()?.parse().ok()?,
+                number: fields.next()?.parse().ok()?,
+                id: fields.next()?.into(),
                 name: name.into(),
             })
         };
-        let mut all: Vec<Filed> = self
+        let mut all: Vec<KitEntry> = self
             .folder
             .list()?
             .iter()
-            .filter_map(|it| parse(&it.name))
+            .filter_map(|entry| parse(&entry.name))
             .collect();
         all.sort_unstable();
         Ok(all)
@@ -119,16 +133,17 @@ impl Kit {
 
     fn next_name(&self, kind: &str, node_id: i32, id: &str) -> Result<String, FsError> {
         let last = self
-            .filed(kind)?
+            .list_entries(kind)?
             .into_iter()
-            .rfind(|it| it.node_id == node_id);
+            .rfind(|entry| entry.node_id == node_id);
         let number = self
             .now_ms
-            .max(last.map_or(0, |it| it.number.saturating_add(1)));
+            .max(last.map_or(0, |entry| entry.number.saturating_add(1)));
         Ok(format!("{kind}-{node_id}-{number}-{id}"))
     }
 
-    /// Several machines may write into one kit at once, so the name has that of the entry.
+    /// Returns an unused temporary name. It includes the final name, because several machines may
+    /// write to a shared kit at once.
     fn partial_name(&self, name: &str) -> Result<String, FsError> {
         let mut number = 1_u64;
         loop {
@@ -141,14 +156,16 @@ impl Kit {
     }
 
     pub(super) fn write(&self, name: &str, value: &impl Serialize) -> Result<(), KitError> {
-        Ok(self.copy(name, &mut sealed_within_limit(name, value)?.as_bytes())?)
+        let text = encode_within_limit(name, value)?;
+        Ok(self.copy(name, &mut text.as_bytes())?)
     }
 
     pub(super) fn copy(&self, name: &str, file: &mut dyn ReadFile) -> Result<(), FsError> {
-        let (folder, partial) = (&self.folder, &self.partial_name(name)?);
-        // Not every way of copying keeps the mode.
+        let folder = &self.folder;
+        let partial = &self.partial_name(name)?;
+        // Copying the kit between machines may have reset its permissions.
         folder.make_private()?;
-        new_file(folder, partial, file)?;
+        create_private_file(folder, partial, file)?;
         folder
             .handle
             .rename_replacing(partial, name)
@@ -157,23 +174,23 @@ impl Kit {
     }
 
     /// Returns the folder of each survivor's latest report.
-    pub(super) fn survivors(&self) -> Result<BTreeMap<i32, Filed>, FsError> {
+    pub(super) fn survivors(&self) -> Result<BTreeMap<i32, KitEntry>, FsError> {
         Ok(self
-            .filed("node")?
+            .list_entries("node")?
             .into_iter()
-            .map(|it| (it.node_id, it))
+            .map(|entry| (entry.node_id, entry))
             .collect())
     }
 
     /// Reads a report, and checks the files beside it.
-    pub(super) fn report(&self, filed: &Filed) -> Result<Report, KitError> {
-        let folder = self.folder.enter(&filed.name)?;
-        let report: Report = read(&folder, REPORT)?;
-        if report.node_id != filed.node_id {
+    pub(super) fn report(&self, entry: &KitEntry) -> Result<NodeReport, KitError> {
+        let folder = self.folder.enter(&entry.name)?;
+        let report: NodeReport = read_json(&folder, REPORT)?;
+        if report.node_id != entry.node_id {
             return Err(KitError::Damaged(folder.path));
         }
         for file in &report.files {
-            require(&folder, &file.name, file, u64::MAX)?;
+            verify_file(&folder, &file.name, file, u64::MAX)?;
         }
         Ok(report)
     }
@@ -181,29 +198,30 @@ impl Kit {
     /// Adds a report, with copies of its files from the metadata log directory.
     pub(super) fn add_report(
         &self,
-        report: &Report,
+        report: &NodeReport,
         from: Option<&Folder>,
     ) -> Result<(), KitError> {
-        let (id, text) = (id_of(report), sealed_within_limit(REPORT, report)?);
+        let id = content_id(report);
+        let text = encode_within_limit(REPORT, report)?;
         let latest = self.survivors()?.remove(&report.node_id);
-        if latest.is_some_and(|it| it.id == id && self.report(&it).is_ok()) {
+        if latest.is_some_and(|entry| entry.id == id && self.report(&entry).is_ok()) {
             return Ok(self.folder.sync()?);
         }
         let name = &self.next_name("node", report.node_id, &id)?;
         let partial = &self.partial_name(name)?;
-        let folder = new_folder(&self.folder, partial)?;
+        let folder = create_private_folder(&self.folder, partial)?;
         if let Some(from) = from {
-            let log = new_folder(&folder, METADATA_PARTITION)?;
+            let log = create_private_folder(&folder, METADATA_PARTITION)?;
             for file in &report.files {
                 let mut source = from.open_below(&file.name.split('/').collect::<Vec<_>>())?;
                 match file.name.split_once('/') {
-                    Some((_, name)) => new_file(&log, name, source.as_mut())?,
-                    None => new_file(&folder, &file.name, source.as_mut())?,
+                    Some((_, name)) => create_private_file(&log, name, source.as_mut())?,
+                    None => create_private_file(&folder, &file.name, source.as_mut())?,
                 }
             }
             log.sync()?;
         }
-        new_file(&folder, REPORT, &mut text.as_bytes())?;
+        create_private_file(&folder, REPORT, &mut text.as_bytes())?;
         folder.sync()?;
         let moved = self
             .folder
@@ -213,53 +231,53 @@ impl Kit {
         Ok(self.folder.sync()?)
     }
 
-    /// Returns the plan, if it is that of the latest reports.
+    /// Reads the plan. Fails if the reports have changed since planning.
     pub(super) fn plan(&self) -> Result<Plan, KitError> {
         if self.folder.kind(PLAN)?.is_none() {
             return Err(KitError::NotPlanned);
         }
-        let plan: Plan = read(&self.folder, PLAN)?;
-        if !self
-            .survivors()?
+        let plan: Plan = read_json(&self.folder, PLAN)?;
+        let survivors = self.survivors()?;
+        let report_ids = survivors
             .iter()
-            .map(|(node, it)| (node, &it.id))
-            .eq(&plan.reports)
-        {
+            .map(|(node_id, entry)| (node_id, &entry.id));
+        if !report_ids.eq(&plan.reports) {
             return Err(KitError::PlanOutdated);
         }
         Ok(plan)
     }
 
-    /// Lists the receipts of all nodes, the latest of each last.
+    /// Lists the receipts of all nodes. Each node's latest receipt comes last.
     pub(super) fn receipts(&self) -> Result<Vec<Receipt>, KitError> {
-        self.filed("receipt")?
+        self.list_entries("receipt")?
             .iter()
-            .map(|it| read(&self.folder, &it.name))
+            .map(|entry| read_json(&self.folder, &entry.name))
             .collect()
     }
 
     pub(super) fn add_receipt(&self, receipt: &Receipt) -> Result<(), KitError> {
-        if self
-            .receipts()?
+        let receipts = self.receipts()?;
+        let latest = receipts
             .iter()
-            .rfind(|it| it.node_id == receipt.node_id)
-            == Some(receipt)
-        {
+            .rfind(|stored| stored.node_id == receipt.node_id);
+        if latest == Some(receipt) {
             return Ok(self.folder.sync()?);
         }
-        let name = self.next_name("receipt", receipt.node_id, &id_of(receipt))?;
+        let name = self.next_name("receipt", receipt.node_id, &content_id(receipt))?;
         self.write(&format!("{name}.json"), receipt)
     }
 
-    /// Lists the nodes whose latest receipt is not one of this plan.
-    pub(super) fn awaited(&self, plan: &Plan) -> Result<Vec<i32>, KitError> {
-        let (id, receipts) = (id_of(plan), self.receipts()?);
+    /// Lists the nodes whose latest receipt does not show this plan as applied.
+    pub(super) fn nodes_without_receipt(&self, plan: &Plan) -> Result<Vec<i32>, KitError> {
+        let id = content_id(plan);
+        let receipts = self.receipts()?;
         let has_applied = |node_id: &i32| {
-            let latest = receipts.iter().rfind(|it| it.node_id == *node_id);
-            latest.is_some_and(|it| it.plan == id && it.state == State::Applied)
+            let latest = receipts.iter().rfind(|receipt| receipt.node_id == *node_id);
+            latest
+                .is_some_and(|receipt| receipt.plan == id && receipt.state == ReceiptState::Applied)
         };
         Ok(plan
-            .parts
+            .node_plans
             .keys()
             .filter(|id| !has_applied(id))
             .copied()
@@ -267,50 +285,57 @@ impl Kit {
     }
 }
 
-/// Names in a kit come from another machine.
-pub(super) fn is_name(name: &str) -> bool {
+/// Returns whether `name` is a single path component. Names in a kit come from another machine, and
+/// must not lead out of their folder.
+pub(super) fn is_plain_name(name: &str) -> bool {
     !matches!(name, "" | "." | "..") && !name.contains('/')
 }
 
-/// Checks the first `most` bytes of the file at a path below a folder.
-pub(super) fn require(
+/// Checks the first `max_bytes` bytes of a file against the expected size and checksum.
+pub(super) fn verify_file(
     folder: &Folder,
     path: &str,
-    stated: &LogFile,
-    most: u64,
+    expected: &LogFile,
+    max_bytes: u64,
 ) -> Result<(), KitError> {
     let names: Vec<&str> = path.split('/').collect();
-    if names.iter().copied().all(is_name) && folder.kind_below(&names)? == Some(EntryKind::File) {
-        let found = describe(&stated.name, folder.open_below(&names)?.as_mut(), most);
-        if found.map_err(folder.at(path))? == *stated {
+    if names.iter().copied().all(is_plain_name)
+        && folder.kind_below(&names)? == Some(EntryKind::File)
+    {
+        let found = checksum_file(
+            &expected.name,
+            folder.open_below(&names)?.as_mut(),
+            max_bytes,
+        );
+        if found.map_err(folder.at(path))? == *expected {
             return Ok(());
         }
     }
     Err(KitError::Damaged(join(&folder.path, path)))
 }
 
-fn sealed_within_limit(name: &str, value: &impl Serialize) -> Result<String, KitError> {
-    Some(seal(value))
-        .filter(|text| text.len() <= MOST_BYTES)
-        .ok_or_else(|| KitError::TooLarge(name.into()))
+fn encode_within_limit(name: &str, value: &impl Serialize) -> Result<String, KitError> {
+    let text = to_envelope(value);
+    if text.len() > MAX_JSON_BYTES {
+        return Err(KitError::TooLarge(name.into()));
+    }
+    Ok(text)
 }
 
-fn read<T: DeserializeOwned>(folder: &Folder, name: &str) -> Result<T, KitError> {
+fn read_json<T: DeserializeOwned>(folder: &Folder, name: &str) -> Result<T, KitError> {
     let path = join(&folder.path, name);
     match folder.size_below(&[name])?.map(usize::try_from) {
-        Some(Ok(..=MOST_BYTES)) => {}
+        Some(Ok(..=MAX_JSON_BYTES)) => {}
         _ => return Err(KitError::Damaged(path)),
     }
-    unseal(
-        &folder
-            .handle
-            .read(name, MOST_BYTES)
-            .map_err(folder.at(name))?,
-        &path,
-    )
+    let bytes = folder
+        .handle
+        .read(name, MAX_JSON_BYTES)
+        .map_err(folder.at(name))?;
+    from_envelope(&bytes, &path)
 }
 
-fn new_folder(parent: &Folder, name: &str) -> Result<Folder, FsError> {
+fn create_private_folder(parent: &Folder, name: &str) -> Result<Folder, FsError> {
     match parent.handle.create_directory(name) {
         Err(fault) if fault.kind == ErrorKind::AlreadyExists => {}
         created => created.map_err(parent.at(name))?,
@@ -321,7 +346,11 @@ fn new_folder(parent: &Folder, name: &str) -> Result<Folder, FsError> {
     Ok(folder)
 }
 
-fn new_file(folder: &Folder, name: &str, file: &mut dyn ReadFile) -> Result<(), FsError> {
+fn create_private_file(
+    folder: &Folder,
+    name: &str,
+    file: &mut dyn ReadFile,
+) -> Result<(), FsError> {
     let size = file.size();
     folder
         .handle

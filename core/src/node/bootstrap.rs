@@ -20,7 +20,7 @@ const MAX_BYTES: usize = 32 << 20;
 
 /// The maximum number of entries that are read from the directory of the metadata log. Each killed
 /// run of Kafka's formatter can have left one.
-const MOST_ENTRIES: usize = 32;
+const MAX_ENTRIES: usize = 32;
 
 /// The maximum size of files that are compared. All of them are in memory at once.
 const MAX_COMPARED_BYTES: usize = 16 << 20;
@@ -133,11 +133,11 @@ impl Bootstrap {
         let partition = directory.open_directory(METADATA_PARTITION);
         let entries = partition.and_then(|partition| {
             found.zero_checkpoint = read(partition.as_ref(), ZERO_CHECKPOINT);
-            partition.list(MOST_ENTRIES)
+            partition.list(MAX_ENTRIES)
         });
         found.has_no_snapshot = entries.as_ref().is_ok_and(|entries| {
             let is_snapshot = |entry: &Entry| entry.name.ends_with(".checkpoint");
-            entries.len() < MOST_ENTRIES && !entries.iter().any(is_snapshot)
+            entries.len() < MAX_ENTRIES && !entries.iter().any(is_snapshot)
         });
         found.log = entries.map(metadata_log).map_err(Unread::from);
         if depth >= Depth::Seed {

@@ -10,7 +10,7 @@ use crate::records::kafka::schema::{Frame, decode_metadata};
 const TYPES: usize = 64;
 
 /// The maximum number of feature levels that are kept. A real log has a few dozen.
-const MOST_LEVELS: usize = 1000;
+const MAX_LEVELS: usize = 1000;
 
 /// The feature levels and the versions of records, also those that later records replace.
 #[derive(Debug)]
@@ -45,7 +45,7 @@ impl Demands {
             *highest = Some(frame.version).max(*highest);
         }
         if frame.api_key == key::FEATURE_LEVEL
-            && self.levels.len() < MOST_LEVELS
+            && self.levels.len() < MAX_LEVELS
             && let Some(level) = Level::of(value)
         {
             self.levels.entry(level).or_insert_with(|| path.into());

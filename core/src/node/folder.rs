@@ -20,10 +20,10 @@ use crate::meta_properties::FILE_NAME;
 use crate::problems::ParserException;
 
 /// The maximum number of entries in a log directory or a partition.
-const MOST_ENTRIES: usize = 1_000_000;
+const MAX_ENTRIES: usize = 1_000_000;
 
 /// The maximum size of a file that is read into memory.
-const MOST_BYTES: u64 = 64 << 20;
+const MAX_BYTES: u64 = 64 << 20;
 
 /// A function that opens a regular file by its path, and follows symbolic links.
 pub type OpenLinked<'a> = &'a dyn Fn(&str) -> Result<Box<dyn ReadFile>, Fault>;
@@ -112,7 +112,7 @@ impl<'a> Folder<'a> {
     }
 
     fn list(files: Files<'a>, handle: Box<dyn Directory>, path: String) -> Result<Self, Fault> {
-        let mut entries = list_at_most(handle.as_ref(), MOST_ENTRIES)?;
+        let mut entries = list_at_most(handle.as_ref(), MAX_ENTRIES)?;
         let (mut linked, mut obstacles) = (Vec::new(), Obstacles::default());
         entries.retain_mut(|entry| {
             if entry.kind != EntryKind::SymbolicLink {
@@ -243,7 +243,7 @@ impl<'a> Folder<'a> {
 /// Reads the bytes that a file had when it was opened.
 pub(super) fn whole(file: &mut dyn ReadFile) -> Result<Vec<u8>, Fault> {
     let size = usize::try_from(file.size()).ok();
-    let size = size.filter(|_| file.size() <= MOST_BYTES);
+    let size = size.filter(|_| file.size() <= MAX_BYTES);
     let mut bytes = vec![0; size.ok_or(Fault::new(Operation::Read, ErrorKind::FileTooLarge))?];
     let length = fill(file, &mut bytes)?;
     bytes.truncate(length);

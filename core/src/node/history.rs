@@ -11,11 +11,11 @@ use crate::records::kafka::batch::BatchHeader;
 use crate::records::{ControlRecord, VoterRecord};
 
 /// The maximum number of changes of the leader, and of voter sets, that are kept of one log.
-const MOST_LEADERS: usize = 5;
-const MOST_VOTER_SETS: usize = 5;
+const MAX_LEADERS: usize = 5;
+const MAX_VOTER_SETS: usize = 5;
 
 /// The maximum number of epochs that are kept of one log.
-pub(super) const MOST_EPOCHS: usize = 100;
+pub(super) const MAX_EPOCHS: usize = 100;
 
 /// The end of a log or a snapshot. By Raft's rule, the greater one is more up to date.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -135,7 +135,7 @@ impl History {
                 checksum: header.checksum,
             }),
         }
-        if self.epochs.len() > MOST_EPOCHS {
+        if self.epochs.len() > MAX_EPOCHS {
             self.epochs.pop_front();
         }
     }
@@ -150,7 +150,7 @@ impl History {
                 }
                 self.voter_sets
                     .push_back(Change::at(header, offset, voters));
-                if self.voter_sets.len() > MOST_VOTER_SETS {
+                if self.voter_sets.len() > MAX_VOTER_SETS {
                     self.voter_sets.pop_front();
                 }
             }
@@ -160,7 +160,7 @@ impl History {
                     voters: change.voters,
                 };
                 self.leaders.push_back(Change::at(header, offset, election));
-                if self.leaders.len() > MOST_LEADERS {
+                if self.leaders.len() > MAX_LEADERS {
                     self.leaders.pop_front();
                 }
             }

@@ -50,7 +50,7 @@ pub(crate) use records::{Beginning, Cut, Misfit, Replayed, Scope};
 pub(crate) use replicas::{Replica, Replicas, directory};
 pub(crate) use segment::{Segment, SegmentReader};
 pub(crate) use small_files::{EpochStart, QuorumState, partition_key};
-pub(crate) use summary::{Coverage, MOST_VOTERS, QuorumChange, RecordedVoter, ReplicaKey, Summary};
+pub(crate) use summary::{Coverage, MAX_VOTERS, QuorumChange, RecordedVoter, ReplicaKey, Summary};
 pub use survivor::{InvalidSurvivor, Survivor};
 pub(crate) use transactions::Check;
 

@@ -31,7 +31,7 @@ pub(crate) struct Replica {
 
 /// How two logs differ where both have records.
 #[derive(Debug, Clone, Copy)]
-pub(crate) struct Parting {
+pub(crate) struct Divergence {
     /// The first offset at which they differ.
     pub(crate) offset: i64,
     /// The first batch at which they differ within one epoch.
@@ -49,7 +49,7 @@ pub(crate) struct Conflict {
 pub(crate) struct Replicas {
     pub(crate) all: Vec<Replica>,
     /// The pairs whose logs differ, by their numbers, the lower one first.
-    partings: BTreeMap<[usize; 2], Parting>,
+    divergences: BTreeMap<[usize; 2], Divergence>,
 }
 
 /// The position in one log.
@@ -127,19 +127,19 @@ impl Replicas {
                 {
                     let conflict = (last.partition_leader_epoch == epoch)
                         .then_some(Conflict { offset, epoch });
-                    let parting = self.partings.entry(pair(number, other.number));
-                    let parting = parting.or_insert(Parting { offset, conflict });
-                    parting.conflict = parting.conflict.or(conflict);
+                    let divergence = self.divergences.entry(pair(number, other.number));
+                    let divergence = divergence.or_insert(Divergence { offset, conflict });
+                    divergence.conflict = divergence.conflict.or(conflict);
                 }
             }
         }
     }
 
-    pub(crate) fn parting(&self, replica: &Replica, other: &Replica) -> Option<Parting> {
+    pub(crate) fn divergence(&self, replica: &Replica, other: &Replica) -> Option<Divergence> {
         if replica.is_reported || other.is_reported {
-            return parting_of_epochs(&replica.summary, &other.summary);
+            return divergence_of_epochs(&replica.summary, &other.summary);
         }
-        self.partings
+        self.divergences
             .get(&pair(replica.number, other.number))
             .copied()
     }
@@ -147,8 +147,8 @@ impl Replicas {
 
 /// Compares logs as Raft does, by the epoch at each offset, and also by the first batch of each epoch.
 /// That batch differs if two leaders have had the same epoch.
-fn parting_of_epochs(summary: &Summary, other: &Summary) -> Option<Parting> {
-    let mut parting: Option<Parting> = None;
+fn divergence_of_epochs(summary: &Summary, other: &Summary) -> Option<Divergence> {
+    let mut divergence: Option<Divergence> = None;
     for ours in &summary.epochs {
         for theirs in &other.epochs {
             let (offset, epoch) = (ours.from.max(theirs.from), ours.epoch);
@@ -157,12 +157,12 @@ fn parting_of_epochs(summary: &Summary, other: &Summary) -> Option<Parting> {
                 is_same_epoch && ours.from == theirs.from && ours.checksum != theirs.checksum;
             if offset < ours.to.min(theirs.to) && (conflicts || !is_same_epoch) {
                 let conflict = conflicts.then_some(Conflict { offset, epoch });
-                let first = parting.get_or_insert(Parting { offset, conflict });
+                let first = divergence.get_or_insert(Divergence { offset, conflict });
                 first.conflict = first.conflict.or(conflict);
             }
         }
     }
-    parting
+    divergence
 }
 
 fn pair(number: usize, other: usize) -> [usize; 2] {

@@ -7,7 +7,7 @@ use alloc::vec::Vec;
 
 use serde::{Deserialize, Serialize};
 
-use super::history::{Change, EpochRange, History, MOST_EPOCHS};
+use super::history::{Change, EpochRange, History, MAX_EPOCHS};
 use super::loaded_log::SegmentFile;
 use super::{DirectoryFacts, LoadedLog, LogEnd, NodeOnDisk, QuorumState, Scope};
 use crate::ids::Uuid;
@@ -16,7 +16,7 @@ use crate::records::{VoterEndpoint, VoterRecord};
 use crate::voters::Endpoint;
 
 /// The maximum number of voters, and of listeners of one voter, in a summary from another machine.
-pub(crate) const MOST_VOTERS: usize = 100;
+pub(crate) const MAX_VOTERS: usize = 100;
 
 /// Kafka's `ReplicaKey`. In a static quorum, the directory id is zero.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -187,7 +187,7 @@ impl Summary {
             self.electors().len(),
         ];
         let mut lengths = of_voters.chain(elected).chain(own);
-        lengths.all(|length| length <= MOST_VOTERS) && self.epochs.len() <= MOST_EPOCHS
+        lengths.all(|length| length <= MAX_VOTERS) && self.epochs.len() <= MAX_EPOCHS
     }
 }
 

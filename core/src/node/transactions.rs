@@ -13,7 +13,7 @@ use crate::records::kafka::message::Reader;
 const ENTRY_BYTES: usize = 34;
 
 /// The maximum number of open transactions that are followed in one partition.
-const MOST_OPEN: usize = 100_000;
+const MAX_OPEN: usize = 100_000;
 
 /// What Kafka does with the index when it loads the segment (`TransactionIndex.sanityCheck`).
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
@@ -115,7 +115,7 @@ impl Audit {
         }
         let (producer, first, last) = (header.producer_id, batch.first, header.last_offset());
         if !header.attributes.is_control() {
-            if self.open.len() < MOST_OPEN {
+            if self.open.len() < MAX_OPEN {
                 let offsets = self.open.entry(producer).or_insert(first..=last);
                 *offsets = *offsets.start()..=last;
             }

@@ -1,15 +1,15 @@
-//! Records that are not where Kafka looks for them, and the folders of things set aside.
+//! Messages about misplaced records, and about the folders into which repairs move entries.
 
 use crate::problems::{Detail, problems};
 use crate::shown::Shown;
 
 problems! {
-    files_of(log: Detail<'_>) => RecordsElsewhere,
+    misplaced_files(log: Detail<'_>) => RecordsElsewhere,
         "belongs to the log of {log}, but Kafka does not serve it from there";
-    records_of(first: i64, last: i64, log: Detail<'_>) => RecordsElsewhere,
+    misplaced_records(first: i64, last: i64, log: Detail<'_>) => RecordsElsewhere,
         "has records that {log} lacks, at offsets {first} to {last}. Kafka does not serve them from \
          there";
-    records_of_no_log() => RecordsElsewhere,
+    unowned_records() => RecordsElsewhere,
         "has records that match no replica of this node. Kafka does not serve them";
     segment_after_the_end(end: i64) => RecordsElsewhere,
         "lies beyond offset {end}, where the log ended at its last shutdown. It may be another \
@@ -23,7 +23,7 @@ problems! {
 
     old_aside() => AsideName, "is the folder of an earlier repair. Kafka before 3.6.1 stops on its name",
         logs "is not in the form of topic-partition";
-    aside_spare() => SetAside, "has what repairs have set aside. The node has every record in it";
+    aside_removable() => SetAside, "has what repairs have set aside. The node has every record in it";
     aside_with_records(loss: Detail<'_>) => SetAside, "has what repairs have set aside. {loss}";
     aside_unfinished(repair: Shown<'_>) => SetAside, "has the unfinished repair {repair}";
 }

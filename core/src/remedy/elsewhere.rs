@@ -1,4 +1,5 @@
-//! Remedies for records that are not where Kafka looks for them.
+//! Remedies for misplaced records. Where records cannot be put back safely, the advice is to keep
+//! the files, because they may be the only copy.
 
 use alloc::format;
 use alloc::string::String;
@@ -21,26 +22,27 @@ pub(crate) enum Obstacle {
     MayBeCompacted,
     OtherNode,
     Link,
-    NoPlace,
-    OtherFault,
+    NoDestination,
+    OtherError,
 }
 
-/// What would go out of reach with one file, as a sentence.
+/// The records that would go out of service with one file. It displays as a sentence.
 #[derive(Debug, Clone, PartialEq, Eq, derive_more::Display)]
-#[display("{} {what}", Shown(&entry.path()))]
+#[display("{} {description}", Shown(&entry.path()))]
 pub(crate) struct Loss {
     entry: Target,
-    what: String,
+    description: String,
 }
 
 impl Loss {
-    fn new(entry: &Target, what: String) -> Self {
+    fn new(entry: &Target, description: String) -> Self {
         let entry = entry.clone();
-        Self { entry, what }
+        Self { entry, description }
     }
 
     pub(crate) fn records(file: &Target, offsets: &RangeInclusive<i64>) -> Self {
-        let (first, last) = (offsets.start(), offsets.end());
+        let first = offsets.start();
+        let last = offsets.end();
         Self::new(
             file,
             format!("has records that are nowhere else in service, at offsets {first} to {last}"),
@@ -51,17 +53,24 @@ impl Loss {
         Self::new(file, "has metadata that the node's log lacks".into())
     }
 
-    pub(crate) fn unread(entry: &Target, why: &dyn Display) -> Self {
-        Self::new(entry, format!("may have records, and was not read: {why}"))
+    pub(crate) fn unread(entry: &Target, reason: &dyn Display) -> Self {
+        Self::new(
+            entry,
+            format!("may have records, and was not read: {reason}"),
+        )
     }
 }
 
+/// Returns records to their log, with a warning for each risk that the disks cannot rule out.
 pub(crate) fn put_back(actions: Vec<Action>, revives_deleted: bool) -> Remedy {
     let mut advice = String::from("The records are on these disks: put them back.");
     if revives_deleted {
         advice.push_str(" Deleted records among them may be served again.");
     }
-    if actions.iter().any(|it| matches!(it, Action::Write { .. })) {
+    if actions
+        .iter()
+        .any(|action| matches!(action, Action::Write { .. }))
+    {
         advice.push_str(" They have no topic id, so be sure that they are not of an earlier topic of this name.");
     }
     let remedy = Remedy::say(advice);
@@ -78,7 +87,7 @@ pub(crate) fn put_metadata_back(actions: Vec<Action>) -> Remedy {
 }
 
 pub(crate) fn keep(obstacle: Obstacle) -> Remedy {
-    let why = match obstacle {
+    let reason = match obstacle {
         Obstacle::NewRecords => "the log has taken other records in their place",
         Obstacle::OtherReplicas => "the other replicas decide what the log has",
         Obstacle::CopiesDiffer => "no copy has all records of the others",
@@ -89,40 +98,41 @@ pub(crate) fn keep(obstacle: Obstacle) -> Remedy {
         Obstacle::MayBeCompacted => "compaction may have removed them on purpose",
         Obstacle::OtherNode => "some are in a log directory of another node",
         Obstacle::Link => "some are behind a symbolic link",
-        Obstacle::NoPlace => "the log has no place for them on this disk",
-        Obstacle::OtherFault => {
+        Obstacle::NoDestination => "the log has no place for them on this disk",
+        Obstacle::OtherError => {
             return Remedy::say("Keep it. Mend the other faults, and run doctor again.");
         }
     };
     Remedy::say(format!(
-        "Keep it. No command puts the records back, since {why}. kafka-dump-log --print-data-log prints \
+        "Keep it. No command puts the records back, since {reason}. kafka-dump-log --print-data-log prints \
          those of a segment."
     ))
 }
 
-pub(crate) fn find_the_owner() -> Remedy {
+pub(crate) fn identify_owner() -> Remedy {
     Remedy::say(
         "Keep it. Unpack an archive where it is. If you know the partition, move the files into a new \
          folder TOPIC-PARTITION.found in the log directory. Then run doctor again.",
     )
 }
 
-pub(crate) fn take_it_out() -> Remedy {
+pub(crate) fn move_out_of_partition() -> Remedy {
     Remedy::say(
         "If it was put there by mistake, move it up into the log directory, and run doctor again.",
     )
 }
 
-pub(crate) fn make_it_readable() -> Remedy {
+pub(crate) fn make_readable() -> Remedy {
     Remedy::say("If records are missing, unpack it or make it readable, and run doctor again.")
 }
 
-pub(crate) fn records_first() -> Remedy {
+pub(crate) fn put_records_back_first() -> Remedy {
     Remedy::say("First put the records back, and run doctor again.")
 }
 
-pub(crate) fn name_the_directory(inner: &Target) -> Remedy {
-    let (path, outer) = (inner.path(), Shown(&inner.directory));
+pub(crate) fn configure_nested_directory(inner: &Target) -> Remedy {
+    let path = inner.path();
+    let outer = Shown(&inner.directory);
     let path = Shown(&path);
     Remedy::say(if is_aside(inner.top()) {
         format!(
@@ -137,10 +147,10 @@ pub(crate) fn name_the_directory(inner: &Target) -> Remedy {
     })
 }
 
-/// Takes the place of a remedy that would break INV-11. `acceptable` is that one, if the user may
-/// choose it.
+/// Replaces a remedy that would violate INV-11. `acceptable` is the original remedy, if the user
+/// may still choose it with `--accept-loss`.
 pub(crate) fn refused(losses: &[Loss], acceptable: Option<Remedy>) -> Remedy {
-    let what = match losses {
+    let description = match losses {
         [] => String::new(),
         [only] => format!("{only}"),
         [first, more @ ..] => format!(
@@ -150,21 +160,22 @@ pub(crate) fn refused(losses: &[Loss], acceptable: Option<Remedy>) -> Remedy {
     };
     let Some(proposed) = acceptable else {
         return Remedy::say(format!(
-            "Keep it for now: {what}. Mend the other faults, and run doctor again."
+            "Keep it for now: {description}. Mend the other faults, and run doctor again."
         ));
     };
-    // Without the log directory, the id is the same wherever that is mounted.
-    let each = losses
+    // These strings feed the finding's id. Relative paths keep the id independent of the mount
+    // point.
+    let accepted_losses = losses
         .iter()
-        .map(|loss| format!("{} {}", loss.entry.entry, loss.what));
+        .map(|loss| format!("{} {}", loss.entry.entry, loss.description));
     Remedy {
-        advice: format!("Do not remove it: {what}."),
+        advice: format!("Do not remove it: {description}."),
         actions: proposed.actions,
-        condition: Condition::Accepted(each.collect()),
+        condition: Condition::Accepted(accepted_losses.collect()),
     }
 }
 
-pub(crate) fn hide(target: Target, name: String) -> Remedy {
+pub(crate) fn rename_in_place(target: Target, name: String) -> Remedy {
     Remedy::say("Give it a name that Kafka leaves alone. The user of the node cannot move it away.")
         .by([Action::Rename { target, name }])
 }
@@ -184,6 +195,6 @@ pub(crate) fn keep_aside() -> Remedy {
     Remedy::say("Keep the folder, unless you can do without those records.")
 }
 
-pub(crate) fn finish_the_repair() -> Remedy {
+pub(crate) fn resume_repair() -> Remedy {
     Remedy::say("Keep the folder, and run the command of that repair again.")
 }

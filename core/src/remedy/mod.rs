@@ -38,7 +38,7 @@ pub(crate) use shell::{
     Flag, OwnerLine, RepairLine, command, command_with, move_command, old_log_command,
 };
 pub(crate) use target::Target;
-pub(crate) use work::{ByteRange, Change, Edit, LogFile, RestoredLog, Spot, Transfer, Work};
+pub(crate) use work::{ByteRange, Change, Edit, EntryPath, LogFile, RestoredLog, Transfer, Work};
 
 /// What helps against a problem.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -8,7 +8,7 @@ use super::quoting::{self, word};
 use super::{Action, FindingId};
 
 /// The maximum length of a line of `repair`, without its paths.
-const MOST_CHARACTERS: usize = 100;
+const MAX_CHARACTERS: usize = 100;
 
 const BROKER: &str = "\"${BROKER:?set it to the host and port of a broker}\"";
 
@@ -41,7 +41,7 @@ enum Spelling {
 impl RepairLine<'_> {
     pub(crate) fn render(&self) -> Option<String> {
         let mut line = self.without_paths(Spelling::Long);
-        if line.len() > MOST_CHARACTERS {
+        if line.len() > MAX_CHARACTERS {
             line = self.without_paths(Spelling::Short);
         }
         let directories = self.directories.iter().map(String::as_str);

@@ -14,7 +14,7 @@ use crate::shown::Shown;
 
 /// An entry of a log directory, or of a directory in it.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-pub(crate) struct Spot {
+pub(crate) struct EntryPath {
     /// The place of the log directory among the given ones.
     pub(crate) disk: usize,
     /// The path below it.
@@ -24,7 +24,8 @@ pub(crate) struct Spot {
 /// A change that the node will see. Each is one rename.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub(crate) struct Change {
-    pub(crate) spot: Spot,
+    #[serde(rename = "spot")]
+    pub(crate) entry_path: EntryPath,
     pub(crate) edit: Edit,
 }
 
@@ -46,7 +47,7 @@ pub(crate) enum Edit {
     Replace,
     /// It is created from another entry.
     Return {
-        from: Spot,
+        from: EntryPath,
         /// The bytes of a file's whole batches.
         size: u64,
         by: Transfer,
@@ -121,14 +122,15 @@ pub(crate) enum Transfer {
 #[serde(rename_all = "camelCase")]
 pub(crate) struct Work {
     /// What is copied aside, before any change.
-    pub(crate) copies: Vec<Spot>,
-    /// The changes of each finding, in their order.
-    pub(crate) parts: Vec<Vec<Change>>,
+    pub(crate) copies: Vec<EntryPath>,
+    /// One group of changes for each finding, in order.
+    #[serde(rename = "parts")]
+    pub(crate) groups: Vec<Vec<Change>>,
     /// True if a new log directory may be the mount point of a missing disk.
     pub(crate) needs_mount: bool,
 }
 
-impl Spot {
+impl EntryPath {
     /// Returns the directory in the log directory that holds this entry, if there is one.
     pub(crate) fn holder(&self) -> Option<Self> {
         let (holder, _) = self.entry.split_once('/')?;
@@ -151,23 +153,23 @@ impl Spot {
 
 impl Change {
     /// Lists the entry that it changes, and the one that it takes records from.
-    pub(crate) fn spots(&self) -> impl Iterator<Item = &Spot> {
+    pub(crate) fn entry_paths(&self) -> impl Iterator<Item = &EntryPath> {
         let source = match &self.edit {
             Edit::Return { from, .. } => Some(from),
             _ => None,
         };
-        [&self.spot].into_iter().chain(source)
+        [&self.entry_path].into_iter().chain(source)
     }
 }
 
 impl Work {
     pub(crate) fn changes(&self) -> impl Iterator<Item = &Change> {
-        self.parts.iter().flatten()
+        self.groups.iter().flatten()
     }
 
     /// Lists the entries that it copies or changes.
-    pub(crate) fn spots(&self) -> impl Iterator<Item = &Spot> {
-        let changed = self.changes().flat_map(Change::spots);
+    pub(crate) fn entry_paths(&self) -> impl Iterator<Item = &EntryPath> {
+        let changed = self.changes().flat_map(Change::entry_paths);
         self.copies.iter().chain(changed)
     }
 
@@ -179,63 +181,68 @@ impl Work {
     }
 
     pub(crate) fn is_empty(&self) -> bool {
-        self.spots().next().is_none()
+        self.entry_paths().next().is_none()
     }
 
     pub(crate) fn add(&mut self, other: Self) {
         self.copies.extend(other.copies);
-        self.parts.extend(other.parts);
+        self.groups.extend(other.groups);
         self.needs_mount |= other.needs_mount;
     }
 
     /// Leaves out what several findings ask for, and what is inside a directory that goes as a whole.
     pub(crate) fn drop_repetitions(&mut self) {
-        let is_within = |spot: &Spot, directories: &BTreeSet<Spot>| {
-            spot.holder()
+        let is_within = |entry_path: &EntryPath, directories: &BTreeSet<EntryPath>| {
+            entry_path
+                .holder()
                 .is_some_and(|holder| directories.contains(&holder))
         };
-        let copied: BTreeSet<Spot> = self.copies.iter().cloned().collect();
+        let copied: BTreeSet<EntryPath> = self.copies.iter().cloned().collect();
         let mut seen = BTreeSet::new();
-        self.copies
-            .retain(|spot| !is_within(spot, &copied) && seen.insert(spot.clone()));
+        self.copies.retain(|entry_path| {
+            !is_within(entry_path, &copied) && seen.insert(entry_path.clone())
+        });
 
         let leaving = self.changes().filter(|one| one.edit == Edit::MoveAside);
-        let moved: BTreeSet<Spot> = leaving.map(|change| change.spot.clone()).collect();
-        let (mut gone, mut made) = (BTreeSet::new(), BTreeSet::new());
-        for part in &mut self.parts {
-            part.retain(|Change { spot, edit }| {
+        let moved: BTreeSet<EntryPath> = leaving.map(|change| change.entry_path.clone()).collect();
+        let mut gone = BTreeSet::new();
+        let mut made = BTreeSet::new();
+        for group in &mut self.groups {
+            group.retain(|Change { entry_path, edit }| {
                 let seen = match edit {
                     // These come before the move of a directory around them.
-                    Edit::Replace => return gone.insert(spot.clone()),
-                    Edit::Return { .. } => return made.insert(spot.clone()),
+                    Edit::Replace => return gone.insert(entry_path.clone()),
+                    Edit::Return { .. } => return made.insert(entry_path.clone()),
                     Edit::MoveAside | Edit::Rename(_) => &mut gone,
                     Edit::Write(_)
                     | Edit::AddDirectory { .. }
                     | Edit::Salvage(_)
                     | Edit::Restore(_) => &mut made,
                 };
-                !is_within(spot, &moved) && seen.insert(spot.clone())
+                !is_within(entry_path, &moved) && seen.insert(entry_path.clone())
             });
         }
-        self.parts.retain(|part| !part.is_empty());
+        self.groups.retain(|group| !group.is_empty());
     }
 
     /// Says what the command does, in one sentence.
     pub(crate) fn sentence(&self, directories: &[String]) -> String {
-        let (mut moved, mut renamed, mut written) = (Vec::new(), Vec::new(), Vec::new());
+        let mut moved = Vec::new();
+        let mut renamed = Vec::new();
+        let mut written = Vec::new();
         let mut returned = Vec::new();
-        for Change { spot, edit } in self.changes() {
+        for Change { entry_path, edit } in self.changes() {
             match edit {
-                Edit::Return { .. } => returned.push(spot),
-                Edit::MoveAside | Edit::Replace => moved.push(spot),
-                Edit::Rename(_) => renamed.push(spot),
+                Edit::Return { .. } => returned.push(entry_path),
+                Edit::MoveAside | Edit::Replace => moved.push(entry_path),
+                Edit::Rename(_) => renamed.push(entry_path),
                 Edit::Write(_)
                 | Edit::AddDirectory { .. }
                 | Edit::Salvage(_)
-                | Edit::Restore(_) => written.push(spot),
+                | Edit::Restore(_) => written.push(entry_path),
             }
         }
-        let copied: Vec<&Spot> = self.copies.iter().collect();
+        let copied: Vec<&EntryPath> = self.copies.iter().collect();
         let deeds = [
             listed(&returned, directories).map(|what| format!("brings {what} back")),
             listed(&copied, directories).map(|what| format!("copies {what} aside")),
@@ -248,9 +255,9 @@ impl Work {
     }
 }
 
-fn listed(spots: &[&Spot], directories: &[String]) -> Option<String> {
-    let shown = |spot: &Spot| format!("{}", Shown(&spot.path(directories)));
-    Some(match spots {
+fn listed(entry_paths: &[&EntryPath], directories: &[String]) -> Option<String> {
+    let shown = |entry_path: &EntryPath| format!("{}", Shown(&entry_path.path(directories)));
+    Some(match entry_paths {
         [] => return None,
         [only] => shown(only),
         [first, second] => format!("{} and {}", shown(first), shown(second)),
@@ -264,7 +271,7 @@ mod tests {
 
     fn moving(entries: &[&str]) -> Vec<Change> {
         let change = |entry: &&str| Change {
-            spot: Spot {
+            entry_path: EntryPath {
                 disk: 0,
                 entry: (*entry).into(),
             },
@@ -275,13 +282,13 @@ mod tests {
 
     #[test]
     fn moves_each_entry_once_and_a_directory_as_a_whole() {
-        let parts = [&["t-0/x"][..], &["t-0", "mark"], &["t-1", "mark"]];
+        let groups = [&["t-0/x"][..], &["t-0", "mark"], &["t-1", "mark"]];
         let mut work = Work {
-            parts: parts.map(moving).into(),
+            groups: groups.map(moving).into(),
             ..Work::default()
         };
         work.drop_repetitions();
-        assert_eq!(work.parts, [moving(&["t-0", "mark"]), moving(&["t-1"])]);
+        assert_eq!(work.groups, [moving(&["t-0", "mark"]), moving(&["t-1"])]);
         assert_eq!(
             work.sentence(&["d".into()]),
             "The command moves d/t-0 and 2 more aside."

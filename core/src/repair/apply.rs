@@ -1,27 +1,29 @@
-//! Carries out a plan: the record, the copies, the changes, and the record's last name.
+//! Executes a plan: writes the record, makes the copies, applies the changes, and marks the record
+//! as done.
 //!
-//! Each step ends with one rename that replaces nothing, and is synced before the next begins. A step
-//! that is done already is synced again, since a killed run may not have come to that.
+//! Each step ends with one rename that never replaces an entry, and is synced before the next step
+//! starts. After a crash, the completed steps are therefore a prefix of the plan. A completed step
+//! is synced again on resume, because the crash may have come between its rename and its sync.
 
 use alloc::boxed::Box;
 use alloc::collections::BTreeSet;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::create::{self, Named};
+use super::create::{self, FolderEntry};
 use super::disks::Disks;
 use super::folder::Folder;
 use super::plan::Plan;
 use super::progress::{is_copied, is_done};
-use super::record::{Attempt, BEGUN, DONE, names};
-use super::salvage_reader::Salvaged;
+use super::record::{Attempt, BEGUN, DONE, components};
+use super::salvage_reader::SalvageReader;
 use super::{Machine, RepairError};
 use crate::filesystem::{ErrorKind, FsError, Owner, ReadFile, join_all};
 use crate::ids::{DirectoryId, NodeId};
 use crate::json::encoded;
 use crate::meta_properties::MetaProperties;
 use crate::records::kafka::compression::GzipFile;
-use crate::remedy::{Change, Edit, LogFile, Spot, Transfer};
+use crate::remedy::{Change, Edit, EntryPath, LogFile, Transfer};
 
 /// A function that opens a file of a restored log by its name.
 pub(crate) type OpenSource<'a> = &'a dyn Fn(&str) -> Result<Box<dyn ReadFile>, FsError>;
@@ -32,149 +34,163 @@ pub(super) fn apply(
     source: Option<OpenSource<'_>>,
     machine: &mut Machine<'_>,
 ) -> Result<(), RepairError> {
-    let (attempt, record) = (&plan.attempt, &plan.record);
-    let mut run = Run {
+    let attempt = &plan.attempt;
+    let record = &plan.record;
+    let mut executor = Executor {
         attempt,
         source,
         owner: disks.owner,
-        prepared: BTreeSet::new(),
+        durable_folders: BTreeSet::new(),
     };
-    let (home, begun) = (disks.folder(record.home())?, &attempt.file(BEGUN));
-    if home.kind_below(begun)?.is_none() {
-        run.write(home, begun, encoded(record).as_bytes())?;
+    let record_dir = disks.folder(record.disk_index())?;
+    let begun = &attempt.file(BEGUN);
+    if record_dir.kind_below(begun)?.is_none() {
+        executor.write(record_dir, begun, encoded(record).as_bytes())?;
     }
-    run.sync_folder(home)?;
-    for spot in &record.work.copies {
-        run.copy(disks.folder(spot.disk)?, spot)?;
+    executor.sync_attempt_folder(record_dir)?;
+    for entry_path in &record.work.copies {
+        executor.copy(disks.folder(entry_path.disk)?, entry_path)?;
     }
     for change in record.work.changes() {
         if matches!(change.edit, Edit::AddDirectory { .. }) {
-            disks.create(change.spot.disk)?;
+            disks.create(change.entry_path.disk)?;
         }
-        run.change(disks, change, machine)?;
+        executor.apply_change(disks, change, machine)?;
     }
-    let (home, done) = (disks.folder(record.home())?, &attempt.file(DONE));
-    rename(home, begun, done)?;
-    Ok(sync_parent(home, done)?)
+    let record_dir = disks.folder(record.disk_index())?;
+    let done = &attempt.file(DONE);
+    rename(record_dir, begun, done)?;
+    Ok(sync_parent(record_dir, done)?)
 }
 
-struct Run<'a> {
+struct Executor<'a> {
     attempt: &'a Attempt,
     source: Option<OpenSource<'a>>,
     owner: Option<Owner>,
     /// The paths of the folders that this run has made durable.
-    prepared: BTreeSet<String>,
+    durable_folders: BTreeSet<String>,
 }
 
-impl Run<'_> {
-    fn change(
+impl Executor<'_> {
+    /// Applies one change unless an earlier run has done so, and makes it durable in either case.
+    fn apply_change(
         &mut self,
         disks: &Disks,
         change: &Change,
         machine: &mut Machine<'_>,
     ) -> Result<(), RepairError> {
-        let disk = disks.folder(change.spot.disk)?;
-        let (attempt, entry) = (self.attempt, &names(&change.spot));
-        let is_due = !is_done(disk, attempt, change)?;
+        let disk = disks.folder(change.entry_path.disk)?;
+        let attempt = self.attempt;
+        let entry = &components(&change.entry_path);
+        let is_pending = !is_done(disk, attempt, change)?;
         match &change.edit {
             Edit::Return {
                 from,
                 by: Transfer::Rename,
                 ..
             } => {
-                if is_due {
-                    rename(disk, &names(from), entry)?;
+                if is_pending {
+                    rename(disk, &components(from), entry)?;
                 }
                 sync_parent(disk, entry)?;
-                return Ok(sync_former_parent(disk, &names(from))?);
+                return Ok(sync_former_parent(disk, &components(from))?);
             }
             Edit::Return { from, size, by } => {
-                if is_due {
+                if is_pending {
                     let source = disks.folder(from.disk)?;
                     self.publish(disk, entry, &|partial, owner| {
-                        let mut file = source.open_below(&names(from))?;
+                        let mut file = source.open_below(&components(from))?;
                         if *by == Transfer::Unpack {
                             file = Box::new(GzipFile::new(file));
                         }
                         create::records(partial, file.as_mut(), *size, owner)
                     })?;
                 }
-                self.sync_folder(disk)?;
+                self.sync_attempt_folder(disk)?;
             }
             Edit::MoveAside | Edit::Replace => {
-                let aside = &attempt.moved(change);
-                self.prepare(disk, parents(aside))?;
-                if is_due {
+                let aside = &attempt.moved_path(change);
+                self.ensure_folders(disk, parents(aside))?;
+                if is_pending {
                     rename(disk, entry, aside)?;
                 }
                 sync_parent(disk, aside)?;
                 return Ok(sync_former_parent(disk, entry)?);
             }
-            Edit::Rename(name) if is_due => rename(disk, entry, &[name])?,
+            Edit::Rename(name) if is_pending => rename(disk, entry, &[name])?,
             Edit::Rename(_) => {}
             Edit::Write(_) | Edit::Salvage(_) | Edit::Restore(_) => {
-                if is_due {
+                if is_pending {
                     self.create(disk, change)?;
                 }
-                self.sync_folder(disk)?;
+                self.sync_attempt_folder(disk)?;
             }
             Edit::AddDirectory {
                 node_id,
                 cluster_id,
             } => {
-                if is_due {
-                    let marker = new_marker(*node_id, cluster_id, disk, machine)?;
-                    disk.give(None, self.owner)?;
+                if is_pending {
+                    let marker = new_meta_properties(*node_id, cluster_id, disk, machine)?;
+                    disk.set_owner(None, self.owner)?;
                     disk.sync_own_entry()?;
                     self.write(disk, entry, &marker)?;
                 }
-                self.sync_folder(disk)?;
+                self.sync_attempt_folder(disk)?;
             }
         }
         Ok(sync_parent(disk, entry)?)
     }
 
     fn create(&mut self, disk: &Folder, change: &Change) -> Result<(), RepairError> {
-        let (entry, damaged) = (&names(&change.spot), &self.attempt.moved(change));
-        Ok(match (&change.edit, self.source) {
+        let entry = &components(&change.entry_path);
+        let damaged = &self.attempt.moved_path(change);
+        let created = match (&change.edit, self.source) {
             (Edit::Write(text), _) => self.write(disk, entry, text.as_bytes()),
             (Edit::Salvage(ranges), _) => self.publish(disk, entry, &|partial, owner| {
-                let sound = &mut Salvaged::new(disk.open_below(damaged)?, ranges);
-                create::records(partial, sound, change.edit.new_bytes(), owner)
+                let reader = &mut SalvageReader::new(disk.open_below(damaged)?, ranges);
+                create::records(partial, reader, change.edit.new_bytes(), owner)
             }),
             (Edit::Restore(log), Some(source)) => self.publish(disk, entry, &|partial, owner| {
                 let folder = &create::folder(partial.folder, partial.name, owner)?;
                 folder.make_private()?;
                 for LogFile { name, size, .. } in &log.files {
-                    create::records(Named { folder, name }, source(name)?.as_mut(), *size, owner)?;
+                    create::records(
+                        FolderEntry { folder, name },
+                        source(name)?.as_mut(),
+                        *size,
+                        owner,
+                    )?;
                 }
                 folder.sync()
             }),
-            _ => return Err(RepairError::Record(disk.path.clone())),
-        }?)
+            _ => return Err(RepairError::InvalidRecord(disk.path.clone())),
+        };
+        Ok(created?)
     }
 
-    /// A copy gets its name only when it is whole, so that one that has failed does not count.
-    fn copy(&mut self, disk: &Folder, spot: &Spot) -> Result<(), FsError> {
+    /// Copies an entry aside. The copy gets its final name only when complete, so a partial copy is
+    /// never mistaken for a backup.
+    fn copy(&mut self, disk: &Folder, entry_path: &EntryPath) -> Result<(), FsError> {
         let attempt = self.attempt;
-        let (entry, copied) = (&names(spot), &attempt.copied(spot));
-        self.prepare(disk, parents(copied))?;
-        if !is_copied(disk, attempt, spot)? {
+        let entry = &components(entry_path);
+        let copied = &attempt.copied_path(entry_path);
+        self.ensure_folders(disk, parents(copied))?;
+        if !is_copied(disk, attempt, entry_path)? {
             let name = entry.last().copied().unwrap_or_default();
             self.publish(disk, copied, &|to, owner| {
                 disk.within(parents(entry), |folder| {
-                    create::copy(Named { folder, name }, to, owner)
+                    create::copy(FolderEntry { folder, name }, to, owner)
                 })
             })?;
         }
-        self.sync_folder(disk)?;
+        self.sync_attempt_folder(disk)?;
         sync_parent(disk, copied)
     }
 
-    /// Syncs the folder of the repair, out of which something new has moved.
-    fn sync_folder(&mut self, disk: &Folder) -> Result<(), FsError> {
+    /// Syncs the attempt's folder after a staged entry has been renamed out of it.
+    fn sync_attempt_folder(&mut self, disk: &Folder) -> Result<(), FsError> {
         let folder = &self.attempt.folder();
-        self.prepare(disk, folder)?;
+        self.ensure_folders(disk, folder)?;
         disk.within(folder, Folder::sync)
     }
 
@@ -184,47 +200,56 @@ impl Run<'_> {
         })
     }
 
-    /// Lets `make` create an entry in the folder of the repair, and moves it to its place.
-    fn publish(&mut self, disk: &Folder, to: &[&str], make: Make<'_>) -> Result<(), FsError> {
+    /// Stages an entry in the attempt's folder with `make`, and renames it to `to`.
+    fn publish(
+        &mut self,
+        disk: &Folder,
+        to: &[&str],
+        make: CreateEntry<'_>,
+    ) -> Result<(), FsError> {
         let attempt = self.attempt;
-        self.prepare(disk, &attempt.folder())?;
+        self.ensure_folders(disk, &attempt.folder())?;
         disk.within(&attempt.folder(), |folder| {
             let name = &create::partial_name(folder)?;
-            make(Named { folder, name }, self.owner)?;
+            make(FolderEntry { folder, name }, self.owner)?;
             folder.sync()?;
             rename(disk, &attempt.file(name), to)
         })
     }
 
-    /// Creates the folders of a path, and makes them durable: what moves into one would be lost with it.
-    fn prepare(&mut self, disk: &Folder, path: &[&str]) -> Result<(), FsError> {
-        let Some((name, above)) = path.split_last() else {
+    /// Creates the folders of a path durably. If a crash lost a folder, the entries moved into that
+    /// folder would be lost too.
+    fn ensure_folders(&mut self, disk: &Folder, path: &[&str]) -> Result<(), FsError> {
+        let Some((name, ancestors)) = path.split_last() else {
             return Ok(());
         };
-        if self.prepared.insert(join_all(&disk.path, path)) {
-            self.prepare(disk, above)?;
-            disk.within(above, |parent| create::folder(parent, name, self.owner))?;
+        if self.durable_folders.insert(join_all(&disk.path, path)) {
+            self.ensure_folders(disk, ancestors)?;
+            disk.within(ancestors, |parent| create::folder(parent, name, self.owner))?;
         }
         Ok(())
     }
 }
 
 /// A function that creates an entry for an owner.
-type Make<'a> = &'a dyn Fn(Named<'_>, Option<Owner>) -> Result<(), FsError>;
+type CreateEntry<'a> = &'a dyn Fn(FolderEntry<'_>, Option<Owner>) -> Result<(), FsError>;
 
-/// Every release writes the same file into a directory for partitions.
-fn new_marker(
+/// Generates `meta.properties` for a new data directory. The file is the same for all Kafka
+/// versions.
+fn new_meta_properties(
     node_id: i32,
     cluster_id: &str,
     disk: &Folder,
     machine: &mut Machine<'_>,
 ) -> Result<Vec<u8>, RepairError> {
-    let node_id = NodeId::new(node_id).map_err(|_| RepairError::Record(disk.path.clone()))?;
+    let node_id =
+        NodeId::new(node_id).map_err(|_| RepairError::InvalidRecord(disk.path.clone()))?;
     let directory_id = DirectoryId::generate(machine.entropy, &BTreeSet::new())?;
     let marker = MetaProperties::spelled(cluster_id, node_id, directory_id);
     Ok(marker.write_spelled(machine.now_ms.div_euclid(1000), cluster_id))
 }
 
+/// Renames an entry within a log directory. Fails if `to` exists.
 pub(super) fn rename(disk: &Folder, from: &[&str], to: &[&str]) -> Result<(), FsError> {
     let moved = disk.repairable()?.move_exclusively(from, to);
     moved.map_err(|fault| match fault.kind {
@@ -241,7 +266,8 @@ fn sync_parent(disk: &Folder, entry: &[&str]) -> Result<(), FsError> {
     disk.within(parents(entry), Folder::sync)
 }
 
-/// An earlier run may have gone on, and moved that directory too. It has synced it before.
+/// Syncs the directory that an entry was moved out of. If an earlier run has since moved that
+/// directory too, that run has already synced it.
 pub(super) fn sync_former_parent(disk: &Folder, entry: &[&str]) -> Result<(), FsError> {
     if disk.kind_below(parents(entry))?.is_none() {
         return Ok(());

@@ -1,4 +1,7 @@
-//! Creates the files and folders of a repair. Each is synced, and has the node's owner.
+//! Creates the files and folders of a repair.
+//!
+//! Each new entry is synced and belongs to the node's user. Otherwise a repair run by root would
+//! leave files that Kafka cannot open.
 
 use alloc::format;
 use alloc::string::String;
@@ -8,18 +11,19 @@ use crate::filesystem::{
     EntryKind, ErrorKind, Fault, FsError, Operation, Owner, ReadFile, Readers,
 };
 
-/// A partition has no directories, and a metadata log has one.
-const MOST_LEVELS: u8 = 16;
-const MOST_ENTRIES: usize = 1_000_000;
+/// Limits the recursion of a copy. Real logs have at most one level of subdirectories.
+const MAX_DEPTH: u8 = 16;
+const MAX_ENTRIES: usize = 1_000_000;
 
-/// Opens a folder, which an interrupted run may have created, but neither handed over nor synced.
+/// Creates or opens a folder. Ownership and syncs are always repeated, because an interrupted run
+/// may have stopped right after creating the folder.
 pub(super) fn folder(parent: &Folder, name: &str, owner: Option<Owner>) -> Result<Folder, FsError> {
     if parent.kind(name)?.is_none() {
         let created = parent.handle.create_directory(name);
         created.map_err(parent.at(name))?;
     }
     let folder = parent.enter(name)?;
-    folder.give(None, owner)?;
+    folder.set_owner(None, owner)?;
     parent.share(name)?;
     if owner.is_some() {
         folder.sync()?;
@@ -28,8 +32,8 @@ pub(super) fn folder(parent: &Folder, name: &str, owner: Option<Owner>) -> Resul
     Ok(folder)
 }
 
-/// Returns a free name for something that is not whole yet. What an interrupted run has left under
-/// such a name is neither replaced nor removed (INV-10).
+/// Returns an unused name for staging an entry. Leftovers of an interrupted run are neither
+/// replaced nor removed (INV-10).
 pub(super) fn partial_name(folder: &Folder) -> Result<String, FsError> {
     let mut number = 1_u64;
     loop {
@@ -49,14 +53,20 @@ pub(super) fn file(
     owner: Option<Owner>,
 ) -> Result<(), FsError> {
     let readers = Readers::Everybody;
-    (folder.handle.create_file(name, bytes, readers)).map_err(folder.at(name))?;
-    (folder.repairable()?.set_readers(name, readers)).map_err(folder.at(name))?;
-    hand_over(Named { folder, name }, owner)
+    folder
+        .handle
+        .create_file(name, bytes, readers)
+        .map_err(folder.at(name))?;
+    folder
+        .repairable()?
+        .set_readers(name, readers)
+        .map_err(folder.at(name))?;
+    set_access_and_sync(FolderEntry { folder, name }, owner)
 }
 
 /// Creates a segment or a snapshot from the first bytes of a file.
 pub(super) fn records(
-    to: Named<'_>,
+    to: FolderEntry<'_>,
     source: &mut dyn ReadFile,
     size: u64,
     owner: Option<Owner>,
@@ -66,61 +76,73 @@ pub(super) fn records(
         .handle
         .copy_file(to.name, source, size, Readers::Owner);
     copied.map_err(to.folder.at(to.name))?;
-    hand_over(to, owner)
+    set_access_and_sync(to, owner)
 }
 
-fn hand_over(Named { folder, name }: Named<'_>, owner: Option<Owner>) -> Result<(), FsError> {
-    folder.give(Some(name), owner)?;
+fn set_access_and_sync(
+    FolderEntry { folder, name }: FolderEntry<'_>,
+    owner: Option<Owner>,
+) -> Result<(), FsError> {
+    folder.set_owner(Some(name), owner)?;
     folder.share(name)?;
     folder.handle.sync_file(name).map_err(folder.at(name))
 }
 
 /// An entry of an open directory.
 #[derive(Clone, Copy)]
-pub(super) struct Named<'a> {
+pub(super) struct FolderEntry<'a> {
     pub(super) folder: &'a Folder,
     pub(super) name: &'a str,
 }
 
-/// Copies a file, or a directory with all in it. Only its owner may read the copy: a metadata log
-/// holds keys.
-pub(super) fn copy(from: Named<'_>, to: Named<'_>, owner: Option<Owner>) -> Result<(), FsError> {
-    copy_within(MOST_LEVELS, from, to, owner)
+/// Copies a file or a directory tree. Only the owner may read the copy, because a metadata log
+/// contains credentials.
+pub(super) fn copy(
+    from: FolderEntry<'_>,
+    to: FolderEntry<'_>,
+    owner: Option<Owner>,
+) -> Result<(), FsError> {
+    copy_recursively(MAX_DEPTH, from, to, owner)
 }
 
-fn copy_within(
-    levels: u8,
-    from: Named<'_>,
-    to: Named<'_>,
+fn copy_recursively(
+    remaining_depth: u8,
+    from: FolderEntry<'_>,
+    to: FolderEntry<'_>,
     owner: Option<Owner>,
 ) -> Result<(), FsError> {
     if from.folder.kind(from.name)? != Some(EntryKind::Directory) {
         return copy_file(from, to, owner);
     }
     let source = &from.folder.enter(from.name)?;
-    let listed = source.handle.list(MOST_ENTRIES);
+    let listed = source.handle.list(MAX_ENTRIES);
     let entries = listed.map_err(|fault| fault.at(&source.path))?;
-    let Some(levels) = levels.checked_sub(1) else {
+    let Some(remaining_depth) = remaining_depth.checked_sub(1) else {
         return Err(too_large(source));
     };
-    if entries.len() >= MOST_ENTRIES {
+    if entries.len() >= MAX_ENTRIES {
         return Err(too_large(source));
     }
     let copy = &folder(to.folder, to.name, owner)?;
     for entry in &entries {
-        let named = |folder| Named {
+        let named = |folder| FolderEntry {
             folder,
             name: &entry.name,
         };
-        copy_within(levels, named(source), named(copy), owner)?;
+        copy_recursively(remaining_depth, named(source), named(copy), owner)?;
     }
     copy.sync()
 }
 
-fn copy_file(from: Named<'_>, to: Named<'_>, owner: Option<Owner>) -> Result<(), FsError> {
+fn copy_file(
+    from: FolderEntry<'_>,
+    to: FolderEntry<'_>,
+    owner: Option<Owner>,
+) -> Result<(), FsError> {
     let opened = from.folder.handle.open_file(from.name);
     let mut source = opened.map_err(from.folder.at(from.name))?;
-    let (size, handle) = (source.size(), &to.folder.handle);
+    let size = source.size();
+    let handle = &to.folder.handle;
     match handle.copy_file(to.name, source.as_mut(), size, Readers::Owner) {
         Err(fault) if fault.operation == Operation::Read => {
             return Err(from.folder.at(from.name)(fault));
@@ -128,7 +150,7 @@ fn copy_file(from: Named<'_>, to: Named<'_>, owner: Option<Owner>) -> Result<(),
         copied => copied.map_err(to.folder.at(to.name))?,
     }
     if owner.is_some() {
-        to.folder.give(Some(to.name), owner)?;
+        to.folder.set_owner(Some(to.name), owner)?;
         handle.sync_file(to.name).map_err(to.folder.at(to.name))?;
     }
     Ok(())

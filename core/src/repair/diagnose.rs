@@ -1,4 +1,5 @@
-//! Judges a node again, with the code that has printed the command.
+//! Diagnoses a node again. This runs the same code that printed the repair command, so unchanged
+//! disks give the same id, and a repair can do nothing that was not offered.
 
 use super::{Machine, Request};
 use crate::doctor::examine_for_repair;
@@ -8,7 +9,8 @@ use crate::rules::quorum::recovery::old_log;
 
 /// Returns the repairs that would be printed now.
 pub(super) fn offers(request: &Request, machine: &mut Machine<'_>) -> Offers {
-    let (question, filesystem) = (&request.question, machine.filesystem);
+    let question = &request.question;
+    let filesystem = machine.filesystem;
     if !request.is_of_old_log {
         let examined =
             examine_for_repair(question, filesystem, machine.open_linked, machine.output);

@@ -1,4 +1,8 @@
-//! The log directories of a node, open and locked for the time of a repair.
+//! Opens and locks the log directories of a node for the duration of a repair.
+//!
+//! Two locks are needed: the directory lock excludes other runs of this program, and `.lock`
+//! excludes Kafka. Locking has two phases, because creating a missing `.lock` changes the disk,
+//! which a refused repair must not do (INV-4).
 
 use alloc::collections::BTreeSet;
 use alloc::string::String;
@@ -7,7 +11,8 @@ use alloc::vec::Vec;
 use super::folder::Folder;
 use super::{RepairError, create};
 use crate::filesystem::{
-    EntryKind, ErrorKind, Fault, Filesystem, FsError, Holder, Operation, Owner, Room, join,
+    EntryKind, ErrorKind, Fault, Filesystem, FsError, Holder, Identity, Operation, Owner, Room,
+    join,
 };
 use crate::layout::BROKER_LOCK;
 use crate::meta_properties::FILE_NAME;
@@ -26,37 +31,86 @@ pub(super) struct Disks {
 
 enum Disk {
     Open(OpenDisk),
-    /// It does not exist. `missing` leads to it from its nearest ancestor.
+    /// The directory does not exist. `missing` is its path below the nearest existing ancestor.
     Absent {
         ancestor: Folder,
         missing: Vec<String>,
     },
-    /// A failed disk does not keep the others from being repaired.
+    /// The error is deferred until the directory is needed, so that other disks can still be
+    /// repaired.
     Unusable(FsError),
 }
 
 struct OpenDisk {
     folder: Folder,
     holds_node_lock: bool,
-    /// Why it could not be locked, if the reason is no other process.
-    obstacle: Option<FsError>,
+    /// The I/O error that prevented locking. It only matters if the repair changes this directory.
+    lock_error: Option<FsError>,
+}
+
+impl Disk {
+    /// `seen` has the identities of the directories opened so far.
+    fn open(
+        filesystem: &dyn Filesystem,
+        path: &str,
+        seen: &mut BTreeSet<Identity>,
+    ) -> Result<Self, RepairError> {
+        let opened = match filesystem.open(path) {
+            Ok(opened) => opened,
+            Err(fault) => return Ok(Self::Unusable(fault.at(path))),
+        };
+        let identity = match opened.directory.identity() {
+            Ok(identity) => identity,
+            Err(fault) => return Ok(Self::Unusable(fault.at(path))),
+        };
+        if opened.directory.repairable().is_none() {
+            return Err(RepairError::NoLocks);
+        }
+        if !opened.missing.is_empty() {
+            return Ok(Self::Absent {
+                ancestor: Folder {
+                    handle: opened.directory,
+                    path: opened.path,
+                },
+                missing: opened.missing,
+            });
+        }
+        // If a directory is given twice, findings refer to its first path only.
+        if !seen.insert(identity) {
+            let busy = Fault::new(Operation::Lock, ErrorKind::Busy);
+            return Ok(Self::Unusable(busy.at(path)));
+        }
+        Ok(Self::Open(OpenDisk::unlocked(Folder {
+            handle: opened.directory,
+            path: path.into(),
+        })))
+    }
 }
 
 impl OpenDisk {
+    const fn unlocked(folder: Folder) -> Self {
+        Self {
+            folder,
+            holds_node_lock: false,
+            lock_error: None,
+        }
+    }
+
     /// Takes the lock of the formatter, and that of the node if its file exists.
     fn lock(&mut self) -> Result<(), RepairError> {
         let Folder { handle, path } = &self.folder;
         match handle.lock() {
             Ok(_) => {}
             Err(fault) if fault.kind == ErrorKind::Busy => {
-                let (path, holder) = (path.clone(), handle.locked_by());
+                let path = path.clone();
+                let holder = handle.locked_by();
                 let holder = holder.unwrap_or(Holder::Unknown);
                 return Err(RepairError::InUse { path, holder });
             }
             Err(fault) => return Err(fault.at(path).into()),
         }
         match self.folder.kind(BROKER_LOCK)? {
-            // No node can lock a directory of this name, so none starts here.
+            // If `.lock` is a directory, Kafka cannot lock it, and does not start.
             None | Some(EntryKind::Directory) => Ok(()),
             Some(_) => self.take_node_lock(),
         }
@@ -65,7 +119,7 @@ impl OpenDisk {
     fn take_node_lock(&mut self) -> Result<(), RepairError> {
         match self.folder.repairable()?.lock_file(BROKER_LOCK) {
             Ok(()) => self.holds_node_lock = true,
-            Err(fault) if fault.kind == ErrorKind::Busy => return Err(running(&self.folder)),
+            Err(fault) if fault.kind == ErrorKind::Busy => return Err(running_error(&self.folder)),
             Err(fault) => return Err(self.folder.at(BROKER_LOCK)(fault).into()),
         }
         Ok(())
@@ -81,43 +135,23 @@ impl Disks {
         };
         let mut seen = BTreeSet::new();
         for path in paths {
-            let opened = filesystem.open(path);
-            let opened = opened.and_then(|opened| Ok((opened.directory.identity()?, opened)));
-            disks.all.push(match opened {
-                Err(fault) => Disk::Unusable(fault.at(path)),
-                Ok((_, opened)) if opened.directory.repairable().is_none() => {
-                    return Err(RepairError::NoLocks);
-                }
-                Ok((_, opened)) if !opened.missing.is_empty() => Disk::Absent {
-                    ancestor: Folder {
-                        handle: opened.directory,
-                        path: opened.path,
-                    },
-                    missing: opened.missing,
-                },
-                // A finding names a directory by its first spelling.
-                Ok((identity, _)) if !seen.insert(identity) => {
-                    Disk::Unusable(Fault::new(Operation::Lock, ErrorKind::Busy).at(path))
-                }
-                Ok((_, opened)) => Disk::Open(OpenDisk {
-                    folder: Folder {
-                        handle: opened.directory,
-                        path: path.clone(),
-                    },
-                    holds_node_lock: false,
-                    obstacle: None,
-                }),
-            });
+            disks.all.push(Disk::open(filesystem, path, &mut seen)?);
         }
         disks.require_stopped()?;
-        let handles: Vec<_> = disks.folders().map(|it| it.handle.as_ref()).collect();
+        let handles: Vec<_> = disks
+            .folders()
+            .map(|folder| folder.handle.as_ref())
+            .collect();
         disks.owner = node_user(&handles).map(|user| user.owner);
         Ok(disks)
     }
 
-    /// Gives a node without any directory to the owner of the one above.
+    /// Takes the owner from the nearest existing ancestor, if no log directory shows the node's
+    /// user.
     pub(super) fn inherit_owner(&mut self) {
-        if let (None, Some(Disk::Absent { ancestor, .. })) = (self.owner, self.all.first()) {
+        if self.owner.is_none()
+            && let Some(Disk::Absent { ancestor, .. }) = self.all.first()
+        {
             self.owner = node_user(&[ancestor.handle.as_ref()]).map(|user| user.owner);
         }
     }
@@ -125,7 +159,7 @@ impl Disks {
     pub(super) fn require_stopped(&self) -> Result<(), RepairError> {
         let is_locked = |folder: &&Folder| folder.handle.file_locked_by(BROKER_LOCK).is_some();
         match self.folders().find(is_locked) {
-            Some(folder) => Err(running(folder)),
+            Some(folder) => Err(running_error(folder)),
             None => Ok(()),
         }
     }
@@ -135,7 +169,7 @@ impl Disks {
         for disk in &mut self.all {
             if let Disk::Open(disk) = disk {
                 match disk.lock() {
-                    Err(RepairError::File(error)) => disk.obstacle = Some(error),
+                    Err(RepairError::File(error)) => disk.lock_error = Some(error),
                     locked => locked?,
                 }
             }
@@ -145,21 +179,24 @@ impl Disks {
 
     /// Creates and takes the missing locks: in the directories that change, and in the metadata log
     /// directory, which is the only one that a controller locks. Returns whether any was missing.
-    pub(super) fn lock_the_rest(
+    pub(super) fn take_missing_locks(
         &mut self,
         work: &Work,
         has_changed: &mut bool,
     ) -> Result<bool, RepairError> {
-        let (changed, mut was_missing) = (numbers(work), false);
-        for (number, disk) in self.all.iter_mut().enumerate() {
+        let changed = affected_disks(work);
+        let mut was_missing = false;
+        for (index, disk) in self.all.iter_mut().enumerate() {
             let Disk::Open(disk) = disk else { continue };
-            if number != 0 && !changed.contains(&number) {
+            if index != 0 && !changed.contains(&index) {
                 continue;
             }
             let folder = &disk.folder;
-            // No node starts without `meta.properties`, and `.lock` would make it look like one's.
+            // An unformatted directory needs no lock, because no node starts on it. A `.lock` file
+            // would also make it look used.
             if folder.kind(BROKER_LOCK)?.is_none() && folder.kind(FILE_NAME)?.is_some() {
-                (was_missing, *has_changed) = (true, true);
+                was_missing = true;
+                *has_changed = true;
                 create_lock_file(folder, self.owner)?;
             }
             if !disk.holds_node_lock && folder.kind(BROKER_LOCK)? == Some(EntryKind::File) {
@@ -170,7 +207,7 @@ impl Disks {
             let folder = &disk.folder;
             if disk.holds_node_lock {
                 if (folder.owner(Some(BROKER_LOCK))?).is_some_and(|owner| owner.user == 0) {
-                    folder.give(Some(BROKER_LOCK), self.owner)?;
+                    folder.set_owner(Some(BROKER_LOCK), self.owner)?;
                 }
                 folder.share(BROKER_LOCK)?;
                 folder.sync()?;
@@ -179,7 +216,8 @@ impl Disks {
         Ok(was_missing)
     }
 
-    /// Checks that reading the node has not cost a lock: a process that closes a file loses its own.
+    /// Takes the node locks again. A process loses a POSIX lock when it closes any descriptor of
+    /// the file, which may have happened during the diagnosis.
     pub(super) fn confirm_locks(&mut self) -> Result<(), RepairError> {
         for disk in &mut self.all {
             match disk {
@@ -191,26 +229,32 @@ impl Disks {
     }
 
     /// Refuses work in a directory that is not locked, or may not be written.
-    pub(super) fn require_changeable(&self, work: &Work) -> Result<(), FsError> {
-        for number in numbers(work) {
-            let folder = match self.all.get(number) {
+    pub(super) fn require_writable(&self, work: &Work) -> Result<(), FsError> {
+        for index in affected_disks(work) {
+            let folder = match self.all.get(index) {
                 Some(Disk::Absent { ancestor, .. }) => ancestor,
                 Some(Disk::Open(OpenDisk {
-                    obstacle: Some(error),
+                    lock_error: Some(error),
                     ..
                 })) => return Err(error.clone()),
-                _ => self.folder(number)?,
+                _ => self.folder(index)?,
             };
-            folder.handle.room().map_err(|it| it.at(&folder.path))?;
+            folder
+                .handle
+                .room()
+                .map_err(|fault| fault.at(&folder.path))?;
         }
         Ok(())
     }
 
     /// Refuses new segments that would fill a disk, since a node stops on a full one.
-    pub(super) fn require_room(&self, work: &Work) -> Result<(), RepairError> {
-        for number in numbers(work) {
+    pub(super) fn require_free_space(&self, work: &Work) -> Result<(), RepairError> {
+        for index in affected_disks(work) {
             let mut needed = 0_u64;
-            for change in work.changes().filter(|it| it.spot.disk == number) {
+            for change in work
+                .changes()
+                .filter(|change| change.entry_path.disk == index)
+            {
                 if let size @ 1.. = change.edit.new_bytes() {
                     needed = needed.saturating_add(Room::blocks_of(size));
                 }
@@ -219,16 +263,17 @@ impl Disks {
                 continue;
             }
             let needed = needed.saturating_add(SPARE_BLOCKS);
-            let folder = match self.all.get(number) {
+            let folder = match self.all.get(index) {
                 Some(Disk::Absent { ancestor, .. }) => ancestor,
-                _ => self.folder(number)?,
+                _ => self.folder(index)?,
             };
-            let room = folder.handle.room().map_err(|it| it.at(&folder.path))?;
+            let room = folder
+                .handle
+                .room()
+                .map_err(|fault| fault.at(&folder.path))?;
             if room.is_some_and(|room| room.blocks < needed) {
-                let (path, mebibytes) = (
-                    folder.path.clone(),
-                    needed.div_ceil(Room::blocks_of(1 << 20)),
-                );
+                let path = folder.path.clone();
+                let mebibytes = needed.div_ceil(Room::blocks_of(1 << 20));
                 return Err(RepairError::NoRoom { path, mebibytes });
             }
         }
@@ -247,13 +292,13 @@ impl Disks {
         })
     }
 
-    pub(super) fn is_absent(&self, number: usize) -> bool {
-        matches!(self.all.get(number), Some(Disk::Absent { .. }))
+    pub(super) fn is_absent(&self, index: usize) -> bool {
+        matches!(self.all.get(index), Some(Disk::Absent { .. }))
     }
 
-    pub(super) fn folder(&self, number: usize) -> Result<&Folder, FsError> {
+    pub(super) fn folder(&self, index: usize) -> Result<&Folder, FsError> {
         let not_found = Fault::new(Operation::Open, ErrorKind::NotFound);
-        match self.all.get(number) {
+        match self.all.get(index) {
             Some(Disk::Open(disk)) => Ok(&disk.folder),
             Some(Disk::Unusable(error)) => Err(error.clone()),
             Some(Disk::Absent { ancestor, missing }) => {
@@ -264,8 +309,8 @@ impl Disks {
     }
 
     /// Creates and locks a log directory, if it is absent.
-    pub(super) fn create(&mut self, number: usize) -> Result<(), RepairError> {
-        let Some(disk) = self.all.get_mut(number) else {
+    pub(super) fn create(&mut self, index: usize) -> Result<(), RepairError> {
+        let Some(disk) = self.all.get_mut(index) else {
             return Ok(());
         };
         let Disk::Absent { ancestor, missing } = disk else {
@@ -279,11 +324,7 @@ impl Disks {
             innermost = Some(create::folder(parent, name, self.owner)?);
         }
         if let Some(folder) = innermost {
-            let mut open = OpenDisk {
-                folder,
-                holds_node_lock: false,
-                obstacle: None,
-            };
+            let mut open = OpenDisk::unlocked(folder);
             open.lock()?;
             *disk = Disk::Open(open);
         }
@@ -291,12 +332,14 @@ impl Disks {
     }
 }
 
-/// Lists the directories that some work changes.
-fn numbers(work: &Work) -> BTreeSet<usize> {
-    work.spots().map(|spot| spot.disk).collect()
+/// Returns the indexes of the log directories that `work` touches.
+fn affected_disks(work: &Work) -> BTreeSet<usize> {
+    work.entry_paths()
+        .map(|entry_path| entry_path.disk)
+        .collect()
 }
 
-/// A node that starts at this moment may create it first.
+/// Tolerates an existing file, because a starting node may create it first.
 fn create_lock_file(folder: &Folder, owner: Option<Owner>) -> Result<(), FsError> {
     match create::file(folder, BROKER_LOCK, &[], owner) {
         Err(error) if error.fault.kind == ErrorKind::AlreadyExists => Ok(()),
@@ -304,7 +347,7 @@ fn create_lock_file(folder: &Folder, owner: Option<Owner>) -> Result<(), FsError
     }
 }
 
-fn running(folder: &Folder) -> RepairError {
+fn running_error(folder: &Folder) -> RepairError {
     let holder = folder.handle.file_locked_by(BROKER_LOCK);
     RepairError::Running {
         path: join(&folder.path, BROKER_LOCK),

@@ -1,4 +1,4 @@
-//! The reasons why a repair is refused, or stops.
+//! The errors of `repair`. Each maps to a stable [`Code`], on which scripts can rely.
 
 use alloc::string::String;
 
@@ -24,7 +24,7 @@ pub(crate) enum RepairError {
          fault has changed. Nothing was repaired. Run doctor again, and use the command that it \
          prints"
     )]
-    NotFoundAgain(FindingId),
+    FindingGone(FindingId),
     #[error(
         "{} does not have the metadata log that the plan has seen: it is another node's, or the \
          node has run since. Nothing was moved. Check KEPT, or ask quorum for a new plan",
@@ -46,13 +46,13 @@ pub(crate) enum RepairError {
         "krabka may run on these directories, and it takes no lock. Nothing was repaired. Make \
          sure that the node is stopped, and stays so, and add --stopped=yes"
     )]
-    MayRun,
+    StopNotConfirmed,
     #[error(
         "{} is no record of a repair of these log directories. Give them as doctor has printed \
          them, or move the folder of this file away",
         Shown(.0)
     )]
-    Record(String),
+    InvalidRecord(String),
     #[error(
         "the node has started: it has written to {}, which a node with both roles does before it takes \
          its lock. Stop it, keep it from restarting, and run doctor again",
@@ -79,10 +79,10 @@ impl RepairError {
             Self::NoLocks | Self::LossNotAccepted(_) => Code::Usage,
             Self::NoRoom { .. } => Code::NoSpace,
             Self::Running { .. } | Self::InUse { .. } | Self::Started(_) => Code::Locked,
-            Self::NotFoundAgain(_) | Self::OtherLog(_) | Self::ChangedSince(_) => Code::FindingGone,
+            Self::FindingGone(_) | Self::OtherLog(_) | Self::ChangedSince(_) => Code::FindingGone,
             Self::NotMounted(_) => Code::MountNotConfirmed,
-            Self::MayRun => Code::StopNotConfirmed,
-            Self::Record(_) => Code::RepairRecord,
+            Self::StopNotConfirmed => Code::StopNotConfirmed,
+            Self::InvalidRecord(_) => Code::RepairRecord,
             Self::File(error) => error.fault.code(),
             Self::Entropy(_) => Code::NoEntropy,
         }
@@ -96,12 +96,12 @@ impl RepairError {
             | Self::Started(path)
             | Self::OtherLog(path)
             | Self::NotMounted(path)
-            | Self::Record(path)
+            | Self::InvalidRecord(path)
             | Self::File(FsError { path, .. }) => Some(path),
             Self::NoLocks
-            | Self::MayRun
+            | Self::StopNotConfirmed
             | Self::LossNotAccepted(_)
-            | Self::NotFoundAgain(_)
+            | Self::FindingGone(_)
             | Self::ChangedSince(_)
             | Self::Entropy(_) => None,
         }

@@ -1,4 +1,5 @@
-//! An open directory, whose faults have its path.
+//! A directory handle together with its path. All access goes through the handle, so it stays in
+//! the directory that was opened and locked. The path only labels errors.
 
 use alloc::boxed::Box;
 use alloc::string::String;
@@ -10,7 +11,7 @@ use crate::filesystem::{
 };
 use crate::log::order::list_at_most;
 
-const MOST_ENTRIES: usize = 1_000_000;
+const MAX_ENTRIES: usize = 1_000_000;
 
 pub(crate) struct Folder {
     pub(crate) handle: Box<dyn Directory>,
@@ -18,7 +19,7 @@ pub(crate) struct Folder {
 }
 
 impl Folder {
-    /// Returns the function that adds the path of an entry to a fault.
+    /// Returns a function that attaches the path of the entry `name` to an error.
     pub(crate) fn at(&self, name: &str) -> impl FnOnce(Fault) -> FsError {
         move |fault| fault.at(join(&self.path, name))
     }
@@ -27,9 +28,9 @@ impl Folder {
         self.handle.lookup(name).map_err(self.at(name))
     }
 
-    /// Lists the entries by their names.
+    /// Lists the entries, sorted by name.
     pub(crate) fn list(&self) -> Result<Vec<Entry>, FsError> {
-        list_at_most(self.handle.as_ref(), MOST_ENTRIES).map_err(|fault| fault.at(&self.path))
+        list_at_most(self.handle.as_ref(), MAX_ENTRIES).map_err(|fault| fault.at(&self.path))
     }
 
     pub(crate) fn make_private(&self) -> Result<(), FsError> {
@@ -70,7 +71,9 @@ impl Folder {
 
     pub(crate) fn open_below(&self, names: &[&str]) -> Result<Box<dyn ReadFile>, FsError> {
         let (name, parents) = names.split_last().unwrap_or((&"", &[]));
-        self.within(parents, |it| it.handle.open_file(name).map_err(it.at(name)))
+        self.within(parents, |parent| {
+            parent.handle.open_file(name).map_err(parent.at(name))
+        })
     }
 
     /// Returns the size of the entry at a path below this directory, if it is a regular file.
@@ -81,7 +84,7 @@ impl Folder {
         Ok(Some(self.open_below(names)?.size()))
     }
 
-    /// Lets all who may use this directory use an entry.
+    /// Grants access to an entry to everyone who has access to this directory.
     pub(crate) fn share(&self, name: &str) -> Result<(), FsError> {
         self.repairable()?.share(name).map_err(self.at(name))
     }
@@ -91,7 +94,7 @@ impl Folder {
         synced.map(drop).map_err(|fault| fault.at(&self.path))
     }
 
-    /// Makes the entry of this directory durable, unless this user may not open the one above.
+    /// Syncs the parent directory, unless this user may not open the parent.
     pub(crate) fn sync_own_entry(&self) -> Result<(), FsError> {
         match self.handle.sync_parent() {
             Err(fault) if fault.kind != ErrorKind::PermissionDenied => Err(fault.at(&self.path)),
@@ -104,8 +107,13 @@ impl Folder {
         self.handle.repairable().ok_or_else(unsupported)
     }
 
-    /// Gives an entry, or this directory, to the node's user.
-    pub(crate) fn give(&self, name: Option<&str>, owner: Option<Owner>) -> Result<(), FsError> {
+    /// Changes the owner of an entry, or of this directory if `name` is `None`. Does nothing
+    /// without an `owner`.
+    pub(crate) fn set_owner(
+        &self,
+        name: Option<&str>,
+        owner: Option<Owner>,
+    ) -> Result<(), FsError> {
         let Some(owner) = owner else {
             return Ok(());
         };

@@ -1,4 +1,12 @@
-//! Carries out the remedies behind one id: `krabka-format repair` (INV-10).
+//! `krabka-format repair`: applies the remedies behind one id that `doctor` has printed.
+//!
+//! Guarantees (INV-10):
+//!
+//! - A repair starts only if the same finding is diagnosed again under the node's lock. The command
+//!   may be pasted hours later, or on the wrong machine.
+//! - It only renames and creates. Nothing is deleted, truncated or overwritten, so every step can
+//!   be undone.
+//! - After a crash, the same command finishes the job.
 //!
 //! ```text
 //! Request --lock--> Disks --doctor--> Offers --decide--> Plan --apply--> Report
@@ -10,11 +18,11 @@
 //! | `diagnose` | what `doctor`, or the plan of a restore, offers now |
 //! | `record` | the folder of a repair, and the file by which a second run finishes it |
 //! | `previous_run`, `progress` | the record of an earlier run, and which of its changes are done |
-//! | `plan` | whether to begin, to go on, or to refuse |
+//! | `plan` | whether to start, resume or refuse |
 //! | `apply` | the renames, in an order that survives a crash |
 //! | `start_detector` | a node that starts in spite of the lock |
 //! | `create` | new files and folders, which appear whole and with the node's owner |
-//! | `node_restore`, `salvage_reader` | a node's part of a restore |
+//! | `node_restore`, `salvage_reader` | applies a restore to one node |
 //! | `report`, `error` | the result as a value |
 
 mod apply;
@@ -34,7 +42,7 @@ mod start_detector;
 
 use self::disks::Disks;
 use self::plan::Decision;
-use self::start_detector::Watch;
+use self::start_detector::StartDetector;
 use crate::doctor::{OpenLinked, Question, may_run_unlocked};
 use crate::filesystem::Filesystem;
 use crate::ids::Entropy;
@@ -44,7 +52,7 @@ use crate::remedy::Work;
 pub use crate::remedy::{FindingId, InvalidFindingId};
 pub(crate) use error::RepairError;
 pub(crate) use folder::Folder;
-pub(crate) use node_restore::{Pending, Stopped};
+pub(crate) use node_restore::{LockedNode, PendingRestore};
 pub use report::{Outcome, RepairStep, RepairStepKind, Report};
 
 /// One call of `repair`.
@@ -58,9 +66,9 @@ pub struct Request {
     pub id: FindingId,
     /// True if the id is that of a step in the plan of a restore, which moves the metadata log aside.
     pub is_of_old_log: bool,
-    /// True if the user says that the disk of a new log directory is mounted.
+    /// True if the user confirms that the disk of a new log directory is mounted.
     pub is_mounted: bool,
-    /// True if the user says that the node is stopped. No lock shows that for krabka.
+    /// True if the user confirms that the node is stopped. krabka takes no lock that would show it.
     pub is_stopped: bool,
     /// True if the user accepts the loss that this id stands for (INV-11).
     pub accepts_loss: bool,
@@ -83,7 +91,7 @@ impl Request {
     }
 }
 
-/// The system that a repair uses.
+/// The platform services that a repair uses.
 #[expect(missing_debug_implementations, reason = "its parts have none")]
 pub struct Machine<'a> {
     /// The file system of the log directories.
@@ -94,11 +102,11 @@ pub struct Machine<'a> {
     pub entropy: &'a mut dyn Entropy,
     /// The time, in milliseconds since the epoch.
     pub now_ms: i64,
-    /// It only gets the progress.
+    /// Receives progress messages only.
     pub output: &'a mut dyn Output,
 }
 
-/// Locks the node, judges it again, and carries out the remedy if it finds the finding.
+/// Locks the node, diagnoses it again, and applies the remedy if the finding is still present.
 pub fn run(request: &Request, machine: &mut Machine<'_>) -> Report {
     let mut report = Report::new(request);
     if let Err(error) = repair(request, machine, &mut report) {
@@ -116,27 +124,33 @@ fn repair(
     if !request.dry_run {
         disks.lock()?;
     }
-    let watch = Watch::begin(machine.filesystem, &disks);
-    let require_quiet = |done: &Work| watch.iter().try_for_each(|it| it.require_quiet(done));
+    let detector = StartDetector::begin(machine.filesystem, &disks);
+    let require_not_started = |done: &Work| {
+        detector
+            .iter()
+            .try_for_each(|detector| detector.require_not_started(done))
+    };
     let mut decision = decide(request, &disks, machine)?;
-    // A node removes its `.lock` when it stops. A refusal must change nothing (INV-4), so the file
-    // is created only now. Until then the node could run, so the first judgement does not count.
-    if let Decision::Do(plan) = &decision
+    // A stopped node may have no `.lock`. A refusal must change nothing (INV-4), so the file is
+    // created only now. The node could have run before it was locked, so decide again.
+    if let Decision::Apply(plan) = &decision
         && !request.dry_run
-        && disks.lock_the_rest(&plan.record.work, &mut report.changed)?
+        && disks.take_missing_locks(&plan.record.work, &mut report.changed)?
     {
         decision = decide(request, &disks, machine)?;
     }
     match decision {
-        Decision::DoneBefore(plan) => report.describe(Outcome::DoneBefore, &plan, request),
-        Decision::Do(plan) if request.dry_run => report.describe(Outcome::Planned, &plan, request),
-        Decision::Do(plan) => {
+        Decision::AlreadyDone(plan) => report.describe(Outcome::DoneBefore, &plan, request),
+        Decision::Apply(plan) if request.dry_run => {
+            report.describe(Outcome::Planned, &plan, request);
+        }
+        Decision::Apply(plan) => {
             disks.confirm_locks()?;
-            require_quiet(&Work::default())?;
+            require_not_started(&Work::default())?;
             report.changed = true;
             report.describe(Outcome::Repaired, &plan, request);
             apply::apply(&plan, &mut disks, None, machine)?;
-            require_quiet(&plan.record.work)?;
+            require_not_started(&plan.record.work)?;
         }
     }
     Ok(())
@@ -149,17 +163,18 @@ fn decide(
 ) -> Result<Decision, RepairError> {
     let offers = diagnose::offers(request, machine);
     disks.require_stopped()?;
-    let earlier = previous_run::latest(disks, request.id)?;
-    let decision = plan::decide(request, &offers, earlier)?;
-    if let Decision::Do(plan) = &decision {
-        disks.require_changeable(&plan.record.work)?;
+    let previous = previous_run::latest(disks, request.id)?;
+    let decision = plan::decide(request, &offers, previous)?;
+    if let Decision::Apply(plan) = &decision {
+        disks.require_writable(&plan.record.work)?;
         if plan.is_new {
-            disks.require_room(&plan.record.work)?;
+            disks.require_free_space(&plan.record.work)?;
         }
-        // The id does not protect a running node: its metadata log may be idle, or not to be seen.
-        let needs_statement = !request.dry_run && !request.is_stopped;
-        if needs_statement && may_run_unlocked(machine.filesystem, &request.question.paths) {
-            return Err(RepairError::MayRun);
+        // A matching id does not prove that the node is stopped: its metadata log may be idle or
+        // unreadable.
+        let needs_confirmation = !request.dry_run && !request.is_stopped;
+        if needs_confirmation && may_run_unlocked(machine.filesystem, &request.question.paths) {
+            return Err(RepairError::StopNotConfirmed);
         }
     }
     Ok(decision)

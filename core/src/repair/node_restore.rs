@@ -1,7 +1,8 @@
-//! A node's part of a restore, carried out as a repair (INV-10), and its undoing.
+//! Applies a restore to one node as a repair (INV-10), and undoes it.
 //!
-//! The work has one part. It takes `meta.properties` away first, and writes it last, so no node starts
-//! on half of it.
+//! The work is a single group of changes that moves `meta.properties` aside first and writes the
+//! new file last, so Kafka cannot start on a half-restored node. Both applying and undoing can
+//! resume after a crash, until the node has started.
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -10,61 +11,62 @@ use super::apply::{self, OpenSource, rename, sync_former_parent};
 use super::disks::Disks;
 use super::folder::Folder;
 use super::plan::Plan;
-use super::previous_run::{self, Earlier};
+use super::previous_run::{self, PreviousRun};
 use super::progress::{Progress, Stage, is_done};
-use super::record::{Attempt, BEGUN, DONE, Record, names};
-use super::start_detector::Watch;
+use super::record::{Attempt, BEGUN, DONE, Record, components};
+use super::start_detector::StartDetector;
 use super::{Machine, RepairError, create};
 use crate::filesystem::{Filesystem, FsError, join};
 use crate::layout::METADATA_PARTITION;
 use crate::meta_properties::FILE_NAME;
 use crate::remedy::{Edit, FindingId, RestoredLog, Work};
 
-/// The name of a record that no run goes on with.
+/// The file name of an abandoned record, which is never resumed.
 const UNDONE: &str = "undone.json";
 
 /// The log directories of a stopped node, locked.
-pub(crate) struct Stopped<'a> {
+pub(crate) struct LockedNode<'a> {
     disks: Disks,
-    watch: Option<Watch<'a>>,
+    detector: Option<StartDetector<'a>>,
 }
 
-/// A restore on which the node has not started.
-pub(crate) struct Pending {
+/// A complete or interrupted restore on which the node has not yet started.
+pub(crate) struct PendingRestore {
     attempt: Attempt,
     record: Record,
     pub(crate) log: RestoredLog,
     pub(crate) is_finished: bool,
 }
 
-impl Pending {
-    /// Looks into a metadata log directory.
-    pub(crate) fn find(home: &Folder) -> Result<Option<Self>, RepairError> {
-        let has_marker = home.kind(FILE_NAME)?.is_some();
-        for restore in Self::all(home)? {
-            if restore.is_untouched(home)? || !restore.is_finished && !has_marker {
+impl PendingRestore {
+    /// Finds the pending restore in a metadata log directory.
+    pub(crate) fn find(metadata_dir: &Folder) -> Result<Option<Self>, RepairError> {
+        let is_formatted = metadata_dir.kind(FILE_NAME)?.is_some();
+        for restore in Self::all(metadata_dir)? {
+            if restore.awaits_first_start(metadata_dir)? || !restore.is_finished && !is_formatted {
                 return Ok(Some(restore));
             }
         }
         Ok(None)
     }
 
-    /// Returns whether a log directory may still have to get its `meta.properties`.
-    pub(crate) fn formats(&self, disk: usize) -> bool {
-        let mut spots = self.record.work.spots();
-        !self.is_finished && spots.any(|it| it.disk == disk && it.entry == FILE_NAME)
+    /// Returns whether the restore may still have to write `meta.properties` on this disk.
+    pub(crate) fn has_yet_to_format(&self, disk: usize) -> bool {
+        let mut entry_paths = self.record.work.entry_paths();
+        !self.is_finished && entry_paths.any(|path| path.disk == disk && path.entry == FILE_NAME)
     }
 
-    fn all(home: &Folder) -> Result<Vec<Self>, RepairError> {
+    fn all(metadata_dir: &Folder) -> Result<Vec<Self>, RepairError> {
         let mut all = Vec::new();
-        for attempt in Attempt::all(home)? {
+        for attempt in Attempt::all(metadata_dir)? {
             for name in [BEGUN, DONE] {
-                if home.kind_below(&attempt.file(name))?.is_none() {
+                if metadata_dir.kind_below(&attempt.file(name))?.is_none() {
                     continue;
                 }
-                let record = Record::read(home, &attempt, name)?;
+                let record = Record::read(metadata_dir, &attempt, name)?;
                 if let Some(log) = record.work.restored_log().cloned() {
-                    let (attempt, is_finished) = (attempt.clone(), name == DONE);
+                    let attempt = attempt.clone();
+                    let is_finished = name == DONE;
                     all.push(Self {
                         attempt,
                         record,
@@ -78,24 +80,27 @@ impl Pending {
     }
 
     /// Returns whether the last change is done, and no start has added its files to the log.
-    fn is_untouched(&self, home: &Folder) -> Result<bool, FsError> {
+    fn awaits_first_start(&self, metadata_dir: &Folder) -> Result<bool, FsError> {
         match self.record.work.changes().last() {
-            Some(marker) if is_done(home, &self.attempt, marker)? => has_only(home, &self.log),
+            Some(last_change) if is_done(metadata_dir, &self.attempt, last_change)? => {
+                is_log_as_restored(metadata_dir, &self.log)
+            }
             _ => Ok(false),
         }
     }
 }
 
-fn has_only(home: &Folder, log: &RestoredLog) -> Result<bool, FsError> {
+/// Returns whether the metadata log has exactly the restored files, with their sizes.
+fn is_log_as_restored(metadata_dir: &Folder, log: &RestoredLog) -> Result<bool, FsError> {
     for file in &log.files {
-        if home.size_below(&[METADATA_PARTITION, &file.name])? != Some(file.size) {
+        if metadata_dir.size_below(&[METADATA_PARTITION, &file.name])? != Some(file.size) {
             return Ok(false);
         }
     }
-    Ok(home.enter(METADATA_PARTITION)?.list()?.len() == log.files.len())
+    Ok(metadata_dir.enter(METADATA_PARTITION)?.list()?.len() == log.files.len())
 }
 
-impl<'a> Stopped<'a> {
+impl<'a> LockedNode<'a> {
     pub(crate) fn lock(
         filesystem: &'a dyn Filesystem,
         paths: &[String],
@@ -103,16 +108,18 @@ impl<'a> Stopped<'a> {
         let mut disks = Disks::open(filesystem, paths)?;
         disks.inherit_owner();
         disks.lock()?;
-        let watch = Watch::begin(filesystem, &disks);
-        Ok(Self { disks, watch })
+        let detector = StartDetector::begin(filesystem, &disks);
+        Ok(Self { disks, detector })
     }
 
-    /// Returns whether root runs this, and nothing shows another user to whom the node belongs.
-    pub(crate) fn is_roots(&self) -> bool {
-        let is_root = |home: &Folder| matches!(home.owner(None), Ok(Some(_)));
+    /// Returns whether new files belong to root, because root is running and the node's user is
+    /// unknown.
+    pub(crate) fn is_owned_by_root(&self) -> bool {
+        let is_root = |metadata_dir: &Folder| matches!(metadata_dir.owner(None), Ok(Some(_)));
         self.disks.owner.is_none() && self.disks.folder(0).is_ok_and(is_root)
     }
 
+    /// Starts a restore in a new attempt.
     pub(crate) fn begin(
         &mut self,
         id: FindingId,
@@ -120,69 +127,73 @@ impl<'a> Stopped<'a> {
         source: OpenSource<'_>,
         machine: &mut Machine<'_>,
     ) -> Result<(), RepairError> {
-        self.disks.require_changeable(&work)?;
-        self.disks.require_room(&work)?;
-        self.hold(&work)?;
-        let home = self.disks.folder(0)?;
-        // Once `meta.properties` is away, these would look interrupted too.
-        for earlier in Pending::all(home)?.iter().filter(|it| !it.is_finished) {
-            give_up(home, &earlier.attempt)?;
+        self.disks.require_writable(&work)?;
+        self.disks.require_free_space(&work)?;
+        self.complete_locking(&work)?;
+        let metadata_dir = self.disks.folder(0)?;
+        // Abandon stale records. Without `meta.properties`, they would look pending again.
+        for previous in PendingRestore::all(metadata_dir)?
+            .iter()
+            .filter(|restore| !restore.is_finished)
+        {
+            abandon(metadata_dir, &previous.attempt)?;
         }
         let mut attempt = match previous_run::latest(&self.disks, id)? {
-            Earlier::Nothing(free) => free,
-            Earlier::Unfinished(used) | Earlier::Finished(used) => used.attempt.next(),
+            PreviousRun::NotFound(free) => free,
+            PreviousRun::Unfinished(used) | PreviousRun::Finished(used) => used.attempt.next(),
         };
-        if home.kind_below(&attempt.file(UNDONE))?.is_some() {
+        if metadata_dir.kind_below(&attempt.file(UNDONE))?.is_some() {
             attempt = attempt.next();
         }
-        self.carry_out(
-            attempt,
-            Record {
-                last_segment: None,
-                work,
-            },
-            source,
-            machine,
-        )
+        let record = Record {
+            last_segment: None,
+            work,
+        };
+        self.execute(attempt, record, source, machine)
     }
 
-    pub(crate) fn finish(
+    /// Resumes an interrupted restore. For a complete restore, only the last sync is repeated.
+    pub(crate) fn resume(
         &mut self,
-        pending: Pending,
+        pending: PendingRestore,
         source: OpenSource<'_>,
         machine: &mut Machine<'_>,
     ) -> Result<(), RepairError> {
         if pending.is_finished {
-            return Ok(self
-                .disks
-                .folder(0)?
-                .within(&pending.attempt.folder(), Folder::sync)?);
+            let metadata_dir = self.disks.folder(0)?;
+            return Ok(metadata_dir.within(&pending.attempt.folder(), Folder::sync)?);
         }
-        self.take_up(&pending)?;
-        self.carry_out(pending.attempt, pending.record, source, machine)
+        self.prepare_to_resume(&pending)?;
+        self.execute(pending.attempt, pending.record, source, machine)
     }
 
-    /// Takes the changes back from the last to the first, so that the done ones stay a prefix.
-    pub(crate) fn undo(&mut self, pending: &Pending) -> Result<(), RepairError> {
-        self.take_up(pending)?;
-        let (attempt, work) = (&pending.attempt, &pending.record.work);
-        let home = self.disks.folder(0)?;
+    /// Reverts the changes in reverse order, so that after a crash the applied changes are still a
+    /// prefix of the plan.
+    pub(crate) fn undo(&mut self, pending: &PendingRestore) -> Result<(), RepairError> {
+        self.prepare_to_resume(pending)?;
+        let attempt = &pending.attempt;
+        let work = &pending.record.work;
+        let metadata_dir = self.disks.folder(0)?;
         if pending.is_finished {
-            rename(home, &attempt.file(DONE), &attempt.file(BEGUN))?;
+            rename(metadata_dir, &attempt.file(DONE), &attempt.file(BEGUN))?;
         }
-        home.within(&attempt.folder(), Folder::sync)?;
+        metadata_dir.within(&attempt.folder(), Folder::sync)?;
         let changes: Vec<_> = work.changes().collect();
-        let done = match Progress::observe(&self.disks, attempt, work)?.parts.first() {
+        let done = match Progress::observe(&self.disks, attempt, work)?
+            .groups
+            .first()
+        {
             Some(Stage::Done) => changes.len(),
-            Some(Stage::Begun { done }) => *done,
+            Some(Stage::Started { done }) => *done,
             Some(Stage::Untouched) | None => 0,
         };
-        for (number, change) in changes.into_iter().enumerate().rev() {
-            let (disk, entry) = (self.disks.folder(change.spot.disk)?, &names(&change.spot));
-            let aside = &attempt.moved(change);
-            if number < done && matches!(change.edit, Edit::MoveAside | Edit::Replace) {
+        for (index, change) in changes.into_iter().enumerate().rev() {
+            let disk = self.disks.folder(change.entry_path.disk)?;
+            let entry = &components(&change.entry_path);
+            let aside = &attempt.moved_path(change);
+            if index < done && matches!(change.edit, Edit::MoveAside | Edit::Replace) {
                 rename(disk, aside, entry)?;
-            } else if number < done {
+            } else if index < done {
                 let free = disk.within(&attempt.folder(), create::partial_name)?;
                 rename(disk, entry, &attempt.file(&free))?;
             }
@@ -191,35 +202,35 @@ impl<'a> Stopped<'a> {
                 sync_former_parent(disk, path)?;
             }
         }
-        Ok(give_up(home, attempt)?)
+        Ok(abandon(metadata_dir, attempt)?)
     }
 
-    fn take_up(&mut self, pending: &Pending) -> Result<(), RepairError> {
-        if !pending.record.stays_within(&self.disks) {
+    fn prepare_to_resume(&mut self, pending: &PendingRestore) -> Result<(), RepairError> {
+        if !pending.record.has_valid_disk_indexes(&self.disks) {
             let folder = pending.attempt.folder().join("/");
-            return Err(RepairError::Record(join(
+            return Err(RepairError::InvalidRecord(join(
                 &self.disks.folder(0)?.path,
                 &folder,
             )));
         }
-        self.disks.require_changeable(&pending.record.work)?;
-        self.hold(&pending.record.work)
+        self.disks.require_writable(&pending.record.work)?;
+        self.complete_locking(&pending.record.work)
     }
 
     /// Creates the missing directories and locks, and checks that the node has not run meanwhile.
-    fn hold(&mut self, work: &Work) -> Result<(), RepairError> {
-        for number in 0..self.disks.count() {
-            self.disks.create(number)?;
-            self.disks.folder(number)?.sync_own_entry()?;
+    fn complete_locking(&mut self, work: &Work) -> Result<(), RepairError> {
+        for index in 0..self.disks.count() {
+            self.disks.create(index)?;
+            self.disks.folder(index)?.sync_own_entry()?;
         }
-        self.disks.lock_the_rest(work, &mut false)?;
+        self.disks.take_missing_locks(work, &mut false)?;
         self.disks.confirm_locks()?;
-        self.watch
+        self.detector
             .iter()
-            .try_for_each(|it| it.require_quiet(&Work::default()))
+            .try_for_each(|detector| detector.require_not_started(&Work::default()))
     }
 
-    fn carry_out(
+    fn execute(
         &mut self,
         attempt: Attempt,
         record: Record,
@@ -232,17 +243,19 @@ impl<'a> Stopped<'a> {
             is_new: false,
         };
         apply::apply(&plan, &mut self.disks, Some(source), machine)?;
-        let home = self.disks.folder(0)?;
+        let metadata_dir = self.disks.folder(0)?;
         match plan.record.work.restored_log() {
-            Some(log) if !has_only(home, log)? => Err(RepairError::Started(home.path.clone())),
+            Some(log) if !is_log_as_restored(metadata_dir, log)? => {
+                Err(RepairError::Started(metadata_dir.path.clone()))
+            }
             _ => Ok(()),
         }
     }
 }
 
-fn give_up(home: &Folder, attempt: &Attempt) -> Result<(), FsError> {
-    // A killed run may not have synced the last rename of its undoing.
-    home.sync()?;
-    rename(home, &attempt.file(BEGUN), &attempt.file(UNDONE))?;
-    home.within(&attempt.folder(), Folder::sync)
+fn abandon(metadata_dir: &Folder, attempt: &Attempt) -> Result<(), FsError> {
+    // An interrupted undo may not have synced its last rename.
+    metadata_dir.sync()?;
+    rename(metadata_dir, &attempt.file(BEGUN), &attempt.file(UNDONE))?;
+    metadata_dir.within(&attempt.folder(), Folder::sync)
 }

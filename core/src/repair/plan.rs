@@ -1,8 +1,11 @@
-//! Decides whether a repair begins, goes on, or is refused. It does no I/O.
+//! Decides whether a repair starts, resumes or is refused. This module does no I/O.
+//!
+//! A repair starts only if its finding is present (INV-10). A half-done repair may hide its own
+//! finding, so it resumes from its record instead, provided that the node has not run since.
 
 use alloc::collections::BTreeSet;
 
-use super::previous_run::{Earlier, Recorded};
+use super::previous_run::{PreviousRun, RecordedAttempt};
 use super::progress::Stage;
 use super::record::{Attempt, Record};
 use super::{RepairError, Request};
@@ -10,56 +13,60 @@ use crate::layout::METADATA_PARTITION;
 use crate::node::names::is_auxiliary;
 use crate::remedy::{Change, Edit, LastSegment, Offers};
 
-/// A repair, and where it puts things.
+/// The changes of a repair, and the folder for what it sets aside.
 pub(super) struct Plan {
     pub(super) attempt: Attempt,
     pub(super) record: Record,
-    /// True if the node sees none of it yet.
+    /// True if no change has been applied yet.
     pub(super) is_new: bool,
 }
 
 pub(super) enum Decision {
-    Do(Plan),
-    /// An earlier run has done all of it.
-    DoneBefore(Plan),
+    Apply(Plan),
+    /// An earlier run has completed the repair.
+    AlreadyDone(Plan),
 }
 
 pub(super) fn decide(
     request: &Request,
     offers: &Offers,
-    earlier: Earlier,
+    previous: PreviousRun,
 ) -> Result<Decision, RepairError> {
-    let plan = match earlier {
-        Earlier::Nothing(attempt) => begin(request, offers, attempt)?,
-        Earlier::Unfinished(earlier) if earlier.progress.is_all(Stage::Untouched) => {
-            begin(request, offers, earlier.attempt)?
+    let plan = match previous {
+        PreviousRun::NotFound(attempt) => start(request, offers, attempt)?,
+        PreviousRun::Unfinished(previous) if previous.progress.is_all(Stage::Untouched) => {
+            start(request, offers, previous.attempt)?
         }
-        Earlier::Unfinished(earlier) if can_go_on(request, &earlier, offers) => earlier.into(),
-        Earlier::Unfinished(_) => return Err(RepairError::ChangedSince(request.id)),
-        Earlier::Finished(earlier) => {
-            // A finding stays if its remedy is only a copy. Any other has come back.
-            let is_saved = earlier.record.work.parts.is_empty() && earlier.progress.has_all_copies;
+        PreviousRun::Unfinished(previous) if can_resume(request, &previous, offers) => {
+            previous.into()
+        }
+        PreviousRun::Unfinished(_) => return Err(RepairError::ChangedSince(request.id)),
+        PreviousRun::Finished(previous) => {
+            // A remedy that only copies leaves its finding in place. Any other finding that is
+            // still present has recurred, and needs a new attempt.
+            let is_saved =
+                previous.record.work.groups.is_empty() && previous.progress.has_all_copies;
             if is_saved || offers.find(request.id).is_none() {
-                return Ok(Decision::DoneBefore(earlier.into()));
+                return Ok(Decision::AlreadyDone(previous.into()));
             }
-            begin(request, offers, earlier.attempt.next())?
+            start(request, offers, previous.attempt.next())?
         }
     };
     let work = &plan.record.work;
     if work.needs_mount && !request.is_mounted {
-        let first = work.spots().next();
-        let path = first.and_then(|spot| request.question.paths.get(spot.disk));
+        let first = work.entry_paths().next();
+        let path = first.and_then(|entry_path| request.question.paths.get(entry_path.disk));
         return Err(RepairError::NotMounted(path.cloned().unwrap_or_default()));
     }
-    Ok(Decision::Do(plan))
+    Ok(Decision::Apply(plan))
 }
 
-/// Nothing begins unless that very finding is there (INV-10).
-fn begin(request: &Request, offers: &Offers, attempt: Attempt) -> Result<Plan, RepairError> {
+/// Plans a new attempt. The finding must be present (INV-10), and any loss accepted (INV-11).
+fn start(request: &Request, offers: &Offers, attempt: Attempt) -> Result<Plan, RepairError> {
     let Some(offer) = offers.find(request.id) else {
         return Err(match request.question.paths.first() {
             Some(path) if request.is_of_old_log => RepairError::OtherLog(path.clone()),
-            _ => RepairError::NotFoundAgain(request.id),
+            _ => RepairError::FindingGone(request.id),
         });
     };
     if offer.is_loss && !request.accepts_loss {
@@ -76,15 +83,19 @@ fn begin(request: &Request, offers: &Offers, attempt: Attempt) -> Result<Plan, R
     })
 }
 
-/// A part that has begun is finished, unless the node has run since. One that has not must still
-/// be a remedy: the other copy of a partition may have gone after the crash too. Small files have no records,
-/// and the first parts may hide their findings.
-fn can_go_on(request: &Request, earlier: &Recorded, offers: &Offers) -> bool {
-    let (record, progress) = (&earlier.record, &earlier.progress);
+/// Returns whether an interrupted repair can safely continue.
+///
+/// A started group of changes is finished unless the node has run since. An untouched group must
+/// still be offered: for example, the other copy of a partition may have vanished since the crash.
+/// Auxiliary files are exempt, because they hold no records and earlier groups may hide their
+/// findings.
+fn can_resume(request: &Request, previous: &RecordedAttempt, offers: &Offers) -> bool {
+    let record = &previous.record;
+    let progress = &previous.progress;
     if progress.is_all(Stage::Done) {
         return true;
     }
-    if has_run(record, offers.last_segment.as_ref()) {
+    if has_node_run(record, offers.last_segment.as_ref()) {
         return false;
     }
     let allowed = offers
@@ -93,49 +104,58 @@ fn can_go_on(request: &Request, earlier: &Recorded, offers: &Offers) -> bool {
         .filter(|offer| !offer.is_loss || offer.id == request.id);
     let offered = allowed.flat_map(|offer| offer.work.changes());
     let offered: BTreeSet<&Change> = offered.collect();
-    let mut parts = record.work.parts.iter().zip(&progress.parts);
-    let is_due = |change: &Change| offered.contains(change) || is_auxiliary(change.spot.name());
-    parts.all(|(part, stage)| match stage {
-        Stage::Untouched => part.iter().all(is_due),
-        // What makes way for records had none, which has to hold still (INV-11).
-        Stage::Begun { done } => {
-            let making_way = part.iter().take_while(|it| it.edit == Edit::Replace);
-            making_way.skip(*done).all(is_due)
+    let mut groups = record.work.groups.iter().zip(&progress.groups);
+    let is_still_safe =
+        |change: &Change| offered.contains(change) || is_auxiliary(change.entry_path.name());
+    groups.all(|(group, stage)| match stage {
+        Stage::Untouched => group.iter().all(is_still_safe),
+        // An entry to be replaced had no unique records at planning. Check that this still holds
+        // (INV-11).
+        Stage::Started { done } => {
+            let replacements = group
+                .iter()
+                .take_while(|change| change.edit == Edit::Replace);
+            replacements.skip(*done).all(is_still_safe)
         }
         Stage::Done => true,
     })
 }
 
-/// Each start makes the metadata log longer, but so does a repair that puts its end back.
-fn has_run(record: &Record, now: Option<&LastSegment>) -> bool {
-    let then = record.last_segment.as_ref();
-    let mut mends_log = false;
-    for Change { spot, edit } in record.work.changes() {
+/// Returns whether the node has run since the record was written. Every start extends the metadata
+/// log, but changes that the repair itself makes to that log must not count.
+fn has_node_run(record: &Record, current: Option<&LastSegment>) -> bool {
+    let recorded = record.last_segment.as_ref();
+    let mut repairs_metadata_log = false;
+    for Change { entry_path, edit } in record.work.changes() {
         let Edit::Return { size, .. } = edit else {
             continue;
         };
-        let is_in_log = spot
+        let is_in_log = entry_path
             .holder()
-            .is_some_and(|it| it.entry == METADATA_PARTITION);
-        let is_last = now.is_some_and(|now| now.name == spot.name() && now.size == *size);
-        if spot.entry == METADATA_PARTITION || is_in_log && is_last {
+            .is_some_and(|parent| parent.entry == METADATA_PARTITION);
+        let is_last = current
+            .is_some_and(|current| current.name == entry_path.name() && current.size == *size);
+        if entry_path.entry == METADATA_PARTITION || is_in_log && is_last {
             return false;
         }
-        mends_log |= is_in_log;
+        repairs_metadata_log |= is_in_log;
     }
-    match (then, now) {
-        (Some(then), Some(now)) if mends_log && now.name < then.name => false,
+    match (recorded, current) {
+        // The repair has set the last segment aside, and not yet put its replacement in place.
+        (Some(recorded), Some(current)) if repairs_metadata_log && current.name < recorded.name => {
+            false
+        }
         (None, _) => false,
-        (_, None) => !mends_log,
-        _ => then != now,
+        (_, None) => !repairs_metadata_log,
+        _ => recorded != current,
     }
 }
 
-impl From<Recorded> for Plan {
-    fn from(earlier: Recorded) -> Self {
+impl From<RecordedAttempt> for Plan {
+    fn from(previous: RecordedAttempt) -> Self {
         Self {
-            attempt: earlier.attempt,
-            record: earlier.record,
+            attempt: previous.attempt,
+            record: previous.record,
             is_new: false,
         }
     }

@@ -1,4 +1,7 @@
-//! The search for what earlier runs of the same repair have left.
+//! Finds what earlier runs of the same repair have left on the disks.
+//!
+//! A new attempt never reuses a folder that holds set-aside entries, because those entries would
+//! make its steps look complete.
 
 use alloc::format;
 
@@ -11,35 +14,40 @@ use crate::filesystem::{FsError, join_all};
 use crate::layout::{ASIDE, OLD_ASIDE};
 use crate::remedy::FindingId;
 
-const MOST_FOLDERS: usize = 1_000_000;
+const MAX_FOLDERS: usize = 1_000_000;
 
 /// What earlier runs of the same command have left.
-pub(super) enum Earlier {
-    /// No record. The attempt is free.
-    Nothing(Attempt),
-    Unfinished(Recorded),
-    Finished(Recorded),
+pub(super) enum PreviousRun {
+    /// There is no record. A new run can use this attempt.
+    NotFound(Attempt),
+    Unfinished(RecordedAttempt),
+    Finished(RecordedAttempt),
 }
 
-pub(super) struct Recorded {
+/// An attempt that has a record, and how far it got.
+pub(super) struct RecordedAttempt {
     pub(super) attempt: Attempt,
     pub(super) record: Record,
     pub(super) progress: Progress,
 }
 
-/// Looks for the latest attempt at a repair.
-pub(super) fn latest(disks: &Disks, id: FindingId) -> Result<Earlier, RepairError> {
-    let present = latest_in(ASIDE, disks, id)?;
-    if matches!(present, Earlier::Nothing(_)) {
-        let old = latest_in(OLD_ASIDE, disks, id)?;
-        if !matches!(old, Earlier::Nothing(_)) {
-            return Ok(old);
+/// Finds the latest attempt, falling back to the folder name that version 0.3.0 used.
+pub(super) fn latest(disks: &Disks, id: FindingId) -> Result<PreviousRun, RepairError> {
+    let current = latest_in(ASIDE, disks, id)?;
+    if matches!(current, PreviousRun::NotFound(_)) {
+        let legacy = latest_in(OLD_ASIDE, disks, id)?;
+        if !matches!(legacy, PreviousRun::NotFound(_)) {
+            return Ok(legacy);
         }
     }
-    Ok(present)
+    Ok(current)
 }
 
-fn latest_in(aside: &'static str, disks: &Disks, id: FindingId) -> Result<Earlier, RepairError> {
+fn latest_in(
+    aside: &'static str,
+    disks: &Disks,
+    id: FindingId,
+) -> Result<PreviousRun, RepairError> {
     let mut number = 1;
     for folder in disks.folders() {
         number = number.max(highest_number(aside, folder, id)?);
@@ -49,15 +57,15 @@ fn latest_in(aside: &'static str, disks: &Disks, id: FindingId) -> Result<Earlie
     for folder in disks.folders() {
         let has = |name| Ok::<_, FsError>(folder.kind_below(&attempt.file(name))?.is_some());
         if has(DONE)? {
-            return read(disks, folder, attempt, DONE).map(Earlier::Finished);
+            return read_attempt(disks, folder, attempt, DONE).map(PreviousRun::Finished);
         }
         if has(BEGUN)? {
-            return read(disks, folder, attempt, BEGUN).map(Earlier::Unfinished);
+            return read_attempt(disks, folder, attempt, BEGUN).map(PreviousRun::Unfinished);
         }
         is_used |= has(MOVED)? || has(REPLACED)? || has(COPIED)?;
     }
-    // Somebody has removed the record, but not all that the repair had put aside.
-    Ok(Earlier::Nothing(if is_used {
+    // Skip an attempt whose record was removed by hand while its entries remain.
+    Ok(PreviousRun::NotFound(if is_used {
         attempt.next()
     } else {
         attempt
@@ -68,29 +76,30 @@ fn highest_number(aside: &str, disk: &Folder, id: FindingId) -> Result<u32, FsEr
     if disk.kind(aside)?.is_none() {
         return Ok(1);
     }
-    let entries = disk.enter(aside)?.handle.list(MOST_FOLDERS);
-    let (entries, prefix) = (entries.map_err(disk.at(aside))?, format!("{id}."));
+    let entries = disk.enter(aside)?.handle.list(MAX_FOLDERS);
+    let entries = entries.map_err(disk.at(aside))?;
+    let prefix = format!("{id}.");
     let numbers = entries
         .iter()
         .filter_map(|entry| entry.name.strip_prefix(&prefix)?.parse().ok());
     Ok(numbers.max().unwrap_or(1))
 }
 
-fn read(
+fn read_attempt(
     disks: &Disks,
-    home: &Folder,
+    record_dir: &Folder,
     attempt: Attempt,
     name: &str,
-) -> Result<Recorded, RepairError> {
-    let record = Record::read(home, &attempt, name)?;
-    if !record.stays_within(disks) {
-        return Err(RepairError::Record(join_all(
-            &home.path,
+) -> Result<RecordedAttempt, RepairError> {
+    let record = Record::read(record_dir, &attempt, name)?;
+    if !record.has_valid_disk_indexes(disks) {
+        return Err(RepairError::InvalidRecord(join_all(
+            &record_dir.path,
             &attempt.file(name),
         )));
     }
     let progress = Progress::observe(disks, &attempt, &record.work)?;
-    Ok(Recorded {
+    Ok(RecordedAttempt {
         attempt,
         record,
         progress,

@@ -1,26 +1,29 @@
-//! How far an earlier run has come. The disks show it: each step ends with a rename.
+//! Determines how far an earlier run got.
+//!
+//! Progress is read from the disks, not from a counter that a crash could leave out of date. This
+//! works because each step ends with an atomic rename, and steps run in order.
 
 use alloc::vec::Vec;
 
 use super::disks::Disks;
 use super::folder::Folder;
-use super::record::{Attempt, names};
+use super::record::{Attempt, components};
 use crate::filesystem::{EntryKind, ErrorKind, FsError};
 use crate::layout::{OLD_MARKER, is_aside};
-use crate::remedy::{Change, Edit, Spot, Transfer, Work};
+use crate::remedy::{Change, Edit, EntryPath, Transfer, Work};
 
-/// The state of some work.
+/// The progress of one attempt.
 pub(super) struct Progress {
     pub(super) has_all_copies: bool,
-    /// The stage of each part.
-    pub(super) parts: Vec<Stage>,
+    /// The stage of each group of changes.
+    pub(super) groups: Vec<Stage>,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Stage {
     Untouched,
-    /// The node sees some of it, so its finding may no longer show.
-    Begun {
+    /// The first `done` changes are applied, so the finding may no longer show.
+    Started {
         done: usize,
     },
     Done,
@@ -29,54 +32,62 @@ pub(super) enum Stage {
 impl Progress {
     pub(super) fn observe(disks: &Disks, attempt: &Attempt, work: &Work) -> Result<Self, FsError> {
         let mut has_all_copies = true;
-        for spot in &work.copies {
-            has_all_copies &= is_copied(disks.folder(spot.disk)?, attempt, spot)?;
+        for entry_path in &work.copies {
+            has_all_copies &= is_copied(disks.folder(entry_path.disk)?, attempt, entry_path)?;
         }
-        let parts = work.parts.iter().map(|part| stage(disks, attempt, part));
+        let groups = work
+            .groups
+            .iter()
+            .map(|group| observe_group(disks, attempt, group));
         Ok(Self {
             has_all_copies,
-            parts: parts.collect::<Result<_, _>>()?,
+            groups: groups.collect::<Result<_, _>>()?,
         })
     }
 
     pub(super) fn is_all(&self, stage: Stage) -> bool {
-        self.parts.iter().all(|part| *part == stage)
+        self.groups.iter().all(|group| *group == stage)
     }
 }
 
-fn stage(disks: &Disks, attempt: &Attempt, part: &[Change]) -> Result<Stage, FsError> {
-    for (number, change) in part.iter().enumerate() {
-        if disks.is_absent(change.spot.disk) {
+fn observe_group(disks: &Disks, attempt: &Attempt, group: &[Change]) -> Result<Stage, FsError> {
+    for (index, change) in group.iter().enumerate() {
+        if disks.is_absent(change.entry_path.disk) {
             return Ok(Stage::Untouched);
         }
-        let disk = disks.folder(change.spot.disk)?;
+        let disk = disks.folder(change.entry_path.disk)?;
         if is_done(disk, attempt, change)? {
             continue;
         }
-        let is_added = matches!(change.edit, Edit::AddDirectory { .. });
-        if number > 0 || is_added && has_only_our_folder(disk)? {
-            return Ok(Stage::Begun { done: number });
+        let adds_directory = matches!(change.edit, Edit::AddDirectory { .. });
+        if index > 0 || adds_directory && has_only_aside_folder(disk)? {
+            return Ok(Stage::Started { done: index });
         }
         return Ok(Stage::Untouched);
     }
     Ok(Stage::Done)
 }
 
-pub(super) fn is_copied(disk: &Folder, attempt: &Attempt, spot: &Spot) -> Result<bool, FsError> {
-    Ok(disk.kind_below(&attempt.copied(spot))?.is_some())
+pub(super) fn is_copied(
+    disk: &Folder,
+    attempt: &Attempt,
+    entry_path: &EntryPath,
+) -> Result<bool, FsError> {
+    Ok(disk.kind_below(&attempt.copied_path(entry_path))?.is_some())
 }
 
-/// Returns whether a change is done, given that those before it are.
+/// Returns whether a change is applied. Only valid if all earlier changes are applied.
 pub(super) fn is_done(disk: &Folder, attempt: &Attempt, change: &Change) -> Result<bool, FsError> {
-    let entry = &names(&change.spot);
+    let entry = &components(&change.entry_path);
     Ok(match &change.edit {
-        Edit::MoveAside | Edit::Replace => disk.kind_below(&attempt.moved(change))?.is_some(),
-        // A node creates a missing partition or segment, so the name alone shows nothing.
+        Edit::MoveAside | Edit::Replace => disk.kind_below(&attempt.moved_path(change))?.is_some(),
+        // Kafka recreates a missing partition or segment, so an existing destination proves
+        // nothing.
         Edit::Return {
             from,
             by: Transfer::Rename,
             ..
-        } => disk.kind_below(&names(from))?.is_none() && disk.kind_below(entry)?.is_some(),
+        } => disk.kind_below(&components(from))?.is_none() && disk.kind_below(entry)?.is_some(),
         Edit::Return { size, .. } => disk.size_below(entry)? == Some(*size),
         Edit::Write(text) => has_text(disk, entry, text)?,
         Edit::Rename(name) => disk.kind_below(entry)?.is_none() && disk.kind(name)?.is_some(),
@@ -87,9 +98,10 @@ pub(super) fn is_done(disk: &Folder, attempt: &Attempt, change: &Change) -> Resu
 }
 
 fn has_text(disk: &Folder, entry: &[&str], text: &str) -> Result<bool, FsError> {
-    let (Some(EntryKind::File), Some((name, parents))) =
-        (disk.kind_below(entry)?, entry.split_last())
-    else {
+    if disk.kind_below(entry)? != Some(EntryKind::File) {
+        return Ok(false);
+    }
+    let Some((name, parents)) = entry.split_last() else {
         return Ok(false);
     };
     disk.within(parents, |parent| {
@@ -102,7 +114,7 @@ fn has_text(disk: &Folder, entry: &[&str], text: &str) -> Result<bool, FsError> 
 }
 
 /// Returns whether a directory was empty until a repair created its folder there.
-fn has_only_our_folder(disk: &Folder) -> Result<bool, FsError> {
+fn has_only_aside_folder(disk: &Folder) -> Result<bool, FsError> {
     let mut entries = disk.handle.list(3).map_err(|fault| fault.at(&disk.path))?;
     entries.retain(|entry| entry.name != OLD_MARKER);
     Ok(matches!(entries.as_slice(), [only] if is_aside(&only.name)))

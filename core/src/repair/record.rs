@@ -1,5 +1,8 @@
-//! The folder of a repair, and its record. Half a repair may hide its finding, so the record is
-//! written before the first change, and a second run finishes the job by it.
+//! The write-ahead record of a repair, and the layout of its folder.
+//!
+//! A half-done repair may hide its finding. The record is therefore written before the first
+//! change, and a later run resumes from it. Records are validated when read, so that a damaged
+//! record cannot name paths outside the log directories.
 //!
 //! ```text
 //! __cluster_metadata-999/99a00af3/
@@ -19,7 +22,7 @@ use super::disks::Disks;
 use super::folder::Folder;
 use crate::filesystem::{Entry, FsError, join_all};
 use crate::layout::{ASIDE, REPAIR_BEGUN, is_aside};
-use crate::remedy::{Change, Edit, FindingId, LastSegment, Spot, Transfer, Work};
+use crate::remedy::{Change, Edit, EntryPath, FindingId, LastSegment, Transfer, Work};
 
 pub(super) const BEGUN: &str = REPAIR_BEGUN;
 pub(super) const DONE: &str = "done.json";
@@ -28,8 +31,8 @@ pub(super) const REPLACED: &str = "replaced";
 pub(super) const COPIED: &str = "copied";
 
 /// Enough for a change of each entry that `doctor` lists in a directory.
-const MOST_BYTES: usize = 512 << 20;
-const MOST_LEVELS: usize = 32;
+const MAX_BYTES: usize = 512 << 20;
+const MAX_DEPTH: usize = 32;
 
 /// What a repair does, and the state of the node when it began.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -39,11 +42,11 @@ pub(super) struct Record {
     pub(super) work: Work,
 }
 
-/// The folder of a repair in each log directory that it changes. A fault may come back, so one
-/// finding can have several.
+/// Names the folder that a repair uses in each log directory it changes. An error may recur, so one
+/// finding can have several numbered attempts.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct Attempt {
-    /// The folder of all repairs. One that version 0.3.0 has begun is finished where it is.
+    /// The parent folder of all attempts. An attempt started by version 0.3.0 keeps the old name.
     pub(super) aside: &'static str,
     id: FindingId,
     number: u32,
@@ -64,7 +67,7 @@ impl Attempt {
         }
     }
 
-    /// Lists those in a log directory.
+    /// Lists the attempts in a log directory.
     pub(super) fn all(disk: &Folder) -> Result<Vec<Self>, FsError> {
         if disk.kind(ASIDE)?.is_none() {
             return Ok(Vec::new());
@@ -85,7 +88,7 @@ impl Attempt {
         Self::new(ASIDE, self.id, self.number.saturating_add(1))
     }
 
-    /// Returns its path below a log directory.
+    /// Returns the path of the attempt's folder, relative to a log directory.
     pub(super) fn folder(&self) -> [&str; 2] {
         [self.aside, &self.name]
     }
@@ -95,72 +98,84 @@ impl Attempt {
     }
 
     /// Returns the path to which an entry is moved.
-    pub(super) fn moved<'a>(&'a self, change: &'a Change) -> Vec<&'a str> {
+    pub(super) fn moved_path<'a>(&'a self, change: &'a Change) -> Vec<&'a str> {
         let folder = if change.edit == Edit::Replace {
             REPLACED
         } else {
             MOVED
         };
-        [&self.file(folder)[..], &names(&change.spot)].concat()
+        [&self.file(folder)[..], &components(&change.entry_path)].concat()
     }
 
     /// Returns the path of the copy of an entry.
-    pub(super) fn copied<'a>(&'a self, spot: &'a Spot) -> Vec<&'a str> {
-        [&self.file(COPIED)[..], &names(spot)].concat()
+    pub(super) fn copied_path<'a>(&'a self, entry_path: &'a EntryPath) -> Vec<&'a str> {
+        [&self.file(COPIED)[..], &components(entry_path)].concat()
     }
 }
 
-/// Returns the path of an entry below its log directory.
-pub(super) fn names(spot: &Spot) -> Vec<&str> {
-    spot.entry.split('/').collect()
+/// Splits the path of an entry into its components.
+pub(super) fn components(entry_path: &EntryPath) -> Vec<&str> {
+    entry_path.entry.split('/').collect()
 }
 
 impl Record {
-    pub(super) fn read(home: &Folder, attempt: &Attempt, name: &str) -> Result<Self, RepairError> {
-        let bytes = home.within(&attempt.folder(), |folder| {
-            (folder.handle.read(name, MOST_BYTES)).map_err(folder.at(name))
+    pub(super) fn read(
+        record_dir: &Folder,
+        attempt: &Attempt,
+        name: &str,
+    ) -> Result<Self, RepairError> {
+        let bytes = record_dir.within(&attempt.folder(), |folder| {
+            folder.handle.read(name, MAX_BYTES).map_err(folder.at(name))
         })?;
         let record = serde_json::from_slice::<Self>(&bytes).ok();
         record
-            .filter(|record| record.has_sound_names(attempt))
-            .ok_or_else(|| RepairError::Record(join_all(&home.path, &attempt.file(name))))
+            .filter(|record| record.has_valid_paths(attempt))
+            .ok_or_else(|| {
+                RepairError::InvalidRecord(join_all(&record_dir.path, &attempt.file(name)))
+            })
     }
 
-    /// Returns the log directory that gets the record. A new one would no longer look empty with it.
-    pub(super) fn home(&self) -> usize {
+    /// Returns the index of the log directory that stores the record. A directory that is being
+    /// added is avoided, because it would no longer look empty.
+    pub(super) fn disk_index(&self) -> usize {
         let mut changes = self.work.changes();
         if changes.any(|change| matches!(change.edit, Edit::AddDirectory { .. } | Edit::Restore(_)))
         {
             return 0;
         }
-        self.work.spots().next().map_or(0, |spot| spot.disk)
+        self.work
+            .entry_paths()
+            .next()
+            .map_or(0, |entry_path| entry_path.disk)
     }
 
     /// Returns whether the node has each log directory that the record names.
-    pub(super) fn stays_within(&self, disks: &Disks) -> bool {
-        self.work.spots().all(|spot| spot.disk < disks.count())
+    pub(super) fn has_valid_disk_indexes(&self, disks: &Disks) -> bool {
+        self.work
+            .entry_paths()
+            .all(|entry_path| entry_path.disk < disks.count())
     }
 
-    /// A record comes from a disk, so its names may be anything. The folder of the repairs would be
-    /// moved or copied into itself.
-    fn has_sound_names(&self, attempt: &Attempt) -> bool {
-        let is_name = |name: &str| !matches!(name, "" | "." | "..") && !name.contains('/');
-        let is_within = |spot: &Spot| {
-            let names = names(spot);
-            let is_own = names
+    /// Checks that every path stays inside its log directory, and that the attempt's folder would
+    /// not be moved or copied into itself.
+    fn has_valid_paths(&self, attempt: &Attempt) -> bool {
+        let is_plain_name = |name: &str| !matches!(name, "" | "." | "..") && !name.contains('/');
+        let is_valid_path = |entry_path: &EntryPath| {
+            let names = components(entry_path);
+            let overlaps_attempt = names
                 .iter()
                 .zip(attempt.folder())
                 .all(|(name, own)| *name == own);
-            !is_own && names.len() <= MOST_LEVELS && names.into_iter().all(is_name)
+            !overlaps_attempt && names.len() <= MAX_DEPTH && names.into_iter().all(is_plain_name)
         };
-        self.work.spots().all(is_within)
+        self.work.entry_paths().all(is_valid_path)
             && self.work.changes().all(|change| match &change.edit {
-                Edit::Rename(name) => is_name(name) && name != attempt.aside,
+                Edit::Rename(name) => is_plain_name(name) && name != attempt.aside,
                 Edit::Return { from, by, .. } => {
-                    let is_served = !names(&change.spot).into_iter().any(is_aside);
-                    is_served && (*by != Transfer::Rename || from.disk == change.spot.disk)
+                    let is_served = !components(&change.entry_path).into_iter().any(is_aside);
+                    is_served && (*by != Transfer::Rename || from.disk == change.entry_path.disk)
                 }
-                Edit::Restore(log) => log.files.iter().all(|file| is_name(&file.name)),
+                Edit::Restore(log) => log.files.iter().all(|file| is_plain_name(&file.name)),
                 _ => true,
             })
     }

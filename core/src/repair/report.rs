@@ -1,4 +1,5 @@
-//! The result of a repair as a value.
+//! The result of a repair. The steps and undo commands come from the plan that is executed, so a
+//! dry run lists exactly what a real run does.
 
 use alloc::format;
 use alloc::string::{String, ToString as _};
@@ -7,12 +8,13 @@ use alloc::vec::Vec;
 use serde::Serialize;
 
 use super::plan::Plan;
+use super::record::Attempt;
 use super::{RepairError, Request};
 use crate::ExitCode;
 use crate::filesystem::{join, join_all};
 use crate::format::{Failure, SCHEMA};
 use crate::json::encoded;
-use crate::remedy::{Edit, Transfer, move_command};
+use crate::remedy::{Change, Edit, Transfer, move_command};
 
 /// What a repair has done. As JSON, it is one object with the names of these fields in `camelCase`.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
@@ -29,15 +31,15 @@ pub struct Report {
     pub exit_code: ExitCode,
     /// True if this run may have changed a disk.
     pub changed: bool,
-    /// All that the repair does, in its order. A run that has failed may have done only some.
+    /// All steps in order. A failed run may have completed only some.
     pub steps: Vec<RepairStep>,
-    /// The lines for `sh` that undo all steps, in their order. A copy needs none.
+    /// Shell commands that undo the steps, in the order to run them. Copies need no undo.
     pub undo: Vec<String>,
     /// Why the run was refused, or has failed.
     pub error: Option<Failure>,
 }
 
-/// The end of a run.
+/// Copies a file or directory, decompressing a gzipped segment.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
 #[non_exhaustive]
@@ -60,7 +62,7 @@ pub enum Outcome {
 pub struct RepairStep {
     /// What happens.
     pub action: RepairStepKind,
-    /// The entry that it happens to.
+    /// The entry that the step acts on.
     pub path: String,
     /// The new path, or that of the copy.
     pub to: Option<String>,
@@ -72,9 +74,9 @@ pub struct RepairStep {
 pub enum RepairStepKind {
     /// It copies a file or a directory. A gzipped segment is unpacked.
     Copy,
-    /// It renames an entry.
+    /// Renames an entry.
     Move,
-    /// It creates a file.
+    /// Creates a file.
     Write,
 }
 
@@ -106,67 +108,71 @@ impl Report {
     }
 
     pub(super) fn describe(&mut self, result: Outcome, plan: &Plan, request: &Request) {
-        let (attempt, work) = (&plan.attempt, &plan.record.work);
+        let attempt = &plan.attempt;
+        let work = &plan.record.work;
         let paths = &request.question.paths;
         let disk = |number: usize| paths.get(number).map_or("", String::as_str);
         self.result = result;
-        for spot in &work.copies {
+        for entry_path in &work.copies {
             self.steps.push(RepairStep {
                 action: RepairStepKind::Copy,
-                path: spot.path(paths),
-                to: Some(join_all(disk(spot.disk), &attempt.copied(spot))),
+                path: entry_path.path(paths),
+                to: Some(join_all(
+                    disk(entry_path.disk),
+                    &attempt.copied_path(entry_path),
+                )),
             });
         }
-        for (number, change) in work.changes().enumerate() {
-            let (disk, path) = (disk(change.spot.disk), change.spot.path(paths));
-            let undone = join_all(disk, &attempt.file(&format!("undone-{number}")));
-            let step = |action, path, to| RepairStep { action, path, to };
-            let (undo, step) = match &change.edit {
-                // Into the directory: if the node has created the entry anew, `mv` would move the
-                // old one into that.
-                Edit::MoveAside | Edit::Replace => {
-                    let to = join_all(disk, &attempt.moved(change));
-                    let holder = change
-                        .spot
-                        .entry
-                        .rsplit_once('/')
-                        .map(|(it, _)| join(disk, it));
-                    let undo = move_command(&to, holder.as_deref().unwrap_or(disk));
-                    (undo, step(RepairStepKind::Move, path, Some(to)))
-                }
-                Edit::Rename(name) => {
-                    let to = join(disk, name);
-                    (
-                        move_command(&to, &path),
-                        step(RepairStepKind::Move, path, Some(to)),
-                    )
-                }
-                Edit::Return {
-                    from,
-                    by: Transfer::Rename,
-                    ..
-                } => {
-                    let from = from.path(paths);
-                    (
-                        move_command(&path, &from),
-                        step(RepairStepKind::Move, from, Some(path)),
-                    )
-                }
-                Edit::Return { from, .. } => (
-                    move_command(&path, &undone),
-                    step(RepairStepKind::Copy, from.path(paths), Some(path)),
-                ),
-                Edit::Write(_)
-                | Edit::AddDirectory { .. }
-                | Edit::Salvage(_)
-                | Edit::Restore(_) => (
-                    move_command(&path, &undone),
-                    step(RepairStepKind::Write, path, None),
-                ),
-            };
-            self.undo.extend(undo);
-            self.steps.push(step);
+        for (index, change) in work.changes().enumerate() {
+            self.add_change(index, change, attempt, paths);
         }
         self.undo.reverse();
+    }
+
+    /// Adds the step for one change, and the command that undoes it.
+    fn add_change(&mut self, index: usize, change: &Change, attempt: &Attempt, paths: &[String]) {
+        let disk = paths.get(change.entry_path.disk).map_or("", String::as_str);
+        let path = change.entry_path.path(paths);
+        // An undo deletes nothing either: it moves a created entry here.
+        let undone = join_all(disk, &attempt.file(&format!("undone-{index}")));
+        match &change.edit {
+            Edit::MoveAside | Edit::Replace => {
+                let to = join_all(disk, &attempt.moved_path(change));
+                // The undo names the parent. If it named the entry and the node had recreated
+                // that directory, `mv` would nest the old directory inside the new one.
+                let parent = match change.entry_path.entry.rsplit_once('/') {
+                    Some((parent, _)) => join(disk, parent),
+                    None => disk.into(),
+                };
+                self.undo.extend(move_command(&to, &parent));
+                self.add_step(RepairStepKind::Move, path, Some(to));
+            }
+            Edit::Rename(name) => {
+                let to = join(disk, name);
+                self.undo.extend(move_command(&to, &path));
+                self.add_step(RepairStepKind::Move, path, Some(to));
+            }
+            Edit::Return {
+                from,
+                by: Transfer::Rename,
+                ..
+            } => {
+                let from = from.path(paths);
+                self.undo.extend(move_command(&path, &from));
+                self.add_step(RepairStepKind::Move, from, Some(path));
+            }
+            Edit::Return { from, .. } => {
+                self.undo.extend(move_command(&path, &undone));
+                self.add_step(RepairStepKind::Copy, from.path(paths), Some(path));
+            }
+            Edit::Write(_) | Edit::AddDirectory { .. } | Edit::Salvage(_) | Edit::Restore(_) => {
+                self.undo.extend(move_command(&path, &undone));
+                self.add_step(RepairStepKind::Write, path, None);
+            }
+        }
+    }
+
+    fn add_step(&mut self, action: RepairStepKind, path: String, to: Option<String>) {
+        self.steps.push(RepairStep { action, path, to });
     }
 }

@@ -1,4 +1,5 @@
-//! A damaged segment, read without its damage.
+//! Presents the valid byte ranges of a damaged segment as one file. The bytes are passed through
+//! unchanged, so each batch keeps its offsets and checksum.
 
 use alloc::boxed::Box;
 
@@ -7,14 +8,16 @@ use crate::records::kafka::log::to_u64;
 use crate::remedy::ByteRange;
 
 #[derive(Debug)]
-pub(super) struct Salvaged<'a> {
+pub(super) struct SalvageReader<'a> {
     file: Box<dyn ReadFile>,
+    /// The ranges still to be read, in ascending order.
     ranges: &'a [ByteRange],
+    /// The read position in the damaged file.
     position: u64,
     size: u64,
 }
 
-impl<'a> Salvaged<'a> {
+impl<'a> SalvageReader<'a> {
     pub(super) fn new(file: Box<dyn ReadFile>, ranges: &'a [ByteRange]) -> Self {
         Self {
             file,
@@ -25,7 +28,7 @@ impl<'a> Salvaged<'a> {
     }
 }
 
-impl ReadFile for Salvaged<'_> {
+impl ReadFile for SalvageReader<'_> {
     fn size(&self) -> u64 {
         self.size
     }
@@ -40,9 +43,11 @@ impl ReadFile for Salvaged<'_> {
                 self.ranges = later;
                 continue;
             }
-            let left = usize::try_from(range.end.saturating_sub(self.position));
-            let most = left.unwrap_or(usize::MAX).min(buffer.len());
-            let length = self.file.read(buffer.get_mut(..most).unwrap_or_default())?;
+            let remaining = usize::try_from(range.end.saturating_sub(self.position));
+            let max_length = remaining.unwrap_or(usize::MAX).min(buffer.len());
+            let length = self
+                .file
+                .read(buffer.get_mut(..max_length).unwrap_or_default())?;
             self.position = self.position.saturating_add(to_u64(length));
             return Ok(length);
         }

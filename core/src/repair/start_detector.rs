@@ -1,5 +1,7 @@
-//! Notices a node that starts during a repair. One with both roles holds an election, and appends to its
-//! metadata log, before it takes `.lock` (`KafkaRaftServer.startup`), so no lock keeps it out.
+//! Detects a node that starts during a repair, by comparing its metadata log before and after.
+//!
+//! The lock is not enough: a combined broker and controller holds an election and appends to its
+//! metadata log before it takes `.lock` (`KafkaRaftServer.startup`).
 
 use alloc::collections::BTreeMap;
 use alloc::string::String;
@@ -11,70 +13,77 @@ use crate::filesystem::{EntryKind, Filesystem, join};
 use crate::layout::{METADATA_PARTITION, QUORUM_STATE, is_snapshot_or_segment};
 use crate::remedy::{Change, Edit, Work};
 
-const MOST_ENTRIES: usize = 1_000_000;
-const MOST_ELECTION_BYTES: usize = 1 << 20;
+const MAX_ENTRIES: usize = 1_000_000;
+const MAX_QUORUM_STATE_BYTES: usize = 1 << 20;
 
-/// What a start changes in one file. A file that does not read has a finding of its own.
+/// The property of a file that a start changes. It is `None` for an unreadable file, which `doctor`
+/// reports separately.
 #[derive(PartialEq, Eq)]
-enum Trace {
+enum FileState {
     Size(Option<u64>),
-    Election(Option<Vec<u8>>),
+    QuorumState(Option<Vec<u8>>),
 }
 
-/// The metadata log, before the node was judged.
-pub(super) struct Watch<'a> {
+/// The state of the metadata log before the node was diagnosed.
+pub(super) struct StartDetector<'a> {
     filesystem: &'a dyn Filesystem,
     path: String,
-    traces: BTreeMap<String, Trace>,
+    file_states: BTreeMap<String, FileState>,
 }
 
-impl<'a> Watch<'a> {
+impl<'a> StartDetector<'a> {
     pub(super) fn begin(filesystem: &'a dyn Filesystem, disks: &Disks) -> Option<Self> {
         let path = join(&disks.folder(0).ok()?.path, METADATA_PARTITION);
-        let traces = traces(filesystem, &path).unwrap_or_default();
+        let file_states = read_file_states(filesystem, &path).unwrap_or_default();
         Some(Self {
             filesystem,
             path,
-            traces,
+            file_states,
         })
     }
 
-    /// Fails if a file has changed that the `done` work has left alone.
-    pub(super) fn require_quiet(&self, done: &Work) -> Result<(), RepairError> {
-        let now = traces(self.filesystem, &self.path).unwrap_or_default();
-        let is_ours = |name: &str| {
+    /// Fails if a file has changed for any reason other than the work in `done`.
+    pub(super) fn require_not_started(&self, done: &Work) -> Result<(), RepairError> {
+        let current = read_file_states(self.filesystem, &self.path).unwrap_or_default();
+        let is_changed_by_repair = |name: &str| {
             let file = join(METADATA_PARTITION, name);
-            let mut spots = done.changes().flat_map(Change::spots);
-            // Version 0.3.0 has put the log back by this kind of change.
+            let mut entry_paths = done.changes().flat_map(Change::entry_paths);
+            // Records of version 0.3.0 put the log back with `Edit::Rename`.
             let renamed = Edit::Rename(METADATA_PARTITION.into());
-            spots.any(|it| it.disk == 0 && (it.entry == file || it.entry == METADATA_PARTITION))
-                || done.changes().any(|change| change.edit == renamed)
+            entry_paths.any(|path| {
+                path.disk == 0 && (path.entry == file || path.entry == METADATA_PARTITION)
+            }) || done.changes().any(|change| change.edit == renamed)
         };
-        let mut names = now.keys().chain(self.traces.keys());
-        if names.any(|name| now.get(name) != self.traces.get(name) && !is_ours(name)) {
+        let mut names = current.keys().chain(self.file_states.keys());
+        if names.any(|name| {
+            current.get(name) != self.file_states.get(name) && !is_changed_by_repair(name)
+        }) {
             return Err(RepairError::Started(self.path.clone()));
         }
         Ok(())
     }
 }
 
-fn traces(filesystem: &dyn Filesystem, path: &str) -> Option<BTreeMap<String, Trace>> {
+fn read_file_states(
+    filesystem: &dyn Filesystem,
+    path: &str,
+) -> Option<BTreeMap<String, FileState>> {
     let log = filesystem
         .open(path)
         .ok()
-        .filter(|it| it.missing.is_empty())?
+        .filter(|opened| opened.missing.is_empty())?
         .directory;
-    let mut traces = BTreeMap::new();
-    for entry in log.list(MOST_ENTRIES).ok()? {
+    let mut file_states = BTreeMap::new();
+    for entry in log.list(MAX_ENTRIES).ok()? {
         let name = &entry.name;
-        let trace = if name == QUORUM_STATE {
-            Trace::Election(log.read(name, MOST_ELECTION_BYTES).ok())
+        let state = if name == QUORUM_STATE {
+            FileState::QuorumState(log.read(name, MAX_QUORUM_STATE_BYTES).ok())
         } else if entry.kind == EntryKind::File && is_snapshot_or_segment(name) {
-            Trace::Size(log.open_file(name).ok().map(|file| file.size()))
+            FileState::Size(log.open_file(name).ok().map(|file| file.size()))
         } else {
             continue;
         };
-        traces.insert(entry.name, trace);
+        file_states.insert(entry.name, state);
     }
-    Some(traces)
+    Some(file_states)
 }

@@ -10,7 +10,7 @@ use serde_json::error::Category;
 
 use crate::filesystem::{FsError, ReadFile, fill};
 use crate::json::encoded;
-use crate::node::{Assignments, MOST_VOTERS};
+use crate::node::{Assignments, MAX_VOTERS};
 use crate::records::crc32c;
 use crate::rules::quorum::report::Report;
 use crate::shown::Shown;
@@ -81,7 +81,7 @@ pub(crate) enum Unusable {
     #[error("it was changed: its facts have the checksum {found}, not {stated}")]
     Changed { found: u32, stated: u32 },
     #[error(
-        "it has more than {MOST_VOTERS} voters, listeners of a voter or epochs, or {MOST_REPLICAS} replicas of a partition"
+        "it has more than {MAX_VOTERS} voters, listeners of a voter or epochs, or {MOST_REPLICAS} replicas of a partition"
     )]
     TooLong,
 }

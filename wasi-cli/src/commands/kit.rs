@@ -4,7 +4,7 @@ use clap::builder::NonEmptyStringValueParser;
 use clap::{Args, Parser, Subcommand, value_parser};
 use krabka_format_core::ExitCode;
 use krabka_format_core::doctor::Question;
-use krabka_format_core::kit::{self, Node, Step, Wishes};
+use krabka_format_core::kit::{self, Node, PlanOptions, Step};
 use krabka_format_core::voters::{Addresses, ListenerName};
 
 use super::configuration::{ConfigurationArguments, NodeOptions};
@@ -174,17 +174,17 @@ impl NodeArguments {
 }
 
 impl PlanArguments {
-    fn wishes(self) -> Wishes {
-        let mut wishes = Wishes::default();
-        let circumstances = &mut wishes.circumstances;
+    fn into_options(self) -> PlanOptions {
+        let mut options = PlanOptions::default();
+        let circumstances = &mut options.circumstances;
         circumstances.lost_brokers.extend(self.lost_brokers);
         circumstances.new_addresses = self.new_addresses;
         circumstances.listener_name = self.controller_listener_name;
         circumstances.earlier_restores = self.earlier_restores;
-        wishes.retired_brokers.extend(self.retired_brokers);
-        wishes.has_backups = self.from_backups;
-        wishes.accepted_loss = self.accept_loss;
-        wishes
+        options.retired_brokers.extend(self.retired_brokers);
+        options.has_backups = self.from_backups;
+        options.accepted_loss = self.accept_loss;
+        options
     }
 }
 
@@ -201,12 +201,12 @@ impl KitInvocation {
                     is_quick: quick,
                 },
             ),
-            StepArguments::Plan(plan) => (plan.kit.path.clone(), Step::Plan(plan.wishes())),
+            StepArguments::Plan(plan) => (plan.kit.path.clone(), Step::Plan(plan.into_options())),
             StepArguments::Apply { node, undo } => (
                 node.kit.path.clone(),
                 Step::Apply {
                     node: node.node()?,
-                    undoes: undo,
+                    undo,
                 },
             ),
             StepArguments::Verify(kit) => (kit.path, Step::Verify),

@@ -15,11 +15,11 @@ const FIRST_PART_BYTES: usize = 4 << 10;
 const PART_BYTES: usize = 256 << 10;
 
 /// The size of the largest batch that is read. Kafka's default is 1 MiB.
-const MOST_BATCH_BYTES: usize = 64 << 20;
+const MAX_BATCH_BYTES: usize = 64 << 20;
 
 /// The bytes of one file that may look like a batch, and be none. Without a limit, headers that
 /// overlap would take quadratic time.
-const MOST_FALSE_BYTES: usize = 256 << 20;
+const MAX_FALSE_BYTES: usize = 256 << 20;
 
 const MAGIC_POSITION: usize = 16;
 
@@ -108,7 +108,7 @@ impl<'a> Batches<'a> {
         }
         let length = front.get(8..).and_then(<[u8]>::first_chunk).copied();
         let length = length.and_then(|bytes| usize::try_from(i32::from_be_bytes(bytes)).ok());
-        if let Some(length @ ..MOST_BATCH_BYTES) = length
+        if let Some(length @ ..MAX_BATCH_BYTES) = length
             && matches!(front.get(MAGIC_POSITION), Some(0 | 1))
             && is_old_message(self.peek(length.saturating_add(MAGIC_POSITION))?)
         {
@@ -148,7 +148,7 @@ impl<'a> Batches<'a> {
         if to_u64(size) > self.file.size().saturating_sub(self.position) {
             return Ok(None);
         }
-        if size > MOST_BATCH_BYTES || self.false_bytes > MOST_FALSE_BYTES {
+        if size > MAX_BATCH_BYTES || self.false_bytes > MAX_FALSE_BYTES {
             return Err(NotRead::TooLarge);
         }
         let Some(bytes) = self.peek(size)?.get(..size) else {

@@ -25,13 +25,13 @@ use crate::remedy::Target;
 
 pub(crate) use compare::{Kept, Segments};
 pub(crate) use content::{Content, Extent, Fingerprint, Look};
-pub(crate) use salvage::Sifted;
+pub(crate) use salvage::SegmentScan;
 pub(crate) use tree::{FoundDirectory, Tree, UnreadEntry};
 
 /// The limits of one search. The texts of [`NotRead`] and docs/RECOVERY.md state them.
-const MOST_ENTRIES: usize = 1_000_000;
-const MOST_LEVELS: usize = 16;
-const MOST_BYTES_UNLESS_DEEP: u64 = 4 << 30;
+const MAX_ENTRIES: usize = 1_000_000;
+const MAX_LEVELS: usize = 16;
+const MAX_BYTES_UNLESS_DEEP: u64 = 4 << 30;
 
 /// Why an entry was not read. It then counts as holding records (INV-11).
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -90,13 +90,13 @@ impl<'a> Search<'a> {
         let bytes = if is_deep {
             u64::MAX
         } else {
-            MOST_BYTES_UNLESS_DEEP
+            MAX_BYTES_UNLESS_DEEP
         };
         Self {
             node,
             files,
             budget: Budget {
-                entries: MOST_ENTRIES.into(),
+                entries: MAX_ENTRIES.into(),
                 bytes: bytes.into(),
             },
             most_bytes: bytes,
@@ -105,7 +105,7 @@ impl<'a> Search<'a> {
 
     /// Begins with the whole limits again.
     pub(crate) fn renew(&self) {
-        self.budget.entries.set(MOST_ENTRIES);
+        self.budget.entries.set(MAX_ENTRIES);
         self.budget.bytes.set(self.most_bytes);
     }
 

@@ -1,4 +1,4 @@
-//! The sound batches of a damaged segment.
+//! Finds the valid batches of a damaged segment.
 
 use alloc::vec::Vec;
 use core::ops::Range;
@@ -9,9 +9,9 @@ use crate::node::PartitionFiles;
 use crate::records::kafka::log::to_u64;
 use crate::remedy::Target;
 
-/// Sound batches that follow each other in a file.
+/// Valid batches that are adjacent in a file.
 #[derive(Debug, Clone)]
-pub(crate) struct Stretch {
+pub(crate) struct BatchRun {
     pub(crate) bytes: Range<u64>,
     pub(crate) offsets: Range<i64>,
     /// The leader epoch of the last one.
@@ -21,26 +21,27 @@ pub(crate) struct Stretch {
 /// What a segment has. No checksum covers the offset and the epoch of a batch, so those have to fit
 /// their neighbours.
 #[derive(Debug, Default)]
-pub(crate) struct Sifted {
-    pub(crate) stretches: Vec<Stretch>,
+pub(crate) struct SegmentScan {
+    pub(crate) valid_runs: Vec<BatchRun>,
     /// The number of batches with the right checksum that do not fit.
-    pub(crate) misfits: u64,
+    pub(crate) out_of_order_batches: u64,
 }
 
 impl Search<'_> {
-    /// Sifts a segment whose offsets lie within these bounds.
-    pub(crate) fn sift(
+    /// Scans a segment whose offsets must lie within `bounds`.
+    pub(crate) fn scan_segment(
         &self,
         segment: &Target,
         bounds: &Range<i64>,
         files: &PartitionFiles,
-    ) -> Result<Sifted, NotRead> {
+    ) -> Result<SegmentScan, NotRead> {
         let mut batches = Batches::new(self.open(segment)?, &self.budget);
         batches.require_readable()?;
-        let (mut sifted, mut next) = (Sifted::default(), next_batch(&mut batches)?);
+        let mut scan = SegmentScan::default();
+        let mut next = next_batch(&mut batches)?;
         while let Some(batch) = next {
             next = next_batch(&mut batches)?;
-            let (last, Range { start, end }) = (sifted.stretches.last(), batch.offsets.clone());
+            let (last, Range { start, end }) = (scan.valid_runs.last(), batch.offsets.clone());
             let due = last.map_or(bounds.start, |it| it.offsets.end);
             let overtakes = start > due
                 && next
@@ -50,19 +51,19 @@ impl Search<'_> {
             let has_epoch = files.knows_epoch(batch.epoch, start)
                 || neighbours.any(|it| it.epoch == batch.epoch);
             if start >= due && end <= bounds.end && !overtakes && has_epoch {
-                sifted.append(batch);
+                scan.append(batch);
             } else {
-                sifted.misfits = sifted.misfits.saturating_add(1);
+                scan.out_of_order_batches = scan.out_of_order_batches.saturating_add(1);
             }
         }
-        Ok(sifted)
+        Ok(scan)
     }
 }
 
-fn next_batch(batches: &mut Batches<'_>) -> Result<Option<Stretch>, NotRead> {
+fn next_batch(batches: &mut Batches<'_>) -> Result<Option<BatchRun>, NotRead> {
     Ok(batches.next(u64::MAX)?.map(|header| {
         let size = to_u64(header.size().unwrap_or_default());
-        Stretch {
+        BatchRun {
             bytes: batches.position.saturating_sub(size)..batches.position,
             offsets: header.base_offset..header.last_offset().saturating_add(1),
             epoch: header.partition_leader_epoch,
@@ -70,15 +71,15 @@ fn next_batch(batches: &mut Batches<'_>) -> Result<Option<Stretch>, NotRead> {
     }))
 }
 
-impl Sifted {
-    fn append(&mut self, batch: Stretch) {
-        match self.stretches.last_mut() {
+impl SegmentScan {
+    fn append(&mut self, batch: BatchRun) {
+        match self.valid_runs.last_mut() {
             Some(last) if last.bytes.end == batch.bytes.start => {
                 last.bytes.end = batch.bytes.end;
                 last.offsets.end = batch.offsets.end;
                 last.epoch = batch.epoch;
             }
-            _ => self.stretches.push(batch),
+            _ => self.valid_runs.push(batch),
         }
     }
 }

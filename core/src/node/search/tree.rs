@@ -4,7 +4,7 @@ use alloc::collections::BTreeSet;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::{MOST_LEVELS, NotRead, Search, Segments};
+use super::{MAX_LEVELS, NotRead, Search, Segments};
 use crate::filesystem::{Directory, EntryKind, ErrorKind};
 use crate::ids::Uuid;
 use crate::layout::{BROKER_LOCK, LEADER_EPOCHS, PARTITION_METADATA};
@@ -88,10 +88,10 @@ impl Search<'_> {
     /// Lists one directory.
     pub(crate) fn directory(&self, target: &Target) -> Result<FoundDirectory, NotRead> {
         let left = self.budget.entries.get();
-        if left == 0 || target.entry.split('/').count() > MOST_LEVELS {
+        if left == 0 || target.entry.split('/').count() > MAX_LEVELS {
             return Err(NotRead::TooManyEntries);
         }
-        let list = |handle: &dyn Directory| list_at_most(handle, super::MOST_ENTRIES);
+        let list = |handle: &dyn Directory| list_at_most(handle, super::MAX_ENTRIES);
         let entries = self.within(target, list)?;
         self.budget.entries.set(left.saturating_sub(entries.len()));
         let mut found = FoundDirectory::new(target.clone());

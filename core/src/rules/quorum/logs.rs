@@ -122,8 +122,8 @@ fn incompatible(quorum: &Quorum<'_>, first: &Replica, second: &Replica) -> Optio
     // Raft compares only epochs and offsets (`KafkaRaftLog.validateOffsetAndEpoch`).
     if let Some(conflict) = quorum
         .replicas
-        .parting(first, second)
-        .and_then(|parting| parting.conflict)
+        .divergence(first, second)
+        .and_then(|divergence| divergence.conflict)
     {
         return Some(logs_conflict(
             first_name,

@@ -294,8 +294,8 @@ impl<'a> Quorum<'a> {
     pub(crate) fn beyond(&self, replica: &Replica, other: &Replica) -> Option<i64> {
         let parted = self
             .replicas
-            .parting(replica, other)
-            .map(|parting| parting.offset);
+            .divergence(replica, other)
+            .map(|divergence| divergence.offset);
         parted.or(Some(other.end().offset).filter(|end| replica.end().offset > *end))
     }
 

@@ -5,7 +5,7 @@ use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::elsewhere::has_all;
+use super::elsewhere::has_all_records;
 use super::files::Place;
 use super::restored::Awaited;
 use super::{Listed, PartitionDirectory, Replica, Start, Tell, loss, strays};
@@ -260,14 +260,19 @@ impl<'a> Census<'a> {
     }
 
     /// Returns whether one copy was seen to have all records of another.
-    fn has_all(&self, start: &Start<'_>, copy: Found<'_>, other: Found<'_>) -> Option<bool> {
+    fn has_all_records(
+        &self,
+        start: &Start<'_>,
+        copy: Found<'_>,
+        other: Found<'_>,
+    ) -> Option<bool> {
         let search = self.search?;
         let list = |it: Found<'_>| {
             search
                 .directory(&Target::new(start.path(it.disk), it.name))
                 .ok()
         };
-        has_all(search, &list(copy)?, &list(other)?).ok()
+        has_all_records(search, &list(copy)?, &list(other)?).ok()
     }
 
     /// Judges two directories that a broker loads for one partition. The one to keep has the right
@@ -280,7 +285,7 @@ impl<'a> Census<'a> {
         directory_id: Option<Uuid>,
     ) -> Option<Finding> {
         let rank = |found: Found<'a>, rival: Found<'a>| {
-            let has_all = self.has_all(start, found, rival) == Some(true);
+            let has_all_records = self.has_all_records(start, found, rival) == Some(true);
             let own_id = start.directory_id(found.disk);
             // A disk whose id is lost may be the named one, and is once its remedy has been run.
             let (is_assigned, may_be_assigned) = (own_id == directory_id, own_id.is_none());
@@ -290,7 +295,7 @@ impl<'a> Census<'a> {
             let is_source = core::cmp::Reverse(entries.filter(|_| is_cloned));
             (
                 !found.is_misnamed,
-                has_all,
+                has_all_records,
                 found.end,
                 is_assigned,
                 may_be_assigned,

@@ -8,7 +8,7 @@ use crate::layout::LOG_START_OFFSETS;
 use crate::node::{Checkpointed, Segment};
 use crate::problems::elsewhere::segment_after_the_end;
 use crate::problems::{Problem, problems};
-use crate::remedy::elsewhere::take_it_out;
+use crate::remedy::elsewhere::move_out_of_partition;
 use crate::remedy::partitions as remedy;
 use crate::remedy::peers::Peers;
 use crate::rules::Consequence::Degraded;
@@ -103,7 +103,7 @@ impl PartitionLog<'_> {
                 &self.place.file(&next.name).path(),
                 segment_after_the_end(end),
             );
-            return Some(finding.with(take_it_out()));
+            return Some(finding.with(move_out_of_partition()));
         }
         if is_deleted || is_after_all || is_compacted {
             return None;

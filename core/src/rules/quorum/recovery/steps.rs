@@ -11,7 +11,7 @@ use crate::layout::METADATA_PARTITION;
 use crate::node::Replica;
 use crate::remedy::restore::{self as advice, Disks};
 use crate::remedy::{
-    Change, Edit, Identified, LastSegment, Offer, Remedy, Spot, Work, command, old_log_command,
+    Change, Edit, EntryPath, Identified, LastSegment, Offer, Remedy, Work, command, old_log_command,
 };
 use crate::rules::quorum::listed;
 use crate::voters::Addresses;
@@ -134,14 +134,14 @@ fn set_log_aside(node: &Replica) -> Step {
 /// id only on the directory of this node, and only if the node has not run since.
 pub(crate) fn old_log(node: &Replica) -> Offer {
     let change = Change {
-        spot: Spot {
+        entry_path: EntryPath {
             disk: 0,
             entry: METADATA_PARTITION.into(),
         },
         edit: Edit::MoveAside,
     };
     let work = Work {
-        parts: [[change].into()].into(),
+        groups: [[change].into()].into(),
         ..Work::default()
     };
     let last_segment = node.summary.last_segment.as_ref().map(|last| LastSegment {

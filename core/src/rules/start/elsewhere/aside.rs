@@ -1,10 +1,14 @@
-//! The folders of things set aside: whether they stop the node, and whether they can go.
+//! Checks the folders into which repairs move entries.
+//!
+//! A folder is reported as removable only if the node is healthy, the logs in service have every
+//! record in the folder, and no repair in it is unfinished. The folder may hold the only copy of
+//! records, or the only way to undo a repair.
 
 use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::guard::Guard;
-use super::logs::Logs;
+use super::logs::LiveLogs;
 use crate::filesystem::EntryKind;
 use crate::layout::{OLD_ASIDE, REPAIR_BEGUN, further_asides, is_aside};
 use crate::problems::elsewhere as problem;
@@ -13,36 +17,38 @@ use crate::rules::Consequence::{Fails, Note, Unknown};
 use crate::rules::Finding;
 use crate::rules::start::{Listed, Start};
 
-/// The first level of `metadata.version` that no Kafka before 3.7 runs.
+/// The lowest `metadata.version` level that requires Kafka 3.7.
 const LEVEL_OF_3_7: i16 = 15;
 
 /// Adds a finding for each folder.
-pub(super) fn judge(logs: &Logs<'_>, findings: &mut Vec<Finding>) {
-    let is_well = findings.iter().all(|finding| finding.consequence() == Note);
-    for on in logs.start.listed() {
-        let free = &mut further_asides().filter(|name| !on.disk.listing.has(name));
-        findings.extend(old_name(logs.start, on, free));
-        rename_in_place(logs, on, findings, free);
-        let names = on.disk.listing.names(EntryKind::Directory);
+pub(super) fn check_folders(logs: &LiveLogs<'_>, findings: &mut Vec<Finding>) {
+    let is_healthy = findings.iter().all(|finding| finding.consequence() == Note);
+    for log_dir in logs.start.listed() {
+        let unused_names = &mut further_asides().filter(|name| !log_dir.disk.listing.has(name));
+        findings.extend(check_legacy_name(logs.start, log_dir, unused_names));
+        rename_unmovable_directories(logs, log_dir, findings, unused_names);
+        let names = log_dir.disk.listing.names(EntryKind::Directory);
         for folder in names
             .filter(|name| is_aside(name))
-            .map(|name| on.target(name))
+            .map(|name| log_dir.target(name))
         {
-            // While the node has a fault, the folder may be needed to undo a repair.
-            if is_well {
-                findings.push(can_go(logs, &folder));
+            // While the node has an error, the folder may be needed to undo a repair.
+            if is_healthy {
+                findings.push(check_removable(logs, &folder));
             }
         }
     }
 }
 
-/// Kafka parses the suffix `-stray` from 3.6.1 on.
-fn old_name(
+/// Reports the folder name of version 0.3.0. Its suffix `-stray` stops Kafka before 3.6.1.
+fn check_legacy_name(
     start: &Start<'_>,
-    on: Listed<'_>,
-    free: &mut dyn Iterator<Item = String>,
+    log_dir: Listed<'_>,
+    unused_names: &mut dyn Iterator<Item = String>,
 ) -> Option<Finding> {
-    if !start.loads(on.number) || on.disk.listing.kind(OLD_ASIDE) != Some(EntryKind::Directory) {
+    if !start.loads(log_dir.number)
+        || log_dir.disk.listing.kind(OLD_ASIDE) != Some(EntryKind::Directory)
+    {
         return None;
     }
     let consequence = match start.kafka {
@@ -56,41 +62,44 @@ fn old_name(
         None if start.metadata_level() >= Some(LEVEL_OF_3_7) => return None,
         None => Unknown,
     };
-    let folder = on.target(OLD_ASIDE);
+    let folder = log_dir.target(OLD_ASIDE);
     let finding = consequence.at(&folder.path(), problem::old_aside());
-    Some(finding.with(remedy::rename_old_aside(folder, free.next()?)))
+    Some(finding.with(remedy::rename_old_aside(folder, unused_names.next()?)))
 }
 
-/// A move into another directory changes the entry `..`, so it needs the right to write the directory
-/// that moves. `lost+found` belongs to root. A rename in place needs no such right.
-fn rename_in_place(
-    logs: &Logs<'_>,
-    on: Listed<'_>,
+/// Replaces a move by a rename for directories that the node's user cannot write, such as
+/// `lost+found`. Moving a directory updates its `..` entry, which needs write access. Renaming it
+/// in place does not.
+fn rename_unmovable_directories(
+    logs: &LiveLogs<'_>,
+    log_dir: Listed<'_>,
     findings: &mut [Finding],
-    free: &mut dyn Iterator<Item = String>,
+    unused_names: &mut dyn Iterator<Item = String>,
 ) {
     for finding in findings {
         if finding.code() == crate::Code::ForeignName
             && let Some(proposed) = finding.remedy()
             && let [Action::MoveAside(entry)] = proposed.actions()
-            && entry.directory == on.path
-            && on.disk.listing.kind(&entry.entry) == Some(EntryKind::Directory)
+            && entry.directory == log_dir.path
+            && log_dir.disk.listing.kind(&entry.entry) == Some(EntryKind::Directory)
             && !logs.search.may_write(entry)
-            && let Some(name) = free.next()
+            && let Some(name) = unused_names.next()
         {
-            *finding = finding.clone().with(remedy::hide(entry.clone(), name));
+            *finding = finding
+                .clone()
+                .with(remedy::rename_in_place(entry.clone(), name));
         }
     }
 }
 
-fn can_go(logs: &Logs<'_>, folder: &Target) -> Finding {
+fn check_removable(logs: &LiveLogs<'_>, folder: &Target) -> Finding {
     let path = &folder.path();
     if let Some(loss) = Guard::new(logs).losses(folder).first() {
         return Note
             .at(path, problem::aside_with_records(loss))
             .with(remedy::keep_aside());
     }
-    // A directory that does not read is a loss.
+    // Read errors can be ignored here, because the guard has counted them as losses above.
     let repairs = logs
         .directory(folder)
         .map(|found| found.directories.clone());
@@ -101,9 +110,9 @@ fn can_go(logs: &Logs<'_>, folder: &Target) -> Finding {
     match repairs.unwrap_or_default().into_iter().find(is_unfinished) {
         Some(name) => Note
             .at(path, problem::aside_unfinished(crate::shown::Shown(&name)))
-            .with(remedy::finish_the_repair()),
+            .with(remedy::resume_repair()),
         None => Note
-            .at(path, problem::aside_spare())
+            .at(path, problem::aside_removable())
             .with(remedy::remove_aside()),
     }
 }

@@ -1,12 +1,16 @@
-//! What becomes of the pieces of one log: they are copies, they come back, or they stay and are named.
+//! Compares the misplaced files of one log with the log in service.
+//!
+//! Each file is a redundant copy, can be put back, or is reported with the obstacle that keeps it
+//! in place. Files are not put back if the log has other records at their offsets, or if other
+//! replicas may have moved on, because the replicas would then diverge.
 
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec::Vec;
 use core::ops::RangeInclusive;
 
-use super::found_files::Piece;
-use super::logs::{LogName, Logs, METADATA};
-use super::recovery::{Plan, Stop};
+use super::found_files::FoundFile;
+use super::logs::{LiveLogs, LogName, METADATA};
+use super::recovery::{PlanError, RecoveryPlan};
 use super::{segments, whole_directory};
 use crate::layout::QUORUM_STATE;
 use crate::node::names::{is_leftover, snapshot_in};
@@ -15,75 +19,80 @@ use crate::remedy::Target;
 use crate::remedy::elsewhere::Obstacle;
 use crate::remedy::peers::Peers;
 
-/// The pieces of a log, compared with what it serves.
+/// The result of the comparison for one log.
 #[derive(Default)]
-pub(super) struct Outcome {
+pub(super) struct ComparisonResult {
     /// The offsets that the log lacks, by the entry that has them.
     pub(super) lacking: BTreeMap<Target, RangeInclusive<i64>>,
     /// The copies with records that retention or compaction has removed since.
     pub(super) outdated: BTreeSet<Target>,
     /// `None` if the log lacks nothing.
-    pub(super) plan: Option<Result<Plan, Obstacle>>,
+    pub(super) plan: Option<Result<RecoveryPlan, Obstacle>>,
 }
 
 struct Comparison<'a, 'b> {
-    logs: &'b Logs<'a>,
+    logs: &'b LiveLogs<'a>,
     log: LogName<'a>,
-    home: Option<&'b FoundDirectory>,
+    live_dir: Option<&'b FoundDirectory>,
     served: Segments,
-    needed: Vec<Piece<'b>>,
+    needed: Vec<FoundFile<'b>>,
     obstacle: Option<Obstacle>,
-    outcome: Outcome,
+    outcome: ComparisonResult,
 }
 
-/// `obstacle` is what is known to keep all pieces in their places.
-pub(super) fn judge<'a>(
-    logs: &Logs<'a>,
+/// Compares the files with `log`, and plans their recovery. `obstacle` is a reason, if one is
+/// already known, why no file may move.
+pub(super) fn compare_with_log<'a>(
+    logs: &LiveLogs<'a>,
     log: LogName<'a>,
-    pieces: &[Piece<'_>],
+    found_files: &[FoundFile<'_>],
     obstacle: Option<Obstacle>,
-) -> Result<Outcome, NotRead> {
-    let homes = logs.homes(log)?;
-    let home = homes.first().map(|home| &**home);
-    let mut served = home.map(FoundDirectory::segments).unwrap_or_default();
-    let misplaced: BTreeSet<&Target> = pieces.iter().map(|piece| &piece.file).collect();
+) -> Result<ComparisonResult, NotRead> {
+    let live_dirs = logs.live_dirs(log)?;
+    let live_dir = live_dirs.first().map(|live_dir| &**live_dir);
+    let mut served = live_dir.map(FoundDirectory::segments).unwrap_or_default();
+    let misplaced: BTreeSet<&Target> = found_files
+        .iter()
+        .map(|found_file| &found_file.file)
+        .collect();
     served.retain(|_, file| !misplaced.contains(file));
     let mut comparison = Comparison {
         logs,
         log,
-        home,
+        live_dir,
         served,
         needed: Vec::new(),
-        obstacle: obstacle.or((homes.len() > 1).then_some(Obstacle::OtherFault)),
-        outcome: Outcome::default(),
+        obstacle: obstacle.or((live_dirs.len() > 1).then_some(Obstacle::OtherError)),
+        outcome: ComparisonResult::default(),
     };
-    // A rename needs no comparison, however large the partition is.
-    if comparison.obstacle.is_none() {
-        let planned = whole_directory::plan(logs, log, home, pieces).transpose();
-        match planned
-            .map(|planned| comparison.allowed(planned))
-            .transpose()?
-        {
-            None => {}
-            Some(Err(obstacle)) => comparison.obstacle = Some(obstacle),
-            plan => {
-                return Ok(Outcome {
-                    plan,
-                    ..comparison.outcome
-                });
+    // Try to rename a whole directory first, which avoids comparing a large partition.
+    if comparison.obstacle.is_none()
+        && let Some(planned) = whole_directory::plan(logs, log, live_dir, found_files).transpose()
+    {
+        match comparison.check_replication(planned)? {
+            Ok(plan) => {
+                comparison.outcome.plan = Some(Ok(plan));
+                return Ok(comparison.outcome);
             }
+            Err(obstacle) => comparison.obstacle = Some(obstacle),
         }
     }
-    for piece in pieces {
-        comparison.add(piece)?;
+    for found_file in found_files {
+        comparison.add(found_file)?;
     }
     if !comparison.needed.is_empty() {
-        comparison.outcome.plan = Some(match (comparison.obstacle, home) {
+        comparison.outcome.plan = Some(match (comparison.obstacle, live_dir) {
             (Some(obstacle), _) => Err(obstacle),
-            (None, None) => Err(Obstacle::NoPlace),
-            (None, Some(home)) => {
+            (None, None) => Err(Obstacle::NoDestination),
+            (None, Some(live_dir)) => {
                 let served = core::mem::take(&mut comparison.served);
-                comparison.allowed(segments::plan(logs, log, home, served, &comparison.needed))?
+                comparison.check_replication(segments::plan(
+                    logs,
+                    log,
+                    live_dir,
+                    served,
+                    &comparison.needed,
+                ))?
             }
         });
     }
@@ -91,66 +100,77 @@ pub(super) fn judge<'a>(
 }
 
 impl<'b> Comparison<'_, 'b> {
-    /// With other replicas, a log may only return to the state in which the node has left it. After a
-    /// start without the records, the others may have followed this one, or the reverse.
-    fn allowed(&self, planned: Result<Plan, Stop>) -> Result<Result<Plan, Obstacle>, NotRead> {
+    /// Rejects a plan that could make replicas diverge. A replicated log may only return to the
+    /// state in which the node left it: after a start without the records, replicas may have
+    /// synchronised without them. The outer error is a read failure.
+    fn check_replication(
+        &self,
+        planned: Result<RecoveryPlan, PlanError>,
+    ) -> Result<Result<RecoveryPlan, Obstacle>, NotRead> {
         let plan = match planned {
             Ok(plan) => plan,
-            Err(Stop::Obstacle(obstacle)) => return Ok(Err(obstacle)),
-            Err(Stop::NotRead(why)) => return Err(why),
+            Err(PlanError::Obstacle(obstacle)) => return Ok(Err(obstacle)),
+            Err(PlanError::NotRead(reason)) => return Err(reason),
         };
-        let is_awaited = if self.log == METADATA {
-            self.home.is_none_or(|home| !home.has(QUORUM_STATE))
+        let is_expected_by_node = if self.log == METADATA {
+            self.live_dir
+                .is_none_or(|live_dir| !live_dir.has(QUORUM_STATE))
         } else {
-            self.logs.reached(self.log) > plan.former_end
+            self.logs.checkpointed_end(self.log) > plan.former_end
         };
-        if is_awaited || !has_peers(self.logs, self.log) {
+        if is_expected_by_node || !has_peers(self.logs, self.log) {
             Ok(Ok(plan))
         } else {
             Ok(Err(Obstacle::OtherReplicas))
         }
     }
 
-    fn add(&mut self, piece: &Piece<'b>) -> Result<(), NotRead> {
-        let (logs, log) = (self.logs, self.log);
-        let is_wanting = logs.is_wanting(log);
-        let is_needed = match piece.content {
-            Content::Batches(_) => self.compare(piece)?,
+    fn add(&mut self, found_file: &FoundFile<'b>) -> Result<(), NotRead> {
+        let logs = self.logs;
+        let log = self.log;
+        let is_missing_records = logs.is_missing_records(log);
+        let is_needed = match found_file.content {
+            Content::Batches(_) => self.has_needed_records(found_file)?,
             Content::Snapshot => {
-                let name = snapshot_in(piece.file.name()).unwrap_or_default();
+                let name = snapshot_in(found_file.file.name()).unwrap_or_default();
                 let latest = logs.start.log.and_then(|log| log.snapshots.last());
-                is_wanting && latest.is_none_or(|latest| *latest.name < *name)
+                is_missing_records && latest.is_none_or(|latest| *latest.name < *name)
             }
             Content::Empty | Content::Other => {
-                is_wanting && piece.named_offset.as_ref() > self.served.keys().next_back()
+                is_missing_records
+                    && found_file.named_offset.as_ref() > self.served.keys().next_back()
             }
         };
         if is_needed {
-            self.needed.push(piece.clone());
+            self.needed.push(found_file.clone());
         }
         Ok(())
     }
 
-    /// Returns whether a piece has records that the log should have, and lacks.
-    fn compare(&mut self, piece: &Piece<'_>) -> Result<bool, NotRead> {
-        let (logs, log, file) = (self.logs, self.log, &piece.file);
-        let beside = self.home.map_or(file, |home| &home.target);
-        let is_wanting = logs.is_wanting(log);
-        let is_rotated = piece.named_offset.is_some()
-            && !piece.is_aside()
-            && !(piece.is_of_copy && piece.directory.highest_epoch.is_some());
+    /// Returns whether a file has records that the log should have but lacks.
+    fn has_needed_records(&mut self, found_file: &FoundFile<'_>) -> Result<bool, NotRead> {
+        let logs = self.logs;
+        let log = self.log;
+        let file = &found_file.file;
+        let beside = self.live_dir.map_or(file, |live_dir| &live_dir.target);
+        let is_missing_records = logs.is_missing_records(log);
+        // A single segment that was renamed or moved, for example by `logrotate`.
+        let is_moved_segment = found_file.named_offset.is_some()
+            && !found_file.is_aside()
+            && !(found_file.is_in_copy && found_file.directory.highest_epoch.is_some());
         let mut kept = Kept {
             segments: &self.served,
-            from: logs.floor(log, beside),
+            from: logs.first_needed_offset(log, beside),
             counts_unserved: false,
         };
         // A log needs its last segment even if a snapshot has its records, or they are deleted.
-        if is_wanting && is_rotated && !is_leftover(file.name()) {
+        if is_missing_records && is_moved_segment && !is_leftover(file.name()) {
             kept.from = 0;
         }
         let mut difference = logs.search.compare(file, kept)?;
         if difference.lacking.is_some() && logs.search.extent(file)?.is_broken {
-            // The copy of a damaged segment has nothing that the segment lacks.
+            // Also count the batches behind the damage, so that a copy of a damaged segment is
+            // recognised as redundant.
             kept.counts_unserved = true;
             difference = logs.search.compare(file, kept)?;
         }
@@ -158,55 +178,68 @@ impl<'b> Comparison<'_, 'b> {
             return Ok(false);
         };
         // A file of another log may have been copied here.
-        if !piece.is_of_copy && logs.is_copy(piece)? {
+        if !found_file.is_in_copy && logs.is_copy(found_file)? {
             return Ok(false);
         }
-        // Retention shortens the list of epochs. So does a start without the first segments, but
-        // then they were moved, and not copied with their directory.
-        let beginning = self.home.and_then(|home| home.first_epoch_offset);
-        let beginning = beginning.min(self.served.keys().next().copied());
-        let is_expired = !is_rotated && Some(*offsets.end()) < beginning;
+        // Records below the first epoch have expired. A start without the first segments also trims
+        // the epochs, but such segments were moved singly, not copied with their directory.
+        let log_start = self
+            .live_dir
+            .and_then(|live_dir| live_dir.first_epoch_offset);
+        let log_start = log_start.min(self.served.keys().next().copied());
+        let is_expired = !is_moved_segment && Some(*offsets.end()) < log_start;
         let may_be_compacted = *offsets.end() < logs.compacted_to(log, beside)
             && Some(offsets.end()) < self.served.keys().next_back();
         if !difference.has_others && (is_expired || may_be_compacted && !difference.has_absent) {
-            self.outcome.outdated.insert(piece.place().clone());
+            self.outcome
+                .outdated
+                .insert(found_file.reported_entry().clone());
             return Ok(false);
         }
         if difference.has_others {
             self.obstacle = Some(Obstacle::NewRecords);
-        } else if may_be_compacted && !is_rotated && !is_wanting {
+        } else if may_be_compacted && !is_moved_segment && !is_missing_records {
             self.obstacle.get_or_insert(Obstacle::MayBeCompacted);
         }
-        let known = self.outcome.lacking.entry(piece.place().clone());
-        let known = known.or_insert_with(|| offsets.clone());
-        *known = *known.start().min(offsets.start())..=*known.end().max(offsets.end());
+        let range = self
+            .outcome
+            .lacking
+            .entry(found_file.reported_entry().clone());
+        let range = range.or_insert_with(|| offsets.clone());
+        *range = *range.start().min(offsets.start())..=*range.end().max(offsets.end());
         Ok(true)
     }
 }
 
-pub(super) fn has_peers(logs: &Logs<'_>, log: LogName<'_>) -> bool {
+/// Returns whether other nodes may have a replica of the log.
+pub(super) fn has_peers(logs: &LiveLogs<'_>, log: LogName<'_>) -> bool {
     match logs.start.replica(log.topic, log.partition) {
         Some(replica) => replica.peers != Peers::None,
         None => !logs.start.is_only_voter(),
     }
 }
 
-impl Logs<'_> {
-    /// Returns whether any log in service has all records of a piece.
-    pub(super) fn is_copy(&self, piece: &Piece<'_>) -> Result<bool, NotRead> {
-        let Content::Batches(first) = piece.content else {
+impl LiveLogs<'_> {
+    /// Returns whether some log in service has every record of the file.
+    pub(super) fn is_copy(&self, found_file: &FoundFile<'_>) -> Result<bool, NotRead> {
+        let Content::Batches(first) = found_file.content else {
             return Ok(false);
         };
-        for log in self.beginning_with(first) {
-            for home in self.homes(*log)? {
-                let mut segments = home.segments();
-                segments.retain(|_, file| *file != piece.file);
+        for log in self.logs_with_first_batch(first) {
+            for live_dir in self.live_dirs(*log)? {
+                let mut segments = live_dir.segments();
+                segments.retain(|_, file| *file != found_file.file);
                 let kept = Kept {
                     segments: &segments,
                     from: 0,
                     counts_unserved: false,
                 };
-                if self.search.compare(&piece.file, kept)?.lacking.is_none() {
+                if self
+                    .search
+                    .compare(&found_file.file, kept)?
+                    .lacking
+                    .is_none()
+                {
                     return Ok(true);
                 }
             }

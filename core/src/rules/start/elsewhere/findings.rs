@@ -1,14 +1,16 @@
-//! The findings of the search. Other findings about the same entries get their remedies: advice to
-//! fetch a backup, or to move the entry away, is wrong once the records are found.
+//! Turns the results of the search into findings, and updates the findings of other rules.
+//!
+//! Once missing records are found, advice to fetch a backup or to move their folder away is wrong.
+//! Findings about the same entries therefore get the remedy that puts the records back.
 
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec::Vec;
 
-use super::comparison::{Outcome, has_peers};
-use super::found_files::Piece;
-use super::logs::{LogName, Logs, METADATA, is_loss};
+use super::comparison::{ComparisonResult, has_peers};
+use super::found_files::FoundFile;
+use super::logs::{LiveLogs, LogName, METADATA, is_loss};
 use super::owner::Owner;
-use super::recovery::Plan;
+use super::recovery::RecoveryPlan;
 use crate::Code;
 use crate::layout::{ASIDE, is_aside};
 use crate::node::names::from_offset;
@@ -20,43 +22,47 @@ use crate::remedy::{Action, Remedy, Target};
 use crate::rules::Consequence::{self, Degraded, Note, Unknown};
 use crate::rules::Finding;
 
-pub(super) struct Answer<'a, 'b> {
-    logs: &'b Logs<'a>,
+pub(super) struct FindingsBuilder<'a, 'b> {
+    logs: &'b LiveLogs<'a>,
     /// The findings of the other rules.
-    earlier: Vec<Finding>,
-    found: Vec<Finding>,
-    /// What unmatched or unread entries mean. Beside a known loss, they leave the verdict as it is.
-    doubt: Consequence,
-    /// The remedies that put records back, by the entries that they move or create.
-    changed: BTreeMap<Target, usize>,
-    /// The same, by the directories that their logs could have.
-    mended: BTreeMap<Target, usize>,
+    other_findings: Vec<Finding>,
+    new_findings: Vec<Finding>,
+    /// The severity of unmatched or unread entries. It does not turn a known loss into an unknown
+    /// verdict.
+    uncertain_consequence: Consequence,
+    /// Indexes into `remedies`, by each entry that the remedy moves or creates.
+    remedy_by_entry: BTreeMap<Target, usize>,
+    /// Indexes into `remedies`, by each path at which the recovered log could be.
+    remedy_by_log: BTreeMap<Target, usize>,
+    /// The remedies that put records back.
     remedies: Vec<Remedy>,
-    /// The directories that hold an entry of `changed`.
-    holders: BTreeSet<Target>,
+    /// The ancestors of all entries that those remedies move or create.
+    changed_ancestors: BTreeSet<Target>,
     nested: Vec<Target>,
 }
 
-impl<'a, 'b> Answer<'a, 'b> {
-    pub(super) fn new(logs: &'b Logs<'a>, earlier: Vec<Finding>) -> Self {
-        let is_degraded = earlier.iter().any(|it| it.consequence() == Degraded);
+impl<'a, 'b> FindingsBuilder<'a, 'b> {
+    pub(super) fn new(logs: &'b LiveLogs<'a>, other_findings: Vec<Finding>) -> Self {
+        let is_degraded = other_findings
+            .iter()
+            .any(|finding| finding.consequence() == Degraded);
         Self {
             logs,
-            earlier,
-            found: Vec::new(),
-            doubt: if is_degraded { Degraded } else { Unknown },
-            changed: BTreeMap::new(),
-            mended: BTreeMap::new(),
+            other_findings,
+            new_findings: Vec::new(),
+            uncertain_consequence: if is_degraded { Degraded } else { Unknown },
+            remedy_by_entry: BTreeMap::new(),
+            remedy_by_log: BTreeMap::new(),
             remedies: Vec::new(),
-            holders: BTreeSet::new(),
+            changed_ancestors: BTreeSet::new(),
             nested: Vec::new(),
         }
     }
 
-    pub(super) fn nested(&mut self, inner: &Target) {
+    pub(super) fn add_nested_directory(&mut self, inner: &Target) {
         let finding = Degraded.at(&inner.path(), problem::log_directory_below());
-        self.found
-            .push(finding.with(remedy::name_the_directory(inner)));
+        self.new_findings
+            .push(finding.with(remedy::configure_nested_directory(inner)));
         self.nested.push(inner.clone());
     }
 
@@ -64,35 +70,39 @@ impl<'a, 'b> Answer<'a, 'b> {
         !self.nested.is_empty()
     }
 
-    pub(super) fn of_log(&mut self, log: LogName<'a>, outcome: Outcome) {
-        let Outcome {
+    pub(super) fn add_comparison(&mut self, log: LogName<'a>, outcome: ComparisonResult) {
+        let ComparisonResult {
             lacking,
             outdated,
             plan,
         } = outcome;
-        for place in outdated {
-            if !lacking.contains_key(&place) && !is_aside(place.top()) {
-                self.found
-                    .push(Note.at(&place.path(), problem::outdated_copy(&log)));
+        for entry in outdated {
+            if !lacking.contains_key(&entry) && !is_aside(entry.top()) {
+                self.new_findings
+                    .push(Note.at(&entry.path(), problem::outdated_copy(&log)));
             }
         }
         let Some(plan) = plan else { return };
-        let plan = plan.and_then(|plan| self.unless_entangled(plan));
+        let plan = plan.and_then(|plan| self.reject_overlap(plan));
         let is_certain =
             !has_peers(self.logs, log) && !matches!(plan, Err(Obstacle::MayBeCompacted));
-        let consequence = if is_certain { Degraded } else { self.doubt };
-        let finding = |place: &Target| {
-            let problem = match lacking.get(place) {
-                Some(offsets) => problem::records_of(*offsets.start(), *offsets.end(), &log),
-                None => problem::files_of(&log),
+        let consequence = if is_certain {
+            Degraded
+        } else {
+            self.uncertain_consequence
+        };
+        let finding = |entry: &Target| {
+            let problem = match lacking.get(entry) {
+                Some(offsets) => problem::misplaced_records(*offsets.start(), *offsets.end(), &log),
+                None => problem::misplaced_files(&log),
             };
-            consequence.at(&place.path(), problem)
+            consequence.at(&entry.path(), problem)
         };
         match plan {
             Err(obstacle) => {
-                let named = lacking.keys().map(finding);
-                self.found
-                    .extend(named.map(|it| it.with(remedy::keep(obstacle))));
+                let reported = lacking.keys().map(finding);
+                self.new_findings
+                    .extend(reported.map(|finding| finding.with(remedy::keep(obstacle))));
             }
             Ok(plan) => {
                 let mut remedy = if log == METADATA {
@@ -100,113 +110,128 @@ impl<'a, 'b> Answer<'a, 'b> {
                 } else {
                     remedy::put_back(plan.actions, plan.revives_deleted)
                 };
-                self.note_changes(log, &remedy);
+                self.register_remedy(log, &remedy);
+                // Only the first finding carries the actions, so that they run once.
                 for source in &plan.sources {
-                    // The first finding has the actions for all.
-                    let words = remedy.in_words();
-                    self.found
-                        .push(finding(source).with(core::mem::replace(&mut remedy, words)));
+                    let advice_only = remedy.in_words();
+                    self.new_findings.push(finding(source).with(remedy));
+                    remedy = advice_only;
                 }
             }
         }
     }
 
-    /// If one directory is nested in another that moves too, its turn comes in the next answer.
-    fn unless_entangled(&self, plan: Plan) -> Result<Plan, Obstacle> {
-        let is_entangled = plan.actions.iter().flat_map(moved_by).any(|entry| {
-            let mut above = entry.ancestors();
-            self.holders.contains(entry) || above.any(|it| self.changed.contains_key(&it))
+    /// Rejects a plan whose entries contain, or lie inside, entries that another plan moves. The
+    /// next run of `doctor` offers the rejected plan.
+    fn reject_overlap(&self, plan: RecoveryPlan) -> Result<RecoveryPlan, Obstacle> {
+        let overlaps = plan.actions.iter().flat_map(affected_entries).any(|entry| {
+            let mut ancestors = entry.ancestors();
+            self.changed_ancestors.contains(entry)
+                || ancestors.any(|parent| self.remedy_by_entry.contains_key(&parent))
         });
-        if is_entangled {
-            return Err(Obstacle::OtherFault);
+        if overlaps {
+            return Err(Obstacle::OtherError);
         }
         Ok(plan)
     }
 
-    fn note_changes(&mut self, log: LogName<'_>, remedy: &Remedy) {
-        let number = self.remedies.len();
-        for entry in remedy.actions().iter().flat_map(moved_by) {
-            self.holders.extend(entry.ancestors());
-            self.changed.insert(entry.clone(), number);
+    fn register_remedy(&mut self, log: LogName<'_>, remedy: &Remedy) {
+        let index = self.remedies.len();
+        for entry in remedy.actions().iter().flat_map(affected_entries) {
+            self.changed_ancestors.extend(entry.ancestors());
+            self.remedy_by_entry.insert(entry.clone(), index);
         }
-        for on in self.logs.start.listed() {
-            self.mended.insert(on.target(&log.key()), number);
+        for log_dir in self.logs.start.listed() {
+            self.remedy_by_log
+                .insert(log_dir.target(&log.directory_name()), index);
         }
         self.remedies.push(remedy.clone());
     }
 
-    pub(super) fn unowned(&mut self, pieces: &[Piece<'_>]) {
-        let (logs, start) = (self.logs, self.logs.start);
-        let strays = self
-            .earlier
-            .iter()
-            .filter(|it| it.code() == Code::StrayPartition && it.consequence() != Note);
-        let mut named: BTreeSet<Target> = strays
-            .filter_map(|it| start.target_at(it.path()?))
+    /// Reports files with records that match no log of this node.
+    pub(super) fn add_unowned(&mut self, found_files: &[FoundFile<'_>]) {
+        let logs = self.logs;
+        let start = self.logs.start;
+        let strays = self.other_findings.iter().filter(|finding| {
+            finding.code() == Code::StrayPartition && finding.consequence() != Note
+        });
+        let mut reported: BTreeSet<Target> = strays
+            .filter_map(|finding| start.target_at(finding.path()?))
             .collect();
-        for piece in pieces {
-            // Kafka leaves strays when a topic is deleted while a broker is down. But the only voter
-            // is never away.
-            let is_stray = PartitionName::parse(&piece.directory.target.entry).is_some()
-                && !piece.directory.target.entry.contains('/')
-                && !piece.is_aside();
+        for found_file in found_files {
+            // Stray partitions are normal if a topic was deleted while the broker was down. That
+            // cannot happen to the only voter.
+            let is_stray = PartitionName::parse(&found_file.directory.target.entry).is_some()
+                && !found_file.directory.target.entry.contains('/')
+                && !found_file.is_aside();
             let is_routine =
                 is_stray && logs.topics().is_some() && !start.is_only_voter() && !logs.has_losses();
-            let place = if is_stray {
-                &piece.directory.target
+            let entry = if is_stray {
+                &found_file.directory.target
             } else {
-                piece.place()
+                found_file.reported_entry()
             };
-            if is_routine || named.contains(place) || logs.is_copy(piece) == Ok(true) {
+            if is_routine || reported.contains(entry) || logs.is_copy(found_file) == Ok(true) {
                 continue;
             }
-            named.insert(place.clone());
-            let finding = self.doubt.at(&place.path(), problem::records_of_no_log());
-            self.found.push(finding.with(remedy::find_the_owner()));
+            reported.insert(entry.clone());
+            let finding = self
+                .uncertain_consequence
+                .at(&entry.path(), problem::unowned_records());
+            self.new_findings
+                .push(finding.with(remedy::identify_owner()));
         }
     }
 
-    pub(super) fn unread(&mut self, UnreadEntry { entry, why }: &UnreadEntry) {
-        let is_at_limit = matches!(why, NotRead::TooManyBytes | NotRead::TooManyEntries);
-        let is_named =
+    pub(super) fn add_unread(&mut self, UnreadEntry { entry, why: reason }: &UnreadEntry) {
+        let is_at_limit = matches!(reason, NotRead::TooManyBytes | NotRead::TooManyEntries);
+        let has_log_name =
             from_offset(entry.name()).is_some() || self.logs.owner_by_name(entry) != Owner::Unknown;
-        // What is in that folder has passed INV-11, and a directory in service has its own finding.
+        // Entries in the aside folder have already passed INV-11, and an unreadable partition has a
+        // finding of its own.
         let is_partition = PartitionName::parse(&entry.entry).is_some()
-            && matches!(why, NotRead::Denied | NotRead::File(_));
+            && matches!(reason, NotRead::Denied | NotRead::File(_));
         if entry.top() == ASIDE && !self.logs.has_losses()
             || is_partition && entry.top() == entry.entry
         {
             return;
         }
-        let consequence = if is_at_limit || is_named || self.logs.has_losses() {
-            self.doubt
+        let consequence = if is_at_limit || has_log_name || self.logs.has_losses() {
+            self.uncertain_consequence
         } else {
             Note
         };
-        let finding = consequence.at(&entry.path(), problem::not_searched(why));
-        self.found.push(finding.with(remedy::make_it_readable()));
+        let finding = consequence.at(&entry.path(), problem::not_searched(reason));
+        self.new_findings
+            .push(finding.with(remedy::make_readable()));
     }
 
     pub(super) fn finish(mut self) -> Vec<Finding> {
-        let alarms = self.found.iter().filter(|it| it.consequence() != Note);
-        let named: BTreeSet<&str> = alarms.filter_map(Finding::path).collect();
+        let errors = self
+            .new_findings
+            .iter()
+            .filter(|finding| finding.consequence() != Note);
+        let reported: BTreeSet<&str> = errors.filter_map(Finding::path).collect();
         let mut all = Vec::new();
-        for finding in core::mem::take(&mut self.earlier) {
-            // A note would call the same directory harmless.
-            if finding.consequence() == Note && finding.path().is_some_and(|it| named.contains(it))
+        for finding in core::mem::take(&mut self.other_findings) {
+            // Drop a note that would call an entry harmless although the search reports it.
+            if finding.consequence() == Note
+                && finding.path().is_some_and(|path| reported.contains(path))
             {
                 continue;
             }
-            all.push(match self.better_remedy(&finding) {
+            all.push(match self.replacement_remedy(&finding) {
                 Some(remedy) => finding.with(remedy),
                 None => finding,
             });
         }
-        all.append(&mut self.found);
+        all.append(&mut self.new_findings);
         all
     }
 
-    fn better_remedy(&self, finding: &Finding) -> Option<Remedy> {
+    /// Returns a replacement for the remedy of another rule's finding, if the search has made that
+    /// remedy wrong.
+    fn replacement_remedy(&self, finding: &Finding) -> Option<Remedy> {
         if matches!(
             finding.code(),
             Code::NoAccess | Code::OwnedByRoot | Code::NodeRunning
@@ -215,24 +240,30 @@ impl<'a, 'b> Answer<'a, 'b> {
         }
         let start = self.logs.start;
         let entry = start.target_at(finding.path()?);
-        let is_around = |inner: &&Target| {
+        let is_on_same_disk = |inner: &&Target| {
             entry
                 .as_ref()
-                .map_or(is_loss(finding), |it| it.directory == inner.directory)
+                .map_or(is_loss(finding), |entry| entry.directory == inner.directory)
         };
-        if let Some(inner) = self.nested.iter().find(is_around) {
-            return Some(remedy::name_the_directory(inner));
+        if let Some(inner) = self.nested.iter().find(is_on_same_disk) {
+            return Some(remedy::configure_nested_directory(inner));
         }
         let entry = entry?;
-        let home = Target::new(&entry.directory, entry.top());
-        let is_of_segments = is_loss(finding)
+        let live_dir = Target::new(&entry.directory, entry.top());
+        let concerns_segments = is_loss(finding)
             || matches!(
                 finding.code(),
                 Code::WrongIndex | Code::AbortedRecordsServed | Code::MetadataLogCut
             );
-        let moving = entry.ancestors().find_map(|above| self.changed.get(&above));
-        if let Some(number) = moving.or(self.mended.get(&home).filter(|_| is_of_segments)) {
-            return self.remedies.get(*number).cloned();
+        let moving = entry
+            .ancestors()
+            .find_map(|ancestor| self.remedy_by_entry.get(&ancestor));
+        if let Some(index) = moving.or(self
+            .remedy_by_log
+            .get(&live_dir)
+            .filter(|_| concerns_segments))
+        {
+            return self.remedies.get(*index).cloned();
         }
         // These remedies rest on metadata that is about to change, or on files that are about to move.
         let needs_metadata = matches!(
@@ -244,15 +275,15 @@ impl<'a, 'b> Answer<'a, 'b> {
         );
         let awaits_metadata = needs_metadata
             && self
-                .mended
-                .contains_key(&Target::new(start.path(0), &METADATA.key()));
-        let is_source = is_of_segments && self.holders.contains(&home);
-        (awaits_metadata || is_source).then(remedy::records_first)
+                .remedy_by_log
+                .contains_key(&Target::new(start.path(0), &METADATA.directory_name()));
+        let is_source = concerns_segments && self.changed_ancestors.contains(&live_dir);
+        (awaits_metadata || is_source).then(remedy::put_records_back_first)
     }
 }
 
 /// Lists the entries that an action of a plan takes away or creates.
-fn moved_by(action: &Action) -> Vec<&Target> {
+fn affected_entries(action: &Action) -> Vec<&Target> {
     match action {
         Action::Replace(entry) | Action::Write { target: entry, .. } => [entry].into(),
         Action::Return { from, to, .. } => [from, to].into(),

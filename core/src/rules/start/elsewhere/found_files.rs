@@ -1,9 +1,12 @@
-//! The files with records that the node does not serve, sorted by their owners.
+//! Collects the files with records that the node does not serve, grouped by the log they belong to.
+//!
+//! Files are recognised by content, because a misplaced segment may have any name. An unreadable
+//! file is recorded rather than skipped, because it may hold records (INV-11).
 
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
-use super::logs::{LogName, Logs, METADATA};
+use super::logs::{LiveLogs, LogName, METADATA};
 use super::owner::Owner;
 use crate::layout::{ASIDE, is_aside};
 use crate::node::names::{
@@ -12,22 +15,22 @@ use crate::node::names::{
 use crate::node::search::{Content, FoundDirectory, Look, NotRead, Tree};
 use crate::remedy::Target;
 
-/// A file that was a segment or a snapshot.
+/// A misplaced segment or snapshot.
 #[derive(Debug, Clone)]
-pub(super) struct Piece<'a> {
+pub(super) struct FoundFile<'a> {
     pub(super) file: Target,
     pub(super) directory: &'a FoundDirectory,
     pub(super) content: Content,
-    /// The offset in its name.
+    /// The offset in the file name.
     pub(super) named_offset: Option<i64>,
-    /// True if its whole directory belongs to the same log, and is not in service.
-    pub(super) is_of_copy: bool,
+    /// True if the file is in a copy of a log's directory that is not in service.
+    pub(super) is_in_copy: bool,
 }
 
-impl Piece<'_> {
+impl FoundFile<'_> {
     /// Returns the entry that a finding names.
-    pub(super) const fn place(&self) -> &Target {
-        if self.is_of_copy {
+    pub(super) const fn reported_entry(&self) -> &Target {
+        if self.is_in_copy {
             &self.directory.target
         } else {
             &self.file
@@ -40,112 +43,119 @@ impl Piece<'_> {
 }
 
 #[derive(Default)]
-pub(super) struct Finds<'a, 'b> {
-    pub(super) of_logs: BTreeMap<LogName<'a>, Vec<Piece<'b>>>,
-    pub(super) unowned: Vec<Piece<'b>>,
-    /// It has only the entries that were not read.
-    pub(super) rest: Tree,
+pub(super) struct FoundFiles<'a, 'b> {
+    pub(super) by_log: BTreeMap<LogName<'a>, Vec<FoundFile<'b>>>,
+    pub(super) unowned: Vec<FoundFile<'b>>,
+    /// Only used to collect the entries that could not be read.
+    pub(super) unreadable: Tree,
 }
 
-impl<'a, 'b> Finds<'a, 'b> {
-    pub(super) fn add(&mut self, logs: &Logs<'a>, directory: &'b FoundDirectory) {
+impl<'a, 'b> FoundFiles<'a, 'b> {
+    pub(super) fn add(&mut self, logs: &LiveLogs<'a>, directory: &'b FoundDirectory) {
         let owner = match logs.owner_of_directory(directory) {
             Ok(Owner::Deleted | Owner::OtherNodes) => return,
             Ok(owner) => owner,
-            Err(why) => return self.rest.note(directory.target.clone(), why),
+            Err(reason) => return self.unreadable.note(directory.target.clone(), reason),
         };
         let served = logs.served_by(&directory.target);
-        // Of the files that Kafka has named, only those of a log with a loss can be out of place.
-        let is_suspect = served.is_some_and(|log| logs.is_wanting(log));
+        // Files with Kafka's own names are only examined if their log is missing records.
+        let is_suspect = served.is_some_and(|log| logs.is_missing_records(log));
         for name in directory.files.iter().filter(|name| !is_auxiliary(name)) {
             let is_in_place = is_leftover(name) || served.is_some() && is_kafkas(name);
-            // What a repair has written, or half written, is still in the file that it came from.
-            let is_ours = is_aside(directory.target.top())
+            // A repair's staged and undone files only duplicate their sources.
+            let is_repair_leftover = is_aside(directory.target.top())
                 && ["partial-", "undone-"]
                     .iter()
-                    .any(|it| name.starts_with(it));
-            if is_in_place && !is_suspect || is_ours {
+                    .any(|prefix| name.starts_with(prefix));
+            if is_in_place && !is_suspect || is_repair_leftover {
                 continue;
             }
-            let piece = Piece {
+            let found_file = FoundFile {
                 file: directory.target.file(name),
                 directory,
                 content: Content::Other,
-                named_offset: from_offset(name).and_then(numbered).map(|it| it.offset),
-                is_of_copy: served.is_none()
+                named_offset: from_offset(name)
+                    .and_then(numbered)
+                    .map(|parsed| parsed.offset),
+                is_in_copy: served.is_none()
                     && (owner != Owner::Unknown || directory.topic_id.is_some()),
             };
-            if let Err(why) = self.add_file(logs, owner, piece, is_in_place) {
-                self.rest.note(directory.target.file(name), why);
+            if let Err(reason) = self.add_file(logs, owner, found_file, is_in_place) {
+                self.unreadable.note(directory.target.file(name), reason);
             }
         }
     }
 
     fn add_file(
         &mut self,
-        logs: &Logs<'a>,
+        logs: &LiveLogs<'a>,
         mut owner: Owner<'a>,
-        mut piece: Piece<'b>,
-        has_kafkas_name: bool,
+        mut found_file: FoundFile<'b>,
+        has_standard_name: bool,
     ) -> Result<(), NotRead> {
-        let name = piece.file.name();
-        let is_segment = piece.named_offset.is_some() && name.contains(".log");
+        let name = found_file.file.name();
+        let is_segment = found_file.named_offset.is_some() && name.contains(".log");
         let look = if is_segment {
             Look::Whole
         } else {
             Look::Glance
         };
-        piece.content = logs.search.content(&piece.file, look)?;
-        if has_kafkas_name && !is_misplaced(logs, owner, &piece) {
+        found_file.content = logs.search.content(&found_file.file, look)?;
+        if has_standard_name && !is_misplaced(logs, owner, &found_file) {
             return Ok(());
         }
-        match piece.content {
-            // The name of an empty segment is all that says where its log ends.
-            Content::Empty if is_segment && piece.named_offset > Some(0) => {}
+        match found_file.content {
+            // An empty segment matters, because its name records where the log ends.
+            Content::Empty if is_segment && found_file.named_offset > Some(0) => {}
             Content::Snapshot if snapshot_in(name).is_some() && owner == Owner::Log(METADATA) => {}
             Content::Batches(_) if snapshot_in(name).is_some() => return Ok(()),
             Content::Batches(first) if owner == Owner::Unknown => {
-                if piece.directory.topic_id.is_none() {
-                    owner = logs.owner_by_name(&piece.file);
+                if found_file.directory.topic_id.is_none() {
+                    owner = logs.owner_by_name(&found_file.file);
                 }
                 if owner == Owner::Unknown {
-                    owner = logs.owner_of_file(&piece.file, first)?;
+                    owner = logs.owner_of_file(&found_file.file, first)?;
                 }
-                piece.is_of_copy &= owner == Owner::Unknown;
+                found_file.is_in_copy &= owner == Owner::Unknown;
             }
             Content::Batches(_) => {}
             Content::Empty | Content::Snapshot | Content::Other => return Ok(()),
         }
-        // What is in that folder has passed INV-11, and has a note. Since then, compaction or the
-        // deletion of its topic may have outdated it, so only a loss brings it back into question.
-        let is_settled = piece.file.top() == ASIDE
+        // Entries in the aside folder have already passed INV-11. Compaction or topic deletion may
+        // have outdated them since, so they are reconsidered only if records are missing.
+        let is_settled = found_file.file.top() == ASIDE
             && match owner {
-                Owner::Log(log) => !logs.is_wanting(log),
+                Owner::Log(log) => !logs.is_missing_records(log),
                 _ => !logs.has_losses(),
             };
-        match (owner, piece.content) {
+        match (owner, found_file.content) {
             _ if is_settled => {}
-            (Owner::Log(log), _) => self.of_logs.entry(log).or_default().push(piece),
-            (Owner::Unknown, Content::Batches(_)) => self.unowned.push(piece),
+            (Owner::Log(log), _) => self.by_log.entry(log).or_default().push(found_file),
+            (Owner::Unknown, Content::Batches(_)) => self.unowned.push(found_file),
             _ => {}
         }
         Ok(())
     }
 }
 
-/// Judges a file with one of Kafka's names, in a log that lacks records.
-fn is_misplaced(logs: &Logs<'_>, owner: Owner<'_>, piece: &Piece<'_>) -> bool {
-    let (Owner::Log(log), Content::Batches(first)) = (owner, piece.content) else {
+/// Returns whether a file with one of Kafka's own names is misplaced in a log that lacks records.
+fn is_misplaced(logs: &LiveLogs<'_>, owner: Owner<'_>, found_file: &FoundFile<'_>) -> bool {
+    let Owner::Log(log) = owner else {
         return false;
     };
-    if !is_leftover(piece.file.name()) {
-        // Kafka would put a swap in its place, or its name promises later offsets than it has.
-        let swap = alloc::format!("{}.swap", piece.file.name());
-        let earlier = 0..piece.named_offset.unwrap_or(0);
-        return piece.directory.has(&swap) || earlier.contains(&first.offset);
+    let Content::Batches(first) = found_file.content else {
+        return false;
+    };
+    if !is_leftover(found_file.file.name()) {
+        // Either Kafka would replace the file by its `.swap`, or the file starts before the offset
+        // in its name.
+        let swap = alloc::format!("{}.swap", found_file.file.name());
+        let earlier = 0..found_file.named_offset.unwrap_or(0);
+        return found_file.directory.has(&swap) || earlier.contains(&first.offset);
     }
-    // Retention has removed what lies before the first epoch, and compaction anything.
-    let beginning = piece.directory.first_epoch_offset;
-    beginning.is_some_and(|offset| first.offset >= offset)
-        && logs.compacted_to(log, &piece.file) == 0
+    // A leftover may have been deleted on purpose: by retention if it precedes the first epoch, and
+    // by compaction at any offset.
+    let log_start = found_file.directory.first_epoch_offset;
+    log_start.is_some_and(|offset| first.offset >= offset)
+        && logs.compacted_to(log, &found_file.file) == 0
 }

@@ -1,12 +1,13 @@
-//! INV-11: no remedy sets aside a readable record that the copy in service lacks.
+//! Enforces INV-11: no remedy sets aside a readable record that the log in service lacks.
 //!
-//! A rule may propose any move. Only [`Guarded`] findings get a command, and only this file makes
-//! them. It reads all that a remedy would set aside, and trusts neither the rule nor a name.
+//! Rules may propose any move, but only a [`Guarded`] finding gets a repair command, and only this
+//! module constructs that type. The guard reads everything that a remedy would set aside, and does
+//! not rely on the proposing rule. An unreadable entry counts as holding records.
 
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec::Vec;
 
-use super::logs::{LogName, Logs};
+use super::logs::{LiveLogs, LogName};
 use super::owner::Owner;
 use crate::layout::BOOTSTRAP_CHECKPOINT;
 use crate::node::names::{is_leftover, numbered, snapshot_in};
@@ -17,11 +18,11 @@ use crate::remedy::elsewhere::{self as remedy, Loss};
 use crate::remedy::{Action, Remedy, Target};
 use crate::rules::Finding;
 
-/// A finding whose remedy keeps INV-11.
+/// A finding whose remedy satisfies INV-11.
 pub(crate) struct Guarded(Finding);
 
 impl Guarded {
-    /// Takes a finding of a node that was not searched. Its remedy moves nothing.
+    /// Strips the actions from a finding, for a node that was not searched.
     pub(crate) fn without_actions(finding: Finding) -> Self {
         let remedy = finding.remedy().map(Remedy::in_words);
         Self(finding.with(remedy))
@@ -32,20 +33,21 @@ impl Guarded {
     }
 }
 
-/// The logs in service, as the remedies so far leave them.
+/// Simulates the effect of the remedies approved so far on the logs in service.
 pub(super) struct Guard<'a, 'b> {
-    logs: &'b Logs<'a>,
-    /// The entries that are set aside. Of two copies, each would otherwise vouch for the other.
+    logs: &'b LiveLogs<'a>,
+    /// The entries being set aside. Without this set, two copies could each justify removing the
+    /// other.
     leaving: BTreeSet<Target>,
-    /// The entries that come back, by their destinations.
+    /// Maps the destination of each entry being put back to its source.
     arriving: BTreeMap<Target, Target>,
     sources: BTreeSet<Target>,
-    /// True if the present remedy moves records.
+    /// True if the remedy being checked moves records.
     has_seen_records: bool,
 }
 
 impl<'a, 'b> Guard<'a, 'b> {
-    pub(super) const fn new(logs: &'b Logs<'a>) -> Self {
+    pub(super) const fn new(logs: &'b LiveLogs<'a>) -> Self {
         Self {
             logs,
             leaving: BTreeSet::new(),
@@ -55,13 +57,13 @@ impl<'a, 'b> Guard<'a, 'b> {
         }
     }
 
-    /// Checks every remedy. Those that put records back come first, here and in `repair`.
-    pub(super) fn pass(mut self, findings: Vec<Finding>) -> Vec<Guarded> {
-        let mut findings = findings;
+    /// Checks every remedy. Remedies that put records back are checked first, because `repair`
+    /// applies them first.
+    pub(super) fn check_all(mut self, mut findings: Vec<Finding>) -> Vec<Guarded> {
         for puts_back in [true, false] {
             let checked = findings.into_iter().map(|finding| match finding.remedy() {
                 Some(remedy) if remedy.puts_back() == puts_back => {
-                    let remedy = self.checked(remedy.clone());
+                    let remedy = self.check_remedy(remedy.clone());
                     finding.with(remedy)
                 }
                 _ => finding,
@@ -71,8 +73,10 @@ impl<'a, 'b> Guard<'a, 'b> {
         findings.into_iter().map(Guarded).collect()
     }
 
-    fn checked(&mut self, proposed: Remedy) -> Remedy {
-        let (mut leaving, mut arriving) = (Vec::new(), Vec::new());
+    /// Returns the proposed remedy if it loses nothing, or else a remedy that names the losses.
+    fn check_remedy(&mut self, proposed: Remedy) -> Remedy {
+        let mut leaving = Vec::new();
+        let mut arriving = Vec::new();
         self.has_seen_records = false;
         for action in proposed.actions() {
             match action {
@@ -100,11 +104,15 @@ impl<'a, 'b> Guard<'a, 'b> {
                 | Action::Show { .. } => {}
             }
         }
-        let losses: Vec<Loss> = leaving.iter().flat_map(|it| self.losses(it)).collect();
+        let losses: Vec<Loss> = leaving
+            .iter()
+            .flat_map(|entry| self.losses(entry))
+            .collect();
         if losses.is_empty() {
             let relies_on_returns = self.has_seen_records && !self.arriving.is_empty();
             return proposed.after_returns(relies_on_returns);
         }
+        // The remedy is refused, so roll back its simulated effect.
         for entry in leaving {
             self.leaving.remove(entry);
         }
@@ -119,9 +127,10 @@ impl<'a, 'b> Guard<'a, 'b> {
         remedy::refused(&losses, may_be_accepted.then_some(proposed))
     }
 
-    /// Lists what would go out of reach with an entry.
+    /// Lists the records that would go out of service if `entry` were set aside.
     pub(super) fn losses(&mut self, entry: &Target) -> Vec<Loss> {
-        let (mut tree, mut losses) = (Tree::default(), Vec::new());
+        let mut tree = Tree::default();
+        let mut losses = Vec::new();
         self.logs.search.add_to(&mut tree, entry);
         for directory in core::mem::take(&mut tree.directories) {
             let owner = self
@@ -130,26 +139,26 @@ impl<'a, 'b> Guard<'a, 'b> {
                 .unwrap_or(Owner::Unknown);
             for name in &directory.files {
                 let file = directory.target.file(name);
-                // What is nested in a directory that comes back stays in sight too.
+                // A file inside a directory that is being put back is not lost.
                 if file
                     .ancestors()
-                    .any(|above| self.sources.contains(&above) && above.is_within(entry))
+                    .any(|ancestor| self.sources.contains(&ancestor) && ancestor.is_within(entry))
                 {
                     self.has_seen_records = true;
                 } else if owner != Owner::Deleted && !is_leftover(name) {
-                    match self.loss(&file, owner) {
+                    match self.loss_of_file(&file, owner) {
                         Ok(loss) => losses.extend(loss),
-                        Err(why) => tree.note(file, why),
+                        Err(reason) => tree.note(file, reason),
                     }
                 }
             }
         }
-        let unread = |UnreadEntry { entry, why }| Loss::unread(&entry, &why);
+        let unread = |UnreadEntry { entry, why: reason }| Loss::unread(&entry, &reason);
         losses.extend(tree.unread.into_iter().map(unread));
         losses
     }
 
-    fn loss(&mut self, file: &Target, owner: Owner<'a>) -> Result<Option<Loss>, NotRead> {
+    fn loss_of_file(&mut self, file: &Target, owner: Owner<'a>) -> Result<Option<Loss>, NotRead> {
         // A damaged snapshot may lack its header.
         let is_named_snapshot =
             snapshot_in(file.name()).is_some() || file.name() == BOOTSTRAP_CHECKPOINT;
@@ -165,11 +174,12 @@ impl<'a, 'b> Guard<'a, 'b> {
         {
             return Ok(None);
         }
-        // Two partitions can have equal batches, so a segment of a known one counts only there.
+        // Two partitions can have identical batches, so a segment with a known owner is compared
+        // with that owner only.
         let is_segment = numbered(file.name()).is_some() && owner != Owner::Unknown;
         for log in self
             .logs
-            .beginning_with(first)
+            .logs_with_first_batch(first)
             .iter()
             .filter(|_| !is_segment)
         {
@@ -178,51 +188,48 @@ impl<'a, 'b> Guard<'a, 'b> {
             }
         }
         if loss.is_none() {
-            let last = self
-                .logs
-                .search
-                .extent(file)?
-                .end()
-                .unwrap_or(0)
-                .saturating_sub(1);
+            let end = self.logs.search.extent(file)?.end().unwrap_or(0);
+            let last = end.saturating_sub(1);
             loss = Some(Loss::records(file, &(first.offset..=last)));
         }
         Ok(loss)
     }
 
-    /// A snapshot has nothing that a log lacks which is whole, and has come as far.
+    /// A snapshot is redundant if a remaining snapshot, or a log without a gap, reaches its offset.
     fn loss_of_snapshot(&self, file: &Target) -> Option<Loss> {
         let start = self.logs.start;
         let offset = snapshot_in(file.name()).and_then(numbered);
         let offset = offset.map_or(0, |name| name.offset);
         let is_covered = start.log.is_some_and(|log| {
             let mut kept = log.snapshots.iter().rev();
-            let kept = kept.find(|it| !self.leaving.contains(&start.in_log(&it.name)));
+            let kept = kept.find(|snapshot| !self.leaving.contains(&start.in_log(&snapshot.name)));
             let from = kept.map_or(0, |snapshot| snapshot.end.offset);
             from >= offset.max(1) || log.start() <= from && log.records.end >= offset.max(1)
         });
-        // Only a voter's first records can become those of a cluster.
+        // Bootstrap records are only used on a voter.
         let is_unused = offset == 0 && start.is_observer();
         (!is_covered && !is_unused).then(|| Loss::snapshot(file))
     }
 
+    /// Returns whether `log` will have every record of `file`. A failed comparison stores the
+    /// missing offsets in `loss`.
     fn is_kept_by(
         &self,
         log: LogName<'a>,
         file: &Target,
         loss: &mut Option<Loss>,
     ) -> Result<bool, NotRead> {
-        let mut homes = self.logs.homes(log)?;
-        homes.retain(|home| !self.leaving.contains(&home.target));
-        for on in self.logs.start.listed() {
-            if let Some(source) = self.arriving.get(&on.target(&log.key())) {
-                homes.push(self.logs.directory(source)?);
+        let mut live_dirs = self.logs.live_dirs(log)?;
+        live_dirs.retain(|live_dir| !self.leaving.contains(&live_dir.target));
+        for log_dir in self.logs.start.listed() {
+            if let Some(source) = self.arriving.get(&log_dir.target(&log.directory_name())) {
+                live_dirs.push(self.logs.directory(source)?);
             }
         }
-        for home in homes {
+        for live_dir in live_dirs {
             let kept = Kept {
-                segments: &self.segments_after(&home),
-                from: self.logs.floor(log, &home.target),
+                segments: &self.segments_after_remedies(&live_dir),
+                from: self.logs.first_needed_offset(log, &live_dir.target),
                 counts_unserved: false,
             };
             match self.logs.search.compare(file, kept)?.lacking {
@@ -233,16 +240,17 @@ impl<'a, 'b> Guard<'a, 'b> {
         Ok(false)
     }
 
-    fn segments_after(&self, home: &FoundDirectory) -> Segments {
-        // A link may lead into the very entry that is to move.
+    /// Returns the segments that a directory will have after the approved remedies.
+    fn segments_after_remedies(&self, live_dir: &FoundDirectory) -> Segments {
+        // Symbolic links do not count, because they may point into the entry being moved.
         let is_gone = |file: &Target| {
-            home.linked_files.contains(file.name())
+            live_dir.linked_files.contains(file.name())
                 || self.leaving.contains(file)
                 || self.sources.contains(file)
         };
-        let mut segments = home.segments_without(&is_gone);
-        let arriving = self.arriving.range(home.target.file("0")..);
-        for (to, from) in arriving.take_while(|(to, _)| to.is_within(&home.target)) {
+        let mut segments = live_dir.segments_without(&is_gone);
+        let arriving = self.arriving.range(live_dir.target.file("0")..);
+        for (to, from) in arriving.take_while(|(to, _)| to.is_within(&live_dir.target)) {
             if let Some(name) = numbered(to.name()).filter(|name| name.suffix == ".log") {
                 segments.insert(name.offset, from.clone());
             }
@@ -251,8 +259,8 @@ impl<'a, 'b> Guard<'a, 'b> {
     }
 }
 
-/// Returns whether the segments of one directory have all records of those of another.
-pub(in crate::rules::start) fn has_all(
+/// Returns whether `directory` has every record of `other`.
+pub(in crate::rules::start) fn has_all_records(
     search: &Search<'_>,
     directory: &FoundDirectory,
     other: &FoundDirectory,

@@ -1,4 +1,8 @@
-//! The logs that the node serves: where each is, and from which offset on it needs its records.
+//! The logs that the node serves: their directories, and the offsets they must have.
+//!
+//! A directory counts as live by its topic id as well as its name, so the records of a deleted
+//! topic never stand in for those of a new topic with that name. Directories are read lazily and
+//! cached.
 
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::rc::Rc;
@@ -20,8 +24,8 @@ use crate::rules::Finding;
 use crate::rules::start::files::METADATA_TOPIC_ID;
 use crate::rules::start::{Listed, Start};
 
-/// The codes of the findings that say that a log lacks records, or cannot serve them.
-const OF_LOSS: [Code; 15] = [
+/// The findings which show that a log lacks records or cannot serve them.
+const LOSS_CODES: [Code; 15] = [
     Code::PartitionMissing,
     Code::PartitionShort,
     Code::RecordsMissing,
@@ -62,40 +66,40 @@ impl<'a> From<PartitionName<'a>> for LogName<'a> {
 }
 
 impl LogName<'_> {
-    /// Returns the name of its directory.
-    pub(super) fn key(self) -> String {
+    /// Returns the name of the log's directory.
+    pub(super) fn directory_name(self) -> String {
         partition_key(self.topic, self.partition)
     }
 }
 
-pub(super) struct Logs<'a> {
+pub(super) struct LiveLogs<'a> {
     pub(super) start: &'a Start<'a>,
     pub(super) search: &'a Search<'a>,
-    /// The names of the logs with a finding of a loss.
-    wanting: BTreeSet<String>,
-    /// The directories that Kafka takes for each log, by their names alone.
-    named: OnceCell<BTreeMap<LogName<'a>, Vec<Target>>>,
-    listed: RefCell<BTreeMap<Target, Rc<FoundDirectory>>>,
-    /// The logs by the first batches of their segments.
-    beginnings: OnceCell<BTreeMap<Fingerprint, Vec<LogName<'a>>>>,
+    /// The directory names of the logs that are missing records.
+    incomplete_logs: BTreeSet<String>,
+    /// The candidate directories of each log, by name alone.
+    directories_by_name: OnceCell<BTreeMap<LogName<'a>, Vec<Target>>>,
+    directory_cache: RefCell<BTreeMap<Target, Rc<FoundDirectory>>>,
+    /// The logs, indexed by the first batch of each of their segments.
+    by_first_batch: OnceCell<BTreeMap<Fingerprint, Vec<LogName<'a>>>>,
 }
 
-impl<'a> Logs<'a> {
+impl<'a> LiveLogs<'a> {
     pub(super) fn new(start: &'a Start<'a>, search: &'a Search<'a>, findings: &[Finding]) -> Self {
-        let mut wanting = BTreeSet::new();
+        let mut incomplete_logs = BTreeSet::new();
         for finding in findings.iter().filter(|finding| is_loss(finding)) {
             // A partition on a missing disk has no path but its name.
             let path = finding.path().unwrap_or_default();
             let target = start.target_at(path);
-            wanting.insert(target.as_ref().map_or(path, Target::top).into());
+            incomplete_logs.insert(target.as_ref().map_or(path, Target::top).into());
         }
         Self {
             start,
             search,
-            wanting,
-            named: OnceCell::new(),
-            listed: RefCell::default(),
-            beginnings: OnceCell::new(),
+            incomplete_logs,
+            directories_by_name: OnceCell::new(),
+            directory_cache: RefCell::default(),
+            by_first_batch: OnceCell::new(),
         }
     }
 
@@ -115,97 +119,115 @@ impl<'a> Logs<'a> {
         (self.start.log).is_some_and(|log| log.records.topics.is_deleted(id))
     }
 
-    pub(super) fn is_wanting(&self, log: LogName<'_>) -> bool {
-        self.wanting.contains(&log.key())
+    pub(super) fn is_missing_records(&self, log: LogName<'_>) -> bool {
+        self.incomplete_logs.contains(&log.directory_name())
     }
 
-    /// Lists the logs that have a directory, and may lack a segment. A snapshot hides such a gap.
-    pub(super) fn wanting(&self) -> impl Iterator<Item = LogName<'a>> {
-        let all = self.named().keys().copied();
-        all.filter(|log| *log == METADATA || self.is_wanting(*log))
+    /// Lists the logs that have a directory and may lack a segment. The metadata log always counts,
+    /// because a snapshot can hide a gap.
+    pub(super) fn incomplete_logs(&self) -> impl Iterator<Item = LogName<'a>> {
+        let all = self.directories_by_name().keys().copied();
+        all.filter(|log| *log == METADATA || self.is_missing_records(*log))
     }
 
     pub(super) fn has_losses(&self) -> bool {
-        !self.wanting.is_empty()
+        !self.incomplete_logs.is_empty()
     }
 
-    fn named(&self) -> &BTreeMap<LogName<'a>, Vec<Target>> {
-        self.named.get_or_init(|| {
-            let mut named: BTreeMap<_, Vec<Target>> = BTreeMap::new();
-            if let Some(on) = self.start.disk(0)
-                && on.disk.listing.kind(METADATA_PARTITION) == Some(EntryKind::Directory)
+    fn directories_by_name(&self) -> &BTreeMap<LogName<'a>, Vec<Target>> {
+        self.directories_by_name.get_or_init(|| {
+            let mut directories_by_name: BTreeMap<_, Vec<Target>> = BTreeMap::new();
+            if let Some(log_dir) = self.start.disk(0)
+                && log_dir.disk.listing.kind(METADATA_PARTITION) == Some(EntryKind::Directory)
             {
-                named.insert(METADATA, [on.target(METADATA_PARTITION)].into());
+                directories_by_name.insert(METADATA, [log_dir.target(METADATA_PARTITION)].into());
             }
             let mut futures = BTreeMap::new();
-            for on in self.start.loaded() {
-                for (name, parsed) in on.disk.directories() {
+            for log_dir in self.start.loaded() {
+                for (name, parsed) in log_dir.disk.directories() {
                     let Some(parsed) = parsed else { continue };
                     let log = LogName::from(parsed);
                     if parsed.state == PartitionState::Live {
-                        named.entry(log).or_default().push(on.target(name));
-                    } else if parsed.state == PartitionState::Future && !self.is_wanting(log) {
-                        futures.insert(log, on.target(name));
+                        directories_by_name
+                            .entry(log)
+                            .or_default()
+                            .push(log_dir.target(name));
+                    } else if parsed.state == PartitionState::Future
+                        && !self.is_missing_records(log)
+                    {
+                        futures.insert(log, log_dir.target(name));
                     }
                 }
             }
-            // A future log that is alone, and not missed, is one that Kafka promotes.
+            // Kafka promotes a future log if there is no current log and none is reported missing.
             for (log, future) in futures {
-                named.entry(log).or_insert_with(|| [future].into());
+                directories_by_name
+                    .entry(log)
+                    .or_insert_with(|| [future].into());
             }
-            named
+            directories_by_name
         })
     }
 
     pub(super) fn directory(&self, target: &Target) -> Result<Rc<FoundDirectory>, NotRead> {
-        if let Some(found) = self.listed.borrow().get(target) {
+        if let Some(found) = self.directory_cache.borrow().get(target) {
             return Ok(Rc::clone(found));
         }
         let found = Rc::new(self.search.directory(target)?);
-        (self.listed.borrow_mut()).insert(target.clone(), Rc::clone(&found));
+        (self.directory_cache.borrow_mut()).insert(target.clone(), Rc::clone(&found));
         Ok(found)
     }
 
-    /// Returns the directories in service. With more than one, the node stops.
-    pub(super) fn homes(&self, log: LogName<'a>) -> Result<Vec<Rc<FoundDirectory>>, NotRead> {
-        let named = self.named().get(&log).into_iter().flatten();
-        let homes: Result<Vec<_>, _> = named.map(|target| self.directory(target)).collect();
-        let mut homes = homes?;
+    /// Returns the live directories of a log. Kafka fails to start if there are several.
+    pub(super) fn live_dirs(&self, log: LogName<'a>) -> Result<Vec<Rc<FoundDirectory>>, NotRead> {
+        let directories_by_name = self.directories_by_name().get(&log).into_iter().flatten();
+        let live_dirs: Result<Vec<_>, _> = directories_by_name
+            .map(|target| self.directory(target))
+            .collect();
+        let mut live_dirs = live_dirs?;
         let Some(topics) = self.topics().filter(|_| log != METADATA) else {
-            // Kafka serves no partition without a topic id, and only the metadata could tell it.
+            // Kafka serves no partition without a topic id, and without metadata the id cannot be
+            // repaired.
             let has_topic = |id: Option<Uuid>| id.is_some_and(|id| id != METADATA_TOPIC_ID);
-            homes.retain(|home| log == METADATA || has_topic(home.topic_id));
-            return Ok(homes);
+            live_dirs.retain(|live_dir| log == METADATA || has_topic(live_dir.topic_id));
+            return Ok(live_dirs);
         };
         let Some(id) = self.topic_id(log) else {
             return Ok(Vec::new());
         };
-        // The only directory with the name gets the id by a remedy of its own, unless it is another's.
-        let is_alone = homes.len() == 1;
-        let is_anothers =
+        // A sole directory with a missing or unknown topic id still counts, because another remedy
+        // fixes the id. A directory with another topic's id does not.
+        let is_alone = live_dirs.len() == 1;
+        let is_other_topic =
             |id| id == METADATA_TOPIC_ID || topics.with_id(id).is_some() || self.is_deleted(id);
-        homes.retain(|home| {
-            home.topic_id == Some(id) || is_alone && !home.topic_id.is_some_and(is_anothers)
+        live_dirs.retain(|live_dir| {
+            live_dir.topic_id == Some(id)
+                || is_alone && !live_dir.topic_id.is_some_and(is_other_topic)
         });
-        Ok(homes)
+        Ok(live_dirs)
     }
 
     /// Returns the log that this directory serves.
     pub(super) fn served_by(&self, directory: &Target) -> Option<LogName<'a>> {
         let listing = &self.disk(directory)?.disk.listing;
         let log = PartitionName::parse_as_kafka(listing.name(&directory.entry)?)?.into();
-        let homes = self.homes(log).ok()?;
-        let mut homes = homes.iter();
-        homes.any(|home| home.target == *directory).then_some(log)
+        let live_dirs = self.live_dirs(log).ok()?;
+        let mut live_dirs = live_dirs.iter();
+        live_dirs
+            .any(|live_dir| live_dir.target == *directory)
+            .then_some(log)
     }
 
-    /// Lists the logs that have a segment with this beginning. One that does not read has none.
-    pub(super) fn beginning_with(&self, first: Fingerprint) -> &[LogName<'a>] {
-        let all = self.beginnings.get_or_init(|| {
+    /// Lists the logs with a segment that starts with this batch. Unreadable segments are skipped.
+    pub(super) fn logs_with_first_batch(&self, first: Fingerprint) -> &[LogName<'a>] {
+        let all = self.by_first_batch.get_or_init(|| {
             let mut all: BTreeMap<_, Vec<_>> = BTreeMap::new();
-            for log in self.named().keys() {
-                let homes = self.homes(*log).unwrap_or_default();
-                for file in homes.iter().flat_map(|home| home.segments().into_values()) {
+            for log in self.directories_by_name().keys() {
+                let live_dirs = self.live_dirs(*log).unwrap_or_default();
+                for file in live_dirs
+                    .iter()
+                    .flat_map(|live_dir| live_dir.segments().into_values())
+                {
                     if let Ok(Content::Batches(first)) = self.search.content(&file, Look::Glance) {
                         all.entry(first).or_default().push(*log);
                     }
@@ -217,43 +239,46 @@ impl<'a> Logs<'a> {
     }
 
     pub(super) fn disk(&self, entry: &Target) -> Option<Listed<'a>> {
-        self.start.listed().find(|on| on.path == entry.directory)
+        self.start
+            .listed()
+            .find(|log_dir| log_dir.path == entry.directory)
     }
 
-    /// Returns what the checkpoints beside an entry have for a log.
+    /// Returns a log's checkpointed offsets on the disk that holds `beside`.
     pub(super) fn checkpointed(&self, log: LogName<'_>, beside: &Target) -> Checkpointed {
         let entry = self
             .disk(beside)
-            .and_then(|on| on.disk.offsets.get(&log.key()));
+            .and_then(|log_dir| log_dir.disk.offsets.get(&log.directory_name()));
         entry.copied().unwrap_or_default()
     }
 
-    /// Returns the offset that the node remembers for the end of a log, on any disk.
-    pub(super) fn reached(&self, log: LogName<'_>) -> i64 {
-        let (key, disks) = (log.key(), self.start.listed());
-        let each = disks.filter_map(|on| on.disk.offsets.get(&key)?.reached());
-        each.max().unwrap_or(0)
+    /// Returns the highest end offset that any disk has checkpointed for a log.
+    pub(super) fn checkpointed_end(&self, log: LogName<'_>) -> i64 {
+        let key = log.directory_name();
+        let disks = self.start.listed();
+        let ends = disks.filter_map(|log_dir| log_dir.disk.offsets.get(&key)?.reached());
+        ends.max().unwrap_or(0)
     }
 
-    /// Returns the offset below which a log certainly needs no record: clients have deleted them, or
-    /// a snapshot has them.
-    pub(super) fn floor(&self, log: LogName<'_>, home: &Target) -> i64 {
+    /// Returns the offset below which a log needs no records, because clients have deleted them or
+    /// a snapshot covers them.
+    pub(super) fn first_needed_offset(&self, log: LogName<'_>, live_dir: &Target) -> i64 {
         if log == METADATA {
-            let sound = self.start.log.filter(|log| log.has_sound_snapshot());
-            return sound.map_or(0, crate::node::LoadedLog::snapshot_end);
+            let with_snapshot = self.start.log.filter(|log| log.has_sound_snapshot());
+            return with_snapshot.map_or(0, crate::node::LoadedLog::snapshot_end);
         }
-        self.checkpointed(log, home).log_start.unwrap_or(0)
+        self.checkpointed(log, live_dir).log_start.unwrap_or(0)
     }
 
     /// Returns the offset below which compaction may have removed records.
-    pub(super) fn compacted_to(&self, log: LogName<'_>, home: &Target) -> i64 {
+    pub(super) fn compacted_to(&self, log: LogName<'_>, live_dir: &Target) -> i64 {
         if self.start.compacts(log.topic) {
             return i64::MAX;
         }
-        self.checkpointed(log, home).cleaned_to.unwrap_or(0)
+        self.checkpointed(log, live_dir).cleaned_to.unwrap_or(0)
     }
 }
 
 pub(super) fn is_loss(finding: &Finding) -> bool {
-    finding.consequence() != Note && OF_LOSS.contains(&finding.code())
+    finding.consequence() != Note && LOSS_CODES.contains(&finding.code())
 }

@@ -1,7 +1,14 @@
-//! Records that are on the disks, but not where Kafka looks for them.
+//! Finds records that are on the disks but not where Kafka looks for them, and proposes how to put
+//! them back. These rules only read; `repair` makes the changes.
+//!
+//! A directory is *in service*, or *live*, if Kafka loads it as a log. Guarantees:
+//!
+//! - Records return only to a log that the evidence identifies as their owner.
+//! - No remedy of any rule sets aside a readable record that the log in service lacks, unless the
+//!   user accepts that exact loss (INV-11).
 //!
 //! ```text
-//! leads --search--> Finds --owner--> pieces of each log --plan--> findings --guard--> Guarded
+//! SearchRoots --search--> FoundFiles --compare--> findings --guard--> Guarded
 //! ```
 //!
 //! | file | job |
@@ -11,11 +18,11 @@
 //! | `nested` | a log directory below the given one |
 //! | `comparison`, `whole_directory`, `segments`, `recovery` | whether the records come back, and how |
 //! | `findings` | the findings, and what they replace |
-//! | `aside` | the folders of things set aside |
+//! | `aside` | the folders into which repairs move entries |
 //! | `guard` | INV-11, which every remedy passes |
 //!
-//! Unlike the other rules, these ask for their facts: which files are compared depends on what the
-//! earlier ones held.
+//! Unlike the other rules, these read files on demand, because each comparison decides which files
+//! must be read next.
 
 mod aside;
 mod comparison;
@@ -32,10 +39,10 @@ mod whole_directory;
 use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
 
-use self::findings::Answer;
-use self::found_files::Finds;
+use self::findings::FindingsBuilder;
+use self::found_files::{FoundFile, FoundFiles};
 use self::guard::Guard;
-use self::logs::{Logs, METADATA};
+use self::logs::{LiveLogs, METADATA};
 use super::files::METADATA_TOPIC_ID;
 use super::{PartitionDirectory, Start};
 use crate::filesystem::EntryKind;
@@ -49,40 +56,45 @@ use crate::remedy::elsewhere::Obstacle;
 use crate::rules::{Finding, placement};
 
 pub(crate) use guard::Guarded;
-pub(super) use guard::has_all;
+pub(super) use guard::has_all_records;
 
-/// The entries that the search looks into: all but the directories in service with only Kafka's files.
+/// The entries to search. Live directories that hold only Kafka's own files are skipped, so a
+/// healthy node needs no extra reads.
 #[derive(Default)]
-pub(crate) struct Leads(BTreeSet<Target>);
+pub(crate) struct SearchRoots(BTreeSet<Target>);
 
-impl Leads {
-    /// Notes a partition that was read.
+impl SearchRoots {
+    /// Adds a scanned partition if it has unknown files, or if the node does not serve it.
     pub(crate) fn add(
         &mut self,
         start: &Start<'_>,
         directory: PartitionDirectory<'_>,
         facts: &PartitionFacts,
     ) {
-        let PartitionDirectory { on, name, parsed } = directory;
+        let PartitionDirectory {
+            on: log_dir,
+            name,
+            parsed,
+        } = directory;
         if parsed.state != PartitionState::Live || facts.obstacles.hide_something() {
             return;
         }
         let replica = start.replica(parsed.topic, parsed.partition);
         let is_served =
-            replica.is_some_and(|it| Some(it.topic.id) == facts.files.stored_topic_id());
+            replica.is_some_and(|replica| Some(replica.topic.id) == facts.files.stored_topic_id());
         // A running node changes its replicas between two reads.
         let may_be_served = (start.is_running || start.known_topics().is_none())
             && facts.files.stored_topic_id() != Some(METADATA_TOPIC_ID);
         if facts.files.has_strangers || !is_served && !may_be_served {
-            self.0.insert(on.target(name));
+            self.0.insert(log_dir.target(name));
         }
     }
 
-    /// Adds what the names in the log directories show.
-    fn complete(&mut self, logs: &Logs<'_>) {
+    /// Adds the entries whose names alone make them worth searching.
+    fn add_by_name(&mut self, logs: &LiveLogs<'_>) {
         let start = logs.start;
-        for on in start.listed() {
-            let listing = &on.disk.listing;
+        for log_dir in start.listed() {
+            let listing = &log_dir.disk.listing;
             let files = listing
                 .names(EntryKind::File)
                 .filter(|name| !is_auxiliary(name));
@@ -90,47 +102,50 @@ impl Leads {
                 let Some(parsed) = PartitionName::parse_as_kafka(name) else {
                     return *name != REMOTE_INDEX_CACHE;
                 };
-                let is_wanting = logs.has_losses() && logs.is_wanting(parsed.into());
+                let is_missing_records =
+                    logs.has_losses() && logs.is_missing_records(parsed.into());
                 if *name == METADATA_PARTITION {
                     let has_strangers = start.log.is_some_and(|log| log.files.has_strangers);
-                    return on.number == 0 && (is_wanting || has_strangers);
+                    return log_dir.number == 0 && (is_missing_records || has_strangers);
                 }
-                // Kafka deletes or fills the other kinds on purpose.
-                is_wanting
+                // Kafka deletes `-delete` directories and fills `-future` directories on purpose.
+                is_missing_records
                     || parsed.topic == METADATA_TOPIC
                     || parsed.state == PartitionState::Stray
             });
             self.0
-                .extend(files.chain(directories).map(|name| on.target(name)));
+                .extend(files.chain(directories).map(|name| log_dir.target(name)));
         }
     }
 }
 
-/// Adds the findings of the search to those of a node of Kafka, and checks all remedies.
-pub(crate) fn judge(
+/// Adds findings about misplaced records, and passes all findings through the INV-11 guard.
+pub(crate) fn check(
     start: &Start<'_>,
     search: &Search<'_>,
-    mut leads: Leads,
+    mut roots: SearchRoots,
     findings: Vec<Finding>,
 ) -> Vec<Guarded> {
-    let logs = &Logs::new(start, search, &findings);
-    let mut answer = Answer::new(logs, findings);
-    leads.complete(logs);
+    let logs = &LiveLogs::new(start, search, &findings);
+    let mut builder = FindingsBuilder::new(logs, findings);
+    roots.add_by_name(logs);
     let mut tree = Tree::default();
-    for lead in &leads.0 {
-        search.add_to(&mut tree, lead);
+    for root in &roots.0 {
+        search.add_to(&mut tree, root);
     }
-    judge_tree(logs, &tree, &mut answer);
-    let mut findings = answer.finish();
-    aside::judge(logs, &mut findings);
-    // A large stray must not cost a small file its remedy.
+    check_tree(logs, &tree, &mut builder);
+    let mut findings = builder.finish();
+    aside::check_folders(logs, &mut findings);
+    // Reset the read budget. Otherwise a large stray directory could leave the guard unable to
+    // approve the move of a small file.
     search.renew();
-    Guard::new(logs).pass(findings)
+    Guard::new(logs).check_all(findings)
 }
 
-fn judge_tree<'a>(logs: &Logs<'a>, tree: &Tree, answer: &mut Answer<'a, '_>) {
-    let mut finds = Finds::default();
-    let (mut log_directories, mut of_other_nodes) = (Vec::new(), Vec::new());
+fn check_tree<'a>(logs: &LiveLogs<'a>, tree: &Tree, builder: &mut FindingsBuilder<'a, '_>) {
+    let mut found = FoundFiles::default();
+    let mut log_directories = Vec::new();
+    let mut of_other_nodes = Vec::new();
     for directory in &tree.directories {
         let target = &directory.target;
         if log_directories.iter().any(|outer| target.is_within(outer)) {
@@ -140,51 +155,64 @@ fn judge_tree<'a>(logs: &Logs<'a>, tree: &Tree, answer: &mut Answer<'a, '_>) {
         let id = directory
             .marker
             .as_ref()
-            .and_then(|it| Some(it.directory_id()?.0));
+            .and_then(|marker| Some(marker.directory_id()?.0));
         let is_loaded = logs
             .disk(target)
-            .is_some_and(|on| logs.start.loads(on.number));
+            .is_some_and(|log_dir| logs.start.loads(log_dir.number));
+        // Skip whole log directories: their partitions are not misplaced one by one.
         if !is_loaded && id.is_some_and(is_given) {
             // A dedicated metadata log directory may have the node's other ones in it.
             log_directories.push(target.clone());
-        } else if nested::is_the_log_directory(logs, directory) {
-            answer.nested(target);
+        } else if nested::is_real_log_directory(logs, directory) {
+            builder.add_nested_directory(target);
             log_directories.push(target.clone());
         } else {
             if nested::is_of_another_node(logs, directory) {
                 of_other_nodes.push(target);
             }
-            finds.add(logs, directory);
+            found.add(logs, directory);
         }
     }
-    // Until the node has its own log directories, and one metadata log, nothing says what it lacks.
-    let is_unsettled = answer.has_nested() || placement::misplaced_log(logs.start.node).is_some();
-    for (log, mut pieces) in finds.of_logs {
+    // What the node lacks is unknown until its log directories and metadata log are in place.
+    let has_layout_error =
+        builder.has_nested() || placement::misplaced_log(logs.start.node).is_some();
+    for (log, mut found_files) in found.by_log {
         // A restore sets the old metadata log aside on purpose.
-        pieces.retain(|piece| log != METADATA || !piece.is_aside());
-        let is_anothers = |file: &Target| of_other_nodes.iter().any(|outer| file.is_within(outer));
-        let is_linked =
-            |it: &found_files::Piece<'_>| it.directory.linked_files.contains(it.file.name());
-        let obstacle = if pieces.iter().any(|it| is_anothers(&it.file)) {
-            Some(Obstacle::OtherNode)
-        } else if pieces.iter().any(is_linked) {
-            Some(Obstacle::Link)
-        } else {
-            is_unsettled.then_some(Obstacle::OtherFault)
-        };
-        match comparison::judge(logs, log, &pieces, obstacle) {
-            Ok(outcome) => answer.of_log(log, outcome),
-            Err(why) => {
-                let places: BTreeSet<&Target> =
-                    pieces.iter().map(found_files::Piece::place).collect();
-                for place in places {
-                    finds.rest.note(place.clone(), why.clone());
+        found_files.retain(|found_file| log != METADATA || !found_file.is_aside());
+        let obstacle = location_obstacle(&found_files, &of_other_nodes)
+            .or(has_layout_error.then_some(Obstacle::OtherError));
+        match comparison::compare_with_log(logs, log, &found_files, obstacle) {
+            Ok(outcome) => builder.add_comparison(log, outcome),
+            Err(reason) => {
+                let entries: BTreeSet<&Target> =
+                    found_files.iter().map(FoundFile::reported_entry).collect();
+                for entry in entries {
+                    found.unreadable.note(entry.clone(), reason.clone());
                 }
             }
         }
     }
-    answer.unowned(&finds.unowned);
-    for unread in tree.unread.iter().chain(&finds.rest.unread) {
-        answer.unread(unread);
+    builder.add_unowned(&found.unowned);
+    for unread in tree.unread.iter().chain(&found.unreadable.unread) {
+        builder.add_unread(unread);
+    }
+}
+
+/// Returns why files cannot be moved from where they are. Another node's log directory is never
+/// touched (INV-13), and renaming a symbolic link would not move its records.
+fn location_obstacle(files: &[FoundFile<'_>], of_other_nodes: &[&Target]) -> Option<Obstacle> {
+    let is_of_other_node = |found: &FoundFile<'_>| {
+        of_other_nodes
+            .iter()
+            .any(|outer| found.file.is_within(outer))
+    };
+    let is_linked =
+        |found: &FoundFile<'_>| found.directory.linked_files.contains(found.file.name());
+    if files.iter().any(is_of_other_node) {
+        Some(Obstacle::OtherNode)
+    } else if files.iter().any(is_linked) {
+        Some(Obstacle::Link)
+    } else {
+        None
     }
 }

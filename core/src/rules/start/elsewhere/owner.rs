@@ -1,9 +1,12 @@
-//! Whose records an entry has. A batch does not name its partition, so a match needs other evidence,
-//! and none is guessed: records in the wrong partition are worse than records out of service.
+//! Determines which log a misplaced file or directory belongs to.
+//!
+//! A batch does not name its partition, so the evidence is the topic id, the path, a shared batch
+//! or a leftover time index. Ambiguous evidence gives [`Owner::Unknown`], because records in the
+//! wrong partition are worse than records out of service.
 
 use alloc::vec::Vec;
 
-use super::logs::{LogName, Logs, METADATA};
+use super::logs::{LiveLogs, LogName, METADATA};
 use crate::image::Topic;
 use crate::layout::METADATA_PARTITION;
 use crate::node::names::numbered;
@@ -15,14 +18,14 @@ use crate::rules::start::files::METADATA_TOPIC_ID;
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Owner<'a> {
     Log(LogName<'a>),
-    /// A topic whose deletion the metadata log has.
+    /// A topic that the metadata log shows as deleted.
     Deleted,
-    /// A partition that the metadata has only on other nodes.
+    /// A partition that is assigned only to other nodes.
     OtherNodes,
     Unknown,
 }
 
-impl<'a> Logs<'a> {
+impl<'a> LiveLogs<'a> {
     pub(super) fn owner_of_directory(&self, found: &FoundDirectory) -> Result<Owner<'a>, NotRead> {
         if let Some(log) = self.served_by(&found.target) {
             return Ok(Owner::Log(log));
@@ -39,9 +42,9 @@ impl<'a> Logs<'a> {
         let Some(topic) = self.topics().and_then(|topics| topics.with_id(id)) else {
             return Ok(Owner::Unknown);
         };
-        // The directories above it say nothing: it may have been moved into another partition.
+        // Use only the directory's own name, because it may have been moved into another partition.
         let named = found.target.name().split(&topic.name).skip(1);
-        let mut named = named.filter_map(|rest| partition_after(topic, rest));
+        let mut named = named.filter_map(|suffix| parse_partition_suffix(topic, suffix));
         let partition = match named.next() {
             Some(partition) => Some(partition),
             None if topic.partitions.get(1).is_none() => Some(0),
@@ -58,21 +61,22 @@ impl<'a> Logs<'a> {
         }
     }
 
-    /// Takes the nearest name in the path that begins with that of a partition, as `orders-1.old`.
+    /// Finds the innermost path component that starts with a partition name, such as
+    /// `orders-1.old`.
     pub(super) fn owner_by_name(&self, entry: &Target) -> Owner<'a> {
         for name in entry.entry.rsplit('/') {
             if name.starts_with(METADATA_PARTITION) && !crate::layout::is_aside(name) {
                 return Owner::Log(METADATA);
             }
-            // The longest name of a topic counts.
-            for (at, _) in name.rmatch_indices('-') {
-                let (topic, rest) = name.split_at(at);
+            // Topic names may contain hyphens, so try the longest name first.
+            for (hyphen, _) in name.rmatch_indices('-') {
+                let (topic, suffix) = name.split_at(hyphen);
                 if let Some(topic) = self.topics().and_then(|topics| topics.named(topic))
-                    && let Some(partition) = partition_after(topic, rest)
+                    && let Some(partition) = parse_partition_suffix(topic, suffix)
                 {
                     let history = self.start.log.map(|log| &log.records.topics);
                     if history.is_some_and(|topics| topics.is_successor(topic.id)) {
-                        // It may be of the deleted topic with this name.
+                        // The entry may belong to a deleted topic of the same name.
                         return Owner::Unknown;
                     }
                     return self.owner(topic, partition);
@@ -82,8 +86,8 @@ impl<'a> Logs<'a> {
         Owner::Unknown
     }
 
-    /// Finds the partition that shares a segment with a directory, or else the only one that lacks
-    /// records, and has ended where the directory ends.
+    /// Finds the partition that shares a segment with the directory. Otherwise, finds the only
+    /// partition that lacks records and whose checkpoint matches the directory's end offset.
     fn partition_by_content(
         &self,
         topic: &'a Topic,
@@ -92,7 +96,7 @@ impl<'a> Logs<'a> {
         let segments = found.segments();
         for file in segments.values() {
             if let Content::Batches(first) = self.search.content(file, Look::Glance)?
-                && let [log] = self.beginning_with(first)
+                && let [log] = self.logs_with_first_batch(first)
                 && log.topic == topic.name
             {
                 return Ok(Some(log.partition));
@@ -106,64 +110,71 @@ impl<'a> Logs<'a> {
             topic: &topic.name,
             partition,
         });
-        let wanting: Vec<_> = all.filter(|log| self.is_wanting(*log)).collect();
-        // After a kill, the checkpoints are behind.
-        let is_clean = self.disk(last).is_some_and(|on| on.disk.is_clean);
-        let fits = |log: &&LogName<'_>| {
-            let reached = self.reached(**log);
+        let incomplete_logs: Vec<_> = all.filter(|log| self.is_missing_records(*log)).collect();
+        // After an unclean shutdown, the checkpoints may lag behind the log.
+        let is_clean = self.disk(last).is_some_and(|log_dir| log_dir.disk.is_clean);
+        let matches_end = |log: &&LogName<'_>| {
+            let reached = self.checkpointed_end(**log);
             reached == end || reached < end && !is_clean
         };
-        Ok(only(wanting.iter().filter(fits)).map(|log| log.partition))
+        Ok(exactly_one(incomplete_logs.iter().filter(matches_end)).map(|log| log.partition))
     }
 
-    /// Finds the owner of a file whose directory has none.
+    /// Finds the owner of a file in a directory whose owner is unknown.
     pub(super) fn owner_of_file(
         &self,
         file: &Target,
         first: Fingerprint,
     ) -> Result<Owner<'a>, NotRead> {
-        if let [log] = self.beginning_with(first) {
+        if let [log] = self.logs_with_first_batch(first) {
             return Ok(Owner::Log(*log));
         }
-        // A segment leaves its time index behind, which ends with the time of its latest record.
-        let (mut latest_time_ms, mut fitting) = (None, Vec::new());
-        for log in self.wanting() {
-            for home in self.homes(log)? {
-                let Some(base) = self.lost_segment_at(&home, first.offset) else {
+        // A moved segment leaves its time index behind, whose last entry is the segment's latest
+        // timestamp.
+        let mut latest_time_ms = None;
+        let mut matching = Vec::new();
+        for log in self.incomplete_logs() {
+            for live_dir in self.live_dirs(log)? {
+                let Some(base) = self.lost_segment_at(&live_dir, first.offset) else {
                     continue;
                 };
                 if latest_time_ms.is_none() {
                     latest_time_ms = Some(self.search.extent(file)?.latest_time_ms);
                 }
-                let index = home.target.file(&segment_file(base, "timeindex"));
+                let index = live_dir.target.file(&segment_file(base, "timeindex"));
                 if self.search.last_time_ms(&index)? == latest_time_ms {
-                    fitting.push(log);
+                    matching.push(log);
                 }
             }
         }
-        Ok(only(fitting.into_iter()).map_or(Owner::Unknown, Owner::Log))
+        Ok(exactly_one(matching.into_iter()).map_or(Owner::Unknown, Owner::Log))
     }
 
-    /// Returns the first offset of the segment that had this offset, if only its time index is left.
-    pub(super) fn lost_segment_at(&self, home: &FoundDirectory, offset: i64) -> Option<i64> {
-        let mut files = home.files.iter().rev().filter_map(|name| numbered(name));
+    /// Returns the base offset of the segment that held `offset`, if only its time index remains.
+    pub(super) fn lost_segment_at(&self, live_dir: &FoundDirectory, offset: i64) -> Option<i64> {
+        let mut files = live_dir
+            .files
+            .iter()
+            .rev()
+            .filter_map(|name| numbered(name));
         let index = files.find(|file| file.suffix == ".timeindex" && file.offset <= offset)?;
         let segment = &segment_file(index.offset, "log");
-        let is_lost = !home.has(segment) || self.search.size(&home.target.file(segment)) == Ok(0);
+        let is_lost =
+            !live_dir.has(segment) || self.search.size(&live_dir.target.file(segment)) == Ok(0);
         is_lost.then_some(index.offset)
     }
 }
 
-/// Reads the `-1` of `-1.old`, if the topic has that partition.
-fn partition_after(topic: &Topic, rest: &str) -> Option<i32> {
-    let mut parts = rest
+/// Parses the partition number from a suffix such as `-1.old`, if the topic has that partition.
+fn parse_partition_suffix(topic: &Topic, suffix: &str) -> Option<i32> {
+    let mut numbers = suffix
         .strip_prefix('-')?
-        .split(|it: char| !it.is_ascii_digit());
-    let partition = parts.next()?.parse().ok()?;
+        .split(|character: char| !character.is_ascii_digit());
+    let partition = numbers.next()?.parse().ok()?;
     topic.partitions.get(partition).map(|_| partition)
 }
 
-fn only<T>(mut all: impl Iterator<Item = T>) -> Option<T> {
+fn exactly_one<T>(mut all: impl Iterator<Item = T>) -> Option<T> {
     let first = all.next();
     first.filter(|_| all.next().is_none())
 }

@@ -1,4 +1,5 @@
-//! The way in which the records of a log come back, or why there is none.
+//! The result of planning a recovery, shared by the two planners. An obstacle is distinct from a
+//! read failure, so that an unread file is never reported as unrecoverable.
 
 use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
@@ -7,20 +8,21 @@ use crate::node::search::NotRead;
 use crate::remedy::elsewhere::Obstacle;
 use crate::remedy::{Action, Target};
 
-/// The way in which records come back.
-pub(super) struct Plan {
-    /// The entries that have them.
+/// The actions that put misplaced records back into a log.
+pub(super) struct RecoveryPlan {
+    /// The entries that hold the records now.
     pub(super) sources: BTreeSet<Target>,
     pub(super) actions: Vec<Action>,
-    /// The offset at which the log ends without them.
+    /// The end offset of the log before the recovery.
     pub(super) former_end: i64,
-    /// True if the node no longer knows which records were deleted.
+    /// True if deleted records may be served again, because the node no longer knows of the
+    /// deletion.
     pub(super) revives_deleted: bool,
 }
 
 /// Why there is no plan.
 #[derive(derive_more::From)]
-pub(super) enum Stop {
+pub(super) enum PlanError {
     Obstacle(Obstacle),
     NotRead(NotRead),
 }

@@ -1,12 +1,16 @@
-//! Puts single segments and snapshots back into a directory that is in service.
+//! Plans the return of single segments and snapshots into a live directory.
+//!
+//! A live segment is replaced only by a file that has all its records. The affected indexes are set
+//! aside first, so that Kafka rebuilds them. No plan is made if segments would overlap, if a
+//! returned segment would follow a later leader epoch, or if aborted records could become visible.
 
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec::Vec;
 use core::cmp::Reverse;
 
-use super::found_files::Piece;
-use super::logs::{LogName, Logs, METADATA};
-use super::recovery::{Plan, Stop};
+use super::found_files::FoundFile;
+use super::logs::{LiveLogs, LogName, METADATA};
+use super::recovery::{PlanError, RecoveryPlan};
 use crate::layout::{LEADER_EPOCHS, PARTITION_METADATA};
 use crate::node::names::snapshot_in;
 use crate::node::search::{Content, Extent, FoundDirectory, Kept, NotRead, Segments};
@@ -17,131 +21,131 @@ use crate::remedy::{Action, Target, Transfer};
 
 const INDEXES: [&str; 3] = ["index", "timeindex", "txnindex"];
 
-/// A piece, and the segment that it becomes.
+/// A misplaced file, and the offsets of the segment that it would become.
 struct Candidate<'a> {
-    piece: &'a Piece<'a>,
+    found_file: &'a FoundFile<'a>,
     base: i64,
     end: i64,
     extent: Extent,
 }
 
-/// A log, as the pieces so far have changed it.
-struct Mending<'a, 'b> {
-    logs: &'b Logs<'a>,
+/// Candidates are placed by offset, the longest first. Among equal files, the cheapest to move wins.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct PlacementOrder {
+    base: i64,
+    end: Reverse<i64>,
+    transfer: Transfer,
+    path_length: usize,
+}
+
+/// A simulation of the log, with the candidates accepted so far.
+struct SimulatedLog<'a, 'b> {
+    logs: &'b LiveLogs<'a>,
     log: LogName<'a>,
-    home: &'b FoundDirectory,
+    live_dir: &'b FoundDirectory,
     segments: Segments,
     extents: BTreeMap<Target, Extent>,
     returned: Vec<Candidate<'b>>,
-    /// The segments in service that make way.
+    /// The live segments that will be set aside.
     replaced: Segments,
 }
 
-/// `segments` are those in service, and `pieces` have something that these lack.
+/// Plans the recovery. `segments` are in service, and each of `found_files` has something they
+/// lack.
 pub(super) fn plan<'a>(
-    logs: &Logs<'a>,
+    logs: &LiveLogs<'a>,
     log: LogName<'a>,
-    home: &FoundDirectory,
+    live_dir: &FoundDirectory,
     segments: Segments,
-    pieces: &[Piece<'_>],
-) -> Result<Plan, Stop> {
-    let mut mending = Mending {
+    found_files: &[FoundFile<'_>],
+) -> Result<RecoveryPlan, PlanError> {
+    let mut simulation = SimulatedLog {
         logs,
         log,
-        home,
+        live_dir,
         segments,
         extents: BTreeMap::new(),
         returned: Vec::new(),
         replaced: Segments::new(),
     };
-    let former_end = mending.end()?;
-    let (mut candidates, mut snapshots) = (Vec::new(), BTreeMap::new());
-    for piece in pieces {
-        let candidate = mending.candidate(piece)?;
-        match snapshot_in(piece.file.name()) {
-            Some(name) if piece.content == Content::Snapshot => {
+    let former_end = simulation.end()?;
+    let mut candidates = Vec::new();
+    let mut snapshots = BTreeMap::new();
+    for found_file in found_files {
+        let candidate = simulation.candidate(found_file)?;
+        match snapshot_in(found_file.file.name()) {
+            Some(name) if found_file.content == Content::Snapshot => {
                 snapshots.insert(name, candidate);
             }
             _ => candidates.push(candidate),
         }
     }
-    // Of equal files, the nearest is the cheapest.
-    candidates.sort_by_key(|it| {
-        (
-            it.base,
-            Reverse(it.end),
-            it.transfer(home),
-            it.piece.file.entry.len(),
-        )
+    candidates.sort_by_key(|candidate| PlacementOrder {
+        base: candidate.base,
+        end: Reverse(candidate.end),
+        transfer: candidate.transfer(live_dir),
+        path_length: candidate.found_file.file.entry.len(),
     });
-    let (broken, sound): (Vec<_>, Vec<_>) =
-        candidates.into_iter().partition(|it| it.extent.is_broken);
-    for candidate in sound {
-        mending.place(candidate)?;
+    let (broken, valid): (Vec<_>, Vec<_>) = candidates
+        .into_iter()
+        .partition(|candidate| candidate.extent.is_broken);
+    for candidate in valid {
+        simulation.try_insert(candidate)?;
     }
-    // The parts of a split file have to be joined, or Kafka would cut the batch between them.
-    for rest in &broken {
-        let is_split = mending.returned.iter().any(|new| new.base == rest.base);
-        if is_split && mending.lacks_some(&mending.segments, &rest.piece.file)? {
-            return Err(Obstacle::Damaged.into());
-        }
-    }
-    if mending.returned.is_empty() && snapshots.is_empty() {
-        return Err(if broken.is_empty() {
-            Obstacle::NoPlace.into()
+    simulation.require_no_fragments(&broken)?;
+    if simulation.returned.is_empty() && snapshots.is_empty() {
+        let obstacle = if broken.is_empty() {
+            Obstacle::NoDestination
         } else {
-            Obstacle::Damaged.into()
-        });
+            Obstacle::Damaged
+        };
+        return Err(obstacle.into());
     }
-    // Two segments that have each other's names need a person.
-    let sources: BTreeSet<_> = mending.returned.iter().map(|it| &it.piece.file).collect();
-    for new in &mending.returned {
-        let place = &home.target.file(&segment_file(new.base, "log"));
-        if new.piece.file != *place && sources.contains(place) {
-            return Err(Obstacle::NoPlace.into());
-        }
-    }
-    let mut plan = mending.make_way(former_end)?;
+    simulation.require_free_destinations()?;
+    let mut plan = simulation.plan_preparation(former_end)?;
     for (name, snapshot) in snapshots {
-        snapshot.add_to(&mut plan, home, name);
+        snapshot.add_to(&mut plan, live_dir, name);
     }
-    for segment in &mending.returned {
-        segment.add_to(&mut plan, home, &segment_file(segment.base, "log"));
+    for segment in &simulation.returned {
+        segment.add_to(&mut plan, live_dir, &segment_file(segment.base, "log"));
     }
     Ok(plan)
 }
 
 impl Candidate<'_> {
-    fn transfer(&self, home: &FoundDirectory) -> Transfer {
+    fn transfer(&self, live_dir: &FoundDirectory) -> Transfer {
         if self.extent.is_gzipped {
             Transfer::Unpack
-        } else if self.piece.file.directory == home.target.directory {
+        } else if self.found_file.file.directory == live_dir.target.directory {
             Transfer::Rename
         } else {
             Transfer::Copy
         }
     }
 
-    fn add_to(&self, plan: &mut Plan, home: &FoundDirectory, name: &str) {
-        let (from, by) = (&self.piece.file, self.transfer(home));
-        plan.sources.insert(self.piece.place().clone());
-        if *from == home.target.file(name) {
+    fn add_to(&self, plan: &mut RecoveryPlan, live_dir: &FoundDirectory, name: &str) {
+        let from = &self.found_file.file;
+        let by = self.transfer(live_dir);
+        plan.sources
+            .insert(self.found_file.reported_entry().clone());
+        if *from == live_dir.target.file(name) {
             return;
         }
         plan.actions.push(Action::Return {
             from: from.clone(),
-            to: home.target.file(name),
+            to: live_dir.target.file(name),
             size: self.extent.size,
             by,
         });
-        // Left in its place, it would seem lost again once retention has deleted the segment.
-        if by != Transfer::Rename && !self.piece.is_aside() {
+        // Set the source of a copy aside. It would look like lost records again once retention has
+        // deleted the segment.
+        if by != Transfer::Rename && !self.found_file.is_aside() {
             plan.actions.push(Action::Replace(from.clone()));
         }
     }
 }
 
-impl<'b> Mending<'_, 'b> {
+impl<'b> SimulatedLog<'_, 'b> {
     fn extent(&mut self, file: &Target) -> Result<Extent, NotRead> {
         if let Some(extent) = self.extents.get(file) {
             return Ok(extent.clone());
@@ -156,12 +160,13 @@ impl<'b> Mending<'_, 'b> {
         let Some((base, last)) = self.segments.last_key_value() else {
             return Ok(0);
         };
-        let (base, last) = (*base, last.clone());
+        let base = *base;
+        let last = last.clone();
         Ok(self.extent(&last)?.end().unwrap_or(base))
     }
 
     /// Returns the last segment with records before an offset.
-    fn before(&mut self, mut offset: i64) -> Result<Option<Extent>, NotRead> {
+    fn segment_before(&mut self, mut offset: i64) -> Result<Option<Extent>, NotRead> {
         while let Some((base, file)) = self.segments.range(..offset).next_back() {
             offset = *base;
             let extent = self.extent(&file.clone())?;
@@ -172,27 +177,27 @@ impl<'b> Mending<'_, 'b> {
         Ok(None)
     }
 
-    fn candidate(&mut self, piece: &'b Piece<'b>) -> Result<Candidate<'b>, NotRead> {
-        let mut extent = self.extent(&piece.file)?;
+    fn candidate(&mut self, found_file: &'b FoundFile<'b>) -> Result<Candidate<'b>, NotRead> {
+        let mut extent = self.extent(&found_file.file)?;
         let first = extent.first.as_ref().map(|batch| batch.base_offset);
-        let first = first.or(piece.named_offset).unwrap_or(0);
-        // A compacted segment keeps its name, and begins later.
-        let named = piece
+        let first = first.or(found_file.named_offset).unwrap_or(0);
+        // After compaction, a segment's first record may lie beyond the base offset in its name.
+        let named = found_file
             .named_offset
-            .or_else(|| self.logs.lost_segment_at(self.home, first));
+            .or_else(|| self.logs.lost_segment_at(self.live_dir, first));
         let base = named.unwrap_or(first).min(first);
         let end = extent.end().unwrap_or(base);
         // An index stores the distance from the first offset in 32 bits.
         extent.is_broken |= i32::try_from(end.saturating_sub(base)).is_err();
         Ok(Candidate {
-            piece,
+            found_file,
             base,
             end,
             extent,
         })
     }
 
-    fn lacks_some(&self, segments: &Segments, file: &Target) -> Result<bool, NotRead> {
+    fn lacks_records_of(&self, segments: &Segments, file: &Target) -> Result<bool, NotRead> {
         let kept = Kept {
             segments,
             from: 0,
@@ -202,54 +207,98 @@ impl<'b> Mending<'_, 'b> {
     }
 
     fn is_compacted_at(&self, offset: i64) -> bool {
-        offset < self.logs.compacted_to(self.log, &self.home.target)
+        offset < self.logs.compacted_to(self.log, &self.live_dir.target)
     }
 
     /// Adds a segment, if the log still needs it.
-    fn place(&mut self, new: Candidate<'b>) -> Result<(), Stop> {
-        let (file, end) = (&new.piece.file, self.end()?);
-        let is_needed = match new.extent.first {
-            Some(_) => self.lacks_some(&self.segments, file)?,
-            None => new.base > end,
+    fn try_insert(&mut self, incoming: Candidate<'b>) -> Result<(), PlanError> {
+        let file = &incoming.found_file.file;
+        let end = self.end()?;
+        let is_needed = match incoming.extent.first {
+            Some(_) => self.lacks_records_of(&self.segments, file)?,
+            None => incoming.base > end,
         };
         if !is_needed {
             return Ok(());
         }
-        if let Some(before) = self.before(new.base)? {
-            // Each start raises the epoch, so records of a higher one were written since.
-            let epochs = before.last.as_ref().zip(new.extent.first.as_ref());
-            if epochs
-                .is_some_and(|(old, new)| old.partition_leader_epoch > new.partition_leader_epoch)
-            {
+        if let Some(preceding) = self.segment_before(incoming.base)? {
+            // Each start raises the epoch, so a preceding segment with a higher epoch was written
+            // after the candidate went missing.
+            let epochs = preceding.last.as_ref().zip(incoming.extent.first.as_ref());
+            if epochs.is_some_and(|(old, incoming)| {
+                old.partition_leader_epoch > incoming.partition_leader_epoch
+            }) {
                 return Err(Obstacle::NewRecords.into());
             }
-            if before.end() > Some(new.base) {
+            if preceding.end() > Some(incoming.base) {
                 return Err(Obstacle::CopiesDiffer.into());
             }
-            // Nothing shows that the log has ever come that far, so it may be another's.
-            let is_detached = new.base > end && new.end > self.logs.reached(self.log);
+            // No checkpoint shows that the log ever reached these offsets, so the file may belong
+            // to another log.
+            let is_detached =
+                incoming.base > end && incoming.end > self.logs.checkpointed_end(self.log);
             if is_detached && !self.is_compacted_at(end) && self.returned.is_empty() {
                 return Ok(());
             }
         }
-        let alone = Segments::from([(new.base, file.clone())]);
-        let overlapped = self.segments.extract_if(new.base..new.end, |_, _| true);
+        let only_incoming = Segments::from([(incoming.base, file.clone())]);
+        let overlapped = self
+            .segments
+            .extract_if(incoming.base..incoming.end, |_, _| true);
         for (base, old) in overlapped.collect::<Vec<_>>() {
-            if self.lacks_some(&alone, &old)? {
+            if self.lacks_records_of(&only_incoming, &old)? {
                 return Err(Obstacle::CopiesDiffer.into());
             }
             self.replaced.insert(base, old);
         }
-        self.segments.extend(alone);
-        self.returned.push(new);
+        self.segments.extend(only_incoming);
+        self.returned.push(incoming);
         Ok(())
     }
 
-    /// Returns the segments that Kafka has to recover. It builds the index of aborted transactions
-    /// only then, and a transaction may end in a later segment than it has begun in.
-    fn recovered(&mut self) -> Result<BTreeSet<i64>, Stop> {
-        let mut recovered: BTreeSet<i64> = self.returned.iter().map(|new| new.base).collect();
-        let Some(first) = self.returned.iter().find(|new| new.extent.has_transactions) else {
+    /// Refuses to return only one fragment of a split file, because the batch at the split would
+    /// be lost. The operator must join the fragments first.
+    fn require_no_fragments(&self, broken: &[Candidate<'_>]) -> Result<(), PlanError> {
+        for fragment in broken {
+            let is_split = self
+                .returned
+                .iter()
+                .any(|incoming| incoming.base == fragment.base);
+            if is_split && self.lacks_records_of(&self.segments, &fragment.found_file.file)? {
+                return Err(Obstacle::Damaged.into());
+            }
+        }
+        Ok(())
+    }
+
+    /// Refuses a destination that is the source of another file, as when two segments have swapped
+    /// names. A rename never replaces a file, so the operator must resolve this.
+    fn require_free_destinations(&self) -> Result<(), Obstacle> {
+        let sources: BTreeSet<_> = self
+            .returned
+            .iter()
+            .map(|incoming| &incoming.found_file.file)
+            .collect();
+        for incoming in &self.returned {
+            let name = segment_file(incoming.base, "log");
+            let destination = self.live_dir.target.file(&name);
+            if incoming.found_file.file != destination && sources.contains(&destination) {
+                return Err(Obstacle::NoDestination);
+            }
+        }
+        Ok(())
+    }
+
+    /// Returns the base offsets of the segments that Kafka must recover. Only recovery rebuilds the
+    /// index of aborted transactions, and a transaction may end in a later segment.
+    fn segments_to_recover(&mut self) -> Result<BTreeSet<i64>, PlanError> {
+        let mut recovered: BTreeSet<i64> =
+            self.returned.iter().map(|incoming| incoming.base).collect();
+        let Some(first) = self
+            .returned
+            .iter()
+            .find(|incoming| incoming.extent.has_transactions)
+        else {
             return Ok(recovered);
         };
         let mut open_at = None;
@@ -270,54 +319,65 @@ impl<'b> Mending<'_, 'b> {
         Ok(recovered)
     }
 
-    /// Returns the plan up to the first file that comes back.
-    fn make_way(&mut self, former_end: i64) -> Result<Plan, Stop> {
-        let (home, log) = (self.home, self.log);
-        let first = self.returned.first().map_or(0, |new| new.base);
-        let last = self.returned.last().filter(|new| new.end > former_end);
+    /// Plans the actions that precede the return of the first file.
+    fn plan_preparation(&mut self, former_end: i64) -> Result<RecoveryPlan, PlanError> {
+        let live_dir = self.live_dir;
+        let log = self.log;
+        let first = self.returned.first().map_or(0, |incoming| incoming.base);
+        let last = self
+            .returned
+            .last()
+            .filter(|incoming| incoming.end > former_end);
         let last_epoch =
-            last.and_then(|new| Some(new.extent.last.as_ref()?.partition_leader_epoch));
-        // A start without the last records has forgotten them, and has begun an epoch in their place.
-        let is_forgotten = last.is_some() && self.logs.reached(log) <= former_end;
-        let has_restarted = is_forgotten && home.highest_epoch > last_epoch;
+            last.and_then(|incoming| Some(incoming.extent.last.as_ref()?.partition_leader_epoch));
+        // A start without the last records lowers the checkpoint, and begins a new epoch at their
+        // offsets.
+        let is_forgotten = last.is_some() && self.logs.checkpointed_end(log) <= former_end;
+        let has_restarted = is_forgotten && live_dir.highest_epoch > last_epoch;
         let mut names = Vec::new();
         if has_restarted {
-            // With it, consumers would be told that the log was truncated.
+            // With that epoch in the checkpoint, consumers would be told that the log was
+            // truncated.
             names.push(LEADER_EPOCHS.into());
-            if self.before(first)?.is_none() {
+            if self.segment_before(first)?.is_none() {
                 self.replaced
                     .extend(self.segments.extract_if(..first, |_, _| true));
             }
         }
-        let mut unindexed = self.recovered()?;
+        let mut unindexed = self.segments_to_recover()?;
         unindexed.extend(self.replaced.keys());
         for base in unindexed {
             for name in INDEXES.map(|suffix| segment_file(base, suffix)) {
                 names.extend([alloc::format!("{name}.swap"), name]);
             }
         }
-        // A swap hides the segment of its name.
-        for new in &self.returned {
-            let name = segment_file(new.base, "log");
-            let file = &home.target.file(&name);
-            if self.replaced.get(&new.base) != Some(file) && new.piece.file != *file {
+        // A segment hidden by a `.swap` file still occupies the destination name.
+        for incoming in &self.returned {
+            let name = segment_file(incoming.base, "log");
+            let file = &live_dir.target.file(&name);
+            if self.replaced.get(&incoming.base) != Some(file) && incoming.found_file.file != *file
+            {
                 names.push(name);
             }
         }
         let id = self.logs.topic_id(log);
-        let new_id = id.filter(|_| home.topic_id != id && log != METADATA);
+        let new_id = id.filter(|_| live_dir.topic_id != id && log != METADATA);
         names.extend(new_id.map(|_| PARTITION_METADATA.into()));
 
-        // The indexes go first: a segment beside those of another would be misread.
-        let small = names.iter().filter(|name| home.has(name));
-        let small = small.map(|name| home.target.file(name));
-        let leaving = small.chain(self.replaced.values().cloned());
+        // Move the indexes first, because Kafka would misread a segment with another segment's
+        // indexes.
+        let auxiliary = names.iter().filter(|name| live_dir.has(name));
+        let auxiliary = auxiliary.map(|name| live_dir.target.file(name));
+        let leaving = auxiliary.chain(self.replaced.values().cloned());
         let mut actions: Vec<Action> = leaving.map(Action::Replace).collect();
-        actions.extend(new_id.map(|id| topic_id_file(&home.target, id)));
-        let is_before_start = home.first_epoch_offset.is_none_or(|start| first < start);
-        let may_be_compacted = self.is_compacted_at(first) && !self.logs.is_wanting(log);
-        let knows_start = log == METADATA || self.logs.floor(log, &home.target) > 0;
-        Ok(Plan {
+        actions.extend(new_id.map(|id| topic_id_file(&live_dir.target, id)));
+        let is_before_start = live_dir
+            .first_epoch_offset
+            .is_none_or(|start| first < start);
+        let may_be_compacted = self.is_compacted_at(first) && !self.logs.is_missing_records(log);
+        let knows_start =
+            log == METADATA || self.logs.first_needed_offset(log, &live_dir.target) > 0;
+        Ok(RecoveryPlan {
             sources: BTreeSet::new(),
             actions,
             former_end,

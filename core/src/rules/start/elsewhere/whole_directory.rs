@@ -1,12 +1,16 @@
-//! Puts a whole directory back, for a log that has none, or one that has never had a record.
+//! Plans the return of a whole directory.
+//!
+//! This applies only if the log has no live directory, or one that has never held a record, so
+//! replacing it loses nothing. Of several copies, one must have all records of the others, because
+//! copies are never merged.
 
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
-use super::found_files::Piece;
-use super::guard::has_all;
-use super::logs::{LogName, Logs, METADATA};
-use super::recovery::{Plan, Stop};
+use super::found_files::FoundFile;
+use super::guard::has_all_records;
+use super::logs::{LiveLogs, LogName, METADATA};
+use super::recovery::{PlanError, RecoveryPlan};
 use crate::layout::{CLEANER_OFFSETS, PARTITION_METADATA, ZERO_CHECKPOINT};
 use crate::node::names::{is_auxiliary, is_kafkas, snapshot_in};
 use crate::node::search::{Content, FoundDirectory, Look, NotRead};
@@ -15,51 +19,55 @@ use crate::remedy::elsewhere::Obstacle;
 use crate::remedy::partitions::topic_id_file;
 use crate::remedy::{Action, Target, Transfer};
 
-/// Returns no plan if the log is to be mended segment by segment.
+/// Returns `None` if the log must be recovered segment by segment.
 pub(super) fn plan(
-    logs: &Logs<'_>,
+    logs: &LiveLogs<'_>,
     log: LogName<'_>,
-    home: Option<&FoundDirectory>,
-    pieces: &[Piece<'_>],
-) -> Result<Option<Plan>, Stop> {
+    live_dir: Option<&FoundDirectory>,
+    found_files: &[FoundFile<'_>],
+) -> Result<Option<RecoveryPlan>, PlanError> {
     let mut copies = BTreeMap::new();
-    for piece in pieces {
-        if home.is_some_and(|home| home.target == piece.directory.target) {
+    for found_file in found_files {
+        if live_dir.is_some_and(|live_dir| live_dir.target == found_file.directory.target) {
             return Ok(None);
         }
-        // Segments without the small files fit better into the directory that has those.
+        // Segments without auxiliary files are better moved into the live directory, which has
+        // those files.
         let is_whole =
-            piece.directory.topic_id.is_some() || piece.directory.highest_epoch.is_some();
-        if piece.is_of_copy && (home.is_none() || is_whole) {
-            copies.insert(&piece.directory.target, piece.directory);
+            found_file.directory.topic_id.is_some() || found_file.directory.highest_epoch.is_some();
+        if found_file.is_in_copy && (live_dir.is_none() || is_whole) {
+            copies.insert(&found_file.directory.target, found_file.directory);
         }
     }
-    if copies.is_empty() || !home.map_or(Ok(true), |home| is_blank(logs, home))? {
+    if copies.is_empty()
+        || !live_dir.map_or(Ok(true), |live_dir| has_never_had_records(logs, live_dir))?
+    {
         return Ok(None);
     }
-    let copy = fullest(logs, &copies.into_values().collect::<Vec<_>>())?;
-    let on = logs.disk(&copy.target).ok_or(Obstacle::NoPlace)?;
-    let destination = on.target(&log.key());
+    let copy = most_complete_copy(logs, &copies.into_values().collect::<Vec<_>>())?;
+    let log_dir = logs.disk(&copy.target).ok_or(Obstacle::NoDestination)?;
+    let destination = log_dir.target(&log.directory_name());
     let is_loaded = if log == METADATA {
-        on.number == 0
+        log_dir.number == 0
     } else {
-        logs.start.loads(on.number)
+        logs.start.loads(log_dir.number)
     };
-    let is_free = !on.disk.listing.has(&destination.entry)
+    let is_free = !log_dir.disk.listing.has(&destination.entry)
         || destination == copy.target
-        || home.is_some_and(|home| home.target == destination);
-    // What is nested in either would no longer be where another plan looks for it.
-    let is_nested = home.is_some_and(|home| copy.target.is_within(&home.target));
+        || live_dir.is_some_and(|live_dir| live_dir.target == destination);
+    // Setting the live directory aside would take a copy inside it along, so move single files
+    // instead.
+    let is_nested = live_dir.is_some_and(|live_dir| copy.target.is_within(&live_dir.target));
     if !is_loaded || !is_free {
-        return Err(Obstacle::NoPlace.into());
+        return Err(Obstacle::NoDestination.into());
     }
     let mut actions = Vec::new();
-    let unfit = unfit_files(logs, log, copy)?;
-    if let Some(home) = home.filter(|_| is_nested) {
-        actions = lift(logs, copy, home, &unfit)?;
+    let unusable = unusable_files(logs, log, copy)?;
+    if let Some(live_dir) = live_dir.filter(|_| is_nested) {
+        actions = move_files_up(logs, copy, live_dir, &unusable)?;
     } else {
-        actions.extend(unfit.into_iter().map(Action::Replace));
-        actions.extend(home.map(|home| Action::Replace(home.target.clone())));
+        actions.extend(unusable.into_iter().map(Action::Replace));
+        actions.extend(live_dir.map(|live_dir| Action::Replace(live_dir.target.clone())));
         if destination != copy.target {
             actions.push(Action::Return {
                 from: copy.target.clone(),
@@ -74,17 +82,21 @@ pub(super) fn plan(
     {
         actions.push(topic_id_file(&destination, id));
     }
-    // The log start offset is in a checkpoint: that of another disk does not apply, and a start
-    // without the partition has dropped the entry.
+    // The log start offset is only in this disk's checkpoint, and a start without the partition
+    // drops that entry.
     let revives_deleted =
         log != METADATA && logs.checkpointed(log, &destination).reached() <= Some(0);
-    for other in logs.start.loaded().filter(|it| it.number != on.number) {
+    for other in logs
+        .start
+        .loaded()
+        .filter(|other| other.number != log_dir.number)
+    {
         let checkpoint = other.target(CLEANER_OFFSETS);
         if logs.checkpointed(log, &checkpoint).cleaned_to.is_some() {
             actions.push(Action::MoveAside(checkpoint));
         }
     }
-    Ok(Some(Plan {
+    Ok(Some(RecoveryPlan {
         sources: [copy.target.clone()].into(),
         actions,
         former_end: 0,
@@ -92,13 +104,13 @@ pub(super) fn plan(
     }))
 }
 
-/// A log that retention has emptied begins at a later offset.
-fn is_blank(logs: &Logs<'_>, home: &FoundDirectory) -> Result<bool, NotRead> {
-    let mut snapshots = home.files.iter().filter_map(|name| snapshot_in(name));
+/// Returns whether a log has never held a record. A log emptied by retention starts above offset 0.
+fn has_never_had_records(logs: &LiveLogs<'_>, live_dir: &FoundDirectory) -> Result<bool, NotRead> {
+    let mut snapshots = live_dir.files.iter().filter_map(|name| snapshot_in(name));
     if snapshots.any(|name| name != ZERO_CHECKPOINT) {
         return Ok(false);
     }
-    for (base, file) in home.segments() {
+    for (base, file) in live_dir.segments() {
         let content = logs.search.content(&file, Look::Whole)?;
         if base > 0 || !matches!(content, Content::Empty | Content::Other) {
             return Ok(false);
@@ -107,16 +119,20 @@ fn is_blank(logs: &Logs<'_>, home: &FoundDirectory) -> Result<bool, NotRead> {
     Ok(true)
 }
 
-/// Returns the copy that has the records of all others, and of these the one with the most files.
-fn fullest<'a>(logs: &Logs<'_>, copies: &[&'a FoundDirectory]) -> Result<&'a FoundDirectory, Stop> {
+/// Returns the copy that has the records of all other copies, preferring the one with the most
+/// files.
+fn most_complete_copy<'a>(
+    logs: &LiveLogs<'_>,
+    copies: &[&'a FoundDirectory],
+) -> Result<&'a FoundDirectory, PlanError> {
     let mut sorted = copies.to_vec();
     sorted.sort_by_key(|copy| core::cmp::Reverse(copy.files.len()));
     for copy in sorted {
-        let mut is_fullest = true;
+        let mut covers_others = true;
         for other in copies.iter().filter(|other| other.target != copy.target) {
-            is_fullest = is_fullest && has_all(logs.search, copy, other)?;
+            covers_others = covers_others && has_all_records(logs.search, copy, other)?;
         }
-        if is_fullest {
+        if covers_others {
             return Ok(copy);
         }
     }
@@ -124,53 +140,56 @@ fn fullest<'a>(logs: &Logs<'_>, copies: &[&'a FoundDirectory]) -> Result<&'a Fou
 }
 
 /// Lists the files with which Kafka would not load the directory, or would misread it.
-fn unfit_files(
-    logs: &Logs<'_>,
+fn unusable_files(
+    logs: &LiveLogs<'_>,
     log: LogName<'_>,
     copy: &FoundDirectory,
 ) -> Result<Vec<Target>, NotRead> {
-    let mut unfit = Vec::new();
+    let mut unusable = Vec::new();
     if copy.topic_id.is_none() && copy.has(PARTITION_METADATA) {
-        unfit.push(copy.target.file(PARTITION_METADATA));
+        unusable.push(copy.target.file(PARTITION_METADATA));
     }
     // Kafka recovers the metadata log at every start.
     let Some((base, last)) = copy.segments().pop_last().filter(|_| log != METADATA) else {
-        return Ok(unfit);
+        return Ok(unusable);
     };
-    // A stray or a copy of a running node was never closed, but Kafka trusts it after a clean
-    // shutdown. The zeros that end its time index would date the segment to 1970.
-    let [offsets, times] = ["index", "timeindex"].map(|suffix| segment_file(base, suffix));
-    if copy.files.contains(&times)
-        && logs.search.last_time_ms(&copy.target.file(&times))? == Some(0)
+    // A stray or a copy from a running node was never closed, but Kafka trusts it after a clean
+    // shutdown. The zero padding of its time index would date the segment to 1970.
+    let offset_index = segment_file(base, "index");
+    let time_index = segment_file(base, "timeindex");
+    if copy.files.contains(&time_index)
+        && logs.search.last_time_ms(&copy.target.file(&time_index))? == Some(0)
     {
-        unfit.push(copy.target.file(&times));
-        // Without this one, Kafka recovers the segment, and cuts it at the first damage.
-        if copy.has(&offsets) && !logs.search.extent(&last)?.is_broken {
-            unfit.push(copy.target.file(&offsets));
+        unusable.push(copy.target.file(&time_index));
+        // A missing offset index makes Kafka recover the segment, which would truncate a damaged
+        // one.
+        if copy.has(&offset_index) && !logs.search.extent(&last)?.is_broken {
+            unusable.push(copy.target.file(&offset_index));
         }
     }
-    Ok(unfit)
+    Ok(unusable)
 }
 
-/// Moves the files of a directory up into the one that it is nested in. The records go last, so that
-/// an interrupted run leaves them to be found again.
-fn lift(
-    logs: &Logs<'_>,
+/// Moves the files of a nested copy up into the live directory. Records move last, so that the copy
+/// is found again after an interruption.
+fn move_files_up(
+    logs: &LiveLogs<'_>,
     copy: &FoundDirectory,
-    home: &FoundDirectory,
-    unfit: &[Target],
+    live_dir: &FoundDirectory,
+    unusable: &[Target],
 ) -> Result<Vec<Action>, NotRead> {
-    let old = (home.files.iter()).filter(|name| is_kafkas(name) || copy.has(name));
-    let old = old.map(|name| Action::Replace(home.target.file(name)));
+    let old = (live_dir.files.iter()).filter(|name| is_kafkas(name) || copy.has(name));
+    let old = old.map(|name| Action::Replace(live_dir.target.file(name)));
     let mut actions: Vec<Action> = old.collect();
-    let (small, large): (Vec<_>, Vec<_>) = copy.files.iter().partition(|name| is_auxiliary(name));
-    for name in small.into_iter().chain(large) {
+    let (auxiliary, record_files): (Vec<_>, Vec<_>) =
+        copy.files.iter().partition(|name| is_auxiliary(name));
+    for name in auxiliary.into_iter().chain(record_files) {
         let from = copy.target.file(name);
-        if !unfit.contains(&from) {
+        if !unusable.contains(&from) {
             actions.push(Action::Return {
                 size: logs.search.size(&from)?,
                 from,
-                to: home.target.file(name),
+                to: live_dir.target.file(name),
                 by: Transfer::Rename,
             });
         }
