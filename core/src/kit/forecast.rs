@@ -67,3 +67,31 @@ impl Forecast {
             || self.loss_id.is_some()
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::super::offsets::OffsetSet;
+    use super::*;
+
+    fn loss_id(end: i64, is_loss: bool) -> Option<String> {
+        let mut forecast = Forecast::default();
+        forecast.set_aside.push(SetAsideReplica {
+            node_id: 1,
+            topic: "t".into(),
+            partition: 0,
+            is_whole_replica: false,
+            only_here: OffsetSet::from_range(10..end),
+            out_of_order_batches: 0,
+            is_loss,
+        });
+        forecast.compute_loss_id()
+    }
+
+    #[test]
+    fn consent_covers_exactly_one_loss() {
+        assert_eq!(loss_id(20, false), None);
+        let accepted = loss_id(20, true).unwrap();
+        assert_eq!(loss_id(20, true).unwrap(), accepted);
+        assert_ne!(loss_id(21, true).unwrap(), accepted);
+    }
+}

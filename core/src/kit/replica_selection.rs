@@ -312,3 +312,242 @@ impl ReplicaSelection {
         actions.insert(partition_key(topic, partition), action);
     }
 }
+
+/// The expected values come from "What is lost" in `docs/RESTORE.md`, and from INV-11.
+#[cfg(test)]
+mod tests {
+    use core::ops::Range;
+
+    use super::*;
+
+    struct Log {
+        end: LogEnd,
+        high_watermark: i64,
+        details: ReplicaDetails,
+    }
+
+    /// An undamaged log of epoch 1, with the offsets below `end`.
+    fn log(end: i64) -> Log {
+        let log = Log {
+            end: LogEnd {
+                epoch: 1,
+                offset: end,
+            },
+            high_watermark: 0,
+            details: ReplicaDetails::default(),
+        };
+        log.epoch_from(1, 0)
+    }
+
+    impl Log {
+        fn epoch_from(mut self, epoch: i32, offset: i64) -> Self {
+            self.details.epochs.push(EpochStart { epoch, offset });
+            self.end.epoch = epoch;
+            self
+        }
+
+        fn committed(self, high_watermark: i64) -> Self {
+            Self {
+                high_watermark,
+                ..self
+            }
+        }
+
+        fn hole(mut self, offsets: Range<i64>) -> Self {
+            self.details.damage.get_or_insert_default().holes = OffsetSet::from_range(offsets);
+            self
+        }
+
+        fn out_of_order(mut self) -> Self {
+            self.details
+                .damage
+                .get_or_insert_default()
+                .out_of_order_batches = 1;
+            self
+        }
+
+        fn on_node(&self, node_id: i32) -> Candidate<'_> {
+            Candidate {
+                node_id,
+                partition: 0,
+                end: self.end,
+                high_watermark: self.high_watermark,
+                details: Some(&self.details),
+            }
+        }
+    }
+
+    struct Case {
+        name: &'static str,
+        leader: Log,
+        other: Log,
+        /// What happens to `other`.
+        action: Option<ReplicaAction>,
+        only_in_other: Range<i64>,
+        needs_consent: bool,
+    }
+
+    fn select(replicas: &[Candidate<'_>]) -> ReplicaSelection {
+        let mut selection = ReplicaSelection::default();
+        selection.add_partition("t", replicas);
+        selection
+    }
+
+    fn action_on(selection: &ReplicaSelection, node_id: i32) -> Option<&ReplicaAction> {
+        selection.actions_by_node.get(&node_id)?.get("t-0")
+    }
+
+    /// Checks a case with the replicas in both orders.
+    fn check(case: &Case) {
+        let name = case.name;
+        for replicas in [
+            [case.leader.on_node(1), case.other.on_node(2)],
+            [case.other.on_node(2), case.leader.on_node(1)],
+        ] {
+            assert_eq!(choose_leader(&replicas).unwrap().node_id, 1, "{name}");
+            let selection = select(&replicas);
+            assert_eq!(action_on(&selection, 2), case.action.as_ref(), "{name}");
+            let salvage = case
+                .leader
+                .details
+                .damage
+                .as_ref()
+                .map(|damage| ReplicaAction::Salvage(damage.salvage.clone()));
+            assert_eq!(action_on(&selection, 1), salvage.as_ref(), "{name}");
+            let mut reported = OffsetSet::default();
+            for replica in &selection.set_aside {
+                reported = reported.union(&replica.only_here);
+            }
+            assert_eq!(
+                reported,
+                OffsetSet::from_range(case.only_in_other.clone()),
+                "{name}"
+            );
+            let needs_consent = selection.set_aside.iter().any(|replica| replica.is_loss);
+            assert_eq!(needs_consent, case.needs_consent, "{name}");
+        }
+    }
+
+    #[test]
+    fn the_latest_undamaged_replica_leads() {
+        let cases = [
+            Case {
+                name: "the higher offset leads",
+                leader: log(100),
+                other: log(80).committed(80),
+                action: None,
+                only_in_other: 0..0,
+                needs_consent: false,
+            },
+            Case {
+                name: "a prefix from an earlier epoch is left alone",
+                leader: log(100).epoch_from(2, 60),
+                other: log(60),
+                action: None,
+                only_in_other: 0..0,
+                needs_consent: false,
+            },
+            Case {
+                name: "the higher epoch leads, and an uncommitted tail is copied",
+                leader: log(70).epoch_from(2, 60),
+                other: log(100).committed(60),
+                action: Some(ReplicaAction::CopyTailFrom(60)),
+                only_in_other: 60..100,
+                needs_consent: false,
+            },
+            Case {
+                name: "one committed record in the tail needs consent",
+                leader: log(70).epoch_from(2, 60),
+                other: log(100).committed(61),
+                action: Some(ReplicaAction::CopyTailFrom(60)),
+                only_in_other: 60..100,
+                needs_consent: true,
+            },
+            Case {
+                name: "logs diverge at the end of their last common epoch",
+                leader: log(90).epoch_from(3, 60),
+                other: log(80).epoch_from(2, 40),
+                action: Some(ReplicaAction::CopyTailFrom(40)),
+                only_in_other: 40..80,
+                needs_consent: false,
+            },
+        ];
+        cases.iter().for_each(check);
+    }
+
+    #[test]
+    fn a_damaged_replica_leads_only_if_it_saves_more_records() {
+        let cases = [
+            Case {
+                name: "an undamaged replica has every record",
+                leader: log(100),
+                other: log(100).hole(10..20),
+                action: Some(ReplicaAction::SetAside),
+                only_in_other: 0..0,
+                needs_consent: false,
+            },
+            Case {
+                name: "the undamaged replica lacks fewer records",
+                leader: log(91),
+                other: log(100).hole(10..20),
+                action: Some(ReplicaAction::SetAside),
+                only_in_other: 91..100,
+                needs_consent: true,
+            },
+            Case {
+                name: "a tie goes to the undamaged replica",
+                leader: log(90),
+                other: log(100).hole(10..20),
+                action: Some(ReplicaAction::SetAside),
+                only_in_other: 90..100,
+                needs_consent: true,
+            },
+            Case {
+                name: "the undamaged replica lacks more records",
+                leader: log(100).hole(10..20),
+                other: log(89),
+                action: Some(ReplicaAction::SetAside),
+                only_in_other: 10..20,
+                needs_consent: true,
+            },
+            Case {
+                name: "two damaged replicas are not merged",
+                leader: log(100).hole(10..20),
+                other: log(100).hole(50..70),
+                action: Some(ReplicaAction::SetAside),
+                only_in_other: 10..20,
+                needs_consent: true,
+            },
+            Case {
+                name: "the larger hole includes the smaller one",
+                leader: log(100).hole(10..20),
+                other: log(100).hole(10..30),
+                action: Some(ReplicaAction::SetAside),
+                only_in_other: 0..0,
+                needs_consent: false,
+            },
+        ];
+        cases.iter().for_each(check);
+    }
+
+    #[test]
+    fn out_of_order_batches_need_consent_unless_the_leader_has_their_records() {
+        let damaged = log(100).hole(10..20).out_of_order();
+        assert!(select(&[damaged.on_node(1)]).set_aside[0].is_loss);
+        assert!(!select(&[damaged.on_node(1), log(100).on_node(2)]).set_aside[0].is_loss);
+    }
+
+    #[test]
+    fn reports_the_offsets_that_the_leader_lacks() {
+        for (leader, missing) in [
+            (log(100).committed(100), None),
+            (log(90).committed(100), Some(90..100)),
+            (log(100).hole(10..20), Some(10..20)),
+        ] {
+            let mut selection = select(&[leader.on_node(1)]);
+            let reported = selection.holes.pop().map(|hole| hole.offsets);
+            assert_eq!(reported, missing.map(OffsetSet::from_range));
+            assert!(selection.set_aside.is_empty());
+        }
+    }
+}

@@ -182,3 +182,30 @@ fn suspended_value(key: &str, current: Option<i64>) -> Option<i64> {
         Some(_) => None,
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// `docs/RESTORE.md`: a suspended setting has 19 digits, and ends with its old value.
+    #[test]
+    fn suspends_a_limit_once_and_keeps_its_value() {
+        for (current, expected) in [
+            (0, Some(4_000_000_000_000_000_000)),
+            (604_800_000, Some(4_000_000_000_604_800_000)),
+            (-1, None),
+            (i64::MAX, None),
+            (4_000_000_000_604_800_000, None),
+        ] {
+            assert_eq!(suspended_value("retention.ms", Some(current)), expected);
+        }
+    }
+
+    #[test]
+    fn an_unset_maximum_lag_stays_above_the_minimum_lag() {
+        let maximum = suspended_value(MAX_COMPACTION_LAG, None).unwrap();
+        for minimum in [None, Some(0), Some(604_800_000)] {
+            assert!(suspended_value("min.compaction.lag.ms", minimum).unwrap() <= maximum);
+        }
+    }
+}

@@ -129,7 +129,7 @@ pub(super) struct NodePlan {
 }
 
 /// What happens to a replica.
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub(super) enum ReplicaAction {
     /// Move the replica aside, so that the broker fetches it again from the leader.
@@ -158,4 +158,27 @@ pub(super) enum ReceiptState {
     /// A later run could not confirm that the disks are still as `apply` left them.
     #[serde(rename = "doubted")]
     Invalidated,
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::json::encoded;
+
+    fn assert_round_trip<T: Serialize + serde::de::DeserializeOwned>(json: &str) {
+        assert_eq!(encoded(&serde_json::from_str::<T>(json).unwrap()), json);
+    }
+
+    #[test]
+    fn keeps_the_serialised_names() {
+        assert_round_trip::<Vec<ReplicaAction>>(r#"["setAside",{"saveFrom":7}]"#);
+        assert_round_trip::<Vec<ReceiptState>>(r#"["applied","undone","doubted"]"#);
+        assert_round_trip::<NodePlan>(
+            r#"{"directoryId":"AAAAAAAAAAAAAAAAAAAAAA","stamp":null,"mends":{}}"#,
+        );
+        assert_round_trip::<ReplicaDetails>(concat!(
+            r#"{"flaw":{"holes":[],"misfits":1,"salvage":"#,
+            r#"{"segments":{},"rebuildsIndexes":false,"rebuildsEpochs":false}}}"#
+        ));
+    }
 }

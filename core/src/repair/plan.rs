@@ -160,3 +160,147 @@ impl From<RecordedAttempt> for Plan {
         }
     }
 }
+
+/// The expected values come from INV-10 and INV-11.
+#[cfg(test)]
+mod tests {
+    use alloc::vec::Vec;
+
+    use super::super::progress::Progress;
+    use super::*;
+    use crate::doctor::Question;
+    use crate::layout::ASIDE;
+    use crate::remedy::{EntryPath, FindingId, Offer, Work};
+
+    #[derive(Debug, PartialEq, Eq)]
+    enum Verdict {
+        Start,
+        Resume,
+        AlreadyDone,
+        Refuse(RepairError),
+    }
+
+    fn id() -> FindingId {
+        "99a00af3".parse().unwrap()
+    }
+
+    fn attempt() -> Attempt {
+        Attempt::new(ASIDE, id(), 1)
+    }
+
+    fn last_segment(size: u64) -> LastSegment {
+        LastSegment {
+            name: "00000000000000000000.log".into(),
+            size,
+        }
+    }
+
+    /// Two groups, each of which sets one partition aside.
+    fn work() -> Work {
+        let group = |name: &str| {
+            Vec::from([Change {
+                entry_path: EntryPath {
+                    disk: 0,
+                    entry: name.into(),
+                },
+                edit: Edit::MoveAside,
+            }])
+        };
+        Work {
+            groups: ["t-0", "t-1"].map(group).into(),
+            ..Work::default()
+        }
+    }
+
+    fn finding_gone() -> Offers {
+        Offers {
+            all: Vec::new(),
+            last_segment: Some(last_segment(100)),
+        }
+    }
+
+    fn finding_present() -> Offers {
+        let mut offers = finding_gone();
+        offers.all.push(Offer {
+            id: id(),
+            earlier_id: None,
+            is_loss: false,
+            work: work(),
+        });
+        offers
+    }
+
+    fn node_has_run() -> Offers {
+        Offers {
+            last_segment: Some(last_segment(200)),
+            ..finding_present()
+        }
+    }
+
+    fn recorded(stages: [Stage; 2]) -> RecordedAttempt {
+        RecordedAttempt {
+            attempt: attempt(),
+            record: Record {
+                last_segment: Some(last_segment(100)),
+                work: work(),
+            },
+            progress: Progress {
+                has_all_copies: true,
+                groups: stages.into(),
+            },
+        }
+    }
+
+    fn verdict(request: &Request, offers: &Offers, previous: PreviousRun) -> Verdict {
+        match decide(request, offers, previous) {
+            Ok(Decision::Apply(plan)) if plan.is_new => Verdict::Start,
+            Ok(Decision::Apply(_)) => Verdict::Resume,
+            Ok(Decision::AlreadyDone(_)) => Verdict::AlreadyDone,
+            Err(error) => Verdict::Refuse(error),
+        }
+    }
+
+    #[test]
+    fn starts_or_resumes_only_on_unchanged_disks() {
+        let first_run = || PreviousRun::NotFound(attempt());
+        let untouched = || PreviousRun::Unfinished(recorded([Stage::Untouched; 2]));
+        let half_done = || PreviousRun::Unfinished(recorded([Stage::Done, Stage::Untouched]));
+        let all_applied = || PreviousRun::Unfinished(recorded([Stage::Done; 2]));
+        let finished = || PreviousRun::Finished(recorded([Stage::Done; 2]));
+        let gone = || Verdict::Refuse(RepairError::FindingGone(id()));
+        let changed = || Verdict::Refuse(RepairError::ChangedSince(id()));
+        let request = Request::new(Question::default(), id());
+        let cases = [
+            (first_run(), finding_present(), Verdict::Start),
+            (first_run(), finding_gone(), gone()),
+            (untouched(), finding_present(), Verdict::Start),
+            (untouched(), finding_gone(), gone()),
+            (half_done(), finding_present(), Verdict::Resume),
+            (half_done(), finding_gone(), changed()),
+            (half_done(), node_has_run(), changed()),
+            (all_applied(), finding_gone(), Verdict::Resume),
+            (finished(), finding_gone(), Verdict::AlreadyDone),
+            (finished(), finding_present(), Verdict::Start),
+        ];
+        for (row, (previous, offers, expected)) in cases.into_iter().enumerate() {
+            assert_eq!(verdict(&request, &offers, previous), expected, "row {row}");
+        }
+    }
+
+    #[test]
+    fn a_loss_needs_consent() {
+        let mut offers = finding_present();
+        offers.all[0].is_loss = true;
+        let mut request = Request::new(Question::default(), id());
+        for (accepts_loss, expected) in [
+            (false, Verdict::Refuse(RepairError::LossNotAccepted(id()))),
+            (true, Verdict::Start),
+        ] {
+            request.accepts_loss = accepts_loss;
+            assert_eq!(
+                verdict(&request, &offers, PreviousRun::NotFound(attempt())),
+                expected
+            );
+        }
+    }
+}
