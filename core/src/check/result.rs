@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 
 use super::verdict::{ClusterVerdict, Verdict};
 use crate::Code;
-use crate::exit_code::ExitCode;
+use crate::ExitCode;
 use crate::format::{FormatError, SCHEMA};
 use crate::json::encoded;
 use crate::mask::Quoting;

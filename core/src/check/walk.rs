@@ -22,7 +22,7 @@ use crate::rules::configuration::{ConfigFinding, Place};
 use crate::text_file::TextFile;
 
 declare_rules! {
-    pub(super) fn nothing_found() {
+    pub(crate) fn nothing_found() {
         name: "inputs/nothing-found",
         code: NotChecked,
         severity: Note,

@@ -109,15 +109,15 @@ impl NodeConfig {
     /// Returns the question to the doctor about this node.
     pub fn question(&self) -> Question {
         let storage = &self.storage;
-        Question {
-            paths: storage.paths(),
-            metadata_holds_partitions: Some(storage.log_dirs.contains(&storage.metadata_log_dir)),
-            broker: Some(Layout::Kafka),
-            roles: Some((self.roles.is_broker, self.roles.is_controller)),
-            node_id: Some(self.node_id.get()),
-            voters: self.quorum.voters.keys().copied().collect(),
-            ..Question::default()
-        }
+        let mut question = Question::default();
+        question.paths = storage.paths();
+        question.metadata_holds_partitions =
+            Some(storage.log_dirs.contains(&storage.metadata_log_dir));
+        question.broker = Some(Layout::Kafka);
+        question.roles = Some((self.roles.is_broker, self.roles.is_controller));
+        question.node_id = Some(self.node_id.get());
+        question.voters = self.quorum.voters.keys().copied().collect();
+        question
     }
 
     /// Returns the Kafka that is to start with this configuration, if its release is known.

@@ -9,17 +9,10 @@ use super::release::Kafka;
 use super::review::Review;
 use crate::check::cluster::ClusterNode;
 use crate::doctor::{Configuration, Question};
-use crate::problems::problems;
 use crate::rules::start::ConfiguredQuorum;
+use crate::rules::start::release::not_known;
 use crate::shown::Shown;
 use crate::voters::reach::Destination;
-
-problems! {
-    not_known(version: &str) => UnknownRelease,
-        "{version} So it cannot say whether that Kafka accepts the feature levels, records and \
-         settings of this node. Use a later krabka-format, or ask about a known release with \
-         --kafka-version.";
-}
 
 impl NodeConfig {
     /// Returns the question with all that `check` would find.

@@ -7,7 +7,7 @@ use alloc::vec::Vec;
 use serde::Serialize;
 
 use crate::Code;
-use crate::exit_code::ExitCode;
+use crate::ExitCode;
 use crate::format::Remark;
 use crate::json::encoded;
 use crate::layout::Layout;

@@ -19,7 +19,7 @@ mod verify;
 use alloc::boxed::Box;
 use alloc::vec::Vec;
 
-use crate::exit_code::ExitCode;
+use crate::ExitCode;
 use crate::filesystem::{Directory, Fault, Filesystem, FsError, ReadFile};
 use crate::log::{Purpose, Scan, Sink, Totals};
 use crate::node::DirectoryFacts;

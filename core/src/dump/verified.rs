@@ -6,7 +6,7 @@ use alloc::vec::Vec;
 use serde::{Deserialize, Serialize};
 
 use crate::Code;
-use crate::exit_code::ExitCode;
+use crate::ExitCode;
 use crate::format::{Remark, SCHEMA};
 use crate::json::encoded;
 use crate::log::Diagnosis;

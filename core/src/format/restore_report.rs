@@ -19,6 +19,12 @@ pub struct RestoreError {
     pub message: String,
 }
 
+impl RestoreError {
+    pub(crate) const fn new(code: Code, message: String) -> Self {
+        Self { code, message }
+    }
+}
+
 /// What a restore has added to the log of its source.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
@@ -51,6 +57,24 @@ pub struct Restored {
     pub unseen_brokers: Vec<i32>,
 }
 
+impl Restored {
+    pub(crate) const fn new(source_node_id: i32, offset: i64, epoch: i32) -> Self {
+        Self {
+            source_node_id,
+            offset,
+            epoch,
+            leader_epoch: None,
+            next_producer_id: None,
+            changed_partitions: 0,
+            unclean_elections: Vec::new(),
+            losses: Vec::new(),
+            kept_topics: Vec::new(),
+            stray_topics: Vec::new(),
+            unseen_brokers: Vec::new(),
+        }
+    }
+}
+
 /// Partitions that the source lacks, and that a restore adds.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
@@ -59,6 +83,12 @@ pub struct KeptTopic {
     pub topic: String,
     /// The partitions. If they begin with 0, the source lacks the whole topic.
     pub partitions: Vec<i32>,
+}
+
+impl KeptTopic {
+    pub(crate) const fn new(topic: String, partitions: Vec<i32>) -> Self {
+        Self { topic, partitions }
+    }
 }
 
 /// A topic with partitions that the source lacks, and that a restore does not add.
@@ -70,6 +100,12 @@ pub struct StrayTopic {
     pub topic: String,
     /// The id in their `partition.metadata`.
     pub topic_id: Uuid,
+}
+
+impl StrayTopic {
+    pub(crate) const fn new(topic: String, topic_id: Uuid) -> Self {
+        Self { topic, topic_id }
+    }
 }
 
 /// A setting `unclean.leader.election.enable` that a restore has set to false.
@@ -85,6 +121,16 @@ pub struct UncleanElection {
     pub was_stored: bool,
 }
 
+impl UncleanElection {
+    pub(crate) const fn new(entity_type: String, entity_name: String, was_stored: bool) -> Self {
+        Self {
+            entity_type,
+            entity_name,
+            was_stored,
+        }
+    }
+}
+
 /// Partitions of one topic that have lost the same.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
@@ -98,6 +144,22 @@ pub struct PartitionLoss {
     pub replicas: Vec<i32>,
     /// What is lost. A report of version 0.2.0 lacks it.
     pub cause: Option<LossCause>,
+}
+
+impl PartitionLoss {
+    pub(crate) const fn new(
+        topic: String,
+        partitions: Vec<i32>,
+        replicas: Vec<i32>,
+        cause: Option<LossCause>,
+    ) -> Self {
+        Self {
+            topic,
+            partitions,
+            replicas,
+            cause,
+        }
+    }
 }
 
 /// What a partition has lost.

@@ -11,7 +11,7 @@ use alloc::vec::Vec;
 use serde::{Deserialize, Serialize};
 
 use crate::Code;
-use crate::exit_code::ExitCode;
+use crate::ExitCode;
 use crate::filesystem::Filesystem;
 use crate::format::{Remark, SCHEMA};
 use crate::ids::DirectoryId;

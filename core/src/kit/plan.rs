@@ -30,10 +30,10 @@ use crate::node::{LoadedLog, Replica};
 use crate::remedy::LogFile;
 use crate::remedy::restore::{set_bootstrap_servers, set_static_voters};
 use crate::repair::Machine;
+use crate::restore::copied::{chosen_files, metadata_version};
 use crate::restore::error::RestoreRefusal;
 use crate::restore::notes;
 use crate::restore::segment::{self, Purpose, Segment};
-use crate::restore::source::{chosen_files, metadata_version};
 use crate::rules::quorum::Quorum;
 use crate::rules::quorum::inputs::Inputs;
 

@@ -4,6 +4,7 @@ mod assignments;
 mod bootstrap;
 mod demands;
 mod disk;
+mod facts;
 mod folder;
 mod history;
 mod holdings;
@@ -22,17 +23,6 @@ mod summary;
 mod survivor;
 mod topic_history;
 mod transactions;
-
-use alloc::string::String;
-use alloc::vec::Vec;
-
-use crate::filesystem::{Directory, Entry, EntryKind, Holder};
-use crate::ids::Uuid;
-use crate::layout::{
-    BOOTSTRAP_CHECKPOINT, BOOTSTRAP_MANIFEST, BOOTSTRAP_RECORDS, Layout, METADATA_PARTITION,
-};
-use crate::log_directories::{BrokerData, MOST_ENTRIES, State, Survey, state_of};
-use crate::meta_properties::{FILE_NAME, MetaProperties};
 
 pub(crate) use assignments::{Assignments, Lists};
 pub(crate) use bootstrap::{Bootstrap, Depth, MetadataLog, Unread};
@@ -54,169 +44,4 @@ pub(crate) use summary::{Coverage, MAX_VOTERS, QuorumChange, RecordedVoter, Repl
 pub use survivor::{InvalidSurvivor, Survivor};
 pub(crate) use transactions::Check;
 
-/// The log directories of one node.
-#[derive(Debug, Default)]
-pub(crate) struct NodeFacts {
-    /// The broker whose rules apply.
-    pub(crate) broker: Layout,
-    /// The directories, the metadata log directory first.
-    pub(crate) directories: Vec<DirectoryFacts>,
-}
-
-/// One log directory.
-#[derive(Debug)]
-pub(crate) struct DirectoryFacts {
-    pub(crate) path: String,
-    pub(crate) state: State,
-    /// The broker that has locked a foreign directory.
-    pub(crate) in_use: Option<Holder>,
-    /// The layout, if there is a file that only one layout has.
-    pub(crate) layout: Option<Layout>,
-    /// What a broker has left in a formatted directory, besides the metadata log.
-    pub(crate) broker_data: Option<BrokerData>,
-    /// True if the directory was seen to hold nothing but the files of a formatter.
-    is_unused: bool,
-    pub(crate) bootstrap: Bootstrap,
-}
-
-impl NodeFacts {
-    /// Looks into the formatted directories of a survey. `depth` is for the metadata log directory:
-    /// no node reads the bootstrap files of another one.
-    pub(crate) fn observe(survey: &Survey, depth: Depth) -> Self {
-        let directories = survey
-            .directories
-            .iter()
-            .enumerate()
-            .map(|(index, directory)| {
-                let depth = if index == 0 { depth } else { Depth::Names };
-                let handle = directory
-                    .opened
-                    .as_ref()
-                    .map(|(_, opened)| opened.directory.as_ref());
-                let mut facts =
-                    DirectoryFacts::new(&directory.path, directory.state.clone(), handle, depth);
-                facts.in_use.clone_from(&directory.in_use);
-                facts.is_unused &= directory.kept.is_none();
-                facts
-            });
-        Self {
-            broker: survey.layout,
-            directories: directories.collect(),
-        }
-    }
-
-    /// Takes directories for those of krabka if one has krabka's files, and else for Kafka's.
-    pub(crate) fn of(directories: Vec<DirectoryFacts>) -> Self {
-        Self::for_broker(directories, None)
-    }
-
-    /// Returns the broker that [`of`](Self::of) takes directories for.
-    pub(crate) fn broker_of(directories: &[DirectoryFacts]) -> Layout {
-        let mut layouts = directories.iter().filter_map(|directory| directory.layout);
-        let found = layouts.find(|layout| *layout == Layout::Krabka);
-        found.unwrap_or(Layout::Kafka)
-    }
-
-    /// Does what [`of`](Self::of) does, unless the user has named the broker.
-    pub(crate) fn for_broker(mut directories: Vec<DirectoryFacts>, named: Option<Layout>) -> Self {
-        let broker = named.unwrap_or_else(|| Self::broker_of(&directories));
-        if broker == Layout::Krabka {
-            for directory in &mut directories {
-                directory.state.hold_to_krabka(&directory.path);
-            }
-        }
-        Self {
-            broker,
-            directories,
-        }
-    }
-
-    /// Lists the formatted directories.
-    pub(crate) fn formatted(&self) -> impl Iterator<Item = (&str, &MetaProperties)> {
-        self.directories
-            .iter()
-            .filter_map(|directory| Some((directory.path.as_str(), directory.properties()?)))
-    }
-
-    /// Returns whether every directory was seen to hold nothing but the files of a formatter. Only
-    /// then may advice say to empty one.
-    pub(crate) fn is_unused(&self) -> bool {
-        self.directories.iter().all(|directory| directory.is_unused)
-    }
-}
-
-impl DirectoryFacts {
-    /// Describes a directory that does not exist.
-    pub(crate) fn absent(path: &str) -> Self {
-        Self::new(path, State::Absent, None, Depth::Names)
-    }
-
-    /// Looks into a directory that is not part of a survey.
-    pub(crate) fn observe(path: &str, handle: &dyn Directory, depth: Depth) -> Self {
-        let state = state_of(path, handle, Layout::Kafka).unwrap_or_else(State::Unreadable);
-        Self::new(path, state, Some(handle), depth)
-    }
-
-    fn new(path: &str, state: State, handle: Option<&dyn Directory>, depth: Depth) -> Self {
-        let mut facts = Self {
-            path: path.into(),
-            is_unused: matches!(state, State::Absent | State::Empty | State::Interrupted(_)),
-            state,
-            in_use: None,
-            layout: None,
-            broker_data: None,
-            bootstrap: Bootstrap::NOT_LOOKED_AT,
-        };
-        let (Some(handle), Some(_)) = (handle, facts.properties()) else {
-            return facts;
-        };
-        let has = |name| matches!(handle.lookup(name), Ok(Some(EntryKind::File)));
-        let krabkas = has(BOOTSTRAP_RECORDS).then_some(Layout::Krabka);
-        facts.layout = krabkas.or_else(|| has(BOOTSTRAP_CHECKPOINT).then_some(Layout::Kafka));
-        facts.bootstrap = Bootstrap::read(handle, depth);
-        if let Ok(mut entries) = handle.list(MOST_ENTRIES) {
-            let more = entries.len() >= MOST_ENTRIES;
-            facts.bootstrap.lists_manifest = depth < Depth::Copies
-                && entries.iter().any(|entry| entry.name == BOOTSTRAP_MANIFEST);
-            entries.retain(|Entry { name, .. }| {
-                let names = [FILE_NAME, METADATA_PARTITION].iter();
-                !names
-                    .chain(Layout::Kafka.unfinished_files())
-                    .any(|known| known == name)
-            });
-            facts.broker_data = BrokerData::among(&entries, more);
-            facts.is_unused = entries.is_empty() && facts.bootstrap.first_voters().is_some();
-        }
-        facts
-    }
-
-    /// Returns the `meta.properties` of a formatted directory.
-    pub(crate) const fn properties(&self) -> Option<&MetaProperties> {
-        match &self.state {
-            State::Formatted(properties) => Some(properties),
-            _ => None,
-        }
-    }
-
-    pub(crate) fn directory_id(&self) -> Option<Uuid> {
-        Some(self.properties()?.directory_id()?.0)
-    }
-
-    /// Returns whether a formatted directory has an entry `__cluster_metadata-0`.
-    pub(crate) fn holds_metadata_log(&self) -> bool {
-        !matches!(
-            self.bootstrap.log,
-            Err(Unread::Missing | Unread::NotLookedAt)
-        )
-    }
-
-    /// Returns whether the files show a static quorum, which only krabka's do.
-    pub(crate) fn is_static(&self) -> bool {
-        self.layout == Some(Layout::Krabka) && !self.holds_metadata_log()
-    }
-
-    /// Returns whether a formatted directory has neither first records nor a metadata log.
-    pub(crate) fn is_like_data(&self) -> bool {
-        self.properties().is_some() && self.layout.is_none() && !self.holds_metadata_log()
-    }
-}
+pub(crate) use facts::{DirectoryFacts, NodeFacts};

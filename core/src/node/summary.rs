@@ -215,10 +215,8 @@ impl StoredElection {
 
 impl RecordedVoter {
     fn of(record: &VoterRecord) -> Self {
-        let endpoint = |endpoint: &VoterEndpoint| Endpoint {
-            listener: endpoint.name.clone(),
-            host: endpoint.host.clone(),
-            port: endpoint.port,
+        let endpoint = |endpoint: &VoterEndpoint| {
+            Endpoint::as_stored(endpoint.name.clone(), endpoint.host.clone(), endpoint.port)
         };
         Self {
             voter_id: record.voter_id,

@@ -17,9 +17,11 @@ use crate::format::SCHEMA;
 use crate::ids::Uuid;
 use crate::log::verdict::Verdict;
 use crate::log::{Diagnosis, Output};
-use crate::node::{Coverage, Files, QuorumChange, Replica, ReplicaKey, Replicas, Summary};
+use crate::node::{
+    Coverage, Files, Holdings, QuorumChange, Replica, ReplicaKey, Replicas, Summary,
+};
+use crate::restore::notes;
 use crate::restore::report_file::{self, Sealed};
-use crate::restore::{Restore, notes};
 use crate::rules::quorum::report::{Judgement, Report, Told, assignments_in_log};
 use crate::rules::quorum::{Quorum, recovery, replicas as compared};
 use crate::rules::{Consequence, Finding};
@@ -73,38 +75,6 @@ pub fn describe_in(
         replicas.replay(number, files, output);
     }
     answer(&Quorum::with(&replicas, &told), &replicas, circumstances)
-}
-
-/// Lets the source of a restore stand in for its own report, if it is the only survivor and no other
-/// directory of reports is named. The id of the plan shows whether it is the whole node.
-#[doc(hidden)]
-pub fn read_only_survivor(
-    restore: &mut Restore,
-    filesystem: &dyn Filesystem,
-    open_linked: OpenLinked<'_>,
-) {
-    let has_reports = (restore.reports.as_ref()).is_some_and(|path| *path != restore.source);
-    if has_reports || restore.plan.is_none() || restore.survivors.len() != 1 {
-        return;
-    }
-    let files = Files {
-        filesystem,
-        open_linked,
-        checks_access: false,
-        node_user: None,
-    };
-    let (paths, output) = (
-        core::slice::from_ref(&restore.source),
-        &mut Silent::default(),
-    );
-    for replica in &mut Replicas::observe(files, paths, BTreeMap::new(), output).all {
-        let others = Others {
-            paths: &[],
-            are_all: true,
-        };
-        restore.of_source =
-            partitions::examine(replica, others, files, output).map(|it| it.holdings);
-    }
 }
 
 /// Reads the given paths that are files, and returns their summaries by their numbers.
@@ -361,4 +331,27 @@ impl Output for Silent {
     fn verdict(&mut self, _: &Verdict) {}
 
     fn diagnosis(&mut self, _: &Diagnosis) {}
+}
+
+/// Returns the partitions of a node whose only log directory is `path`.
+pub(crate) fn holdings_in(
+    path: &str,
+    filesystem: &dyn Filesystem,
+    open_linked: OpenLinked<'_>,
+) -> Option<Holdings> {
+    let files = Files {
+        filesystem,
+        open_linked,
+        checks_access: false,
+        node_user: None,
+    };
+    let paths = [path.into()];
+    let output = &mut Silent::default();
+    let mut replicas = Replicas::observe(files, &paths, BTreeMap::new(), output);
+    let others = Others {
+        paths: &[],
+        are_all: true,
+    };
+    let examined = partitions::examine(replicas.all.last_mut()?, others, files, output)?;
+    Some(examined.holdings)
 }

@@ -1,6 +1,7 @@
 //! The metadata records of the model that [`records`](super) describes.
 
 use alloc::collections::BTreeMap;
+use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
@@ -8,6 +9,7 @@ use super::access_control::AccessControlEntry;
 use super::client_quota::ClientQuota;
 use crate::ids::Uuid;
 use crate::ordered;
+use crate::shown::Shown;
 
 /// A metadata record that a formatter can seed.
 ///
@@ -210,6 +212,36 @@ impl TopicConfig {
     }
 }
 
+impl MetadataRecord {
+    /// Describes the record for a message, without keys and salts.
+    pub(crate) fn description(&self) -> String {
+        match self {
+            Self::FeatureLevel(feature) => {
+                format!("feature {}={}", Shown(&feature.name), feature.level)
+            }
+            Self::ScramCredential(credential) => format!(
+                "the {} credential of {}",
+                credential.mechanism.name(),
+                Shown(&credential.user)
+            ),
+            Self::AccessControlEntry(entry) => format!(
+                "an access control entry of {} for {:?} {}",
+                Shown(&entry.principal),
+                entry.resource_type,
+                Shown(&entry.resource_name)
+            ),
+            Self::Topic(topic) => format!("topic {}", Shown(&topic.name)),
+            Self::Partition(partition) => {
+                format!("partition {} of a topic", partition.partition)
+            }
+            Self::TopicConfig(config) => {
+                format!("a configuration of topic {}", Shown(&config.topic))
+            }
+            Self::ClientQuota(quota) => format!("a quota {}", Shown(&quota.key)),
+            Self::FeaturesEpoch(epoch) => format!("epoch {epoch} of the features"),
+        }
+    }
+}
 #[cfg(test)]
 mod tests {
     use super::*;

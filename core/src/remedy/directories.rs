@@ -7,7 +7,6 @@ use super::{Action, Remedy, Target};
 use crate::ids::Uuid;
 use crate::layout::{CLEANER_OFFSETS, HIGH_WATERMARKS, LOG_START_OFFSETS, LOST_AND_FOUND};
 use crate::meta_properties::FILE_NAME;
-use crate::shown::Shown;
 
 /// The content of a `meta.properties`, and its place.
 pub(crate) struct Marker<'a> {
@@ -65,13 +64,6 @@ pub(crate) fn check_the_ids() -> Remedy {
     )
 }
 
-pub(crate) fn keep_the_directories() -> Remedy {
-    Remedy::say(
-        "Do not remove them, although Kafka's message suggests it. Check the mounts and --node-id. Give \
-         a new node new directories, and keep these.",
-    )
-}
-
 pub(crate) fn check_the_path() -> Remedy {
     Remedy::say("Check the path and the mount of the disk.")
 }
@@ -85,14 +77,6 @@ pub(crate) fn stop_the_node() -> Remedy {
         "For a repair of its disks, stop it, and run doctor again. Run the commands of Kafka's tools \
          while it runs.",
     )
-}
-
-pub(crate) fn finish_the_run() -> Remedy {
-    Remedy::say("To finish that run, repeat its command with --ignore-formatted.")
-}
-
-pub(crate) fn restore_again() -> Remedy {
-    Remedy::say("Run the same command with --restore-from again. Do not start the node before.")
 }
 
 pub(crate) fn format_it() -> Remedy {
@@ -125,15 +109,6 @@ pub(crate) fn add_directory(directory: &str, may_be_unmounted: bool) -> Remedy {
     }])
 }
 
-/// This is safe whether or not a node has run.
-pub(crate) fn replace_bootstrap_files() -> Remedy {
-    Remedy::say(
-        "To replace the bootstrap files, format a new directory with the same flags, --cluster-id and \
-         --directory-id. Stop the node, and copy all new files except meta.properties over, after \
-         saving those that they replace.",
-    )
-}
-
 pub(crate) fn format_for_kafka() -> Remedy {
     Remedy::say(
         "Before the cluster's first start, format new directories with --kafka-layout and \
@@ -158,18 +133,6 @@ pub(crate) fn keep_the_only_seed() -> Remedy {
 pub(crate) fn drop_bootstrap_file(file: Target) -> Remedy {
     Remedy::say("Move it away. Only the first leader of a new cluster needs its records.")
         .by_moving(file)
-}
-
-pub(crate) fn undo_new_cluster(metadata: &str) -> Remedy {
-    Remedy::say(format!(
-        "Do not start it yet. Bring back the disk with the metadata log. If the cluster has other \
-         controllers, move {} away, and run doctor.",
-        Shown(metadata)
-    ))
-}
-
-pub(crate) fn migrate() -> Remedy {
-    Remedy::say("Formatting migrates nothing: migrate the cluster with Kafka 3.9 first.")
 }
 
 pub(crate) fn move_it(entry: Target) -> Remedy {

@@ -20,10 +20,6 @@ pub(crate) fn verify() -> Remedy {
     Remedy::say("krabka-format dump --verify names the files.")
 }
 
-pub(crate) fn ask_doctor() -> Remedy {
-    Remedy::say("krabka-format doctor says more about this node.")
-}
-
 pub(crate) fn report_again() -> Remedy {
     Remedy::say(
         "On that node, run this release's krabka-format quorum --json --log-dir with all its \

@@ -8,13 +8,11 @@
 //! lacks records, it leads as soon as it is back, and the other replicas truncate to it. So these steps
 //! are for a cluster that runs, and in which other nodes lead. Any other needs a restore.
 
-use alloc::format;
-
 use serde::{Deserialize, Serialize};
 
 use super::Remedy;
+use super::rejoin::{COPY_LOG, LAST, OTHERS_FIRST, SAME_CLUSTER, steps};
 use crate::image::{List, Partition};
-use crate::layout::{Layout, METADATA_PARTITION};
 
 /// The other replicas of a partition, as one copy of the metadata has them. Their disks may differ.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -49,34 +47,14 @@ impl Peers {
     }
 }
 
-/// An unclean election would take the first live replica, not the longest.
-const OTHERS_FIRST: &str = "Keep this node down. If the other nodes run, wait until kafka-topics \
-    --describe shows another leader for each partition that it shares with them. If they do not \
-    run, or such a partition gets no leader, stop all nodes, and use krabka-format restore instead.";
-
-/// Empty voters elect each other, and their logs then look as sound as the true one.
-const SAME_CLUSTER: &str = "Go on only if the cluster has every topic that it had: other voters \
-    may have started a new one.";
-
 const DROP_LOG: &str = "Then move __cluster_metadata-0 out of the log directory.";
-
-/// A broker without a log may begin with the controllers' last snapshot, and publish that.
-const COPY_LOG: &str = "Unless another node leads each partition of this node, give it a copy of \
-    another node's __cluster_metadata-0, without quorum-state: a broker without the log may rename \
-    partitions to -stray.";
 
 const FORMAT: &str = "Format the new disk with --ignore-formatted, in a dynamic quorum also with \
     --no-initial-controllers, and never with --standalone or --initial-controllers.";
 
-const LAST: &str = "Start this node last.";
-
 const REPLACE_VOTER: &str = "If it is a new disk, wait until the node runs and the other voters have \
     a leader. Then replace the voter with kafka-metadata-quorum: remove-controller, then \
     add-controller.";
-
-fn steps(sentences: &[&str]) -> Remedy {
-    Remedy::say(sentences.join(" "))
-}
 
 /// For a replica with damage that Kafka does not mend.
 pub(crate) fn refetch() -> Remedy {
@@ -106,23 +84,6 @@ pub(crate) fn replace_metadata_disk() -> Remedy {
 /// For a damaged metadata log of which other nodes have a copy.
 pub(crate) fn replace_metadata_log() -> Remedy {
     steps(&[OTHERS_FIRST, SAME_CLUSTER, DROP_LOG, COPY_LOG, LAST])
-}
-
-/// For a node with partitions, but without a metadata log.
-pub(crate) fn fetch_metadata_log(broker: Layout, may_be_only_a_broker: bool) -> Remedy {
-    let keep = &format!("Keep the directories, and bring back {METADATA_PARTITION}.");
-    let lost = "If it is lost, and the cluster has other controllers, go on as follows.";
-    let mut remedy = match broker {
-        Layout::Kafka => steps(&[keep, lost, OTHERS_FIRST, SAME_CLUSTER, COPY_LOG, LAST]),
-        // No cluster of krabka has tried another way.
-        Layout::Krabka => steps(&[keep]),
-    };
-    if may_be_only_a_broker {
-        remedy
-            .advice
-            .push_str(" If the node is only a broker, give --roles broker.");
-    }
-    remedy
 }
 
 /// For a voter whose `quorum-state` is damaged. Once the others have a leader, no election depends on

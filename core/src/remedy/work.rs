@@ -8,6 +8,7 @@ use alloc::vec::Vec;
 
 use serde::{Deserialize, Serialize};
 
+use super::Transfer;
 use crate::filesystem::join;
 use crate::ids::Uuid;
 use crate::shown::Shown;
@@ -104,17 +105,6 @@ impl Edit {
             _ => 0,
         }
     }
-}
-
-/// How records reach their place, the cheapest way first.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-#[serde(rename_all = "camelCase")]
-pub(crate) enum Transfer {
-    Rename,
-    /// From another log directory.
-    Copy,
-    /// From a file of `gzip`.
-    Unpack,
 }
 
 /// The remedies of the findings that share a command.

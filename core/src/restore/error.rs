@@ -151,9 +151,6 @@ impl RestoreRefusal {
 
 impl From<RestoreRefusal> for FormatError {
     fn from(refusal: RestoreRefusal) -> Self {
-        Self::Restore(RestoreError {
-            code: refusal.code(),
-            message: refusal.to_string(),
-        })
+        Self::Restore(RestoreError::new(refusal.code(), refusal.to_string()))
     }
 }

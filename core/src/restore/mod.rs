@@ -18,6 +18,7 @@
 //! | `error` | the refusals beside those of `rules::quorum::restore` |
 
 mod answers;
+pub(crate) mod copied;
 pub(crate) mod counters;
 pub(crate) mod error;
 pub(crate) mod notes;
@@ -33,11 +34,13 @@ use alloc::collections::BTreeSet;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use crate::filesystem::Filesystem;
 use crate::format::{
     Event, FailedRun, Platform, Report, Request, RunOptions, check_outside_restoring, run_restoring,
 };
 use crate::log_directories::{State, observe_nested};
-use crate::node::Holdings;
+use crate::node::{Holdings, OpenLinked};
+use crate::quorum::holdings_in;
 use error::RestoreRefusal;
 use staging::Staging;
 
@@ -141,4 +144,19 @@ fn needs_log(request: &Request, platform: &dyn Platform) -> bool {
         let mut metadata = survey.directories.iter().take(1);
         metadata.all(|directory| !matches!(directory.state, State::Formatted(_)))
     })
+}
+
+/// Lets the source of a restore stand in for its own report, if it is the only survivor and no other
+/// directory of reports is named. The id of the plan shows whether it is the whole node.
+#[doc(hidden)]
+pub fn read_only_survivor(
+    restore: &mut Restore,
+    filesystem: &dyn Filesystem,
+    open_linked: OpenLinked<'_>,
+) {
+    let has_reports = (restore.reports.as_ref()).is_some_and(|path| *path != restore.source);
+    if has_reports || restore.plan.is_none() || restore.survivors.len() != 1 {
+        return;
+    }
+    restore.of_source = holdings_in(&restore.source, filesystem, open_linked);
 }

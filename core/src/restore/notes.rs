@@ -165,30 +165,19 @@ impl From<Group<'_>> for PartitionLoss {
             Loss::Damaged(id) => (LossCause::Damaged, [*id].into()),
             Loss::Undecided(ids) => (LossCause::Undecided, ids.clone()),
         };
-        Self {
-            topic: group.topic.into(),
-            partitions: group.partitions,
-            replicas,
-            cause: Some(cause),
-        }
+        Self::new(group.topic.into(), group.partitions, replicas, Some(cause))
     }
 }
 
 impl From<&Kept> for KeptTopic {
     fn from(kept: &Kept) -> Self {
-        Self {
-            topic: kept.topic.clone(),
-            partitions: kept.partitions.clone(),
-        }
+        Self::new(kept.topic.clone(), kept.partitions.clone())
     }
 }
 
 impl From<&Stray> for StrayTopic {
     fn from(stray: &Stray) -> Self {
-        Self {
-            topic: stray.topic.clone(),
-            topic_id: stray.id,
-        }
+        Self::new(stray.topic.clone(), stray.id)
     }
 }
 

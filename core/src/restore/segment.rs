@@ -131,22 +131,15 @@ pub(crate) fn write(
     }
     let written = writer.finish(&control)?;
     i32::try_from(written.bytes.size).or(Err(RestoreRefusal::SegmentTooLarge))?;
+    let mut restored = Restored::new(source.node_id(), offset, counters.quorum_epoch);
+    restored.leader_epoch = Some(counters.leader_epoch);
+    restored.next_producer_id = Some(counters.next_producer_id);
+    restored.changed_partitions = changed_partitions;
+    restored.unclean_elections = unclean_elections;
     Ok(Segment {
         name: segment_file(offset, "log"),
         written,
-        restored: Restored {
-            source_node_id: source.node_id(),
-            offset,
-            epoch: counters.quorum_epoch,
-            leader_epoch: Some(counters.leader_epoch),
-            next_producer_id: Some(counters.next_producer_id),
-            changed_partitions,
-            unclean_elections,
-            losses: Vec::new(),
-            kept_topics: Vec::new(),
-            stray_topics: Vec::new(),
-            unseen_brokers: Vec::new(),
-        },
+        restored,
         outlook,
     })
 }
@@ -265,11 +258,11 @@ fn forbid_unclean_elections(
             Resource::Topic => "topics",
             Resource::Broker => "brokers",
         };
-        turned_off.push(UncleanElection {
-            entity_type: entity_type.into(),
-            entity_name: owner.into(),
+        turned_off.push(UncleanElection::new(
+            entity_type.into(),
+            owner.into(),
             was_stored,
-        });
+        ));
         writer.add(changes::setting(resource, owner, UNCLEAN, "false"))
     };
     let all = &metadata.configurations;

@@ -7,10 +7,10 @@ use alloc::vec::Vec;
 
 use sha2::{Digest as _, Sha256};
 
+use super::copied::{chosen_files, metadata_version};
 use super::error::RestoreRefusal;
 use super::segment::{self, Purpose, Segment};
 use super::{FileProgress, Restore, answers};
-use crate::features::{Feature, MetadataVersion};
 use crate::filesystem::{
     Directory, ErrorKind, Fault, Filesystem, Opened, Operation, ReadFile, in_blocks, join,
 };
@@ -20,8 +20,7 @@ use crate::image::ClusterImage;
 use crate::layout::{Layout, METADATA_PARTITION};
 use crate::log::verdict::Verdict;
 use crate::log::{Diagnosis, Output};
-use crate::log_directories::restoring::MOST_FILES;
-use crate::node::{Beginning, Files, Holdings, LoadedLog, Replica, Replicas};
+use crate::node::{Beginning, Files, Holdings, Replica, Replicas};
 use crate::rules::quorum::inputs::Inputs;
 use crate::rules::quorum::restore::{Fates, Members, judge_fates, judge_source};
 use crate::rules::quorum::{Quorum, listed};
@@ -238,12 +237,6 @@ fn check_cluster(request: &Request, found: &str) -> Result<(), RestoreRefusal> {
     }
 }
 
-pub(crate) fn metadata_version(image: &ClusterImage) -> Result<MetadataVersion, RestoreRefusal> {
-    let level = image.metadata.features.get(Feature::MetadataVersion.name());
-    let version = level.and_then(|level| MetadataVersion::from_feature_level(*level));
-    version.ok_or(RestoreRefusal::Version)
-}
-
 /// Returns the voters to record. A restore keeps the kind of the quorum.
 fn new_voters<'a>(
     request: &'a Request,
@@ -305,29 +298,6 @@ fn open_log(filesystem: &dyn Filesystem, path: &str) -> Result<Box<dyn Directory
     let opened = filesystem.open(path);
     let log = opened.and_then(|opened| opened.directory.open_directory(METADATA_PARTITION));
     Ok(log.map_err(|fault| fault.at(join(path, METADATA_PARTITION)))?)
-}
-
-/// Returns the files that Kafka loads, each with the most bytes to copy: the latest snapshot, and the
-/// segments with later records. Kafka builds the indexes and the epochs anew. Without
-/// `quorum-state`, the new node has voted for nobody.
-pub(crate) fn chosen_files(log: &LoadedLog) -> Result<Vec<(&str, u64)>, RestoreRefusal> {
-    let (history, segments) = (log.history(), &log.files.segments);
-    let mut chosen: Vec<(&str, u64)> = Vec::new();
-    chosen.extend(log.snapshots.last().map(|file| (&*file.name, u64::MAX)));
-    if history.end > history.snapshot {
-        let first = segments.range(..=history.snapshot.offset).next_back();
-        let first = first.map_or(0, |(base, _)| *base);
-        let last = segments.keys().next_back();
-        for (base, name) in segments.range(first..history.end.offset) {
-            // A kill leaves a torn batch at the end.
-            let whole = (Some(base) == last).then(|| log.records.whole_bytes());
-            chosen.push((name, whole.unwrap_or(u64::MAX)));
-        }
-    }
-    if chosen.len() > MOST_FILES {
-        return Err(RestoreRefusal::TooManyFiles);
-    }
-    Ok(chosen)
 }
 
 fn copied(

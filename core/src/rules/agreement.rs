@@ -1,7 +1,6 @@
 //! Whether krabka's three copies of the first records agree.
 
 use alloc::collections::{BTreeMap, BTreeSet};
-use alloc::format;
 use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 
@@ -67,7 +66,7 @@ fn compare_manifest(manifest: &ManifestFile, records: &[&[u8]]) -> Option<Proble
     for (index, expected) in records.iter().enumerate() {
         let payload = payloads.next().flatten().unwrap_or_default();
         if payload != *expected {
-            let name = record::decode(expected).map(|record| named(&record));
+            let name = record::decode(expected).map(|record| record.description());
             let name = name.unwrap_or_else(|_| "a record that a formatter does not seed".into());
             return Some(record_differs(
                 BOOTSTRAP_MANIFEST,
@@ -131,7 +130,7 @@ struct Common {
 
 impl Common {
     fn of(mut record: MetadataRecord, topics: &BTreeMap<String, Uuid>) -> Self {
-        let name = named(&record);
+        let name = record.description();
         match &mut record {
             MetadataRecord::Topic(topic) => {
                 topic.partitions = 0;
@@ -151,34 +150,5 @@ impl Common {
             key: record::encode(&record).unwrap_or_default(),
             name,
         }
-    }
-}
-
-/// Describes a record for a message, without keys and salts.
-fn named(record: &MetadataRecord) -> String {
-    match record {
-        MetadataRecord::FeatureLevel(feature) => {
-            format!("feature {}={}", Shown(&feature.name), feature.level)
-        }
-        MetadataRecord::ScramCredential(credential) => format!(
-            "the {} credential of {}",
-            credential.mechanism.name(),
-            Shown(&credential.user)
-        ),
-        MetadataRecord::AccessControlEntry(entry) => format!(
-            "an access control entry of {} for {:?} {}",
-            Shown(&entry.principal),
-            entry.resource_type,
-            Shown(&entry.resource_name)
-        ),
-        MetadataRecord::Topic(topic) => format!("topic {}", Shown(&topic.name)),
-        MetadataRecord::Partition(partition) => {
-            format!("partition {} of a topic", partition.partition)
-        }
-        MetadataRecord::TopicConfig(config) => {
-            format!("a configuration of topic {}", Shown(&config.topic))
-        }
-        MetadataRecord::ClientQuota(quota) => format!("a quota {}", Shown(&quota.key)),
-        MetadataRecord::FeaturesEpoch(epoch) => format!("epoch {epoch} of the features"),
     }
 }

@@ -15,8 +15,7 @@ use crate::layout::{
 };
 use crate::node::{Bootstrap, DirectoryFacts, MetadataLog, Unread};
 use crate::problems::{Detail, Problem, problems};
-use crate::remedy::directories::replace_bootstrap_files;
-use crate::remedy::metadata_log::ask_doctor;
+use crate::remedy::Remedy;
 
 problems! {
     not_a_first_voter(found: Detail<'_>, checkpoint: &str, expected: Uuid, node_id: i32) => NotAVoter,
@@ -155,4 +154,17 @@ pub(crate) fn later_levels(features: &FinalizedFeatures) -> Option<Finding> {
     let (feature, level) =
         levels.find(|(feature, level)| *level > kafka.stable_level(*feature).unwrap_or(0))?;
     Some(Note.of(needs_later_kafka(kafka.name(), &feature, level)))
+}
+
+/// This is safe whether or not a node has run.
+pub(crate) fn replace_bootstrap_files() -> Remedy {
+    Remedy::say(
+        "To replace the bootstrap files, format a new directory with the same flags, --cluster-id and \
+         --directory-id. Stop the node, and copy all new files except meta.properties over, after \
+         saving those that they replace.",
+    )
+}
+
+pub(crate) fn ask_doctor() -> Remedy {
+    Remedy::say("krabka-format doctor says more about this node.")
 }

@@ -18,7 +18,7 @@ use crate::meta_properties::{FILE_NAME, MetaProperties};
 use crate::node::{DirectoryFacts, NodeFacts};
 use crate::ordered;
 use crate::problems::{Detail, Problem, problems};
-use crate::remedy::directories as remedy;
+use crate::remedy::Remedy;
 use crate::shown::Shown;
 
 problems! {
@@ -48,9 +48,7 @@ pub(crate) fn state(directory: &DirectoryFacts) -> Option<Finding> {
         State::Formatted(_) => return None,
         State::Absent => NeedsFormat.at(path, absent()),
         State::Empty => NeedsFormat.at(path, empty()),
-        State::Interrupted(_) => NeedsFormat
-            .at(path, interrupted())
-            .with(remedy::finish_the_run()),
+        State::Interrupted(_) => NeedsFormat.at(path, interrupted()).with(finish_the_run()),
         State::Unreadable(Unreadable::File(error)) => match error.fault.kind {
             ErrorKind::NotADirectory => Unknown.at(&error.path, no_directory().not_logged()),
             _ => Finding::unread(error),
@@ -80,7 +78,7 @@ pub(super) fn without_marker(directory: &DirectoryFacts) -> Option<Problem> {
 /// would complete half a log, or replace it by an empty one.
 pub(crate) fn unfinished_restore(survey: &Survey) -> Option<Finding> {
     let finding = Fails.at(survey.unfinished_restore()?, restore_unfinished());
-    Some(finding.with(remedy::restore_again()))
+    Some(finding.with(restore_again()))
 }
 
 /// Judges directories that could not be surveyed. krabka starts with nested ones.
@@ -199,6 +197,14 @@ pub(crate) fn errors<'a>(
 pub(super) fn is_same_cluster(broker: Layout, first: &str, other: &str) -> bool {
     first == other
         || broker == Layout::Krabka && ClusterId::of_text(first) == ClusterId::of_text(other)
+}
+
+pub(crate) fn finish_the_run() -> Remedy {
+    Remedy::say("To finish that run, repeat its command with --ignore-formatted.")
+}
+
+fn restore_again() -> Remedy {
+    Remedy::say("Run the same command with --restore-from again. Do not start the node before.")
 }
 
 #[cfg(test)]

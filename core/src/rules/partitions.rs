@@ -1,12 +1,14 @@
 //! Whether the node keeps the partitions that are on its disks.
 
+use alloc::format;
+
 use super::Consequence::{Degraded, Note};
 use super::Finding;
 use crate::layout::Layout;
 use crate::node::{DirectoryFacts, NodeFacts, Unread};
 use crate::problems::{Detail, Problem, problems};
 use crate::records::MetadataRecord;
-use crate::remedy::{Remedy, directories as remedy, peers};
+use crate::remedy::{Remedy, rejoin};
 use crate::shown::Shown;
 
 problems! {
@@ -90,9 +92,9 @@ impl<'a> Orphans<'a> {
 
     pub(super) fn remedy(&self, node: &NodeFacts, may_be_only_a_broker: bool) -> Option<Remedy> {
         Some(match self.cause {
-            Cause::NewCluster => remedy::undo_new_cluster(&node.directories.first()?.path),
-            Cause::NotMigrated => remedy::migrate(),
-            Cause::LogMissing => peers::fetch_metadata_log(node.broker, may_be_only_a_broker),
+            Cause::NewCluster => undo_new_cluster(&node.directories.first()?.path),
+            Cause::NotMigrated => migrate(),
+            Cause::LogMissing => rejoin::fetch_metadata_log(node.broker, may_be_only_a_broker),
         })
     }
 }
@@ -125,5 +127,24 @@ fn on_disk(broker: Layout, metadata: &DirectoryFacts) -> Option<NewLog> {
 
 /// Warns against removing the content of log directories that a node may have used.
 pub(crate) fn removal(node: &NodeFacts) -> Option<Finding> {
-    (!node.is_unused()).then(|| Note.of(holds_data()).with(remedy::keep_the_directories()))
+    (!node.is_unused()).then(|| Note.of(holds_data()).with(keep_the_directories()))
+}
+
+fn keep_the_directories() -> Remedy {
+    Remedy::say(
+        "Do not remove them, although Kafka's message suggests it. Check the mounts and --node-id. Give \
+         a new node new directories, and keep these.",
+    )
+}
+
+fn undo_new_cluster(metadata: &str) -> Remedy {
+    Remedy::say(format!(
+        "Do not start it yet. Bring back the disk with the metadata log. If the cluster has other \
+         controllers, move {} away, and run doctor.",
+        Shown(metadata)
+    ))
+}
+
+fn migrate() -> Remedy {
+    Remedy::say("Formatting migrates nothing: migrate the cluster with Kafka 3.9 first.")
 }

@@ -29,6 +29,15 @@ pub struct Endpoint {
 }
 
 impl Endpoint {
+    /// Creates an endpoint from a stored record, without normalising its host.
+    pub(crate) const fn as_stored(listener: String, host: String, port: u16) -> Self {
+        Self {
+            listener,
+            host,
+            port,
+        }
+    }
+
     /// Creates the endpoint that Kafka records for a host and port.
     pub fn new(listener: &ListenerName, host: &str, port: u16) -> Self {
         Self {

@@ -6,7 +6,7 @@ use clap::builder::NonEmptyStringValueParser;
 use clap::{ArgMatches, Args, Command, FromArgMatches as _, value_parser};
 use krabka_format_core::features::MetadataVersion;
 use krabka_format_core::format::Event;
-use krabka_format_core::quorum::read_only_survivor;
+use krabka_format_core::restore::read_only_survivor;
 use krabka_format_core::restore::{self, FileProgress, Restore, Survivor};
 use krabka_format_core::shown::Shown;
 

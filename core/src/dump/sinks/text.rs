@@ -18,7 +18,6 @@ use crate::log::{Event, Payload, Report, Sink};
 use crate::records::kafka::batch::{BatchHeader, Compression};
 use crate::records::kafka::log::{Batch, Log, Record};
 use crate::records::kafka::metadata;
-use crate::records::kafka::schema::ControlType;
 use crate::shown::Shown;
 
 /// The text before a metadata record.
@@ -195,7 +194,7 @@ fn content(out: &mut String, offset: i64, content: &Content) -> fmt::Result {
             write!(out, " payload: Error at {offset}, skipping. {error}")?;
         }
         Content::Control(kind, message) => {
-            write!(out, " {} ", label(*kind))?;
+            write!(out, " {} ", kind.dump_label())?;
             message.write_json(out);
         }
         Content::EndOfTransaction {
@@ -233,15 +232,4 @@ fn record_metadata(out: &mut String, record: &Record<'_>, time: &str) -> fmt::Re
 /// Returns the size of a key or a value, or -1 for null.
 pub(super) fn size(bytes: Option<&[u8]>) -> i64 {
     bytes.map_or(-1, |bytes| i64::try_from(bytes.len()).unwrap_or(i64::MAX))
-}
-
-/// Returns the text that Kafka's tool prints before a control record of `KRaft`.
-const fn label(kind: ControlType) -> &'static str {
-    match kind {
-        ControlType::LeaderChange => "LeaderChange:",
-        ControlType::SnapshotHeader => "SnapshotHeader",
-        ControlType::SnapshotFooter => "SnapshotFooter",
-        ControlType::KRaftVersion => "KRaftVersion",
-        ControlType::KRaftVoters => "KRaftVoters",
-    }
 }

@@ -7,7 +7,6 @@ use crate::problems::Logged;
 /// If several problems predict the same log line, the first problem has the likeliest code. `raft`
 /// therefore comes before `files` and `segments`.
 const TABLES: &[&[Logged]] = &[
-    crate::config::question::LOGGED,
     crate::rules::agreement::LOGGED,
     crate::rules::bootstrap::LOGGED,
     crate::rules::identity::LOGGED,

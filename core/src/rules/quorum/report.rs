@@ -11,8 +11,9 @@ use super::Quorum;
 use crate::Code;
 use crate::node::{Assignments, Coverage, Holdings, LoadedLog, Replica, Summary};
 use crate::problems::{Detail, Problem, problems};
-use crate::remedy::metadata_log::{ask_doctor, report_again};
+use crate::remedy::metadata_log::report_again;
 use crate::remedy::peers::Peers;
+use crate::rules::bootstrap::ask_doctor;
 use crate::rules::{Consequence, Finding};
 use crate::shown::Shown;
 

@@ -9,10 +9,11 @@ use crate::layout::{BOOTSTRAP_CHECKPOINT, METADATA_PARTITION, ZERO_CHECKPOINT};
 use crate::log::verdict::State;
 use crate::node::{DirectoryFacts, LoadedLog, MetadataLog, Replayed, Unread};
 use crate::problems::{Detail, problems};
-use crate::remedy::directories::{drop_bootstrap_file, replace_bootstrap_files};
+use crate::remedy::directories::drop_bootstrap_file;
 use crate::remedy::metadata_log::{bring_it_back, mount_the_target};
 use crate::rules::Consequence::{Degraded, Fails, Note, Unknown};
 use crate::rules::bootstrap::bootstrap_damaged;
+use crate::rules::bootstrap::replace_bootstrap_files;
 use crate::rules::partitions::{Cause, Orphans};
 use crate::rules::{Finding, bootstrap, placement};
 

@@ -185,7 +185,7 @@ impl Markers<'_> {
             State::Absent => self.unformatted(disk, absent(), None),
             State::Empty => self.unformatted(disk, empty(), None),
             State::Interrupted(_) => {
-                self.unformatted(disk, interrupted(), Some(remedy::finish_the_run()))
+                self.unformatted(disk, interrupted(), Some(identity::finish_the_run()))
             }
             State::Foreign { .. } => {
                 let foreign = identity::without_marker(facts)?;

@@ -17,6 +17,10 @@ use crate::rules::Finding;
 use crate::shown::Shown;
 
 problems! {
+    not_known(version: &str) => UnknownRelease,
+        "{version} So it cannot say whether that Kafka accepts the feature levels, records and \
+         settings of this node. Use a later krabka-format, or ask about a known release with \
+         --kafka-version.";
     level_too_new(level: &str, kafka: &str) => LevelNotSupported,
         "has {level}, which Kafka {kafka} does not support. The node stops, or never serves";
     level_too_old(level: &str, kafka: &str) => LevelNotSupported,

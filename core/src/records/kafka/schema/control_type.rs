@@ -23,6 +23,17 @@ pub enum ControlType {
 }
 
 impl ControlType {
+    /// Returns the text that Kafka's tool prints before a control record of `KRaft`.
+    pub(crate) const fn dump_label(self) -> &'static str {
+        match self {
+            Self::LeaderChange => "LeaderChange:",
+            Self::SnapshotHeader => "SnapshotHeader",
+            Self::SnapshotFooter => "SnapshotFooter",
+            Self::KRaftVersion => "KRaftVersion",
+            Self::KRaftVoters => "KRaftVoters",
+        }
+    }
+
     /// Returns the schema of the record's value.
     pub(crate) const fn schema(self) -> &'static Schema {
         match self {
