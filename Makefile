@@ -21,7 +21,7 @@ TALLY := PATH="$(CURDIR)/target/runtimes/bin:$$PATH" scripts/tally
 define HELP
 Every day:
   make run ARGS='…'       build what is missing, and run krabka-format with these arguments
-  make unit TEST=…        run the core's unit tests with this in their name, seconds after an edit
+  make unit TEST=…        run the core's unit tests with this in their name, or those of one CRATE=…
   make test               run the suites that need no JVM; SLOW=yes adds their long tables
   make lint               check formatting, lints, docs and licences
   make build              build the optimised programs into $(TARGET)/release
@@ -65,8 +65,9 @@ run:
 		$(CARGO) build $(SHARED) $(RUN_FEATURES) --bin krabka-format --target-dir $(TARGET)/run
 	@$(TARGET)/run/debug/krabka-format $(ARGS)
 
+CRATE := formatter disks check
 unit:
-	$(CARGO) test --locked --profile unit -p krabka-format-core --lib -- $(TEST)
+	$(CARGO) test --locked --profile unit $(addprefix -p krabka-format-,$(CRATE)) --lib -- $(TEST)
 
 build:
 	@$(WASM_TARGET)

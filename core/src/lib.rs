@@ -1,125 +1,339 @@
-//! Decides how the log directories of a KRaft node are formatted.
+//! The stable interface of the `no_std` core, which has no I/O, clock or entropy of its own.
 //!
-//! This crate is `no_std` + `alloc`. It has no I/O, clock, environment or entropy of its own: the
-//! caller passes them in. The same inputs give the same bytes. It reads and changes directories
-//! through the [`filesystem`] traits, which the caller implements.
-//!
-//! One run, as data:
-//!
-//! ```text
-//! Settings --check--> Request --observe(fs)--> Survey --plan--> Plan --apply(fs)--> Report
-//! ```
-//!
-//! Items that this documentation hides are internal. They are public only for the project's other
-//! crates, and a program should not use them.
+//! This crate only re-exports the released items of `krabka-format-formatter`, `krabka-format-disks`
+//! and `krabka-format-check`. Items are listed by name, so that none becomes stable by accident. The
+//! hidden ones remain for programs that were written against commit e6c78285.
 #![no_std]
-#![forbid(unsafe_code)]
-#![warn(
-    clippy::alloc_instead_of_core,
-    clippy::arithmetic_side_effects,
-    clippy::as_conversions,
-    clippy::expect_used,
-    clippy::indexing_slicing,
-    clippy::panic,
-    clippy::std_instead_of_alloc,
-    clippy::std_instead_of_core,
-    clippy::string_slice,
-    clippy::unreachable,
-    clippy::unwrap_used
-)]
-#![cfg_attr(
-    test,
-    allow(
-        clippy::arithmetic_side_effects,
-        reason = "a test that overflows fails"
-    )
-)]
-
-extern crate alloc;
-#[cfg(test)]
-extern crate std;
-
-// The layers of docs/ARCHITECTURE.md. A module imports only from its own layer and those after it.
-
-// callers
-mod error;
-
-// configurations
-pub mod check;
-#[doc(hidden)]
-pub mod config;
-mod containers;
-mod rule;
-
-// repairs
-#[doc(hidden)]
-pub mod kit;
-#[doc(hidden)]
-pub mod repair;
-
-// answers
-pub mod doctor;
-pub mod info;
-pub mod quorum;
-
-// runs
-pub mod boot;
-pub mod dump;
-pub mod format;
-#[doc(hidden)]
-pub mod restore;
-
-// judging
-mod rules;
-
-// reading
-mod node;
-
-// words
-mod problems;
-mod remedy;
-
-// logs
-mod image;
-mod log;
-
-// the disk
-pub mod log_directories;
-
-// formats
-pub mod layout;
-pub mod meta_properties;
-pub mod records;
-pub mod seed;
-
-// values
-#[doc(hidden)]
-pub mod definitions;
-pub mod features;
-pub mod filesystem;
-pub mod ids;
-pub mod partition_name;
-mod unexpanded;
-pub mod voters;
-
-// shared
-mod append;
-mod code;
-mod exit_code;
-pub mod java;
-mod json;
-mod mask;
-mod ordered;
-mod retry;
-pub mod shown;
-pub mod text_file;
 
 #[doc(hidden)]
-pub use check::registry::{code_named, rule_list};
-pub use code::Code;
-pub use error::Error;
-pub use exit_code::{ExitCode, NoExitCode};
+pub use krabka_format_disks::explain::troubleshooting;
+pub use krabka_format_formatter::{Code, Error, ExitCode, Finding, NoExitCode, Retry};
+
+// The module has no internal item, and its documentation is the guide for brokers.
+#[doc(inline)]
+pub use krabka_format_formatter::boot;
+
+/// `krabka-format check`: do the flags, configurations or containers of several nodes form one
+/// cluster? The check reads no log directory.
+pub mod check {
+    pub use krabka_format_check::cluster::CheckedNode;
+    pub use krabka_format_check::report::{Checked, ClusterVerdict, Finding, Verdict};
+    #[doc(hidden)]
+    pub use krabka_format_formatter::voters::reach::is_own_machine;
+}
+
 #[doc(hidden)]
-pub use problems::{Explanation, explanation, troubleshooting};
-pub use retry::Retry;
-pub use rules::Finding;
+pub mod config {
+    pub use krabka_format_check::cluster::Cluster;
+    pub use krabka_format_check::compose::{check_compose_file, is_compose_file};
+    pub use krabka_format_check::properties::{
+        Chosen, Dialect, Directories, Disks, Entry, FormatCommand, FormatFlags, JAVA_OPTIONS,
+        Kafka, NodeConfig, QuorumFlag, Reading, Refusal, RefusedLine, Review, ServerProperties,
+        Sources, Storage, StoredIds, Surroundings, ValueNote, parse_version,
+    };
+
+    pub mod environment {
+        #[expect(deprecated, reason = "it keeps its released path")]
+        pub use krabka_format_check::deprecated::translate;
+        pub use krabka_format_check::image_table::Image;
+        pub use krabka_format_check::images::{Container, Translation, Variable};
+    }
+}
+
+#[doc(hidden)]
+pub mod definitions {
+    pub use krabka_format_formatter::definitions::{Definition, Definitions, InvalidValue, Scope};
+}
+
+/// Whether a node will start, what it will lose, and what helps: the answer of
+/// `krabka-format doctor`. The command changes nothing, and locks nothing.
+pub mod doctor {
+    pub use krabka_format_disks::doctor::{
+        Assumed, Effect, Entry, Examination, OpenLinked, Question, Verdict, examine,
+    };
+    #[doc(hidden)]
+    pub use krabka_format_disks::doctor::{enters_other, reads_file};
+}
+
+/// Reads a metadata log offline, prints the lines of `kafka-dump-log --cluster-metadata-decoder`,
+/// and reports the faults in the log.
+pub mod dump {
+    #[doc(hidden)]
+    pub use krabka_format_disks::dump::parse_zoned_time;
+    pub use krabka_format_disks::dump::{
+        CONTROL_TYPES, Contents, Diagnosis, Dump, Extent, FileState, Filter, Findings, Form,
+        GivenTime, LeftOut, NotRead, Options, Output, State, Verdict, Verified, VerifiedFile, Wait,
+        parse_time, reads_directory, reads_file, sort_paths,
+    };
+    pub use krabka_format_formatter::records::kafka::log::{Log, Unread};
+}
+
+/// The features of a cluster: the known features, the requested features, and the levels
+/// that a new cluster starts with (KIP-584, KIP-1022).
+pub mod features {
+    pub use krabka_format_formatter::features::{
+        Dependency, DependencyError, Feature, FeatureArgumentError, FeatureError, FeatureSettings,
+        FinalizedFeatures, InvalidKrabkaRelease, KrabkaRelease, MetadataVersion, QuorumKind,
+        UnknownRelease, bootstrap_levels, feature_dependency, parse_feature_argument, resolve,
+        version_mapping,
+    };
+    #[doc(hidden)]
+    pub use krabka_format_formatter::features::{KafkaRelease, KafkaVersion};
+}
+
+/// The file system as the core sees it: the log directories that it opens, and the entries in them.
+pub mod filesystem {
+    #[doc(hidden)]
+    pub use krabka_format_formatter::filesystem::in_blocks;
+    pub use krabka_format_formatter::filesystem::{
+        Access, Directory, Durability, Entry, EntryKind, ErrorKind, Fault, Filesystem, FsError,
+        Holder, Identity, Lock, Nearest, Opened, Operation, Owner, ReadFile, Readers, Repairable,
+        Room, clean, components, join, join_all, nearest,
+    };
+}
+
+/// Formatting as data. A [`Request`](crate::format::Request) has the checked settings. A
+/// [`Survey`](crate::log_directories::Survey) has the state of the log directories. A [`Plan`](crate::format::Plan) has
+/// the steps of the run.
+pub mod format {
+    pub use krabka_format_formatter::format::{
+        ClusterIdNote, Difference, DirectoryReport, DirectoryState, Event, FailedRun, Failure,
+        FormatError, IdSource, KeptTopic, ListNote, LossCause, Note, PartitionLoss, Plan,
+        PlannedDirectory, PlannedFile, Platform, Quorum, QuorumMode, QuorumSettings, Refusal,
+        RefusedValue, Remark, Report, Request, RestoreError, Restored, RunOptions, RunResult,
+        SCHEMA, Seed, SeedNote, Seeded, SeededCredential, Settings, StrayTopic, UncleanElection,
+        VoterNote, check_outside, note_on_refusal, notes_on_plan, notes_on_request, plan, run,
+    };
+}
+
+/// The ids of a node: cluster id, directory id and node id, with their text forms in Kafka.
+pub mod ids {
+    pub use krabka_format_formatter::ids::{
+        ClusterId, DirectoryId, Entropy, EntropyError, GivenClusterId, InvalidClusterId,
+        InvalidDirectoryId, NegativeNodeId, NodeId, NotAnId, Uuid, UuidError,
+    };
+}
+
+/// The state of log directories: the answer of `krabka-format info`.
+pub mod info {
+    pub use krabka_format_disks::info::{DirectoryInfo, Info, InfoResult, MetadataInfo, Problem};
+}
+
+/// Java's text rules, as far as Kafka's files and messages follow them.
+pub mod java {
+
+    /// Java's base64 decoder, `java.util.Base64.Decoder`, as Kafka uses it.
+    pub mod base64 {
+        pub use krabka_format_formatter::java::base64::{Alphabet, Base64Error, decode};
+    }
+
+    #[doc(hidden)]
+    pub mod order {
+        pub use krabka_format_formatter::java::order::sorted;
+    }
+
+    /// Java's properties files (`java.util.Properties`): the reader, the writer, and the date
+    /// that the writer puts at the top.
+    pub mod properties {
+        #[doc(hidden)]
+        pub use krabka_format_formatter::java::properties::load_with_lines;
+        pub use krabka_format_formatter::java::properties::{
+            LAST_SECOND, PropertiesError, java_date, load, store,
+        };
+    }
+}
+
+/// The parts of a formatted log directory: the names of its files, and the kinds of directory. All
+/// names of the formatter's files are defined here, except for those of `meta.properties` and its
+/// temporary file, which [`crate::meta_properties`] names.
+pub mod layout {
+    #[doc(hidden)]
+    pub use krabka_format_formatter::layout::is_snapshot_or_segment;
+    pub use krabka_format_formatter::layout::{
+        BOOTSTRAP_CHECKPOINT, BOOTSTRAP_MANIFEST, BOOTSTRAP_RECORDS, DirectoryKind, Layout,
+        METADATA_PARTITION, SEEDED_FILES, ZERO_CHECKPOINT,
+    };
+}
+
+/// The log directories: their state, and the steps that change them. Formatting and the
+/// boot of a broker are both based on this module.
+pub mod log_directories {
+    pub use krabka_format_formatter::log_directories::{
+        BrokerData, DirectoryState, EnclosingLogDirectory, EnsembleError, ForeignDirectory,
+        Foresight, Journal, Leftovers, LogRemedy, MisplacedLog, Place, PlaceOrigin, Progress,
+        State, Step, StepError, Survey, SurveyError, SurveyedDirectory, Unreadable, Walk, apply,
+        confirm, observe, observe_unmarked, rehearse,
+    };
+
+    /// The recognition of files that an unfinished run has left, by their first bytes.
+    pub mod unfinished {
+        pub use krabka_format_formatter::log_directories::unfinished::{
+            TELLING_BYTES, can_be_left, reads_as_left,
+        };
+    }
+}
+
+/// The reader and the writer of `meta.properties`, the file that names the cluster and the
+/// node of a log directory.
+pub mod meta_properties {
+    pub use krabka_format_formatter::meta_properties::{
+        Comparison, FILE_NAME, KafkaMetaProperties, KafkaMetaPropertiesError, MOST_BYTES,
+        MetaProperties, MetaPropertiesError, ReadError, StartError, StoreError,
+        TEMPORARY_FILE_NAME,
+    };
+}
+
+/// The name of a partition's directory in a log directory.
+pub mod partition_name {
+    pub use krabka_format_formatter::partition_name::{PartitionName, PartitionState};
+}
+
+/// Describes a quorum from the disks of its nodes: the answer of `krabka-format quorum`. The command
+/// changes nothing, and locks nothing.
+pub mod quorum {
+    pub use krabka_format_disks::quorum::{
+        Broker, Changed, Circumstances, Description, Recovery, Risk, RiskCause, Row, Step, Voter,
+        describe, describe_in,
+    };
+}
+
+/// The records with which a formatter seeds a metadata log.
+pub mod records {
+    pub use krabka_format_formatter::records::{
+        AccessControlEntry, AclOperation, AclPermission, ClientQuota, ControlRecord, FeatureLevel,
+        LeaderChange, LeaderRecoveryState, MetadataRecord, Partition, PatternType, QuotaEntity,
+        ResourceType, ScramCredential, ScramMechanism, Topic, TopicConfig, VoterEndpoint,
+        VoterRecord, crc32c, crc32c_append,
+    };
+
+    /// Kafka's encoding: big-endian.
+    pub mod kafka {
+        pub use krabka_format_formatter::records::kafka::{
+            Batch, ControlError, EncodeError, FieldError, Snapshot, SnapshotError, Timestamps,
+            zero_checkpoint,
+        };
+
+        /// The record batch, magic 2 (`DefaultRecordBatch`, `DefaultRecord`). Its header has 61
+        /// bytes. The checksum in the header is the CRC-32C of all bytes from the attributes on.
+        /// The lengths and deltas in the records are zigzag varints.
+        pub mod batch {
+            pub use krabka_format_formatter::records::kafka::batch::{
+                Attributes, Batch, Compression, HEADER_LENGTH, MAX_BATCH_BYTES, Record,
+            };
+            #[doc(hidden)]
+            pub use krabka_format_formatter::records::kafka::batch::{
+                BatchHeader, Reader, UNCHECKED_LENGTH, int, write_part, write_signed,
+            };
+        }
+
+        /// The records of a compressed batch, in the framing of Kafka's codecs: gzip
+        /// members, the blocks of snappy-java, LZ4 frames and Zstandard frames.
+        pub mod compression {
+            pub use krabka_format_formatter::records::kafka::compression::{
+                DecompressError, Decompressor, MAX_HELD_BYTES,
+            };
+        }
+
+        /// Control records (`ControlRecordType`, `ControlRecordUtils`). The key consists of a version and a
+        /// type. The value is only a message. The first field of this message is its version. In a metadata
+        /// record, a frame with the version comes before the message.
+        pub mod control {
+            pub use krabka_format_formatter::records::kafka::control::{
+                ControlError, decode, encode,
+            };
+        }
+
+        /// The only reader of the records in batches. It reads a log or a snapshot batch by batch, and
+        /// reports faults. `walk` only steps over the batches, as a node does.
+        pub mod log {
+            pub use krabka_format_formatter::records::kafka::log::{
+                Log, LogDamage, RecordError, Unread,
+            };
+        }
+
+        /// The values of metadata records (`AbstractApiMessageSerde`). A value begins with three
+        /// unsigned varints: a frame version, the type of the record (its `apiKey`) and the version
+        /// of its schema. The message comes after them. The schemas are Kafka's
+        /// `metadata/src/main/resources/common/metadata/*.json`.
+        pub mod metadata {
+            pub use krabka_format_formatter::records::kafka::metadata::{
+                encode, from_message, version_for,
+            };
+        }
+
+        /// All types and versions of the messages in Kafka's metadata log, as values. A `Message`
+        /// is decoded from the bytes of a record. It can be encoded again, or printed as the JSON
+        /// of `kafka-dump-log --cluster-metadata-decoder`.
+        pub mod schema {
+            pub use krabka_format_formatter::records::kafka::schema::{
+                ControlType, METADATA_TYPES, Message, PayloadError, Struct, Value, decode_control,
+                decode_metadata,
+            };
+        }
+
+        /// The snapshot of a metadata log (`RecordsSnapshotWriter`). The first batch
+        /// has control records and begins with the snapshot's header. Batches of
+        /// metadata records follow. The last batch has the snapshot's footer. Offsets
+        /// in the file begin at 0.
+        pub mod snapshot {
+            pub use krabka_format_formatter::records::kafka::snapshot::{
+                MAX_BATCH_BYTES, Snapshot, SnapshotBatch, SnapshotError, SnapshotRecords,
+                Timestamps, zero_checkpoint,
+            };
+        }
+    }
+
+    /// krabka's encoding, as krabka 1.x reads it: little-endian.
+    pub mod krabka {
+        pub use krabka_format_formatter::records::krabka::{
+            DecodeError, EncodeError, FileError, ManifestError, ManifestFile, manifest,
+            read_records_file, records_file,
+        };
+
+        /// The payload of one record: the index of its variant in krabka's `MetadataRecord`, and
+        /// the variant's fields in their order. The indexes and the fields are the same in all
+        /// releases 1.x of krabka.
+        pub mod record {
+            pub use krabka_format_formatter::records::krabka::record::{decode, encode};
+        }
+    }
+}
+
+#[doc(hidden)]
+pub mod restore {
+    pub use krabka_format_disks::restore::legacy::{
+        InvalidSurvivor, Reading, Restore, Survivor, check_outside, run,
+    };
+    pub use krabka_format_formatter::log_directories::restoring::{Unfinished, files_to_replace};
+}
+
+/// The records that flags can seed besides the feature levels: SCRAM credentials (`--add-scram`,
+/// `--add-scram-file`) and entries of the access control list (`--add-acl`).
+pub mod seed {
+    pub use krabka_format_formatter::seed::{
+        AclError, AclSpecification, ScramError, ScramFileError, ScramFileFault, ScramSpecification,
+        parse_scram_file,
+    };
+}
+
+/// Untrusted text, escaped for messages.
+pub mod shown {
+    pub use krabka_format_formatter::shown::{NOT_SHOWN, Refused, Shown, looks_like_a_credential};
+    #[doc(hidden)]
+    pub use krabka_format_formatter::shown::{counted, noun};
+}
+
+/// Text files as editors and shells save them: their encodings and their line ends.
+pub mod text_file {
+    pub use krabka_format_formatter::text_file::{EncodingError, EncodingFault, TextFile};
+}
+
+/// The voters of a dynamic quorum (KIP-853): their form on the command line,
+/// and their form in the records.
+pub mod voters {
+    pub use krabka_format_formatter::voters::{
+        Addresses, AddressesError, ControllerListener, ControllerListenerError, Endpoint,
+        ListenerName, ListenerNameError, Voter, VoterError, VoterSet, VoterSetError,
+        parse_initial_controllers, recorded_host,
+    };
+}

@@ -3,12 +3,15 @@
 use std::collections::BTreeMap;
 use std::io::Read;
 
+use krabka_format_check::cluster::OutsideName;
+use krabka_format_check::discovery::{Request, Selector};
 use krabka_format_cli::{InputFiles as _, Line, examination, verdict};
 use krabka_format_core::Code;
-use krabka_format_core::check::{Checked, OutsideName, Request, Selector};
-use krabka_format_core::doctor::{Examination, Question, examine_log};
+use krabka_format_core::check::Checked;
+use krabka_format_core::doctor::{Examination, Question};
 use krabka_format_core::quorum::{Circumstances, Description, describe_in};
 use krabka_format_core::shown::Shown;
+use krabka_format_disks::doctor::examine_log;
 use krabka_format_native::NativeFilesystem;
 use krabka_format_os::OpenStream;
 

@@ -20,9 +20,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write as _;
 
 use krabka_format_core::config::{
-    Entry, Place, Review, ServerProperties, Sources, Surroundings, parse_version,
+    Entry, Review, ServerProperties, Sources, Surroundings, parse_version,
 };
 use krabka_format_core::filesystem::{ErrorKind, Fault, Operation};
+use krabka_format_disks::config_finding::Place;
 
 use crate::storage::{Home, Ran};
 

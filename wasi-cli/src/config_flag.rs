@@ -3,8 +3,8 @@
 
 use std::ffi::OsString;
 
-use krabka_format_core::ExitCode;
-use krabka_format_core::config::Storage;
+use krabka_format_check::properties::Storage;
+use krabka_format_formatter::ExitCode;
 
 use crate::commands::configuration::{Call, NodeOptions};
 use crate::commands::configured::storage;

@@ -2,7 +2,7 @@
 
 use std::io::{self, IsTerminal, Write};
 
-use krabka_format_core::filesystem::{ErrorKind, Operation};
+use krabka_format_formatter::filesystem::{ErrorKind, Operation};
 
 use crate::fault;
 use crate::render::{self, Line, Stream};

@@ -2,9 +2,9 @@
 
 use std::fmt::Display;
 
-use krabka_format_core::filesystem::{Fault, Operation};
-use krabka_format_core::format::{FormatError, Report};
-use krabka_format_core::{Code, ExitCode};
+use krabka_format_formatter::filesystem::{Fault, Operation};
+use krabka_format_formatter::format::{FormatError, Report};
+use krabka_format_formatter::{Code, ExitCode};
 
 use crate::console::{Console, Stdout};
 use crate::render;

@@ -2,7 +2,7 @@
 
 use std::ffi::OsString;
 
-use krabka_format_core::format::Platform;
+use krabka_format_formatter::format::Platform;
 use krabka_format_os::InputFiles;
 use zeroize::Zeroize as _;
 

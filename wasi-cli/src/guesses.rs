@@ -4,13 +4,13 @@
 use std::borrow::Cow;
 
 use clap::ArgMatches;
-use krabka_format_core::ExitCode;
-use krabka_format_core::check::FileKind;
-use krabka_format_core::filesystem::{Directory, EntryKind, join};
-use krabka_format_core::layout::METADATA_PARTITION;
-use krabka_format_core::meta_properties::{FILE_NAME, KafkaMetaProperties, MOST_BYTES};
-use krabka_format_core::partition_name::PartitionName;
-use krabka_format_core::shown::Shown;
+use krabka_format_check::discovery::FileKind;
+use krabka_format_formatter::ExitCode;
+use krabka_format_formatter::filesystem::{Directory, EntryKind, join};
+use krabka_format_formatter::layout::METADATA_PARTITION;
+use krabka_format_formatter::meta_properties::{FILE_NAME, KafkaMetaProperties, MOST_BYTES};
+use krabka_format_formatter::partition_name::PartitionName;
+use krabka_format_formatter::shown::Shown;
 
 use crate::commands::logs::{is_file_of_log, is_log};
 use crate::config_flag;

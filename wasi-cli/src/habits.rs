@@ -4,7 +4,7 @@
 use std::ffi::OsString;
 
 use clap::error::{ContextKind, ContextValue, ErrorKind};
-use krabka_format_core::shown::Shown;
+use krabka_format_formatter::shown::Shown;
 
 use crate::form::Inputs;
 

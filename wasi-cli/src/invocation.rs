@@ -3,7 +3,7 @@
 use clap::error::ErrorKind;
 use clap::parser::ValueSource;
 use clap::{ArgMatches, Command, FromArgMatches as _, Subcommand};
-use krabka_format_core::Code;
+use krabka_format_formatter::Code;
 
 use crate::commands::check::CheckInvocation;
 use crate::commands::configured::{ConfiguredInvocation, Task};

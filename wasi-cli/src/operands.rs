@@ -3,7 +3,7 @@
 use std::ffi::OsString;
 
 use clap::ArgMatches;
-use krabka_format_core::filesystem::{Directory, EntryKind, join};
+use krabka_format_formatter::filesystem::{Directory, EntryKind, join};
 
 use crate::form::Form;
 

@@ -1,6 +1,6 @@
 //! The first screen, and the command `help`.
 
-use krabka_format_core::ExitCode;
+use krabka_format_formatter::ExitCode;
 
 use crate::form::Inputs;
 use crate::usage::Usage;

@@ -2,8 +2,8 @@
 
 use std::ffi::OsString;
 
-use krabka_format_core::ExitCode;
-use krabka_format_core::records::MetadataRecord;
+use krabka_format_formatter::ExitCode;
+use krabka_format_formatter::records::MetadataRecord;
 
 use crate::commands::{
     check, doctor, dump, explain, features, format, info, kit, quorum, random_uuid, repair, restore,

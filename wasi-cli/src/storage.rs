@@ -2,7 +2,7 @@
 
 mod guest;
 
-use krabka_format_core::ExitCode;
+use krabka_format_formatter::ExitCode;
 
 fn main() -> std::process::ExitCode {
     guest::main(|inputs, form, console| {

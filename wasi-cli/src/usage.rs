@@ -4,8 +4,8 @@ use std::fmt::Display;
 
 use clap::Command;
 use clap::error::{ContextKind, ContextValue, ErrorKind};
-use krabka_format_core::ExitCode;
-use krabka_format_core::shown::{NOT_SHOWN, Shown, looks_like_a_credential};
+use krabka_format_formatter::ExitCode;
+use krabka_format_formatter::shown::{NOT_SHOWN, Shown, looks_like_a_credential};
 
 use crate::form::Inputs;
 use crate::habits;

@@ -3,20 +3,21 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use krabka_format_disks::config_finding::{ConfigFinding, Place};
+use krabka_format_disks::doctor::Question;
 use zeroize::Zeroizing;
 
-use super::dialect::Dialect;
-use super::entry::Entry;
-use super::node::NodeConfig;
-use super::numbered::{RefusedLine, ValueNote, lines_of};
-use super::properties::ServerProperties;
-use super::providers::Sources;
-use super::refusal::Refusal;
-use super::review::Review;
-use crate::check::cluster::Cluster;
-use crate::containers::images::{Container, Image, Translation, Variable, run_script};
-use crate::doctor::Question;
-use crate::rules::configuration::{ConfigFinding, Place};
+use crate::cluster::Cluster;
+use crate::image_table::Image;
+use crate::images::{Container, Translation, Variable, run_script};
+use crate::properties::dialect::Dialect;
+use crate::properties::entry::Entry;
+use crate::properties::node::NodeConfig;
+use crate::properties::numbered::{RefusedLine, ValueNote, lines_of};
+use crate::properties::providers::Sources;
+use crate::properties::refusal::Refusal;
+use crate::properties::review::Review;
+use crate::properties::server_properties::ServerProperties;
 
 impl Refusal {
     /// Places the refusal in a line of a file.

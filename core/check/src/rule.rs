@@ -1,24 +1,24 @@
 //! How a rule of `check` is declared.
 //!
 //! To add a rule, declare it with [`declare_rules!`] in the file that has its logic, and list that
-//! file in `check/registry.rs`. Then add an input to `tests/data/rules`, and run
+//! file in `registry.rs`. Then add an input to `tests/data/rules`, and run
 //! `make troubleshooting`.
 
 use alloc::string::ToString as _;
 use core::fmt::Display;
 
-use crate::definitions::InvalidValue;
-use crate::mask::{Masked, Quoted};
-use crate::problems::{Detail, Problem, Rule};
-use crate::shown::Shown;
+use krabka_format_formatter::definitions::InvalidValue;
+use krabka_format_formatter::diagnostics::{Detail, Problem, Rule};
+use krabka_format_formatter::mask::{Masked, Quoted};
+use krabka_format_formatter::shown::Shown;
 
 /// Declares the rules of a file. Each rule becomes a function that returns its [`Problem`].
 ///
 /// | field | meaning |
 /// |---|---|
 /// | `name` | what users write after `--ignore`. A released name never changes |
-/// | `code` | the [`Code`](crate::Code) of the rule's group |
-/// | `severity` | a [`Severity`](crate::problems::Severity) |
+/// | `code` | the [`Code`](krabka_format_formatter::Code) of the rule's group |
+/// | `severity` | a [`Severity`](krabka_format_formatter::diagnostics::Severity) |
 /// | `message` | what is wrong. If Kafka refuses the same input, begin with Kafka's message |
 /// | `help` | optional: what to do. It is printed after the message and a space |
 ///
@@ -37,17 +37,17 @@ macro_rules! declare_rules {
     )+) => {
         $(
             $(#[$attribute])*
-            $visibility fn $function($($parameter: $kind),*) -> $crate::problems::Problem {
-                const RULE: $crate::problems::Rule =
+            $visibility fn $function($($parameter: $kind),*) -> krabka_format_formatter::diagnostics::Problem {
+                const RULE: krabka_format_formatter::diagnostics::Rule =
                     $crate::rule::declare_rules!(@rule $name, $code, $severity);
-                $crate::problems::Problem::of_rule(&RULE, format_args!(
+                krabka_format_formatter::diagnostics::Problem::of_rule(&RULE, format_args!(
                     concat!($message $(, " ", $help)?),
                     $($parameter = $crate::rule::Filling::filling($parameter),)*
                 ))
             }
         )+
 
-        pub(crate) const DECLARED_RULES: &[$crate::problems::Rule] =
+        pub(crate) const DECLARED_RULES: &[krabka_format_formatter::diagnostics::Rule] =
             &[$($crate::rule::declare_rules!(@rule $name, $code, $severity)),+];
 
         pub(crate) const DECLARED_ROWS: &[$crate::rule::Row] = &[$($crate::rule::Row {
@@ -56,10 +56,10 @@ macro_rules! declare_rules {
         }),+];
     };
     (@rule $name:literal, $code:ident, $severity:ident) => {
-        $crate::problems::Rule::new(
+        krabka_format_formatter::diagnostics::Rule::new(
             $name,
-            $crate::Code::$code,
-            $crate::problems::Severity::$severity,
+            krabka_format_formatter::Code::$code,
+            krabka_format_formatter::diagnostics::Severity::$severity,
         )
     };
 }

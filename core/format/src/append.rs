@@ -12,7 +12,7 @@ const LONG_BYTES: usize = 64;
 
 /// Appends a text that is usually short.
 #[inline]
-pub(crate) fn short(out: &mut String, text: &str) {
+pub fn short(out: &mut String, text: &str) {
     if cfg!(target_family = "wasm") && text.len() < LONG_BYTES {
         in_pieces(out, text);
     } else {
@@ -40,7 +40,7 @@ fn in_pieces(out: &mut String, text: &str) {
 
 /// Appends a whole number in decimal.
 #[inline(always)]
-pub(crate) fn number(out: &mut String, value: impl itoa::Integer + TryInto<i8>) {
+pub fn number(out: &mut String, value: impl itoa::Integer + TryInto<i8>) {
     // Most numbers are ids of brokers, epochs or -1. They need no copy of unknown length.
     let digit = |value: i8| char::from(b'0' | value.cast_unsigned() & 0xf);
     match value.try_into() {
@@ -62,14 +62,14 @@ fn long_number(out: &mut String, value: impl itoa::Integer) {
 
 /// Appends a number after its label.
 #[inline(always)]
-pub(crate) fn labelled(out: &mut String, label: &str, value: impl itoa::Integer + TryInto<i8>) {
+pub fn labelled(out: &mut String, label: &str, value: impl itoa::Integer + TryInto<i8>) {
     out.push_str(label);
     number(out, value);
 }
 
 /// Appends `true` or `false` after a label.
 #[inline(always)]
-pub(crate) fn flag(out: &mut String, label: &str, value: bool) {
+pub fn flag(out: &mut String, label: &str, value: bool) {
     out.push_str(label);
     if value {
         out.push_str("true");

@@ -11,7 +11,7 @@ use crate::shown::is_harmful;
 
 /// Encodes a value as JSON, and escapes the same characters as [`Shown`](crate::shown::Shown).
 /// `serde_json` escapes only the control characters below U+0020.
-pub(crate) fn encoded<T: Serialize + ?Sized>(value: &T) -> String {
+pub fn encoded<T: Serialize + ?Sized>(value: &T) -> String {
     // Writing texts and numbers to memory doesn't fail.
     let json = serde_json::to_string(value).unwrap_or_default();
     if !json.contains(is_harmful) {
@@ -29,7 +29,7 @@ pub(crate) fn encoded<T: Serialize + ?Sized>(value: &T) -> String {
 }
 
 /// Returns an object with these members, in their order. Each value is JSON already.
-pub(crate) fn object(members: &[(&str, String)]) -> String {
+pub fn object(members: &[(&str, String)]) -> String {
     let member = |(name, value): &(&str, String)| format!("{}:{value}", encoded(name));
     let members: Vec<String> = members.iter().map(member).collect();
     format!("{{{}}}", members.join(","))

@@ -5,7 +5,8 @@
 use serde::{Deserialize, Serialize};
 
 /// The name of `meta.properties` until a rename publishes it.
-pub(crate) const TEMPORARY_MARKER: &str = "meta.properties.tmp";
+#[doc(hidden)]
+pub const TEMPORARY_MARKER: &str = "meta.properties.tmp";
 
 /// The manifest of the bootstrap records, for operators to read.
 pub const BOOTSTRAP_MANIFEST: &str = "bootstrap.json";
@@ -15,7 +16,8 @@ pub const BOOTSTRAP_RECORDS: &str = "bootstrap.records.bin";
 pub const METADATA_PARTITION: &str = "__cluster_metadata-0";
 /// The directory in [`METADATA_PARTITION`] for the snapshots of a krabka node that is only a
 /// broker.
-pub(crate) const OBSERVER: &str = "observer";
+#[doc(hidden)]
+pub const OBSERVER: &str = "observer";
 /// The snapshot at offset 0 and epoch 0 (KIP-630's naming): the zero
 /// checkpoint.
 pub const ZERO_CHECKPOINT: &str = "00000000000000000000-0000000000.checkpoint";
@@ -27,18 +29,22 @@ const UNFINISHED_ZERO_CHECKPOINT: [&str; 2] =
 pub const BOOTSTRAP_CHECKPOINT: &str = "bootstrap.checkpoint";
 /// The marker of a directory that krabka 0.x formatted. The formatter ignores it, and
 /// leaves it in place.
-pub(crate) const OLD_MARKER: &str = "meta.properties.json";
+#[doc(hidden)]
+pub const OLD_MARKER: &str = "meta.properties.json";
 
 /// The file that a running broker locks in each of its log directories (Kafka's
 /// `LogManager.LockFileName`). It remains after the broker has stopped.
-pub(crate) const BROKER_LOCK: &str = ".lock";
+#[doc(hidden)]
+pub const BROKER_LOCK: &str = ".lock";
 
 /// The file that a broker leaves after a clean shutdown. With it, the next start recovers no log.
-pub(crate) const CLEAN_SHUTDOWN: &str = ".kafka_cleanshutdown";
+#[doc(hidden)]
+pub const CLEAN_SHUTDOWN: &str = ".kafka_cleanshutdown";
 
 /// The files that a broker keeps in each log directory (Kafka's `LogManager`,
 /// `ReplicaManager` and `CleanShutdownFileHandler`).
-pub(crate) const BROKER_FILES: [&str; 6] = [
+#[doc(hidden)]
+pub const BROKER_FILES: [&str; 6] = [
     BROKER_LOCK,
     CLEAN_SHUTDOWN,
     CLEANER_OFFSETS,
@@ -46,41 +52,56 @@ pub(crate) const BROKER_FILES: [&str; 6] = [
     RECOVERY_POINTS,
     HIGH_WATERMARKS,
 ];
-pub(crate) const CLEANER_OFFSETS: &str = "cleaner-offset-checkpoint";
-pub(crate) const LOG_START_OFFSETS: &str = "log-start-offset-checkpoint";
-pub(crate) const RECOVERY_POINTS: &str = "recovery-point-offset-checkpoint";
-pub(crate) const HIGH_WATERMARKS: &str = "replication-offset-checkpoint";
+#[doc(hidden)]
+pub const CLEANER_OFFSETS: &str = "cleaner-offset-checkpoint";
+#[doc(hidden)]
+pub const LOG_START_OFFSETS: &str = "log-start-offset-checkpoint";
+#[doc(hidden)]
+pub const RECOVERY_POINTS: &str = "recovery-point-offset-checkpoint";
+#[doc(hidden)]
+pub const HIGH_WATERMARKS: &str = "replication-offset-checkpoint";
 
 /// The topic of the metadata log.
-pub(crate) const METADATA_TOPIC: &str = "__cluster_metadata";
+#[doc(hidden)]
+pub const METADATA_TOPIC: &str = "__cluster_metadata";
 /// The directory into which a remedy moves what it takes away. It is inside the log directory, since
 /// only that is certain to be on the same volume. A broker stops on most names there, but leaves out
 /// each partition of this topic (`LogManager.loadLogs`).
-pub(crate) const ASIDE: &str = "__cluster_metadata-999";
+#[doc(hidden)]
+pub const ASIDE: &str = "__cluster_metadata-999";
 /// Its name in version 0.3.0, on which Kafka 3.5 stops.
-pub(crate) const OLD_ASIDE: &str = "__cluster_metadata-0.aside-stray";
+#[doc(hidden)]
+pub const OLD_ASIDE: &str = "__cluster_metadata-0.aside-stray";
 /// The record of a repair in that directory, until the repair is finished.
-pub(crate) const REPAIR_BEGUN: &str = "begun.json";
+#[doc(hidden)]
+pub const REPAIR_BEGUN: &str = "begun.json";
 /// The partitions of that topic whose names a directory gets if it is set aside by a rename alone.
 const FURTHER_ASIDES: core::ops::Range<u16> = 1000..2000;
 /// The directory of tiered storage. A broker takes every other directory for a partition.
-pub(crate) const REMOTE_INDEX_CACHE: &str = "remote-log-index-cache";
+#[doc(hidden)]
+pub const REMOTE_INDEX_CACHE: &str = "remote-log-index-cache";
 
 /// The directory for files that a file system check recovers. It marks the root of a file system.
-pub(crate) const LOST_AND_FOUND: &str = "lost+found";
+#[doc(hidden)]
+pub const LOST_AND_FOUND: &str = "lost+found";
 
 /// The files that a node keeps beside the segments of a partition, and that are not named after an
 /// offset.
-pub(crate) const PARTITION_FILES: [&str; 3] = [LEADER_EPOCHS, PARTITION_METADATA, QUORUM_STATE];
+#[doc(hidden)]
+pub const PARTITION_FILES: [&str; 3] = [LEADER_EPOCHS, PARTITION_METADATA, QUORUM_STATE];
 /// The file with the first offset of each leader epoch.
-pub(crate) const LEADER_EPOCHS: &str = "leader-epoch-checkpoint";
+#[doc(hidden)]
+pub const LEADER_EPOCHS: &str = "leader-epoch-checkpoint";
 /// The file with the id of the topic. A metadata log has this file too.
-pub(crate) const PARTITION_METADATA: &str = "partition.metadata";
+#[doc(hidden)]
+pub const PARTITION_METADATA: &str = "partition.metadata";
 /// The file with the leader that the node knows, and the node's vote. Only a metadata log has it.
-pub(crate) const QUORUM_STATE: &str = "quorum-state";
+#[doc(hidden)]
+pub const QUORUM_STATE: &str = "quorum-state";
 
 /// The file that krabka's broker creates in a log directory at its first start.
-pub(crate) const INCARNATION_ID: &str = "incarnation_id";
+#[doc(hidden)]
+pub const INCARNATION_ID: &str = "incarnation_id";
 
 /// The files that an interrupted run in krabka's layout leaves in a log directory. The next
 /// run removes each by name, if its content begins as expected
@@ -97,12 +118,14 @@ const UNFINISHED_FILES_OF_EITHER: [&str; 4] = [
     TEMPORARY_MARKER,
 ];
 
-pub(crate) fn further_asides() -> impl Iterator<Item = alloc::string::String> {
+#[doc(hidden)]
+pub fn further_asides() -> impl Iterator<Item = alloc::string::String> {
     FURTHER_ASIDES.map(|number| alloc::format!("{METADATA_TOPIC}-{number}"))
 }
 
 /// Returns whether a directory with this name has what a repair has set aside.
-pub(crate) fn is_aside(name: &str) -> bool {
+#[doc(hidden)]
+pub fn is_aside(name: &str) -> bool {
     let number = name
         .strip_prefix(METADATA_TOPIC)
         .and_then(|rest| rest.strip_prefix('-')?.parse().ok());

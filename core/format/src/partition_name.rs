@@ -64,7 +64,8 @@ impl<'a> PartitionName<'a> {
     }
 
     /// Parses the name as Apache Kafka does, which does not know krabka's form.
-    pub(crate) fn parse_as_kafka(name: &'a str) -> Option<Self> {
+    #[doc(hidden)]
+    pub fn parse_as_kafka(name: &'a str) -> Option<Self> {
         match name.strip_suffix("-future") {
             Some(renamed) => Self::with_state(without_id(renamed)?, PartitionState::Future),
             None => Self::parse(name),
@@ -97,7 +98,8 @@ fn without_id(renamed: &str) -> Option<&str> {
 }
 
 /// Returns whether `\s` in a Java regular expression matches the character.
-pub(crate) const fn is_java_space(character: char) -> bool {
+#[doc(hidden)]
+pub const fn is_java_space(character: char) -> bool {
     matches!(character, ' ' | '\t' | '\n' | '\u{b}' | '\u{c}' | '\r')
 }
 

@@ -14,7 +14,8 @@ pub struct Shown<'a>(pub &'a str);
 
 impl Shown<'_> {
     /// Appends the same text that `Display` writes, in less time.
-    pub(crate) fn append_to(self, out: &mut String) {
+    #[doc(hidden)]
+    pub fn append_to(self, out: &mut String) {
         for character in self.0.chars() {
             if is_harmful(character) {
                 out.extend(character.escape_default());
@@ -75,20 +76,23 @@ pub fn counted(count: impl TryInto<u8> + Copy + fmt::Display, one: &str, several
 }
 
 /// Puts a noun with a regular plural before a list of numbers: `node 1`, or `nodes 1, 2`.
-pub(crate) fn with_noun(noun: &str, list: &str) -> String {
+#[doc(hidden)]
+pub fn with_noun(noun: &str, list: &str) -> String {
     let ending = if list.contains(',') { "s" } else { "" };
     format!("{noun}{ending} {list}")
 }
 
 /// Escapes texts, and separates them by commas.
-pub(crate) fn joined(texts: impl IntoIterator<Item: AsRef<str>>) -> String {
+#[doc(hidden)]
+pub fn joined(texts: impl IntoIterator<Item: AsRef<str>>) -> String {
     let shown = texts.into_iter().map(|one| Shown(one.as_ref()).to_string());
     shown.collect::<Vec<_>>().join(", ")
 }
 
 /// Returns whether a character can do harm on a terminal: it is a control character, ends a line,
 /// or changes the direction of the text after it.
-pub(crate) fn is_harmful(character: char) -> bool {
+#[doc(hidden)]
+pub fn is_harmful(character: char) -> bool {
     character.is_control()
         || matches!(
             character,

@@ -13,7 +13,9 @@ use std::os::unix::fs::{FileTypeExt as _, OpenOptionsExt as _, PermissionsExt as
 
 use cap_std::ambient_authority;
 use cap_std::fs::{Dir, MetadataExt};
-use krabka_format_core::filesystem::{ErrorKind, Fault, Identity, Operation, join_all, nearest};
+use krabka_format_formatter::filesystem::{
+    ErrorKind, Fault, Identity, Operation, join_all, nearest,
+};
 use krabka_format_os::{fault, read_bounded};
 use rustix::event::{PollFd, PollFlags, Timespec, poll};
 use rustix::fs::{Mode, OFlags, StatVfsMountFlags, fcntl_setfl, statvfs};
@@ -40,7 +42,7 @@ pub struct Found {
 /// Symbolic links are followed. A directory opens even if it may not be listed.
 ///
 /// # Errors
-/// The errors of [`Filesystem::open`](krabka_format_core::filesystem::Filesystem::open).
+/// The errors of [`Filesystem::open`](krabka_format_formatter::filesystem::Filesystem::open).
 pub fn open(path: &str) -> Result<Found, Fault> {
     match open_directory(path) {
         Ok(directory) => found(directory, path.to_owned(), Vec::new()),

@@ -1,7 +1,9 @@
 //! The file system of a native run: the operating system's own.
 
 use cap_std::fs::MetadataExt as _;
-use krabka_format_core::filesystem::{Fault, Filesystem, Opened, Owner, ReadFile, VolumeOwner};
+use krabka_format_formatter::filesystem::{
+    Fault, Filesystem, Opened, Owner, ReadFile, VolumeOwner,
+};
 use krabka_format_os::{InputFiles, OpenFile, OpenStream};
 use rustix::process::geteuid;
 

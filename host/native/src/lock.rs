@@ -5,7 +5,7 @@ use std::io;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use cap_std::fs::{Dir, File, Metadata, MetadataExt as _};
-use krabka_format_core::filesystem::{Holder, Identity};
+use krabka_format_formatter::filesystem::{Holder, Identity};
 use rustix::fs::{FlockOperation, fcntl_lock, flock, makedev};
 use rustix::io::{Errno, retry_on_intr};
 use rustix::process::{Flock, FlockType, fcntl_getlk};

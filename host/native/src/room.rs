@@ -3,7 +3,7 @@
 use std::sync::LazyLock;
 
 use cap_std::fs::{Dir, MetadataExt};
-use krabka_format_core::filesystem::{self, Fault, Operation, Room};
+use krabka_format_formatter::filesystem::{self, Fault, Operation, Room};
 use krabka_format_os::fault;
 use rustix::fs::{
     Access, AtFlags, FileType, StatVfs, StatVfsMountFlags, accessat, fstatvfs, statat,

@@ -3,7 +3,7 @@
 
 use std::io;
 
-use krabka_format_core::filesystem::{ErrorKind, Fault, Operation};
+use krabka_format_formatter::filesystem::{ErrorKind, Fault, Operation};
 use rustix::io::Errno;
 
 /// Converts a platform error to a fault.

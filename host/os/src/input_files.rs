@@ -2,7 +2,7 @@
 
 use std::ffi::OsString;
 
-use krabka_format_core::filesystem::{Fault, ReadFile};
+use krabka_format_formatter::filesystem::{Fault, ReadFile};
 
 /// The access to files that the command line names. They are separate from the log
 /// directories, because a form may grant different access to them.
@@ -10,7 +10,7 @@ pub trait InputFiles {
     /// Reads a whole file, following symbolic links, or standard input for `-`.
     ///
     /// # Errors
-    /// [`ErrorKind::FileTooLarge`](krabka_format_core::filesystem::ErrorKind::FileTooLarge)
+    /// [`ErrorKind::FileTooLarge`](krabka_format_formatter::filesystem::ErrorKind::FileTooLarge)
     /// if it has more than `most_bytes`, and the errors of the platform.
     fn read_input_file(&self, path: &str, most_bytes: usize) -> Result<Vec<u8>, Fault>;
 
@@ -31,8 +31,8 @@ pub trait InputFiles {
     /// Opens a regular file, following symbolic links, to read it in parts.
     ///
     /// # Errors
-    /// [`ErrorKind::IsADirectory`](krabka_format_core::filesystem::ErrorKind::IsADirectory),
-    /// [`ErrorKind::NotARegularFile`](krabka_format_core::filesystem::ErrorKind::NotARegularFile),
+    /// [`ErrorKind::IsADirectory`](krabka_format_formatter::filesystem::ErrorKind::IsADirectory),
+    /// [`ErrorKind::NotARegularFile`](krabka_format_formatter::filesystem::ErrorKind::NotARegularFile),
     /// and the errors of the platform.
     fn open_input_file(&self, path: &str) -> Result<Box<dyn ReadFile>, Fault>;
 

@@ -5,9 +5,9 @@ use std::ffi::OsString;
 use std::io::{self, Read};
 use std::time::SystemTime;
 
-use krabka_format_core::filesystem::{ErrorKind, Fault, Filesystem, Operation, ReadFile};
-use krabka_format_core::format::Platform;
-use krabka_format_core::ids::{Entropy, EntropyError};
+use krabka_format_formatter::filesystem::{ErrorKind, Fault, Filesystem, Operation, ReadFile};
+use krabka_format_formatter::format::Platform;
+use krabka_format_formatter::ids::{Entropy, EntropyError};
 use zeroize::Zeroizing;
 
 use crate::errno::fault;

@@ -3,7 +3,7 @@
 use std::fs::File;
 use std::io::{self, Read};
 
-use krabka_format_core::filesystem::{ErrorKind, Fault, Identity, Operation, ReadFile};
+use krabka_format_formatter::filesystem::{ErrorKind, Fault, Identity, Operation, ReadFile};
 
 use crate::errno::fault;
 

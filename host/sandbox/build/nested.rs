@@ -13,10 +13,12 @@ const GUEST_TARGET: &str = "wasm32-wasip1";
 
 /// The files that determine the guest in addition to its sources. The paths are relative to the
 /// workspace.
-const MANIFESTS: [&str; 6] = [
+const MANIFESTS: [&str; 8] = [
     "Cargo.lock",
     "Cargo.toml",
-    "core/Cargo.toml",
+    "core/check/Cargo.toml",
+    "core/disks/Cargo.toml",
+    "core/format/Cargo.toml",
     "host/os/Cargo.toml",
     "rust-toolchain.toml",
     "wasi-cli/Cargo.toml",

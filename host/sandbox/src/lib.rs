@@ -28,10 +28,10 @@ use std::panic::{self, AssertUnwindSafe};
 use std::sync::Arc;
 
 use krabka_format_cli::{DumpInvocation, Inputs, Prepared, Shared};
-use krabka_format_core::filesystem::Filesystem as _;
-use krabka_format_core::restore::Restore;
-use krabka_format_core::shown::Shown;
-use krabka_format_core::{Code, ExitCode};
+use krabka_format_disks::restore::legacy::Restore;
+use krabka_format_formatter::filesystem::Filesystem as _;
+use krabka_format_formatter::shown::Shown;
+use krabka_format_formatter::{Code, ExitCode};
 use krabka_format_native::NativeFilesystem;
 use rustix::io::Errno;
 use wasi_common::pipe::{ReadPipe, WritePipe};

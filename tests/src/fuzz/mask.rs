@@ -1,7 +1,8 @@
 //! The mask, with any text around a secret.
 
-use krabka_format_core::config::{Masked, masked_arguments, masked_lines, without_value};
+use krabka_format_check::source_mask::{masked_arguments, masked_lines, without_value};
 use krabka_format_core::text_file::TextFile;
+use krabka_format_formatter::mask::Masked;
 
 use super::assert_shown;
 use super::script::Script;

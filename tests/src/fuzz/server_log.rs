@@ -1,8 +1,9 @@
 //! Any bytes as the log of a node. The answer has no control character and no planted secret, and does
 //! not depend on the parts in which the bytes come.
 
-use krabka_format_core::doctor::{Verdict, examine_log, is_server_log};
+use krabka_format_core::doctor::Verdict;
 use krabka_format_core::filesystem::{Fault, ReadFile};
+use krabka_format_disks::doctor::{examine_log, is_server_log};
 
 use super::assert_shown;
 

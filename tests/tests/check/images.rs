@@ -2,13 +2,13 @@
 
 use std::collections::BTreeMap;
 
-use krabka_format_core::config::environment::{
-    Container, Image, Translation, Variable, run_script,
-};
+use krabka_format_check::images::run_script;
+use krabka_format_core::config::environment::{Container, Image, Translation, Variable};
 use krabka_format_core::config::{
-    Dialect, Place, Review, ServerProperties, Sources, Surroundings, parse_version,
+    Dialect, Review, ServerProperties, Sources, Surroundings, parse_version,
 };
 use krabka_format_core::filesystem::{ErrorKind, Fault, Operation};
+use krabka_format_disks::config_finding::Place;
 use krabka_format_tests::storage::{Home, Ran};
 
 const CASES: &str = include_str!("../../data/images/cases.tsv");

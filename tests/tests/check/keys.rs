@@ -1,7 +1,8 @@
 //! Keys and values in `format` and `check`. `tests/kafka/tests/keys` compares them with Kafka.
 
 use krabka_format_core::Code;
-use krabka_format_core::config::{ConfigFinding, Review, Surroundings};
+use krabka_format_core::config::{Review, Surroundings};
+use krabka_format_disks::config_finding::ConfigFinding;
 use krabka_format_tests::combined_node::{FORMAT, STATIC, node};
 use krabka_format_tests::random::Random;
 use krabka_format_tests::starts::{Keys, Outcome, SECRET, VERSIONS, cases, review_keys};

@@ -15,8 +15,9 @@ use std::fs;
 use std::panic::catch_unwind;
 use std::path::{Path, PathBuf};
 
-use krabka_format_core::check::Selector;
-use krabka_format_core::{Code, code_named, rule_list};
+use krabka_format_check::discovery::Selector;
+use krabka_format_check::registry::{code_named, rule_list};
+use krabka_format_core::Code;
 use krabka_format_tests::golden;
 use krabka_format_tests::schema::assert_valid;
 use krabka_format_tests::storage::Home;

@@ -2,7 +2,7 @@
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
-use krabka_format_core::config::masked_lines;
+use krabka_format_check::source_mask::masked_lines;
 use krabka_format_tests::combined_node::{FORMAT, ID, STATIC, node};
 use krabka_format_tests::memory::MemoryFilesystem;
 use krabka_format_tests::platform::MemoryPlatform;

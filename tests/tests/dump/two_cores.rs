@@ -1,7 +1,8 @@
 //! A second core changes nothing of a dump: no line, no fault, and not their order. The other cases
 //! compare the output of one core with Kafka's.
 
-use krabka_format_core::dump::{Both, Diagnosis, Dump, Form, Options, Output, Verdict};
+use krabka_format_core::dump::{Diagnosis, Dump, Form, Options, Output, Verdict};
+use krabka_format_disks::dump::Both;
 use krabka_format_tests::dumped::MemoryFile;
 use krabka_format_tests::golden;
 use krabka_format_tests::random::Random;

@@ -6,8 +6,7 @@ use std::process::Command;
 use super::packages::Packages;
 use super::repository;
 
-/// Packages that do I/O. The crates `krabka-format-core` and `krabka-format-cli` must not depend on
-/// them.
+/// Packages that do I/O. The command line must not depend on them.
 const CARRIERS: [&str; 6] = [
     "cap-fs-ext",
     "cap-primitives",
@@ -17,14 +16,13 @@ const CARRIERS: [&str; 6] = [
     "wiggle",
 ];
 
-/// Other packages that the core must not depend on: the shells around it, and
-/// packages that use the operating system.
-const SHELLS: [&str; 5] = [
+/// Packages that a broker must not get with the formatter and the native file system.
+const NOT_FOR_BROKERS: [&str; 5] = [
     "clap",
-    "getrandom",
-    "krabka-format",
-    "krabka-format-cli",
-    "rustix",
+    "granit-parser",
+    "krabka-format-check",
+    "krabka-format-disks",
+    "wasmtime",
 ];
 
 #[track_caller]
@@ -37,23 +35,14 @@ fn assert_without(packages: &Packages, name: &str, excluded: &[&str]) {
     assert!(found.is_empty(), "{name} depends on {found:?}");
 }
 
-/// Checks the layers: host → host/sandbox → host/native → wasi-cli → core.
+/// Checks what the compiler and `scripts/no-std-check` leave open.
 pub(crate) fn layers() {
     let packages = Packages::resolved(None);
-    assert_without(&packages, "krabka-format-core", &CARRIERS);
-    assert_without(&packages, "krabka-format-core", &SHELLS);
+    assert_without(&packages, "krabka-format-core", &["getrandom", "rustix"]);
     assert_without(&packages, "krabka-format-cli", &CARRIERS);
-    assert_without(&packages, "krabka-format-cli", &["krabka-format"]);
-    assert_without(
-        &packages,
-        "krabka-format-native",
-        &["krabka-format-sandbox", "wasmtime"],
-    );
+    assert_without(&packages, "krabka-format-native", &NOT_FOR_BROKERS);
     let host = packages.below("krabka-format");
-    for expected in CARRIERS
-        .iter()
-        .chain(&["krabka-format-cli", "krabka-format-core"])
-    {
+    for expected in CARRIERS.iter().chain(&NOT_FOR_BROKERS) {
         assert!(
             host.contains(expected),
             "the names are wrong: no {expected}"

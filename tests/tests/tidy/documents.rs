@@ -120,7 +120,7 @@ pub(crate) fn codes() {
         "run make troubleshooting"
     );
     assert!(
-        text(Path::new("docs/RULES.md")) == krabka_format_core::rule_list(),
+        text(Path::new("docs/RULES.md")) == krabka_format_check::registry::rule_list(),
         "run make troubleshooting, and rename no rule that a release has"
     );
     let (of_codes, _) = document.split_once("## What Kafka logs").unwrap();

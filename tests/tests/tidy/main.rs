@@ -5,10 +5,9 @@
     reason = "the suite reads the repository's own files"
 )]
 
-mod circles;
+mod cycles;
 mod dependencies;
 mod documents;
-mod layers;
 mod packages;
 mod tree;
 
@@ -26,8 +25,7 @@ fn main() -> ExitCode {
             dependencies::shipped,
         )
         .plain("the_workspace_is_layered", dependencies::layers)
-        .plain("the_core_has_the_layers_of_its_document", layers::hold)
-        .plain("the_files_of_the_core_import_in_no_circle", circles::none)
+        .plain("the_core_has_no_import_cycle", cycles::none)
         .plain(
             "the_guest_depends_on_no_host_package",
             dependencies::guest_layers,

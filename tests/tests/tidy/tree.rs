@@ -50,7 +50,7 @@ const RENDERERS: [&str; 2] = ["wasi-cli/src/render", "wasi-cli/src/console.rs"];
 pub(crate) fn lines() {
     let mut found = Vec::new();
     for file in files() {
-        let is_product = ["core/src", "wasi-cli/src", "host"]
+        let is_product = ["core", "wasi-cli/src", "host"]
             .iter()
             .any(|folder| file.starts_with(folder));
         let is_apart =

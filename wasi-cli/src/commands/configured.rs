@@ -1,9 +1,9 @@
 //! `info`, `doctor`, `repair` and `restore`, for the node of a configuration.
 
-use krabka_format_core::ExitCode;
-use krabka_format_core::config::{Refusal, Sources as _, Storage};
-use krabka_format_core::doctor::Question;
-use krabka_format_core::filesystem::Fault;
+use krabka_format_check::properties::{Refusal, Sources as _, Storage};
+use krabka_format_disks::doctor::Question;
+use krabka_format_formatter::ExitCode;
+use krabka_format_formatter::filesystem::Fault;
 
 use super::configuration::{Call, NodeOptions, environment, keys, release};
 use super::doctor::{self, DoctorInvocation};

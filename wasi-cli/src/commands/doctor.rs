@@ -2,11 +2,11 @@
 
 use clap::builder::{PossibleValuesParser, TypedValueParser as _};
 use clap::{Parser, value_parser};
-use krabka_format_core::config::{Dialect, parse_version};
-use krabka_format_core::doctor::{Examination, Question, examine};
-use krabka_format_core::features::{KafkaRelease, KafkaVersion};
-use krabka_format_core::layout::Layout;
-use krabka_format_core::{Code, ExitCode};
+use krabka_format_check::properties::{Dialect, parse_version};
+use krabka_format_disks::doctor::{Examination, Question, examine};
+use krabka_format_formatter::features::{KafkaRelease, KafkaVersion};
+use krabka_format_formatter::layout::Layout;
+use krabka_format_formatter::{Code, ExitCode};
 
 use super::configuration::{ConfigurationArguments, NodeOptions};
 use super::directories::DirectoryArguments;

@@ -1,7 +1,9 @@
 //! `krabka-format explain`: what a code means, and what helps.
 
 use clap::Parser;
-use krabka_format_core::{Code, ExitCode, code_named, explanation};
+use krabka_format_check::registry::code_named;
+use krabka_format_disks::explain::explanation;
+use krabka_format_formatter::{Code, ExitCode};
 
 use crate::console::Console;
 use crate::ending::close;

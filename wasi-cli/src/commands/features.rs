@@ -1,11 +1,11 @@
 //! `krabka-format version-mapping` and `feature-dependencies`, as `kafka-storage` has them.
 
 use clap::{ArgAction, Parser};
-use krabka_format_core::ExitCode;
-use krabka_format_core::features::{
+use krabka_format_formatter::ExitCode;
+use krabka_format_formatter::features::{
     FeatureError, KafkaRelease, KafkaVersion, MetadataVersion, feature_dependency, version_mapping,
 };
-use krabka_format_core::shown::Shown;
+use krabka_format_formatter::shown::Shown;
 
 use super::doctor::kafka_version;
 use crate::console::Console;

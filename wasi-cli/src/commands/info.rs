@@ -1,8 +1,8 @@
 //! `krabka-format info`: the state of log directories.
 
 use clap::Parser;
-use krabka_format_core::ExitCode;
-use krabka_format_core::info::Info;
+use krabka_format_disks::info::Info;
+use krabka_format_formatter::ExitCode;
 
 use super::configuration::{ConfigurationArguments, NodeOptions};
 use super::directories::DirectoryArguments;

@@ -2,10 +2,10 @@
 
 use clap::builder::NonEmptyStringValueParser;
 use clap::{Args, Parser, Subcommand, value_parser};
-use krabka_format_core::ExitCode;
-use krabka_format_core::doctor::Question;
-use krabka_format_core::kit::{self, Node, PlanOptions, Step};
-use krabka_format_core::voters::{Addresses, ListenerName};
+use krabka_format_disks::doctor::Question;
+use krabka_format_disks::restore::{self, Node, PlanOptions, Step};
+use krabka_format_formatter::ExitCode;
+use krabka_format_formatter::voters::{Addresses, ListenerName};
 
 use super::configuration::{ConfigurationArguments, NodeOptions};
 use super::directories::{DirectoryArguments, log_directories};
@@ -239,7 +239,7 @@ pub(crate) fn run(
         return print_usage(&Usage::new(NATIVE_ONLY), console);
     }
     let answer = machine::lend(form, console, |machine| {
-        kit::run(&invocation.kit, &invocation.step, machine)
+        restore::run(&invocation.kit, &invocation.step, machine)
     });
     if invocation.json {
         console.print(&render::answer(answer.to_json()));

@@ -1,8 +1,8 @@
 //! `krabka-format doctor LOG`: the cause of a failed start, from Kafka's log.
 
-use krabka_format_core::ExitCode;
-use krabka_format_core::doctor::{HEAD_BYTES, examine_logs, is_server_log, shows_a_cause};
-use krabka_format_core::filesystem::{ErrorKind, ReadFile};
+use krabka_format_disks::doctor::{HEAD_BYTES, examine_logs, is_server_log, shows_a_cause};
+use krabka_format_formatter::ExitCode;
+use krabka_format_formatter::filesystem::{ErrorKind, ReadFile};
 use zeroize::Zeroizing;
 
 use crate::console::Console;

@@ -1,6 +1,6 @@
 //! The system on which `repair` and `restore` work.
 
-use krabka_format_core::repair::Machine;
+use krabka_format_disks::repair::Machine;
 
 use super::dump::Printer;
 use crate::SystemEntropy;

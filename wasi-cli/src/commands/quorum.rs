@@ -2,9 +2,9 @@
 
 use clap::builder::NonEmptyStringValueParser;
 use clap::{Parser, value_parser};
-use krabka_format_core::ExitCode;
-use krabka_format_core::quorum::{Circumstances, describe_in};
-use krabka_format_core::voters::{Addresses, ListenerName};
+use krabka_format_disks::quorum::{Circumstances, describe_in};
+use krabka_format_formatter::ExitCode;
+use krabka_format_formatter::voters::{Addresses, ListenerName};
 
 use super::directories::log_directories;
 use crate::console::Console;

@@ -1,8 +1,8 @@
 //! `krabka-format random-uuid`: new ids.
 
 use clap::Parser;
-use krabka_format_core::ExitCode;
-use krabka_format_core::ids::Uuid;
+use krabka_format_formatter::ExitCode;
+use krabka_format_formatter::ids::Uuid;
 
 use crate::console::Console;
 use crate::ending::{close, refuse};

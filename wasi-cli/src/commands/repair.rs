@@ -2,11 +2,11 @@
 
 use clap::builder::{PossibleValuesParser, TypedValueParser as _};
 use clap::{ArgGroup, Parser, value_parser};
-use krabka_format_core::doctor::Question;
-use krabka_format_core::features::KafkaVersion;
-use krabka_format_core::layout::Layout;
-use krabka_format_core::repair::{self, FindingId, Request};
-use krabka_format_core::{Code, ExitCode};
+use krabka_format_disks::doctor::Question;
+use krabka_format_disks::repair::{self, FindingId, Request};
+use krabka_format_formatter::features::KafkaVersion;
+use krabka_format_formatter::layout::Layout;
+use krabka_format_formatter::{Code, ExitCode};
 
 use super::configuration::{ConfigurationArguments, NodeOptions};
 use super::directories::DirectoryArguments;

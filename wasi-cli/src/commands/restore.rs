@@ -4,11 +4,12 @@ use std::cell::{Cell, RefCell};
 
 use clap::builder::NonEmptyStringValueParser;
 use clap::{ArgMatches, Args, Command, FromArgMatches as _, value_parser};
-use krabka_format_core::features::MetadataVersion;
-use krabka_format_core::format::Event;
-use krabka_format_core::restore::read_only_survivor;
-use krabka_format_core::restore::{self, FileProgress, Restore, Survivor};
-use krabka_format_core::shown::Shown;
+use krabka_format_disks::restore::legacy::{
+    self, FileProgress, Restore, Survivor, read_only_survivor,
+};
+use krabka_format_formatter::features::MetadataVersion;
+use krabka_format_formatter::format::Event;
+use krabka_format_formatter::shown::Shown;
 
 use super::format::{self, FormatInvocation};
 use crate::console::{Console, Styled};
@@ -164,7 +165,7 @@ pub(crate) fn run(
         format::tell(&event, invocation.json, &mut *console.borrow_mut());
     };
     let (request, options) = (&prepared.request, &prepared.options);
-    let ended = restore::run(request, restore, options, form, tell, &progress);
+    let ended = legacy::run(request, restore, options, form, tell, &progress);
     clear();
     let console = &mut console.into_inner();
     match ended {

@@ -2,11 +2,13 @@
 
 use std::collections::BTreeMap;
 
-use krabka_format_core::check::{MOST_FILE_BYTES, implied_files};
-use krabka_format_core::config::{
-    Entry, JAVA_OPTIONS, Kafka, ParsedConfig, Place, ServerProperties, Sources, parse_version,
+use krabka_format_check::compose::implied_files;
+use krabka_format_check::discovery::MOST_FILE_BYTES;
+use krabka_format_check::properties::{
+    Entry, JAVA_OPTIONS, Kafka, ParsedConfig, ServerProperties, Sources, parse_version,
 };
-use krabka_format_core::filesystem::{ErrorKind, Fault, Operation};
+use krabka_format_disks::config_finding::Place;
+use krabka_format_formatter::filesystem::{ErrorKind, Fault, Operation};
 use zeroize::Zeroizing;
 
 use super::configuration::{HOST_VERSION, NodeOptions, release, variable};

@@ -9,7 +9,7 @@ use std::io;
 use std::os::fd::{BorrowedFd, OwnedFd};
 
 use krabka_format_cli::{OpenFile, fault, read_bounded};
-use krabka_format_core::filesystem::{
+use krabka_format_formatter::filesystem::{
     Access, Directory, Durability, Entry, EntryKind, ErrorKind, Fault, Holder, Identity, Lock,
     Operation, ReadFile, Readers, Room, in_blocks, join,
 };

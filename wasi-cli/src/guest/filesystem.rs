@@ -4,7 +4,7 @@ use std::fs::File;
 use std::os::fd::OwnedFd;
 
 use krabka_format_cli::{InputFiles, OpenFile, fault, read_bounded};
-use krabka_format_core::filesystem::{
+use krabka_format_formatter::filesystem::{
     ErrorKind, Fault, Filesystem, Identity, Opened, Operation, ReadFile, VolumeOwner, clean,
     join_all, nearest,
 };

@@ -18,7 +18,7 @@ use std::process::ExitCode;
 
 use krabka_format_cli::{Console, Form, Inputs};
 
-type Run = fn(&Inputs, &mut dyn Form, &mut dyn Console) -> krabka_format_core::ExitCode;
+type Run = fn(&Inputs, &mut dyn Form, &mut dyn Console) -> krabka_format_formatter::ExitCode;
 
 #[cfg(target_os = "wasi")]
 pub(crate) fn main(run: Run) -> ExitCode {

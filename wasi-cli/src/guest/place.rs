@@ -13,7 +13,7 @@
 
 use std::collections::BTreeMap;
 
-use krabka_format_core::filesystem::components;
+use krabka_format_formatter::filesystem::components;
 
 /// A path below a preopened directory.
 #[derive(Debug, Clone, PartialEq, Eq)]

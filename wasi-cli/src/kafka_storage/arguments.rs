@@ -3,7 +3,7 @@
 use std::collections::VecDeque;
 use std::ffi::OsString;
 
-use krabka_format_core::shown::{Refused, Shown};
+use krabka_format_formatter::shown::{Refused, Shown};
 use zeroize::Zeroizing;
 
 use crate::InputFiles;

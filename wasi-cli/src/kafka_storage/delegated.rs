@@ -1,6 +1,6 @@
 //! `krabka-format kafka-storage …`.
 
-use krabka_format_core::ExitCode;
+use krabka_format_formatter::ExitCode;
 
 use super::program::{NAME, run_with};
 use crate::commands::configuration::variable;

@@ -1,8 +1,8 @@
 //! `version-mapping` and `feature-dependencies`, which know only the levels of one Kafka.
 
-use krabka_format_core::config::Refusal;
-use krabka_format_core::features::{self, DependencyError, Feature, KafkaRelease};
-use krabka_format_core::{Code, ExitCode};
+use krabka_format_check::properties::Refusal;
+use krabka_format_formatter::features::{self, DependencyError, Feature, KafkaRelease};
+use krabka_format_formatter::{Code, ExitCode};
 
 use super::arguments::{Arguments, Flag};
 use crate::commands::configuration::{Call, release};

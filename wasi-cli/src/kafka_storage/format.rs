@@ -3,13 +3,14 @@
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
-use krabka_format_core::config::{
+use krabka_format_check::properties::{
     Chosen, Dialect, FormatCommand, FormatFlags, NodeConfig, ParsedConfig, QuorumFlag, Refusal,
 };
-use krabka_format_core::format::{self, FormatError, Remark, Report, Request, RunOptions};
-use krabka_format_core::log_directories::DirectoryState;
-use krabka_format_core::shown::Shown;
-use krabka_format_core::{Code, ExitCode, doctor};
+use krabka_format_disks::doctor;
+use krabka_format_formatter::format::{self, FormatError, Remark, Report, Request, RunOptions};
+use krabka_format_formatter::log_directories::DirectoryState;
+use krabka_format_formatter::shown::Shown;
+use krabka_format_formatter::{Code, ExitCode};
 
 use super::arguments::{Arguments, Flag};
 use super::options::ignored;

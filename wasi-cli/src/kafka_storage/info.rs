@@ -1,10 +1,10 @@
 //! `info` in the words of Kafka's tool.
 
-use krabka_format_core::config::{Refusal, Storage};
-use krabka_format_core::info::DirectoryInfo;
-use krabka_format_core::log_directories::DirectoryState;
-use krabka_format_core::shown::Shown;
-use krabka_format_core::{Code, ExitCode};
+use krabka_format_check::properties::{Refusal, Storage};
+use krabka_format_disks::info::DirectoryInfo;
+use krabka_format_formatter::log_directories::DirectoryState;
+use krabka_format_formatter::shown::Shown;
+use krabka_format_formatter::{Code, ExitCode};
 
 use super::{java, marker};
 use crate::commands::configuration::Call;

@@ -1,6 +1,6 @@
 //! The orders in which Kafka prints things.
 
-use krabka_format_core::java::order::sorted;
+use krabka_format_formatter::java::order::sorted;
 
 /// Orders texts as a `HashMap` with the default capacity does, if they are added in sorted order.
 pub(super) fn hashed(texts: Vec<&str>) -> Vec<&str> {

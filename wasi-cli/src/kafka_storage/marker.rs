@@ -1,14 +1,14 @@
 //! The `meta.properties` of a directory as Kafka's tool reads it, which follows a symbolic link.
 //! The tool of a newer Kafka also reads that Kafka's version of the file.
 
-use krabka_format_core::Code;
-use krabka_format_core::config::{Disks, StoredIds};
-use krabka_format_core::features::Feature;
-use krabka_format_core::filesystem::join;
-use krabka_format_core::ids::DirectoryId;
-use krabka_format_core::info::Info;
-use krabka_format_core::log_directories::DirectoryState;
-use krabka_format_core::meta_properties::{FILE_NAME, KafkaMetaProperties, MOST_BYTES};
+use krabka_format_check::properties::{Disks, StoredIds};
+use krabka_format_disks::info::Info;
+use krabka_format_formatter::Code;
+use krabka_format_formatter::features::Feature;
+use krabka_format_formatter::filesystem::join;
+use krabka_format_formatter::ids::DirectoryId;
+use krabka_format_formatter::log_directories::DirectoryState;
+use krabka_format_formatter::meta_properties::{FILE_NAME, KafkaMetaProperties, MOST_BYTES};
 
 use crate::commands::configuration::{Call, release};
 

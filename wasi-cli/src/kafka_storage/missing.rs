@@ -1,6 +1,6 @@
 //! All that a first `kafka-storage format` lacks. Kafka's tool names one thing in each try.
 
-use krabka_format_core::config::{FormatCommand, NodeConfig};
+use krabka_format_check::properties::{FormatCommand, NodeConfig};
 
 use super::arguments::{Arguments, Flag};
 use crate::commands::configuration::Call;

@@ -1,9 +1,10 @@
 //! Turns Kafka's flags into the options of the commands.
 
-use krabka_format_core::Code;
-use krabka_format_core::check::{OutsideName, Program, Request};
-use krabka_format_core::config::Refusal;
-use krabka_format_core::shown::Shown;
+use krabka_format_check::cluster::OutsideName;
+use krabka_format_check::discovery::{Program, Request};
+use krabka_format_check::properties::Refusal;
+use krabka_format_formatter::Code;
+use krabka_format_formatter::shown::Shown;
 use zeroize::Zeroizing;
 
 use super::arguments::{Arguments, Flag};

@@ -2,8 +2,8 @@
 
 use std::ffi::OsString;
 
-use krabka_format_core::config::Refusal;
-use krabka_format_core::{Code, ExitCode};
+use krabka_format_check::properties::Refusal;
+use krabka_format_formatter::{Code, ExitCode};
 
 use super::arguments::{self, Arguments, Command, Flag, Parsed};
 use super::{features, format, help, info, options, properties};

@@ -1,11 +1,11 @@
 //! `kafka-storage properties`: writes the `server.properties` that the other commands read from the
 //! same flags.
 
-use krabka_format_core::config::Refusal;
-use krabka_format_core::filesystem::{Directory, EntryKind, Fault, Readers};
-use krabka_format_core::format::Remark;
-use krabka_format_core::shown::Shown;
-use krabka_format_core::{Code, ExitCode};
+use krabka_format_check::properties::Refusal;
+use krabka_format_formatter::filesystem::{Directory, EntryKind, Fault, Readers};
+use krabka_format_formatter::format::Remark;
+use krabka_format_formatter::shown::Shown;
+use krabka_format_formatter::{Code, ExitCode};
 
 use super::arguments::{Arguments, Flag};
 use crate::commands::configuration::{Call, keys, release};

@@ -4,8 +4,8 @@
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
-use krabka_format_core::check::{Checked, Finding};
-use krabka_format_core::shown::Shown;
+use krabka_format_check::report::{Checked, Finding};
+use krabka_format_formatter::shown::Shown;
 
 use super::Line;
 

@@ -1,7 +1,7 @@
 //! The lines of `doctor` for a log.
 
-use krabka_format_core::doctor::{Effect, Entry, Examination, Verdict};
-use krabka_format_core::shown::{Shown, counted};
+use krabka_format_disks::doctor::{Effect, Entry, Examination, Verdict};
+use krabka_format_formatter::shown::{Shown, counted};
 
 use super::Line;
 use super::screen::{Weight, wrapped};

@@ -2,9 +2,9 @@
 
 use std::collections::BTreeSet;
 
-use krabka_format_core::check::{Checked, ClusterVerdict, Finding, Verdict};
-use krabka_format_core::shown::{Shown, counted};
-use krabka_format_core::{Code, ExitCode};
+use krabka_format_check::report::{Checked, ClusterVerdict, Finding, Verdict};
+use krabka_format_formatter::shown::{Shown, counted};
+use krabka_format_formatter::{Code, ExitCode};
 
 use super::Line;
 use super::annotations::without_workflow_command;

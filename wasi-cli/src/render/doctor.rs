@@ -2,10 +2,10 @@
 
 use std::collections::BTreeSet;
 
-use krabka_format_core::Code;
-use krabka_format_core::doctor::{Assumed, Effect, Entry, Examination, SourceLine, Verdict};
-use krabka_format_core::layout::Layout;
-use krabka_format_core::shown::{Shown, counted};
+use krabka_format_disks::doctor::{Assumed, Effect, Entry, Examination, SourceLine, Verdict};
+use krabka_format_formatter::Code;
+use krabka_format_formatter::layout::Layout;
+use krabka_format_formatter::shown::{Shown, counted};
 
 use super::Line;
 use super::explained::pointer;

@@ -2,11 +2,13 @@
 
 use std::fmt::Display;
 
-use krabka_format_core::features::Feature;
-use krabka_format_core::format::{DirectoryReport, DirectoryState, IdSource, QuorumMode, Report};
-use krabka_format_core::layout::Layout;
-use krabka_format_core::log_directories::Foresight;
-use krabka_format_core::shown::Shown;
+use krabka_format_formatter::features::Feature;
+use krabka_format_formatter::format::{
+    DirectoryReport, DirectoryState, IdSource, QuorumMode, Report,
+};
+use krabka_format_formatter::layout::Layout;
+use krabka_format_formatter::log_directories::Foresight;
+use krabka_format_formatter::shown::Shown;
 
 use super::{Line, run};
 

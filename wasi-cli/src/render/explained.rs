@@ -2,7 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use krabka_format_core::{Code, Explanation};
+use krabka_format_disks::explain::Explanation;
+use krabka_format_formatter::Code;
 
 use super::Line;
 use super::screen::wrapped;

@@ -1,6 +1,6 @@
 //! The dependencies of a feature level, in the words of `kafka-storage`.
 
-use krabka_format_core::features::Dependency;
+use krabka_format_formatter::features::Dependency;
 
 use super::Line;
 

@@ -1,10 +1,10 @@
 //! The lines of `info`: the sections of `kafka-storage info`, with additional
 //! sections between them.
 
-use krabka_format_core::features::Feature;
-use krabka_format_core::info::{DirectoryInfo, Info, MetadataInfo};
-use krabka_format_core::log_directories::DirectoryState;
-use krabka_format_core::shown::Shown;
+use krabka_format_disks::info::{DirectoryInfo, Info, MetadataInfo};
+use krabka_format_formatter::features::Feature;
+use krabka_format_formatter::log_directories::DirectoryState;
+use krabka_format_formatter::shown::Shown;
 
 use super::{Line, noun};
 

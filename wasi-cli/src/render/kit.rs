@@ -1,7 +1,7 @@
 //! The lines of `restore`. They fit 80 columns, unless a name or a command is longer.
 
-use krabka_format_core::format::Failure;
-use krabka_format_core::kit::Answer;
+use krabka_format_disks::restore::Answer;
+use krabka_format_formatter::format::Failure;
 
 use super::Line;
 use super::screen::wrapped;

@@ -32,11 +32,11 @@ pub(crate) use screen::SourceFiles;
 use std::borrow::Cow;
 use std::fmt::Display;
 
-use krabka_format_core::dump::Diagnosis;
-use krabka_format_core::filesystem::{ErrorKind, Fault, Operation};
-use krabka_format_core::format::{Event, Failure, Note, Refusal, Remark, Report};
-use krabka_format_core::shown::{Shown, noun};
-use krabka_format_core::{Code, ExitCode};
+use krabka_format_disks::dump::Diagnosis;
+use krabka_format_formatter::filesystem::{ErrorKind, Fault, Operation};
+use krabka_format_formatter::format::{Event, Failure, Note, Refusal, Remark, Report};
+use krabka_format_formatter::shown::{Shown, noun};
+use krabka_format_formatter::{Code, ExitCode};
 
 use crate::overview::OVERVIEW;
 use crate::usage::Usage;

@@ -1,8 +1,8 @@
 //! The lines of `quorum`.
 
-use krabka_format_core::Code;
-use krabka_format_core::quorum::{Broker, Description, Recovery, Row};
-use krabka_format_core::shown::{Shown, counted};
+use krabka_format_disks::quorum::{Broker, Description, Recovery, Row};
+use krabka_format_formatter::Code;
+use krabka_format_formatter::shown::{Shown, counted};
 
 use super::Line;
 use super::doctor::entry;

@@ -1,9 +1,9 @@
 //! The lines of `repair`.
 
-use krabka_format_core::Code;
-use krabka_format_core::format::Failure;
-use krabka_format_core::repair::{Outcome, RepairStep, RepairStepKind, Report};
-use krabka_format_core::shown::Shown;
+use krabka_format_disks::repair::{Outcome, RepairStep, RepairStepKind, Report};
+use krabka_format_formatter::Code;
+use krabka_format_formatter::format::Failure;
+use krabka_format_formatter::shown::Shown;
 
 use super::Line;
 

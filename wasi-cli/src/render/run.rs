@@ -1,8 +1,10 @@
 //! The lines of a run that formats.
 
-use krabka_format_core::format::{DirectoryState, Report, RunResult, Seeded, SeededCredential};
-use krabka_format_core::log_directories::Progress;
-use krabka_format_core::shown::{Shown, counted};
+use krabka_format_formatter::format::{
+    DirectoryState, Report, RunResult, Seeded, SeededCredential,
+};
+use krabka_format_formatter::log_directories::Progress;
+use krabka_format_formatter::shown::{Shown, counted};
 
 use super::Line;
 

@@ -6,9 +6,9 @@ use std::ops::Range;
 
 use annotate_snippets::renderer::{AnsiColor, Style};
 use annotate_snippets::{Annotation, AnnotationKind, Group, Level, Renderer, Snippet};
-use krabka_format_core::Code;
-use krabka_format_core::config::{masked_lines, without_value};
-use krabka_format_core::shown::Shown;
+use krabka_format_check::source_mask::{masked_lines, without_value};
+use krabka_format_formatter::Code;
+use krabka_format_formatter::shown::Shown;
 use zeroize::Zeroizing;
 
 use crate::console::Screen;

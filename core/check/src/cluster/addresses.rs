@@ -4,14 +4,15 @@ use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec::Vec;
 use core::ptr;
 
+use krabka_format_disks::config_finding::ConfigFinding;
+use krabka_format_formatter::diagnostics::Detail;
+use krabka_format_formatter::voters::reach::{Destination, is_own_machine};
+
 use super::node::{ClusterNode, brokers};
-use crate::config::address::is_unknown_host;
-use crate::config::keys::{ADVERTISED, BOOTSTRAP_SERVERS, LISTENERS, VOTERS};
-use crate::config::listeners::Listener;
-use crate::problems::Detail;
+use crate::properties::address::is_unknown_host;
+use crate::properties::keys::{ADVERTISED, BOOTSTRAP_SERVERS, LISTENERS, VOTERS};
+use crate::properties::listeners::Listener;
 use crate::rule::declare_rules;
-use crate::rules::configuration::ConfigFinding;
-use crate::voters::reach::{Destination, is_own_machine};
 
 declare_rules! {
     fn localhost_among_hosts(key: &str, host: &str, other: Detail<'_>, other_host: &str) {

@@ -8,16 +8,17 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 use core::fmt;
 
-use super::result::{Checked, Finding};
-use crate::Code;
-use crate::features::Feature;
-use crate::format::{
+use krabka_format_formatter::Code;
+use krabka_format_formatter::features::Feature;
+use krabka_format_formatter::format::{
     Note, Quorum, Request, RunOptions, note_on_sample_id, notes_on_request, warnings,
 };
-use crate::layout::Layout;
-use crate::log_directories::refuse_nested_paths;
-use crate::shown::Shown;
-use crate::voters::VoterSet;
+use krabka_format_formatter::layout::Layout;
+use krabka_format_formatter::log_directories::refuse_nested_paths;
+use krabka_format_formatter::shown::Shown;
+use krabka_format_formatter::voters::VoterSet;
+
+use crate::report::result::{Checked, Finding};
 
 /// A node, and the line of the input that has its arguments.
 #[derive(Debug)]

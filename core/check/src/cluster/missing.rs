@@ -2,12 +2,13 @@
 
 use alloc::collections::BTreeSet;
 
+use krabka_format_disks::config_finding::ConfigFinding;
+
 use super::node::{ClusterNode, controllers};
-use crate::check::outside::OutsideNames;
-use crate::config::address::Address;
-use crate::config::keys::{BOOTSTRAP_SERVERS, VOTERS};
+use crate::cluster::outside::OutsideNames;
+use crate::properties::address::Address;
+use crate::properties::keys::{BOOTSTRAP_SERVERS, VOTERS};
 use crate::rule::declare_rules;
-use crate::rules::configuration::ConfigFinding;
 
 declare_rules! {
     pub(crate) fn voter_not_given(id: i32, host: &str) {

@@ -2,26 +2,34 @@
 //! each by itself, and shows these faults only once the nodes run.
 
 pub(crate) mod addresses;
+pub(crate) mod flags;
 pub(crate) mod listeners;
 pub(crate) mod missing;
 mod node;
+pub(crate) mod outside;
+mod question;
 pub(crate) mod replicas;
 mod report;
 pub(crate) mod rules;
 pub(crate) mod servers;
+#[cfg(test)]
+mod tests;
 pub(crate) mod voters;
 
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 use core::mem;
 
-use crate::check::outside::OutsideNames;
-use crate::check::result::Checked;
-use crate::config::properties::ServerProperties;
-use crate::config::review::Review;
-use crate::config::surroundings::Surroundings;
-use crate::rules::configuration::{ConfigFinding, History};
+use krabka_format_disks::config_finding::{ConfigFinding, History};
+
+use crate::cluster::outside::OutsideNames;
+use crate::properties::review::Review;
+use crate::properties::server_properties::ServerProperties;
+use crate::properties::surroundings::Surroundings;
+use crate::report::result::Checked;
+pub use flags::CheckedNode;
 pub(crate) use node::ClusterNode;
+pub use outside::OutsideName;
 use report::ClusterReport;
 
 /// The files of a cluster, or its containers.
@@ -154,6 +162,3 @@ impl Cluster {
         }
     }
 }
-
-#[cfg(test)]
-mod tests;

@@ -2,10 +2,11 @@
 
 use alloc::sync::Arc;
 
-use crate::config::node::NodeConfig;
-use crate::config::surroundings::Surroundings;
-use crate::problems::Problem;
-use crate::rules::configuration::{ConfigFinding, Place};
+use krabka_format_disks::config_finding::{ConfigFinding, Place};
+use krabka_format_formatter::diagnostics::Problem;
+
+use crate::properties::node::NodeConfig;
+use crate::properties::surroundings::Surroundings;
 
 /// A node, and where it runs.
 #[derive(Debug, Clone)]

@@ -4,7 +4,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::str::FromStr;
 
-use crate::voters::reach::{Destination, is_host};
+use krabka_format_formatter::voters::reach::{Destination, is_host};
 
 /// A value of `--outside-name`: a host, an address, or with `*.DOMAIN` all names in a domain.
 #[derive(Debug, Clone, PartialEq, Eq)]

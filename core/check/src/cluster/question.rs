@@ -3,16 +3,17 @@
 use alloc::format;
 use alloc::vec::Vec;
 
-use super::address::Address;
-use super::node::NodeConfig;
-use super::release::Kafka;
-use super::review::Review;
-use crate::check::cluster::ClusterNode;
-use crate::doctor::{Configuration, Question};
-use crate::rules::start::ConfiguredQuorum;
-use crate::rules::start::release::not_known;
-use crate::shown::Shown;
-use crate::voters::reach::Destination;
+use krabka_format_disks::doctor::{Configuration, Question};
+use krabka_format_disks::startup::ConfiguredQuorum;
+use krabka_format_disks::startup::release::not_known;
+use krabka_format_formatter::shown::Shown;
+use krabka_format_formatter::voters::reach::Destination;
+
+use crate::cluster::ClusterNode;
+use crate::properties::address::Address;
+use crate::properties::node::NodeConfig;
+use crate::properties::release::Kafka;
+use crate::properties::review::Review;
 
 impl NodeConfig {
     /// Returns the question with all that `check` would find.

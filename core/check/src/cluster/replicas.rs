@@ -3,12 +3,13 @@
 use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
 
+use krabka_format_disks::config_finding::Suspicion;
+use krabka_format_formatter::diagnostics::Problem;
+use krabka_format_formatter::shown::counted;
+
 use super::node::{ClusterNode, brokers};
-use crate::config::internal_topics::Replication;
-use crate::problems::Problem;
+use crate::properties::internal_topics::Replication;
 use crate::rule::{Words, declare_rules};
-use crate::rules::configuration::Suspicion;
-use crate::shown::counted;
 
 declare_rules! {
     /// `doctor` omits this note if the metadata log shows other brokers.

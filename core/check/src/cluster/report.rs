@@ -6,12 +6,13 @@ use alloc::string::String;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
+use krabka_format_disks::config_finding::ConfigFinding;
+use krabka_format_formatter::shown::joined;
+
 use super::node::ClusterNode;
-use crate::check::result::{Checked, Finding};
-use crate::check::verdict::ClusterVerdict;
-use crate::config::node::NodeConfig;
-use crate::rules::configuration::ConfigFinding;
-use crate::shown::joined;
+use crate::properties::node::NodeConfig;
+use crate::report::result::{Checked, Finding};
+use crate::report::verdict::ClusterVerdict;
 
 /// The number of services that a finding names. It counts the others.
 const MOST_NAMED: usize = 3;

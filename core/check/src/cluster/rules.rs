@@ -4,15 +4,16 @@ use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 use core::slice;
 
+use krabka_format_disks::config_finding::{ConfigFinding, History, Suspicion};
+use krabka_format_formatter::diagnostics::{Detail, Problem};
+use krabka_format_formatter::features::KafkaRelease;
+use krabka_format_formatter::format::{FormatError, Request, notes_on_request};
+use krabka_format_formatter::log_directories::refuse_nested_paths;
+
 use super::node::ClusterNode;
 use super::{addresses, listeners, replicas, voters};
-use crate::config::keys::NODE_ID;
-use crate::features::KafkaRelease;
-use crate::format::{FormatError, Request, notes_on_request};
-use crate::log_directories::refuse_nested_paths;
-use crate::problems::{Detail, Problem};
+use crate::properties::keys::NODE_ID;
 use crate::rule::declare_rules;
-use crate::rules::configuration::{ConfigFinding, History, Suspicion};
 
 declare_rules! {
     fn node_id_repeated(id: i32, other: Detail<'_>) {

@@ -4,13 +4,14 @@ use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use krabka_format_disks::config_finding::ConfigFinding;
+use krabka_format_formatter::voters::reach::Destination;
+
 use super::node::{ClusterNode, controllers};
-use crate::config::address::Address;
-use crate::config::keys::BOOTSTRAP_SERVERS;
-use crate::config::listeners::Listener;
+use crate::properties::address::Address;
+use crate::properties::keys::BOOTSTRAP_SERVERS;
+use crate::properties::listeners::Listener;
 use crate::rule::declare_rules;
-use crate::rules::configuration::ConfigFinding;
-use crate::voters::reach::Destination;
 
 declare_rules! {
     fn no_server_listens(host: &str, port: u16) {

@@ -6,9 +6,9 @@ use alloc::vec::Vec;
 
 use super::node::ClusterNode;
 use super::{Cluster, rules};
-use crate::check::Finding;
-use crate::config::surroundings::Surroundings;
-use crate::config::testing::{accepted, file_named};
+use crate::properties::surroundings::Surroundings;
+use crate::properties::testing::{accepted, file_named};
+use crate::report::Finding;
 
 const TWO_REPLICAS: [&str; 2] = [
     "offsets.topic.replication.factor=2",

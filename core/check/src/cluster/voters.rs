@@ -3,13 +3,14 @@
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec::Vec;
 
+use krabka_format_disks::config_finding::{ConfigFinding, Suspicion};
+use krabka_format_formatter::diagnostics::Detail;
+
 use super::node::{ClusterNode, controllers};
-use crate::config::address::{Address, is_unknown_host};
-use crate::config::keys::{BOOTSTRAP_SERVERS, LISTENERS, VOTERS};
-use crate::config::listeners::Listener;
-use crate::problems::Detail;
+use crate::properties::address::{Address, is_unknown_host};
+use crate::properties::keys::{BOOTSTRAP_SERVERS, LISTENERS, VOTERS};
+use crate::properties::listeners::Listener;
 use crate::rule::declare_rules;
-use crate::rules::configuration::{ConfigFinding, Suspicion};
 
 declare_rules! {
     fn voter_sets_differ(other: Detail<'_>) {

@@ -6,21 +6,22 @@ use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 use core::mem;
 
+use krabka_format_disks::config_finding::ConfigFinding;
+use krabka_format_formatter::filesystem::{EntryKind, ErrorKind, Fault, clean};
+use krabka_format_formatter::shown::Shown;
 use zeroize::Zeroizing;
 
-use super::comments::Comments;
-use super::file_kind::{FileKind, is_named_compose, is_named_yaml};
-use super::input::{Input, InputResult};
-use super::manifests::{ManifestFiles, NameIndex};
-use super::marks::{ShortHash, has, has_marks_of_a_node, searchable};
-use super::patterns::Patterns;
-use super::request::{Inputs, MOST_FILE_BYTES, Request};
-use super::unread::{Unread, alone};
-use super::walk::{Chart, DirectoryWalk, DiscoveredFiles, gap_for};
-use crate::containers::files::split_path;
-use crate::filesystem::{EntryKind, ErrorKind, Fault, clean};
-use crate::rules::configuration::ConfigFinding;
-use crate::shown::Shown;
+use super::manifests::ManifestFiles;
+use crate::container::files::split_path;
+use crate::discovery::NameIndex;
+use crate::discovery::comments::Comments;
+use crate::discovery::file_kind::{FileKind, is_named_compose, is_named_yaml};
+use crate::discovery::input::{Input, InputResult};
+use crate::discovery::marks::{ShortHash, has, has_marks_of_a_node, searchable};
+use crate::discovery::patterns::Patterns;
+use crate::discovery::request::{Inputs, MOST_FILE_BYTES, Request};
+use crate::discovery::unread::{Unread, alone};
+use crate::discovery::walk::{Chart, DirectoryWalk, DiscoveredFiles, gap_for};
 
 /// The words with which a compose file takes its image or its keys from another file.
 const REFERS_ELSEWHERE: [&str; 5] = ["env_file", "extends", "include", "image: $", "image: \"$"];

@@ -5,13 +5,14 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::cell::{Cell, RefCell};
 
-use super::input::{Input, InputResult};
-use super::marks::{mentions_kafka, searchable};
-use super::result::Checked;
-use crate::config::providers::Sources;
-use crate::containers::compose::{ComposeOptions, FileOutline, Overlay, check_compose};
-use crate::containers::files::split_path;
-use crate::filesystem::{Fault, clean};
+use krabka_format_formatter::filesystem::{Fault, clean};
+
+use crate::compose::{ComposeOptions, FileOutline, Overlay, check_compose};
+use crate::container::files::split_path;
+use crate::discovery::input::{Input, InputResult};
+use crate::discovery::marks::{mentions_kafka, searchable};
+use crate::properties::providers::Sources;
+use crate::report::result::Checked;
 
 /// The maximum number of files of one project that are combined by their names.
 const MOST_LAYERS: usize = 8;

@@ -8,13 +8,13 @@ use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use krabka_format_formatter::java::properties::load_with_lines;
+use krabka_format_formatter::voters::reach::is_own_machine;
 use zeroize::Zeroizing;
 
-use super::input::{Input, common_depth, folders};
 use super::partition::DisjointSets;
-use crate::config::keys::{ADVERTISED, BOOTSTRAP_SERVERS, LISTENERS, NODE_ID, ROLES, VOTERS};
-use crate::java::properties::load_with_lines;
-use crate::voters::reach::is_own_machine;
+use crate::discovery::input::{Input, common_depth, folders};
+use crate::properties::keys::{ADVERTISED, BOOTSTRAP_SERVERS, LISTENERS, NODE_ID, ROLES, VOTERS};
 
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
 struct Address {

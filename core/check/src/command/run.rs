@@ -5,23 +5,23 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::mem;
 
+use krabka_format_disks::config_finding::{ConfigFinding, Place};
+use krabka_format_formatter::filesystem::{Fault, clean};
 use zeroize::Zeroizing;
 
-use super::cluster::Cluster;
 use super::collection::{Collection, PropertiesFile};
-use super::comments::Comments;
-use super::input::{Input, InputResult};
-use super::request::{Inputs, Program, Request};
-use super::result::{Checked, Finding};
-use super::unread::alone;
-use super::walk::nothing_found;
 use super::{compose, properties};
-use crate::config::dialect::Dialect;
-use crate::config::properties::ServerProperties;
-use crate::config::release::Kafka;
-use crate::containers::compose::ComposeOptions;
-use crate::filesystem::{Fault, clean};
-use crate::rules::configuration::{ConfigFinding, Place};
+use crate::cluster::Cluster;
+use crate::compose::ComposeOptions;
+use crate::discovery::comments::Comments;
+use crate::discovery::input::{Input, InputResult};
+use crate::discovery::request::{Inputs, Program, Request};
+use crate::discovery::unread::alone;
+use crate::discovery::walk::nothing_found;
+use crate::properties::dialect::Dialect;
+use crate::properties::release::Kafka;
+use crate::properties::server_properties::ServerProperties;
+use crate::report::result::{Checked, Finding};
 
 /// The answer of [`run`].
 #[derive(Debug, Clone, PartialEq, Eq)]

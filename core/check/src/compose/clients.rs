@@ -6,18 +6,19 @@ use alloc::string::String;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
+use krabka_format_disks::config_finding::{ConfigFinding, Place};
+use krabka_format_formatter::diagnostics::Problem;
+use krabka_format_formatter::voters::reach::is_own_machine;
+
 use super::placement::Networks;
 use super::service::{ScopedValue, Service};
-use crate::config::address::Address;
-use crate::config::keys::ADVERTISED;
-use crate::containers::advertised::{clients_may_fail, not_advertised};
-use crate::containers::files::FileCache;
-use crate::containers::member::Member;
-use crate::containers::network::HostTarget;
-use crate::problems::Problem;
+use crate::container::files::FileCache;
+use crate::deployment::advertised::{clients_may_fail, not_advertised};
+use crate::deployment::member::Member;
+use crate::deployment::network::HostTarget;
+use crate::properties::address::Address;
+use crate::properties::keys::ADVERTISED;
 use crate::rule::declare_rules;
-use crate::rules::configuration::{ConfigFinding, Place};
-use crate::voters::reach::is_own_machine;
 
 declare_rules! {
     fn client_port_closed(client: &str, port: i32) {

@@ -6,11 +6,12 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::net::IpAddr;
 
+use krabka_format_disks::config_finding::{ConfigFinding, Place};
+
 use super::project::Project;
 use super::service::{ScopedValue, Service};
-use crate::containers::files::FileCache;
+use crate::container::files::FileCache;
 use crate::rule::{Words, declare_rules};
-use crate::rules::configuration::{ConfigFinding, Place};
 
 declare_rules! {
     fn undefined(what: Words, name: &str, section: Words) {

@@ -3,17 +3,18 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::interpolation::{Interpolation, Text};
+use krabka_format_disks::config_finding::{ConfigFinding, Place};
+use krabka_format_formatter::filesystem::join;
+
+use super::interpolation::Interpolation;
 use super::runtime::set_user;
 use super::service::ScopedValue;
-use crate::containers::files::{FileCache, resolve};
-use crate::containers::mounts::{Backing, Mount, MountSource};
-use crate::containers::reference::Reference;
-use crate::containers::runtime::{Security, Stated};
-use crate::containers::text::{Assigned, Variables};
-use crate::filesystem::join;
+use crate::container::files::{FileCache, resolve};
+use crate::container::mounts::{Backing, Mount, MountSource};
+use crate::container::reference::Reference;
+use crate::container::runtime::{Security, Stated};
+use crate::container::text::{Assigned, Text, Variables};
 use crate::rule::declare_rules;
-use crate::rules::configuration::{ConfigFinding, Place};
 
 declare_rules! {
     fn instruction_not_judged(name: &str) {

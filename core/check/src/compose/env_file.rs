@@ -2,14 +2,14 @@
 
 use alloc::string::String;
 
+use krabka_format_disks::config_finding::{ConfigFinding, Place};
 use zeroize::Zeroizing;
 
-use super::interpolation::{Interpolation, Lookup, Text};
-use crate::containers::file::{File, Oddity};
-use crate::containers::limits::Expansion;
-pub(super) use crate::containers::text::{Assigned, Variables};
+use super::interpolation::{Interpolation, Lookup};
+use crate::container::file::{File, Oddity};
+use crate::container::limits::Expansion;
+use crate::container::text::{Assigned, Text, Variables};
 use crate::rule::declare_rules;
-use crate::rules::configuration::{ConfigFinding, Place};
 
 declare_rules! {
     fn line_malformed() {

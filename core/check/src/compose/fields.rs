@@ -2,12 +2,13 @@
 
 use alloc::vec::Vec;
 
+use krabka_format_disks::config_finding::ConfigFinding;
+
 use super::service::Service;
 use super::shape;
-use crate::containers::fields::Inner::{HarmlessIf, Has};
-use crate::containers::fields::{Fields, field_not_judged};
-use crate::containers::yaml::Yaml;
-use crate::rules::configuration::ConfigFinding;
+use crate::container::yaml::Yaml;
+use crate::deployment::fields::Inner::{HarmlessIf, Has};
+use crate::deployment::fields::{Fields, field_not_judged};
 
 const SERVICE: Fields = Fields {
     judged: "build cap_drop command configs container_name depends_on dns dns_search entrypoint \

@@ -4,15 +4,16 @@ use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use krabka_format_disks::config_finding::ConfigFinding;
+use krabka_format_formatter::diagnostics::Problem;
+
 use super::placement::Networks;
 use super::service::Service;
-use crate::containers::files::FileCache;
-use crate::containers::member::Member;
-use crate::containers::probes::Probe;
-use crate::containers::reference::Reference;
-use crate::problems::Problem;
+use crate::container::files::FileCache;
+use crate::container::reference::Reference;
+use crate::deployment::member::Member;
+use crate::deployment::probes::Probe;
 use crate::rule::declare_rules;
-use crate::rules::configuration::ConfigFinding;
 
 declare_rules! {
     fn never_healthy(cause: &Problem, waiting: &str) {

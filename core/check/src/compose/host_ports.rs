@@ -4,10 +4,11 @@ use alloc::collections::BTreeMap;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use krabka_format_disks::config_finding::{ConfigFinding, Place};
+
 use super::service::{ScopedValue, Service};
-use crate::containers::files::FileCache;
+use crate::container::files::FileCache;
 use crate::rule::declare_rules;
-use crate::rules::configuration::{ConfigFinding, Place};
 
 declare_rules! {
     fn port_published_twice(port: u16, other: &str) {

@@ -4,20 +4,21 @@ use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::ToString as _;
 use alloc::vec::Vec;
 
+use krabka_format_disks::config_finding::ConfigFinding;
+
 use super::dockerfile::Built;
 use super::service::Service;
 use super::variables::Environment;
 use super::{fields, mounts, recognition, runtime};
-use crate::containers::files::FileCache;
-use crate::containers::format::{
+use crate::container::files::FileCache;
+use crate::container::mounts::Mounts;
+use crate::deployment::format::{
     self, Build, Format, Formatter, OWN_USER, Process, image_name, runtime_unknown,
     unrecognised_run,
 };
-use crate::containers::judge::{Deployment, shown_name};
-use crate::containers::krabka;
-use crate::containers::mounts::Mounts;
+use crate::deployment::judge::{Deployment, shown_name};
+use crate::deployment::krabka;
 use crate::rule::declare_rules;
-use crate::rules::configuration::ConfigFinding;
 
 declare_rules! {
     fn not_awaited(name: &str) {

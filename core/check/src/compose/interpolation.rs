@@ -1,10 +1,10 @@
 //! `$NAME`, `${NAME}`, `${NAME:-default}` and their relatives, as the Compose Specification has them.
 
-use crate::containers::limits::{Expansion, check_depth};
-pub(super) use crate::containers::text::Text;
-use crate::containers::text::before;
+use krabka_format_disks::config_finding::{ConfigFinding, Place};
+
+use crate::container::limits::{Expansion, check_depth};
+use crate::container::text::{Text, before};
 use crate::rule::{Words, declare_rules};
-use crate::rules::configuration::{ConfigFinding, Place};
 
 declare_rules! {
     fn interpolation_malformed() {

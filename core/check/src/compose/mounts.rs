@@ -5,13 +5,14 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::interpolation::Text;
+use krabka_format_disks::config_finding::ConfigFinding;
+
 use super::service::{ScopedValue, Service};
-use crate::containers::fields::field_needs;
-use crate::containers::files::{FileCache, resolve};
-use crate::containers::mounts::{Backing, Mount, MountSource, Mounts};
+use crate::container::files::{FileCache, resolve};
+use crate::container::mounts::{Backing, Mount, MountSource, Mounts};
+use crate::container::text::Text;
+use crate::deployment::fields::field_needs;
 use crate::rule::Words;
-use crate::rules::configuration::ConfigFinding;
 
 /// Adds the mounts of a service, and a gap for each whose paths are not known.
 pub(super) fn add_all(

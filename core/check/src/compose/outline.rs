@@ -4,9 +4,9 @@ use alloc::collections::BTreeSet;
 use alloc::string::String;
 
 use super::project::is_default_name;
-use crate::containers::files::{FileCache, split_path};
-use crate::containers::instance::NotRunning;
-use crate::containers::yaml::Yaml;
+use crate::container::files::{FileCache, split_path};
+use crate::container::yaml::Yaml;
+use crate::deployment::instance::NotRunning;
 
 /// The keys of which a service needs one, unless another file has it.
 const TO_RUN: [&str; 4] = ["image", "build", "provider", "extends"];

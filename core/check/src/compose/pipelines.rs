@@ -5,9 +5,10 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use crate::containers::fields::field_not_judged;
-use crate::containers::yaml::Yaml;
-use crate::rules::configuration::ConfigFinding;
+use krabka_format_disks::config_finding::ConfigFinding;
+
+use crate::container::yaml::Yaml;
+use crate::deployment::fields::field_not_judged;
 
 /// The variable that stands in for an expression of GitHub. Nobody sets it.
 const EXPRESSION: &str = "${AN_EXPRESSION}";

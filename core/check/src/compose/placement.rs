@@ -6,16 +6,17 @@ use alloc::string::String;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
-use super::interpolation::Text;
+use krabka_format_disks::config_finding::Place;
+use krabka_format_formatter::diagnostics::Problem;
+use krabka_format_formatter::voters::reach::{Destination, is_address};
+
 use super::service::{ScopedValue, Service};
-use crate::check::outside::OutsideNames;
-use crate::containers::files::FileCache;
-use crate::containers::network::{HOST_MACHINE, HostTarget, Network, Placement, Profiles};
-use crate::containers::reach::host_not_given;
-use crate::containers::shell::Host;
-use crate::problems::Problem;
-use crate::rules::configuration::Place;
-use crate::voters::reach::{Destination, is_address};
+use crate::cluster::outside::OutsideNames;
+use crate::container::files::FileCache;
+use crate::container::text::Text;
+use crate::deployment::network::{HOST_MACHINE, HostTarget, Network, Placement, Profiles};
+use crate::deployment::reach::host_not_given;
+use crate::shell::Host;
 
 /// The keys with which a container resolves hosts that are no containers of the file.
 const OTHER_HOSTS: [&str; 5] = [

@@ -6,16 +6,17 @@ use alloc::rc::Rc;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::env_file::{EnvFile, Variables};
-use super::interpolation::Text;
+use krabka_format_disks::config_finding::ConfigFinding;
+use krabka_format_formatter::Code;
+
+use super::env_file::EnvFile;
 use super::service::{ComposeScope, ScopedValue, Service};
-use crate::Code;
-use crate::containers::file::File;
-use crate::containers::files::{FileCache, resolve, split_path};
-use crate::containers::limits::{VALUE_BYTES, check_depth};
-use crate::containers::yaml::Yaml;
+use crate::container::file::File;
+use crate::container::files::{FileCache, resolve, split_path};
+use crate::container::limits::{VALUE_BYTES, check_depth};
+use crate::container::text::{Text, Variables};
+use crate::container::yaml::Yaml;
 use crate::rule::{Words, declare_rules};
-use crate::rules::configuration::ConfigFinding;
 
 declare_rules! {
     fn base_not_found(name: &str) {

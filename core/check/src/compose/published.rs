@@ -2,16 +2,17 @@
 
 use alloc::vec::Vec;
 
+use krabka_format_disks::config_finding::ConfigFinding;
+use krabka_format_formatter::diagnostics::Problem;
+use krabka_format_formatter::voters::reach::{is_loopback, is_own_machine};
+
 use super::placement::{Networks, Published};
-use crate::config::keys::ADVERTISED;
-use crate::config::listeners::Listener;
-use crate::containers::advertised::{clients_may_fail, not_advertised};
-use crate::containers::member::Member;
-use crate::containers::network::{HostTarget, Network as _};
-use crate::problems::Problem;
+use crate::deployment::advertised::{clients_may_fail, not_advertised};
+use crate::deployment::member::Member;
+use crate::deployment::network::{HostTarget, Network as _};
+use crate::properties::keys::ADVERTISED;
+use crate::properties::listeners::Listener;
 use crate::rule::declare_rules;
-use crate::rules::configuration::ConfigFinding;
-use crate::voters::reach::{is_loopback, is_own_machine};
 
 declare_rules! {
     fn published_elsewhere(name: &str, advertised: i32, target: i32, bound: i32) {

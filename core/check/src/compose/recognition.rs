@@ -4,24 +4,24 @@ use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use krabka_format_disks::config_finding::{ConfigFinding, Place};
+use krabka_format_formatter::mask::is_name_of_secret;
+
 use super::dockerfile::{self, Built};
-use super::interpolation::Text;
 use super::service::{ScopedValue, Service};
 use super::variables::Environment;
 use super::{fields, mounts, runtime};
-use crate::containers::command::Argument;
-use crate::containers::files::FileCache;
-use crate::containers::images::traits::SHARED_CONFIG;
-use crate::containers::instance::{Instance, are_of_a_node, image_unknown};
-use crate::containers::mounts::{Mount, Mounts};
-use crate::containers::reference::Reference;
-use crate::containers::shell::Host;
-use crate::containers::text::{Variables, has};
-use crate::containers::unreplaced::References;
-use crate::containers::yaml::Yaml;
-use crate::mask::is_name_of_secret;
+use crate::container::files::FileCache;
+use crate::container::mounts::{Mount, Mounts};
+use crate::container::reference::Reference;
+use crate::container::text::{Text, Variables, has};
+use crate::container::yaml::Yaml;
+use crate::deployment::command::Argument;
+use crate::deployment::instance::{Instance, are_of_a_node, image_unknown};
+use crate::deployment::unreplaced::References;
+use crate::image_table::traits::SHARED_CONFIG;
 use crate::rule::declare_rules;
-use crate::rules::configuration::{ConfigFinding, Place};
+use crate::shell::Host;
 
 declare_rules! {
     fn dollar_in_secret(name: &str) {

@@ -5,30 +5,31 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use krabka_format_disks::config_finding::ConfigFinding;
+
 use super::clients::Clients;
-use super::health::Waiting;
+use super::health::{self, Waiting};
 use super::init::Formats;
 use super::pipelines::{self, Job};
 use super::placement::Networks;
 use super::project::Project;
-use super::recognition::InProject;
+use super::recognition::{self, InProject};
 use super::service::{ScopedValue, Service};
-use super::{consistency, health, host_ports, mounts, published, recognition, structure};
-use crate::check::cluster::Cluster;
-use crate::check::outside::OutsideNames;
-use crate::check::result::Checked;
-use crate::config::dialect::Dialect;
-use crate::config::providers::Sources;
-use crate::containers::file::File;
-use crate::containers::files::{FileCache, split_path};
-use crate::containers::format::{self, Format, Formatter};
-use crate::containers::judge::{Deployment, NodeCandidate, finish, shown_name};
-use crate::containers::limits::replicas_not_known;
-use crate::containers::member::Member;
-use crate::containers::network::{HOST_MACHINE, Placement};
-use crate::containers::probes;
+use super::{consistency, host_ports, mounts, published, structure};
+use crate::cluster::Cluster;
+use crate::cluster::outside::OutsideNames;
+use crate::container::file::File;
+use crate::container::files::{FileCache, split_path};
+use crate::container::limits::replicas_not_known;
+use crate::deployment::format::{self, Format, Formatter};
+use crate::deployment::judge::{Deployment, NodeCandidate, finish, shown_name};
+use crate::deployment::member::Member;
+use crate::deployment::network::{HOST_MACHINE, Placement};
+use crate::deployment::probes;
+use crate::properties::dialect::Dialect;
+use crate::properties::providers::Sources;
+use crate::report::result::Checked;
 use crate::rule::declare_rules;
-use crate::rules::configuration::ConfigFinding;
 
 declare_rules! {
     fn override_file() {

@@ -3,12 +3,13 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use krabka_format_disks::config_finding::{ConfigFinding, Place};
+
 use super::service::{ScopedValue, Service};
-use crate::containers::fields::{field_needs, field_not_judged};
-use crate::containers::files::FileCache;
-use crate::containers::runtime::{Probe, Runtime, Security, Stated, User};
+use crate::container::files::FileCache;
+use crate::container::runtime::{Probe, Runtime, Security, Stated, User};
+use crate::deployment::fields::{field_needs, field_not_judged};
 use crate::rule::Words;
-use crate::rules::configuration::{ConfigFinding, Place};
 
 /// Reads the fields, and adds a gap for each that is not known. `is_awaited` is true if another
 /// service starts only once this one is healthy.

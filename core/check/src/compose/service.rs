@@ -6,13 +6,14 @@ use alloc::rc::Rc;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::env_file::Variables;
-use super::interpolation::{Interpolation, Text};
-use crate::containers::file::File;
-use crate::containers::files::{FileCache, resolve};
-use crate::containers::yaml::Yaml;
+use krabka_format_disks::config_finding::{ConfigFinding, Place};
+
+use super::interpolation::Interpolation;
+use crate::container::file::File;
+use crate::container::files::{FileCache, resolve};
+use crate::container::text::{Text, Variables};
+use crate::container::yaml::Yaml;
 use crate::rule::declare_rules;
-use crate::rules::configuration::{ConfigFinding, Place};
 
 declare_rules! {
     fn path_needs(variable: &str) {

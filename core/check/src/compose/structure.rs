@@ -4,17 +4,18 @@ use alloc::collections::BTreeSet;
 use alloc::format;
 use alloc::vec::Vec;
 
+use krabka_format_disks::config_finding::ConfigFinding;
+use krabka_format_formatter::definitions::near::is_within;
+use krabka_format_formatter::diagnostics::Problem;
+
 use super::project::Project;
 use super::service::{ScopedValue, Service};
 use super::shape::{DOCUMENT, Keys, SERVICE, Shape};
-use crate::containers::files::FileCache;
-use crate::containers::limits::MOST_DEPTH;
-use crate::containers::reference::Reference;
-use crate::containers::yaml::Yaml;
-use crate::definitions::near::is_within;
-use crate::problems::Problem;
+use crate::container::files::FileCache;
+use crate::container::limits::MOST_DEPTH;
+use crate::container::reference::Reference;
+use crate::container::yaml::Yaml;
 use crate::rule::{Words, declare_rules};
-use crate::rules::configuration::ConfigFinding;
 
 declare_rules! {
     fn key_misspelt(key: &str, meant: Words) {

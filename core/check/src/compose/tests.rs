@@ -5,11 +5,12 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use krabka_format_formatter::filesystem::{ErrorKind, Fault, Operation};
+
 use super::project::Project;
 use super::variables::Environment;
-use crate::config::providers::Sources;
-use crate::containers::files::FileCache;
-use crate::filesystem::{ErrorKind, Fault, Operation};
+use crate::container::files::FileCache;
+use crate::properties::providers::Sources;
 
 /// A folder with `.env`, and with this text in `k.env`.
 struct EnvFolder<'a>(&'a str);

@@ -4,17 +4,17 @@ use alloc::collections::BTreeMap;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use krabka_format_disks::config_finding::ConfigFinding;
+use krabka_format_formatter::Code;
+use krabka_format_formatter::filesystem::ErrorKind;
 use zeroize::Zeroizing;
 
-use super::env_file::{Assigned, EnvFile, Variables};
-use super::interpolation::Text;
+use super::env_file::EnvFile;
 use super::service::{ScopedValue, Service};
 use super::structure::item_is_map;
-use crate::Code;
-use crate::containers::files::FileCache;
-use crate::filesystem::ErrorKind;
+use crate::container::files::FileCache;
+use crate::container::text::{Assigned, Text, Variables};
 use crate::rule::declare_rules;
-use crate::rules::configuration::ConfigFinding;
 
 declare_rules! {
     fn value_not_text(name: &str) {

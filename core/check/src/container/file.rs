@@ -3,9 +3,8 @@
 use alloc::string::String;
 use alloc::sync::Arc;
 
+use krabka_format_disks::config_finding::Place;
 use zeroize::Zeroizing;
-
-use crate::rules::configuration::Place;
 
 /// The text of a file, whose lines end with LF.
 pub(crate) struct File {

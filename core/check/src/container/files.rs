@@ -6,17 +6,17 @@ use alloc::string::String;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
+use krabka_format_disks::config_finding::{ConfigFinding, Place};
+use krabka_format_formatter::diagnostics::Detail;
+use krabka_format_formatter::filesystem::{ErrorKind, Fault, clean, join};
+use krabka_format_formatter::text_file::TextFile;
 use zeroize::Zeroizing;
 
 use super::file::{File, Oddity};
 use super::limits::{Expansion, MOST_FILES};
 use super::yaml::{self, RepeatedKeys, Yaml};
-use crate::config::providers::Sources;
-use crate::filesystem::{ErrorKind, Fault, clean, join};
-use crate::problems::Detail;
+use crate::properties::providers::Sources;
 use crate::rule::declare_rules;
-use crate::rules::configuration::{ConfigFinding, Place};
-use crate::text_file::TextFile;
 
 declare_rules! {
     fn undecodable(fault: Detail<'_>) {

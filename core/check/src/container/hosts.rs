@@ -3,12 +3,12 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use krabka_format_disks::config_finding::{ConfigFinding, Place};
 use zeroize::Zeroizing;
 
 use super::text::{Text, UNKNOWN};
-use crate::config::address::UNKNOWN_HOST;
+use crate::properties::address::UNKNOWN_HOST;
 use crate::rule::declare_rules;
-use crate::rules::configuration::{ConfigFinding, Place};
 
 declare_rules! {
     fn host_needs(name: &str, variable: &str) {
@@ -23,7 +23,7 @@ declare_rules! {
 const LISTS: [&str; 3] = ["LISTENERS", "QUORUM_VOTERS", "QUORUM_BOOTSTRAP_SERVERS"];
 
 /// Returns a value as far as the rules can use it. A host that a user could give gets a note.
-pub(super) fn known_value(
+pub(crate) fn known_value(
     name: &str,
     value: &Text,
     place: &Place,

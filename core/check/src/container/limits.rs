@@ -3,8 +3,9 @@
 
 use core::cell::Cell;
 
+use krabka_format_disks::config_finding::{ConfigFinding, Place};
+
 use crate::rule::{Words, declare_rules};
-use crate::rules::configuration::{ConfigFinding, Place};
 
 declare_rules! {
     pub(super) fn too_deep(what: Words, most: usize) {

@@ -4,6 +4,9 @@ use alloc::rc::Rc;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use krabka_format_disks::config_finding::{ConfigFinding, Place};
+use krabka_format_formatter::diagnostics::Detail;
+use krabka_format_formatter::java::properties::load_with_lines;
 use zeroize::Zeroizing;
 
 use super::files::FileCache;
@@ -11,11 +14,8 @@ use super::hosts::known_value;
 use super::limits::Expansion;
 use super::mounts::{MountedText, Mounts};
 use super::text::Text;
-use crate::config::entry::Entry;
-use crate::java::properties::load_with_lines;
-use crate::problems::Detail;
+use crate::properties::entry::Entry;
 use crate::rule::declare_rules;
-use crate::rules::configuration::{ConfigFinding, Place};
 
 declare_rules! {
     fn mounted_file_malformed(error: Detail<'_>) {
@@ -27,7 +27,7 @@ declare_rules! {
 }
 
 /// Reads the file at a path in the container, unless it comes from a place that cannot be named.
-pub(super) fn entries(
+pub(crate) fn entries(
     mounts: &Mounts,
     path: &str,
     named_in: &Place,
@@ -45,7 +45,7 @@ pub(super) fn entries(
 
 /// Returns a mounted script, if it is among the files. One beside a compose file is taken to be
 /// executable.
-pub(super) fn script(
+pub(crate) fn script(
     mounts: &Mounts,
     path: &str,
     named_in: &Place,
@@ -66,14 +66,14 @@ pub(super) fn script(
 }
 
 /// Returns another line of the same file.
-pub(super) fn at(place: &Place, number: usize) -> Place {
+pub(crate) fn at(place: &Place, number: usize) -> Place {
     let line = place
         .in_file()
         .map(|line| Place::line(line.path.clone(), number));
     line.unwrap_or_else(|| place.clone())
 }
 
-pub(super) fn in_manifest(
+pub(crate) fn in_manifest(
     mounted: &MountedText,
     expansion: &Expansion,
 ) -> Result<Vec<Entry>, ConfigFinding> {

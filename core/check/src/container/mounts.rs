@@ -5,11 +5,11 @@ use alloc::rc::Rc;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use krabka_format_disks::config_finding::Place;
+use krabka_format_formatter::filesystem::{clean, join};
 use zeroize::Zeroizing;
 
 use super::files::resolve;
-use crate::filesystem::{clean, join};
-use crate::rules::configuration::Place;
 
 /// A file whose text stands in a manifest.
 #[derive(Clone)]
@@ -122,7 +122,7 @@ impl Mounts {
     }
 
     /// Returns the paths of the mounts of a kind.
-    pub(super) fn targets_of(&self, is_meant: fn(&Mount) -> bool) -> Vec<String> {
+    pub(crate) fn targets_of(&self, is_meant: fn(&Mount) -> bool) -> Vec<String> {
         let meant = self.by_target.iter().filter(|(_, mount)| is_meant(mount));
         meant.map(|(target, _)| target.clone()).collect()
     }
@@ -154,12 +154,12 @@ impl Mounts {
     }
 
     /// Returns whether a mount gives the file at a path, or may do so.
-    pub(super) fn covers(&self, path: &str) -> bool {
+    pub(crate) fn covers(&self, path: &str) -> bool {
         path.starts_with('/') && self.find(path).is_some()
     }
 
     /// Returns whether a path is on a volume that outlasts the container.
-    pub(super) fn lasts(&self, path: &str) -> bool {
+    pub(crate) fn lasts(&self, path: &str) -> bool {
         path.starts_with('/') && self.find(path).is_some_and(|found| found.mount.lasts)
     }
 

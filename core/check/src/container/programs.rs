@@ -1,12 +1,12 @@
 //! What a program in a container's command is to its image.
 
-use super::images::Image;
 use super::mounts::Mounts;
 use super::reference::Reference;
 use super::text::Text;
+use crate::image_table::Image;
 
 /// The scripts that the images run by default. Bitnami's has two paths.
-pub(super) const START_SCRIPTS: [&str; 4] = [
+pub(crate) const START_SCRIPTS: [&str; 4] = [
     "/etc/confluent/docker/run",
     "/etc/kafka/docker/run",
     "/opt/bitnami/scripts/kafka/run.sh",
@@ -14,9 +14,9 @@ pub(super) const START_SCRIPTS: [&str; 4] = [
 ];
 
 /// Bitnami's entrypoint. It writes the keys and formats if its arguments name the start script.
-pub(super) const BITNAMIS_ENTRYPOINT: &str = "/opt/bitnami/scripts/kafka/entrypoint.sh";
+pub(crate) const BITNAMIS_ENTRYPOINT: &str = "/opt/bitnami/scripts/kafka/entrypoint.sh";
 
-pub(super) enum Program<'a> {
+pub(crate) enum Program<'a> {
     StartScript,
     /// `kafka-server-start`
     Server,
@@ -45,24 +45,24 @@ pub(crate) fn file_name(word: &str) -> &str {
     word.rsplit('/').next().unwrap_or(word)
 }
 
-pub(super) fn is_below(path: &str, directory: &str) -> bool {
+pub(crate) fn is_below(path: &str, directory: &str) -> bool {
     let below = path.strip_prefix(directory);
     below.is_some_and(|below| below.is_empty() || below.starts_with('/'))
 }
 
-pub(super) fn is_bitnami(reference: Option<Reference>) -> bool {
+pub(crate) fn is_bitnami(reference: Option<Reference>) -> bool {
     reference.is_some_and(|reference| reference.image == Image::Bitnami)
 }
 
 /// Returns whether an image certainly has a directory.
-pub(super) fn has_directory(reference: Option<Reference>, path: &str) -> bool {
+pub(crate) fn has_directory(reference: Option<Reference>, path: &str) -> bool {
     let installation = reference.map(|reference| reference.traits().installation);
     let mut known = installation.unwrap_or_default().iter();
     matches!(path, "/" | "/tmp")
         || (path.starts_with('/') && known.any(|inner| is_below(inner, path)))
 }
 
-pub(super) fn recognize<'a>(
+pub(crate) fn recognize<'a>(
     path: &'a str,
     arguments: &[Text],
     reference: Option<Reference>,

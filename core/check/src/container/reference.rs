@@ -1,10 +1,10 @@
 //! The family and the release of Kafka that the name of an image stands for.
 
 use super::text::UNKNOWN;
-use crate::config::dialect::Dialect;
-use crate::config::release::parse_version;
-use crate::containers::images::Image;
-use crate::containers::images::traits::ImageTraits;
+use crate::image_table::Image;
+use crate::image_table::traits::ImageTraits;
+use crate::properties::dialect::Dialect;
+use crate::properties::release::parse_version;
 
 const NATIVE: &str = "apache/kafka-native";
 

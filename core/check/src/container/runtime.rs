@@ -3,9 +3,10 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::images::traits::{ImageUser, Writers};
-use crate::config::surroundings::Runner;
-use crate::rules::configuration::Place;
+use krabka_format_disks::config_finding::Place;
+
+use crate::image_table::traits::{ImageUser, Writers};
+use crate::properties::surroundings::Runner;
 
 /// A value, and the line that gives it.
 #[derive(Clone)]

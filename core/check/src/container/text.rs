@@ -4,10 +4,9 @@ use alloc::collections::BTreeMap;
 use alloc::format;
 use alloc::string::{String, ToString as _};
 
+use krabka_format_disks::config_finding::Place;
+use krabka_format_formatter::mask::{Masked, Secret, has_secret, is_unknown_setting};
 use zeroize::Zeroizing;
-
-use crate::mask::{Masked, Secret, has_secret, is_unknown_setting};
-use crate::rules::configuration::Place;
 
 /// The character that stands in a text for a part that is not known. No variable can hold it.
 pub(crate) const UNKNOWN: char = '\0';

@@ -7,6 +7,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use granit_parser::{ErrorKind, Event, Parser, ScalarStyle, ScanError, StrInput, Tag};
+use krabka_format_disks::config_finding::{ConfigFinding, Place};
 use zeroize::Zeroizing;
 
 use super::file::File;
@@ -14,7 +15,6 @@ use super::leniency::{first_error, is_alias_across_documents, mend};
 use super::limits::{Expansion, MOST_DEPTH, VALUE_BYTES, check_depth, too_deep};
 use super::scalar;
 use crate::rule::{Words, declare_rules};
-use crate::rules::configuration::{ConfigFinding, Place};
 
 declare_rules! {
     fn not_yaml(why: &str) {

@@ -1,14 +1,15 @@
 //! Whether the address that a broker advertises for a listener leads to that listener.
 
+use krabka_format_disks::config_finding::ConfigFinding;
+use krabka_format_formatter::diagnostics::Problem;
+use krabka_format_formatter::voters::reach::{is_address, is_loopback};
+
 use super::member::Member;
 use super::network::{HOST_MACHINE, HostTarget};
 use super::reach::{Reach, host_not_given, listener_on_loopback};
-use crate::config::keys::ADVERTISED;
-use crate::config::listeners::Listener;
-use crate::problems::Problem;
+use crate::properties::keys::ADVERTISED;
+use crate::properties::listeners::Listener;
 use crate::rule::declare_rules;
-use crate::rules::configuration::ConfigFinding;
-use crate::voters::reach::{is_address, is_loopback};
 
 declare_rules! {
     fn host_maybe_outside(key: &str, host: &str) {

@@ -5,15 +5,16 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::files::FileCache;
-use super::limits::MOST_DEPTH;
-use super::mounted;
-use super::programs::{BITNAMIS_ENTRYPOINT, is_bitnami};
-use super::shell::{self, Call, Followed, ShellContext, Stop, Trace};
+use krabka_format_disks::config_finding::ConfigFinding;
+
 use super::skim::Skimmed;
-use super::text::{Assigned, Text, Variables};
+use crate::container::files::FileCache;
+use crate::container::limits::MOST_DEPTH;
+use crate::container::mounted;
+use crate::container::programs::{BITNAMIS_ENTRYPOINT, is_bitnami};
+use crate::container::text::{Assigned, Text, Variables};
 use crate::rule::{Words, declare_rules};
-use crate::rules::configuration::ConfigFinding;
+use crate::shell::{self, Call, Followed, ShellContext, Stop, Trace};
 
 declare_rules! {
     fn command_replaces_script() {

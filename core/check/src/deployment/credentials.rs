@@ -1,10 +1,11 @@
 //! Whether a container has the file of credentials that its format reads.
 
-use super::mounts::{Backing, MountSource, Mounts};
-use super::text::Text;
-use crate::problems::{Detail, Problem};
+use krabka_format_formatter::diagnostics::{Detail, Problem};
+use krabka_format_formatter::seed::parse_scram_file;
+
+use crate::container::mounts::{Backing, MountSource, Mounts};
+use crate::container::text::Text;
 use crate::rule::declare_rules;
-use crate::seed::parse_scram_file;
 
 declare_rules! {
     /// No message about credentials shows the path: a user may have written a secret in its place.

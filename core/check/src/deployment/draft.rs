@@ -2,13 +2,14 @@
 
 use alloc::vec::Vec;
 
+use krabka_format_disks::config_finding::{ConfigFinding, Place};
+
 use super::member::FirstVoters;
-use super::text::Variables;
-use crate::config::dialect::Dialect;
-use crate::config::entry::Entry;
-use crate::config::node::NodeConfig;
+use crate::container::text::Variables;
+use crate::properties::dialect::Dialect;
+use crate::properties::entry::Entry;
+use crate::properties::node::NodeConfig;
 use crate::rule::{Words, declare_rules};
-use crate::rules::configuration::{ConfigFinding, Place};
 
 declare_rules! {
     pub(crate) fn chart_needs(what: Words) {
@@ -28,23 +29,23 @@ declare_rules! {
 }
 
 /// The file that the node reads. Where it exists, the image's script writes no variable into it.
-pub(super) const CHARTS_FILE: &str = "/opt/bitnami/kafka/config/server.properties";
+pub(crate) const CHARTS_FILE: &str = "/opt/bitnami/kafka/config/server.properties";
 
 /// The variable by which the image's script decides how it formats.
 const ROLES: &str = "KAFKA_CFG_PROCESS_ROLES";
 
 /// The result of the init container.
 pub(crate) struct ConfigDraft {
-    pub(super) place: Place,
-    pub(super) entries: Vec<Entry>,
+    pub(crate) place: Place,
+    pub(crate) entries: Vec<Entry>,
     /// False if the file may get more keys.
-    pub(super) is_complete: bool,
+    pub(crate) is_complete: bool,
     /// True from chart 32 on, and `None` for a script that is not known.
-    pub(super) is_for_dynamic_quorum: Option<bool>,
+    pub(crate) is_for_dynamic_quorum: Option<bool>,
     /// The file with the first voters, if the node has it too.
-    pub(super) voters_file: Option<&'static str>,
-    pub(super) first_voters: Option<FirstVoters>,
-    pub(super) findings: Vec<ConfigFinding>,
+    pub(crate) voters_file: Option<&'static str>,
+    pub(crate) first_voters: Option<FirstVoters>,
+    pub(crate) findings: Vec<ConfigFinding>,
 }
 
 impl ConfigDraft {

@@ -3,7 +3,7 @@
 
 use alloc::vec::Vec;
 
-use super::yaml::Yaml;
+use crate::container::yaml::Yaml;
 use crate::rule::{Words, declare_rules};
 
 declare_rules! {

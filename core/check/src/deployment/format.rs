@@ -5,30 +5,30 @@ use alloc::string::String;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
+use krabka_format_disks::config_finding::{ConfigFinding, Place};
+use krabka_format_formatter::Code;
+use krabka_format_formatter::diagnostics::Problem;
+use krabka_format_formatter::format::{Quorum, Request};
+use krabka_format_formatter::ids::GivenClusterId;
+use krabka_format_formatter::layout::Layout;
+use krabka_format_formatter::voters::Endpoint;
 use zeroize::Zeroizing;
 
 use super::credentials;
-use super::images::Variable;
 use super::instance::{Instance, Reviewed};
 use super::member::FirstVoters;
-use super::mounts::Mounts;
 use super::preparation::founding_unguarded;
-use super::runtime::{Security, User};
-use super::text::Text;
-use crate::Code;
-use crate::check::flags::CheckedNode;
-use crate::check::result::{Checked, Finding};
-use crate::config::address::Address;
-use crate::config::dialect::Dialect;
-use crate::config::node::NodeConfig;
-use crate::config::review::FIRST_VOTERS;
-use crate::format::{Quorum, Request};
-use crate::ids::GivenClusterId;
-use crate::layout::Layout;
-use crate::problems::Problem;
+use crate::cluster::flags::CheckedNode;
+use crate::container::mounts::Mounts;
+use crate::container::runtime::{Security, User};
+use crate::container::text::Text;
+use crate::images::Variable;
+use crate::properties::address::Address;
+use crate::properties::dialect::Dialect;
+use crate::properties::node::NodeConfig;
+use crate::properties::review::FIRST_VOTERS;
+use crate::report::result::{Checked, Finding};
 use crate::rule::declare_rules;
-use crate::rules::configuration::{ConfigFinding, Place};
-use crate::voters::Endpoint;
 
 declare_rules! {
     fn format_needs(variable: &str) {
@@ -201,7 +201,7 @@ declare_rules! {
 }
 
 /// The user of this program's images.
-pub(super) const OWN_USER: u32 = 65_532;
+pub(crate) const OWN_USER: u32 = 65_532;
 
 const SCRAM_FILE: &str = "--add-scram-file";
 
@@ -226,7 +226,7 @@ pub trait Formatter {
 }
 
 /// Returns the name of an image without its registry, owner and tag.
-pub(super) fn image_name(image: &str) -> &str {
+pub(crate) fn image_name(image: &str) -> &str {
     let image = image.split('@').next().unwrap_or_default();
     let name = image.rsplit('/').next().unwrap_or_default();
     name.split(':').next().unwrap_or_default()
@@ -234,7 +234,7 @@ pub(super) fn image_name(image: &str) -> &str {
 
 /// An image of this program, as `packaging/dist` names it.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Build {
+pub(crate) enum Build {
     Native,
     /// The `.wasm` that ends a refusal with a trap.
     Init,
@@ -244,7 +244,7 @@ pub(super) enum Build {
 }
 
 impl Build {
-    pub(super) fn of(image_name: &str) -> Option<Self> {
+    pub(crate) fn of(image_name: &str) -> Option<Self> {
         Some(match image_name.strip_prefix("krabka-format")? {
             "" => Self::Native,
             "-init" => Self::Init,
@@ -255,7 +255,7 @@ impl Build {
     }
 
     /// Returns the fault of a container that names a program which the image lacks.
-    pub(super) fn lacks(self, process: &Process) -> Option<Problem> {
+    pub(crate) fn lacks(self, process: &Process) -> Option<Problem> {
         let program = process.words.first().filter(|_| process.names_program)?;
         let program = program.known()?;
         let has_it = match self {
@@ -273,17 +273,17 @@ impl Build {
 }
 
 /// A container, as the rules about a format see it.
-pub(super) struct Process {
-    pub(super) words: Vec<Text>,
+pub(crate) struct Process {
+    pub(crate) words: Vec<Text>,
     /// True if the first word replaces the entry point of the image.
-    pub(super) names_program: bool,
-    pub(super) place: Place,
-    pub(super) mounts: Mounts,
-    pub(super) user: Option<u32>,
+    pub(crate) names_program: bool,
+    pub(crate) place: Place,
+    pub(crate) mounts: Mounts,
+    pub(crate) user: Option<u32>,
 }
 
 /// Returns the user of a container, if it is known. `of_image` is that of its image.
-pub(super) fn user(security: &Security, of_image: Option<u32>) -> Option<u32> {
+pub(crate) fn user(security: &Security, of_image: Option<u32>) -> Option<u32> {
     match security.user.as_ref().map(|user| user.value) {
         None => of_image,
         Some(User::Id(id)) => Some(id),
@@ -292,20 +292,20 @@ pub(super) fn user(security: &Security, of_image: Option<u32>) -> Option<u32> {
     }
 }
 
-pub(super) fn user_of_node(node: &Instance) -> Option<u32> {
+pub(crate) fn user_of_node(node: &Instance) -> Option<u32> {
     let of_image = node.reference.map(|reference| reference.traits().user.uid);
     user(&node.runtime.security, of_image)
 }
 
 /// The format of one container.
-pub(super) struct Format {
+pub(crate) struct Format {
     process: Process,
     node: CheckedNode,
 }
 
 impl Format {
     /// Returns `None` if the container runs `doctor`, which only keeps a node down.
-    pub(super) fn of(
+    pub(crate) fn of(
         mut process: Process,
         name: &Arc<str>,
         formatter: &dyn Formatter,
@@ -343,11 +343,11 @@ impl Format {
         Ok(Some(Self { process, node }))
     }
 
-    pub(super) const fn request(&self) -> &Request {
+    pub(crate) const fn request(&self) -> &Request {
         &self.node.request
     }
 
-    pub(super) fn findings(
+    pub(crate) fn findings(
         &self,
         problems: impl IntoIterator<Item = Problem>,
     ) -> Vec<ConfigFinding> {
@@ -364,7 +364,7 @@ impl Format {
     }
 
     /// Applies the rules that need no node.
-    pub(super) fn judge(&self) -> Vec<ConfigFinding> {
+    pub(crate) fn judge(&self) -> Vec<ConfigFinding> {
         let (request, mut problems) = (self.request(), Vec::new());
         if self.flag("--dry-run").is_some() {
             problems.push(writes_nothing());
@@ -389,7 +389,7 @@ impl Format {
     }
 
     /// Returns whether a user other than root formats on a claim.
-    pub(super) fn needs_a_group(&self) -> bool {
+    pub(crate) fn needs_a_group(&self) -> bool {
         let paths = self.request().log_directories().iter();
         let mut mounted = paths.filter_map(|path| self.process.mounts.find(path));
         self.process.user != Some(0) && mounted.any(|mounted| mounted.mount.lasts)
@@ -424,7 +424,7 @@ impl Format {
         }
     }
 
-    pub(super) fn first_voters(&self) -> FirstVoters {
+    pub(crate) fn first_voters(&self) -> FirstVoters {
         let address = |(id, Endpoint { host, port, .. }): (i32, &Endpoint)| {
             let (host, port) = (host.clone(), *port);
             (id, Address { host, port })
@@ -436,7 +436,7 @@ impl Format {
     }
 
     /// Compares the format with a node of Apache Kafka, which then has the cluster id of the format.
-    pub(super) fn against_kafka(
+    pub(crate) fn against_kafka(
         &self,
         reviewed: &mut Reviewed,
         user: Option<u32>,
@@ -540,7 +540,7 @@ fn as_finding(found: &Finding, place: &Place) -> ConfigFinding {
 
 /// Applies the rules about a file of flags to the formats of one cluster. `lacks_a_replica` is true if
 /// a first voter has the name of a replica that its workload lacks.
-pub(super) fn compare(
+pub(crate) fn compare(
     formats: impl Iterator<Item = Format>,
     lacks_a_replica: bool,
 ) -> Vec<ConfigFinding> {

@@ -5,10 +5,11 @@ use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use krabka_format_formatter::voters::reach::is_own_machine;
+
 use super::member::{Member, NamedController};
 use super::network::{HOST_MACHINE, HostTarget, Network};
-use crate::config::address::is_unknown_host;
-use crate::voters::reach::is_own_machine;
+use crate::properties::address::is_unknown_host;
 
 /// The maximum number of profiles of one cluster. The nodes without one are compared with each.
 pub(super) const MOST_PROFILES: usize = 32;

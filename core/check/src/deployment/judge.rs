@@ -5,20 +5,21 @@ use alloc::string::String;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
+use krabka_format_disks::config_finding::ConfigFinding;
+use krabka_format_formatter::Code;
+use krabka_format_formatter::diagnostics::Detail;
+use krabka_format_formatter::mask::masked;
+
 use super::groups::{MOST_PROFILES, NodeGroup, groups};
 use super::instance::Reviewed;
 use super::member::{FirstVoters, Member, NamedController};
 use super::network::{Network, Placement};
 use super::reach::Reach;
 use super::{advertised, neighbours, volumes};
-use crate::Code;
-use crate::check::cluster::{Cluster, ClusterNode};
-use crate::check::result::Checked;
-use crate::config::keys::NODE_ID;
-use crate::mask::masked;
-use crate::problems::Detail;
+use crate::cluster::{Cluster, ClusterNode};
+use crate::properties::keys::NODE_ID;
+use crate::report::result::Checked;
 use crate::rule::declare_rules;
-use crate::rules::configuration::ConfigFinding;
 
 declare_rules! {
     fn cluster_ids_differ(id: &str, other: Detail<'_>, expected: &str) {

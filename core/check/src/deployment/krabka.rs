@@ -5,16 +5,17 @@ use alloc::collections::BTreeMap;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use krabka_format_disks::config_finding::ConfigFinding;
+use krabka_format_formatter::diagnostics::Problem;
+use krabka_format_formatter::format::Quorum;
+use krabka_format_formatter::ids::GivenClusterId;
+use krabka_format_formatter::layout::Layout;
+use krabka_format_formatter::voters::reach::is_loopback;
+
 use super::format::{Format, Process, other_cluster_id};
-use super::text::{Text, Variables};
-use crate::config::address::Address;
-use crate::format::Quorum;
-use crate::ids::GivenClusterId;
-use crate::layout::Layout;
-use crate::problems::Problem;
+use crate::container::text::{Text, Variables};
+use crate::properties::address::Address;
 use crate::rule::{Words, declare_rules};
-use crate::rules::configuration::ConfigFinding;
-use crate::voters::reach::is_loopback;
 
 declare_rules! {
     fn krabka_flag(name: &str) {
@@ -85,7 +86,7 @@ const LISTEN_ADDRESS: &str = "127.0.0.1:9092";
 const CONTROLLER_PORT: u16 = 9093;
 
 /// Returns whether an image is krabka's, by its name without registry, owner and tag.
-pub(super) fn is_krabka(image: &str) -> bool {
+pub(crate) fn is_krabka(image: &str) -> bool {
     matches!(image, "krabka" | "krabka-broker")
 }
 
@@ -183,7 +184,7 @@ impl Flags {
     }
 }
 
-pub(super) fn judge(
+pub(crate) fn judge(
     format: &Format,
     broker: &Process,
     variables: &Variables,

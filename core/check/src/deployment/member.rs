@@ -4,17 +4,18 @@ use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use krabka_format_disks::config_finding::Place;
+use krabka_format_formatter::voters::reach::is_own_machine;
+use krabka_format_formatter::voters::{ListenerName, Voter, parse_initial_controllers};
+
 use super::network::{HostTarget, Network, Placement};
-use crate::check::cluster::ClusterNode;
-use crate::config::address::{Address, is_unknown_host};
-use crate::config::dialect::Dialect;
-use crate::config::keys::{BOOTSTRAP_SERVERS, VOTERS};
-use crate::config::listeners::Listener;
-use crate::config::node::NodeConfig;
-use crate::containers::images::Variable;
-use crate::rules::configuration::Place;
-use crate::voters::reach::is_own_machine;
-use crate::voters::{ListenerName, Voter, parse_initial_controllers};
+use crate::cluster::ClusterNode;
+use crate::images::Variable;
+use crate::properties::address::{Address, is_unknown_host};
+use crate::properties::dialect::Dialect;
+use crate::properties::keys::{BOOTSTRAP_SERVERS, VOTERS};
+use crate::properties::listeners::Listener;
+use crate::properties::node::NodeConfig;
 
 /// The voters with which an init container formats a node of a dynamic quorum.
 #[derive(Clone)]
@@ -25,7 +26,7 @@ pub(crate) struct FirstVoters {
 
 impl FirstVoters {
     /// Reads the value of `--initial-controllers`.
-    pub(super) fn parse(list: &str, place: &Place) -> Option<Self> {
+    pub(crate) fn parse(list: &str, place: &Place) -> Option<Self> {
         let listener = ListenerName::parse("CONTROLLER").ok()?;
         let voters = parse_initial_controllers(list, &listener).ok()?;
         let address = |voter: &Voter| {

@@ -3,10 +3,11 @@
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
+use krabka_format_disks::config_finding::ConfigFinding;
+
 use super::member::Member;
-use crate::config::keys::LISTENERS;
+use crate::properties::keys::LISTENERS;
 use crate::rule::declare_rules;
-use crate::rules::configuration::ConfigFinding;
 
 declare_rules! {
     fn port_of_neighbour(port: i32, other: &str) {

@@ -4,8 +4,9 @@ use alloc::collections::BTreeSet;
 use alloc::string::String;
 use alloc::sync::Arc;
 
-use crate::check::outside::OutsideNames;
-use crate::problems::Problem;
+use krabka_format_formatter::diagnostics::Problem;
+
+use crate::cluster::outside::OutsideNames;
 
 /// The machine of the containers that share the addresses of their host.
 pub(crate) const HOST_MACHINE: &str = "host";

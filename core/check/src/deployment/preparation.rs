@@ -3,24 +3,24 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use krabka_format_disks::config_finding::{ConfigFinding, Place};
+use krabka_format_formatter::Code;
+use krabka_format_formatter::definitions::near::is_within;
+use krabka_format_formatter::diagnostics::Problem;
+use krabka_format_formatter::format::RunOptions;
 use zeroize::Zeroizing;
 
 use super::command::{Launch, StartMethod};
 use super::credentials;
-use super::files::resolve;
-use super::images::Variable;
 use super::member::FirstVoters;
-use super::mounts::Mounts;
-use super::programs::is_below;
-use super::shell::Call;
-use super::text::{Text, Variables};
-use crate::Code;
-use crate::config::node::NodeConfig;
-use crate::definitions::near::is_within;
-use crate::format::RunOptions;
-use crate::problems::Problem;
+use crate::container::files::resolve;
+use crate::container::mounts::Mounts;
+use crate::container::programs::is_below;
+use crate::container::text::{Text, Variables};
+use crate::images::Variable;
+use crate::properties::node::NodeConfig;
 use crate::rule::{Words, declare_rules};
-use crate::rules::configuration::{ConfigFinding, Place};
+use crate::shell::Call;
 
 declare_rules! {
     fn format_flag_misspelt(meant: Words) {

@@ -4,14 +4,15 @@ use alloc::collections::BTreeSet;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::images::Image;
+use krabka_format_formatter::diagnostics::Problem;
+use krabka_format_formatter::voters::reach::{is_loopback, is_own_machine};
+
 use super::instance::Instance;
 use super::member::Member;
 use super::network::{HostTarget, Network};
-use crate::config::address::{Address, is_unknown_host};
-use crate::problems::Problem;
+use crate::image_table::Image;
+use crate::properties::address::{Address, is_unknown_host};
 use crate::rule::declare_rules;
-use crate::voters::reach::{is_loopback, is_own_machine};
 
 declare_rules! {
     fn probed_host_unknown(host: &str) {

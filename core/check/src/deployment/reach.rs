@@ -3,18 +3,19 @@
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
+use krabka_format_disks::config_finding::ConfigFinding;
+use krabka_format_formatter::Code;
+use krabka_format_formatter::diagnostics::Problem;
+use krabka_format_formatter::voters::reach::{is_loopback, is_own_machine};
+
 use super::member::{FirstVoters, Member, NamedController};
 use super::network::{HOST_MACHINE, HostTarget, Network};
-use crate::Code;
-use crate::check::cluster::missing::voter_not_given;
-use crate::check::cluster::servers::{self, ServerPort};
-use crate::config::address::Address;
-use crate::config::keys::{BOOTSTRAP_SERVERS, LISTENERS, VOTERS};
-use crate::config::listeners::Listener;
-use crate::problems::Problem;
+use crate::cluster::missing::voter_not_given;
+use crate::cluster::servers::{self, ServerPort};
+use crate::properties::address::Address;
+use crate::properties::keys::{BOOTSTRAP_SERVERS, LISTENERS, VOTERS};
+use crate::properties::listeners::Listener;
 use crate::rule::declare_rules;
-use crate::rules::configuration::ConfigFinding;
-use crate::voters::reach::{is_loopback, is_own_machine};
 
 declare_rules! {
     pub(crate) fn host_not_given(key: &str, host: &str) {

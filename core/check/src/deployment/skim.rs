@@ -3,7 +3,7 @@
 use alloc::collections::BTreeSet;
 use alloc::string::String;
 
-use super::programs::{START_SCRIPTS, file_name};
+use crate::container::programs::{START_SCRIPTS, file_name};
 
 /// Parts of the words with which a command starts a node, or may do so.
 const OF_A_START: [&str; 6] = [

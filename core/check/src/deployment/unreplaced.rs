@@ -4,9 +4,10 @@ use alloc::collections::BTreeSet;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::text::Variables;
+use krabka_format_disks::config_finding::{ConfigFinding, Place};
+
+use crate::container::text::Variables;
 use crate::rule::declare_rules;
-use crate::rules::configuration::{ConfigFinding, Place};
 
 declare_rules! {
     fn reference_too_early(name: &str, variable: &str) {

@@ -3,11 +3,12 @@
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
+use krabka_format_disks::config_finding::ConfigFinding;
+
 use super::member::{Member, StoredDirectory};
-use super::mounts::Mounts;
-use crate::config::storage::Storage;
+use crate::container::mounts::Mounts;
+use crate::properties::storage::Storage;
 use crate::rule::declare_rules;
-use crate::rules::configuration::ConfigFinding;
 
 declare_rules! {
     fn directory_shared(path: &str, other: &str) {

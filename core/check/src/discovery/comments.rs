@@ -3,21 +3,21 @@
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
+use krabka_format_formatter::text_file::TextFile;
 use memchr::memmem;
 
 use super::file_kind::has_ending;
 use super::marks::{has, searchable};
 use super::selector::Selector;
-use crate::text_file::TextFile;
 
 const MARK: &str = "krabka-format: ignore ";
 
 /// What the comments of a file accept, by the number of the line that they are about.
 #[derive(Default)]
-pub(super) struct Comments(BTreeMap<usize, Vec<Selector>>);
+pub(crate) struct Comments(BTreeMap<usize, Vec<Selector>>);
 
 impl Comments {
-    pub(super) fn of(path: &str, bytes: &[u8]) -> Self {
+    pub(crate) fn of(path: &str, bytes: &[u8]) -> Self {
         let mut comments = Self::default();
         if !has(&searchable(bytes), MARK) {
             return comments;
@@ -50,7 +50,7 @@ impl Comments {
         self.0.entry(line).or_default().extend_from_slice(selectors);
     }
 
-    pub(super) fn about(&self, line: usize) -> &[Selector] {
+    pub(crate) fn about(&self, line: usize) -> &[Selector] {
         self.0.get(&line).map_or(&[], Vec::as_slice)
     }
 }

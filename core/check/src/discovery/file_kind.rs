@@ -3,11 +3,12 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use krabka_format_disks::doctor::{HEAD_BYTES, is_server_log};
+use krabka_format_formatter::text_file::TextFile;
+
 use super::marks::{has, has_marks_of_a_node, searchable};
 use super::unread::Unread;
-use crate::containers::kubernetes::is_manifest;
-use crate::doctor::{HEAD_BYTES, is_server_log};
-use crate::text_file::TextFile;
+use crate::kubernetes::is_manifest;
 
 /// What a file holds.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -51,11 +52,11 @@ pub(super) fn has_ending(path: &str, endings: &[&str]) -> bool {
         .any(|known| known.eq_ignore_ascii_case(ending))
 }
 
-pub(super) fn is_named_yaml(path: &str) -> bool {
+pub(crate) fn is_named_yaml(path: &str) -> bool {
     has_ending(path, &["yaml", "yml"])
 }
 
-pub(super) fn is_named_compose(path: &str) -> bool {
+pub(crate) fn is_named_compose(path: &str) -> bool {
     is_named_yaml(path) && name_of(path).contains("compose")
 }
 
@@ -73,7 +74,7 @@ pub(super) fn without_template_ending(path: &str) -> &str {
 
 impl FileKind {
     /// Returns the kind of a file that nobody has named, or `None` if it seems to have no node.
-    pub(super) fn of_found(path: &str, bytes: &[u8]) -> Option<Self> {
+    pub(crate) fn of_found(path: &str, bytes: &[u8]) -> Option<Self> {
         let (kind, text) = (Self::of(path, bytes), &*searchable(bytes));
         if has_ending(path, &["properties"]) {
             return Self::of_found_properties(kind, text);

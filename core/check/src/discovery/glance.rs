@@ -4,11 +4,11 @@ use alloc::collections::BTreeSet;
 use alloc::vec;
 use alloc::vec::Vec;
 
+use krabka_format_formatter::filesystem::{Fault, ReadFile, fill};
 use memchr::memmem::Finder;
 use zeroize::Zeroizing;
 
 use super::marks::{MENTIONS, ShortHash, names, searchable};
-use crate::filesystem::{Fault, ReadFile, fill};
 
 /// The size of a block. Most files fit into one.
 const BUFFER_BYTES: usize = 32 << 10;

@@ -4,10 +4,10 @@ use alloc::collections::BTreeSet;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use crate::check::marks::ShortHash;
+use crate::discovery::marks::ShortHash;
 
 #[derive(Default)]
-pub(in crate::check) struct NameIndex {
+pub(crate) struct NameIndex {
     /// All paths, each followed by a zero byte. Texts of their own would take twice the memory.
     paths: String,
     names: Vec<NameInFile>,
@@ -20,19 +20,19 @@ struct NameInFile {
 }
 
 impl NameIndex {
-    pub(in crate::check) fn add(&mut self, path: &str, names: BTreeSet<ShortHash>) {
+    pub(crate) fn add(&mut self, path: &str, names: BTreeSet<ShortHash>) {
         let place = self.paths.len();
         self.paths.extend([path, "\0"]);
         let in_file = |name| NameInFile { name, path: place };
         self.names.extend(names.into_iter().map(in_file));
     }
 
-    pub(super) const fn is_empty(&self) -> bool {
+    pub(crate) const fn is_empty(&self) -> bool {
         self.names.is_empty()
     }
 
     /// Removes the files that have one of these names, and returns their paths.
-    pub(super) fn take(&mut self, wanted: &BTreeSet<ShortHash>) -> Vec<String> {
+    pub(crate) fn take(&mut self, wanted: &BTreeSet<ShortHash>) -> Vec<String> {
         let fitting = self.names.iter().filter(|name| wanted.contains(&name.name));
         let places: BTreeSet<usize> = fitting.map(|name| name.path).collect();
         self.names.retain(|name| !places.contains(&name.path));

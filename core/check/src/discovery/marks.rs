@@ -36,20 +36,20 @@ const OF_A_NODE: [&str; 6] = [
 /// The longest name of an object of Kubernetes.
 const MOST_NAME_BYTES: usize = 253;
 
-pub(super) fn has(bytes: &[u8], word: &str) -> bool {
+pub(crate) fn has(bytes: &[u8], word: &str) -> bool {
     memmem::find(bytes, word.as_bytes()).is_some()
 }
 
-pub(super) fn mentions_kafka(bytes: &[u8]) -> bool {
+pub(crate) fn mentions_kafka(bytes: &[u8]) -> bool {
     MENTIONS.iter().any(|word| has(bytes, word))
 }
 
-pub(super) fn has_marks_of_a_node(bytes: &[u8]) -> bool {
+pub(crate) fn has_marks_of_a_node(bytes: &[u8]) -> bool {
     OF_A_NODE.iter().any(|word| has(bytes, word))
 }
 
 /// Returns a text in which ASCII can be searched: UTF-16 and UTF-32 lose their zero bytes.
-pub(super) fn searchable(bytes: &[u8]) -> Cow<'_, [u8]> {
+pub(crate) fn searchable(bytes: &[u8]) -> Cow<'_, [u8]> {
     if bytes.iter().take(8).any(|byte| *byte == 0) {
         Cow::Owned(bytes.iter().copied().filter(|byte| *byte != 0).collect())
     } else {
@@ -59,22 +59,22 @@ pub(super) fn searchable(bytes: &[u8]) -> Cow<'_, [u8]> {
 
 /// A name or a content in four bytes. If two share one, a file is read in vain.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) struct ShortHash(u32);
+pub(crate) struct ShortHash(u32);
 
 impl ShortHash {
-    pub(super) fn of(name: &[u8]) -> Self {
+    pub(crate) fn of(name: &[u8]) -> Self {
         let mut hasher = XxHash32::with_seed(0);
         hasher.write(name);
         Self(hasher.finish_32())
     }
 }
 
-pub(super) fn is_of_name(byte: u8) -> bool {
+pub(crate) fn is_of_name(byte: u8) -> bool {
     matches!(byte, b'a'..=b'z' | b'0'..=b'9' | b'-' | b'.')
 }
 
 /// Returns the value of each key `name` in YAML or JSON, if an object of Kubernetes can have it.
-pub(super) fn names(bytes: &[u8]) -> Vec<&[u8]> {
+pub(crate) fn names(bytes: &[u8]) -> Vec<&[u8]> {
     let value = |at: usize| {
         let rest = bytes.get(at..)?.strip_prefix(b"name")?;
         let rest = without_quote(rest).strip_prefix(b":")?;

@@ -4,7 +4,7 @@ use alloc::vec::Vec;
 
 /// The patterns of one file, or of the command line.
 #[derive(Debug, Default)]
-pub(super) struct Patterns(Vec<Pattern>);
+pub(crate) struct Patterns(Vec<Pattern>);
 
 #[derive(Debug)]
 struct Pattern {
@@ -35,12 +35,12 @@ enum GlobToken {
 }
 
 impl Patterns {
-    pub(super) fn of<'a>(lines: impl Iterator<Item = &'a [u8]>) -> Self {
+    pub(crate) fn of<'a>(lines: impl Iterator<Item = &'a [u8]>) -> Self {
         Self(lines.filter_map(Pattern::parse).collect())
     }
 
     /// Returns whether the last pattern that fits a path excludes it, or `None` if none fits.
-    pub(super) fn excludes(&self, path: &str, is_directory: bool) -> Option<bool> {
+    pub(crate) fn excludes(&self, path: &str, is_directory: bool) -> Option<bool> {
         if self.0.is_empty() {
             return None;
         }

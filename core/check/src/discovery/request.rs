@@ -3,13 +3,14 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use krabka_format_formatter::filesystem::{Fault, Filesystem};
+
 use super::file_kind::FileKind;
-use super::outside::OutsideNames;
-use super::result::Checked;
 use super::selector::Selector;
-use crate::config::providers::Sources;
-use crate::containers::format::Formatter;
-use crate::filesystem::{Fault, Filesystem};
+use crate::cluster::outside::OutsideNames;
+use crate::deployment::format::Formatter;
+use crate::properties::providers::Sources;
+use crate::report::result::Checked;
 
 /// The maximum size of a file, and of standard input.
 pub const MOST_FILE_BYTES: usize = 64 << 20;
@@ -47,12 +48,12 @@ pub enum Program {
 
 impl Request {
     /// Returns whether `krabka-format` was given one path. If its file has flags, no finding names it.
-    pub(super) fn has_one_path(&self) -> bool {
+    pub(crate) fn has_one_path(&self) -> bool {
         self.program == Program::KrabkaFormat && self.paths.len() == 1
     }
 
     /// Returns the kind of a named file that shows none.
-    pub(super) fn default_kind(&self) -> FileKind {
+    pub(crate) fn default_kind(&self) -> FileKind {
         if self.has_one_path() {
             FileKind::Flags
         } else {

@@ -2,7 +2,7 @@
 
 use alloc::string::String;
 
-use crate::Code;
+use krabka_format_formatter::Code;
 
 /// The findings that a user accepts.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -15,7 +15,7 @@ pub enum Selector {
 }
 
 impl Selector {
-    pub(super) fn selects(&self, code: Code, rule: Option<&str>) -> bool {
+    pub(crate) fn selects(&self, code: Code, rule: Option<&str>) -> bool {
         match self {
             Self::Code(own) => *own == code,
             Self::Rule(own) => rule == Some(own),

@@ -1,12 +1,13 @@
 //! The files that may describe a node, but that only another program can turn into its keys.
 
-use crate::check::cluster::Cluster;
-use crate::check::result::Checked;
-use crate::containers::instance::needs_zookeeper;
-use crate::containers::judge::finish;
-use crate::containers::yaml::template;
+use krabka_format_disks::config_finding::{ConfigFinding, Place};
+
+use crate::cluster::Cluster;
+use crate::container::yaml::template;
+use crate::deployment::instance::needs_zookeeper;
+use crate::deployment::judge::finish;
+use crate::report::result::Checked;
 use crate::rule::declare_rules;
-use crate::rules::configuration::{ConfigFinding, Place};
 
 declare_rules! {
     fn chart() {
@@ -75,7 +76,7 @@ impl Unread {
         alone(&self.gap(path))
     }
 
-    pub(super) fn gap(self, path: &str) -> ConfigFinding {
+    pub(crate) fn gap(self, path: &str) -> ConfigFinding {
         let problem = match self {
             Self::Template => template(),
             Self::Chart => chart(),
@@ -90,7 +91,7 @@ impl Unread {
 }
 
 /// Returns the result that has only this finding.
-pub(super) fn alone(found: &ConfigFinding) -> Checked {
+pub(crate) fn alone(found: &ConfigFinding) -> Checked {
     let mut cluster = Cluster::default();
     cluster.add_found(found);
     finish(cluster)

@@ -6,20 +6,22 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use krabka_format_disks::config_finding::{ConfigFinding, Place};
+use krabka_format_formatter::filesystem::{
+    Directory, Entry, EntryKind, ErrorKind, Fault, Operation, join,
+};
+use krabka_format_formatter::text_file::TextFile;
 use zeroize::Zeroizing;
 
 use super::file_kind::{
     has_ending, is_named_compose, is_named_kustomization, is_named_yaml, without_template_ending,
 };
 use super::glance::{Glance, Scanner};
-use super::manifests::NameIndex;
+use super::index::NameIndex;
 use super::patterns::Patterns;
 use super::request::Inputs;
-use crate::containers::files::unreadable;
-use crate::filesystem::{Directory, Entry, EntryKind, ErrorKind, Fault, Operation, join};
+use crate::container::files::unreadable;
 use crate::rule::declare_rules;
-use crate::rules::configuration::{ConfigFinding, Place};
-use crate::text_file::TextFile;
 
 declare_rules! {
     pub(crate) fn nothing_found() {
@@ -60,26 +62,26 @@ const OF_TOOLS: [&str; 9] = [
 
 /// What directories hold, each in the order of the names.
 #[derive(Default)]
-pub(super) struct DiscoveredFiles {
+pub(crate) struct DiscoveredFiles {
     /// The files that mention Kafka, and the kustomizations.
-    pub(super) files: Vec<String>,
+    pub(crate) files: Vec<String>,
     /// The compose files that do not mention Kafka. They may change or name one that does.
-    pub(super) other_compose_files: Vec<String>,
-    pub(super) charts: Vec<Chart>,
+    pub(crate) other_compose_files: Vec<String>,
+    pub(crate) charts: Vec<Chart>,
     /// The gaps for what cannot be read.
-    pub(super) gaps: Vec<ConfigFinding>,
+    pub(crate) gaps: Vec<ConfigFinding>,
     /// True if a file has the name of a configuration, whatever is in it.
-    pub(super) has_any: bool,
+    pub(crate) has_any: bool,
 }
 
 /// A chart of Helm, whose files are templates.
-pub(super) struct Chart {
-    pub(super) path: String,
+pub(crate) struct Chart {
+    pub(crate) path: String,
     /// Its files that mention Kafka.
-    pub(super) files: Vec<String>,
+    pub(crate) files: Vec<String>,
 }
 
-pub(super) struct DirectoryWalk<'a> {
+pub(crate) struct DirectoryWalk<'a> {
     inputs: &'a dyn Inputs,
     excluded: &'a Patterns,
     /// Gets the manifests that do not mention Kafka.
@@ -101,7 +103,7 @@ struct Ignored {
 
 impl<'a> DirectoryWalk<'a> {
     /// Searches a directory. Follows a link to a file, but none to a directory.
-    pub(super) fn search(
+    pub(crate) fn search(
         path: &str,
         excluded: &'a Patterns,
         index: &'a mut NameIndex,
@@ -251,7 +253,7 @@ fn may_be_configuration(name: &str) -> bool {
 }
 
 /// Returns the gap for a path that cannot be read, unless there is no file behind it.
-pub(super) fn gap_for(path: &str, fault: &Fault) -> Option<ConfigFinding> {
+pub(crate) fn gap_for(path: &str, fault: &Fault) -> Option<ConfigFinding> {
     let is_no_file = matches!(
         fault.kind,
         ErrorKind::NotFound | ErrorKind::IsADirectory | ErrorKind::NotARegularFile

@@ -4,8 +4,9 @@
 use alloc::format;
 use alloc::string::String;
 
+use krabka_format_formatter::filesystem::components;
+
 use super::image::Image;
-use crate::filesystem::components;
 
 /// The program behind `/bin/sh`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -2,13 +2,14 @@
 
 use alloc::string::String;
 
+use krabka_format_disks::config_finding::ConfigFinding;
+
 use super::configure::{self, CLUSTER_ID, JMX_PORT, NOT_KEYS};
 use super::shell::{Shell, known};
 use super::{links, misnamed, shipped};
-use crate::config::dialect::Dialect;
-use crate::config::keys;
+use crate::properties::dialect::Dialect;
+use crate::properties::keys;
 use crate::rule::declare_rules;
-use crate::rules::configuration::ConfigFinding;
 
 declare_rules! {
     fn service_hides_defaults(name: &str) {
@@ -122,7 +123,7 @@ fn key(name: &str, dialect: Dialect) -> String {
 }
 
 /// Returns the key for the name of a variable behind its prefix.
-pub(in crate::containers) fn key_without_prefix(name: &str) -> String {
+pub(crate) fn key_without_prefix(name: &str) -> String {
     let dotted = name.to_lowercase().replace('_', ".");
     if !dotted.as_bytes().windows(2).any(|pair| pair == b"..") {
         return dotted;

@@ -3,11 +3,12 @@
 use alloc::format;
 use alloc::string::String;
 
+use krabka_format_disks::config_finding::ConfigFinding;
+use krabka_format_formatter::mask::masked;
+
 use super::shell::{Shell, known};
-use crate::config::keys;
-use crate::mask::masked;
+use crate::properties::keys;
 use crate::rule::declare_rules;
-use crate::rules::configuration::ConfigFinding;
 
 declare_rules! {
     fn controller_advertises() {

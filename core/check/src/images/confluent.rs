@@ -4,12 +4,13 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use krabka_format_disks::config_finding::ConfigFinding;
+
 use super::configure::{self, ADVERTISED, CLUSTER_ID, JMX_PORT, LISTENERS, NOT_KEYS, ROLES};
-use super::image::Image;
 use super::shell::{Shell, known, some_builds_need};
 use super::{links, misnamed};
+use crate::image_table::image::Image;
 use crate::rule::declare_rules;
-use crate::rules::configuration::ConfigFinding;
 
 declare_rules! {
     fn deprecated(name: &str) {

@@ -2,11 +2,11 @@
 
 use alloc::string::String;
 
+use krabka_format_disks::config_finding::Place;
 use zeroize::Zeroizing;
 
-use crate::config::entry::Entry;
-use crate::config::providers::Sources;
-use crate::rules::configuration::Place;
+use crate::properties::entry::Entry;
+use crate::properties::providers::Sources;
 
 /// An environment variable.
 #[derive(derive_more::Debug, Clone)]

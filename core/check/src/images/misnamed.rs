@@ -3,12 +3,13 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use krabka_format_disks::config_finding::ConfigFinding;
+
 use super::bitnami::names::{CLUSTER_IDS, PREFIX};
 use super::configure::CLUSTER_ID;
 use super::shell::Shell;
-use crate::config::keys;
+use crate::properties::keys;
 use crate::rule::{Words, declare_rules};
-use crate::rules::configuration::ConfigFinding;
 
 declare_rules! {
     fn prefix_not_read(name: &str, meant: &str) {

@@ -9,23 +9,22 @@ pub(crate) mod bitnami;
 pub(crate) mod configure;
 pub(crate) mod confluent;
 mod container;
-pub(crate) mod image;
 pub(crate) mod links;
 pub(crate) mod misnamed;
 pub(crate) mod shell;
 mod shipped;
 #[cfg(test)]
 mod tests;
-pub(crate) mod traits;
 mod translation;
 
-pub(super) use apache::key_without_prefix;
+pub(crate) use apache::key_without_prefix;
 pub use container::{Container, Variable};
-pub use image::Image;
 pub use translation::Translation;
 
-use crate::config::dialect::Dialect;
-use crate::rules::configuration::ConfigFinding;
+use krabka_format_disks::config_finding::ConfigFinding;
+
+use crate::image_table::image::Image;
+use crate::properties::dialect::Dialect;
 use shell::Shell;
 
 /// Does what the start script of an image does before it starts Kafka.

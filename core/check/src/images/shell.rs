@@ -5,19 +5,19 @@ use alloc::collections::BTreeMap;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use krabka_format_disks::config_finding::{ConfigFinding, Place};
+use krabka_format_formatter::diagnostics::{Detail, Problem};
+use krabka_format_formatter::filesystem::ErrorKind;
+use krabka_format_formatter::java::properties::{load_with_lines, loads_unchanged};
+use krabka_format_formatter::mask::masked;
 use zeroize::Zeroizing;
 
 use super::container::{Container, Variable};
 use super::translation::Translation;
-use crate::config::dialect::Dialect;
-use crate::config::entry::Entry;
-use crate::config::surroundings::JAVA_OPTIONS;
-use crate::filesystem::ErrorKind;
-use crate::java::properties::{load_with_lines, loads_unchanged};
-use crate::mask::masked;
-use crate::problems::{Detail, Problem};
+use crate::properties::dialect::Dialect;
+use crate::properties::entry::Entry;
+use crate::properties::surroundings::JAVA_OPTIONS;
 use crate::rule::{Words, declare_rules};
-use crate::rules::configuration::{ConfigFinding, Place};
 
 declare_rules! {
     fn needs(name: &str, reason: Words) {

@@ -4,12 +4,14 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use krabka_format_disks::config_finding::Place;
+use krabka_format_formatter::filesystem::{ErrorKind, Fault, Operation};
+
 use super::shell::known;
-use super::{Container, Image, Translation, Variable, run_script};
-use crate::config::providers::Sources;
-use crate::config::release::parse_version;
-use crate::filesystem::{ErrorKind, Fault, Operation};
-use crate::rules::configuration::Place;
+use super::{Container, Translation, Variable, run_script};
+use crate::image_table::Image;
+use crate::properties::providers::Sources;
+use crate::properties::release::parse_version;
 
 /// The line of the service. The variables follow it.
 const SERVICE: usize = 10;

@@ -3,12 +3,12 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use krabka_format_disks::config_finding::ConfigFinding;
 use zeroize::Zeroizing;
 
 use super::container::Variable;
-use crate::config::entry::Entry;
-use crate::config::numbered::RefusedLine;
-use crate::rules::configuration::ConfigFinding;
+use crate::properties::entry::Entry;
+use crate::properties::numbered::RefusedLine;
 
 /// What the start script of an image makes of the variables.
 #[derive(derive_more::Debug, Default)]

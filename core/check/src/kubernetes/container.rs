@@ -2,24 +2,25 @@
 
 use alloc::vec::Vec;
 
+use krabka_format_disks::config_finding::{ConfigFinding, Place};
+
 use super::chart::{InitContainer, is_of_chart};
 use super::init_containers::Preparation;
 use super::names::is_headless;
 use super::objects::{Lookup, MOST_WITH_NAME, ObjectKind};
 use super::variables::{Environment, InPod};
 use super::{fields, mounts, resources, security};
-use crate::config::surroundings::Runner;
-use crate::containers::command::Argument;
-use crate::containers::draft::ConfigDraft;
-use crate::containers::format::{self, Build};
-use crate::containers::instance::{Instance, are_of_a_node};
-use crate::containers::mounts::Mounts;
-use crate::containers::reference::Reference;
-use crate::containers::runtime::{Probe, Runtime, Stated};
-use crate::containers::text::{Assigned, Text, Variables};
-use crate::containers::yaml::Yaml;
+use crate::container::mounts::Mounts;
+use crate::container::reference::Reference;
+use crate::container::runtime::{Probe, Runtime, Stated};
+use crate::container::text::{Assigned, Text, Variables};
+use crate::container::yaml::Yaml;
+use crate::deployment::command::Argument;
+use crate::deployment::draft::ConfigDraft;
+use crate::deployment::format::{self, Build};
+use crate::deployment::instance::{Instance, are_of_a_node};
+use crate::properties::surroundings::Runner;
 use crate::rule::declare_rules;
-use crate::rules::configuration::{ConfigFinding, Place};
 
 declare_rules! {
     fn init_container_not_judged() {

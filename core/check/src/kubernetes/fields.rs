@@ -4,13 +4,14 @@
 use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
 
+use krabka_format_disks::config_finding::ConfigFinding;
+use krabka_format_formatter::definitions::near::is_within;
+
 use super::workload::Workload;
-use crate::containers::fields::Inner::{HarmlessIf, Has};
-use crate::containers::fields::{Fields, LeftOver, field_not_judged};
-use crate::containers::yaml::Yaml;
-use crate::definitions::near::is_within;
+use crate::container::yaml::Yaml;
+use crate::deployment::fields::Inner::{HarmlessIf, Has};
+use crate::deployment::fields::{Fields, LeftOver, field_not_judged};
 use crate::rule::{Words, declare_rules};
-use crate::rules::configuration::ConfigFinding;
 
 declare_rules! {
     fn field_misspelt(name: &str, meant: Words) {

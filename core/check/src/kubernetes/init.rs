@@ -4,18 +4,19 @@ use alloc::collections::BTreeMap;
 use alloc::string::ToString as _;
 use alloc::vec::Vec;
 
+use krabka_format_disks::config_finding::ConfigFinding;
+use krabka_format_formatter::diagnostics::Problem;
+
 use super::container::{PodContainer, image_name};
 use super::names::{Name, Names};
 use super::objects::{Lookup, ObjectKind, switch};
 use super::security;
 use super::variables::InPod;
 use super::workload::Pod;
-use crate::containers::format::{self, Build, Format, Process, runtime_unknown};
-use crate::containers::reach::host_not_given;
-use crate::containers::yaml::Yaml;
-use crate::problems::Problem;
+use crate::container::yaml::Yaml;
+use crate::deployment::format::{self, Build, Format, Process, runtime_unknown};
+use crate::deployment::reach::host_not_given;
 use crate::rule::declare_rules;
-use crate::rules::configuration::ConfigFinding;
 
 declare_rules! {
     fn root_refused() {

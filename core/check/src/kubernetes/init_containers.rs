@@ -2,7 +2,7 @@
 
 use alloc::vec::Vec;
 
-use crate::containers::yaml::Yaml;
+use crate::container::yaml::Yaml;
 
 /// The programs that change no content of a file, and that wait for nothing.
 const HARMLESS: [&str; 10] = [

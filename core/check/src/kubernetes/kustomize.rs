@@ -4,12 +4,13 @@ use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use krabka_format_disks::config_finding::ConfigFinding;
+
 use super::objects::KubernetesObject;
 use super::workload::Workload;
-use crate::containers::files::{resolve, split_path};
-use crate::containers::yaml::Yaml;
+use crate::container::files::{resolve, split_path};
+use crate::container::yaml::Yaml;
 use crate::rule::declare_rules;
-use crate::rules::configuration::ConfigFinding;
 
 declare_rules! {
     pub(super) fn kustomization_not_applied(key: &str) {

@@ -27,4 +27,4 @@ mod workload;
 
 pub(crate) use kustomize::is_kustomization;
 pub(crate) use run::parse_manifests;
-pub use run::{Manifests, is_manifest};
+pub(crate) use run::{Manifests, is_manifest};

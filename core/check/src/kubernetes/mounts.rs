@@ -5,15 +5,16 @@ use alloc::format;
 use alloc::rc::Rc;
 use alloc::string::String;
 
+use krabka_format_disks::config_finding::{ConfigFinding, Place};
+use krabka_format_formatter::filesystem::{clean, join};
+
 use super::objects::ObjectKind;
 use super::variables::{Environment, InPod, data, reference};
-use crate::containers::fields::field_not_judged;
-use crate::containers::mounts::{Backing, Mount, MountSource, MountedText, Mounts};
-use crate::containers::text::Text;
-use crate::containers::yaml::Yaml;
-use crate::filesystem::{clean, join};
+use crate::container::mounts::{Backing, Mount, MountSource, MountedText, Mounts};
+use crate::container::text::Text;
+use crate::container::yaml::Yaml;
+use crate::deployment::fields::field_not_judged;
 use crate::rule::declare_rules;
-use crate::rules::configuration::{ConfigFinding, Place};
 
 declare_rules! {
     fn volume_missing(name: &str) {

@@ -5,15 +5,16 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use krabka_format_formatter::diagnostics::Problem;
+use krabka_format_formatter::voters::reach::is_own_machine;
+
 use super::objects::{KubernetesObject, Lookup, MOST_WITH_NAME, ObjectKind, Objects};
 use super::workload::{DOMAIN, POD_NAME, Pod, Workload, number};
-use crate::check::outside::OutsideNames;
-use crate::config::address::is_unknown_host;
-use crate::containers::network::{HostTarget, Network, Placement};
-use crate::containers::yaml::Yaml;
-use crate::problems::Problem;
+use crate::cluster::outside::OutsideNames;
+use crate::container::yaml::Yaml;
+use crate::deployment::network::{HostTarget, Network, Placement};
+use crate::properties::address::is_unknown_host;
 use crate::rule::declare_rules;
-use crate::voters::reach::is_own_machine;
 
 declare_rules! {
     pub(super) fn name_not_given(key: &str, host: &str) {

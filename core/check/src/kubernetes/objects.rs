@@ -5,9 +5,9 @@ use alloc::string::String;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
-use crate::containers::files::split_path;
-use crate::containers::network::Profiles;
-use crate::containers::yaml::Yaml;
+use crate::container::files::split_path;
+use crate::container::yaml::Yaml;
+use crate::deployment::network::Profiles;
 
 /// The namespace of an object that names none, unless other objects do.
 const DEFAULT_NAMESPACE: &str = "default";

@@ -2,15 +2,16 @@
 
 use alloc::vec::Vec;
 
+use krabka_format_disks::config_finding::ConfigFinding;
+use krabka_format_formatter::diagnostics::Problem;
+
 use super::names::Names;
 use super::services::port_name_unknown;
 use super::workload::Pod;
-use crate::containers::member::Member;
-use crate::containers::probes::{Failure, Probe, Speaks};
-use crate::containers::yaml::Yaml;
-use crate::problems::Problem;
+use crate::container::yaml::Yaml;
+use crate::deployment::member::Member;
+use crate::deployment::probes::{Failure, Probe, Speaks};
 use crate::rule::{Words, declare_rules};
-use crate::rules::configuration::ConfigFinding;
 
 declare_rules! {
     fn probe_fails(cause: &Problem, effect: Words) {

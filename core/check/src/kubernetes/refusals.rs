@@ -5,14 +5,15 @@ use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
 use core::ops::RangeInclusive;
 
+use krabka_format_disks::config_finding::ConfigFinding;
+use krabka_format_formatter::diagnostics::Problem;
+
 use super::kustomize::kustomization_not_applied;
 use super::names::{Names, is_headless};
 use super::objects::KubernetesObject;
 use super::workload::{Workload, number};
-use crate::containers::yaml::Yaml;
-use crate::problems::Problem;
+use crate::container::yaml::Yaml;
 use crate::rule::{Words, declare_rules};
-use crate::rules::configuration::ConfigFinding;
 
 declare_rules! {
     fn other_api_version(expected: Words) {

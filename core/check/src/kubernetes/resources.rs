@@ -2,11 +2,12 @@
 
 use alloc::vec::Vec;
 
-use crate::containers::fields::field_not_judged;
-use crate::containers::runtime::Stated;
-use crate::containers::yaml::Yaml;
+use krabka_format_disks::config_finding::ConfigFinding;
+
+use crate::container::runtime::Stated;
+use crate::container::yaml::Yaml;
+use crate::deployment::fields::field_not_judged;
 use crate::rule::declare_rules;
-use crate::rules::configuration::ConfigFinding;
 
 declare_rules! {
     fn quantity_malformed(name: &str) {

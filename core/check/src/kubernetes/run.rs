@@ -4,6 +4,10 @@ use alloc::format;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
+use krabka_format_disks::config_finding::{ConfigFinding, Place};
+use krabka_format_formatter::Code;
+use krabka_format_formatter::diagnostics::Problem;
+
 use super::container::{PodContainer, image_name, is_this_program};
 use super::init::{self, PodFormat};
 use super::kustomize::{Kustomizations, is_kustomization};
@@ -12,22 +16,18 @@ use super::objects::{KubernetesObject, ObjectKind, Objects};
 use super::variables::InPod;
 use super::workload::{Pod, Workload, has_containers, is_patch, names_kafka};
 use super::{fields, refusals, secrets, traps};
-use crate::Code;
-use crate::check::outside::OutsideNames;
-use crate::check::result::Checked;
-use crate::config::dialect::Dialect;
-use crate::containers::files::FileCache;
-use crate::containers::format::{self, Format, Formatter, OWN_USER, unrecognised_run};
-use crate::containers::instance::{NotRunning, are_of_a_node};
-use crate::containers::judge::{Deployment, NodeCandidate, shown_name};
-use crate::containers::krabka;
-use crate::containers::limits::{MOST_REPLICAS, replicas_not_known};
-use crate::containers::network::Placement;
-use crate::containers::probes;
-use crate::containers::yaml::{self, RepeatedKeys, Yaml};
-use crate::problems::Problem;
+use crate::cluster::outside::OutsideNames;
+use crate::container::files::FileCache;
+use crate::container::limits::{MOST_REPLICAS, replicas_not_known};
+use crate::container::yaml::{self, RepeatedKeys, Yaml};
+use crate::deployment::format::{self, Format, Formatter, OWN_USER, unrecognised_run};
+use crate::deployment::instance::{NotRunning, are_of_a_node};
+use crate::deployment::judge::{Deployment, NodeCandidate, shown_name};
+use crate::deployment::network::Placement;
+use crate::deployment::{krabka, probes};
+use crate::properties::dialect::Dialect;
+use crate::report::result::Checked;
 use crate::rule::declare_rules;
-use crate::rules::configuration::{ConfigFinding, Place};
 
 declare_rules! {
     fn node_after_format_unknown() {
@@ -107,7 +107,7 @@ const OF_OPERATORS: [&str; 5] = [
 const OF_CHARTS: [&str; 3] = ["Application", "HelmChart", "HelmRelease"];
 
 /// Returns whether a file has the keys of an object of Kubernetes, in YAML or in JSON.
-pub fn is_manifest<'a>(lines: impl Iterator<Item = &'a [u8]>) -> bool {
+pub(crate) fn is_manifest<'a>(lines: impl Iterator<Item = &'a [u8]>) -> bool {
     let (mut has_version, mut has_kind) = (false, false);
     for line in lines {
         // A compose file may have a manifest in one of its values.
@@ -140,7 +140,7 @@ pub(crate) fn parse_manifests(path: &str, bytes: &[u8]) -> Result<Vec<Yaml>, Con
 /// The manifests of one check. They are taken for all that is applied together.
 #[derive(derive_more::Debug)]
 #[debug("Manifests")]
-pub struct Manifests {
+pub(crate) struct Manifests {
     files: FileCache<'static>,
     objects: Vec<KubernetesObject>,
     deployment: Deployment,
@@ -164,11 +164,6 @@ impl Default for Manifests {
 }
 
 impl Manifests {
-    /// Adds the documents of a file.
-    pub fn add(&mut self, path: &str, bytes: &[u8]) {
-        self.add_parsed(path, parse_manifests(path, bytes).as_deref());
-    }
-
     /// Adds the result of [`parse_manifests`], or some of its documents.
     pub(crate) fn add_parsed(&mut self, path: &str, documents: Result<&[Yaml], &ConfigFinding>) {
         self.deployment.cluster.name_file(path);
@@ -235,7 +230,7 @@ impl Manifests {
     }
 
     /// Checks the nodes. `dialect` is for images whose tag names no release.
-    pub fn check(
+    pub(crate) fn check(
         self,
         dialect: Dialect,
         formatter: &dyn Formatter,

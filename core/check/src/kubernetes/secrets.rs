@@ -14,8 +14,8 @@ use zeroize::Zeroizing;
 
 use super::objects::{KubernetesObject, ObjectKind};
 use super::variables::Datum;
-use crate::check::result::{Checked, Finding};
-use crate::containers::yaml::Yaml;
+use crate::container::yaml::Yaml;
+use crate::report::result::{Checked, Finding};
 
 /// Returns the objects with other values in their Secrets, or `None` if they have no Secret.
 pub(super) fn with_decoys(objects: &[KubernetesObject]) -> Option<Vec<KubernetesObject>> {

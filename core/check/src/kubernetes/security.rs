@@ -1,7 +1,7 @@
 //! The `securityContext` of a container, with that of its pod.
 
-use crate::containers::runtime::{Security, Stated, User};
-use crate::containers::yaml::Yaml;
+use crate::container::runtime::{Security, Stated, User};
+use crate::container::yaml::Yaml;
 
 /// A field of the container counts before that of the pod.
 pub(super) fn of(container: &Yaml, pod_spec: &Yaml) -> Security {

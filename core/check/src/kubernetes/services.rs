@@ -3,20 +3,21 @@
 use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
 
+use krabka_format_disks::config_finding::ConfigFinding;
+use krabka_format_formatter::diagnostics::Problem;
+use krabka_format_formatter::voters::reach::is_own_machine;
+
 use super::names::{
     Name, Names, Selected, is_headless, name_not_given, no_cluster_dns, no_selector,
 };
 use super::objects::KubernetesObject;
 use super::workload::{Pod, Workload, number};
-use crate::config::keys::{ADVERTISED, LISTENERS};
-use crate::config::listeners::Listener;
-use crate::containers::advertised::{AddressUsers, advertised_port_differs, clients_may_fail};
-use crate::containers::member::Member;
-use crate::containers::yaml::Yaml;
-use crate::problems::Problem;
+use crate::container::yaml::Yaml;
+use crate::deployment::advertised::{AddressUsers, advertised_port_differs, clients_may_fail};
+use crate::deployment::member::Member;
+use crate::properties::keys::{ADVERTISED, LISTENERS};
+use crate::properties::listeners::Listener;
 use crate::rule::declare_rules;
-use crate::rules::configuration::ConfigFinding;
-use crate::voters::reach::is_own_machine;
 
 declare_rules! {
     pub(super) fn selects_no_given_pod(name: &str) {

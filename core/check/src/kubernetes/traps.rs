@@ -4,16 +4,17 @@
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
+use krabka_format_disks::config_finding::ConfigFinding;
+use krabka_format_formatter::diagnostics::Problem;
+
 use super::names::{Name, Names, Selected, is_headless, no_cluster_dns, no_selector};
 use super::objects::{KubernetesObject, switch};
 use super::probes;
 use super::services::{self, Services, port_name_unknown, selects_no_given_pod, target_not_known};
 use super::workload::{Pod, Workload};
-use crate::containers::member::{Member, NamedController};
-use crate::containers::yaml::Yaml;
-use crate::problems::Problem;
+use crate::container::yaml::Yaml;
+use crate::deployment::member::{Member, NamedController};
 use crate::rule::declare_rules;
-use crate::rules::configuration::ConfigFinding;
 
 declare_rules! {
     fn namespaces_differ(first: &str, second: &str) {

@@ -6,17 +6,17 @@ use alloc::vec::Vec;
 
 use base64::engine::general_purpose::STANDARD;
 use base64::{DecodeError, Engine as _};
+use krabka_format_disks::config_finding::{ConfigFinding, Place};
+use krabka_format_formatter::mask::is_name_of_secret;
 use zeroize::Zeroizing;
 
 use super::objects::{KubernetesObject, Lookup, ObjectKind, Objects};
 use super::workload::Pod;
-use crate::containers::limits::Expansion;
-use crate::containers::text::{self, Assigned, Text, Variables};
-use crate::containers::unreplaced::{References, Unreplaced};
-use crate::containers::yaml::Yaml;
-use crate::mask::is_name_of_secret;
+use crate::container::limits::Expansion;
+use crate::container::text::{self, Assigned, Text, Variables};
+use crate::container::yaml::Yaml;
+use crate::deployment::unreplaced::{References, Unreplaced};
 use crate::rule::{Words, declare_rules};
-use crate::rules::configuration::{ConfigFinding, Place};
 
 declare_rules! {
     fn value_needs_quotes(name: &str) {

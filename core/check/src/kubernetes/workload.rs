@@ -6,9 +6,9 @@ use alloc::sync::Arc;
 use core::ops::Range;
 
 use super::objects::{KubernetesObject, switch};
-use crate::containers::shell::Host;
-use crate::containers::text::Text;
-use crate::containers::yaml::Yaml;
+use crate::container::text::Text;
+use crate::container::yaml::Yaml;
+use crate::shell::Host;
 
 /// The labels that Kubernetes gives to each pod of a `StatefulSet`.
 pub(super) const POD_NAME: &str = "statefulset.kubernetes.io/pod-name";

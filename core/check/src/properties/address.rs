@@ -3,8 +3,9 @@
 use alloc::string::String;
 use core::str::FromStr;
 
+use krabka_format_formatter::voters::reach::Destination;
+
 use super::dialect::Dialect;
-use crate::voters::reach::Destination;
 
 /// The host in place of one that is not known before a node runs. Kafka's pattern accepts it, and no
 /// real host has this name.
@@ -97,7 +98,7 @@ fn is_of_host(character: char) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::config::release::parse_version;
+    use crate::properties::release::parse_version;
 
     fn host(text: &str, version: &str) -> Option<String> {
         let dialect = parse_version(version, "test").unwrap();

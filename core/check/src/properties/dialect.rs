@@ -3,9 +3,10 @@
 use alloc::format;
 use alloc::string::String;
 
-use crate::definitions::Definitions;
-use crate::features::{KafkaRelease, KafkaVersion, MetadataVersion};
-use crate::problems::Problem;
+use krabka_format_formatter::definitions::Definitions;
+use krabka_format_formatter::diagnostics::Problem;
+use krabka_format_formatter::features::{KafkaRelease, KafkaVersion, MetadataVersion};
+
 use crate::rule::declare_rules;
 
 declare_rules! {

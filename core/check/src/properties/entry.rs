@@ -2,9 +2,8 @@
 
 use alloc::string::String;
 
+use krabka_format_disks::config_finding::Place;
 use zeroize::Zeroizing;
-
-use crate::rules::configuration::Place;
 
 /// A key and its value, from a file or from a variable.
 #[derive(derive_more::Debug, Clone)]

@@ -4,8 +4,9 @@ use alloc::collections::BTreeSet;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::properties::ServerProperties;
-use crate::rules::configuration::{ConfigFinding, Place, Suspicion};
+use krabka_format_disks::config_finding::{ConfigFinding, Place, Suspicion};
+
+use super::server_properties::ServerProperties;
 
 /// The files that a node opens at its start, and that were not read.
 #[derive(Debug, Default)]

@@ -1,10 +1,11 @@
 //! The roles and the id of a node (`KRaftConfigs`, `KafkaConfig`).
 
+use krabka_format_disks::config_finding::ConfigFinding;
+use krabka_format_formatter::ids::NodeId;
+
 use super::keys::{BROKER_ID, NODE_ID, ROLES, ZOOKEEPER};
-use super::properties::{ServerProperties, empty_item, empty_list, not_one_of};
-use crate::ids::NodeId;
+use super::server_properties::{ServerProperties, empty_item, empty_list, not_one_of};
 use crate::rule::{Words, declare_rules};
-use crate::rules::configuration::ConfigFinding;
 
 declare_rules! {
     fn role_repeated() {
@@ -146,7 +147,7 @@ pub(crate) fn check_same_ids(
 mod tests {
     use alloc::string::ToString as _;
 
-    use crate::config::testing::{accepted, assert_refused, read};
+    use crate::properties::testing::{accepted, assert_refused, read};
 
     #[test]
     fn refuses_a_file_for_zookeeper() {

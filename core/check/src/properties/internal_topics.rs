@@ -2,7 +2,7 @@
 
 use alloc::vec::Vec;
 
-use super::properties::ServerProperties;
+use super::server_properties::ServerProperties;
 
 /// A number of replicas that such a topic needs.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]

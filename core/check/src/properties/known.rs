@@ -3,16 +3,17 @@
 
 use alloc::string::String;
 
+use krabka_format_formatter::Code;
+use krabka_format_formatter::ids::NodeId;
+
 use super::findings::{NodeFindings, known};
 use super::identity::{self, Roles};
 use super::keys::{BROKER_ID, LOG_DIRS, METADATA_LOG_DIR, NODE_ID, ROLES};
 use super::listeners::Listeners;
 use super::node::NodeConfig;
-use super::properties::ServerProperties;
 use super::quorum::QuorumConfig;
+use super::server_properties::ServerProperties;
 use super::storage::{self, Storage};
-use crate::Code;
-use crate::ids::NodeId;
 
 /// What the further rules about one node need to know of it. `None` is not known.
 #[derive(Debug, Clone, Copy)]

@@ -7,7 +7,7 @@
 //! ```
 //!
 //! A format reads only the keys of storage, roles, listeners and the quorum. A [`Review`] reads all.
-//! A rule is declared beside its logic, and makes a [`ConfigFinding`] in a [`Place`].
+//! A rule is declared beside its logic, and makes a `ConfigFinding` in a `Place`.
 //! The caller reads the files and the environment: see [`Sources`] and [`Disks`].
 
 pub(crate) mod address;
@@ -24,15 +24,13 @@ pub(crate) mod node;
 pub(crate) mod numbered;
 pub(crate) mod parsed;
 pub(crate) mod persistence;
-pub(crate) mod properties;
 pub(crate) mod providers;
-pub(crate) mod question;
 pub(crate) mod quorum;
 pub(crate) mod refusal;
 pub(crate) mod release;
-pub(crate) mod released;
 pub(crate) mod review;
 pub(crate) mod security;
+pub(crate) mod server_properties;
 pub(crate) mod slips;
 pub(crate) mod storage;
 pub(crate) mod surroundings;
@@ -48,25 +46,10 @@ pub use numbered::{RefusedLine, ValueNote};
 /// For programs of commit e6c78285.
 pub use parsed::ParsedConfig as Reading;
 pub use parsed::{Directories, ParsedConfig};
-pub use properties::ServerProperties;
 pub use providers::Sources;
 pub use refusal::Refusal;
 pub use release::{Kafka, parse_version};
 pub use review::Review;
+pub use server_properties::ServerProperties;
 pub use storage::Storage;
 pub use surroundings::{JAVA_OPTIONS, Surroundings};
-
-pub use crate::check::cluster::Cluster;
-pub use crate::check::unread::Unread;
-pub use crate::containers::compose::{check_compose_file, is_compose_file};
-pub use crate::containers::format::Formatter;
-pub use crate::containers::kubernetes::{Manifests, is_manifest};
-pub use crate::mask::{Masked, masked_arguments, masked_lines, without_value};
-pub use crate::rules::configuration::{ConfigFinding, FileLine, Place};
-
-/// The `server.properties` that the start script of an image writes from environment variables.
-pub mod environment {
-    #[expect(deprecated, reason = "it keeps its released path")]
-    pub use super::released::translate;
-    pub use crate::containers::images::{Container, Image, Translation, Variable, run_script};
-}

@@ -3,21 +3,22 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use krabka_format_disks::config_finding::ConfigFinding;
+use krabka_format_disks::doctor::Question;
+use krabka_format_formatter::features::KafkaVersion;
+use krabka_format_formatter::format::{QuorumSettings, Settings};
+use krabka_format_formatter::ids::NodeId;
+use krabka_format_formatter::layout::Layout;
+
 use super::dialect::Dialect;
 use super::identity::{self, Roles};
 use super::internal_topics::Replication;
 use super::keys::{ADVERTISED, LISTENERS, PROTOCOL_VERSION, ROLES, UNSTABLE_VERSIONS};
 use super::listeners::{self, Listeners};
-use super::properties::{Places, ServerProperties};
 use super::quorum::QuorumConfig;
+use super::server_properties::{Places, ServerProperties};
 use super::storage::{self, Storage};
-use crate::doctor::Question;
-use crate::features::KafkaVersion;
-use crate::format::{QuorumSettings, Settings};
-use crate::ids::NodeId;
-use crate::layout::Layout;
 use crate::rule::declare_rules;
-use crate::rules::configuration::ConfigFinding;
 
 declare_rules! {
     fn legacy() {

@@ -3,10 +3,11 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use krabka_format_disks::config_finding::{ConfigFinding, History, Place, Suspicion};
+use krabka_format_formatter::Code;
+use krabka_format_formatter::diagnostics::Problem;
+
 use super::refusal::Refusal;
-use crate::Code;
-use crate::problems::Problem;
-use crate::rules::configuration::{ConfigFinding, History, Place, Suspicion};
 
 /// The refusal of a `server.properties`, and the line that it is about.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -34,7 +35,7 @@ impl ValueNote {
 }
 
 impl RefusedLine {
-    pub(super) fn of(finding: ConfigFinding) -> Self {
+    pub(crate) fn of(finding: ConfigFinding) -> Self {
         let line = finding.place().number();
         Self {
             line,
@@ -42,7 +43,7 @@ impl RefusedLine {
         }
     }
 
-    pub(super) fn into_finding(self, place: &Place) -> ConfigFinding {
+    pub(crate) fn into_finding(self, place: &Place) -> ConfigFinding {
         let Refusal { code, text, .. } = self.refusal;
         ConfigFinding::new(place, Problem::of_error(code, &text))
     }

@@ -2,15 +2,16 @@
 
 use alloc::vec::Vec;
 
+use krabka_format_disks::config_finding::ConfigFinding;
+use krabka_format_formatter::format::Remark;
+
 use super::dialect::Dialect;
 use super::node::NodeConfig;
 use super::numbered::{self, RefusedLine};
-use super::properties::ServerProperties;
 use super::refusal::Refusal;
+use super::server_properties::ServerProperties;
 use super::storage::Storage;
 use super::values;
-use crate::format::Remark;
-use crate::rules::configuration::ConfigFinding;
 
 /// The file of `--config`.
 #[derive(Debug)]

@@ -4,17 +4,18 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use krabka_format_disks::config_finding::ConfigFinding;
+use krabka_format_formatter::diagnostics::Problem;
+use krabka_format_formatter::filesystem::{components, is_below, join};
+
 use super::findings::NodeFindings;
 use super::keys;
-use super::properties::ServerProperties;
+use super::server_properties::ServerProperties;
 use super::storage::{NamedPath, Storage};
 use super::surroundings::{InContainer, Runner, Surroundings};
-use crate::containers::images::image::Image;
-use crate::containers::images::traits::DATA;
-use crate::filesystem::{components, is_below, join};
-use crate::problems::Problem;
+use crate::image_table::image::Image;
+use crate::image_table::traits::DATA;
 use crate::rule::{Words, declare_rules};
-use crate::rules::configuration::ConfigFinding;
 
 declare_rules! {
     fn nothing_mounted(path: &str, data: &str) {
@@ -357,8 +358,8 @@ fn is_temporary(path: &str) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::Code;
-    use crate::config::testing::file;
+    use crate::properties::testing::file;
+    use krabka_format_formatter::Code;
 
     #[test]
     fn a_volume_covers_the_paths_below_it() {

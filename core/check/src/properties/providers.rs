@@ -3,12 +3,12 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use krabka_format_formatter::diagnostics::{Detail, Problem};
+use krabka_format_formatter::filesystem::{ErrorKind, Fault, join};
+use krabka_format_formatter::java::properties::load;
+use krabka_format_formatter::mask::masked;
 use zeroize::Zeroizing;
 
-use crate::filesystem::{ErrorKind, Fault, join};
-use crate::java::properties::load;
-use crate::mask::masked;
-use crate::problems::{Detail, Problem};
 use crate::rule::declare_rules;
 
 declare_rules! {
@@ -119,11 +119,11 @@ mod tests {
     use core::cell::RefCell;
 
     use super::*;
-    use crate::config::properties::ServerProperties;
-    use crate::config::release::parse_version;
-    use crate::config::review::Review;
-    use crate::config::surroundings::Surroundings;
-    use crate::filesystem::Operation;
+    use crate::properties::release::parse_version;
+    use crate::properties::review::Review;
+    use crate::properties::server_properties::ServerProperties;
+    use crate::properties::surroundings::Surroundings;
+    use krabka_format_formatter::filesystem::Operation;
 
     /// Notes the variables that are asked for.
     #[derive(Default)]

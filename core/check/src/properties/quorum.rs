@@ -4,14 +4,15 @@ use alloc::collections::BTreeMap;
 use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 
+use krabka_format_disks::config_finding::ConfigFinding;
+use krabka_format_formatter::ids::NodeId;
+
 use super::address::Address;
 use super::findings::{NodeFindings, known};
 use super::identity::Roles;
 use super::keys::{AUTO_JOIN, BOOTSTRAP_SERVERS, VOTERS};
-use super::properties::ServerProperties;
-use crate::ids::NodeId;
+use super::server_properties::ServerProperties;
 use crate::rule::{Words, declare_rules};
-use crate::rules::configuration::ConfigFinding;
 
 declare_rules! {
     fn no_voters() {
@@ -230,7 +231,7 @@ fn bootstrap_servers(file: &ServerProperties<'_>) -> Result<Vec<Address>, Config
 
 #[cfg(test)]
 mod tests {
-    use crate::config::testing::assert_refused;
+    use crate::properties::testing::assert_refused;
 
     #[test]
     fn refuses_a_malformed_voter() {

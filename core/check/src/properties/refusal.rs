@@ -4,11 +4,12 @@ use alloc::format;
 use alloc::string::{String, ToString as _};
 use core::fmt::Display;
 
+use krabka_format_disks::config_finding::ConfigFinding;
+use krabka_format_formatter::Code;
+use krabka_format_formatter::diagnostics::Problem;
+use krabka_format_formatter::format::Remark;
+
 use super::dialect::Dialect;
-use crate::Code;
-use crate::format::Remark;
-use crate::problems::Problem;
-use crate::rules::configuration::ConfigFinding;
 
 /// The reason why a command of `kafka-storage` ends.
 #[derive(Debug, Clone, PartialEq, Eq)]

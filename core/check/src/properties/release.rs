@@ -4,11 +4,12 @@
 use alloc::format;
 use alloc::string::String;
 
+use krabka_format_formatter::Code;
+use krabka_format_formatter::diagnostics::Detail;
+use krabka_format_formatter::features::KafkaRelease;
+
 use super::dialect::Dialect;
 use super::refusal::Refusal;
-use crate::Code;
-use crate::features::KafkaRelease;
-use crate::problems::Detail;
 use crate::rule::declare_rules;
 
 declare_rules! {

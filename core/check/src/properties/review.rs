@@ -6,17 +6,18 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::mem;
 
+use krabka_format_disks::config_finding::{ConfigFinding, Suspicion};
+use krabka_format_formatter::Code;
+
 use super::dialect::Dialect;
 use super::findings::{NeededFiles, NodeFindings};
 use super::known::{KnownParts, Outline};
 use super::node::NodeConfig;
 use super::numbered::{self, RefusedLine};
-use super::properties::ServerProperties;
+use super::server_properties::ServerProperties;
 use super::storage::Storage;
 use super::surroundings::Surroundings;
 use super::{persistence, security, values};
-use crate::Code;
-use crate::rules::configuration::{ConfigFinding, Suspicion};
 
 /// What the keys of a controller do not show.
 pub(crate) const FIRST_VOTERS: &str = "the voters with which a dynamic quorum is formatted";

@@ -8,18 +8,18 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 use core::cell::RefCell;
 
+use krabka_format_disks::config_finding::{ConfigFinding, Place};
+use krabka_format_formatter::diagnostics::{Detail, Problem};
+use krabka_format_formatter::java::properties::{load_with_lines, store_ascii};
+use krabka_format_formatter::java::text::trim;
+use krabka_format_formatter::mask::{Secret, has_secret};
 use zeroize::Zeroizing;
 
 use super::dialect::Dialect;
 use super::entry::Entry;
 use super::providers::{Provider, Sources};
 use super::slips;
-use crate::java::properties::{load_with_lines, store_ascii};
-use crate::java::text::trim;
-use crate::mask::{Secret, has_secret};
-use crate::problems::{Detail, Problem};
 use crate::rule::{Words, declare_rules};
-use crate::rules::configuration::{ConfigFinding, Place};
 
 declare_rules! {
     fn wide_characters(path: &str) {
@@ -514,7 +514,7 @@ fn is_unescaped_drive(bytes: &[u8]) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use crate::config::testing::{assert_refused, file, read};
+    use crate::properties::testing::{assert_refused, file, read};
 
     #[test]
     fn refuses_an_empty_item_only_in_a_typed_list() {

@@ -3,12 +3,13 @@
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
+use krabka_format_disks::config_finding::ConfigFinding;
+use krabka_format_formatter::definitions::{Key, Scope};
+use krabka_format_formatter::java::text::trim;
+
 use super::entry::Entry;
 use super::keys::harm_of_a_change;
-use crate::definitions::{Key, Scope};
-use crate::java::text::trim;
 use crate::rule::declare_rules;
-use crate::rules::configuration::ConfigFinding;
 
 declare_rules! {
     fn key_repeated(key: &str, earlier: usize) {

@@ -3,18 +3,19 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use krabka_format_disks::config_finding::ConfigFinding;
+use krabka_format_formatter::features::KafkaRelease;
+use krabka_format_formatter::format::Settings;
+use krabka_format_formatter::ids::NodeId;
+use krabka_format_formatter::java::order::sorted;
+use krabka_format_formatter::layout::Layout;
+
 use super::identity::{self, BROKER};
 use super::keys::{
     BROKER_ID, CORDONED_LOG_DIRS, LOG_DIR, LOG_DIRS, METADATA_LOG_DIR, NODE_ID, ROLES,
 };
-use super::properties::ServerProperties;
-use crate::features::KafkaRelease;
-use crate::format::Settings;
-use crate::ids::NodeId;
-use crate::java::order::sorted;
-use crate::layout::Layout;
+use super::server_properties::ServerProperties;
 use crate::rule::declare_rules;
-use crate::rules::configuration::ConfigFinding;
 
 declare_rules! {
     fn no_log_directory() {
@@ -244,7 +245,7 @@ pub(crate) fn metadata_log_dir(
 mod tests {
     use alloc::string::ToString as _;
 
-    use crate::config::testing::{accepted, read};
+    use crate::properties::testing::{accepted, read};
 
     /// The defaults are those of Kafka's documentation.
     #[test]

@@ -5,8 +5,8 @@ use alloc::vec::Vec;
 
 use zeroize::Zeroizing;
 
-use crate::containers::images::image::Image;
-use crate::containers::images::traits::ImageTraits;
+use crate::image_table::image::Image;
+use crate::image_table::traits::ImageTraits;
 
 /// The variables from which Java and `kafka-run-class.sh` take options. A later option wins.
 pub const JAVA_OPTIONS: [&str; 10] = [

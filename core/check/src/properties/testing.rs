@@ -5,12 +5,13 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use krabka_format_disks::config_finding::ConfigFinding;
+use krabka_format_formatter::filesystem::{ErrorKind, Fault, Operation};
+
 use super::node::NodeConfig;
-use super::properties::ServerProperties;
 use super::providers::Sources;
 use super::release::parse_version;
-use crate::filesystem::{ErrorKind, Fault, Operation};
-use crate::rules::configuration::ConfigFinding;
+use super::server_properties::ServerProperties;
 
 const BASE: [&str; 9] = [
     "process.roles=broker,controller",

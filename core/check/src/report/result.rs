@@ -6,16 +6,15 @@ use alloc::format;
 use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 
+use krabka_format_disks::config_finding::{ConfigFinding, Place};
+use krabka_format_formatter::format::{FormatError, SCHEMA};
+use krabka_format_formatter::json::encoded;
+use krabka_format_formatter::mask::Quoting;
+use krabka_format_formatter::{Code, ExitCode};
 use serde::{Deserialize, Serialize};
 
 use super::verdict::{ClusterVerdict, Verdict};
-use crate::Code;
-use crate::ExitCode;
-use crate::format::{FormatError, SCHEMA};
-use crate::json::encoded;
-use crate::mask::Quoting;
 use crate::rule::declare_rules;
-use crate::rules::configuration::{ConfigFinding, Place};
 
 declare_rules! {
     fn behind_ignored_fault() {
@@ -180,7 +179,7 @@ impl Finding {
     }
 
     /// Names the line of the same file that contradicts this one.
-    pub(super) fn against(mut self, line: usize) -> Self {
+    pub(crate) fn against(mut self, line: usize) -> Self {
         let (file, key) = (None, None);
         self.other = Some(Box::new(OtherLine { file, line, key }));
         self
@@ -279,7 +278,7 @@ impl Checked {
     }
 
     /// Accepts findings. A fault that has kept the other rules from a node leaves a gap.
-    pub(super) fn accept(&mut self, is_accepted: &mut dyn FnMut(&Finding) -> bool) {
+    pub(crate) fn accept(&mut self, is_accepted: &mut dyn FnMut(&Finding) -> bool) {
         let (count, mut gaps) = (self.findings.len(), Vec::new());
         let mut gap_of = BTreeMap::new();
         for (position, finding) in self.findings.iter_mut().enumerate() {
@@ -325,7 +324,7 @@ impl Checked {
     }
 
     /// Makes the result for a file of flags one among several.
-    pub(super) fn name_file(&mut self, path: &str) {
+    pub(crate) fn name_file(&mut self, path: &str) {
         for finding in &mut self.findings {
             finding.file = Some(path.into());
         }
@@ -339,7 +338,7 @@ impl Checked {
     }
 
     /// Names the clusters after these files. A service still tells several apart.
-    pub(super) fn name_clusters(&mut self, files: &str) {
+    pub(crate) fn name_clusters(&mut self, files: &str) {
         let has_several = self.clusters.len() > 1;
         for cluster in &mut self.clusters {
             let service = cluster.name.rfind(" (").filter(|_| has_several);
@@ -349,7 +348,7 @@ impl Checked {
     }
 
     /// Returns whether nothing was found that is a node, or may hide one.
-    pub(super) fn is_without_node(&self) -> bool {
+    pub(crate) fn is_without_node(&self) -> bool {
         !self.has_looked() && self.findings.iter().all(Finding::hides_no_node)
     }
 

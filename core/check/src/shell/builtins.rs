@@ -1,15 +1,16 @@
 //! What a shell does by itself: lists, conditions, and the commands that change its state.
 
+use krabka_format_disks::config_finding::{ConfigFinding, Place};
+
 use super::filters::{before_ordinal, is_short_line, matched_ordinal, number};
 use super::outcome::{OWN_VARIABLE, SYNTAX, Status, Stop};
 use super::scope::{Interpreter, is_of_the_shell};
 use super::syntax::{Branch, Item, Parser, ShellCommand, Simple, Word, is_name};
 use super::words::known;
-use crate::containers::images::traits::Sh;
-use crate::containers::programs::has_directory;
-use crate::containers::text::{Text, UNKNOWN};
+use crate::container::programs::has_directory;
+use crate::container::text::{Text, UNKNOWN};
+use crate::image_table::traits::Sh;
 use crate::rule::declare_rules;
-use crate::rules::configuration::{ConfigFinding, Place};
 
 declare_rules! {
     fn bash_refuses() {

@@ -11,9 +11,10 @@ mod scope;
 mod syntax;
 mod words;
 
-use super::files::FileCache;
-use super::text::Text;
-use crate::rules::configuration::Place;
+use krabka_format_disks::config_finding::Place;
+
+use crate::container::files::FileCache;
+use crate::container::text::Text;
 pub(crate) use outcome::{Call, Stop, Trace};
 pub(crate) use scope::{Host, ShellContext};
 use scope::{Interpreter, ProcessState};

@@ -4,9 +4,10 @@ use alloc::boxed::Box;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use crate::containers::mounts::MountedText;
-use crate::containers::text::{Text, Variables};
-use crate::rules::configuration::{ConfigFinding, Place};
+use krabka_format_disks::config_finding::{ConfigFinding, Place};
+
+use crate::container::mounts::MountedText;
+use crate::container::text::{Text, Variables};
 
 /// A run of a start script, or of one of Kafka's tools.
 #[derive(Clone)]

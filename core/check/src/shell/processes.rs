@@ -3,18 +3,19 @@
 use alloc::vec::Vec;
 use core::mem;
 
+use krabka_format_disks::config_finding::ConfigFinding;
+
 use super::filters::number;
 use super::outcome::{Call, OWN_VARIABLE, PROGRAM, Status, Stop};
 use super::scope::{Interpreter, is_of_the_shell};
 use super::words::known;
-use crate::containers::files::resolve;
-use crate::containers::images::traits::Sh;
-use crate::containers::mounted;
-use crate::containers::mounts::MountedText;
-use crate::containers::programs::{Program, recognize};
-use crate::containers::text::Text;
+use crate::container::files::resolve;
+use crate::container::mounted;
+use crate::container::mounts::MountedText;
+use crate::container::programs::{Program, recognize};
+use crate::container::text::Text;
+use crate::image_table::traits::Sh;
 use crate::rule::declare_rules;
-use crate::rules::configuration::ConfigFinding;
 
 declare_rules! {
     fn image_lacks(program: &str) {

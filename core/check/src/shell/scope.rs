@@ -2,14 +2,15 @@
 
 use alloc::string::String;
 
+use krabka_format_disks::config_finding::Place;
+
 use super::outcome::{OWN_VARIABLE, Stop, Trace, UNSET};
 use super::syntax::{is_among, is_name};
-use crate::containers::files::FileCache;
-use crate::containers::images::traits::Sh;
-use crate::containers::mounts::Mounts;
-use crate::containers::reference::Reference;
-use crate::containers::text::{Assigned, Text, Variables};
-use crate::rules::configuration::Place;
+use crate::container::files::FileCache;
+use crate::container::mounts::Mounts;
+use crate::container::reference::Reference;
+use crate::container::text::{Assigned, Text, Variables};
+use crate::image_table::traits::Sh;
 
 /// The variables that change what a shell does, or whose values a shell makes by itself.
 const OF_THE_SHELL: &str = "_ CDPATH DIRSTACK ENV EPOCHREALTIME EPOCHSECONDS EUID FUNCNAME GROUPS \

@@ -5,7 +5,7 @@ use alloc::vec::Vec;
 
 use super::filters::before_ordinal;
 use super::outcome::{EXPANSION, SYNTAX, Stop};
-use crate::containers::text::before;
+use crate::container::text::before;
 
 /// The maximum depth of blocks and expansions.
 const MOST_NESTED: usize = 8;

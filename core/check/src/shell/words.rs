@@ -7,8 +7,8 @@ use super::filters::{self, is_short_line, number};
 use super::outcome::{EXPANSION, Stop, UNSET};
 use super::scope::Interpreter;
 use super::syntax::{Simple, Word, WordPart};
-use crate::containers::images::traits::Sh;
-use crate::containers::text::Text;
+use crate::container::text::Text;
+use crate::image_table::traits::Sh;
 
 /// An expanded word.
 #[derive(Default)]

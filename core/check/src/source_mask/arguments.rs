@@ -4,9 +4,8 @@ use alloc::borrow::Cow;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::HIDDEN;
-use super::known::{Form, is_of_name};
-use super::value;
+use krabka_format_formatter::mask::known::{Form, is_of_name};
+use krabka_format_formatter::mask::{HIDDEN, value};
 
 /// The words that may come before the flags.
 const COMMANDS: [&str; 14] = [

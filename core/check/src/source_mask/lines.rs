@@ -4,13 +4,14 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use krabka_format_formatter::mask::known::{
+    Form, is_harmless, is_harmless_field, is_known, is_of_name,
+};
+use krabka_format_formatter::mask::{HIDDEN, value};
+use krabka_format_formatter::text_file::TextFile;
 use zeroize::Zeroizing;
 
-use super::HIDDEN;
 use super::arguments::Command;
-use super::known::{Form, is_harmless, is_harmless_field, is_known, is_of_name};
-use super::value;
-use crate::text_file::TextFile;
 
 const QUOTES: [char; 2] = ['"', '\''];
 

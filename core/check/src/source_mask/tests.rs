@@ -1,8 +1,9 @@
 //! What is hidden, and what stays. `tests/tests/check/secrets.rs` looks for secrets in every output.
 
+use krabka_format_formatter::mask::Secret;
 use zeroize::Zeroizing;
 
-use super::{Secret, masked_lines, without_value};
+use super::lines::{masked_lines, without_value};
 
 #[track_caller]
 fn assert_shown(key: &str, value: &str, expected: &str) {

@@ -3,13 +3,13 @@
 
 use alloc::vec::Vec;
 
+use krabka_format_formatter::diagnostics::Consequence::Note;
+use krabka_format_formatter::diagnostics::{Finding, problems};
+use krabka_format_formatter::shown::with_noun;
+
 use super::{Quorum, listed};
 use crate::node::Replica;
-use crate::problems::problems;
 use crate::remedy::peers;
-use crate::rules::Consequence::Note;
-use crate::rules::Finding;
-use crate::shown::with_noun;
 
 problems! {
     brokers_without_disk(brokers: &str) => BrokerWithoutDisk,

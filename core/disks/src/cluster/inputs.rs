@@ -6,12 +6,12 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use krabka_format_formatter::voters::VoterSet;
 use sha2::{Digest as _, Sha256};
 
 use super::listed;
 use super::remains::Answers;
 use crate::node::{Holdings, Replica};
-use crate::voters::VoterSet;
 
 /// It rises with each release that writes other bytes for the same inputs. The test
 /// `restore_writes_the_bytes_of_its_version` fails on such a change.

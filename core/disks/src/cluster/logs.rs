@@ -3,19 +3,19 @@
 use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
 
+use krabka_format_formatter::Code;
+use krabka_format_formatter::diagnostics::Consequence::{Degraded, Fails, Note};
+use krabka_format_formatter::diagnostics::{Detail, Finding, Problem, problems};
+use krabka_format_formatter::filesystem::join;
+use krabka_format_formatter::ids::Uuid;
+use krabka_format_formatter::layout::METADATA_PARTITION;
+use krabka_format_formatter::shown::Shown;
+
 use super::{Named, Quorum, is_same_cluster, listed, outdated, recorded_voters};
-use crate::Code;
-use crate::filesystem::join;
-use crate::ids::Uuid;
-use crate::layout::METADATA_PARTITION;
 use crate::node::{Replica, ReplicaKey};
-use crate::problems::{Detail, Problem, problems};
 use crate::remedy::metadata_log::look_at_the_records;
 use crate::remedy::peers;
 use crate::remedy::restore::begin_again;
-use crate::rules::Consequence::{Degraded, Fails, Note};
-use crate::rules::Finding;
-use crate::shown::Shown;
 
 problems! {
     not_a_voter(node: Detail<'_>, found: Uuid, voter: Uuid) => NotAVoter,

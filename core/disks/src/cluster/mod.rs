@@ -36,11 +36,12 @@ use alloc::vec::Vec;
 use core::cmp::Reverse;
 use core::fmt;
 
-use super::Consequence::{Fails, MayNotStart, Unknown};
-use super::{Finding, identity};
-use crate::ids::Uuid;
+use krabka_format_formatter::diagnostics::Consequence::{Fails, MayNotStart, Unknown};
+use krabka_format_formatter::diagnostics::{Finding, identity};
+use krabka_format_formatter::ids::Uuid;
+use krabka_format_formatter::shown::Shown;
+
 use crate::node::{RecordedVoter, Replica, ReplicaKey, Replicas};
-use crate::shown::Shown;
 use report::{Judgement, Partitions, Told};
 
 /// The size up to which a log with its snapshot is replayed whole in any case, since that is quick.

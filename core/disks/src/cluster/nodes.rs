@@ -3,20 +3,20 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use krabka_format_formatter::Code;
+use krabka_format_formatter::diagnostics::Consequence::{Degraded, Note};
+use krabka_format_formatter::diagnostics::bootstrap::ask_doctor;
+use krabka_format_formatter::diagnostics::{Detail, Finding, identity, problems};
+use krabka_format_formatter::filesystem::join;
+use krabka_format_formatter::layout::QUORUM_STATE;
+use krabka_format_formatter::log_directories::{State, Unreadable};
+use krabka_format_formatter::shown::Shown;
+
 use super::Named;
 use super::report::{Judgement, Partitions};
-use crate::Code;
-use crate::filesystem::join;
-use crate::layout::QUORUM_STATE;
-use crate::log::verdict;
-use crate::log_directories::{State, Unreadable};
+use crate::metadata_log::verdict;
 use crate::node::Replica;
-use crate::problems::{Detail, problems};
-use crate::rules::Consequence::{Degraded, Note};
-use crate::rules::bootstrap::ask_doctor;
-use crate::rules::start::{Given, Start};
-use crate::rules::{Finding, identity};
-use crate::shown::Shown;
+use crate::startup::{Given, Start};
 
 problems! {
     running(node: Detail<'_>) => NodeRunning, "{node} is running, so its row is out of date";

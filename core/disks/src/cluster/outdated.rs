@@ -6,12 +6,12 @@
 
 use alloc::vec::Vec;
 
+use krabka_format_formatter::diagnostics::Consequence::Fails;
+use krabka_format_formatter::diagnostics::{Detail, Finding, problems};
+
 use super::{Named, Quorum, listed};
 use crate::node::Replica;
-use crate::problems::{Detail, problems};
 use crate::remedy::restore::start_no_node;
-use crate::rules::Consequence::Fails;
-use crate::rules::Finding;
 
 problems! {
     behind_commits(voters: &str, witness: Detail<'_>, offset: i64) => VotersBehind,

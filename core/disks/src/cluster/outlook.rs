@@ -5,12 +5,13 @@ use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use krabka_format_formatter::ids::Uuid;
+
 use super::inputs::Inputs;
 use super::leaders::{Succession, succession};
 use super::losses::{Losses, Lost};
 use super::remains::{Held, Remains};
-use crate::ids::Uuid;
-use crate::image::{Metadata, Partition};
+use crate::metadata_log::image::{Metadata, Partition};
 use crate::node::{HeldTopic, Lists};
 
 /// The maximum number of empty partitions that are created between the kept ones, in one topic and in

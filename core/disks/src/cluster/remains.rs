@@ -3,8 +3,9 @@
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec::Vec;
 
-use crate::ids::Uuid;
-use crate::image::{Metadata, Registration};
+use krabka_format_formatter::ids::Uuid;
+
+use crate::metadata_log::image::{Metadata, Registration};
 use crate::node::{Holdings, LogEnd};
 
 /// The holdings of the survivors that have answered, by their node ids.

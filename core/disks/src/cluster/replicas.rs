@@ -6,18 +6,17 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use krabka_format_formatter::diagnostics::Consequence::{Degraded, Note};
+use krabka_format_formatter::diagnostics::{Finding, problems};
+use krabka_format_formatter::ids::Uuid;
+use krabka_format_formatter::shown::joined;
 use serde::Serialize;
 
 use super::Quorum;
 use super::leaders::latest_of;
 use super::report::assignments_in_log;
-use crate::ids::Uuid;
 use crate::node::{HeldReplica, HeldTopic, Lists, Replica};
-use crate::problems::problems;
 use crate::remedy::restore::restore_the_cluster;
-use crate::rules::Consequence::{Degraded, Note};
-use crate::rules::Finding;
-use crate::shown::joined;
 
 problems! {
     lossy_leader(node: i32, partitions: &str) => LeaderLacksRecords,

@@ -5,17 +5,16 @@ use alloc::collections::BTreeMap;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use krabka_format_formatter::Code;
+use krabka_format_formatter::diagnostics::bootstrap::ask_doctor;
+use krabka_format_formatter::diagnostics::{Consequence, Detail, Finding, Problem, problems};
+use krabka_format_formatter::shown::Shown;
 use serde::{Deserialize, Serialize};
 
 use super::Quorum;
-use crate::Code;
 use crate::node::{Assignments, Coverage, Holdings, LoadedLog, Replica, Summary};
-use crate::problems::{Detail, Problem, problems};
 use crate::remedy::metadata_log::report_again;
 use crate::remedy::peers::Peers;
-use crate::rules::bootstrap::ask_doctor;
-use crate::rules::{Consequence, Finding};
-use crate::shown::Shown;
 
 problems! {
     report_unusable(why: Detail<'_>) => ReportUnusable,

@@ -4,11 +4,12 @@
 use alloc::collections::BTreeSet;
 use alloc::string::{String, ToString as _};
 
+use krabka_format_formatter::Code;
+use krabka_format_formatter::diagnostics::Consequence::Note;
+use krabka_format_formatter::diagnostics::Finding;
+
 use super::{Named, Quorum, listed};
-use crate::Code;
 use crate::node::{Replica, Survivor};
-use crate::rules::Consequence::Note;
-use crate::rules::Finding;
 
 /// What has become of the nodes of a cluster.
 #[derive(Clone, Copy)]

@@ -4,11 +4,11 @@ use alloc::boxed::Box;
 use alloc::sync::Arc;
 use core::fmt::Display;
 
+use krabka_format_formatter::Code;
+use krabka_format_formatter::diagnostics::{Consequence, Problem, Rule, Severity};
+use krabka_format_formatter::mask::Quoting;
+
 use super::place::Place;
-use crate::Code;
-use crate::mask::Quoting;
-use crate::problems::{Problem, Rule, Severity};
-use crate::rules::Consequence;
 
 /// A fault or a note about a configuration. Its problem and its consequence cannot be changed.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -30,7 +30,7 @@ struct Parts {
 
 impl ConfigFinding {
     /// Creates a finding for the first start of a cluster.
-    pub(crate) fn new(place: &Place, problem: Problem) -> Self {
+    pub fn new(place: &Place, problem: Problem) -> Self {
         Self::with_history(place, problem, Consequence::Fails)
     }
 
@@ -57,35 +57,39 @@ impl ConfigFinding {
     }
 
     /// Names the place that contradicts this one.
-    pub(crate) fn against(mut self, other: Place) -> Self {
+    #[must_use]
+    pub fn against(mut self, other: Place) -> Self {
         self.0.other = Some(other);
         self
     }
 
     /// Marks the refusal of something that Kafka's tool may accept.
-    pub(crate) fn only_ours(mut self) -> Self {
+    #[must_use]
+    pub fn only_ours(mut self) -> Self {
         self.0.is_kafkas = false;
         self
     }
 
     /// Marks the note that a file has no node of its own, which `--strict` accepts.
-    pub(crate) fn without_node(mut self) -> Self {
+    #[must_use]
+    pub fn without_node(mut self) -> Self {
         self.0.hides_no_node = true;
         self
     }
 
-    pub(crate) fn hides_no_node(&self) -> bool {
+    pub fn hides_no_node(&self) -> bool {
         self.0.hides_no_node
     }
 
     /// Names the service for which the line was read.
-    pub(crate) fn in_service(mut self, service: Option<&Arc<str>>) -> Self {
+    #[must_use]
+    pub fn in_service(mut self, service: Option<&Arc<str>>) -> Self {
         self.0.place = self.0.place.in_service(service);
         self
     }
 
     /// Returns whether it says that something was not understood. `--strict` fails on each such gap.
-    pub(crate) fn is_gap(&self) -> bool {
+    pub fn is_gap(&self) -> bool {
         self.code() == Code::NotChecked
     }
 
@@ -99,7 +103,7 @@ impl ConfigFinding {
         self.0.problem.text()
     }
 
-    pub(crate) fn quoting(&self) -> Quoting {
+    pub fn quoting(&self) -> Quoting {
         self.0.problem.quoting()
     }
 
@@ -108,11 +112,11 @@ impl ConfigFinding {
         &self.0.place
     }
 
-    pub(crate) fn rule(&self) -> Option<&'static Rule> {
+    pub fn rule(&self) -> Option<&'static Rule> {
         self.0.problem.rule()
     }
 
-    pub(crate) fn severity(&self) -> Severity {
+    pub fn severity(&self) -> Severity {
         self.0.problem.severity()
     }
 
@@ -120,11 +124,11 @@ impl ConfigFinding {
         self.0.consequence
     }
 
-    pub(crate) fn other(&self) -> Option<&Place> {
+    pub fn other(&self) -> Option<&Place> {
         self.0.other.as_ref()
     }
 
-    pub(crate) fn is_kafkas(&self) -> bool {
+    pub fn is_kafkas(&self) -> bool {
         self.0.is_kafkas
     }
 }

@@ -1,5 +1,5 @@
 //! The findings about configurations, and the rules about them that a node's disks can decide. All
-//! other rules about configurations are in `config`.
+//! other rules about configurations are in `krabka-format-check`.
 
 mod finding;
 mod place;
@@ -7,4 +7,4 @@ mod suspicion;
 
 pub use finding::ConfigFinding;
 pub use place::{FileLine, Place};
-pub(crate) use suspicion::{History, ScramLogin, Suspicion};
+pub use suspicion::{History, ScramLogin, Suspicion};

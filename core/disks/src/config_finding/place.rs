@@ -3,8 +3,8 @@
 use alloc::sync::Arc;
 use core::fmt;
 
-use crate::mask::Masked;
-use crate::shown::Shown;
+use krabka_format_formatter::mask::Masked;
+use krabka_format_formatter::shown::Shown;
 
 /// The place of a finding about a configuration. Places are ordered as they take effect.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
@@ -30,13 +30,13 @@ pub enum Place {
 /// A line of a file, and what it is read for.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub struct FileLine {
-    pub(crate) path: Arc<str>,
+    pub path: Arc<str>,
     /// The number of the line, from 1.
-    pub(crate) number: usize,
+    pub number: usize,
     /// The service of a compose file. Several services may share a line.
-    pub(crate) service: Option<Arc<str>>,
+    pub service: Option<Arc<str>>,
     /// The key or the variable whose value is meant.
-    pub(crate) key: Option<Arc<str>>,
+    pub key: Option<Arc<str>>,
 }
 
 impl Place {
@@ -56,14 +56,14 @@ impl Place {
     }
 
     /// Returns the number of the line. The first line stands for any other place.
-    pub(crate) const fn number(&self) -> usize {
+    pub const fn number(&self) -> usize {
         match self {
             Self::Line(FileLine { number, .. }) | Self::Numbered(number) => *number,
             Self::Defaults | Self::Variable { .. } | Self::Override => 1,
         }
     }
 
-    pub(crate) const fn in_file(&self) -> Option<&FileLine> {
+    pub const fn in_file(&self) -> Option<&FileLine> {
         match self {
             Self::Line(line) => Some(line),
             Self::Defaults | Self::Variable { .. } | Self::Override | Self::Numbered(_) => None,
@@ -71,7 +71,8 @@ impl Place {
     }
 
     /// Narrows a line to the value of a key. A variable's name stays, since the file has that one.
-    pub(crate) fn of_key(mut self, key: &str) -> Self {
+    #[must_use]
+    pub fn of_key(mut self, key: &str) -> Self {
         if let Self::Line(line) = &mut self {
             line.key.get_or_insert_with(|| key.into());
         }
@@ -79,7 +80,8 @@ impl Place {
     }
 
     /// Returns the whole line of a value.
-    pub(crate) fn without_key(&self) -> Self {
+    #[must_use]
+    pub fn without_key(&self) -> Self {
         let mut place = self.clone();
         if let Self::Line(line) = &mut place {
             line.key = None;
@@ -87,7 +89,8 @@ impl Place {
         place
     }
 
-    pub(crate) fn in_service(mut self, service: Option<&Arc<str>>) -> Self {
+    #[must_use]
+    pub fn in_service(mut self, service: Option<&Arc<str>>) -> Self {
         if let Self::Line(line) = &mut self {
             line.service = service.cloned();
         }

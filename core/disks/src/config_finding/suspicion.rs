@@ -4,21 +4,20 @@
 use alloc::boxed::Box;
 use alloc::string::String;
 
+use krabka_format_formatter::diagnostics::{Consequence, Problem};
+use krabka_format_formatter::records::{MetadataRecord, ScramMechanism};
 use zeroize::Zeroizing;
 
 use super::finding::ConfigFinding;
 use super::place::Place;
-use crate::image::Metadata;
+use crate::metadata_log::image::Metadata;
 use crate::node::LoadedLog;
-use crate::problems::Problem;
-use crate::records::{MetadataRecord, ScramMechanism};
-use crate::rules::Consequence;
-use crate::rules::start::Start;
+use crate::startup::Start;
 
 /// What the disks of a node show of its cluster. The default is a first start, which no disk shows.
 #[derive(Debug, Clone, Copy, Default)]
 #[expect(clippy::struct_excessive_bools, reason = "the facts are independent")]
-pub(crate) struct History<'a> {
+pub struct History<'a> {
     has_run: bool,
     has_other_voters: bool,
     has_other_brokers: bool,
@@ -78,7 +77,7 @@ fn seed<'a>(start: &Start<'a>) -> Option<&'a [MetadataRecord]> {
 
 /// What a configuration shows, but cannot decide. It is no finding until it is judged.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) enum Suspicion {
+pub enum Suspicion {
     /// A controller is no super user, and so could not start a new cluster.
     LockedOut {
         place: Place,
@@ -100,19 +99,19 @@ pub(crate) enum Suspicion {
 
 /// The login of a controller at the voters.
 #[derive(derive_more::Debug, Clone, PartialEq, Eq)]
-pub(crate) struct ScramLogin {
-    pub(crate) place: Place,
-    pub(crate) mechanism: ScramMechanism,
+pub struct ScramLogin {
+    pub place: Place,
+    pub mechanism: ScramMechanism,
     /// The user, if a key shows it. No message has a part of a login entry.
     #[debug(skip)]
-    pub(crate) user: Option<Zeroizing<String>>,
-    pub(crate) lists_several_voters: bool,
+    pub user: Option<Zeroizing<String>>,
+    pub lists_several_voters: bool,
     /// The problem if the quorum has several voters.
-    pub(crate) between_voters: Problem,
+    pub between_voters: Problem,
     /// The problem if the node is the sole voter, but its configuration lists more.
-    pub(crate) once_voters_are_added: Problem,
+    pub once_voters_are_added: Problem,
     /// The problem if the node is the sole voter, and the cluster lacks the user.
-    pub(crate) user_missing: Problem,
+    pub user_missing: Problem,
 }
 
 impl ScramLogin {
@@ -146,7 +145,7 @@ impl ScramLogin {
 }
 
 impl Suspicion {
-    pub(crate) fn judge(self, history: History<'_>) -> Option<ConfigFinding> {
+    pub fn judge(self, history: History<'_>) -> Option<ConfigFinding> {
         match self {
             Self::LockedOut {
                 place,

@@ -4,15 +4,14 @@ use alloc::boxed::Box;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use krabka_format_formatter::diagnostics::{Consequence, Finding};
+use krabka_format_formatter::format::Remark;
+use krabka_format_formatter::json::encoded;
+use krabka_format_formatter::layout::Layout;
+use krabka_format_formatter::{Code, ExitCode};
 use serde::Serialize;
 
-use crate::Code;
-use crate::ExitCode;
-use crate::format::Remark;
-use crate::json::encoded;
-use crate::layout::Layout;
 use crate::remedy::command;
-use crate::rules::{Consequence, Finding};
 
 /// The verdict on a node, and its reasons. As JSON, it is one object with the names of these fields
 /// in `camelCase`.

@@ -3,12 +3,13 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use krabka_format_formatter::definitions::Definitions;
+use krabka_format_formatter::features::KafkaVersion;
+use krabka_format_formatter::layout::Layout;
+
 use super::Question;
 use super::answer::Assumed;
-use crate::definitions::Definitions;
-use crate::features::KafkaVersion;
-use crate::layout::Layout;
-use crate::rules::start::{Given, Roles, Sight, Start};
+use crate::startup::{Given, Roles, Sight, Start};
 
 pub(super) fn given(question: &Question) -> Given<'_> {
     Given {

@@ -4,14 +4,15 @@ use alloc::collections::BTreeSet;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use krabka_format_formatter::filesystem::Filesystem;
+use krabka_format_formatter::format::SCHEMA;
+use krabka_format_formatter::{Code, ExitCode};
+
 use super::group::Group;
 use super::repairs::StoppedNode;
 use super::{Assumed, Effect, Entry, Examination, Verdict};
-use crate::filesystem::Filesystem;
-use crate::format::SCHEMA;
 use crate::remedy::Offer;
-use crate::rules::start::elsewhere::Guarded;
-use crate::{Code, ExitCode};
+use crate::startup::misplaced_records::Guarded;
 
 /// The maximum number of paths and lines in an entry. Its repair covers all paths.
 const MOST_LISTED: usize = 1000;

@@ -5,21 +5,23 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use krabka_format_formatter::diagnostics::Problem;
+
 use super::answer::{Effect, Entry, Source, SourceLine};
-use crate::problems::Problem;
-use crate::rules::configuration::{ConfigFinding, History, Place, Suspicion};
-use crate::rules::start::{ConfiguredQuorum, Start};
+use crate::config_finding::{ConfigFinding, History, Place, Suspicion};
+use crate::startup::{ConfiguredQuorum, Start};
 
 /// What the rules of `check` say about the node.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) struct Configuration {
-    pub(crate) found: Vec<ConfigFinding>,
+#[doc(hidden)]
+pub struct Configuration {
+    pub found: Vec<ConfigFinding>,
     /// What the rules decide once the disks are read.
-    pub(crate) suspicions: Vec<Suspicion>,
-    pub(crate) not_checked: Vec<String>,
-    pub(crate) quorum: ConfiguredQuorum,
+    pub suspicions: Vec<Suspicion>,
+    pub not_checked: Vec<String>,
+    pub quorum: ConfiguredQuorum,
     /// The problem that the node's Kafka is named, but is none of the known releases.
-    pub(crate) unknown_release: Option<Problem>,
+    pub unknown_release: Option<Problem>,
 }
 
 impl Configuration {

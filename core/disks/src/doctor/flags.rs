@@ -4,14 +4,15 @@
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
+use krabka_format_formatter::features::KafkaVersion;
+use krabka_format_formatter::layout::{BOOTSTRAP_CHECKPOINT, Layout, OLD_ASIDE};
+use krabka_format_formatter::log_directories::Outer;
+
 use super::group::Group;
 use super::{Question, assume, nesting};
-use crate::features::KafkaVersion;
-use crate::layout::{BOOTSTRAP_CHECKPOINT, Layout, OLD_ASIDE};
-use crate::log_directories::Outer;
 use crate::node::NodeOnDisk;
 use crate::remedy::{Flag, Offer, RepairLine, Work};
-use crate::rules::start::{Given, Roles, Start};
+use crate::startup::{Given, Roles, Start};
 
 /// What was given to `doctor`, and differs from what it would have inferred.
 pub(super) struct Needed<'a> {

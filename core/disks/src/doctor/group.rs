@@ -2,8 +2,9 @@
 
 use alloc::vec::Vec;
 
+use krabka_format_formatter::diagnostics::Remedy;
+
 use super::Entry;
-use crate::remedy::Remedy;
 
 /// An entry, and those remedies of its findings that have actions.
 pub(super) struct Group {

@@ -16,25 +16,31 @@ pub(crate) mod walk;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use self::collect::Collector;
-use self::flags::Needed;
-use self::repairs::StoppedNode;
-use crate::Code;
-use crate::features::KafkaVersion;
-use crate::filesystem::Filesystem;
-use crate::layout::{BROKER_FILES, CLEAN_SHUTDOWN, Layout, PARTITION_FILES, TEMPORARY_MARKER};
-use crate::log::{Output, order};
-use crate::log_directories::{Nesting, Outer, Survey, SurveyError, observe_nested};
+use krabka_format_formatter::Code;
+use krabka_format_formatter::diagnostics::{Depth, Finding, NodeFacts, identity};
+use krabka_format_formatter::features::KafkaVersion;
+use krabka_format_formatter::filesystem::Filesystem;
+use krabka_format_formatter::layout::{
+    BROKER_FILES, CLEAN_SHUTDOWN, Layout, PARTITION_FILES, TEMPORARY_MARKER,
+};
+use krabka_format_formatter::log_directories::{
+    Nesting, Outer, Survey, SurveyError, observe_nested,
+};
+
+use crate::metadata_log::{Output, order};
 use crate::node::search::Search;
-use crate::node::{Depth, Files, NodeFacts, OpenNode, Scope, SegmentReader};
+use crate::node::{Files, OpenNode, Scope, SegmentReader};
 use crate::remedy::Offers;
-use crate::rules::start::elsewhere::Guarded;
-use crate::rules::start::{Given, Start};
-use crate::rules::{Finding, identity};
+use crate::startup::misplaced_records::Guarded;
+use crate::startup::{Given, Start};
+use collect::Collector;
+use flags::Needed;
+use repairs::StoppedNode;
 
 pub use crate::node::{OpenLinked, node_user};
 pub use answer::{Assumed, Effect, Entry, Examination, Source, SourceLine, Verdict};
-pub(crate) use configuration::Configuration;
+#[doc(hidden)]
+pub use configuration::Configuration;
 #[doc(hidden)]
 pub use server_log::{
     HEAD_BYTES, OpenLog, examine_log, examine_logs, is_server_log, shows_a_cause,
@@ -69,7 +75,8 @@ pub struct Question {
     /// The program that the commands of `repair` name. By default, it is `krabka-format`.
     pub program: Option<String>,
     /// What the rules of `check` say, if the node's configuration was read.
-    pub(crate) configuration: Option<Configuration>,
+    #[doc(hidden)]
+    pub configuration: Option<Configuration>,
 }
 
 /// Returns whether the rules of a start read a file with this name. [`examine`] also searches others.

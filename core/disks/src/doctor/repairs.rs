@@ -4,15 +4,17 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::cell::LazyCell;
 
+use krabka_format_formatter::diagnostics::Action;
+use krabka_format_formatter::filesystem::{Filesystem, join};
+use krabka_format_formatter::meta_properties::{FILE_NAME, MetaProperties};
+
 use super::flags::{self, Needed};
 use super::group::Group;
 use super::shares::Workplace;
 use super::{Entry, Question, may_run_unlocked};
-use crate::filesystem::{Filesystem, join};
-use crate::meta_properties::{FILE_NAME, MetaProperties};
 use crate::node::names::is_auxiliary;
-use crate::remedy::{Action, Identified, LastSegment, Offer, Offers, OwnerLine, Work};
-use crate::rules::start::Start;
+use crate::remedy::{Identified, LastSegment, Offer, Offers, OwnerLine, Work};
+use crate::startup::Start;
 
 /// The command does not have the flag, since only the operator can say it.
 const STOP_FIRST: &str = "krabka may run here, and takes no lock: make sure that the node is \

@@ -4,11 +4,13 @@ use alloc::collections::BTreeMap;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use krabka_format_formatter::diagnostics::{Action, Condition, Target};
+use krabka_format_formatter::meta_properties::FILE_NAME;
+
 use super::group::Group;
-use crate::meta_properties::FILE_NAME;
 use crate::node::Listing;
-use crate::remedy::{Action, Change, Condition, Edit, EntryPath, Target, Work};
-use crate::rules::start::Start;
+use crate::remedy::{Change, Edit, EntryPath, Work};
+use crate::startup::Start;
 
 /// The work of one entry.
 #[derive(Clone, Default)]

@@ -4,8 +4,8 @@
 
 use alloc::string::String;
 
-use crate::filesystem::{Directory, Filesystem};
-use crate::layout::{
+use krabka_format_formatter::filesystem::{Directory, Filesystem};
+use krabka_format_formatter::layout::{
     BOOTSTRAP_CHECKPOINT, BROKER_FILES, BROKER_LOCK, INCARNATION_ID, METADATA_PARTITION,
     PARTITION_METADATA,
 };

@@ -3,13 +3,14 @@
 
 use alloc::vec::Vec;
 
-use crate::Code;
+use krabka_format_formatter::Code;
+use krabka_format_formatter::diagnostics::Finding;
+
 use crate::node::search::Search;
 use crate::node::{OpenNode, PartitionFacts, SegmentReader};
-use crate::rules::Finding;
-use crate::rules::start::elsewhere::{self, Guarded, SearchRoots};
-use crate::rules::start::kafka::Judge;
-use crate::rules::start::{PartitionDirectory, Reach, Start, Tell, krabka};
+use crate::startup::kafka::Judge;
+use crate::startup::misplaced_records::{self, Guarded, SearchRoots};
+use crate::startup::{PartitionDirectory, Reach, Start, Tell, krabka};
 
 /// Returns the findings in the order in which the node meets their causes.
 pub(super) fn kafka(
@@ -27,7 +28,7 @@ pub(super) fn kafka(
     };
     let mut findings = partitions(start, accepted, open, reader, tell, purpose);
     findings.append(&mut later);
-    elsewhere::check(start, search, leads, findings)
+    misplaced_records::check(start, search, leads, findings)
 }
 
 /// What a walk gathers besides the findings.

@@ -3,14 +3,15 @@
 use alloc::format;
 use alloc::string::String;
 
-use crate::Code;
-use crate::filesystem::Directory;
-use crate::layout::{BROKER_FILES, METADATA_PARTITION, OBSERVER, SEEDED_FILES};
-use crate::log::Diagnosis;
-use crate::log::file_name::FileKind;
-use crate::log::order::list;
-use crate::meta_properties::FILE_NAME;
-use crate::shown::Shown;
+use krabka_format_formatter::Code;
+use krabka_format_formatter::filesystem::Directory;
+use krabka_format_formatter::layout::{BROKER_FILES, METADATA_PARTITION, OBSERVER, SEEDED_FILES};
+use krabka_format_formatter::meta_properties::FILE_NAME;
+use krabka_format_formatter::shown::Shown;
+
+use crate::metadata_log::Diagnosis;
+use crate::metadata_log::file_name::FileKind;
+use crate::metadata_log::order::list;
 
 /// What a replay was given.
 #[derive(Debug, Default)]

@@ -4,13 +4,16 @@ use alloc::format;
 use alloc::string::ToString as _;
 use alloc::vec::Vec;
 
-use crate::Code;
-use crate::log::damage::Damage;
-use crate::log::output::{Diagnosis, Output};
-use crate::log::tally::Tally;
-use crate::log::verdict::NotRead;
-use crate::node::{DirectoryFacts, NodeFacts};
-use crate::rules::{Consequence, Finding, agreement, bootstrap, identity, placement};
+use krabka_format_formatter::Code;
+use krabka_format_formatter::diagnostics::{
+    Consequence, DirectoryFacts, Finding, NodeFacts, bootstrap, identity, placement,
+};
+
+use crate::metadata_log::damage::Damage;
+use crate::metadata_log::output::{Diagnosis, Output};
+use crate::metadata_log::tally::Tally;
+use crate::metadata_log::verdict::NotRead;
+use crate::startup::agreement;
 
 /// Prints a finding with its remedy.
 pub(super) fn tell(finding: &Finding, output: &mut dyn Output) {

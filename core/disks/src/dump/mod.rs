@@ -19,18 +19,18 @@ mod verify;
 use alloc::boxed::Box;
 use alloc::vec::Vec;
 
-use crate::ExitCode;
-use crate::filesystem::{Directory, Fault, Filesystem, FsError, ReadFile};
-use crate::log::{Purpose, Scan, Sink, Totals};
-use crate::node::DirectoryFacts;
+use krabka_format_formatter::ExitCode;
+use krabka_format_formatter::diagnostics::DirectoryFacts;
+use krabka_format_formatter::filesystem::{Directory, Fault, Filesystem, FsError, ReadFile};
 
-pub use crate::log::content::CONTROL_TYPES;
-pub use crate::log::left_out::LeftOut;
-pub use crate::log::order::{reads_file, sort_paths};
-pub use crate::log::output::{Both, Diagnosis, Output};
-pub use crate::log::scan::Wait;
-pub use crate::log::verdict::{Contents, Extent, Findings, NotRead, State, Verdict};
-pub use crate::records::kafka::log::{Log, Unread};
+use crate::metadata_log::{Purpose, Scan, Sink, Totals};
+
+pub use crate::metadata_log::content::CONTROL_TYPES;
+pub use crate::metadata_log::left_out::LeftOut;
+pub use crate::metadata_log::order::{reads_file, sort_paths};
+pub use crate::metadata_log::output::{Both, Diagnosis, Output};
+pub use crate::metadata_log::scan::Wait;
+pub use crate::metadata_log::verdict::{Contents, Extent, Findings, NotRead, State, Verdict};
 pub use filter::{Filter, GivenTime};
 pub use options::{Form, Options, reads_directory};
 pub(crate) use time::IsoTime;

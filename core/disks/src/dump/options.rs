@@ -1,9 +1,10 @@
 //! The options of a dump.
 
+use krabka_format_formatter::layout::{METADATA_PARTITION, OBSERVER, is_aside};
+use krabka_format_formatter::partition_name::PartitionName;
+use krabka_format_formatter::records::kafka::log::Log;
+
 use super::filter::Filter;
-use crate::layout::{METADATA_PARTITION, OBSERVER, is_aside};
-use crate::partition_name::PartitionName;
-use crate::records::kafka::log::Log;
 
 /// The form of a dump, and its filters.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]

@@ -3,9 +3,8 @@
 use alloc::vec::Vec;
 use core::fmt;
 
+use krabka_format_formatter::java::number::parse_digits;
 use time::{Date, Month, UtcDateTime};
-
-use crate::java::number::parse_digits;
 
 /// A time in milliseconds, printed in the format of RFC 3339. Outside the years 1970 to 9999, the
 /// number of milliseconds is printed.

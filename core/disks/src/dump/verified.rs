@@ -3,14 +3,13 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use krabka_format_formatter::format::{Remark, SCHEMA};
+use krabka_format_formatter::json::encoded;
+use krabka_format_formatter::{Code, ExitCode};
 use serde::{Deserialize, Serialize};
 
-use crate::Code;
-use crate::ExitCode;
-use crate::format::{Remark, SCHEMA};
-use crate::json::encoded;
-use crate::log::Diagnosis;
-use crate::log::verdict::{Contents, State, Verdict};
+use crate::metadata_log::Diagnosis;
+use crate::metadata_log::verdict::{Contents, State, Verdict};
 
 /// The verdicts on files and directories.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

@@ -4,29 +4,30 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::judge;
-use super::options::{Form, reads_directory};
-use crate::Code;
-use crate::filesystem::{Directory, Entry, EntryKind, ErrorKind, Fault, Operation, join};
-use crate::layout::{
+use krabka_format_formatter::diagnostics::{Depth, DirectoryFacts, Target};
+use krabka_format_formatter::filesystem::{
+    Directory, Entry, EntryKind, ErrorKind, Fault, Operation, join,
+};
+use krabka_format_formatter::layout::{
     BOOTSTRAP_CHECKPOINT, BOOTSTRAP_MANIFEST, BOOTSTRAP_RECORDS, BROKER_FILES, CLEAN_SHUTDOWN,
     LOST_AND_FOUND, METADATA_PARTITION, OBSERVER, ZERO_CHECKPOINT,
 };
-use crate::log::Scan;
-use crate::log::damage::Damage;
-use crate::log::file_name::{file_name, is_segment};
-use crate::log::left_out::LeftOut;
-use crate::log::order::{list, no_directory, rank, reads_file};
-use crate::log::recognition::by_listing;
-use crate::log::segments::Segments;
-use crate::log::tally::Tally;
-use crate::log::verdict::{Contents, NotRead, State};
-use crate::meta_properties;
-use crate::node::{Depth, DirectoryFacts};
-use crate::partition_name::{PartitionName, PartitionState};
-use crate::records::kafka::log::{End, Log};
-use crate::remedy::Target;
-use crate::rules::start::segments::torn_tail;
+use krabka_format_formatter::partition_name::{PartitionName, PartitionState};
+use krabka_format_formatter::records::kafka::log::{End, Log};
+use krabka_format_formatter::{Code, meta_properties};
+
+use super::judge;
+use super::options::{Form, reads_directory};
+use crate::metadata_log::Scan;
+use crate::metadata_log::damage::Damage;
+use crate::metadata_log::file_name::{file_name, is_segment};
+use crate::metadata_log::left_out::LeftOut;
+use crate::metadata_log::order::{list, no_directory, rank, reads_file};
+use crate::metadata_log::recognition::by_listing;
+use crate::metadata_log::segments::Segments;
+use crate::metadata_log::tally::Tally;
+use crate::metadata_log::verdict::{Contents, NotRead, State};
+use crate::startup::segments::torn_tail;
 
 /// The number of files in a directory and below it, by verdict.
 #[derive(Debug, Default)]

@@ -1,7 +1,8 @@
 //! The codes of `check` about containers and pods.
 
+use krabka_format_formatter::Code;
+
 use super::{ExplainedCodes, Section};
-use crate::Code;
 
 pub(super) const CONTAINERS: Section = Section {
     title: "Compose and Kubernetes",

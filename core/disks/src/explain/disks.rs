@@ -1,7 +1,8 @@
 //! The codes of what `dump`, `doctor` and `quorum` find.
 
+use krabka_format_formatter::Code;
+
 use super::{ExplainedCodes, Section};
-use crate::Code;
 
 pub(super) const FILES_THAT_DUMP_READS: Section = Section {
     title: "Files that dump reads",

@@ -4,12 +4,12 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::causes;
-use super::explained::{SECTIONS, Section};
-use crate::Code;
+use krabka_format_formatter::Code;
+
+use super::{SECTIONS, Section, causes};
 
 const HEAD: &str = "\
-<!-- Generated from core/src/problems by `make troubleshooting`. -->
+<!-- Generated from core/disks/src/explain by `make troubleshooting`. -->
 # Troubleshooting
 
 Each note and each error has a code. With `--codes`, each message ends with its code in brackets.

@@ -1,7 +1,8 @@
 //! The codes that only the log of a node shows.
 
+use krabka_format_formatter::Code;
+
 use super::{ExplainedCodes, Section};
-use crate::Code;
 
 pub(super) const WHAT_A_LOG_SHOWS: Section = Section {
     title: "What doctor finds in a log",

@@ -1,7 +1,8 @@
 //! The codes with which the machine stops a run.
 
+use krabka_format_formatter::Code;
+
 use super::{ExplainedCodes, Section};
-use crate::Code;
 
 pub(super) const OTHER_PROCESSES: Section = Section {
     title: "Other processes",

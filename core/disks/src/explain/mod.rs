@@ -1,7 +1,9 @@
 //! What each code means, and what helps. The texts are Markdown.
 
+pub(crate) mod causes;
 mod containers;
 mod disks;
+mod document;
 mod logs;
 mod machine;
 mod notes;
@@ -11,7 +13,9 @@ mod runs;
 mod security;
 mod warnings;
 
-use crate::Code;
+pub use document::troubleshooting;
+
+use krabka_format_formatter::Code;
 
 /// The codes of one kind.
 pub(super) struct Section {

@@ -1,7 +1,8 @@
 //! The codes of notes.
 
+use krabka_format_formatter::Code;
+
 use super::{ExplainedCodes, Section};
-use crate::Code;
 
 pub(super) const NOTES: Section = Section {
     title: "Notes",

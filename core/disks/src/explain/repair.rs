@@ -1,7 +1,8 @@
 //! The codes of `repair`.
 
+use krabka_format_formatter::Code;
+
 use super::{ExplainedCodes, Section};
-use crate::Code;
 
 pub(super) const A_REPAIR: Section = Section {
     title: "A repair",

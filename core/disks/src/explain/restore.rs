@@ -1,7 +1,8 @@
 //! The codes of `restore` and `--restore-from`.
 
+use krabka_format_formatter::Code;
+
 use super::{ExplainedCodes, Section};
-use crate::Code;
 
 pub(super) const A_RESTORE: Section = Section {
     title: "A restore",

@@ -1,7 +1,8 @@
 //! The codes with which a command line, a configuration or a log directory is refused.
 
+use krabka_format_formatter::Code;
+
 use super::{ExplainedCodes, Section};
-use crate::Code;
 
 pub(super) const THE_COMMAND_LINE: Section = Section {
     title: "The command line",

@@ -1,7 +1,8 @@
 //! The codes of the rules about security, and about the nodes of a cluster together.
 
+use krabka_format_formatter::Code;
+
 use super::{ExplainedCodes, Section};
-use crate::Code;
 
 pub(super) const SECURITY_AND_SEVERAL_NODES: Section = Section {
     title: "Security, and several nodes",

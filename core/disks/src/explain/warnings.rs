@@ -1,7 +1,8 @@
 //! The codes of likely mistakes in a format.
 
+use krabka_format_formatter::Code;
+
 use super::{ExplainedCodes, Section};
-use crate::Code;
 
 pub(super) const WARNINGS: Section = Section {
     title: "Likely mistakes in a format",

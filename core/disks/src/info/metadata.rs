@@ -5,12 +5,11 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use krabka_format_formatter::diagnostics::{DirectoryFacts, MetadataLog};
+use krabka_format_formatter::layout::Layout;
+use krabka_format_formatter::records::MetadataRecord;
+use krabka_format_formatter::voters::Voter;
 use serde::{Deserialize, Serialize};
-
-use crate::layout::Layout;
-use crate::node::{DirectoryFacts, MetadataLog};
-use crate::records::MetadataRecord;
-use crate::voters::Voter;
 
 /// The settings in the files that the formatter wrote into a metadata log directory. A node that
 /// has run since then may have changed the features, voters, users and access control entries.

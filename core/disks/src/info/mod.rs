@@ -8,21 +8,23 @@ mod metadata;
 use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 
-use serde::{Deserialize, Serialize};
-
-use crate::Code;
-use crate::ExitCode;
-use crate::filesystem::Filesystem;
-use crate::format::{Remark, SCHEMA};
-use crate::ids::DirectoryId;
-use crate::json::encoded;
-use crate::layout::Layout;
-use crate::log_directories::{
+use krabka_format_formatter::diagnostics::{
+    Consequence, Depth, DirectoryFacts, Finding, NodeFacts, bootstrap, identity, partitions,
+    placement,
+};
+use krabka_format_formatter::filesystem::Filesystem;
+use krabka_format_formatter::format::{Remark, SCHEMA};
+use krabka_format_formatter::ids::DirectoryId;
+use krabka_format_formatter::json::encoded;
+use krabka_format_formatter::layout::Layout;
+use krabka_format_formatter::log_directories::{
     DirectoryState, Nesting, Outer, SurveyError, observe, observe_nested,
 };
-use crate::meta_properties::MetaProperties;
-use crate::node::{Depth, DirectoryFacts, NodeFacts};
-use crate::rules::{Consequence, Finding, agreement, bootstrap, identity, partitions, placement};
+use krabka_format_formatter::meta_properties::MetaProperties;
+use krabka_format_formatter::{Code, ExitCode};
+use serde::{Deserialize, Serialize};
+
+use crate::startup::agreement;
 
 pub use metadata::MetadataInfo;
 

@@ -11,13 +11,16 @@ use alloc::vec::Vec;
 use core::mem;
 use core::ops::Range;
 
+use krabka_format_formatter::filesystem::Fault;
+use krabka_format_formatter::records::kafka::batch::{BatchHeader, HEADER_LENGTH};
+use krabka_format_formatter::records::kafka::log::{
+    Batch, Expected, Records, Visitor, Window, read_until, to_u64,
+};
+
 use super::output::{Both, Diagnosis, Output};
 use super::report::Report;
 use super::sink::{Event, Payload, Sink};
 use super::verdict::Verdict;
-use crate::filesystem::Fault;
-use crate::records::kafka::batch::{BatchHeader, HEADER_LENGTH};
-use crate::records::kafka::log::{Batch, Expected, Records, Visitor, Window, read_until, to_u64};
 
 /// The bytes of a round that the scan prints itself. It has the smaller share, since it also reads
 /// and checks all batches.

@@ -4,15 +4,16 @@
 use alloc::format;
 use alloc::string::ToString as _;
 
+use krabka_format_formatter::filesystem::Fault;
+use krabka_format_formatter::records::MetadataRecord::{ClientQuota, FeaturesEpoch, TopicConfig};
+use krabka_format_formatter::records::kafka::log::{Window, to_u64};
+use krabka_format_formatter::records::kafka::metadata;
+use krabka_format_formatter::records::krabka::{ManifestFile, record};
+
 use super::damage::Damage;
 use super::report::Report;
 use super::sink::{Event, Seeded, Sink};
 use super::verdict::{Contents, NotRead};
-use crate::filesystem::Fault;
-use crate::records::MetadataRecord::{ClientQuota, FeaturesEpoch, TopicConfig};
-use crate::records::kafka::log::{Window, to_u64};
-use crate::records::kafka::metadata;
-use crate::records::krabka::{ManifestFile, record};
 
 /// The maximum length of `bootstrap.json`. It is read into memory as a whole, with its records.
 const MOST_MANIFEST_BYTES: usize = 32 << 20;

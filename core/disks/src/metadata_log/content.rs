@@ -1,13 +1,14 @@
 //! The content of a record: metadata, a control record, or the data of a topic.
 
-use super::damage::Damage;
-use crate::records::kafka::control::{self, ABORT, COMMIT, ControlError};
-use crate::records::kafka::log::{Batch, Log, Record};
-use crate::records::kafka::message::Reader;
-use crate::records::kafka::schema::{
+use krabka_format_formatter::records::kafka::control::{self, ABORT, COMMIT, ControlError};
+use krabka_format_formatter::records::kafka::log::{Batch, Log, Record};
+use krabka_format_formatter::records::kafka::message::Reader;
+use krabka_format_formatter::records::kafka::schema::{
     ControlType, EncodedMessage, Message, PayloadError, decode_control, decode_metadata,
     later_version,
 };
+
+use super::damage::Damage;
 
 /// The content of a record, or the reason why it cannot be decoded.
 #[derive(Debug)]

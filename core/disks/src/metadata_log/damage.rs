@@ -3,12 +3,13 @@
 use alloc::string::String;
 use core::ops::Range;
 
+use krabka_format_formatter::Code;
+use krabka_format_formatter::records::kafka::control::ControlError;
+use krabka_format_formatter::records::kafka::log::LogDamage;
+use krabka_format_formatter::records::kafka::schema::{PayloadError, metadata_records};
+use krabka_format_formatter::shown::{Shown, counted};
+
 use super::verdict::NotRead;
-use crate::Code;
-use crate::records::kafka::control::ControlError;
-use crate::records::kafka::log::LogDamage;
-use crate::records::kafka::schema::{PayloadError, metadata_records};
-use crate::shown::{Shown, counted};
 
 /// One fault, without its place. If Kafka has a text for it, that text is used.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]

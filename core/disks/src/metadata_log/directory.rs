@@ -3,17 +3,18 @@
 use alloc::format;
 use alloc::string::String;
 
+use krabka_format_formatter::Code;
+use krabka_format_formatter::filesystem::{Directory, EntryKind, join};
+use krabka_format_formatter::layout::{METADATA_PARTITION, OBSERVER};
+use krabka_format_formatter::records::kafka::log::Log;
+use krabka_format_formatter::shown::Shown;
+
 use super::Purpose;
 use super::file_name::{FileKind, is_segment};
 use super::order::{files, list, metadata_log, to_read};
 use super::output::Diagnosis;
 use super::recognition::by_listing;
 use super::scan::Scan;
-use crate::Code;
-use crate::filesystem::{Directory, EntryKind, join};
-use crate::layout::{METADATA_PARTITION, OBSERVER};
-use crate::records::kafka::log::Log;
-use crate::shown::Shown;
 
 impl Scan<'_> {
     /// Reads the files of a directory, and then those in its `__cluster_metadata-0`.

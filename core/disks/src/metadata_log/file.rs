@@ -2,6 +2,14 @@
 
 use alloc::format;
 
+use krabka_format_formatter::Code;
+use krabka_format_formatter::filesystem::{Fault, ReadFile};
+use krabka_format_formatter::records::kafka::log::{
+    Batch, End, Expected, Log, LogDamage, Record, Unread, Visitor, Window, read,
+};
+use krabka_format_formatter::records::kafka::schema::ControlType;
+use krabka_format_formatter::shown::Shown;
+
 use super::ahead::{self, Copying, Printed};
 use super::content::{Content, of_later_version, undecoded};
 use super::damage::Damage;
@@ -13,13 +21,6 @@ use super::sink::{Event, Payload, Sink};
 use super::tally::Tally;
 use super::verdict::{NotRead, State};
 use super::{bootstrap, properties};
-use crate::Code;
-use crate::filesystem::{Fault, ReadFile};
-use crate::records::kafka::log::{
-    Batch, End, Expected, Log, LogDamage, Record, Unread, Visitor, Window, read,
-};
-use crate::records::kafka::schema::ControlType;
-use crate::shown::Shown;
 
 impl Scan<'_> {
     /// Returns whether the scan reads the file at `path`. If not, it reports the reason.

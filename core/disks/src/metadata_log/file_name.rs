@@ -1,10 +1,10 @@
 //! The kind of a file, by its name: Kafka's names (`LogFileUtils`, `Snapshots`) and
 //! krabka's.
 
-use crate::layout::{
+use krabka_format_formatter::layout::{
     BOOTSTRAP_CHECKPOINT, BOOTSTRAP_MANIFEST, BOOTSTRAP_RECORDS, BROKER_FILES, PARTITION_FILES,
 };
-use crate::meta_properties;
+use krabka_format_formatter::meta_properties;
 
 /// The width of an offset in the name of a segment or a snapshot.
 const OFFSET_WIDTH: usize = 20;

@@ -6,15 +6,18 @@ use alloc::format;
 use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 
+use krabka_format_formatter::Code;
+use krabka_format_formatter::filesystem::{
+    Directory, ErrorKind, Fault, Filesystem, Operation, ReadFile, join,
+};
+use krabka_format_formatter::layout::METADATA_PARTITION;
+use krabka_format_formatter::records::kafka::log::{Window, to_u64};
+use krabka_format_formatter::shown::Shown;
+
 use super::file_name::{file_name, is_segment};
 use super::order::{files, metadata_log};
 use super::output::Diagnosis;
 use super::scan::{Scan, Wait};
-use crate::Code;
-use crate::filesystem::{Directory, ErrorKind, Fault, Filesystem, Operation, ReadFile, join};
-use crate::layout::METADATA_PARTITION;
-use crate::records::kafka::log::{Window, to_u64};
-use crate::shown::Shown;
 
 /// A function that opens the followed segment again.
 type Reopen<'a> = &'a dyn Fn() -> Result<Box<dyn ReadFile>, Fault>;

@@ -5,8 +5,9 @@ use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 use core::fmt;
 
+use krabka_format_formatter::shown::{Shown, counted};
+
 use super::file_name::is_without_records;
-use crate::shown::{Shown, counted};
 
 /// The maximum number of names of unknown entries to keep.
 const MOST_NAMES: usize = 5;

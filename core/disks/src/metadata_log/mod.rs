@@ -17,6 +17,7 @@ mod directory;
 mod file;
 pub(crate) mod file_name;
 mod follow;
+pub(crate) mod image;
 pub(crate) mod left_out;
 pub(crate) mod order;
 pub(crate) mod output;

@@ -5,9 +5,12 @@ use alloc::format;
 use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 
+use krabka_format_formatter::filesystem::{
+    Directory, Entry, EntryKind, ErrorKind, Fault, Operation,
+};
+use krabka_format_formatter::layout::METADATA_PARTITION;
+
 use super::file_name::{FileKind, file_name, java_path};
-use crate::filesystem::{Directory, Entry, EntryKind, ErrorKind, Fault, Operation};
-use crate::layout::METADATA_PARTITION;
 
 /// The maximum number of entries in a directory. A metadata log has far fewer. Each segment
 /// covers up to a GiB or a week, and only a few are kept.

@@ -2,8 +2,9 @@
 
 use alloc::string::String;
 
+use krabka_format_formatter::Code;
+
 use super::verdict::Verdict;
-use crate::Code;
 
 /// A line of standard error: a fault, or a note on something that is left out.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -3,15 +3,16 @@
 use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 
+use krabka_format_formatter::filesystem::Fault;
+use krabka_format_formatter::meta_properties::{
+    KafkaMetaProperties, MOST_BYTES, MetaProperties, MetaPropertiesError,
+};
+use krabka_format_formatter::records::kafka::log::{Window, to_u64};
+
 use super::damage::Damage;
 use super::report::Report;
 use super::sink::{Event, Sink};
 use super::verdict::{Contents, NotRead};
-use crate::filesystem::Fault;
-use crate::meta_properties::{
-    KafkaMetaProperties, MOST_BYTES, MetaProperties, MetaPropertiesError,
-};
-use crate::records::kafka::log::{Window, to_u64};
 
 /// Reads the file, and returns the ids in it. Returns `None` if no Kafka broker starts with the
 /// file, or if the file could not be read whole.

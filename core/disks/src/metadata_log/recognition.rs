@@ -1,16 +1,19 @@
 //! Distinguishes a segment of the metadata log from a segment of a topic's partition.
 
+use krabka_format_formatter::filesystem::{Entry, Fault};
+use krabka_format_formatter::layout::{METADATA_PARTITION, PARTITION_METADATA, QUORUM_STATE};
+use krabka_format_formatter::partition_name::PartitionName;
+use krabka_format_formatter::records::crc32c;
+use krabka_format_formatter::records::kafka::batch::{
+    BatchHeader, HEADER_LENGTH, UNCHECKED_LENGTH,
+};
+use krabka_format_formatter::records::kafka::compression::MAX_HELD_BYTES;
+use krabka_format_formatter::records::kafka::control::type_code;
+use krabka_format_formatter::records::kafka::log::{LENGTH_TO_MAGIC, Log, Prefix, Records, Window};
+use krabka_format_formatter::records::kafka::schema::{ControlType, decode_metadata};
+
 use super::file_name::parent_name;
 use super::scan::Purpose;
-use crate::filesystem::{Entry, Fault};
-use crate::layout::{METADATA_PARTITION, PARTITION_METADATA, QUORUM_STATE};
-use crate::partition_name::PartitionName;
-use crate::records::crc32c;
-use crate::records::kafka::batch::{BatchHeader, HEADER_LENGTH, UNCHECKED_LENGTH};
-use crate::records::kafka::compression::MAX_HELD_BYTES;
-use crate::records::kafka::control::type_code;
-use crate::records::kafka::log::{LENGTH_TO_MAGIC, Log, Prefix, Records, Window};
-use crate::records::kafka::schema::{ControlType, decode_metadata};
 
 /// The first byte of each metadata record's value.
 const FRAME: [u8; 1] = [1];

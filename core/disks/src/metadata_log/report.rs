@@ -4,13 +4,14 @@ use alloc::format;
 use alloc::string::String;
 use core::fmt;
 
+use krabka_format_formatter::Code;
+use krabka_format_formatter::records::kafka::log::{Batch, End, Unread};
+use krabka_format_formatter::shown::Shown;
+
 use super::damage::Damage;
 use super::output::{Diagnosis, Output};
 use super::tally::Tally;
 use super::verdict::{Contents, NotRead, State};
-use crate::Code;
-use crate::records::kafka::log::{Batch, End, Unread};
-use crate::shown::Shown;
 
 /// The maximum number of faults to print for a file. A file can have a fault in each record.
 const MOST_NAMED: u64 = 1000;

@@ -3,14 +3,15 @@
 use alloc::format;
 use alloc::string::{String, ToString as _};
 
+use krabka_format_formatter::filesystem::{ErrorKind, Fault, FsError};
+use krabka_format_formatter::records::kafka::log::Log;
+use krabka_format_formatter::shown::Shown;
+
 use super::file_name::file_name;
 use super::left_out::LeftOut;
 use super::output::{Diagnosis, Output};
 use super::sink::{Sink, Totals};
 use super::verdict::{NotRead, State, Verdict};
-use crate::filesystem::{ErrorKind, Fault, FsError};
-use crate::records::kafka::log::Log;
-use crate::shown::Shown;
 
 /// A function that waits for a node to write more. It returns false if nobody wants to read on.
 pub type Wait<'a> = &'a dyn Fn() -> bool;

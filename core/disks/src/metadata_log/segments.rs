@@ -1,11 +1,12 @@
 //! Checks that the segments of a log do not overlap. In a metadata log, no record may be missing
 //! between them, and a snapshot has to contain the records before the first segment.
 
+use krabka_format_formatter::records::kafka::log::Log;
+
 use super::continuity::{Seam, lacks_beginning};
 use super::damage::Damage;
 use super::file_name::FileKind;
 use super::verdict::{Contents, Extent, State};
-use crate::records::kafka::log::Log;
 
 /// The state of the check, after the files of a partition that were read so far.
 #[derive(Debug, Default)]

@@ -2,13 +2,14 @@
 
 use alloc::boxed::Box;
 
+use krabka_format_formatter::records::MetadataRecord;
+use krabka_format_formatter::records::kafka::log::{Batch, Record};
+use krabka_format_formatter::records::kafka::schema::Message;
+
 use super::file_name::FileKind;
 use super::output::Output;
 use super::report::Report;
 use super::verdict::Verdict;
-use crate::records::MetadataRecord;
-use crate::records::kafka::log::{Batch, Record};
-use crate::records::kafka::schema::Message;
 
 /// A receiver of files, batches and records, in the order of reading. The scan finds the faults of
 /// the files, so a sink decodes only what it needs. It adds its own faults to the [`Report`].

@@ -2,10 +2,11 @@
 
 use alloc::string::ToString as _;
 
+use krabka_format_formatter::Code;
+use krabka_format_formatter::records::kafka::log::{End, Log, Unread};
+
 use super::damage::Damage;
 use super::verdict::{Contents, Extent, Findings, NotRead, State};
-use crate::Code;
-use crate::records::kafka::log::{End, Log, Unread};
 
 /// The counts of a file.
 #[derive(Debug, Default)]

@@ -5,12 +5,12 @@ use alloc::string::String;
 use core::fmt;
 
 use derive_more::Display;
+use krabka_format_formatter::Code;
+use krabka_format_formatter::filesystem::Fault;
+use krabka_format_formatter::records::kafka::log::{Log, Unread};
+use krabka_format_formatter::shown::{Shown, counted};
 
 use super::left_out::LeftOut;
-use crate::Code;
-use crate::filesystem::Fault;
-use crate::records::kafka::log::{Log, Unread};
-use crate::shown::{Shown, counted};
 
 /// The result for a file or a directory that the user named, or that the dump found in a directory.
 /// Its text is the line that `--verify` prints.

@@ -5,10 +5,10 @@ use alloc::collections::BTreeMap;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use krabka_format_formatter::ids::Uuid;
 use serde::{Deserialize, Serialize};
 
-use crate::ids::Uuid;
-use crate::image::{List, Partition, Topics};
+use crate::metadata_log::image::{List, Partition, Topics};
 
 /// The lists of a partition.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]

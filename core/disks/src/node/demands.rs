@@ -3,8 +3,9 @@
 use alloc::collections::BTreeMap;
 use alloc::string::String;
 
-use crate::image::key;
-use crate::records::kafka::schema::{Frame, decode_metadata};
+use krabka_format_formatter::records::kafka::schema::{Frame, decode_metadata};
+
+use crate::metadata_log::image::key;
 
 /// More types of records than Kafka has.
 const TYPES: usize = 64;

@@ -5,20 +5,20 @@ use alloc::rc::Rc;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::folder::{Files, Folder, Obstacles, whole};
-use super::listing::Listing;
-use super::small_files::{self, partition_key};
-use super::{Depth, DirectoryFacts};
-use crate::filesystem::{Access, EntryKind, Fault, Holder, Room, fill, join};
-use crate::layout::{
+use krabka_format_formatter::diagnostics::{Depth, DirectoryFacts, ParserException};
+use krabka_format_formatter::filesystem::{Access, EntryKind, Fault, Holder, Room, fill, join};
+use krabka_format_formatter::layout::{
     BOOTSTRAP_CHECKPOINT, BROKER_LOCK, CLEAN_SHUTDOWN, CLEANER_OFFSETS, HIGH_WATERMARKS,
     LOG_START_OFFSETS, METADATA_TOPIC, RECOVERY_POINTS, REMOTE_INDEX_CACHE,
 };
-use crate::log_directories::restoring::COMMENT;
-use crate::log_directories::{State, Unreadable};
-use crate::meta_properties::{FILE_NAME, MetaProperties};
-use crate::partition_name::PartitionName;
-use crate::problems::ParserException;
+use krabka_format_formatter::log_directories::restoring::COMMENT;
+use krabka_format_formatter::log_directories::{State, Unreadable};
+use krabka_format_formatter::meta_properties::{FILE_NAME, MetaProperties};
+use krabka_format_formatter::partition_name::PartitionName;
+
+use super::folder::{Files, Folder, Obstacles, whole};
+use super::listing::Listing;
+use super::small_files::{self, partition_key};
 
 /// The offsets that the checkpoints of a log directory have for one partition.
 #[derive(Debug, Clone, Copy, Default)]

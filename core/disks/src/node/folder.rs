@@ -8,16 +8,19 @@ use alloc::vec::Vec;
 use core::cell::RefCell;
 use core::ops::Deref;
 
-use super::listing::Listing;
-use crate::filesystem::ErrorKind::{DanglingLink, NotADirectory, NotFound, TooManyLinks};
-use crate::filesystem::{
-    Access, Directory, EntryKind, ErrorKind, Fault, Filesystem, FsError, NodeUser, Operation,
-    ReadFile, fill, join,
+use krabka_format_formatter::diagnostics::ParserException;
+use krabka_format_formatter::filesystem::ErrorKind::{
+    self, DanglingLink, NotADirectory, NotFound, TooManyLinks,
 };
-use crate::layout::{HIGH_WATERMARKS, METADATA_PARTITION};
-use crate::log::order::{list_at_most, no_directory};
-use crate::meta_properties::FILE_NAME;
-use crate::problems::ParserException;
+use krabka_format_formatter::filesystem::{
+    Access, Directory, EntryKind, Fault, Filesystem, FsError, NodeUser, Operation, ReadFile, fill,
+    join,
+};
+use krabka_format_formatter::layout::{HIGH_WATERMARKS, METADATA_PARTITION};
+use krabka_format_formatter::meta_properties::FILE_NAME;
+
+use super::listing::Listing;
+use crate::metadata_log::order::{list_at_most, no_directory};
 
 /// The maximum number of entries in a log directory or a partition.
 const MAX_ENTRIES: usize = 1_000_000;

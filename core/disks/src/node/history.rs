@@ -4,11 +4,11 @@ use alloc::collections::VecDeque;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use krabka_format_formatter::records::kafka::batch::BatchHeader;
+use krabka_format_formatter::records::{ControlRecord, VoterRecord};
 use serde::{Deserialize, Serialize};
 
-use crate::log::continuity::Seam;
-use crate::records::kafka::batch::BatchHeader;
-use crate::records::{ControlRecord, VoterRecord};
+use crate::metadata_log::continuity::Seam;
 
 /// The maximum number of changes of the leader, and of voter sets, that are kept of one log.
 const MAX_LEADERS: usize = 5;

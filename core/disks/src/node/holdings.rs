@@ -4,10 +4,10 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use krabka_format_formatter::ids::Uuid;
 use serde::{Deserialize, Serialize};
 
 use super::LogEnd;
-use crate::ids::Uuid;
 
 /// The epoch of a log without any batch (`RecordBatch.NO_PARTITION_LEADER_EPOCH`).
 pub(crate) const NO_EPOCH: i32 = -1;

@@ -1,6 +1,6 @@
 //! The indexes of offsets and of times (`OffsetIndex`, `TimeIndex`).
 
-use crate::filesystem::{Fault, ReadFile, fill};
+use krabka_format_formatter::filesystem::{Fault, ReadFile, fill};
 
 /// An entry of an offset index: an offset relative to the segment, and a position before it.
 pub(super) type IndexEntry = (i32, i32);

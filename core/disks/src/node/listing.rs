@@ -3,7 +3,7 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use crate::filesystem::{Entry, EntryKind};
+use krabka_format_formatter::filesystem::{Entry, EntryKind};
 
 /// The entries of a directory, in the order of their names.
 #[derive(Debug, Default)]

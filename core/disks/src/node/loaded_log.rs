@@ -5,6 +5,8 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::ops::Range;
 
+use krabka_format_formatter::diagnostics::ParserException;
+use krabka_format_formatter::layout::QUORUM_STATE;
 use serde::{Deserialize, Serialize};
 
 use super::folder::{Folder, Obstacles};
@@ -13,12 +15,10 @@ use super::partition::{PartitionFiles, segment_file};
 use super::records::{Beginning, Records, Replayed, Scope};
 use super::small_files::QuorumState;
 use super::transactions::{Check, TransactionIndex};
-use crate::image::ClusterImage;
-use crate::layout::QUORUM_STATE;
-use crate::log::Output;
-use crate::log::continuity::lacks_beginning;
-use crate::log::file_name::snapshot_id;
-use crate::problems::ParserException;
+use crate::metadata_log::Output;
+use crate::metadata_log::continuity::lacks_beginning;
+use crate::metadata_log::file_name::snapshot_id;
+use crate::metadata_log::image::ClusterImage;
 
 /// The directory of the metadata log.
 #[derive(Debug, Default)]
@@ -147,7 +147,7 @@ impl LoadedLog {
 
     pub(crate) fn has_sound_snapshot(&self) -> bool {
         let state = self.snapshot.as_ref().map(|file| &file.state);
-        matches!(state, Some(crate::log::verdict::State::Sound(_)))
+        matches!(state, Some(crate::metadata_log::verdict::State::Sound(_)))
     }
 
     pub(crate) fn has_had_records(&self) -> bool {

@@ -1,10 +1,8 @@
-//! What is on the disks of a node. This module only reads, and judges nothing: `rules` does.
+//! What is on the disks of a node. This module only reads. The rules are in `startup`.
 
 mod assignments;
-mod bootstrap;
 mod demands;
 mod disk;
-mod facts;
 mod folder;
 mod history;
 mod holdings;
@@ -25,7 +23,6 @@ mod topic_history;
 mod transactions;
 
 pub(crate) use assignments::{Assignments, Lists};
-pub(crate) use bootstrap::{Bootstrap, Depth, MetadataLog, Unread};
 pub(crate) use demands::Level;
 pub(crate) use disk::{Checkpointed, Disk, RefusedFile, ShutdownMark};
 pub(crate) use folder::{Files, Obstacles};
@@ -43,5 +40,3 @@ pub(crate) use small_files::{EpochStart, QuorumState, partition_key};
 pub(crate) use summary::{Coverage, MAX_VOTERS, QuorumChange, RecordedVoter, ReplicaKey, Summary};
 pub use survivor::{InvalidSurvivor, Survivor};
 pub(crate) use transactions::Check;
-
-pub(crate) use facts::{DirectoryFacts, NodeFacts};

@@ -1,9 +1,9 @@
 //! The names that Kafka gives its files. A file with any other name is known only by its content.
 
-use crate::layout::{
+use krabka_format_formatter::layout::{
     BROKER_FILES, PARTITION_FILES, SEEDED_FILES, ZERO_CHECKPOINT, is_snapshot_or_segment,
 };
-use crate::meta_properties::FILE_NAME;
+use krabka_format_formatter::meta_properties::FILE_NAME;
 
 const OFFSET_DIGITS: usize = 20;
 

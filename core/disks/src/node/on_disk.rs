@@ -2,19 +2,18 @@
 
 use alloc::vec::Vec;
 
-use super::folder::{Files, Folder, Obstacles};
-use super::transactions::Open;
-use super::{
-    Beginning, DirectoryFacts, Disk, LoadedLog, NodeFacts, PartitionFiles, Replayed, Scope,
-    Segment, SegmentReader,
-};
-use crate::filesystem::{EntryKind, join};
-use crate::layout::{
+use krabka_format_formatter::diagnostics::{DirectoryFacts, NodeFacts};
+use krabka_format_formatter::filesystem::{EntryKind, join};
+use krabka_format_formatter::layout::{
     BOOTSTRAP_CHECKPOINT, BOOTSTRAP_RECORDS, INCARNATION_ID, Layout, METADATA_PARTITION,
     PARTITION_METADATA,
 };
-use crate::log::Output;
-use crate::partition_name::{PartitionName, PartitionState};
+use krabka_format_formatter::partition_name::{PartitionName, PartitionState};
+
+use super::folder::{Files, Folder, Obstacles};
+use super::transactions::Open;
+use super::{Beginning, Disk, LoadedLog, PartitionFiles, Replayed, Scope, Segment, SegmentReader};
+use crate::metadata_log::Output;
 
 /// All that was read of a node, apart from its partitions.
 #[derive(Debug, Default)]

@@ -5,13 +5,14 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use krabka_format_formatter::diagnostics::ParserException;
+use krabka_format_formatter::filesystem::EntryKind;
+use krabka_format_formatter::ids::Uuid;
+use krabka_format_formatter::layout::{LEADER_EPOCHS, PARTITION_METADATA};
+
 use super::folder::Folder;
 use super::names::is_kafkas;
 use super::small_files::{self, EpochStart};
-use crate::filesystem::EntryKind;
-use crate::ids::Uuid;
-use crate::layout::{LEADER_EPOCHS, PARTITION_METADATA};
-use crate::problems::ParserException;
 
 /// The suffixes of the files whose names Kafka takes an offset from.
 const NUMBERED: [&str; 7] = [

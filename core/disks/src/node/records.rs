@@ -4,23 +4,24 @@ use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 use core::ops::Range;
 
+use krabka_format_formatter::filesystem::{EntryKind, ErrorKind, Fault, Operation, join};
+use krabka_format_formatter::records::kafka::batch::MAGIC;
+use krabka_format_formatter::records::kafka::control;
+use krabka_format_formatter::records::kafka::log::{Batch, Log, Record};
+use krabka_format_formatter::records::kafka::message::Reader;
+use krabka_format_formatter::records::kafka::schema::Frame;
+use krabka_format_formatter::records::{ControlRecord, crc32c_append};
+
 use super::demands::{Demands, Level};
 use super::folder::Folder;
 use super::history::{History, LogEnd};
 use super::topic_history::TopicHistory;
-use crate::filesystem::{EntryKind, ErrorKind, Fault, Operation, join};
-use crate::image::{Replay, key};
-use crate::log::content::{Content, undecoded};
-use crate::log::continuity::Seam;
-use crate::log::file_name::FileKind;
-use crate::log::verdict::State;
-use crate::log::{Event, Output, Payload, Purpose, Report, Scan, Sink, Totals};
-use crate::records::kafka::batch::MAGIC;
-use crate::records::kafka::control;
-use crate::records::kafka::log::{Batch, Log, Record};
-use crate::records::kafka::message::Reader;
-use crate::records::kafka::schema::Frame;
-use crate::records::{ControlRecord, crc32c_append};
+use crate::metadata_log::content::{Content, undecoded};
+use crate::metadata_log::continuity::Seam;
+use crate::metadata_log::file_name::FileKind;
+use crate::metadata_log::image::{Replay, key};
+use crate::metadata_log::verdict::State;
+use crate::metadata_log::{Event, Output, Payload, Purpose, Report, Scan, Sink, Totals};
 
 /// The records that nodes write again by themselves.
 const PASSING: [i16; 8] = [
@@ -278,7 +279,7 @@ impl Records {
             first.get_or_insert(UnknownFile { path, why });
         }
         let has_length_zero = matches!(&state, State::Damaged(found)
-            if matches!(found.code, crate::Code::Zeros | crate::Code::BatchLength));
+            if matches!(found.code, krabka_format_formatter::Code::Zeros | krabka_format_formatter::Code::BatchLength));
         let is_damaged = matches!(state, State::Damaged(_));
         Some(Replayed {
             is_refused: has_length_zero || is_damaged && self.has_undecodable || size == 0,

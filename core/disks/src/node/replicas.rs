@@ -5,17 +5,18 @@ use alloc::collections::BTreeMap;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use krabka_format_formatter::diagnostics::{Depth, DirectoryFacts, NodeFacts};
+use krabka_format_formatter::ids::Uuid;
+use krabka_format_formatter::layout::Layout;
+use krabka_format_formatter::log_directories::{State, Unreadable};
+use krabka_format_formatter::records::kafka::batch::BatchHeader;
+use krabka_format_formatter::records::kafka::log::Steps;
+
 use super::folder::Folder;
 use super::{
-    Coverage, Depth, DirectoryFacts, Files, LoadedLog, LogEnd, NodeFacts, NodeOnDisk, OpenNode,
-    ReplicaKey, Scope, Summary, Survivor,
+    Coverage, Files, LoadedLog, LogEnd, NodeOnDisk, OpenNode, ReplicaKey, Scope, Summary, Survivor,
 };
-use crate::ids::Uuid;
-use crate::layout::Layout;
-use crate::log::Output;
-use crate::log_directories::{State, Unreadable};
-use crate::records::kafka::batch::BatchHeader;
-use crate::records::kafka::log::Steps;
+use crate::metadata_log::Output;
 
 /// The metadata log directory of one node.
 #[derive(Debug)]

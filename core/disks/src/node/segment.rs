@@ -4,15 +4,16 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::ops::{ControlFlow, RangeInclusive};
 
+use krabka_format_formatter::filesystem::{Identity, join};
+use krabka_format_formatter::records::kafka::log::{Visited, Walk, walk};
+
 use super::folder::{Folder, whole};
 use super::indexes::{
     IndexEntry, index_entry, last_entry, last_used_entry, time_entries, times_fit,
 };
 use super::partition::{PartitionFiles, segment_file};
 use super::transactions::{Audit, Check, Open, TransactionIndex};
-use crate::filesystem::{Identity, join};
-use crate::log::Output;
-use crate::records::kafka::log::{Visited, Walk, walk};
+use crate::metadata_log::Output;
 
 /// The size up to which a whole segment costs a disk no more than its tail.
 const SHORT_BYTES: u64 = 16 << 10;

@@ -5,15 +5,16 @@ use alloc::collections::BTreeSet;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use krabka_format_formatter::diagnostics::DirectoryFacts;
+use krabka_format_formatter::ids::Uuid;
+use krabka_format_formatter::layout::Layout;
+use krabka_format_formatter::records::{VoterEndpoint, VoterRecord};
+use krabka_format_formatter::voters::Endpoint;
 use serde::{Deserialize, Serialize};
 
 use super::history::{Change, EpochRange, History, MAX_EPOCHS};
 use super::loaded_log::SegmentFile;
-use super::{DirectoryFacts, LoadedLog, LogEnd, NodeOnDisk, QuorumState, Scope};
-use crate::ids::Uuid;
-use crate::layout::Layout;
-use crate::records::{VoterEndpoint, VoterRecord};
-use crate::voters::Endpoint;
+use super::{LoadedLog, LogEnd, NodeOnDisk, QuorumState, Scope};
 
 /// The maximum number of voters, and of listeners of one voter, in a summary from another machine.
 pub(crate) const MAX_VOTERS: usize = 100;

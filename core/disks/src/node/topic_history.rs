@@ -3,8 +3,9 @@
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::String;
 
-use crate::ids::Uuid;
-use crate::image::ClusterImage;
+use krabka_format_formatter::ids::Uuid;
+
+use crate::metadata_log::image::ClusterImage;
 
 #[derive(Debug, Default)]
 pub(crate) struct TopicHistory {

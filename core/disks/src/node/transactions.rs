@@ -5,9 +5,10 @@ use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 use core::ops::RangeInclusive;
 
+use krabka_format_formatter::records::kafka::log::Visited;
+use krabka_format_formatter::records::kafka::message::Reader;
+
 use super::folder::{Folder, whole};
-use crate::records::kafka::log::Visited;
-use crate::records::kafka::message::Reader;
 
 /// The size of an entry (`AbortedTxn`).
 const ENTRY_BYTES: usize = 34;

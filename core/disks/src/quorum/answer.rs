@@ -3,16 +3,16 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use krabka_format_formatter::ExitCode;
+use krabka_format_formatter::format::{KeptTopic, PartitionLoss, Remark, StrayTopic};
+use krabka_format_formatter::ids::Uuid;
+use krabka_format_formatter::json::encoded;
 use serde::Serialize;
 
-use crate::ExitCode;
+use crate::cluster::replicas::Risk;
 use crate::doctor::Entry;
-use crate::format::{KeptTopic, PartitionLoss, Remark, StrayTopic};
-use crate::ids::Uuid;
-use crate::json::encoded;
 use crate::node::ReplicaKey;
-use crate::restore::report_file::Sealed;
-use crate::rules::quorum::replicas::Risk;
+use crate::quorum::report_file::Sealed;
 
 /// A quorum, as far as the given disks show it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]

@@ -3,34 +3,36 @@
 
 mod answer;
 mod nodes;
+pub(crate) mod notes;
 pub(crate) mod partitions;
+pub(crate) mod report_file;
 
 use alloc::collections::BTreeMap;
 use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
+use krabka_format_formatter::diagnostics::{Consequence, Finding};
+use krabka_format_formatter::filesystem::Filesystem;
+use krabka_format_formatter::format::SCHEMA;
+use krabka_format_formatter::ids::Uuid;
+use krabka_format_formatter::shown::Shown;
+use krabka_format_formatter::{Code, ExitCode};
+
+use crate::cluster::report::{Judgement, Report, Told, assignments_in_log};
+use crate::cluster::{Quorum, recovery, replicas as compared};
 use crate::doctor::{Entry, OpenLinked};
 use crate::dump::IsoTime;
-use crate::filesystem::Filesystem;
-use crate::format::SCHEMA;
-use crate::ids::Uuid;
-use crate::log::verdict::Verdict;
-use crate::log::{Diagnosis, Output};
+use crate::metadata_log::verdict::Verdict;
+use crate::metadata_log::{Diagnosis, Output};
 use crate::node::{
     Coverage, Files, Holdings, QuorumChange, Replica, ReplicaKey, Replicas, Summary,
 };
-use crate::restore::notes;
-use crate::restore::report_file::{self, Sealed};
-use crate::rules::quorum::report::{Judgement, Report, Told, assignments_in_log};
-use crate::rules::quorum::{Quorum, recovery, replicas as compared};
-use crate::rules::{Consequence, Finding};
-use crate::shown::Shown;
-use crate::{Code, ExitCode};
 use partitions::Others;
+use report_file::Sealed;
 
-pub use crate::rules::quorum::recovery::Circumstances;
-pub use crate::rules::quorum::replicas::{Risk, RiskCause};
+pub use crate::cluster::recovery::Circumstances;
+pub use crate::cluster::replicas::{Risk, RiskCause};
 pub use answer::{Broker, Changed, Description, Recovery, Row, Step, Voter};
 
 /// Reads the log directories of some nodes, and compares them. A file with the JSON of the answer for

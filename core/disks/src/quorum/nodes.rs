@@ -3,7 +3,9 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use crate::node::{Depth, DirectoryFacts, Files, directory};
+use krabka_format_formatter::diagnostics::{Depth, DirectoryFacts};
+
+use crate::node::{Files, directory};
 
 /// The paths of one node.
 pub(super) struct Paths {

@@ -6,20 +6,23 @@ use alloc::format;
 use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 
-use crate::Code;
-use crate::format::{KeptTopic, LossCause, PartitionLoss, Remark, StrayTopic, UncleanElection};
-use crate::rules::quorum::leaders::Loss;
-use crate::rules::quorum::listed;
-use crate::rules::quorum::losses::Group;
-use crate::rules::quorum::outlook::{Kept, Outlook, Stray, StrayCause};
-use crate::shown::{Shown, noun, with_noun};
+use krabka_format_formatter::Code;
+use krabka_format_formatter::format::{
+    KeptTopic, LossCause, PartitionLoss, Remark, StrayTopic, UncleanElection,
+};
+use krabka_format_formatter::shown::{Shown, noun, with_noun};
+
+use crate::cluster::leaders::Loss;
+use crate::cluster::listed;
+use crate::cluster::losses::Group;
+use crate::cluster::outlook::{Kept, Outlook, Stray, StrayCause};
 
 /// The maximum number of notes of one kind. The JSON has all.
 const MOST_NOTES: usize = 200;
 
 const TRANSACTIONS: &str = "__transaction_state";
 
-pub(super) fn not_restored(path: &str) -> Remark {
+pub(crate) fn not_restored(path: &str) -> Remark {
     let path = Shown(path);
     let text = format!("{path} was restored before, so it stays as it is.");
     Remark::new(Code::NotRestored, text)
@@ -36,7 +39,7 @@ pub(crate) fn of_outlook(outlook: &Outlook) -> Vec<Remark> {
     notes
 }
 
-pub(super) fn of_settings(settings: &[UncleanElection]) -> Vec<Remark> {
+pub(crate) fn of_settings(settings: &[UncleanElection]) -> Vec<Remark> {
     let texts = settings.iter().map(unclean_election);
     capped(Code::UncleanElectionOff, texts, settings.len())
 }
@@ -198,11 +201,11 @@ mod tests {
             ("brokers", "4", "node 4"),
             ("brokers", "", "the default of all brokers"),
         ] {
-            let text = unclean_election(&UncleanElection {
-                entity_type: entity_type.into(),
-                entity_name: entity_name.into(),
-                was_stored: true,
-            });
+            let text = unclean_election(&UncleanElection::new(
+                entity_type.into(),
+                entity_name.into(),
+                true,
+            ));
             assert!(text.contains(&format!("to false for {owner},")), "{text}");
             assert!(text.contains("Set it to true again once"), "{text}");
         }

@@ -4,18 +4,19 @@ use alloc::collections::BTreeMap;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use crate::Code;
+use krabka_format_formatter::Code;
+use krabka_format_formatter::diagnostics::{Depth, DirectoryFacts, Finding, NodeFacts};
+use krabka_format_formatter::ids::Uuid;
+use krabka_format_formatter::partition_name::PartitionState;
+
+use crate::cluster::report::Partitions;
 use crate::doctor::walk;
-use crate::ids::Uuid;
-use crate::log::Output;
+use crate::metadata_log::Output;
 use crate::node::{
-    Depth, DirectoryFacts, Disk, Files, HeldReplica, HeldTopic, Holdings, NodeFacts, OpenNode,
-    PartitionFacts, Replica, Scope, SegmentReader, directory, partition_key,
+    Disk, Files, HeldReplica, HeldTopic, Holdings, OpenNode, PartitionFacts, Replica, Scope,
+    SegmentReader, directory, partition_key,
 };
-use crate::partition_name::PartitionState;
-use crate::rules::Finding;
-use crate::rules::quorum::report::Partitions;
-use crate::rules::start::{Given, PartitionDirectory, Reach, Start};
+use crate::startup::{Given, PartitionDirectory, Reach, Start};
 
 /// The directories of a node beside that of its metadata log.
 #[derive(Clone, Copy)]

@@ -3,18 +3,18 @@
 use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 
+use krabka_format_formatter::filesystem::{FsError, ReadFile, fill};
+use krabka_format_formatter::json::encoded;
+use krabka_format_formatter::records::crc32c;
+use krabka_format_formatter::shown::Shown;
+use krabka_format_formatter::text_file::{EncodingError, TextFile};
 use memchr::memmem;
 use serde::de::{DeserializeOwned, IgnoredAny};
 use serde::{Deserialize, Serialize};
 use serde_json::error::Category;
 
-use crate::filesystem::{FsError, ReadFile, fill};
-use crate::json::encoded;
+use crate::cluster::report::Report;
 use crate::node::{Assignments, MAX_VOTERS};
-use crate::records::crc32c;
-use crate::rules::quorum::report::Report;
-use crate::shown::Shown;
-use crate::text_file::{EncodingError, TextFile};
 
 /// A new member of a report needs a new version, since the checksum covers it.
 const VERSION: u32 = 3;
@@ -138,13 +138,13 @@ pub(crate) fn read(file: &mut dyn ReadFile, path: &str) -> Result<Contents, Unus
 }
 
 /// Leaves out the assignments, since a run has the log itself.
-pub(super) fn read_for_a_run(file: &mut dyn ReadFile, path: &str) -> Result<Report, Unusable> {
+pub(crate) fn read_for_a_run(file: &mut dyn ReadFile, path: &str) -> Result<Report, Unusable> {
     Ok(parse::<IgnoredAny>(&one_line(file, path)?)?.facts)
 }
 
 /// Finds the facts in an answer that is laid out as this release prints it. They are a quarter of a
 /// large answer. Returns `None` for any other file, which [`read_for_a_run`] then has to judge.
-pub(super) fn facts_as_printed(file: &mut dyn ReadFile) -> Option<Report> {
+pub(crate) fn facts_as_printed(file: &mut dyn ReadFile) -> Option<Report> {
     if file.size() > MOST_MIB << 20 {
         return None;
     }

@@ -3,10 +3,12 @@
 use alloc::format;
 use alloc::vec::Vec;
 
-use super::{Action, Remedy, Target};
-use crate::ids::Uuid;
-use crate::layout::{CLEANER_OFFSETS, HIGH_WATERMARKS, LOG_START_OFFSETS, LOST_AND_FOUND};
-use crate::meta_properties::FILE_NAME;
+use krabka_format_formatter::diagnostics::{Action, Remedy, Target};
+use krabka_format_formatter::ids::Uuid;
+use krabka_format_formatter::layout::{
+    CLEANER_OFFSETS, HIGH_WATERMARKS, LOG_START_OFFSETS, LOST_AND_FOUND,
+};
+use krabka_format_formatter::meta_properties::FILE_NAME;
 
 /// The content of a `meta.properties`, and its place.
 pub(crate) struct Marker<'a> {

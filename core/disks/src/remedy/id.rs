@@ -5,11 +5,11 @@ use alloc::string::String;
 use core::fmt;
 use core::str::FromStr;
 
+use krabka_format_formatter::json::encoded;
 use serde::{Deserialize, Serialize};
 use sha2::{Digest as _, Sha256};
 
 use super::Work;
-use crate::json::encoded;
 
 /// The number of hexadecimal digits in an id.
 const DIGITS: usize = 8;

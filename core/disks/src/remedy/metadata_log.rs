@@ -2,7 +2,7 @@
 
 use alloc::string::String;
 
-use super::{Action, Remedy, Target};
+use krabka_format_formatter::diagnostics::{Action, Remedy, Target};
 
 pub(crate) fn from_backup() -> Remedy {
     Remedy::say("Keep the log, and bring its files back from a backup.")

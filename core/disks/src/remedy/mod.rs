@@ -6,7 +6,6 @@
 //! | file | job |
 //! |---|---|
 //! | `directories`, `metadata_log`, `partitions` | the remedies for one node |
-//! | `elsewhere` | those for records in the wrong place, and what INV-11 refuses |
 //! | `peers` | all other advice that involves other nodes |
 //! | `restore` | the steps of a restore |
 //! | `release` | what to do before an upgrade, or before going back |
@@ -14,20 +13,16 @@
 //! | `shell` | the one renderer, for `sh` |
 //! | `quoting` | names as words of `sh` |
 
-mod advice;
 pub(crate) mod directories;
-pub(crate) mod elsewhere;
 mod id;
 pub(crate) mod metadata_log;
 mod offer;
 pub(crate) mod partitions;
 pub(crate) mod peers;
 mod quoting;
-pub(crate) mod rejoin;
 pub(crate) mod release;
 pub(crate) mod restore;
 mod shell;
-mod target;
 mod work;
 
 pub use id::{FindingId, InvalidFindingId};
@@ -36,7 +31,4 @@ pub(crate) use offer::{Offer, Offers};
 pub(crate) use shell::{
     Flag, OwnerLine, RepairLine, command, command_with, move_command, old_log_command,
 };
-pub(crate) use target::Target;
 pub(crate) use work::{ByteRange, Change, Edit, EntryPath, LogFile, RestoredLog, Work};
-
-pub(crate) use advice::{Action, Condition, Remedy, Transfer};

@@ -3,11 +3,13 @@
 use alloc::format;
 use alloc::vec::Vec;
 
-use super::{Action, Remedy, Target};
-use crate::filesystem::join;
-use crate::ids::Uuid;
-use crate::layout::{CLEAN_SHUTDOWN, CLEANER_OFFSETS, LOG_START_OFFSETS, PARTITION_METADATA};
-use crate::shown::Shown;
+use krabka_format_formatter::diagnostics::{Action, Remedy, Target};
+use krabka_format_formatter::filesystem::join;
+use krabka_format_formatter::ids::Uuid;
+use krabka_format_formatter::layout::{
+    CLEAN_SHUTDOWN, CLEANER_OFFSETS, LOG_START_OFFSETS, PARTITION_METADATA,
+};
+use krabka_format_formatter::shown::Shown;
 
 /// A segment, and those of its indexes that Kafka is to build again.
 pub(crate) struct Rebuilt {

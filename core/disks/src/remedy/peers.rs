@@ -8,11 +8,13 @@
 //! lacks records, it leads as soon as it is back, and the other replicas truncate to it. So these steps
 //! are for a cluster that runs, and in which other nodes lead. Any other needs a restore.
 
+use krabka_format_formatter::diagnostics::Remedy;
+use krabka_format_formatter::diagnostics::rejoin::{
+    COPY_LOG, LAST, OTHERS_FIRST, SAME_CLUSTER, steps,
+};
 use serde::{Deserialize, Serialize};
 
-use super::Remedy;
-use super::rejoin::{COPY_LOG, LAST, OTHERS_FIRST, SAME_CLUSTER, steps};
-use crate::image::{List, Partition};
+use crate::metadata_log::image::{List, Partition};
 
 /// The other replicas of a partition, as one copy of the metadata has them. Their disks may differ.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]

@@ -4,7 +4,7 @@ use alloc::format;
 use alloc::string::String;
 use core::fmt::Write as _;
 
-use crate::shown::is_harmful;
+use krabka_format_formatter::shown::is_harmful;
 
 /// The variable with a line end. `$(…)` would drop one at the end of its output.
 const NEWLINE: &str = "\"$nl\"";

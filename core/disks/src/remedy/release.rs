@@ -5,8 +5,8 @@
 use alloc::format;
 use alloc::string::String;
 
-use super::{Action, Remedy};
-use crate::features::MetadataVersion;
+use krabka_format_formatter::diagnostics::{Action, Remedy};
+use krabka_format_formatter::features::MetadataVersion;
 
 const THEN: &str = "Then keep the present release running until each node has written a snapshot, \
                     which takes up to an hour by default, and ask doctor again.";

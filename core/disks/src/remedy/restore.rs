@@ -1,12 +1,12 @@
 //! The advice to restore, and the steps of `--restore-from` that `quorum --json` has for scripts.
-//! `rules::quorum::recovery` has their order, and the suite `recovery` follows them on real clusters.
+//! `cluster::recovery` has their order, and the suite `recovery` follows them on real clusters.
 
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::{Action, Remedy};
-use crate::shown::with_noun;
+use krabka_format_formatter::diagnostics::{Action, Remedy};
+use krabka_format_formatter::shown::with_noun;
 
 /// What a node that gets a restored log still has.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

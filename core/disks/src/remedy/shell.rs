@@ -4,8 +4,10 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use krabka_format_formatter::diagnostics::Action;
+
+use super::FindingId;
 use super::quoting::{self, word};
-use super::{Action, FindingId};
 
 /// The maximum length of a line of `repair`, without its paths.
 const MAX_CHARACTERS: usize = 100;
@@ -179,7 +181,7 @@ fn restore(node_id: i32, keeps_partitions: bool, needs_answers: bool, flags: &[S
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::remedy::Target;
+    use krabka_format_formatter::diagnostics::Target;
 
     #[test]
     fn leaves_the_entries_of_a_node_to_repair() {

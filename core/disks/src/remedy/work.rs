@@ -6,12 +6,11 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use krabka_format_formatter::diagnostics::Transfer;
+use krabka_format_formatter::filesystem::join;
+use krabka_format_formatter::ids::Uuid;
+use krabka_format_formatter::shown::Shown;
 use serde::{Deserialize, Serialize};
-
-use super::Transfer;
-use crate::filesystem::join;
-use crate::ids::Uuid;
-use crate::shown::Shown;
 
 /// An entry of a log directory, or of a directory in it.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]

@@ -10,6 +10,13 @@ use alloc::collections::BTreeSet;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use krabka_format_formatter::diagnostics::Transfer;
+use krabka_format_formatter::filesystem::{ErrorKind, FsError, Owner, ReadFile, join_all};
+use krabka_format_formatter::ids::{DirectoryId, NodeId};
+use krabka_format_formatter::json::encoded;
+use krabka_format_formatter::meta_properties::MetaProperties;
+use krabka_format_formatter::records::kafka::compression::GzipFile;
+
 use super::create::{self, FolderEntry};
 use super::disks::Disks;
 use super::folder::Folder;
@@ -18,12 +25,7 @@ use super::progress::{is_copied, is_done};
 use super::record::{Attempt, BEGUN, DONE, components};
 use super::salvage_reader::SalvageReader;
 use super::{Machine, RepairError};
-use crate::filesystem::{ErrorKind, FsError, Owner, ReadFile, join_all};
-use crate::ids::{DirectoryId, NodeId};
-use crate::json::encoded;
-use crate::meta_properties::MetaProperties;
-use crate::records::kafka::compression::GzipFile;
-use crate::remedy::{Change, Edit, EntryPath, LogFile, Transfer};
+use crate::remedy::{Change, Edit, EntryPath, LogFile};
 
 /// A function that opens a file of a restored log by its name.
 pub(crate) type OpenSource<'a> = &'a dyn Fn(&str) -> Result<Box<dyn ReadFile>, FsError>;

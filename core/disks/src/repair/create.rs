@@ -6,10 +6,11 @@
 use alloc::format;
 use alloc::string::String;
 
-use super::folder::Folder;
-use crate::filesystem::{
+use krabka_format_formatter::filesystem::{
     EntryKind, ErrorKind, Fault, FsError, Operation, Owner, ReadFile, Readers,
 };
+
+use super::folder::Folder;
 
 /// Limits the recursion of a copy. Real logs have at most one level of subdirectories.
 const MAX_DEPTH: u8 = 16;

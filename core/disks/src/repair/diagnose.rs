@@ -2,10 +2,10 @@
 //! disks give the same id, and a repair can do nothing that was not offered.
 
 use super::{Machine, Request};
+use crate::cluster::recovery::old_log;
 use crate::doctor::examine_for_repair;
 use crate::node::{Files, Replicas};
 use crate::remedy::Offers;
-use crate::rules::quorum::recovery::old_log;
 
 /// Returns the repairs that would be printed now.
 pub(super) fn offers(request: &Request, machine: &mut Machine<'_>) -> Offers {

@@ -8,14 +8,15 @@ use alloc::collections::BTreeSet;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::folder::Folder;
-use super::{RepairError, create};
-use crate::filesystem::{
+use krabka_format_formatter::filesystem::{
     EntryKind, ErrorKind, Fault, Filesystem, FsError, Holder, Identity, Operation, Owner, Room,
     join,
 };
-use crate::layout::BROKER_LOCK;
-use crate::meta_properties::FILE_NAME;
+use krabka_format_formatter::layout::BROKER_LOCK;
+use krabka_format_formatter::meta_properties::FILE_NAME;
+
+use super::folder::Folder;
+use super::{RepairError, create};
 use crate::node::node_user;
 use crate::remedy::Work;
 

@@ -2,11 +2,12 @@
 
 use alloc::string::String;
 
-use crate::Code;
-use crate::filesystem::{FsError, Holder};
-use crate::ids::EntropyError;
+use krabka_format_formatter::Code;
+use krabka_format_formatter::filesystem::{FsError, Holder};
+use krabka_format_formatter::ids::EntropyError;
+use krabka_format_formatter::shown::Shown;
+
 use crate::remedy::FindingId;
-use crate::shown::Shown;
 
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub(crate) enum RepairError {

@@ -5,11 +5,12 @@ use alloc::boxed::Box;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use crate::filesystem::{
+use krabka_format_formatter::filesystem::{
     Directory, Entry, EntryKind, ErrorKind, Fault, FsError, Operation, Owner, ReadFile, Repairable,
     join,
 };
-use crate::log::order::list_at_most;
+
+use crate::metadata_log::order::list_at_most;
 
 const MAX_ENTRIES: usize = 1_000_000;
 

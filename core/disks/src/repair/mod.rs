@@ -40,14 +40,15 @@ mod report;
 mod salvage_reader;
 mod start_detector;
 
-use self::disks::Disks;
-use self::plan::Decision;
-use self::start_detector::StartDetector;
+use krabka_format_formatter::filesystem::Filesystem;
+use krabka_format_formatter::ids::Entropy;
+
 use crate::doctor::{OpenLinked, Question, may_run_unlocked};
-use crate::filesystem::Filesystem;
-use crate::ids::Entropy;
-use crate::log::Output;
+use crate::metadata_log::Output;
 use crate::remedy::Work;
+use disks::Disks;
+use plan::Decision;
+use start_detector::StartDetector;
 
 pub use crate::remedy::{FindingId, InvalidFindingId};
 pub(crate) use error::RepairError;

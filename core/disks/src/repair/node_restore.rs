@@ -7,6 +7,10 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use krabka_format_formatter::filesystem::{Filesystem, FsError, join};
+use krabka_format_formatter::layout::METADATA_PARTITION;
+use krabka_format_formatter::meta_properties::FILE_NAME;
+
 use super::apply::{self, OpenSource, rename, sync_former_parent};
 use super::disks::Disks;
 use super::folder::Folder;
@@ -16,9 +20,6 @@ use super::progress::{Progress, Stage, is_done};
 use super::record::{Attempt, BEGUN, DONE, Record, components};
 use super::start_detector::StartDetector;
 use super::{Machine, RepairError, create};
-use crate::filesystem::{Filesystem, FsError, join};
-use crate::layout::METADATA_PARTITION;
-use crate::meta_properties::FILE_NAME;
 use crate::remedy::{Edit, FindingId, RestoredLog, Work};
 
 /// The file name of an abandoned record, which is never resumed.

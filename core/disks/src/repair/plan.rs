@@ -5,11 +5,12 @@
 
 use alloc::collections::BTreeSet;
 
+use krabka_format_formatter::layout::METADATA_PARTITION;
+
 use super::previous_run::{PreviousRun, RecordedAttempt};
 use super::progress::Stage;
 use super::record::{Attempt, Record};
 use super::{RepairError, Request};
-use crate::layout::METADATA_PARTITION;
 use crate::node::names::is_auxiliary;
 use crate::remedy::{Change, Edit, LastSegment, Offers};
 
@@ -166,11 +167,11 @@ impl From<RecordedAttempt> for Plan {
 mod tests {
     use alloc::vec::Vec;
 
-    use super::super::progress::Progress;
     use super::*;
     use crate::doctor::Question;
-    use crate::layout::ASIDE;
     use crate::remedy::{EntryPath, FindingId, Offer, Work};
+    use crate::repair::progress::Progress;
+    use krabka_format_formatter::layout::ASIDE;
 
     #[derive(Debug, PartialEq, Eq)]
     enum Verdict {

@@ -5,13 +5,14 @@
 
 use alloc::format;
 
+use krabka_format_formatter::filesystem::{FsError, join_all};
+use krabka_format_formatter::layout::{ASIDE, OLD_ASIDE};
+
 use super::RepairError;
 use super::disks::Disks;
 use super::folder::Folder;
 use super::progress::Progress;
 use super::record::{Attempt, BEGUN, COPIED, DONE, MOVED, REPLACED, Record};
-use crate::filesystem::{FsError, join_all};
-use crate::layout::{ASIDE, OLD_ASIDE};
 use crate::remedy::FindingId;
 
 const MAX_FOLDERS: usize = 1_000_000;

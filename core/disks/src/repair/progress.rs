@@ -5,12 +5,14 @@
 
 use alloc::vec::Vec;
 
+use krabka_format_formatter::diagnostics::Transfer;
+use krabka_format_formatter::filesystem::{EntryKind, ErrorKind, FsError};
+use krabka_format_formatter::layout::{OLD_MARKER, is_aside};
+
 use super::disks::Disks;
 use super::folder::Folder;
 use super::record::{Attempt, components};
-use crate::filesystem::{EntryKind, ErrorKind, FsError};
-use crate::layout::{OLD_MARKER, is_aside};
-use crate::remedy::{Change, Edit, EntryPath, Transfer, Work};
+use crate::remedy::{Change, Edit, EntryPath, Work};
 
 /// The progress of one attempt.
 pub(super) struct Progress {

@@ -15,14 +15,15 @@ use alloc::format;
 use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 
+use krabka_format_formatter::diagnostics::Transfer;
+use krabka_format_formatter::filesystem::{Entry, FsError, join_all};
+use krabka_format_formatter::layout::{ASIDE, REPAIR_BEGUN, is_aside};
 use serde::{Deserialize, Serialize};
 
 use super::RepairError;
 use super::disks::Disks;
 use super::folder::Folder;
-use crate::filesystem::{Entry, FsError, join_all};
-use crate::layout::{ASIDE, REPAIR_BEGUN, is_aside};
-use crate::remedy::{Change, Edit, EntryPath, FindingId, LastSegment, Transfer, Work};
+use crate::remedy::{Change, Edit, EntryPath, FindingId, LastSegment, Work};
 
 pub(super) const BEGUN: &str = REPAIR_BEGUN;
 pub(super) const DONE: &str = "done.json";

@@ -5,16 +5,17 @@ use alloc::format;
 use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 
+use krabka_format_formatter::ExitCode;
+use krabka_format_formatter::diagnostics::Transfer;
+use krabka_format_formatter::filesystem::{join, join_all};
+use krabka_format_formatter::format::{Failure, SCHEMA};
+use krabka_format_formatter::json::encoded;
 use serde::Serialize;
 
 use super::plan::Plan;
 use super::record::Attempt;
 use super::{RepairError, Request};
-use crate::ExitCode;
-use crate::filesystem::{join, join_all};
-use crate::format::{Failure, SCHEMA};
-use crate::json::encoded;
-use crate::remedy::{Change, Edit, Transfer, move_command};
+use crate::remedy::{Change, Edit, move_command};
 
 /// What a repair has done. As JSON, it is one object with the names of these fields in `camelCase`.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]

@@ -3,8 +3,9 @@
 
 use alloc::boxed::Box;
 
-use crate::filesystem::{Fault, ReadFile};
-use crate::records::kafka::log::to_u64;
+use krabka_format_formatter::filesystem::{Fault, ReadFile};
+use krabka_format_formatter::records::kafka::log::to_u64;
+
 use crate::remedy::ByteRange;
 
 #[derive(Debug)]

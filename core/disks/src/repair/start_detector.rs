@@ -7,10 +7,11 @@ use alloc::collections::BTreeMap;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use krabka_format_formatter::filesystem::{EntryKind, Filesystem, join};
+use krabka_format_formatter::layout::{METADATA_PARTITION, QUORUM_STATE, is_snapshot_or_segment};
+
 use super::RepairError;
 use super::disks::Disks;
-use crate::filesystem::{EntryKind, Filesystem, join};
-use crate::layout::{METADATA_PARTITION, QUORUM_STATE, is_snapshot_or_segment};
 use crate::remedy::{Change, Edit, Work};
 
 const MAX_ENTRIES: usize = 1_000_000;

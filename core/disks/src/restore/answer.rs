@@ -5,15 +5,15 @@ use alloc::format;
 use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 
+use krabka_format_formatter::format::{Failure, Remark, SCHEMA};
+use krabka_format_formatter::json::encoded;
+use krabka_format_formatter::{Code, ExitCode};
 use serde::Serialize;
 
 use super::Step;
 use super::error::KitError;
 use super::forecast::Forecast;
-use crate::format::{Failure, Remark, SCHEMA};
-use crate::json::encoded;
 use crate::remedy::command_with;
-use crate::{Code, ExitCode};
 
 /// What a command has found and done.
 #[derive(Debug, Serialize)]

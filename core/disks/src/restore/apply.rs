@@ -9,6 +9,11 @@
 
 use alloc::format;
 
+use krabka_format_formatter::Code;
+use krabka_format_formatter::filesystem::join;
+use krabka_format_formatter::layout::{ASIDE, METADATA_PARTITION, is_snapshot_or_segment};
+use krabka_format_formatter::shown::counted;
+
 use super::answer::{Answer, restore_command};
 use super::checksums::content_id;
 use super::directories::LogDirectories;
@@ -16,12 +21,8 @@ use super::error::KitError;
 use super::schema::{NodePlan, Plan, Receipt, ReceiptState, ReplicaAction};
 use super::store::{Kit, PLAN, SEGMENT, verify_file};
 use super::{Node, disk_changes, files, format_nodes};
-use crate::Code;
-use crate::filesystem::join;
-use crate::layout::{ASIDE, METADATA_PARTITION, is_snapshot_or_segment};
 use crate::remedy::Identified;
 use crate::repair::{Folder, LockedNode, Machine, PendingRestore};
-use crate::shown::counted;
 
 /// Refusals which show that the node may no longer be as its receipt says.
 const INVALIDATES_RECEIPT: [Code; 4] = [

@@ -7,13 +7,13 @@
 use alloc::format;
 use alloc::string::String;
 
+use krabka_format_formatter::filesystem::{Fault, ReadFile, in_blocks};
+use krabka_format_formatter::json::encoded;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use sha2::{Digest as _, Sha256};
 
 use super::error::KitError;
-use crate::filesystem::{Fault, ReadFile, in_blocks};
-use crate::json::encoded;
 use crate::remedy::LogFile;
 
 const VERSION: u32 = 1;

@@ -7,6 +7,13 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use krabka_format_formatter::Code;
+use krabka_format_formatter::filesystem::{FsError, join};
+use krabka_format_formatter::format::Remark;
+use krabka_format_formatter::layout::{METADATA_PARTITION, QUORUM_STATE, is_snapshot_or_segment};
+use krabka_format_formatter::meta_properties::FILE_NAME;
+use krabka_format_formatter::shown::{Shown, counted};
+
 use super::answer::{Answer, restore_command};
 use super::checksums::checksum_file;
 use super::directories::LogDirectories;
@@ -14,14 +21,8 @@ use super::error::KitError;
 use super::schema::NodeReport;
 use super::store::Kit;
 use super::{Node, files, format_nodes, scan};
-use crate::Code;
-use crate::filesystem::{FsError, join};
-use crate::format::Remark;
-use crate::layout::{METADATA_PARTITION, QUORUM_STATE, is_snapshot_or_segment};
-use crate::meta_properties::FILE_NAME;
 use crate::remedy::LogFile;
 use crate::repair::{Folder, Machine};
-use crate::shown::{Shown, counted};
 
 pub(super) fn run(
     path: &str,

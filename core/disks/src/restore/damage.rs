@@ -8,13 +8,15 @@
 use alloc::vec::Vec;
 use core::ops::Range;
 
+use krabka_format_formatter::Code;
+use krabka_format_formatter::diagnostics::Target;
+
 use super::offsets::OffsetSet;
 use super::schema::Damage;
-use crate::Code;
 use crate::node::search::{NotRead, Search, SegmentScan};
 use crate::node::{LogEnd, NO_EPOCH, PartitionFacts, PartitionFiles, Segment};
-use crate::remedy::{ByteRange, Target};
-use crate::rules::start::Reach;
+use crate::remedy::ByteRange;
+use crate::startup::Reach;
 
 /// The errors that a salvage fixes.
 pub(super) const SALVAGEABLE: [Code; 9] = [

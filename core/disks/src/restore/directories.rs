@@ -8,21 +8,22 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use krabka_format_formatter::diagnostics::{Depth, DirectoryFacts};
+use krabka_format_formatter::filesystem::{EntryKind, FsError, Identity, Opened, join};
+use krabka_format_formatter::ids::Uuid;
+use krabka_format_formatter::layout::{
+    BROKER_LOCK, METADATA_PARTITION, QUORUM_STATE, ZERO_CHECKPOINT, is_aside,
+    is_snapshot_or_segment,
+};
+use krabka_format_formatter::meta_properties::MetaProperties;
+use krabka_format_formatter::partition_name::PartitionName;
 use sha2::{Digest as _, Sha256};
 
 use super::checksums::{checksum_file, to_hex};
 use super::error::KitError;
 use super::schema::DiskFingerprint;
-use crate::filesystem::{EntryKind, FsError, Identity, Opened, join};
-use crate::ids::Uuid;
-use crate::layout::{
-    BROKER_LOCK, METADATA_PARTITION, QUORUM_STATE, ZERO_CHECKPOINT, is_aside,
-    is_snapshot_or_segment,
-};
-use crate::meta_properties::MetaProperties;
+use crate::node::Files;
 use crate::node::names::is_auxiliary;
-use crate::node::{Depth, DirectoryFacts, Files};
-use crate::partition_name::PartitionName;
 use crate::repair::{Folder, PendingRestore};
 
 pub(super) struct LogDirectory {

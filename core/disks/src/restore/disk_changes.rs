@@ -9,6 +9,11 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use krabka_format_formatter::filesystem::{FsError, join};
+use krabka_format_formatter::ids::{DirectoryId, NodeId, Uuid};
+use krabka_format_formatter::layout::{LEADER_EPOCHS, METADATA_PARTITION};
+use krabka_format_formatter::log_directories::restoring::COMMENT;
+use krabka_format_formatter::meta_properties::{FILE_NAME, MetaProperties};
 use sha2::{Digest as _, Sha256};
 
 use super::checksums::content_id;
@@ -16,15 +21,10 @@ use super::directories::LogDirectories;
 use super::error::KitError;
 use super::schema::{NodePlan, Plan, ReplicaAction, Salvage};
 use super::store::{PLAN, is_plain_name};
-use crate::filesystem::{FsError, join};
-use crate::ids::{DirectoryId, NodeId, Uuid};
-use crate::layout::{LEADER_EPOCHS, METADATA_PARTITION};
-use crate::log_directories::restoring::COMMENT;
-use crate::meta_properties::{FILE_NAME, MetaProperties};
+use crate::cluster::recovery::voters::derived_id;
 use crate::node::names::numbered;
 use crate::remedy::{Change, Edit, EntryPath, RestoredLog, Work};
 use crate::repair::Folder;
-use crate::rules::quorum::recovery::voters::derived_id;
 
 /// The index of the metadata log directory.
 const METADATA_DISK: usize = 0;

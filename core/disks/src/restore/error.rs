@@ -2,13 +2,14 @@
 
 use alloc::string::String;
 
-use crate::Code;
-use crate::filesystem::FsError;
-use crate::ids::Uuid;
+use krabka_format_formatter::Code;
+use krabka_format_formatter::filesystem::FsError;
+use krabka_format_formatter::ids::Uuid;
+use krabka_format_formatter::shown::Shown;
+
+use crate::cluster::recovery::PlanRefusal;
 use crate::repair::RepairError;
-use crate::restore::error::RestoreRefusal;
-use crate::rules::quorum::recovery::PlanRefusal;
-use crate::shown::Shown;
+use crate::restore::new_log::error::RestoreRefusal;
 
 #[derive(Debug, thiserror::Error)]
 pub(super) enum KitError {

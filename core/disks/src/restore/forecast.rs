@@ -6,12 +6,12 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use krabka_format_formatter::format::{KeptTopic, PartitionLoss, StrayTopic};
 use serde::Serialize;
 
 use super::checksums::content_id;
 use super::replica_selection::{Hole, SetAsideReplica};
 use super::restored_state::OpenTransaction;
-use crate::format::{KeptTopic, PartitionLoss, StrayTopic};
 
 #[derive(Debug, Default, Serialize)]
 #[serde(rename_all = "camelCase")]
@@ -70,8 +70,8 @@ impl Forecast {
 
 #[cfg(test)]
 mod tests {
-    use super::super::offsets::OffsetSet;
     use super::*;
+    use crate::restore::offsets::OffsetSet;
 
     fn loss_id(end: i64, is_loss: bool) -> Option<String> {
         let mut forecast = Forecast::default();

@@ -4,14 +4,15 @@
 use alloc::format;
 use alloc::string::String;
 
+use krabka_format_formatter::Code;
+use krabka_format_formatter::layout::ASIDE;
+use krabka_format_formatter::shown::{Shown, counted};
+
 use super::answer::Answer;
 use super::forecast::{Forecast, SetAsideLog};
 use super::format_nodes;
 use super::replica_selection::SetAsideReplica;
-use crate::Code;
-use crate::layout::ASIDE;
-use crate::restore::notes::capped;
-use crate::shown::{Shown, counted};
+use crate::quorum::notes::capped;
 
 impl Forecast {
     pub(super) fn render(&self, answer: &mut Answer) {

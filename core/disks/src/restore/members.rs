@@ -11,21 +11,21 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use krabka_format_formatter::Code;
+use krabka_format_formatter::diagnostics::{Consequence, Finding};
+use krabka_format_formatter::ids::Uuid;
+use krabka_format_formatter::shown::Shown;
+use krabka_format_formatter::voters::VoterSet;
 use sha2::{Digest as _, Sha256};
 
 use super::error::KitError;
 use super::schema::NodeReport;
 use super::{PlanOptions, files, format_nodes};
-use crate::Code;
-use crate::ids::Uuid;
+use crate::cluster::recovery::{self, PlanRefusal, voters};
+use crate::cluster::restore::{Unsafe, judge_source};
+use crate::cluster::{Quorum, listed, voter_ids_of};
 use crate::node::{Coverage, LogEnd, Replica, Replicas};
 use crate::repair::Machine;
-use crate::rules::quorum::recovery::{self, PlanRefusal, voters};
-use crate::rules::quorum::restore::{Unsafe, judge_source};
-use crate::rules::quorum::{Quorum, listed, voter_ids_of};
-use crate::rules::{Consequence, Finding};
-use crate::shown::Shown;
-use crate::voters::VoterSet;
 
 /// The latest report of each survivor, by node id.
 pub(super) type Reports = BTreeMap<i32, NodeReport>;

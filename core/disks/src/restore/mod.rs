@@ -29,6 +29,8 @@
 //! | `restored_state`, `script` | what is left to do in the running cluster |
 //! | `disk_changes` | converts a node's plan into a repair |
 //! | `answer`, `forecast`, `forecast_text`, `error` | the result as a value, and as text |
+//! | `new_log` | the restored metadata log |
+//! | `legacy` | `--restore-from`, which restores while it formats |
 
 mod answer;
 mod apply;
@@ -40,7 +42,10 @@ mod disk_changes;
 mod error;
 mod forecast;
 mod forecast_text;
+#[doc(hidden)]
+pub mod legacy;
 mod members;
+mod new_log;
 mod offsets;
 mod plan;
 mod replica_selection;
@@ -55,11 +60,12 @@ use alloc::collections::BTreeSet;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use krabka_format_formatter::shown::with_noun;
+
+use crate::cluster::listed;
 use crate::node::Files;
 use crate::quorum::Circumstances;
 use crate::repair::Machine;
-use crate::rules::quorum::listed;
-use crate::shown::with_noun;
 
 pub use answer::{Answer, NextStep};
 

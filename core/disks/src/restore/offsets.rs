@@ -6,9 +6,8 @@ use alloc::vec::Vec;
 use core::fmt;
 use core::ops::Range;
 
+use krabka_format_formatter::shown::{joined, noun};
 use serde::{Deserialize, Serialize};
-
-use crate::shown::{joined, noun};
 
 /// The number of ranges that a message shows.
 const MAX_SHOWN_RANGES: usize = 8;

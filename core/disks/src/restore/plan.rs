@@ -11,6 +11,9 @@ use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 use core::mem;
 
+use krabka_format_formatter::filesystem::join;
+use krabka_format_formatter::layout::METADATA_PARTITION;
+
 use super::answer::{Answer, restore_command};
 use super::checksums::{checksum_file, content_id};
 use super::error::KitError;
@@ -22,20 +25,18 @@ use super::schema::{NodePlan, Plan};
 use super::script::Script;
 use super::store::{Kit, PLAN, SCRIPT, SEGMENT};
 use super::{PlanOptions, format_nodes};
+use crate::cluster::Quorum;
+use crate::cluster::inputs::Inputs;
 use crate::dump::IsoTime;
-use crate::filesystem::join;
-use crate::image::ClusterImage;
-use crate::layout::METADATA_PARTITION;
+use crate::metadata_log::image::ClusterImage;
 use crate::node::{LoadedLog, Replica};
+use crate::quorum::notes;
 use crate::remedy::LogFile;
 use crate::remedy::restore::{set_bootstrap_servers, set_static_voters};
 use crate::repair::Machine;
-use crate::restore::copied::{chosen_files, metadata_version};
-use crate::restore::error::RestoreRefusal;
-use crate::restore::notes;
-use crate::restore::segment::{self, Purpose, Segment};
-use crate::rules::quorum::Quorum;
-use crate::rules::quorum::inputs::Inputs;
+use crate::restore::new_log::copied::{chosen_files, metadata_version};
+use crate::restore::new_log::error::RestoreRefusal;
+use crate::restore::new_log::segment::{self, Purpose, Segment};
 
 /// The inputs of a plan.
 struct Planner<'a> {

@@ -15,14 +15,14 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::cmp::Reverse;
 
+use krabka_format_formatter::ids::Uuid;
 use serde::Serialize;
 
 use super::members::Reports;
 use super::offsets::OffsetSet;
 use super::schema::{Damage, ReplicaAction, ReplicaDetails};
-use crate::ids::Uuid;
+use crate::cluster::leaders::latest_of;
 use crate::node::{EpochStart, HeldTopic, LogEnd, NO_EPOCH, partition_key};
-use crate::rules::quorum::leaders::latest_of;
 
 /// What the plan does about the replicas of all nodes.
 #[derive(Default)]

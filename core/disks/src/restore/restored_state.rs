@@ -12,17 +12,17 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::convert::Infallible;
 
+use krabka_format_formatter::ids::Uuid;
 use serde::Serialize;
 
 use super::members::Reports;
-use crate::ids::Uuid;
-use crate::image::{Configured, Metadata};
+use crate::cluster::inputs::Inputs;
+use crate::cluster::leaders::{Loss, latest_of};
+use crate::cluster::losses::Lost;
+use crate::cluster::outlook::{Change, walk_image};
+use crate::metadata_log::image::{Configured, Metadata};
 use crate::node::partition_key;
-use crate::restore::segment::TopicSetting;
-use crate::rules::quorum::inputs::Inputs;
-use crate::rules::quorum::leaders::{Loss, latest_of};
-use crate::rules::quorum::losses::Lost;
-use crate::rules::quorum::outlook::{Change, walk_image};
+use crate::restore::new_log::segment::TopicSetting;
 
 /// Added to a setting to suspend it. The original value can be recovered by subtraction, even after
 /// a second restore. `finish.sh` uses this constant and the next two.

@@ -7,26 +7,26 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use krabka_format_formatter::Code;
+use krabka_format_formatter::diagnostics::{Consequence, Depth, Finding, NodeFacts, Target};
+use krabka_format_formatter::filesystem::join;
+use krabka_format_formatter::format::Remark;
+use krabka_format_formatter::layout::{Layout, METADATA_PARTITION};
+use krabka_format_formatter::partition_name::{PartitionName, PartitionState};
+use krabka_format_formatter::shown::Shown;
+
 use super::directories::LogDirectories;
 use super::error::KitError;
 use super::schema::{NodeReport, ReplicaDetails};
 use super::{damage, files};
-use crate::Code;
+use crate::cluster::recovery::PlanRefusal;
+use crate::cluster::restore::Unsafe;
 use crate::doctor::{self, Effect, Entry, Question, walk};
-use crate::filesystem::join;
-use crate::format::Remark;
-use crate::layout::{Layout, METADATA_PARTITION};
 use crate::node::search::Search;
-use crate::node::{Depth, NodeFacts, OpenNode, PartitionFacts, Scope, SegmentReader, directory};
-use crate::partition_name::{PartitionName, PartitionState};
+use crate::node::{OpenNode, PartitionFacts, Scope, SegmentReader, directory};
 use crate::quorum::partitions::Census;
-use crate::remedy::Target;
 use crate::repair::Machine;
-use crate::rules::quorum::recovery::PlanRefusal;
-use crate::rules::quorum::restore::Unsafe;
-use crate::rules::start::{Given, PartitionDirectory, Reach, Start};
-use crate::rules::{Consequence, Finding};
-use crate::shown::Shown;
+use crate::startup::{Given, PartitionDirectory, Reach, Start};
 
 /// Findings that no longer apply once the node has the restored log and its leaders.
 const SUPERSEDED_BY_RESTORE: [Code; 11] = [

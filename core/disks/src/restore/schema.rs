@@ -7,11 +7,11 @@ use alloc::collections::BTreeMap;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use krabka_format_formatter::format::Remark;
+use krabka_format_formatter::ids::Uuid;
 use serde::{Deserialize, Serialize};
 
 use super::offsets::OffsetSet;
-use crate::format::Remark;
-use crate::ids::Uuid;
 use crate::node::{EpochStart, Holdings};
 use crate::remedy::{ByteRange, LogFile};
 
@@ -163,7 +163,7 @@ pub(super) enum ReceiptState {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::json::encoded;
+    use krabka_format_formatter::json::encoded;
 
     fn assert_round_trip<T: Serialize + serde::de::DeserializeOwned>(json: &str) {
         assert_eq!(encoded(&serde_json::from_str::<T>(json).unwrap()), json);

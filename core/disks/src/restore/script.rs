@@ -8,13 +8,14 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use krabka_format_formatter::format::Restored;
+use krabka_format_formatter::shown::Shown;
+
 use super::forecast::Forecast;
 use super::restored_state::RestoredState;
-use crate::format::Restored;
-use crate::image::{Configured, Metadata};
-use crate::restore::counters::QUORUM_EPOCH_MARGIN;
-use crate::restore::segment::UNCLEAN;
-use crate::shown::Shown;
+use crate::metadata_log::image::{Configured, Metadata};
+use crate::restore::new_log::counters::QUORUM_EPOCH_MARGIN;
+use crate::restore::new_log::segment::UNCLEAN;
 
 const TEMPLATE: &str = include_str!("finish.sh");
 

@@ -11,14 +11,14 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use krabka_format_formatter::filesystem::{EntryKind, ErrorKind, FsError, ReadFile, Readers, join};
+use krabka_format_formatter::layout::METADATA_PARTITION;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
 use super::checksums::{checksum_file, content_id, from_envelope, to_envelope};
 use super::error::KitError;
 use super::schema::{NodeReport, Plan, Receipt, ReceiptState};
-use crate::filesystem::{EntryKind, ErrorKind, FsError, ReadFile, Readers, join};
-use crate::layout::METADATA_PARTITION;
 use crate::remedy::LogFile;
 use crate::repair::{Folder, Machine};
 

@@ -5,12 +5,13 @@
 
 use alloc::format;
 
+use krabka_format_formatter::filesystem::join;
+
 use super::answer::{Answer, restore_command};
 use super::checksums::content_id;
 use super::error::KitError;
 use super::format_nodes;
 use super::store::{Kit, SCRIPT, verify_file};
-use crate::filesystem::join;
 use crate::remedy::command_with;
 use crate::repair::Machine;
 

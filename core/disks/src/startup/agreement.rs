@@ -4,16 +4,16 @@ use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 
-use super::Consequence::{Degraded, Note};
-use super::Finding;
-use super::identity::is_same_cluster;
-use crate::ids::Uuid;
-use crate::layout::{BOOTSTRAP_MANIFEST, BOOTSTRAP_RECORDS, Layout, ZERO_CHECKPOINT};
-use crate::node::{DirectoryFacts, Unread};
-use crate::problems::{Problem, problems};
-use crate::records::krabka::{ManifestFile, read_payloads, record};
-use crate::records::{LeaderRecoveryState, MetadataRecord, keep_last_configs};
-use crate::shown::Shown;
+use krabka_format_formatter::diagnostics::Consequence::{Degraded, Note};
+use krabka_format_formatter::diagnostics::identity::is_same_cluster;
+use krabka_format_formatter::diagnostics::{DirectoryFacts, Finding, Problem, Unread, problems};
+use krabka_format_formatter::ids::Uuid;
+use krabka_format_formatter::layout::{
+    BOOTSTRAP_MANIFEST, BOOTSTRAP_RECORDS, Layout, ZERO_CHECKPOINT,
+};
+use krabka_format_formatter::records::krabka::{ManifestFile, read_payloads, record};
+use krabka_format_formatter::records::{LeaderRecoveryState, MetadataRecord, keep_last_configs};
+use krabka_format_formatter::shown::Shown;
 
 problems! {
     not_compared() => NotCompared, "the bootstrap records are too long to be compared";

@@ -2,8 +2,9 @@
 
 use alloc::vec::Vec;
 
+use krabka_format_formatter::features::KafkaVersion;
+
 use super::Start;
-use crate::features::KafkaVersion;
 use crate::node::{NodeOnDisk, QuorumState};
 
 /// What the user knows about a node.

@@ -5,21 +5,21 @@ use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::elsewhere::has_all_records;
+use krabka_format_formatter::Code;
+use krabka_format_formatter::diagnostics::Consequence::{Degraded, Fails, Note};
+use krabka_format_formatter::diagnostics::{Finding, Target, problems};
+use krabka_format_formatter::filesystem::{EntryKind, Identity, join};
+use krabka_format_formatter::ids::Uuid;
+use krabka_format_formatter::partition_name::{PartitionName, PartitionState};
+use krabka_format_formatter::shown::Shown;
+
 use super::files::Place;
+use super::misplaced_records::has_all_records;
 use super::restored::Awaited;
 use super::{Listed, PartitionDirectory, Replica, Start, Tell, loss, strays};
-use crate::Code;
-use crate::filesystem::{EntryKind, Identity, join};
-use crate::ids::Uuid;
 use crate::node::search::Search;
 use crate::node::{Checkpointed, PartitionFacts, partition_key};
-use crate::partition_name::{PartitionName, PartitionState};
-use crate::problems::problems;
-use crate::remedy::{Target, partitions as remedy};
-use crate::rules::Consequence::{Degraded, Fails, Note};
-use crate::rules::Finding;
-use crate::shown::Shown;
+use crate::remedy::partitions as remedy;
 
 problems! {
     duplicate(end: i64, other: Shown<'_>, other_end: i64) => DuplicatePartition,

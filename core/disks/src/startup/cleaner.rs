@@ -7,15 +7,15 @@
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
+use krabka_format_formatter::diagnostics::Consequence::{Degraded, Note, Unknown};
+use krabka_format_formatter::diagnostics::{Finding, problems};
+use krabka_format_formatter::filesystem::{EntryKind, join};
+use krabka_format_formatter::layout::CLEANER_OFFSETS;
+use krabka_format_formatter::partition_name::{PartitionName, PartitionState};
+use krabka_format_formatter::shown::Shown;
+
 use super::{Listed, Start};
-use crate::filesystem::{EntryKind, join};
-use crate::layout::CLEANER_OFFSETS;
-use crate::partition_name::{PartitionName, PartitionState};
-use crate::problems::problems;
 use crate::remedy::directories::reset_the_cleaner;
-use crate::rules::Consequence::{Degraded, Note, Unknown};
-use crate::rules::Finding;
-use crate::shown::Shown;
 
 problems! {
     cleaner_dies(partition: Shown<'_>, release: &str, when: &str) => CleanerDies,

@@ -3,19 +3,22 @@
 
 use alloc::vec::Vec;
 
+use krabka_format_formatter::diagnostics::Consequence::{Degraded, Fails, Note, Unknown};
+use krabka_format_formatter::diagnostics::bootstrap::{
+    self, bootstrap_damaged, replace_bootstrap_files,
+};
+use krabka_format_formatter::diagnostics::partitions::{Cause, Orphans};
+use krabka_format_formatter::diagnostics::{
+    Detail, DirectoryFacts, Finding, MetadataLog, Unread, placement, problems,
+};
+use krabka_format_formatter::filesystem::{ErrorKind, join};
+use krabka_format_formatter::layout::{BOOTSTRAP_CHECKPOINT, METADATA_PARTITION, ZERO_CHECKPOINT};
+
 use super::{Listed, Start, newer, raft, seed};
-use crate::filesystem::{ErrorKind, join};
-use crate::layout::{BOOTSTRAP_CHECKPOINT, METADATA_PARTITION, ZERO_CHECKPOINT};
-use crate::log::verdict::State;
-use crate::node::{DirectoryFacts, LoadedLog, MetadataLog, Replayed, Unread};
-use crate::problems::{Detail, problems};
+use crate::metadata_log::verdict::State;
+use crate::node::{LoadedLog, Replayed};
 use crate::remedy::directories::drop_bootstrap_file;
 use crate::remedy::metadata_log::{bring_it_back, mount_the_target};
-use crate::rules::Consequence::{Degraded, Fails, Note, Unknown};
-use crate::rules::bootstrap::bootstrap_damaged;
-use crate::rules::bootstrap::replace_bootstrap_files;
-use crate::rules::partitions::{Cause, Orphans};
-use crate::rules::{Finding, bootstrap, placement};
 
 problems! {
     bootstrap_not_read(why: Detail<'_>) => BootstrapRecords, "was not read: {why}";

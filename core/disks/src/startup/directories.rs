@@ -1,17 +1,17 @@
 //! The top level of the log directories (`LogManager`, `ReplicaManager`).
 
-use super::{Listed, Start, newer};
-use crate::filesystem::{ErrorKind, join};
-use crate::layout::{
+use krabka_format_formatter::diagnostics::Consequence::{Degraded, Fails, Note, Unknown};
+use krabka_format_formatter::diagnostics::{Detail, Finding, problems};
+use krabka_format_formatter::filesystem::{ErrorKind, join};
+use krabka_format_formatter::layout::{
     CLEAN_SHUTDOWN, CLEANER_OFFSETS, HIGH_WATERMARKS, LOG_START_OFFSETS, METADATA_PARTITION,
     TEMPORARY_MARKER,
 };
-use crate::meta_properties::FILE_NAME;
+use krabka_format_formatter::meta_properties::FILE_NAME;
+
+use super::{Listed, Start, newer};
 use crate::node::{Obstacles, RefusedFile, ShutdownMark};
-use crate::problems::{Detail, problems};
 use crate::remedy::directories as remedy;
-use crate::rules::Consequence::{Degraded, Fails, Note, Unknown};
-use crate::rules::Finding;
 
 problems! {
     locked_by_node(holder: Detail<'_>) => NodeRunning, "is locked by {holder}: the node is running";

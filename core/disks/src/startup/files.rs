@@ -3,17 +3,19 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use krabka_format_formatter::diagnostics::Consequence::Fails;
+use krabka_format_formatter::diagnostics::{
+    Finding, ParserException, Problem, Remedy, Target, problems,
+};
+use krabka_format_formatter::ids::Uuid;
+use krabka_format_formatter::layout::{LEADER_EPOCHS, METADATA_PARTITION, PARTITION_METADATA};
+use krabka_format_formatter::partition_name::PartitionState;
+
 use super::{PartitionDirectory, Replica, Start, fresh_log};
-use crate::ids::Uuid;
-use crate::layout::{LEADER_EPOCHS, METADATA_PARTITION, PARTITION_METADATA};
 use crate::node::{NEW_EPOCHS, PartitionFiles, segment_file};
-use crate::partition_name::PartitionState;
-use crate::problems::{ParserException, Problem, problems};
 use crate::remedy::directories::move_foreign;
+use crate::remedy::partitions as remedy;
 use crate::remedy::peers::{self, Peers};
-use crate::remedy::{Remedy, Target, partitions as remedy};
-use crate::rules::Consequence::Fails;
-use crate::rules::Finding;
 
 problems! {
     name_without_offset() => ForeignName,
@@ -201,8 +203,8 @@ fn directories(start: &Start<'_>, place: &Place<'_>) -> Vec<Finding> {
 
 #[cfg(test)]
 mod tests {
-    use super::super::testing::{ALONE, ONE_OF_THREE, node_with, start};
     use super::*;
+    use crate::startup::testing::{ALONE, ONE_OF_THREE, node_with, start};
 
     #[test]
     fn only_a_sole_voter_may_drop_the_epochs_of_its_log() {

@@ -1,18 +1,18 @@
 //! The records that a partition lacks before, between and after its segments. Retention and
 //! compaction remove records too, so each rule says how their traces differ from a loss.
 
+use krabka_format_formatter::diagnostics::Consequence::Degraded;
+use krabka_format_formatter::diagnostics::{Finding, Problem, problems};
+use krabka_format_formatter::layout::LOG_START_OFFSETS;
+
 use super::files::Place;
 use super::segments::PartitionLog;
 use super::{Start, loss};
-use crate::layout::LOG_START_OFFSETS;
 use crate::node::{Checkpointed, Segment};
-use crate::problems::elsewhere::segment_after_the_end;
-use crate::problems::{Problem, problems};
-use crate::remedy::elsewhere::move_out_of_partition;
 use crate::remedy::partitions as remedy;
 use crate::remedy::peers::Peers;
-use crate::rules::Consequence::Degraded;
-use crate::rules::Finding;
+use crate::startup::misplaced_records::problems::segment_after_the_end;
+use crate::startup::misplaced_records::remedies::move_out_of_partition;
 
 problems! {
     gap_in_the_index(first: i64, last: i64) => RecordsMissing,

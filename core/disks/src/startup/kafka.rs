@@ -3,6 +3,12 @@
 
 use alloc::vec::Vec;
 
+use krabka_format_formatter::Code;
+use krabka_format_formatter::diagnostics::Consequence::{Fails, Note};
+use krabka_format_formatter::diagnostics::{Finding, placement};
+use krabka_format_formatter::log_directories::State;
+use krabka_format_formatter::partition_name::PartitionState;
+
 use super::census::{self, Census};
 use super::files::{self, Place};
 use super::segments::PartitionLog;
@@ -10,13 +16,8 @@ use super::{
     Listed, PartitionDirectory, Reach, Start, Tell, cleaner, controller, directories, gaps,
     markers, release, settings, strays, unclean_stop,
 };
-use crate::Code;
-use crate::log_directories::State;
 use crate::node::search::Search;
 use crate::node::{PartitionFacts, PartitionFiles};
-use crate::partition_name::PartitionState;
-use crate::rules::Consequence::{Fails, Note};
-use crate::rules::{Finding, placement};
 
 /// A start, as far as it has been judged.
 pub(crate) struct Judge<'a> {
@@ -261,9 +262,9 @@ fn worst(sorted: Vec<Finding>, accepted: &[Code]) -> Vec<Finding> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::rules::Consequence::Degraded;
-    use crate::rules::start::gaps::{shorter_than_checkpoint, unexplained_gap};
-    use crate::rules::start::transactions::aborts_torn;
+    use crate::startup::gaps::{shorter_than_checkpoint, unexplained_gap};
+    use crate::startup::transactions::aborts_torn;
+    use krabka_format_formatter::diagnostics::Consequence::Degraded;
 
     #[test]
     fn an_accepted_loss_hides_no_other_one() {

@@ -5,20 +5,24 @@ use alloc::format;
 use alloc::string::ToString as _;
 use alloc::vec::Vec;
 
+use krabka_format_formatter::diagnostics::Consequence::{Degraded, Fails, Note, Unknown};
+use krabka_format_formatter::diagnostics::{
+    Detail, DirectoryFacts, Finding, MetadataLog, bootstrap, identity, partitions, placement,
+    problems,
+};
+use krabka_format_formatter::filesystem::{EntryKind, join};
+use krabka_format_formatter::ids::NodeId;
+use krabka_format_formatter::layout::{LOST_AND_FOUND, METADATA_TOPIC, QUORUM_STATE};
+use krabka_format_formatter::log_directories::{State, Unreadable};
+use krabka_format_formatter::partition_name::{PartitionName, PartitionState};
+
 use super::directories::access_denied;
 use super::{Listed, Start};
-use crate::filesystem::{EntryKind, join};
-use crate::ids::NodeId;
-use crate::layout::{LOST_AND_FOUND, METADATA_TOPIC, QUORUM_STATE};
-use crate::log::verdict;
-use crate::log_directories::{State, Unreadable};
-use crate::node::{DirectoryFacts, LoadedLog, MetadataLog, PartitionFacts};
-use crate::partition_name::{PartitionName, PartitionState};
-use crate::problems::{Detail, problems};
+use crate::metadata_log::verdict;
+use crate::node::{LoadedLog, PartitionFacts};
 use crate::remedy::directories::check_the_ids;
 use crate::remedy::metadata_log::verify;
-use crate::rules::Consequence::{Degraded, Fails, Note, Unknown};
-use crate::rules::{Finding, agreement, bootstrap, identity, partitions, placement};
+use crate::startup::agreement;
 
 problems! {
     adopted() => NotFormatted, "is not formatted: krabka adopts it";

@@ -3,20 +3,23 @@
 
 use alloc::vec::Vec;
 
+use krabka_format_formatter::Code;
+use krabka_format_formatter::diagnostics::Consequence::{Fails, NeedsFormat, Note, Unknown};
+use krabka_format_formatter::diagnostics::identity::{
+    self, absent, empty, interrupted, no_directory,
+};
+use krabka_format_formatter::diagnostics::{
+    Detail, DirectoryFacts, Finding, Problem, Remedy, bootstrap, problems,
+};
+use krabka_format_formatter::filesystem::{ErrorKind, FsError, join};
+use krabka_format_formatter::ids::{NodeId, Uuid};
+use krabka_format_formatter::log_directories::{EnsembleError, State, Unreadable};
+use krabka_format_formatter::meta_properties::{FILE_NAME, MetaProperties, MetaPropertiesError};
+
 use super::census::Assigned;
 use super::{Start, directories, newer};
-use crate::Code;
-use crate::filesystem::{ErrorKind, FsError, join};
-use crate::ids::{NodeId, Uuid};
-use crate::log_directories::{EnsembleError, State, Unreadable};
-use crate::meta_properties::{FILE_NAME, MetaProperties, MetaPropertiesError};
-use crate::node::DirectoryFacts;
-use crate::problems::{Detail, Problem, problems};
 use crate::remedy::directories::{self as remedy, Marker};
-use crate::remedy::{Remedy, peers, release};
-use crate::rules::Consequence::{Fails, NeedsFormat, Note, Unknown};
-use crate::rules::identity::{absent, empty, interrupted, no_directory};
-use crate::rules::{Finding, bootstrap, identity};
+use crate::remedy::{peers, release};
 
 problems! {
     marker_damaged(cause: Detail<'_>) => MetaProperties, "is damaged: {cause}",
@@ -215,6 +218,8 @@ impl Markers<'_> {
                 _ => self.start.offline(disk, marker, marker_damaged(cause)),
             }),
             State::Unreadable(Unreadable::File(error)) => self.unreadable(disk, error),
+            // `Unreadable` is non-exhaustive. A cause without a rule must not pass as healthy.
+            State::Unreadable(cause) => Fails.at(marker, marker_damaged(cause)),
         })
     }
 
@@ -292,6 +297,7 @@ impl Markers<'_> {
                 .filter(|_| another_has(&|other| other.node_id() == expected.get()))
                 .map(|id| (disk, id)),
             EnsembleError::ReservedDirectoryId { .. } => self.known_id(disk).map(|id| (disk, id)),
+            _ => None,
         };
         let remedy = mended.map(|(disk, id)| self.write(disk, Some(id)));
         Fails

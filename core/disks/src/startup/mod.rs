@@ -3,21 +3,22 @@
 //!
 //! `kafka` and `krabka` apply the rules of the other files in the order of a start.
 
+pub(crate) mod agreement;
 mod assume;
 pub(crate) mod census;
 pub(crate) mod cleaner;
 pub(crate) mod controller;
 pub(crate) mod directories;
-pub(crate) mod elsewhere;
 pub(crate) mod files;
 pub(crate) mod gaps;
 pub(crate) mod kafka;
 pub(crate) mod krabka;
 pub(crate) mod markers;
+pub(crate) mod misplaced_records;
 pub(crate) mod newer;
 pub(crate) mod raft;
 mod reach;
-pub(crate) mod release;
+pub mod release;
 pub(crate) mod restored;
 pub(crate) mod seed;
 pub(crate) mod segments;
@@ -34,22 +35,22 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::Consequence::{self, Degraded, Fails, Note, Unknown};
-use super::Finding;
-use crate::features::KafkaVersion;
-use crate::ids::Uuid;
-use crate::image::{ClusterImage, Configured, List, Partition, Topic, Topics};
-use crate::layout::{Layout, METADATA_PARTITION};
-use crate::node::{Disk, LoadedLog, NodeFacts, NodeOnDisk, Replayed};
-use crate::partition_name::PartitionName;
-use crate::problems::Problem;
-use crate::problems::effects::Offline;
+use krabka_format_formatter::diagnostics::Consequence::{self, Degraded, Fails, Note, Unknown};
+use krabka_format_formatter::diagnostics::effects::Offline;
+use krabka_format_formatter::diagnostics::{Finding, NodeFacts, Problem, Remedy, Target};
+use krabka_format_formatter::features::KafkaVersion;
+use krabka_format_formatter::ids::Uuid;
+use krabka_format_formatter::layout::{Layout, METADATA_PARTITION};
+use krabka_format_formatter::partition_name::PartitionName;
+
+use crate::metadata_log::image::{ClusterImage, Configured, List, Partition, Topic, Topics};
+use crate::node::{Disk, LoadedLog, NodeOnDisk, Replayed};
 use crate::remedy::peers::{self, Peers};
-use crate::remedy::{Remedy, Target, metadata_log, restore};
+use crate::remedy::{metadata_log, restore};
 
 pub(crate) use assume::{Given, Roles, Sight};
 pub(crate) use reach::Reach;
-pub(crate) use stored_quorum::ConfiguredQuorum;
+pub use stored_quorum::ConfiguredQuorum;
 
 /// A node that is to start: its facts, and what is assumed about it.
 pub(crate) struct Start<'a> {

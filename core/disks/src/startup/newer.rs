@@ -1,11 +1,11 @@
 //! Files and records that a newer Kafka may have written. They are not damaged, and no remedy moves
 //! or replaces them (INV-13).
 
+use krabka_format_formatter::diagnostics::Consequence::Unknown;
+use krabka_format_formatter::diagnostics::{Detail, Finding, Problem, problems};
+
 use super::Start;
-use crate::problems::{Detail, Problem, problems};
 use crate::remedy::release::{accept_the_newer_format, keep_the_newer_file};
-use crate::rules::Consequence::Unknown;
-use crate::rules::Finding;
 
 problems! {
     newer_file() => NewerFormat,

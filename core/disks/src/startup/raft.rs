@@ -3,18 +3,18 @@
 use alloc::format;
 use alloc::vec::Vec;
 
+use krabka_format_formatter::Code;
+use krabka_format_formatter::diagnostics::Consequence::{self, Degraded, Fails, Note, Unknown};
+use krabka_format_formatter::diagnostics::{Detail, Finding, Problem, Remedy, Target, problems};
+use krabka_format_formatter::filesystem::join;
+use krabka_format_formatter::layout::{METADATA_PARTITION, QUORUM_STATE};
+use krabka_format_formatter::partition_name::PartitionState;
+
 use super::files::{self, Place};
 use super::{Start, directories, fresh_log, newer, voters};
-use crate::Code;
-use crate::filesystem::join;
-use crate::layout::{METADATA_PARTITION, QUORUM_STATE};
-use crate::log::verdict::State;
+use crate::metadata_log::verdict::State;
 use crate::node::{Cut, LoadedLog, Misfit, segment_file};
-use crate::partition_name::PartitionState;
-use crate::problems::{Detail, Problem, problems};
-use crate::remedy::{Remedy, Target, metadata_log as remedy, peers};
-use crate::rules::Consequence::{self, Degraded, Fails, Note, Unknown};
-use crate::rules::Finding;
+use crate::remedy::{metadata_log as remedy, peers};
 
 problems! {
     not_read(why: Detail<'_>) => FilesNotRead, "was not read: {why}";
@@ -384,10 +384,10 @@ impl Loading<'_> {
 
 #[cfg(test)]
 mod tests {
-    use super::super::testing::{ALONE, ONE_OF_THREE, node_with, start};
     use super::*;
     use crate::node::NodeOnDisk;
-    use crate::remedy::Action;
+    use crate::startup::testing::{ALONE, ONE_OF_THREE, node_with, start};
+    use krabka_format_formatter::diagnostics::Action;
 
     fn judged(node: &NodeOnDisk, voters: &[i32]) -> (Code, Consequence, Vec<Action>) {
         let start = start(node, voters);

@@ -2,8 +2,9 @@
 
 use alloc::vec::Vec;
 
+use krabka_format_formatter::Code;
+
 use super::segments::PartitionLog;
-use crate::Code;
 use crate::node::{Checkpointed, LogEnd, NO_EPOCH};
 
 /// What a replica brings to a restore.

@@ -5,16 +5,16 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use krabka_format_formatter::diagnostics::Consequence::{self, Fails, Note, Unknown};
+use krabka_format_formatter::diagnostics::{Finding, Remedy, Target, problems};
+use krabka_format_formatter::features::{Feature, KafkaVersion, MetadataVersion, Support};
+use krabka_format_formatter::layout::BOOTSTRAP_CHECKPOINT;
+use krabka_format_formatter::shown::Shown;
+
 use super::Start;
-use crate::features::{Feature, KafkaVersion, MetadataVersion, Support};
-use crate::layout::BOOTSTRAP_CHECKPOINT;
 use crate::node::{Level, LoadedLog};
-use crate::problems::problems;
 use crate::remedy::directories::drop_bootstrap_file;
-use crate::remedy::{Remedy, Target, release as remedy};
-use crate::rules::Consequence::{self, Fails, Note, Unknown};
-use crate::rules::Finding;
-use crate::shown::Shown;
+use crate::remedy::release as remedy;
 
 problems! {
     not_known(version: &str) => UnknownRelease,

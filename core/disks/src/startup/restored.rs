@@ -1,11 +1,11 @@
 //! A restored node, before its first start. Its replicas are missing on purpose.
 
+use krabka_format_formatter::diagnostics::Consequence::Note;
+use krabka_format_formatter::diagnostics::{Detail, Finding, problems};
+use krabka_format_formatter::shown::counted;
+
 use super::Start;
-use crate::image::{List, Partition};
-use crate::problems::{Detail, problems};
-use crate::rules::Consequence::Note;
-use crate::rules::Finding;
-use crate::shown::counted;
+use crate::metadata_log::image::{List, Partition};
 
 problems! {
     restored_empty(replicas: Detail<'_>, leaderless: usize) => RestoredEmpty,

@@ -3,15 +3,15 @@
 use alloc::vec::Vec;
 use core::cmp::Reverse;
 
+use krabka_format_formatter::diagnostics::Consequence::{Degraded, Fails, Note};
+use krabka_format_formatter::diagnostics::{Detail, Finding, Remedy, Target, problems};
+use krabka_format_formatter::records::kafka::log::{LogDamage, Walk};
+
 use super::files::Place;
 use super::{Start, loss};
 use crate::node::{Check, Checkpointed, Segment, segment_file};
-use crate::problems::{Detail, problems};
-use crate::records::kafka::log::{LogDamage, Walk};
 use crate::remedy::partitions::{self as remedy, Rebuilt};
-use crate::remedy::{Remedy, Target, peers};
-use crate::rules::Consequence::{Degraded, Fails, Note};
-use crate::rules::Finding;
+use crate::remedy::peers;
 
 problems! {
     batch_not_split(offset: i64, fault: Detail<'_>) => DamagedBatch,
@@ -281,12 +281,15 @@ pub(crate) fn torn_tail(segment: Target) -> Finding {
 
 #[cfg(test)]
 mod tests {
-    use super::super::testing::{ALONE, node_with, start};
     use super::*;
-    use crate::Code;
+    use crate::startup::testing::{ALONE, node_with, start};
+    use krabka_format_formatter::Code;
 
     /// Judges one segment of 30 records, the last of which is torn.
-    fn torn(is_clean: bool, checkpoint: i64) -> (Code, crate::rules::Consequence) {
+    fn torn(
+        is_clean: bool,
+        checkpoint: i64,
+    ) -> (Code, krabka_format_formatter::diagnostics::Consequence) {
         let node = node_with(&[], |_| ());
         let start = &start(&node, ALONE);
         let batches = Walk {

@@ -5,16 +5,16 @@
 use alloc::string::ToString as _;
 use alloc::vec::Vec;
 
+use krabka_format_formatter::definitions::{Definitions, InvalidValue, Scope};
+use krabka_format_formatter::diagnostics::Consequence::{Fails, Note};
+use krabka_format_formatter::diagnostics::{Detail, Finding, Remedy, problems};
+use krabka_format_formatter::features::KafkaVersion;
+use krabka_format_formatter::records::kafka::schema::REDACTED;
+use krabka_format_formatter::shown::Shown;
+
 use super::Start;
-use crate::definitions::{Definitions, InvalidValue, Scope};
-use crate::features::KafkaVersion;
-use crate::image::{Configured, Topic};
-use crate::problems::{Detail, problems};
-use crate::records::kafka::schema::REDACTED;
-use crate::remedy::{Remedy, release as remedy};
-use crate::rules::Consequence::{Fails, Note};
-use crate::rules::Finding;
-use crate::shown::Shown;
+use crate::metadata_log::image::{Configured, Topic};
+use crate::remedy::release as remedy;
 
 problems! {
     topic_setting_stops(topic: Detail<'_>, kafka: &str, why: Detail<'_>) => SettingRefused,

@@ -3,15 +3,15 @@
 use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
 
+use krabka_format_formatter::diagnostics::Consequence::{Fails, Note, Unknown};
+use krabka_format_formatter::diagnostics::{Detail, Finding, problems};
+use krabka_format_formatter::records::{VoterEndpoint, VoterRecord};
+use krabka_format_formatter::voters::reach::Destination;
+
 use super::Start;
 use super::voters::last_voters;
 use crate::node::LoadedLog;
-use crate::problems::{Detail, problems};
-use crate::records::{VoterEndpoint, VoterRecord};
 use crate::remedy::metadata_log::{format_with_voters, list_the_voters, restore_the_addresses};
-use crate::rules::Consequence::{Fails, Note, Unknown};
-use crate::rules::Finding;
-use crate::voters::reach::Destination;
 
 problems! {
     no_initial_voters() => NoFirstVoter,
@@ -36,12 +36,12 @@ problems! {
 
 /// What a node's configuration says about the controllers.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) struct ConfiguredQuorum {
+pub struct ConfiguredQuorum {
     /// True if it lists the voters.
-    pub(crate) is_static: bool,
+    pub is_static: bool,
     /// The node's own address as a controller. An empty host is the name of the machine.
-    pub(crate) own: Option<Destination>,
-    pub(crate) bootstrap_servers: Vec<Destination>,
+    pub own: Option<Destination>,
+    pub bootstrap_servers: Vec<Destination>,
 }
 
 impl ConfiguredQuorum {

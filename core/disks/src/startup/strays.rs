@@ -2,17 +2,17 @@
 
 use alloc::format;
 
+use krabka_format_formatter::diagnostics::Consequence::{Degraded, Note};
+use krabka_format_formatter::diagnostics::{Finding, problems};
+use krabka_format_formatter::filesystem::{EntryKind, join};
+use krabka_format_formatter::ids::Uuid;
+use krabka_format_formatter::layout::PARTITION_METADATA;
+use krabka_format_formatter::shown::Shown;
+
 use super::files::Place;
 use super::{PartitionDirectory, Replica, Start, loss};
-use crate::filesystem::{EntryKind, join};
-use crate::ids::Uuid;
-use crate::layout::PARTITION_METADATA;
 use crate::node::partition_key;
-use crate::problems::problems;
 use crate::remedy::{partitions as remedy, peers};
-use crate::rules::Consequence::{Degraded, Note};
-use crate::rules::Finding;
-use crate::shown::Shown;
 
 problems! {
     copy_without_topic_id(other: Shown<'_>) => StrayPartition,

@@ -1,7 +1,9 @@
 //! Facts for the tests of the rules, which need no disk.
 
+use krabka_format_formatter::diagnostics::{DirectoryFacts, NodeFacts};
+
 use super::{Given, Roles, Start};
-use crate::node::{DirectoryFacts, LoadedLog, NodeFacts, NodeOnDisk, segment_file};
+use crate::node::{LoadedLog, NodeOnDisk, segment_file};
 
 pub(super) const ALONE: &[i32] = &[1];
 pub(super) const ONE_OF_THREE: &[i32] = &[1, 2, 3];

@@ -2,11 +2,11 @@
 
 use alloc::vec::Vec;
 
+use krabka_format_formatter::diagnostics::Consequence::{Degraded, Note};
+use krabka_format_formatter::diagnostics::{Finding, problems};
+
 use super::segments::PartitionLog;
 use crate::node::Segment;
-use crate::problems::problems;
-use crate::rules::Consequence::{Degraded, Note};
-use crate::rules::Finding;
 
 problems! {
     aborts_torn() => WrongIndex,

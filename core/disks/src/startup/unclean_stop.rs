@@ -1,12 +1,12 @@
 //! A broker with replicas that was not shut down. A power cut takes what it has not synced, and its own
 //! disk may not show that.
 
+use krabka_format_formatter::diagnostics::Consequence::Note;
+use krabka_format_formatter::diagnostics::{Finding, problems};
+
 use super::{Sight, Start, restored};
-use crate::image::List;
-use crate::problems::problems;
+use crate::metadata_log::image::List;
 use crate::remedy::restore::compare_the_replicas;
-use crate::rules::Consequence::Note;
-use crate::rules::Finding;
 
 problems! {
     unclean_stop() => UncleanStop,

@@ -4,12 +4,12 @@ use alloc::collections::BTreeSet;
 use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 
+use krabka_format_formatter::diagnostics::Consequence::{Degraded, Unknown};
+use krabka_format_formatter::diagnostics::{Finding, problems};
+
 use super::Start;
 use crate::node::{LoadedLog, QuorumState};
-use crate::problems::problems;
 use crate::remedy::peers::undo_the_voters;
-use crate::rules::Consequence::{Degraded, Unknown};
-use crate::rules::Finding;
 
 problems! {
     voters_changed(configured: &str, stored: &str) => VotersChanged,

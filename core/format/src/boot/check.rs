@@ -9,6 +9,7 @@ use core::slice;
 use super::error::{BootError, UnusableDirectory};
 use super::findings::{BootSettings, Findings};
 use crate::Code;
+use crate::diagnostics::identity::verify;
 use crate::filesystem::join;
 use crate::ids::{ClusterId, DirectoryId, Entropy, NodeId};
 use crate::layout::METADATA_PARTITION;
@@ -16,7 +17,6 @@ use crate::log_directories::{
     ForeignDirectory, PlaceOrigin, Progress, State, Step, Steps, SurveyedDirectory,
 };
 use crate::meta_properties::{FILE_NAME, MetaProperties, TEMPORARY_FILE_NAME};
-use crate::rules::identity::verify;
 
 /// A node that may start, once [`apply`](super::apply) has written the missing files.
 #[derive(Debug, Clone, PartialEq, Eq)]

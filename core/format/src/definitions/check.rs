@@ -131,7 +131,7 @@ impl Check {
     pub(super) fn named(name: &str, arguments: &'static str) -> Option<Self> {
         let (words, mut bounds) = (Words(arguments), arguments.split(','));
         Some(match name {
-            // The voters and the bootstrap servers have their parsers in `config`.
+            // The voters and the bootstrap servers have their parsers in `krabka-format-check`.
             "any" | "quorum" => Self::Any,
             "range" => Self::Range {
                 least: bounds.next()?,

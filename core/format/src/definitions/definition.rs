@@ -20,7 +20,8 @@ pub struct InvalidValue {
 
 impl InvalidValue {
     /// Returns Kafka's message, in which `quote` has escaped the value.
-    pub(crate) fn message(&self, quote: &dyn Fn(&str) -> String) -> String {
+    #[doc(hidden)]
+    pub fn message(&self, quote: &dyn Fn(&str) -> String) -> String {
         // A line that ends with a backslash takes in the next one, with its password.
         let quoted = |value: &str| quote(&Refused(value).to_string());
         let (value, why) = match &self.fault {

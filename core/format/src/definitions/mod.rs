@@ -4,7 +4,7 @@
 
 mod check;
 mod definition;
-pub(crate) mod near;
+pub mod near;
 mod table;
 
 pub use definition::{Definition, InvalidValue};
@@ -34,7 +34,7 @@ impl Scope {
 
 /// Why a version lacks a key.
 #[derive(Debug)]
-pub(crate) enum Absence {
+pub enum Absence {
     /// `is_patch` is true if a patch of the same minor release has it.
     ComesWith {
         version: String,
@@ -45,20 +45,20 @@ pub(crate) enum Absence {
 
 /// A key that some release defines.
 #[derive(Debug)]
-pub(crate) struct Key(table::Rows);
+pub struct Key(table::Rows);
 
 impl Key {
-    pub(crate) fn find(scope: Scope, name: &str) -> Option<Self> {
+    pub fn find(scope: Scope, name: &str) -> Option<Self> {
         table::Rows::of(scope.name(), name).map(Self)
     }
 
     /// Returns the definition in one release.
-    pub(crate) fn definition(&self, release: Definitions) -> Option<Definition> {
+    pub fn definition(&self, release: Definitions) -> Option<Definition> {
         Definition::of(&self.0.of_release(release.numbers)?)
     }
 
     /// Returns why a version lacks the key. A patch release may bring a key of a later release.
-    pub(crate) fn absence(&self, own: Definitions) -> Option<Absence> {
+    pub fn absence(&self, own: Definitions) -> Option<Absence> {
         if self.0.has_release(own.numbers) {
             return None;
         }
@@ -79,12 +79,12 @@ impl Key {
     }
 
     /// Returns whether the value is a secret in some release.
-    pub(crate) fn is_secret(&self) -> bool {
+    pub fn is_secret(&self) -> bool {
         self.0.value_types().any(definition::is_type_of_secret)
     }
 
     /// Returns whether no release refuses any value by itself.
-    pub(crate) fn accepts_any_text(&self) -> bool {
+    pub fn accepts_any_text(&self) -> bool {
         let mut definitions = self.0.parsed().filter_map(|row| Definition::of(&row));
         definitions.all(Definition::accepts_any_text)
     }
@@ -131,7 +131,8 @@ impl Definitions {
     }
 
     /// Returns the key that an unknown name is probably meant to be.
-    pub(crate) fn nearest(self, scope: Scope, name: &str) -> Option<&'static str> {
+    #[doc(hidden)]
+    pub fn nearest(self, scope: Scope, name: &str) -> Option<&'static str> {
         let nearest = near::nearest(name, table::names(scope.name()));
         nearest.filter(|key| self.get(scope, key).is_some())
     }

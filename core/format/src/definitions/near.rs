@@ -23,7 +23,7 @@ pub(super) fn nearest(
 }
 
 /// Returns whether at most `slips` characters are missing, added, wrong, or swapped with the next.
-pub(crate) fn is_within(mut name: &[u8], mut key: &[u8], slips: usize) -> bool {
+pub fn is_within(mut name: &[u8], mut key: &[u8], slips: usize) -> bool {
     if name.len().abs_diff(key.len()) > slips {
         return false;
     }

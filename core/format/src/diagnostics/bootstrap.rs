@@ -6,6 +6,10 @@ use alloc::vec::Vec;
 
 use super::Consequence::{self, Degraded, MayNotStart, Note};
 use super::Finding;
+use crate::diagnostics::bootstrap_files::{Bootstrap, MetadataLog, Unread};
+use crate::diagnostics::facts::DirectoryFacts;
+use crate::diagnostics::problem::{Detail, Problem, problems};
+use crate::diagnostics::remedy::Remedy;
 use crate::features::{FinalizedFeatures, KafkaRelease};
 use crate::filesystem::join;
 use crate::ids::Uuid;
@@ -13,9 +17,6 @@ use crate::layout::{
     BOOTSTRAP_CHECKPOINT, BOOTSTRAP_MANIFEST, BOOTSTRAP_RECORDS, Layout, METADATA_PARTITION,
     ZERO_CHECKPOINT,
 };
-use crate::node::{Bootstrap, DirectoryFacts, MetadataLog, Unread};
-use crate::problems::{Detail, Problem, problems};
-use crate::remedy::Remedy;
 
 problems! {
     not_a_first_voter(found: Detail<'_>, checkpoint: &str, expected: Uuid, node_id: i32) => NotAVoter,
@@ -42,14 +43,14 @@ problems! {
 }
 
 /// Judges the files that were looked at, for a node whose roles are not known.
-pub(crate) fn judge(directory: &DirectoryFacts) -> Vec<Finding> {
+pub fn judge(directory: &DirectoryFacts) -> Vec<Finding> {
     let mut findings = files(directory);
     findings.extend(voters_record(directory, Note));
     findings
 }
 
 /// Judges what does not depend on the roles.
-pub(super) fn files(directory: &DirectoryFacts) -> Vec<Finding> {
+pub fn files(directory: &DirectoryFacts) -> Vec<Finding> {
     let (path, files) = (&directory.path, &directory.bootstrap);
     let checkpoint = join(METADATA_PARTITION, ZERO_CHECKPOINT);
     // No node needs the manifest, and the comparison has a note for one that is too large.
@@ -88,10 +89,7 @@ pub(super) fn files(directory: &DirectoryFacts) -> Vec<Finding> {
 
 /// Judges the checkpoint that earlier releases wrote for `--no-initial-controllers`. What it means
 /// depends on whether the node is a controller.
-pub(super) fn voters_record(
-    directory: &DirectoryFacts,
-    consequence: Consequence,
-) -> Option<Finding> {
+pub fn voters_record(directory: &DirectoryFacts, consequence: Consequence) -> Option<Finding> {
     let file = directory.bootstrap.zero_checkpoint.as_ref().ok()?;
     let is_incomplete = file.kraft_version.is_some() && file.voters.is_none();
     (is_incomplete && directory.layout == Some(Layout::Krabka)).then(|| {
@@ -115,7 +113,7 @@ fn unread(path: &str, why: &Unread) -> Option<Finding> {
 }
 
 /// Names a file that the first start needs, if another file shows that it was written.
-pub(super) fn missing(files: &Bootstrap) -> Option<Problem> {
+pub fn missing(files: &Bootstrap) -> Option<Problem> {
     let has_manifest = files.lists_manifest || files.manifest.is_ok();
     Some(match (&files.log, &files.krabkas) {
         (Ok(MetadataLog::Written), _) => return None,
@@ -142,7 +140,7 @@ fn other_voter(directory: &DirectoryFacts) -> Option<Problem> {
 }
 
 /// Names the directory id that a `meta.properties` has.
-pub(super) fn found(id: Option<Uuid>) -> String {
+pub fn found(id: Option<Uuid>) -> String {
     id.map_or("no directory id".into(), |id| format!("directory id {id}"))
 }
 
@@ -157,7 +155,7 @@ pub(crate) fn later_levels(features: &FinalizedFeatures) -> Option<Finding> {
 }
 
 /// This is safe whether or not a node has run.
-pub(crate) fn replace_bootstrap_files() -> Remedy {
+pub fn replace_bootstrap_files() -> Remedy {
     Remedy::say(
         "To replace the bootstrap files, format a new directory with the same flags, --cluster-id and \
          --directory-id. Stop the node, and copy all new files except meta.properties over, after \
@@ -165,6 +163,6 @@ pub(crate) fn replace_bootstrap_files() -> Remedy {
     )
 }
 
-pub(crate) fn ask_doctor() -> Remedy {
+pub fn ask_doctor() -> Remedy {
     Remedy::say("krabka-format doctor says more about this node.")
 }

@@ -27,7 +27,7 @@ const MAX_COMPARED_BYTES: usize = 16 << 20;
 
 /// How much of a directory is read.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum Depth {
+pub enum Depth {
     /// The names of the entries, `meta.properties`, and the zero checkpoint.
     Names,
     /// Also the first records that a node reads.
@@ -38,7 +38,7 @@ pub(crate) enum Depth {
 
 /// The reason why the content of a file is not known.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) enum Unread {
+pub enum Unread {
     NotLookedAt,
     Missing,
     TooLarge,
@@ -70,7 +70,7 @@ impl From<SnapshotError> for Unread {
 
 /// The entries in the directory of the metadata log.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum MetadataLog {
+pub enum MetadataLog {
     Empty,
     /// It has only the zero checkpoint: no node has run yet.
     Untouched,
@@ -80,25 +80,25 @@ pub(crate) enum MetadataLog {
 
 /// A file of first records. Records that a formatter never seeds are left out.
 #[derive(Debug, Default)]
-pub(crate) struct FirstRecords {
-    pub(crate) records: Vec<MetadataRecord>,
-    pub(crate) kraft_version: Option<i16>,
+pub struct FirstRecords {
+    pub records: Vec<MetadataRecord>,
+    pub kraft_version: Option<i16>,
     /// The voters in ascending order of their node ids, if they have a record.
-    pub(crate) voters: Option<Vec<Voter>>,
+    pub voters: Option<Vec<Voter>>,
     /// The file itself, if it is to be compared, and small enough for that.
-    pub(crate) bytes: Option<Vec<u8>>,
+    pub bytes: Option<Vec<u8>>,
 }
 
 /// The bootstrap files of a log directory.
 #[derive(Debug)]
-pub(crate) struct Bootstrap {
-    pub(crate) log: Result<MetadataLog, Unread>,
-    pub(crate) zero_checkpoint: Result<FirstRecords, Unread>,
+pub struct Bootstrap {
+    pub log: Result<MetadataLog, Unread>,
+    pub zero_checkpoint: Result<FirstRecords, Unread>,
     /// `bootstrap.records.bin`.
-    pub(crate) krabkas: Result<FirstRecords, Unread>,
+    pub krabkas: Result<FirstRecords, Unread>,
     /// `bootstrap.checkpoint`.
-    pub(crate) kafkas: Result<FirstRecords, Unread>,
-    pub(crate) manifest: Result<ManifestFile, Unread>,
+    pub kafkas: Result<FirstRecords, Unread>,
+    pub manifest: Result<ManifestFile, Unread>,
     /// True if the directory lists the manifest, which was not looked at.
     pub(crate) lists_manifest: bool,
     /// True if the directory of the metadata log was listed whole, and has no snapshot.
@@ -154,7 +154,7 @@ impl Bootstrap {
     }
 
     /// Frees the memory of the records, and keeps what [`Depth::Names`] has.
-    pub(crate) fn forget_records(&mut self) {
+    pub fn forget_records(&mut self) {
         let read = core::mem::replace(self, Self::NOT_LOOKED_AT);
         self.log = read.log;
         self.has_no_snapshot = read.has_no_snapshot;
@@ -167,7 +167,7 @@ impl Bootstrap {
 
     /// Returns the first records: those of the layout's own file, or else those of the zero
     /// checkpoint, as Kafka 4.4 writes it.
-    pub(crate) fn records(&self) -> Result<&[MetadataRecord], &Unread> {
+    pub fn records(&self) -> Result<&[MetadataRecord], &Unread> {
         for file in [&self.krabkas, &self.kafkas, &self.zero_checkpoint] {
             match file {
                 Ok(file) if !file.records.is_empty() => return Ok(&file.records),
@@ -180,7 +180,7 @@ impl Bootstrap {
 
     /// Returns whether the format is known to have recorded no voters, even if a node has run since.
     /// Kafka deletes the zero checkpoint only once it has a later snapshot.
-    pub(crate) fn lacks_voters(&self) -> bool {
+    pub fn lacks_voters(&self) -> bool {
         match (&self.log, &self.zero_checkpoint) {
             (_, Ok(file)) => file.voters.as_ref().is_none_or(Vec::is_empty),
             (Ok(MetadataLog::Written), Err(_)) => self.has_no_snapshot,

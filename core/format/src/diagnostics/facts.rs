@@ -3,7 +3,7 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::bootstrap::{Bootstrap, Depth, Unread};
+use super::bootstrap_files::{Bootstrap, Depth, Unread};
 use crate::filesystem::{Directory, Entry, EntryKind, Holder};
 use crate::ids::Uuid;
 use crate::layout::{
@@ -14,33 +14,33 @@ use crate::meta_properties::{FILE_NAME, MetaProperties};
 
 /// The log directories of one node.
 #[derive(Debug, Default)]
-pub(crate) struct NodeFacts {
+pub struct NodeFacts {
     /// The broker whose rules apply.
-    pub(crate) broker: Layout,
+    pub broker: Layout,
     /// The directories, the metadata log directory first.
-    pub(crate) directories: Vec<DirectoryFacts>,
+    pub directories: Vec<DirectoryFacts>,
 }
 
 /// One log directory.
 #[derive(Debug)]
-pub(crate) struct DirectoryFacts {
-    pub(crate) path: String,
-    pub(crate) state: State,
+pub struct DirectoryFacts {
+    pub path: String,
+    pub state: State,
     /// The broker that has locked a foreign directory.
     pub(crate) in_use: Option<Holder>,
     /// The layout, if there is a file that only one layout has.
-    pub(crate) layout: Option<Layout>,
+    pub layout: Option<Layout>,
     /// What a broker has left in a formatted directory, besides the metadata log.
-    pub(crate) broker_data: Option<BrokerData>,
+    pub broker_data: Option<BrokerData>,
     /// True if the directory was seen to hold nothing but the files of a formatter.
     is_unused: bool,
-    pub(crate) bootstrap: Bootstrap,
+    pub bootstrap: Bootstrap,
 }
 
 impl NodeFacts {
     /// Looks into the formatted directories of a survey. `depth` is for the metadata log directory:
     /// no node reads the bootstrap files of another one.
-    pub(crate) fn observe(survey: &Survey, depth: Depth) -> Self {
+    pub fn observe(survey: &Survey, depth: Depth) -> Self {
         let directories = survey
             .directories
             .iter()
@@ -64,19 +64,19 @@ impl NodeFacts {
     }
 
     /// Takes directories for those of krabka if one has krabka's files, and else for Kafka's.
-    pub(crate) fn of(directories: Vec<DirectoryFacts>) -> Self {
+    pub fn of(directories: Vec<DirectoryFacts>) -> Self {
         Self::for_broker(directories, None)
     }
 
     /// Returns the broker that [`of`](Self::of) takes directories for.
-    pub(crate) fn broker_of(directories: &[DirectoryFacts]) -> Layout {
+    pub fn broker_of(directories: &[DirectoryFacts]) -> Layout {
         let mut layouts = directories.iter().filter_map(|directory| directory.layout);
         let found = layouts.find(|layout| *layout == Layout::Krabka);
         found.unwrap_or(Layout::Kafka)
     }
 
     /// Does what [`of`](Self::of) does, unless the user has named the broker.
-    pub(crate) fn for_broker(mut directories: Vec<DirectoryFacts>, named: Option<Layout>) -> Self {
+    pub fn for_broker(mut directories: Vec<DirectoryFacts>, named: Option<Layout>) -> Self {
         let broker = named.unwrap_or_else(|| Self::broker_of(&directories));
         if broker == Layout::Krabka {
             for directory in &mut directories {
@@ -90,7 +90,7 @@ impl NodeFacts {
     }
 
     /// Lists the formatted directories.
-    pub(crate) fn formatted(&self) -> impl Iterator<Item = (&str, &MetaProperties)> {
+    pub fn formatted(&self) -> impl Iterator<Item = (&str, &MetaProperties)> {
         self.directories
             .iter()
             .filter_map(|directory| Some((directory.path.as_str(), directory.properties()?)))
@@ -105,22 +105,17 @@ impl NodeFacts {
 
 impl DirectoryFacts {
     /// Describes a directory that does not exist.
-    pub(crate) fn absent(path: &str) -> Self {
+    pub fn absent(path: &str) -> Self {
         Self::new(path, State::Absent, None, Depth::Names)
     }
 
     /// Looks into a directory that is not part of a survey.
-    pub(crate) fn observe(path: &str, handle: &dyn Directory, depth: Depth) -> Self {
+    pub fn observe(path: &str, handle: &dyn Directory, depth: Depth) -> Self {
         let state = state_of(path, handle, Layout::Kafka).unwrap_or_else(State::Unreadable);
         Self::new(path, state, Some(handle), depth)
     }
 
-    pub(super) fn new(
-        path: &str,
-        state: State,
-        handle: Option<&dyn Directory>,
-        depth: Depth,
-    ) -> Self {
+    pub fn new(path: &str, state: State, handle: Option<&dyn Directory>, depth: Depth) -> Self {
         let mut facts = Self {
             path: path.into(),
             is_unused: matches!(state, State::Absent | State::Empty | State::Interrupted(_)),
@@ -154,19 +149,19 @@ impl DirectoryFacts {
     }
 
     /// Returns the `meta.properties` of a formatted directory.
-    pub(crate) const fn properties(&self) -> Option<&MetaProperties> {
+    pub const fn properties(&self) -> Option<&MetaProperties> {
         match &self.state {
             State::Formatted(properties) => Some(properties),
             _ => None,
         }
     }
 
-    pub(crate) fn directory_id(&self) -> Option<Uuid> {
+    pub fn directory_id(&self) -> Option<Uuid> {
         Some(self.properties()?.directory_id()?.0)
     }
 
     /// Returns whether a formatted directory has an entry `__cluster_metadata-0`.
-    pub(crate) fn holds_metadata_log(&self) -> bool {
+    pub fn holds_metadata_log(&self) -> bool {
         !matches!(
             self.bootstrap.log,
             Err(Unread::Missing | Unread::NotLookedAt)
@@ -174,7 +169,7 @@ impl DirectoryFacts {
     }
 
     /// Returns whether the files show a static quorum, which only krabka's do.
-    pub(crate) fn is_static(&self) -> bool {
+    pub fn is_static(&self) -> bool {
         self.layout == Some(Layout::Krabka) && !self.holds_metadata_log()
     }
 

@@ -8,9 +8,9 @@ use core::fmt;
 use serde::{Deserialize, Serialize};
 
 use crate::Code;
+use crate::diagnostics::problem::Problem;
+use crate::diagnostics::remedy::Remedy;
 use crate::filesystem::FsError;
-use crate::problems::Problem;
-use crate::remedy::Remedy;
 use crate::shown::Shown;
 
 /// Something that is wrong with the disks of a node, or may be. Its text ends with the remedy.
@@ -36,7 +36,7 @@ enum Subject {
 /// What a finding means for the node, the mildest first.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub(crate) enum Consequence {
+pub enum Consequence {
     /// Nothing, or it depends on roles or on other nodes that the disks do not show.
     Note,
     /// A run has to format the directory.
@@ -62,22 +62,22 @@ impl Consequence {
     }
 
     /// Creates a finding whose text goes on after the path.
-    pub(super) fn at(self, path: &str, problem: Problem) -> Finding {
+    pub fn at(self, path: &str, problem: Problem) -> Finding {
         self.finding(Subject::Path(path.into()), problem)
     }
 
     /// Creates a finding whose text names files of a log directory.
-    pub(super) fn within(self, directory: &str, problem: Problem) -> Finding {
+    pub fn within(self, directory: &str, problem: Problem) -> Finding {
         self.finding(Subject::Directory(directory.into()), problem)
     }
 
     /// Creates a finding about a path, whose text is a whole sentence.
-    pub(super) fn about(self, path: &str, problem: Problem) -> Finding {
+    pub fn about(self, path: &str, problem: Problem) -> Finding {
         self.finding(Subject::Named(Some(path.into())), problem)
     }
 
     /// Creates a finding about no single path.
-    pub(super) fn of(self, problem: Problem) -> Finding {
+    pub fn of(self, problem: Problem) -> Finding {
         self.finding(Subject::Named(None), problem)
     }
 }
@@ -89,43 +89,54 @@ impl Finding {
     }
 
     /// Describes a file that could not be read.
-    pub(super) fn unread(error: &FsError) -> Self {
+    #[doc(hidden)]
+    pub fn unread(error: &FsError) -> Self {
         let problem = Problem::of_error(error.fault.code(), error);
         Consequence::Unknown.about(&error.path, problem)
     }
 
-    pub(super) fn with(mut self, remedy: impl Into<Option<Remedy>>) -> Self {
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with(mut self, remedy: impl Into<Option<Remedy>>) -> Self {
         self.remedy = remedy.into().map(Box::new);
         self
     }
 
     /// Describes the same problem in a log directory that Kafka does not load at present. There, it
     /// cannot stop the node.
-    pub(super) fn once_online(mut self) -> Self {
+    #[doc(hidden)]
+    #[must_use]
+    pub fn once_online(mut self) -> Self {
         self.consequence = self.consequence.min(Consequence::Degraded);
         self.problem = self.problem.once_online();
         self
     }
 
     /// Describes the same problem of a node that may never come to it, and so logs nothing.
-    pub(super) fn not_logged(mut self) -> Self {
+    #[doc(hidden)]
+    #[must_use]
+    pub fn not_logged(mut self) -> Self {
         self.problem = self.problem.not_logged();
         self
     }
 
-    pub(crate) const fn problem(&self) -> &Problem {
+    #[doc(hidden)]
+    pub const fn problem(&self) -> &Problem {
         &self.problem
     }
 
-    pub(crate) const fn consequence(&self) -> Consequence {
+    #[doc(hidden)]
+    pub const fn consequence(&self) -> Consequence {
         self.consequence
     }
 
-    pub(crate) fn remedy(&self) -> Option<&Remedy> {
+    #[doc(hidden)]
+    pub fn remedy(&self) -> Option<&Remedy> {
         self.remedy.as_deref()
     }
 
-    pub(crate) fn path(&self) -> Option<&str> {
+    #[doc(hidden)]
+    pub fn path(&self) -> Option<&str> {
         match &self.subject {
             Subject::Named(path) => path.as_deref(),
             Subject::Path(path) | Subject::Directory(path) => Some(path),
@@ -133,12 +144,14 @@ impl Finding {
     }
 
     /// Returns whether the finding is about how the files of a log directory fit together.
-    pub(crate) const fn is_of_directory(&self) -> bool {
+    #[doc(hidden)]
+    pub const fn is_of_directory(&self) -> bool {
         matches!(self.subject, Subject::Directory(_))
     }
 
     /// Returns the text without the remedy.
-    pub(crate) fn message(&self) -> String {
+    #[doc(hidden)]
+    pub fn message(&self) -> String {
         let text = self.problem.text();
         match &self.subject {
             Subject::Named(_) => text.into(),

@@ -7,7 +7,9 @@ use alloc::vec::Vec;
 
 use super::Consequence::{self, Fails, MayNotStart, NeedsFormat, Unknown};
 use super::Finding;
-use crate::Code;
+use crate::diagnostics::facts::{DirectoryFacts, NodeFacts};
+use crate::diagnostics::problem::{Detail, Problem, problems};
+use crate::diagnostics::remedy::Remedy;
 use crate::filesystem::{ErrorKind, join};
 use crate::ids::{ClusterId, DirectoryId, NodeId};
 use crate::layout::Layout;
@@ -15,11 +17,8 @@ use crate::log_directories::{
     EnsembleError, ForeignDirectory, State, Survey, SurveyError, Unreadable,
 };
 use crate::meta_properties::{FILE_NAME, MetaProperties};
-use crate::node::{DirectoryFacts, NodeFacts};
-use crate::ordered;
-use crate::problems::{Detail, Problem, problems};
-use crate::remedy::Remedy;
 use crate::shown::Shown;
+use crate::{Code, ordered};
 
 problems! {
     // `kafka-storage info` prints some of the first four texts too.
@@ -42,7 +41,7 @@ problems! {
 
 /// Judges a directory that is not formatted, in the words of `kafka-storage info` if it has any.
 /// Whether a node starts with it depends on the broker, and on the other directories.
-pub(crate) fn state(directory: &DirectoryFacts) -> Option<Finding> {
+pub fn state(directory: &DirectoryFacts) -> Option<Finding> {
     let path = &directory.path;
     Some(match &directory.state {
         State::Formatted(_) => return None,
@@ -60,7 +59,7 @@ pub(crate) fn state(directory: &DirectoryFacts) -> Option<Finding> {
 }
 
 /// Describes a directory that has other content, but no `meta.properties` that loads.
-pub(super) fn without_marker(directory: &DirectoryFacts) -> Option<Problem> {
+pub fn without_marker(directory: &DirectoryFacts) -> Option<Problem> {
     match &directory.state {
         State::Foreign { entries, more } => {
             let in_use = directory.in_use.clone();
@@ -76,13 +75,13 @@ pub(super) fn without_marker(directory: &DirectoryFacts) -> Option<Problem> {
 
 /// Judges a node whose restore was interrupted. The finding stands for all others, whose remedies
 /// would complete half a log, or replace it by an empty one.
-pub(crate) fn unfinished_restore(survey: &Survey) -> Option<Finding> {
+pub fn unfinished_restore(survey: &Survey) -> Option<Finding> {
     let finding = Fails.at(survey.unfinished_restore()?, restore_unfinished());
     Some(finding.with(restore_again()))
 }
 
 /// Judges directories that could not be surveyed. krabka starts with nested ones.
-pub(crate) fn not_surveyed(error: &SurveyError, broker: Option<Layout>) -> Finding {
+pub fn not_surveyed(error: &SurveyError, broker: Option<Layout>) -> Finding {
     let is_nested = matches!(error, SurveyError::Nested { .. });
     let consequence: Consequence = if is_nested && broker != Some(Layout::Krabka) {
         Fails
@@ -114,7 +113,7 @@ pub(crate) fn verify(
 
 /// Returns each kind of disagreement between the formatted directories once, in the words of
 /// `kafka-storage info` if it has any.
-pub(crate) fn ensemble(node: &NodeFacts) -> Vec<Finding> {
+pub fn ensemble(node: &NodeFacts) -> Vec<Finding> {
     let first = node.formatted().next();
     let errors = match first.map(|(_, first)| NodeId::new(first.node_id())) {
         Some(Ok(node_id)) => errors(node.broker, node.formatted().collect(), None, node_id),
@@ -136,7 +135,7 @@ pub(crate) fn ensemble(node: &NodeFacts) -> Vec<Finding> {
 }
 
 /// Describes a disagreement on which a node stops. Kafka's advice to remove all data is left out.
-pub(super) fn disagreement(error: &EnsembleError) -> Problem {
+pub fn disagreement(error: &EnsembleError) -> Problem {
     let text = error.to_string();
     let advised = text.rsplit_once(". If you moved");
     let cause = &advised.map_or(&*text, |(cause, _)| cause);
@@ -150,7 +149,7 @@ pub(super) fn disagreement(error: &EnsembleError) -> Problem {
 
 /// Lists the disagreements in the order of Kafka's `MetaPropertiesEnsemble.verify`: by path, and
 /// then cluster id, node id, directory id.
-pub(crate) fn errors<'a>(
+pub fn errors<'a>(
     broker: Layout,
     mut formatted: Vec<(&str, &'a MetaProperties)>,
     mut cluster_id: Option<&'a str>,
@@ -194,12 +193,12 @@ pub(crate) fn errors<'a>(
 }
 
 /// Returns whether two texts name the same cluster. Kafka compares the texts, and krabka the bytes.
-pub(super) fn is_same_cluster(broker: Layout, first: &str, other: &str) -> bool {
+pub fn is_same_cluster(broker: Layout, first: &str, other: &str) -> bool {
     first == other
         || broker == Layout::Krabka && ClusterId::of_text(first) == ClusterId::of_text(other)
 }
 
-pub(crate) fn finish_the_run() -> Remedy {
+pub fn finish_the_run() -> Remedy {
     Remedy::say("To finish that run, repeat its command with --ignore-formatted.")
 }
 

@@ -1,25 +1,33 @@
-//! Pure functions from the facts of a node to findings, one file for each subject.
+//! Findings about disks, and the rules that a format shares with `info` and `doctor`.
 //!
-//! A rule declares a problem, says what it means for the node, and picks a remedy. That
-//! is final: only this module can make a [`Finding`]. A command chooses how deep it looks, and which
-//! exit code a consequence gets.
+//! A rule is a pure function from [`NodeFacts`] to a [`Finding`]: a [`Problem`], its [`Consequence`]
+//! for the node, and a [`Remedy`]. A command chooses how much it reads and which exit code a
+//! consequence gets. It never edits a finding.
 //!
-//! | module | needs | for |
-//! |---|---|---|
-//! | `identity`, `placement`, `bootstrap`, `agreement`, `partitions` | names and first records | every command |
-//! | `start` | also the metadata log, the partitions, and the node's roles | `doctor` |
-//! | `configuration` | a node's configuration, and what its disks show of its cluster | `check`, `doctor` |
-//! | `quorum` | the metadata logs of several nodes | `quorum` |
+//! The rules are `identity`, `placement`, `bootstrap` and `partitions`. They need only file names and
+//! bootstrap records. The rules that replay a log are in `krabka-format-disks`.
 
-pub(crate) mod agreement;
-pub(crate) mod bootstrap;
-pub(crate) mod configuration;
+pub mod bootstrap;
+mod bootstrap_files;
+pub mod effects;
+mod facts;
 mod finding;
-pub(crate) mod identity;
-pub(crate) mod partitions;
-pub(crate) mod placement;
-pub(crate) mod quorum;
-pub(crate) mod start;
+pub mod identity;
+mod parser_exception;
+pub mod partitions;
+pub mod placement;
+mod problem;
+pub mod rejoin;
+mod remedy;
+mod rule;
+mod target;
 
-pub(crate) use finding::Consequence;
+pub use bootstrap_files::{Depth, MetadataLog, Unread};
+pub use facts::{DirectoryFacts, NodeFacts};
+pub use finding::Consequence;
 pub use finding::Finding;
+pub use parser_exception::ParserException;
+pub use problem::{Detail, Logged, Problem, problems};
+pub use remedy::{Action, Condition, Remedy, Transfer};
+pub use rule::{Rule, Severity};
+pub use target::Target;

@@ -2,11 +2,11 @@
 
 /// The exception with which one of Kafka's parsers ends.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) struct ParserException {
+pub struct ParserException {
     /// True for an `IOException`, which Kafka takes for a failed disk.
-    pub(crate) is_io: bool,
+    pub is_io: bool,
     /// True if the file has a higher version than any known Kafka writes.
-    pub(crate) is_newer: bool,
+    pub is_newer: bool,
     pub(super) line: Option<&'static str>,
 }
 
@@ -29,38 +29,39 @@ const fn other(line: &'static str) -> ParserException {
 }
 
 impl ParserException {
-    pub(crate) const DIRECTORY: Self = io("Is a directory");
-    pub(crate) const DANGLING_LINK: Self = io("NoSuchFileException");
-    pub(crate) const NOT_UTF_8: Self = io("MalformedInputException");
-    pub(crate) const NOT_A_NUMBER: Self = other("NumberFormatException");
+    pub const DIRECTORY: Self = io("Is a directory");
+    pub const DANGLING_LINK: Self = io("NoSuchFileException");
+    pub const NOT_UTF_8: Self = io("MalformedInputException");
+    pub const NOT_A_NUMBER: Self = other("NumberFormatException");
 
     // `CheckpointFile`
-    pub(crate) const CHECKPOINT_LINE: Self = io("Malformed line in checkpoint file");
-    pub(crate) const CHECKPOINT_VERSION: Self = io("Unrecognised version");
-    pub(crate) const CHECKPOINT_COUNT: Self = io("entries in checkpoint file");
-    pub(crate) const NEGATIVE_COUNT: Self = other("Illegal Capacity");
-    pub(crate) const NEGATIVE_EPOCH: Self = other("invalid partition leader epoch entry");
+    pub const CHECKPOINT_LINE: Self = io("Malformed line in checkpoint file");
+    pub const CHECKPOINT_VERSION: Self = io("Unrecognised version");
+    pub const CHECKPOINT_COUNT: Self = io("entries in checkpoint file");
+    pub const NEGATIVE_COUNT: Self = other("Illegal Capacity");
+    pub const NEGATIVE_EPOCH: Self = other("invalid partition leader epoch entry");
 
     // `PartitionMetadataReadBuffer`, `UnifiedLog`
-    pub(crate) const TOPIC_ID_LINE: Self = io("Malformed line in partition metadata file");
-    pub(crate) const TOPIC_ID_VERSION: Self = io("Unrecognized version of partition metadata");
-    pub(crate) const TOPIC_ID_ZERO: Self = io("Invalid topic ID in partition metadata file");
-    pub(crate) const TOPIC_ID_MISSING: Self = other("NullPointerException");
-    pub(crate) const TOPIC_ID_MALFORMED: Self = other("IllegalArgumentException");
-    pub(crate) const TOPIC_ID_OTHER: Self = other("InconsistentTopicIdException");
+    pub const TOPIC_ID_LINE: Self = io("Malformed line in partition metadata file");
+    pub const TOPIC_ID_VERSION: Self = io("Unrecognized version of partition metadata");
+    pub const TOPIC_ID_ZERO: Self = io("Invalid topic ID in partition metadata file");
+    pub const TOPIC_ID_MISSING: Self = other("NullPointerException");
+    pub const TOPIC_ID_MALFORMED: Self = other("IllegalArgumentException");
+    pub const TOPIC_ID_OTHER: Self = other("InconsistentTopicIdException");
 
     // `FileQuorumStateStore`
-    pub(crate) const NOT_JSON: Self = io("Error while reading the Quorum status from the file");
-    pub(crate) const NEGATIVE_LEADER: Self = other("Illegal leader Id");
+    pub const NOT_JSON: Self = io("Error while reading the Quorum status from the file");
+    pub const NEGATIVE_LEADER: Self = other("Illegal leader Id");
     /// The line depends on the field and on the release, or there is none.
-    pub(crate) const UNUSABLE_ELECTION: Self = Self {
+    pub const UNUSABLE_ELECTION: Self = Self {
         is_io: false,
         is_newer: false,
         line: None,
     };
 
     /// Marks the exception as that for a file of a newer Kafka.
-    pub(crate) const fn of_newer_file(self) -> Self {
+    #[must_use]
+    pub const fn of_newer_file(self) -> Self {
         Self {
             is_newer: true,
             ..self

@@ -4,11 +4,13 @@ use alloc::format;
 
 use super::Consequence::{Degraded, Note};
 use super::Finding;
+use crate::diagnostics::bootstrap_files::Unread;
+use crate::diagnostics::facts::{DirectoryFacts, NodeFacts};
+use crate::diagnostics::problem::{Detail, Problem, problems};
+use crate::diagnostics::rejoin;
+use crate::diagnostics::remedy::Remedy;
 use crate::layout::Layout;
-use crate::node::{DirectoryFacts, NodeFacts, Unread};
-use crate::problems::{Detail, Problem, problems};
 use crate::records::MetadataRecord;
-use crate::remedy::{Remedy, rejoin};
 use crate::shown::Shown;
 
 problems! {
@@ -26,7 +28,7 @@ problems! {
 
 /// The source from which a metadata log that no node has written to gets its topics.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum NewLog {
+pub enum NewLog {
     /// There is none: the node is the only voter.
     Founds,
     /// Other controllers, if there are any that still have the log.
@@ -48,16 +50,17 @@ impl NewLog {
 }
 
 /// Partitions that no metadata log on their node knows.
-pub(super) struct Orphans<'a> {
-    pub(super) cause: Cause,
+#[derive(Debug)]
+pub struct Orphans<'a> {
+    pub cause: Cause,
     /// The first log directory with partitions.
-    pub(super) holder: &'a str,
-    pub(super) problem: Problem,
+    pub holder: &'a str,
+    pub problem: Problem,
 }
 
 /// The reason why no metadata log knows the partitions.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Cause {
+pub enum Cause {
     NewCluster,
     NotMigrated,
     LogMissing,
@@ -65,7 +68,7 @@ pub(super) enum Cause {
 
 impl<'a> Orphans<'a> {
     /// `planned` describes the log that a run begins, if it formats the metadata log directory.
-    pub(super) fn of(node: &'a NodeFacts, planned: Option<NewLog>) -> Option<Self> {
+    pub fn of(node: &'a NodeFacts, planned: Option<NewLog>) -> Option<Self> {
         let (metadata, data) = node.directories.split_first()?;
         if data.iter().any(DirectoryFacts::holds_metadata_log) {
             return None;
@@ -90,7 +93,7 @@ impl<'a> Orphans<'a> {
         })
     }
 
-    pub(super) fn remedy(&self, node: &NodeFacts, may_be_only_a_broker: bool) -> Option<Remedy> {
+    pub fn remedy(&self, node: &NodeFacts, may_be_only_a_broker: bool) -> Option<Remedy> {
         Some(match self.cause {
             Cause::NewCluster => undo_new_cluster(&node.directories.first()?.path),
             Cause::NotMigrated => migrate(),
@@ -101,7 +104,7 @@ impl<'a> Orphans<'a> {
 
 /// Judges partitions that no metadata log knows, for a node whose roles and voters are not known. It
 /// may have come to be a broker, or may be about to join a quorum.
-pub(crate) fn judge(node: &NodeFacts, planned: Option<NewLog>) -> Option<Finding> {
+pub fn judge(node: &NodeFacts, planned: Option<NewLog>) -> Option<Finding> {
     let orphans = Orphans::of(node, planned)?;
     let consequence = match orphans.cause {
         Cause::NotMigrated => Degraded,

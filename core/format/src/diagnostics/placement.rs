@@ -2,10 +2,11 @@
 
 use super::Consequence::{Degraded, Fails, Note};
 use super::Finding;
+use crate::diagnostics::bootstrap_files::MetadataLog;
+use crate::diagnostics::facts::{DirectoryFacts, NodeFacts};
+use crate::diagnostics::problem::{Detail, problems};
 use crate::layout::Layout;
 use crate::log_directories::{Kept, LogRemedy, MisplacedLog, Survey};
-use crate::node::{DirectoryFacts, MetadataLog, NodeFacts};
-use crate::problems::{Detail, problems};
 use crate::shown::Shown;
 
 problems! {
@@ -28,7 +29,7 @@ problems! {
 }
 
 /// Returns the first data directory that holds a metadata log, with the remedy.
-pub(crate) fn misplaced_log(node: &NodeFacts) -> Option<MisplacedLog> {
+pub fn misplaced_log(node: &NodeFacts) -> Option<MisplacedLog> {
     let (metadata, data) = node.directories.split_first()?;
     let misplaced = data
         .iter()
@@ -53,7 +54,7 @@ pub(crate) fn misplaced_log(node: &NodeFacts) -> Option<MisplacedLog> {
 }
 
 /// Judges the choice of the metadata log directory.
-pub(crate) fn judge(node: &NodeFacts) -> Option<Finding> {
+pub fn judge(node: &NodeFacts) -> Option<Finding> {
     // No node starts with it (`KafkaRaftServer.initializeLogDirs`).
     if let Some(misplaced) = misplaced_log(node) {
         let problem = log_elsewhere(&misplaced);
@@ -94,6 +95,6 @@ pub(crate) fn linked(survey: &Survey) -> impl Iterator<Item = Finding> {
 }
 
 /// Judges a formatted directory inside another one. Only the configuration shows whether Kafka starts.
-pub(crate) fn nested(path: &str) -> Finding {
+pub fn nested(path: &str) -> Finding {
     Note.at(path, inside_log_directory())
 }

@@ -5,26 +5,26 @@
 
 use alloc::format;
 
-use super::Remedy;
+use super::remedy::Remedy;
 use crate::layout::{Layout, METADATA_PARTITION};
 
 /// An unclean election would take the first live replica, not the longest.
-pub(super) const OTHERS_FIRST: &str = "Keep this node down. If the other nodes run, wait until kafka-topics \
+pub const OTHERS_FIRST: &str = "Keep this node down. If the other nodes run, wait until kafka-topics \
     --describe shows another leader for each partition that it shares with them. If they do not \
     run, or such a partition gets no leader, stop all nodes, and use krabka-format restore instead.";
 
 /// Empty voters elect each other, and their logs then look as sound as the true one.
-pub(super) const SAME_CLUSTER: &str = "Go on only if the cluster has every topic that it had: other voters \
+pub const SAME_CLUSTER: &str = "Go on only if the cluster has every topic that it had: other voters \
     may have started a new one.";
 
 /// A broker without a log may begin with the controllers' last snapshot, and publish that.
-pub(super) const COPY_LOG: &str = "Unless another node leads each partition of this node, give it a copy of \
+pub const COPY_LOG: &str = "Unless another node leads each partition of this node, give it a copy of \
     another node's __cluster_metadata-0, without quorum-state: a broker without the log may rename \
     partitions to -stray.";
 
-pub(super) const LAST: &str = "Start this node last.";
+pub const LAST: &str = "Start this node last.";
 
-pub(super) fn steps(sentences: &[&str]) -> Remedy {
+pub fn steps(sentences: &[&str]) -> Remedy {
     Remedy::say(sentences.join(" "))
 }
 

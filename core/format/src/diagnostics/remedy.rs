@@ -5,21 +5,21 @@ use alloc::vec::Vec;
 
 use serde::{Deserialize, Serialize};
 
-use super::Target;
+use super::target::Target;
 
 /// What helps against a problem.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) struct Remedy {
+pub struct Remedy {
     /// What to do, and what it costs.
-    pub(super) advice: String,
+    pub advice: String,
     /// Empty if a person has to decide, or if safety depends on other nodes.
-    pub(super) actions: Vec<Action>,
-    pub(super) condition: Condition,
+    pub actions: Vec<Action>,
+    pub condition: Condition,
 }
 
 /// When the actions of a remedy keep INV-11.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) enum Condition {
+pub enum Condition {
     Always,
     /// Always, and others may rely on them.
     PutsBack,
@@ -31,7 +31,7 @@ pub(crate) enum Condition {
 
 /// A change of a disk.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) enum Action {
+pub enum Action {
     MoveAside(Target),
     /// The entry is at the top of its log directory, and may be missing.
     MoveAsideIfThere(Target),
@@ -94,7 +94,7 @@ pub(crate) enum Action {
 /// How records reach their place, the cheapest way first.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub(crate) enum Transfer {
+pub enum Transfer {
     Rename,
     /// From another log directory.
     Copy,
@@ -103,7 +103,7 @@ pub(crate) enum Transfer {
 }
 
 impl Remedy {
-    pub(crate) fn say(advice: impl Into<String>) -> Self {
+    pub fn say(advice: impl Into<String>) -> Self {
         Self {
             advice: advice.into(),
             actions: Vec::new(),
@@ -111,31 +111,36 @@ impl Remedy {
         }
     }
 
-    pub(super) fn by(mut self, actions: impl IntoIterator<Item = Action>) -> Self {
+    #[must_use]
+    pub fn by(mut self, actions: impl IntoIterator<Item = Action>) -> Self {
         self.actions.extend(actions);
         self
     }
 
-    pub(super) fn by_moving(self, target: Target) -> Self {
+    #[must_use]
+    pub fn by_moving(self, target: Target) -> Self {
         self.by([Action::MoveAside(target)])
     }
 
     /// Adds the actions that write a file. An entry with its name is moved aside first.
-    pub(super) fn by_writing(self, target: Target, exists: bool, lines: Vec<String>) -> Self {
+    #[must_use]
+    pub fn by_writing(self, target: Target, exists: bool, lines: Vec<String>) -> Self {
         let moved = exists.then(|| Action::MoveAside(target.clone()));
         self.by(moved).by([Action::Write { target, lines }])
     }
 
     /// Returns the advice without the actions.
-    pub(crate) fn in_words(&self) -> Self {
+    #[must_use]
+    pub fn in_words(&self) -> Self {
         Self::say(&self.advice)
     }
 
-    pub(crate) fn puts_back(&self) -> bool {
+    pub fn puts_back(&self) -> bool {
         self.condition == Condition::PutsBack
     }
 
-    pub(crate) fn after_returns(mut self, relies_on_them: bool) -> Self {
+    #[must_use]
+    pub fn after_returns(mut self, relies_on_them: bool) -> Self {
         if relies_on_them && !self.puts_back() {
             self.advice = "Once its records are back, move the rest away.".into();
             self.condition = Condition::AfterReturns;
@@ -143,15 +148,15 @@ impl Remedy {
         self
     }
 
-    pub(crate) const fn condition(&self) -> &Condition {
+    pub const fn condition(&self) -> &Condition {
         &self.condition
     }
 
-    pub(crate) fn advice(&self) -> &str {
+    pub fn advice(&self) -> &str {
         &self.advice
     }
 
-    pub(crate) fn actions(&self) -> &[Action] {
+    pub fn actions(&self) -> &[Action] {
         &self.actions
     }
 }

@@ -4,7 +4,7 @@ use crate::Code;
 
 /// What a rule's finding means for the result.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Severity {
+pub enum Severity {
     /// The check fails.
     Error,
     /// An error for `check`, which assumes a new cluster. For `doctor`, the node's disks decide.
@@ -18,18 +18,18 @@ pub(crate) enum Severity {
 }
 
 impl Severity {
-    pub(crate) const fn is_note(self) -> bool {
+    pub const fn is_note(self) -> bool {
         matches!(self, Self::StrictNote | Self::Note)
     }
 }
 
 /// A declared rule, without its texts.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) struct Rule {
+pub struct Rule {
     /// The public name, such as `compose/key-repeated`.
-    pub(crate) name: &'static str,
-    pub(crate) code: Code,
-    pub(crate) severity: Severity,
+    pub name: &'static str,
+    pub code: Code,
+    pub severity: Severity,
 }
 
 impl Rule {
@@ -38,7 +38,7 @@ impl Rule {
     /// # Panics
     /// If only one of the code and the severity is a note's. They must agree, because the exit code
     /// and readers of the JSON go by the code. Rules are constants, so the build fails.
-    pub(crate) const fn new(name: &'static str, code: Code, severity: Severity) -> Self {
+    pub const fn new(name: &'static str, code: Code, severity: Severity) -> Self {
         assert!(
             severity.is_note() == code.is_note(),
             "a note needs the code of a note, and an error the code of an error"

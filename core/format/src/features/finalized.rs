@@ -120,7 +120,7 @@ mod tests {
 
     const GOLDEN: &str = include_str!(concat!(
         env!("CARGO_MANIFEST_DIR"),
-        "/../tests/data/feature-defaults.tsv"
+        "/../../tests/data/feature-defaults.tsv"
     ));
 
     fn mv(level: i16) -> MetadataVersion {
@@ -158,7 +158,7 @@ mod tests {
     fn an_override_replaces_a_level_and_keeps_the_order() {
         let golden = include_bytes!(concat!(
             env!("CARGO_MANIFEST_DIR"),
-            "/../tests/data/krabka-1.x/bootstrap-mv30-overrides.records.bin"
+            "/../../tests/data/krabka-1.x/bootstrap-mv30-overrides.records.bin"
         ));
         let overrides = BTreeMap::from([
             (Feature::KrabkaVersion, 1),

@@ -19,7 +19,8 @@ pub struct KafkaVersion {
 
 /// What a release does with a feature level.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Support {
+#[doc(hidden)]
+pub enum Support {
     Supported,
     /// It needs `unstable.feature.versions.enable`.
     Unstable,
@@ -74,7 +75,8 @@ impl KafkaVersion {
     }
 
     /// Judges a level as `QuorumFeatures.localSupportedFeature` does. Level 0 is "off".
-    pub(crate) fn support(self, name: &str, level: i16) -> Support {
+    #[doc(hidden)]
+    pub fn support(self, name: &str, level: i16) -> Support {
         let release = self.release;
         let (stable, highest) = match Feature::from_name(name) {
             Some(Feature::MetadataVersion) => {
@@ -102,7 +104,8 @@ impl KafkaVersion {
     }
 
     /// Returns the first release that reads a metadata record, if this one does not.
-    pub(crate) fn lacks_record(self, api_key: i16, version: i16) -> Option<&'static str> {
+    #[doc(hidden)]
+    pub fn lacks_record(self, api_key: i16, version: i16) -> Option<&'static str> {
         let mut rows = LATER_RECORDS.iter();
         let row = rows.rfind(|row| row.api_key == api_key && row.version <= version)?;
         (!self.release.is_since(row.since)).then_some(row.since)
@@ -110,7 +113,8 @@ impl KafkaVersion {
 
     /// Returns whether the node looks up the `metadata.version` of `bootstrap.checkpoint` at every
     /// start, if that is known. Since KAFKA-19192, only a new cluster does.
-    pub(crate) fn checks_bootstrap_version(self) -> Option<bool> {
+    #[doc(hidden)]
+    pub fn checks_bootstrap_version(self) -> Option<bool> {
         match self.release.name() {
             "4.0" => self.patch.map(|patch| patch == 0),
             _ => Some(!self.release.is_since("4.0")),

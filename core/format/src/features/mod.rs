@@ -20,9 +20,11 @@ pub use finalized::{FinalizedFeatures, bootstrap_levels};
 pub use kafka_release::KafkaRelease;
 #[doc(hidden)]
 pub use kafka_version::KafkaVersion;
-pub(crate) use kafka_version::Support;
+#[doc(hidden)]
+pub use kafka_version::Support;
 pub use krabka_release::{InvalidKrabkaRelease, KrabkaRelease};
 pub use metadata_version::{MetadataVersion, UnknownRelease};
 pub use queries::{Dependency, DependencyError, feature_dependency, version_mapping};
-pub(crate) use resolve::resolve_for_kafka;
+#[doc(hidden)]
+pub use resolve::resolve_for_kafka;
 pub use resolve::{FeatureSettings, QuorumKind, resolve};

@@ -29,14 +29,14 @@ struct Permissions {
 #[doc(hidden)]
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct NodeUser {
-    pub(crate) owner: Owner,
+    pub owner: Owner,
     /// The group of the log directory, as Kubernetes' `fsGroup` sets it. The user is taken to be in it.
     further_group: u32,
 }
 
 impl NodeUser {
     /// Returns the owner of an entry, or of the directory, unless that is root or is not shown.
-    pub(crate) fn of(directory: &dyn Directory, name: Option<&str>) -> Option<Self> {
+    pub fn of(directory: &dyn Directory, name: Option<&str>) -> Option<Self> {
         let entry = directory.access(name)?;
         let user = entry.owner.filter(|user| *user != 0)?;
         Some(Self {

@@ -29,10 +29,12 @@ pub use access::{Access, NodeUser};
 pub use fault::{ErrorKind, Fault, FsError, Operation};
 pub use holder::Holder;
 pub use nearest::{Nearest, nearest};
-pub(crate) use path::is_below;
+#[doc(hidden)]
+pub use path::is_below;
 pub use path::{clean, components, join, join_all};
 pub use read_file::ReadFile;
-pub(crate) use read_file::fill;
+#[doc(hidden)]
+pub use read_file::fill;
 #[doc(hidden)]
 pub use read_file::in_blocks;
 pub use repairable::{Owner, Repairable};

@@ -54,7 +54,8 @@ pub fn components(path: &str) -> Vec<&str> {
 }
 
 /// Returns whether a path is a directory or lies in it, by their [`components`].
-pub(crate) fn is_below(path: &str, directory: &str) -> bool {
+#[doc(hidden)]
+pub fn is_below(path: &str, directory: &str) -> bool {
     // A check asks this for each path and each mount of a node, and few of them need cleaning.
     let has_dots = |path| names_in(path).any(|name| matches!(name, b"." | b".."));
     if has_dots(path) || has_dots(directory) {

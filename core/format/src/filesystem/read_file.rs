@@ -46,7 +46,8 @@ pub trait ReadFile: core::fmt::Debug {
 }
 
 /// Fills a buffer, and returns the number of bytes. There are fewer only if the file ends.
-pub(crate) fn fill(file: &mut dyn ReadFile, buffer: &mut [u8]) -> Result<usize, Fault> {
+#[doc(hidden)]
+pub fn fill(file: &mut dyn ReadFile, buffer: &mut [u8]) -> Result<usize, Fault> {
     let mut filled = 0;
     while let Some(room @ [_, ..]) = buffer.get_mut(filled..) {
         match file.read(room)? {

@@ -17,9 +17,11 @@ use crate::shown::Refused;
 
 /// The arguments that a rerun does without.
 #[derive(Debug, Clone, Default)]
-pub(crate) struct Deferred {
+#[doc(hidden)]
+pub struct Deferred {
     /// The refusal of the release or the features, for a run that has to write them.
-    pub(crate) error: Option<FeatureError>,
+    #[doc(hidden)]
+    pub error: Option<FeatureError>,
     /// True if the credentials file is gone.
     pub(super) lacks_scram_file: bool,
     /// True if a known `metadata.version` replaces the requested one.

@@ -30,7 +30,8 @@ mod restoration;
 mod restore_report;
 mod restored;
 mod run;
-pub(crate) mod warnings;
+#[doc(hidden)]
+pub mod warnings;
 
 pub use crate::log_directories::DirectoryState;
 pub use error::FormatError;
@@ -40,9 +41,11 @@ pub use notes::{
 };
 #[doc(hidden)]
 pub use notes::{note_after_refusal, note_on_syntax};
-pub(crate) use notes::{note_on_sample_id, scram_example};
+#[doc(hidden)]
+pub use notes::{note_on_sample_id, scram_example};
 pub use options::RunOptions;
-pub(crate) use plan::voter_record;
+#[doc(hidden)]
+pub use plan::voter_record;
 pub use plan::{IdSource, Plan, PlannedDirectory, PlannedFile, plan};
 pub use remark::Remark;
 pub use report::{
@@ -50,9 +53,11 @@ pub use report::{
     SeededCredential,
 };
 pub use request::{Quorum, QuorumSettings, Request, Seed, Settings};
-pub(crate) use restoration::Restoration;
+#[doc(hidden)]
+pub use restoration::Restoration;
 pub use restore_report::{
     KeptTopic, LossCause, PartitionLoss, RestoreError, Restored, StrayTopic, UncleanElection,
 };
 pub use run::{Event, Platform, check_outside, run};
-pub(crate) use run::{check_outside_restoring, run_restoring};
+#[doc(hidden)]
+pub use run::{check_outside_restoring, run_restoring};

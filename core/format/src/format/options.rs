@@ -35,7 +35,8 @@ pub struct RunOptions {
 
 impl RunOptions {
     /// Returns whether a note with this code refuses a run that would write.
-    pub(crate) fn refuses(&self, code: Code) -> bool {
+    #[doc(hidden)]
+    pub fn refuses(&self, code: Code) -> bool {
         self.strict && code.is_warning() && !self.ignored.contains(&code)
     }
 }

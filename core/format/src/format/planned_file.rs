@@ -25,7 +25,8 @@ pub struct PlannedFile {
 }
 
 impl PlannedFile {
-    pub(crate) fn new(name: String, size_bytes: usize, readers: Readers, digest: &[u8]) -> Self {
+    #[doc(hidden)]
+    pub fn new(name: String, size_bytes: usize, readers: Readers, digest: &[u8]) -> Self {
         let mut sha256 = String::new();
         for byte in digest {
             // Writing to memory doesn't fail.

@@ -66,9 +66,11 @@ pub struct Settings {
     pub restores: bool,
     /// Whether the node is one of the cluster's initial controllers, if its configuration decides
     /// that regardless of the quorum flags.
-    pub(crate) is_initial_controller: Option<bool>,
+    #[doc(hidden)]
+    pub is_initial_controller: Option<bool>,
     /// True if the node runs a version of Apache Kafka that this program knows.
-    pub(crate) is_kafka_known: bool,
+    #[doc(hidden)]
+    pub is_kafka_known: bool,
 }
 
 /// The requested kind of quorum (KIP-853).
@@ -86,7 +88,8 @@ pub enum QuorumSettings {
 }
 
 impl QuorumSettings {
-    pub(crate) const fn kind(&self) -> QuorumKind {
+    #[doc(hidden)]
+    pub const fn kind(&self) -> QuorumKind {
         match self {
             Self::Static => QuorumKind::Static,
             Self::Standalone(_) | Self::InitialControllers(_) | Self::NoInitialControllers => {
@@ -355,9 +358,8 @@ impl Seed {
 
     /// Returns the credentials that count. If a user has several credentials for one mechanism,
     /// only the last of them counts.
-    pub(crate) fn counting_credentials(
-        &self,
-    ) -> BTreeMap<(&str, ScramMechanism), &ScramSpecification> {
+    #[doc(hidden)]
+    pub fn counting_credentials(&self) -> BTreeMap<(&str, ScramMechanism), &ScramSpecification> {
         let credentials = self.credentials.iter();
         ordered::tree(credentials.map(|one| (one.whose(), one)))
     }
@@ -376,14 +378,16 @@ impl Seed {
 #[expect(clippy::struct_excessive_bools, reason = "each is a separate setting")]
 pub struct Request {
     pub(super) log_directories: Vec<String>,
-    pub(crate) nesting: Nesting,
+    #[doc(hidden)]
+    pub nesting: Nesting,
     pub(super) node_id: NodeId,
     pub(super) cluster_id: Option<GivenClusterId>,
     pub(super) directory_id: Option<DirectoryId>,
     pub(super) features: FinalizedFeatures,
     /// The features whose level was requested.
     pub(super) asked_features: BTreeSet<Feature>,
-    pub(crate) deferred: Deferred,
+    #[doc(hidden)]
+    pub deferred: Deferred,
     /// True if a `meta.properties` of a newer Kafka counts as formatted.
     pub(super) accepts_newer_kafka: bool,
     /// The features as the settings have them, without the levels of the seed.
@@ -396,7 +400,8 @@ pub struct Request {
     pub(super) names_listener: bool,
     /// `--controller-listener-name`, if the quorum mode does not record it.
     pub(super) unrecorded_listener_name: Option<ListenerName>,
-    pub(crate) ignore_formatted: bool,
+    #[doc(hidden)]
+    pub ignore_formatted: bool,
     pub(super) layout: Layout,
     pub(super) like_kafka_storage: bool,
     /// True if the node joins only because the time for founding has passed.
@@ -464,7 +469,8 @@ impl Request {
     }
 
     /// Returns whether the first records have more than the defaults.
-    pub(crate) fn has_chosen_records(&self) -> bool {
+    #[doc(hidden)]
+    pub fn has_chosen_records(&self) -> bool {
         !self.seed.is_empty() || !self.asked_features.is_empty()
     }
 
@@ -531,7 +537,9 @@ impl Request {
     }
 
     /// Returns the same request for a run that restores.
-    pub(crate) fn restoring(&self) -> Self {
+    #[doc(hidden)]
+    #[must_use]
+    pub fn restoring(&self) -> Self {
         Self {
             restores: true,
             ..self.clone()
@@ -539,7 +547,8 @@ impl Request {
     }
 
     /// Takes the cluster id, as it is spelled, and the version of a restored log.
-    pub(crate) fn take_from_source(
+    #[doc(hidden)]
+    pub fn take_from_source(
         &mut self,
         cluster_id: &str,
         version: MetadataVersion,
@@ -593,7 +602,8 @@ impl Request {
     }
 
     /// Returns the requested id of the metadata log directory, if there is one.
-    pub(crate) fn requested_directory_id(&self) -> Option<DirectoryId> {
+    #[doc(hidden)]
+    pub fn requested_directory_id(&self) -> Option<DirectoryId> {
         self.directory_id.or_else(|| self.listed_directory_id())
     }
 

@@ -10,7 +10,8 @@ use crate::filesystem::Filesystem;
 use crate::log_directories::{Place, Steps, Survey};
 
 /// A metadata log that takes the place of the first records.
-pub(crate) trait Restoration {
+#[doc(hidden)]
+pub trait Restoration {
     /// Prepares the survey, before its directories are locked.
     fn enter(&mut self, survey: &mut Survey);
 

@@ -20,7 +20,8 @@ pub struct RestoreError {
 }
 
 impl RestoreError {
-    pub(crate) const fn new(code: Code, message: String) -> Self {
+    #[doc(hidden)]
+    pub const fn new(code: Code, message: String) -> Self {
         Self { code, message }
     }
 }
@@ -58,7 +59,8 @@ pub struct Restored {
 }
 
 impl Restored {
-    pub(crate) const fn new(source_node_id: i32, offset: i64, epoch: i32) -> Self {
+    #[doc(hidden)]
+    pub const fn new(source_node_id: i32, offset: i64, epoch: i32) -> Self {
         Self {
             source_node_id,
             offset,
@@ -86,7 +88,8 @@ pub struct KeptTopic {
 }
 
 impl KeptTopic {
-    pub(crate) const fn new(topic: String, partitions: Vec<i32>) -> Self {
+    #[doc(hidden)]
+    pub const fn new(topic: String, partitions: Vec<i32>) -> Self {
         Self { topic, partitions }
     }
 }
@@ -103,7 +106,8 @@ pub struct StrayTopic {
 }
 
 impl StrayTopic {
-    pub(crate) const fn new(topic: String, topic_id: Uuid) -> Self {
+    #[doc(hidden)]
+    pub const fn new(topic: String, topic_id: Uuid) -> Self {
         Self { topic, topic_id }
     }
 }
@@ -122,7 +126,8 @@ pub struct UncleanElection {
 }
 
 impl UncleanElection {
-    pub(crate) const fn new(entity_type: String, entity_name: String, was_stored: bool) -> Self {
+    #[doc(hidden)]
+    pub const fn new(entity_type: String, entity_name: String, was_stored: bool) -> Self {
         Self {
             entity_type,
             entity_name,
@@ -147,7 +152,8 @@ pub struct PartitionLoss {
 }
 
 impl PartitionLoss {
-    pub(crate) const fn new(
+    #[doc(hidden)]
+    pub const fn new(
         topic: String,
         partitions: Vec<i32>,
         replicas: Vec<i32>,

@@ -65,7 +65,8 @@ pub fn run(
 }
 
 /// Carries out a request that may restore a metadata log.
-pub(crate) fn run_restoring(
+#[doc(hidden)]
+pub fn run_restoring(
     request: &Request,
     options: &RunOptions,
     platform: &mut dyn Platform,
@@ -101,7 +102,8 @@ pub fn check_outside(
 }
 
 /// Does what [`check_outside`] does, for a request that may restore a metadata log.
-pub(crate) fn check_outside_restoring(
+#[doc(hidden)]
+pub fn check_outside_restoring(
     request: &Request,
     options: &RunOptions,
     platform: &mut dyn Platform,

@@ -122,7 +122,8 @@ impl GivenClusterId {
 
     /// Returns the text that a new node gets in Kafka's layout. This is the given text, but a
     /// hyphenated UUID is converted to Kafka's form.
-    pub(crate) fn kafka_text(&self) -> String {
+    #[doc(hidden)]
+    pub fn kafka_text(&self) -> String {
         if Uuid::parse(&self.text).is_ok() || self.as_mere_text().is_some() {
             self.text.clone()
         } else {

@@ -201,7 +201,7 @@ mod tests {
     /// Inputs, and the results of Kafka on Java 17.
     const JAVA: &str = include_str!(concat!(
         env!("CARGO_MANIFEST_DIR"),
-        "/../tests/data/uuid/java17.tsv"
+        "/../../tests/data/uuid/java17.tsv"
     ));
 
     const BYTES: [u8; 16] = [1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16];

@@ -103,7 +103,7 @@ mod tests {
     /// Inputs, and the results of Java 17.
     const JAVA: &str = include_str!(concat!(
         env!("CARGO_MANIFEST_DIR"),
-        "/../tests/data/java-base64/java17.tsv"
+        "/../../tests/data/java-base64/java17.tsv"
     ));
 
     #[test]

@@ -2,8 +2,10 @@
 
 pub mod base64;
 pub(crate) mod double;
-pub(crate) mod number;
+#[doc(hidden)]
+pub mod number;
 #[doc(hidden)]
 pub mod order;
 pub mod properties;
-pub(crate) mod text;
+#[doc(hidden)]
+pub mod text;

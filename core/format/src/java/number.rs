@@ -8,7 +8,7 @@
 
 /// Parses `text` as Java's `Integer.parseInt` does, but accepts only ASCII digits. Returns
 /// `None` if Java throws `NumberFormatException`.
-pub(crate) fn parse_i32(text: &str) -> Option<i32> {
+pub fn parse_i32(text: &str) -> Option<i32> {
     text.parse().ok()
 }
 
@@ -55,7 +55,7 @@ fn parse_hexadecimal(text: &str) -> Option<f64> {
 }
 
 /// Parses a number that has only decimal digits, without a sign.
-pub(crate) fn parse_digits<T: core::str::FromStr>(text: &str) -> Option<T> {
+pub fn parse_digits<T: core::str::FromStr>(text: &str) -> Option<T> {
     text.parse()
         .ok()
         .filter(|_| text.bytes().all(|byte| byte.is_ascii_digit()))

@@ -4,18 +4,18 @@ use alloc::string::String;
 
 /// Returns whether `String.trim` drops this character: a space, or a character with a lower
 /// code, but no other white space.
-pub(crate) const fn is_blank(character: char) -> bool {
+pub const fn is_blank(character: char) -> bool {
     character <= ' '
 }
 
 /// Trims a text as Java's `String.trim` does.
-pub(crate) fn trim(text: &str) -> &str {
+pub fn trim(text: &str) -> &str {
     text.trim_matches(is_blank)
 }
 
 /// Decodes UTF-8 as Java's `new String(bytes, UTF_8)` does: malformed bytes become U+FFFD.
 /// The bytes of an encoded surrogate together become a single U+FFFD.
-pub(crate) fn decode_utf8(bytes: &[u8]) -> String {
+pub fn decode_utf8(bytes: &[u8]) -> String {
     let mut text = String::new();
     let mut rest = bytes;
     loop {

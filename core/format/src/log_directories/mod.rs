@@ -20,15 +20,22 @@ pub use apply::{Foresight, StepError, Walk, apply, confirm, rehearse};
 pub(crate) use apply::{Run, confirm_directory, overtaken};
 pub use ensemble::EnsembleError;
 pub use progress::{Journal, Progress};
+#[doc(hidden)]
+pub use steps::Steps;
+pub(crate) use steps::Way;
 pub use steps::{Place, PlaceOrigin, Step};
-pub(crate) use steps::{Steps, Way};
+#[doc(hidden)]
+pub use survey::restoring;
 pub(crate) use survey::{
-    Adoption, Kept, MOST_ENTRIES, Nesting, Outer, directory_set, observe_nested, observe_paths,
-    observe_unmarked_nested, refuse_nested_paths, refuse_unreachable, state_of, unmarked_state,
+    Adoption, Kept, MOST_ENTRIES, directory_set, observe_paths, observe_unmarked_nested,
+    refuse_unreachable, state_of, unmarked_state,
 };
 pub use survey::{
     BrokerData, DirectoryState, EnclosingLogDirectory, ForeignDirectory, Leftovers, LogRemedy,
     MisplacedLog, State, Survey, SurveyError, SurveyedDirectory, Unreadable, observe,
     observe_unmarked,
 };
-pub(crate) use survey::{MadeFile, Source, restoring};
+#[doc(hidden)]
+pub use survey::{MadeFile, Source};
+#[doc(hidden)]
+pub use survey::{Nesting, Outer, observe_nested, refuse_nested_paths};

@@ -166,7 +166,8 @@ pub(crate) struct Way<'a> {
 
 /// Collects the steps of a plan.
 #[derive(Debug, Default)]
-pub(crate) struct Steps {
+#[doc(hidden)]
+pub struct Steps {
     listed: Vec<Step>,
     places: Vec<PlaceOrigin>,
     /// The places on the ways to the log directories. The key is the nearest existing
@@ -277,7 +278,7 @@ impl Steps {
 
     /// Creates the directory of the metadata log in a log directory, and returns
     /// its place.
-    pub(crate) fn create_metadata_log(&mut self, log_directory: Place) -> Place {
+    pub fn create_metadata_log(&mut self, log_directory: Place) -> Place {
         self.create_directory(log_directory, METADATA_PARTITION);
         self.metadata_log(log_directory)
     }
@@ -316,7 +317,7 @@ impl Steps {
         self.listed.push(Step::Announce(progress));
     }
 
-    pub(crate) fn write_file(&mut self, directory: Place, name: &str, bytes: Vec<u8>) {
+    pub fn write_file(&mut self, directory: Place, name: &str, bytes: Vec<u8>) {
         self.write_file_for(Readers::Everybody, directory, name, bytes);
     }
 
@@ -336,7 +337,7 @@ impl Steps {
         self.touch(directory);
     }
 
-    pub(crate) fn copy_file(&mut self, readers: Readers, directory: Place, name: &str, size: u64) {
+    pub fn copy_file(&mut self, readers: Readers, directory: Place, name: &str, size: u64) {
         self.listed.push(Step::CopyFile {
             directory,
             name: name.into(),
@@ -348,7 +349,7 @@ impl Steps {
 
     /// Removes the files that an unfinished run left in the directory of the metadata log, and
     /// returns its place.
-    pub(crate) fn empty_metadata_log(&mut self, directory: Place, leftovers: &Leftovers) -> Place {
+    pub fn empty_metadata_log(&mut self, directory: Place, leftovers: &Leftovers) -> Place {
         let log = self.metadata_log(directory);
         let checkpoint = (leftovers.metadata_partition == Some(true)).then_some(ZERO_CHECKPOINT);
         let others = leftovers.in_metadata_partition.iter().map(String::as_str);
@@ -358,7 +359,7 @@ impl Steps {
         log
     }
 
-    pub(crate) fn remove_file(&mut self, directory: Place, name: &str) {
+    pub fn remove_file(&mut self, directory: Place, name: &str) {
         self.listed.push(Step::RemoveFile {
             directory,
             name: name.into(),
@@ -419,7 +420,7 @@ impl Steps {
     }
 
     /// Syncs a directory.
-    pub(crate) fn sync(&mut self, directory: Place) {
+    pub fn sync(&mut self, directory: Place) {
         self.touched.retain(|touched| *touched != directory);
         self.listed.push(Step::SyncDirectory {
             directory,

@@ -135,7 +135,7 @@ mod tests {
         ($name:literal) => {
             include_bytes!(concat!(
                 env!("CARGO_MANIFEST_DIR"),
-                "/../tests/data/",
+                "/../../tests/data/",
                 $name
             ))
             .as_slice()

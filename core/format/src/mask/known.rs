@@ -119,7 +119,7 @@ const OF_PASSWORDS: [&str; 9] = [
 
 /// What a sound value of a harmless key looks like.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Form {
+pub enum Form {
     /// Numbers, words, classes and addresses, with commas between them.
     Plain,
     /// A path, a principal or a pattern, which may have `=` and blanks.
@@ -143,7 +143,7 @@ impl Form {
     }
 }
 
-pub(super) const fn is_of_name(character: char) -> bool {
+pub const fn is_of_name(character: char) -> bool {
     character.is_ascii_alphanumeric() || matches!(character, '.' | '_' | '-')
 }
 
@@ -170,7 +170,7 @@ fn key_of(name: &str) -> String {
 }
 
 /// Returns whether the value of a key or a variable is known to be no secret.
-pub(super) fn is_harmless(name: &str) -> bool {
+pub fn is_harmless(name: &str) -> bool {
     VARIABLES.contains(&name) || is_harmless_key(&key_of(name))
 }
 
@@ -182,24 +182,24 @@ pub(crate) fn is_harmless_key(key: &str) -> bool {
 
 /// Returns whether a name is that of a key, or of its variable, whatever its value is. The keys of
 /// plugins do not count: only their ends are known, and a secret may be joined to the front.
-pub(super) fn is_known(name: &str) -> bool {
+pub fn is_known(name: &str) -> bool {
     let key = key_of(name);
     VARIABLES.contains(&name) || OTHER_KEYS.contains(&key.as_str()) || kafkas_key(&key).is_some()
 }
 
-pub(super) fn is_harmless_field(name: &str) -> bool {
+pub fn is_harmless_field(name: &str) -> bool {
     FIELDS.contains(&name)
 }
 
 /// Returns whether a subject is a key or a variable whose value is not shown. A harmless field, a flag
 /// and a phrase are none.
-pub(crate) fn is_unknown_setting(subject: &str) -> bool {
+pub fn is_unknown_setting(subject: &str) -> bool {
     let is_name = !subject.starts_with('-') && subject.chars().all(is_of_name);
     is_name && !is_harmless(subject) && !is_harmless_field(subject)
 }
 
 /// Returns whether a name is meant for a password. A value is not shown just because this is false.
-pub(crate) fn is_name_of_secret(name: &str) -> bool {
+pub fn is_name_of_secret(name: &str) -> bool {
     let lower = name.to_ascii_lowercase();
     let last_word = lower.rsplit(['.', '_', '-']).next().unwrap_or_default();
     OF_PASSWORDS.contains(&last_word)

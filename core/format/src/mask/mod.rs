@@ -1,24 +1,19 @@
-//! The one place that decides which text of a file is shown: only what is known to be no secret.
+//! Decides which text of a file is shown: only what is known to be no secret.
 //!
 //! | text | passes through | is shown |
 //! |---|---|---|
 //! | the value of a key | [`Secret`], which cannot be displayed, and [`Secret::masked`] | if `known` has the key, and up to the value of any other key in it |
 //! | any other text in a message | [`Masked`] | up to the value of a key that `known` lacks |
-//! | the arguments in a file of flags | [`masked_arguments`] | if they are flags, or values of known ones |
-//! | the lines of a file | [`masked_lines`] | likewise |
-//! | a line of Kafka's log | [`masked_log_line`] | without what it quotes, and only its known names if it speaks of a secret |
+//! | the arguments in a file of flags | `masked_arguments` | if they are flags, or values of known ones |
+//! | the lines of a file | `masked_lines` | likewise |
+//! | a line of Kafka's log | `masked_log_line` | without what it quotes, and only its known names if it speaks of a secret |
 //! | a message that depends on a Secret of Kubernetes | [`Quoting`] | without what it quotes |
 //!
 //! A value is masked before a rule sees it, so it does not matter how the rule cuts or changes it.
 
-mod arguments;
-mod known;
-mod lines;
-mod log_line;
+pub mod known;
 mod quoting;
-#[cfg(test)]
-mod tests;
-mod value;
+pub mod value;
 
 use alloc::borrow::Cow;
 use alloc::string::String;
@@ -28,34 +23,32 @@ use zeroize::Zeroizing;
 
 use crate::shown::Shown;
 
-pub use arguments::masked_arguments;
 use known::Form;
-pub(crate) use known::{is_harmless_key, is_name_of_secret, is_unknown_setting};
-pub use lines::{masked_lines, without_value};
-pub(crate) use log_line::{Trust, masked_log_line};
-pub(crate) use quoting::{Quoted, Quoting};
+pub(crate) use known::is_harmless_key;
+pub use known::{is_name_of_secret, is_unknown_setting};
+pub use quoting::{Quoted, Quoting};
 
 /// The text in the place of what is not shown. It does not tell the length.
-const HIDDEN: &str = "***";
+pub const HIDDEN: &str = "***";
 
 /// A value as it was written. Any value may be a secret: after a stray backslash or a forgotten dash,
 /// it has the next line in it.
 #[derive(Clone, derive_more::Debug)]
 #[debug("{HIDDEN}")]
-pub(crate) struct Secret(Zeroizing<String>);
+pub struct Secret(Zeroizing<String>);
 
 impl Secret {
-    pub(crate) const fn new(text: Zeroizing<String>) -> Self {
+    pub const fn new(text: Zeroizing<String>) -> Self {
         Self(text)
     }
 
     /// Returns the text for a file or a parser. It must not get into a message.
-    pub(crate) fn reveal(&self) -> &str {
+    pub fn reveal(&self) -> &str {
         &self.0
     }
 
     /// Returns what the rules may know of the value of this key.
-    pub(crate) fn masked(&self, key: &str) -> Cow<'_, str> {
+    pub fn masked(&self, key: &str) -> Cow<'_, str> {
         match Form::of_key(key) {
             Some(form) => value::shown(&self.0, form),
             None => HIDDEN.into(),
@@ -64,12 +57,12 @@ impl Secret {
 }
 
 /// Returns whether a text has the value of a key in it that is not known to be harmless.
-pub(crate) fn has_secret(text: &str) -> bool {
+pub fn has_secret(text: &str) -> bool {
     value::foreign_part(text, Form::Free).is_some()
 }
 
 /// Returns a text up to such a value. Nothing shows where that ends.
-pub(crate) fn masked(text: &str) -> Cow<'_, str> {
+pub fn masked(text: &str) -> Cow<'_, str> {
     value::shown(text, Form::Free)
 }
 

@@ -10,7 +10,9 @@ use super::known::is_known;
 const MARK: char = '\u{1}';
 
 /// A part of a message that comes from a file, or is derived from one. It must be escaped.
-pub(crate) struct Quoted<T>(pub(crate) T);
+#[derive(derive_more::Debug)]
+#[debug("Quoted {{ .. }}")]
+pub struct Quoted<T>(pub T);
 
 impl<T: fmt::Display> fmt::Display for Quoted<T> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -21,19 +23,19 @@ impl<T: fmt::Display> fmt::Display for Quoted<T> {
 /// A message in which each [`Quoted`] part is marked. It is displayed with the marks, so that another
 /// message can take it in.
 #[derive(Debug, Clone, PartialEq, Eq, derive_more::Display)]
-pub(crate) struct Quoting(String);
+pub struct Quoting(String);
 
 impl Quoting {
     pub(crate) const fn new(marked: String) -> Self {
         Self(marked)
     }
 
-    pub(crate) fn text(&self) -> String {
+    pub fn text(&self) -> String {
         self.0.replace(MARK, "")
     }
 
     /// Returns the message without its quoted parts. The names of keys stay, and what `is_public`.
-    pub(crate) fn without_values(&self, is_public: impl Fn(&str) -> bool) -> String {
+    pub fn without_values(&self, is_public: impl Fn(&str) -> bool) -> String {
         let (mut text, mut is_quoted) = (String::new(), false);
         for part in self.0.split(MARK) {
             let is_shown = !is_quoted || is_known(part) || is_public(part);

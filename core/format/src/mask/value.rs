@@ -20,7 +20,7 @@ struct Named<'a> {
 }
 
 /// Returns a value up to its [`foreign_part`].
-pub(super) fn shown(text: &str, form: Form) -> Cow<'_, str> {
+pub fn shown(text: &str, form: Form) -> Cow<'_, str> {
     match foreign_part(text, form).and_then(|foreign| text.strip_suffix(foreign)) {
         Some(own) => [own, HIDDEN].concat().into(),
         None => text.into(),
@@ -28,7 +28,7 @@ pub(super) fn shown(text: &str, form: Form) -> Cow<'_, str> {
 }
 
 /// Returns the end of a text that no sound value of this form has.
-pub(super) fn foreign_part(text: &str, form: Form) -> Option<&str> {
+pub fn foreign_part(text: &str, form: Form) -> Option<&str> {
     // Most values are one short word or number.
     let is_of_word =
         |next: u8| next.is_ascii_alphanumeric() || matches!(next, b'.' | b'_' | b',' | b'/');

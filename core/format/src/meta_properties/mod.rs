@@ -9,6 +9,8 @@
 mod kafka;
 mod start;
 mod stored;
+#[cfg(test)]
+mod tests;
 
 use alloc::format;
 use alloc::string::{String, ToString as _};
@@ -82,7 +84,8 @@ pub enum MetaPropertiesError {
 
 impl MetaPropertiesError {
     /// Returns whether the file has a higher version than any known Kafka writes.
-    pub(crate) const fn is_newer(&self) -> bool {
+    #[doc(hidden)]
+    pub const fn is_newer(&self) -> bool {
         matches!(
             self,
             Self::Kafka(KafkaMetaPropertiesError::UnknownVersion(2..))
@@ -109,7 +112,8 @@ impl MetaProperties {
     }
 
     /// Creates the properties of a new log directory whose cluster id has this text.
-    pub(crate) fn spelled(text: &str, node_id: NodeId, directory_id: DirectoryId) -> Self {
+    #[doc(hidden)]
+    pub fn spelled(text: &str, node_id: NodeId, directory_id: DirectoryId) -> Self {
         Self {
             cluster_id: ClusterId::of_text(text),
             cluster_id_text: text.into(),
@@ -170,7 +174,8 @@ impl MetaProperties {
         Ok(properties)
     }
 
-    pub(crate) fn parse_for_kafka(bytes: &[u8]) -> Result<Self, MetaPropertiesError> {
+    #[doc(hidden)]
+    pub fn parse_for_kafka(bytes: &[u8]) -> Result<Self, MetaPropertiesError> {
         Self::of_kafka(&KafkaMetaProperties::parse(bytes)?)
     }
 
@@ -218,7 +223,8 @@ impl MetaProperties {
     }
 
     /// Returns the version of the file. A broker that was migrated from `ZooKeeper` keeps 0.
-    pub(crate) fn version(&self) -> u8 {
+    #[doc(hidden)]
+    pub fn version(&self) -> u8 {
         self.version
     }
 
@@ -304,6 +310,3 @@ fn in_ascii(file: &str) -> Vec<u8> {
     }
     bytes
 }
-
-#[cfg(test)]
-mod tests;

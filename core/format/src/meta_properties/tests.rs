@@ -12,7 +12,7 @@ const OCTOBER_2025: i64 = 1_761_560_336;
 /// The results of Kafka's classes for each file, on Java 17.
 const JAVA: &str = include_str!(concat!(
     env!("CARGO_MANIFEST_DIR"),
-    "/../tests/data/meta-properties/java17.tsv"
+    "/../../tests/data/meta-properties/java17.tsv"
 ));
 
 macro_rules! files {
@@ -21,7 +21,7 @@ macro_rules! files {
             $name,
             include_bytes!(concat!(
                 env!("CARGO_MANIFEST_DIR"),
-                "/../tests/data/meta-properties/",
+                "/../../tests/data/meta-properties/",
                 $name,
                 ".properties"
             )),

@@ -214,7 +214,8 @@ impl TopicConfig {
 
 impl MetadataRecord {
     /// Describes the record for a message, without keys and salts.
-    pub(crate) fn description(&self) -> String {
+    #[doc(hidden)]
+    pub fn description(&self) -> String {
         match self {
             Self::FeatureLevel(feature) => {
                 format!("feature {}={}", Shown(&feature.name), feature.level)

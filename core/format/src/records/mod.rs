@@ -33,4 +33,5 @@ pub use metadata_record::{
     FeatureLevel, LeaderRecoveryState, MetadataRecord, Partition, ScramCredential, ScramMechanism,
     Topic, TopicConfig,
 };
-pub(crate) use topic_config::keep_last_configs;
+#[doc(hidden)]
+pub use topic_config::keep_last_configs;

@@ -8,7 +8,8 @@ use super::metadata_record::MetadataRecord;
 
 /// Keeps only the last configuration of each topic, since it replaces the earlier ones. Removes
 /// that one too if it has no setting. The rest means the same in both encodings.
-pub(crate) fn keep_last_configs(records: &mut Vec<MetadataRecord>) {
+#[doc(hidden)]
+pub fn keep_last_configs(records: &mut Vec<MetadataRecord>) {
     let mut seen = BTreeSet::new();
     records.reverse();
     records.retain(|record| match record {

@@ -261,7 +261,7 @@ mod tests {
         ($name:literal) => {
             include_bytes!(concat!(
                 env!("CARGO_MANIFEST_DIR"),
-                "/../tests/data/krabka-1.x/records/acl-",
+                "/../../tests/data/krabka-1.x/records/acl-",
                 $name,
                 ".bin"
             ))

@@ -8,15 +8,15 @@ mod acl;
 mod repeated;
 mod scram;
 mod scram_file;
+#[cfg(test)]
+mod testing;
 
 pub use acl::{AclError, AclSpecification};
 pub use scram::{ScramError, ScramSpecification};
 pub use scram_file::{ScramFileError, ScramFileFault, parse_scram_file};
 
 /// Returns whether people, or a YAML scalar, put this character where a list needs a comma.
-pub(crate) const fn is_mistaken_for_comma(character: char) -> bool {
+#[doc(hidden)]
+pub const fn is_mistaken_for_comma(character: char) -> bool {
     character.is_whitespace() || character == ';'
 }
-
-#[cfg(test)]
-mod testing;

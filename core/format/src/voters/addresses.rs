@@ -12,7 +12,7 @@ use crate::shown::Shown;
 
 /// The address of each voter. Its text is `ID@HOST:PORT,…`, as in `controller.quorum.voters`.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Addresses(pub(crate) BTreeMap<i32, ControllerListener>);
+pub struct Addresses(#[doc(hidden)] pub BTreeMap<i32, ControllerListener>);
 
 /// The reason why a text is not that of [`Addresses`].
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]

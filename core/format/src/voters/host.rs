@@ -170,7 +170,7 @@ mod tests {
     /// `new InetSocketAddress(host, 5).getHostString()` on Java 17.
     const JAVA: &str = include_str!(concat!(
         env!("CARGO_MANIFEST_DIR"),
-        "/../tests/data/hosts/java17.tsv"
+        "/../../tests/data/hosts/java17.tsv"
     ));
 
     #[test]

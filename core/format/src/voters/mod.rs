@@ -6,7 +6,8 @@ mod host;
 mod initial_controllers;
 mod listener;
 mod listener_name;
-pub(crate) mod reach;
+#[doc(hidden)]
+pub mod reach;
 mod voter_set;
 
 pub use addresses::{Addresses, AddressesError};

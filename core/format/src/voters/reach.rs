@@ -14,7 +14,7 @@ const MAX_LABEL: usize = 63;
 
 /// Returns whether a host is an IP address or can be a host name (RFC 1123, section 2.1).
 /// Underscores are allowed, because names of containers can have them.
-pub(crate) fn is_host(host: &str) -> bool {
+pub fn is_host(host: &str) -> bool {
     is_address(host) || is_name(host)
 }
 
@@ -31,20 +31,20 @@ pub fn is_own_machine(host: &str) -> bool {
 }
 
 /// Returns whether a listener with this host is open only to its own machine.
-pub(crate) fn is_loopback(host: &str) -> bool {
+pub fn is_loopback(host: &str) -> bool {
     is_own_machine(host) && !matches!(host, "0.0.0.0" | "::")
 }
 
 /// A host and a port, in one spelling for all that lead to the same place.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, derive_more::Display)]
 #[display("{}:{port}", Shown(host))]
-pub(crate) struct Destination {
-    pub(crate) host: String,
-    pub(crate) port: u16,
+pub struct Destination {
+    pub host: String,
+    pub port: u16,
 }
 
 impl Destination {
-    pub(crate) fn new(host: &str, port: u16) -> Self {
+    pub fn new(host: &str, port: u16) -> Self {
         let host = match parse_ip(host) {
             Some(address) if address == Ipv4Addr::LOCALHOST || address == Ipv6Addr::LOCALHOST => {
                 "localhost".into()
@@ -56,7 +56,7 @@ impl Destination {
     }
 }
 
-pub(crate) fn is_address(host: &str) -> bool {
+pub fn is_address(host: &str) -> bool {
     match split_scope(host) {
         (literal, None) => parse_ip(literal).is_some(),
         (literal, Some(scope)) => !scope.is_empty() && parse_ipv6(literal).is_some(),

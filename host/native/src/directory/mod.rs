@@ -10,7 +10,7 @@ use cap_fs_ext::{DirExt, FollowSymlinks, OpenOptionsFollowExt, OpenOptionsSyncEx
 use cap_std::fs::{
     Dir, DirBuilder, DirBuilderExt, DirEntry, File, FileType, OpenOptions, OpenOptionsExt,
 };
-use krabka_format_core::filesystem::{
+use krabka_format_formatter::filesystem::{
     Access, Directory, Durability, Entry, EntryKind, ErrorKind, Fault, Holder, Identity, Lock,
     Operation, ReadFile, Readers, Repairable, Room, in_blocks,
 };

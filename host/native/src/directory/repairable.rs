@@ -5,7 +5,9 @@ use std::io;
 
 use cap_fs_ext::{DirExt as _, FollowSymlinks, OpenOptionsFollowExt as _, OpenOptionsSyncExt as _};
 use cap_std::fs::{Dir, File, MetadataExt as _, OpenOptions, Permissions, PermissionsExt as _};
-use krabka_format_core::filesystem::{ErrorKind, Fault, Operation, Owner, Readers, Repairable};
+use krabka_format_formatter::filesystem::{
+    ErrorKind, Fault, Operation, Owner, Readers, Repairable,
+};
 use krabka_format_os::fault;
 use rustix::fs::{AtFlags, Gid, Mode, Uid, chownat, fchmod, fchown};
 use rustix::process::geteuid;

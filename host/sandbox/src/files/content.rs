@@ -6,7 +6,7 @@ use std::io::{Cursor, IoSliceMut, Read as _};
 use std::sync::{Arc, Mutex, PoisonError};
 
 use async_trait::async_trait;
-use krabka_format_core::filesystem::Identity;
+use krabka_format_formatter::filesystem::Identity;
 use wasi_common::dir::{OpenResult, WasiDir};
 use wasi_common::file::{FdFlags, FileType, Filestat, OFlags};
 use wasi_common::{Error, ErrorExt, WasiFile};

@@ -7,7 +7,7 @@
 use std::io;
 
 use krabka_format_cli::fault;
-use krabka_format_core::filesystem::{ErrorKind, Operation};
+use krabka_format_formatter::filesystem::{ErrorKind, Operation};
 use rustix::io::Errno as HostErrno;
 use wasi_common::Error;
 use wasi_common::snapshots::preview_1::types::Errno;

@@ -6,7 +6,7 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 
 use async_trait::async_trait;
 use cap_std::fs::File;
-use krabka_format_core::filesystem::ErrorKind;
+use krabka_format_formatter::filesystem::ErrorKind;
 use wasi_common::file::{FileType, Filestat, WasiFile};
 use wasi_common::sync::file::filetype_from;
 use wasi_common::{Error, ErrorExt};

@@ -1,7 +1,7 @@
 //! The status of a file or a directory, as the guest sees it.
 
 use cap_std::fs::{Metadata, MetadataExt};
-use krabka_format_core::filesystem::Identity;
+use krabka_format_formatter::filesystem::Identity;
 use wasi_common::file::{FileType, Filestat};
 use wasi_common::sync::file::filetype_from;
 

@@ -6,7 +6,7 @@ use std::io;
 use std::sync::{Mutex, PoisonError};
 
 use cap_std::fs::Dir;
-use krabka_format_core::filesystem::Identity;
+use krabka_format_formatter::filesystem::Identity;
 
 use krabka_format_native::ambient;
 use krabka_format_native::lock::DirectoryLock;

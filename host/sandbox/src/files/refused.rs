@@ -3,7 +3,7 @@
 use std::any::Any;
 
 use async_trait::async_trait;
-use krabka_format_core::filesystem::ErrorKind;
+use krabka_format_formatter::filesystem::ErrorKind;
 use wasi_common::Error;
 use wasi_common::dir::{OpenResult, WasiDir};
 use wasi_common::file::{FdFlags, Filestat, OFlags};

@@ -7,7 +7,7 @@ use std::sync::Arc;
 use async_trait::async_trait;
 use cap_fs_ext::OpenOptionsSyncExt as _;
 use cap_std::fs::{Dir, OpenOptions};
-use krabka_format_core::filesystem::ErrorKind;
+use krabka_format_formatter::filesystem::ErrorKind;
 use wasi_common::dir::{OpenResult, ReaddirCursor, WasiDir};
 use wasi_common::file::{FdFlags, Filestat, OFlags};
 use wasi_common::{Error, ErrorExt};

@@ -6,8 +6,8 @@ mod tables;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use krabka_format_core::filesystem::NodeUser;
-use krabka_format_core::layout::{SEEDED_FILES, is_snapshot_or_segment};
+use krabka_format_formatter::filesystem::NodeUser;
+use krabka_format_formatter::layout::{SEEDED_FILES, is_snapshot_or_segment};
 
 pub(crate) use tables::{
     ToDump, answers, formatted_log_directory, log_directory, source, to_compare, to_restore,

@@ -1,15 +1,15 @@
 //! The tables of the grants for log directories (docs/SANDBOX.md), and for files that are
 //! only read.
 
-use krabka_format_core::doctor;
-use krabka_format_core::dump::{Form, reads_directory, reads_file};
-use krabka_format_core::filesystem::NodeUser;
-use krabka_format_core::layout::{
+use krabka_format_disks::doctor;
+use krabka_format_disks::dump::{Form, reads_directory, reads_file};
+use krabka_format_formatter::filesystem::NodeUser;
+use krabka_format_formatter::layout::{
     BOOTSTRAP_CHECKPOINT, BOOTSTRAP_MANIFEST, BOOTSTRAP_RECORDS, Layout, METADATA_PARTITION,
     ZERO_CHECKPOINT,
 };
-use krabka_format_core::meta_properties::{FILE_NAME, TEMPORARY_FILE_NAME};
-use krabka_format_core::restore::Unfinished;
+use krabka_format_formatter::log_directories::restoring::Unfinished;
+use krabka_format_formatter::meta_properties::{FILE_NAME, TEMPORARY_FILE_NAME};
 
 use super::Operation::{
     self, Conceal, Create, CreateDirectory, Discard, Enter, Foresee, Inspect, List, Probe, Read,

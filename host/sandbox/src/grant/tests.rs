@@ -1,5 +1,5 @@
-use krabka_format_core::dump::Form;
-use krabka_format_core::layout::Layout;
+use krabka_format_disks::dump::Form;
+use krabka_format_formatter::layout::Layout;
 
 use super::*;
 

@@ -3,7 +3,7 @@
 
 use cap_fs_ext::DirExt as _;
 use cap_std::fs::Dir;
-use krabka_format_core::dump::{Form, reads_directory, reads_file};
+use krabka_format_disks::dump::{Form, reads_directory, reads_file};
 
 /// Returns the total size of the files that a dump in this form reads in a directory
 /// and in its partitions. Entries that cannot be inspected do not count: the guest

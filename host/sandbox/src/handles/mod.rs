@@ -10,12 +10,11 @@ use std::sync::Arc;
 
 use cap_std::fs::Dir;
 use krabka_format_cli::fault;
-use krabka_format_core::doctor::node_user;
-use krabka_format_core::dump::Form;
-use krabka_format_core::filesystem::Directory;
-use krabka_format_core::filesystem::{ErrorKind, Fault, Identity, Operation};
-use krabka_format_core::layout::Layout;
-use krabka_format_core::meta_properties::FILE_NAME;
+use krabka_format_disks::doctor::node_user;
+use krabka_format_disks::dump::Form;
+use krabka_format_formatter::filesystem::{Directory, ErrorKind, Fault, Identity, Operation};
+use krabka_format_formatter::layout::Layout;
+use krabka_format_formatter::meta_properties::FILE_NAME;
 use krabka_format_native::directory::NativeDirectory;
 use wasi_common::{Error, WasiDir};
 use zeroize::Zeroizing;

@@ -1,9 +1,10 @@
 //! The handles of a restore: on its log directories, and on its source.
 
-use krabka_format_core::dump::Form;
-use krabka_format_core::filesystem::ErrorKind;
-use krabka_format_core::layout::Layout;
-use krabka_format_core::restore::{Unfinished, files_to_replace, is_answer};
+use krabka_format_disks::dump::Form;
+use krabka_format_disks::restore::legacy::is_answer;
+use krabka_format_formatter::filesystem::ErrorKind;
+use krabka_format_formatter::layout::Layout;
+use krabka_format_formatter::log_directories::restoring::{Unfinished, files_to_replace};
 use krabka_format_native::ambient::{self, Found};
 use krabka_format_native::directory::NativeDirectory;
 

@@ -1,9 +1,9 @@
 //! The handles of a command that reads configurations: the named files and directories, and nothing
 //! else.
 
+use krabka_format_check::discovery::{MOST_DEPTH, MOST_FILE_BYTES};
 use krabka_format_cli::Shared;
-use krabka_format_core::check::{MOST_DEPTH, MOST_FILE_BYTES};
-use krabka_format_core::filesystem::{ErrorKind, components};
+use krabka_format_formatter::filesystem::{ErrorKind, components};
 use krabka_format_native::ambient;
 
 use super::{Opened, Preopened, add, guest_name, open_to_examine, open_to_look};

@@ -13,7 +13,7 @@ mod scene;
 mod sealed;
 mod spendthrifts;
 
-use krabka_format_core::layout::Layout;
+use krabka_format_formatter::layout::Layout;
 
 use super::*;
 

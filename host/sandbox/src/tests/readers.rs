@@ -1,7 +1,7 @@
 //! Guests that may read some files, and that attempt other operations too. These attempts
 //! fail with an error number, and change nothing.
 
-use krabka_format_core::dump::Form;
+use krabka_format_disks::dump::Form;
 
 use super::scene::Scene;
 use super::*;

@@ -16,7 +16,7 @@ fn assert_current<const N: usize>(releases: [Release; N]) {
         "{}",
         String::from_utf8_lossy(&output.stderr)
     );
-    let committed = fs::read(repository().join("core/src/definitions/table.tsv")).unwrap();
+    let committed = fs::read(repository().join("core/format/src/definitions/table.tsv")).unwrap();
     assert!(output.stdout == committed, "run tests/kafka/definitions");
 }
 

@@ -1,7 +1,7 @@
 //! Kafka's `JaasConfig` and our reader get the same random lines.
 
 use krabka_format_core::Code;
-use krabka_format_core::config::ConfigFinding;
+use krabka_format_disks::config_finding::ConfigFinding;
 use krabka_format_kafka_tests::cluster::Client;
 use krabka_format_kafka_tests::release::Release;
 use krabka_format_tests::random::Random;

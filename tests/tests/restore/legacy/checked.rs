@@ -3,8 +3,9 @@
 use std::cell::Cell;
 
 use krabka_format_cli::prepare;
+use krabka_format_core::Code;
 use krabka_format_core::records::crc32c;
-use krabka_format_core::{Code, restore};
+use krabka_format_disks::restore::legacy;
 use krabka_format_tests::platform::{MemoryPlatform, invocation};
 
 use super::runs::{TWO_DIRECTORIES, log_of};
@@ -20,7 +21,7 @@ fn refusal(segment: usize, change: fn(&mut [u8])) -> String {
     let typed = invocation(&TWO_DIRECTORIES.arguments());
     let prepared = prepare(&typed, Vec::new(), platform).unwrap();
     let is_changed = Cell::new(false);
-    let meddle = |reading: restore::FileProgress<'_>| {
+    let meddle = |reading: legacy::FileProgress<'_>| {
         if reading.path.starts_with("/d1/") && !is_changed.replace(true) {
             let files = log_of(&disk).into_keys();
             let mut segments = files.filter(|path| path.rsplit('.').next() == Some("log"));
@@ -31,7 +32,7 @@ fn refusal(segment: usize, change: fn(&mut [u8])) -> String {
         }
     };
     let (request, log) = (&prepared.request, &typed.restore.unwrap());
-    let failed = restore::run(
+    let failed = legacy::run(
         request,
         log,
         &prepared.options,

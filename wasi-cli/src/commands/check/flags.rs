@@ -1,9 +1,10 @@
 //! A file with the flags of one node in each line. Only the command line's own parser knows them.
 
-use krabka_format_core::Code;
-use krabka_format_core::check::{Checked, CheckedNode, Finding};
-use krabka_format_core::config::masked_arguments;
-use krabka_format_core::text_file::{EncodingFault, TextFile};
+use krabka_format_check::cluster::CheckedNode;
+use krabka_format_check::report::{Checked, Finding};
+use krabka_format_check::source_mask::masked_arguments;
+use krabka_format_formatter::Code;
+use krabka_format_formatter::text_file::{EncodingFault, TextFile};
 
 use crate::InputFiles;
 use crate::commands::format::{FormatInvocation, prepare};

@@ -2,9 +2,13 @@
 
 use std::cell::RefCell;
 
-use krabka_format_core::check::{Checked, CheckedNode, Finding, Inputs, MOST_FILE_BYTES};
-use krabka_format_core::config::{Formatter, Sources, masked_arguments};
-use krabka_format_core::filesystem::{ErrorKind, Fault, Filesystem};
+use krabka_format_check::cluster::CheckedNode;
+use krabka_format_check::deployment::format::Formatter;
+use krabka_format_check::discovery::{Inputs, MOST_FILE_BYTES};
+use krabka_format_check::properties::Sources;
+use krabka_format_check::report::{Checked, Finding};
+use krabka_format_check::source_mask::masked_arguments;
+use krabka_format_formatter::filesystem::{ErrorKind, Fault, Filesystem};
 use zeroize::Zeroizing;
 
 use super::flags;

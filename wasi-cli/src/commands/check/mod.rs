@@ -4,14 +4,15 @@ mod flags;
 mod inputs;
 
 use clap::Parser;
-use krabka_format_core::ExitCode;
-use krabka_format_core::check::{
-    self, Checked, MOST_FILE_BYTES, OutsideName, Program, Request, Selector,
-};
-use krabka_format_core::config::Refusal;
-use krabka_format_core::filesystem::{ErrorKind, Fault, FsError};
-use krabka_format_core::format::{self, Failure};
-use krabka_format_core::shown::Shown;
+use krabka_format_check::cluster::OutsideName;
+use krabka_format_check::command;
+use krabka_format_check::discovery::{MOST_FILE_BYTES, Program, Request, Selector};
+use krabka_format_check::properties::Refusal;
+use krabka_format_check::report::Checked;
+use krabka_format_formatter::ExitCode;
+use krabka_format_formatter::filesystem::{ErrorKind, Fault, FsError};
+use krabka_format_formatter::format::{self, Failure};
+use krabka_format_formatter::shown::Shown;
 
 use super::configuration::{Call, NodeOptions, Syntax, release, variable};
 use super::shared::Shared;
@@ -187,7 +188,7 @@ pub fn verdict(
         form,
         console: &mut Vec::new(),
     };
-    let answer = check::run(request, &release::find(call)?, &CheckInputs::new(call));
+    let answer = command::run(request, &release::find(call)?, &CheckInputs::new(call));
     let first_path = request.paths.first().map_or("-", String::as_str);
     let refusal = |fault: Fault| Refusal::new(fault.code(), fault.at(first_path));
     answer.map(|answer| answer.checked).map_err(refusal)
@@ -202,7 +203,7 @@ pub(crate) fn answer(
     let kafka = release::find(call)?;
     let first_path = request.paths.first().map_or("-", String::as_str);
     let inputs = CheckInputs::new(call);
-    let answer = match check::run(request, &kafka, &inputs) {
+    let answer = match command::run(request, &kafka, &inputs) {
         Ok(answer) => answer,
         Err(fault) => return Ok(refuse_unread(first_path, fault, call.is_json, call.console)),
     };

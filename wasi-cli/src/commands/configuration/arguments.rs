@@ -1,7 +1,7 @@
 //! The flags that name the configuration of a node, in place of its log directories.
 
 use clap::{ArgAction, ArgGroup, Args};
-use krabka_format_core::Code;
+use krabka_format_formatter::Code;
 use zeroize::Zeroizing;
 
 /// The node of a command, from the flags of either program.

@@ -2,9 +2,9 @@
 
 use std::ffi::OsString;
 
-use krabka_format_core::ExitCode;
-use krabka_format_core::config::{Refusal, Sources};
-use krabka_format_core::filesystem::{ErrorKind, Fault, Operation};
+use krabka_format_check::properties::{Refusal, Sources};
+use krabka_format_formatter::ExitCode;
+use krabka_format_formatter::filesystem::{ErrorKind, Fault, Operation};
 
 use super::arguments::NodeOptions;
 use crate::console::Console;

@@ -1,12 +1,14 @@
 //! Reads the keys of a node, and the files and environment variables that they name.
 
-use krabka_format_core::Code;
-use krabka_format_core::config::{
-    ConfigFinding, Dialect, Entry, JAVA_OPTIONS, Masked, NodeConfig, ParsedConfig, Place, Refusal,
-    Review, ServerProperties, Sources as _, Surroundings,
+use krabka_format_check::properties::{
+    Dialect, Entry, JAVA_OPTIONS, NodeConfig, ParsedConfig, Refusal, Review, ServerProperties,
+    Sources as _, Surroundings,
 };
-use krabka_format_core::filesystem::{ErrorKind, Fault};
-use krabka_format_core::shown::Shown;
+use krabka_format_disks::config_finding::{ConfigFinding, Place};
+use krabka_format_formatter::Code;
+use krabka_format_formatter::filesystem::{ErrorKind, Fault};
+use krabka_format_formatter::mask::Masked;
+use krabka_format_formatter::shown::Shown;
 use zeroize::Zeroizing;
 
 use super::call::{Call, Syntax};

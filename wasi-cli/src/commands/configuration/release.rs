@@ -3,10 +3,10 @@
 
 use std::collections::BTreeSet;
 
-use krabka_format_core::Code;
-use krabka_format_core::config::{Dialect, Kafka, NamedKafka, Refusal, parse_version};
-use krabka_format_core::filesystem::join;
-use krabka_format_core::shown::Shown;
+use krabka_format_check::properties::{Dialect, Kafka, NamedKafka, Refusal, parse_version};
+use krabka_format_formatter::Code;
+use krabka_format_formatter::filesystem::join;
+use krabka_format_formatter::shown::Shown;
 
 use super::call::{Call, HOST_VERSION, Variables};
 use crate::form::{Form, Inputs};

@@ -1,8 +1,8 @@
 //! The flags of `dump`: one table, from which the parser and the help are made.
 
 use clap::{ArgAction, Parser};
-use krabka_format_core::dump::{CONTROL_TYPES, Diagnosis, GivenTime};
-use krabka_format_core::records::kafka::schema::METADATA_TYPES;
+use krabka_format_disks::dump::{CONTROL_TYPES, Diagnosis, GivenTime};
+use krabka_format_formatter::records::kafka::schema::METADATA_TYPES;
 
 use super::help;
 

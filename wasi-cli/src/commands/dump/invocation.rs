@@ -1,7 +1,7 @@
 //! The arguments of `dump`.
 
-use krabka_format_core::dump::{Diagnosis, Filter, Form, GivenTime, Options, sort_paths};
-use krabka_format_core::records::kafka::log::Log;
+use krabka_format_disks::dump::{Diagnosis, Filter, Form, GivenTime, Options, sort_paths};
+use krabka_format_formatter::records::kafka::log::Log;
 
 use super::arguments::DumpArguments;
 

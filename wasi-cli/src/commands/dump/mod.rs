@@ -8,9 +8,9 @@ mod print;
 #[cfg(not(target_os = "wasi"))]
 mod second_core;
 
-use krabka_format_core::ExitCode;
-use krabka_format_core::dump::{Dump, Form as OutputForm, Verified};
-use krabka_format_core::filesystem::{ErrorKind, Fault, Operation};
+use krabka_format_disks::dump::{Dump, Form as OutputForm, Verified};
+use krabka_format_formatter::ExitCode;
+use krabka_format_formatter::filesystem::{ErrorKind, Fault, Operation};
 
 use crate::console::Console;
 use crate::ending::close;

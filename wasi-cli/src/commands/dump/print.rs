@@ -2,10 +2,10 @@
 
 use std::mem;
 
-use krabka_format_core::Code;
-use krabka_format_core::dump::{Diagnosis, Output, Verdict, Verified};
-use krabka_format_core::format::Platform;
-use krabka_format_core::shown::Shown;
+use krabka_format_disks::dump::{Diagnosis, Output, Verdict, Verified};
+use krabka_format_formatter::Code;
+use krabka_format_formatter::format::Platform;
+use krabka_format_formatter::shown::Shown;
 
 use crate::console::{Console, Stdout};
 use crate::render;
@@ -136,7 +136,7 @@ impl Output for Printer<'_> {
     }
 
     #[cfg(not(target_os = "wasi"))]
-    fn second_core(&self) -> Option<krabka_format_core::dump::Both> {
+    fn second_core(&self) -> Option<krabka_format_disks::dump::Both> {
         self.console.takes_parts().then(super::second_core::find)?
     }
 

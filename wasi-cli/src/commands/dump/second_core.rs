@@ -2,7 +2,7 @@
 
 use std::{hint, thread};
 
-use krabka_format_core::dump::Both;
+use krabka_format_disks::dump::Both;
 
 /// The address space for a thread with a heap of its own, and for the text that it prints.
 const NEEDED_BYTES: usize = 192 << 20;

@@ -3,11 +3,11 @@
 use std::ffi::OsString;
 
 use clap::{Arg, ArgAction, ArgGroup, ArgMatches, Command, CommandFactory as _, Parser};
-use krabka_format_core::Code;
-use krabka_format_core::config::NamedKafka;
-use krabka_format_core::features::{KrabkaRelease, parse_feature_argument};
-use krabka_format_core::ids::{DirectoryId, GivenClusterId, NodeId};
-use krabka_format_core::voters::{ControllerListener, ListenerName};
+use krabka_format_check::properties::NamedKafka;
+use krabka_format_formatter::Code;
+use krabka_format_formatter::features::{KrabkaRelease, parse_feature_argument};
+use krabka_format_formatter::ids::{DirectoryId, GivenClusterId, NodeId};
+use krabka_format_formatter::voters::{ControllerListener, ListenerName};
 
 use super::secret::SecretText;
 use super::{found_until, help};

@@ -1,8 +1,8 @@
 //! The values of `--found-until` and `--replaced-nodes`, which both programs take.
 
-use krabka_format_core::dump::parse_zoned_time;
-use krabka_format_core::format::QuorumSettings;
-use krabka_format_core::ids::NodeId;
+use krabka_format_disks::dump::parse_zoned_time;
+use krabka_format_formatter::format::QuorumSettings;
+use krabka_format_formatter::ids::NodeId;
 
 /// Parses the time. Without a zone, it could be off by more hours than a first start takes.
 pub(crate) fn parse(text: &str) -> Result<i64, &'static str> {

@@ -4,12 +4,12 @@ use std::ffi::OsStr;
 use std::mem;
 
 use clap::{ArgMatches, FromArgMatches as _};
-use krabka_format_core::format::{QuorumSettings, RunOptions, Settings};
-use krabka_format_core::ids::NegativeNodeId;
-use krabka_format_core::java::properties::LAST_SECOND;
-use krabka_format_core::layout::Layout;
-use krabka_format_core::restore::Restore;
-use krabka_format_core::shown::{Refused, Shown};
+use krabka_format_disks::restore::legacy::Restore;
+use krabka_format_formatter::format::{QuorumSettings, RunOptions, Settings};
+use krabka_format_formatter::ids::NegativeNodeId;
+use krabka_format_formatter::java::properties::LAST_SECOND;
+use krabka_format_formatter::layout::Layout;
+use krabka_format_formatter::shown::{Refused, Shown};
 
 use super::arguments::{Arguments, NegativeNumber, command_alone, matches, parse_warning};
 use super::found_until;

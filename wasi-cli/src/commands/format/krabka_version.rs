@@ -3,7 +3,7 @@
 
 use std::ffi::OsString;
 
-use krabka_format_core::features::KrabkaRelease;
+use krabka_format_formatter::features::KrabkaRelease;
 
 use crate::form::Inputs;
 use crate::habits::FORMAT;

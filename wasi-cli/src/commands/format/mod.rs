@@ -8,10 +8,12 @@ mod krabka_version;
 mod prepare;
 mod secret;
 
-use krabka_format_core::ExitCode;
-use krabka_format_core::format::{self, Event, FailedRun, FormatError, Report, note_on_refusal};
-use krabka_format_core::records::MetadataRecord;
-use krabka_format_core::restore;
+use krabka_format_disks::restore::legacy;
+use krabka_format_formatter::ExitCode;
+use krabka_format_formatter::format::{
+    self, Event, FailedRun, FormatError, Report, note_on_refusal,
+};
+use krabka_format_formatter::records::MetadataRecord;
 
 use crate::console::{Console, Stdout, Styled};
 use crate::ending::{Ended, close, refuse};
@@ -144,7 +146,7 @@ pub fn prepare_for_sandbox(
     let told = &mut |event: Event<'_>| tell(&event, is_json, console);
     let checked = match &invocation.restore {
         None => format::check_outside(request, options, form, told),
-        Some(log) => restore::check_outside(request, log, options, form, told),
+        Some(log) => legacy::check_outside(request, log, options, form, told),
     };
     match checked {
         Ok(()) => Ok(prepared),

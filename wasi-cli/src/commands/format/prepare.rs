@@ -1,13 +1,13 @@
 //! The conversion of an invocation to a request: it checks the settings, and reads and
 //! parses the records that seed the metadata log.
 
-use krabka_format_core::Code;
-use krabka_format_core::filesystem::join;
-use krabka_format_core::format::{FormatError, Note, Request, RunOptions};
-use krabka_format_core::meta_properties::FILE_NAME;
-use krabka_format_core::records::MetadataRecord;
-use krabka_format_core::seed::{AclSpecification, ScramSpecification, parse_scram_file};
-use krabka_format_core::shown::NOT_SHOWN;
+use krabka_format_formatter::Code;
+use krabka_format_formatter::filesystem::join;
+use krabka_format_formatter::format::{FormatError, Note, Request, RunOptions};
+use krabka_format_formatter::meta_properties::FILE_NAME;
+use krabka_format_formatter::records::MetadataRecord;
+use krabka_format_formatter::seed::{AclSpecification, ScramSpecification, parse_scram_file};
+use krabka_format_formatter::shown::NOT_SHOWN;
 use zeroize::Zeroizing;
 
 use super::invocation::FormatInvocation;
@@ -31,7 +31,7 @@ pub struct Prepared {
 /// the permissions of the file of credentials, which the sandbox's guest cannot check.
 ///
 /// # Errors
-/// The errors of [`Settings::check`](krabka_format_core::format::Settings::check), and
+/// The errors of [`Settings::check`](krabka_format_formatter::format::Settings::check), and
 /// [`FormatError::ScramUnsupported`], [`FormatError::Scram`],
 /// [`FormatError::ScramFile`], [`FormatError::ScramFileContent`],
 /// [`FormatError::Acl`], and those of [`Request::with_seed`].

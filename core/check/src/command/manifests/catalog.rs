@@ -6,7 +6,7 @@ use alloc::vec::Vec;
 
 use super::file::ManifestFile;
 use super::object::{ManifestObject, References, Role};
-use crate::check::input::{common_depth, folders};
+use crate::discovery::input::{common_depth, folders};
 
 pub(super) struct Catalog<'a> {
     pub(super) objects: Vec<ManifestObject<'a>>,

@@ -4,12 +4,13 @@ use alloc::collections::BTreeSet;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use krabka_format_disks::config_finding::ConfigFinding;
+
 use super::stream;
-use crate::check::input::Input;
-use crate::check::marks::{ShortHash, has, names, searchable};
-use crate::containers::kubernetes::parse_manifests;
-use crate::containers::yaml::Yaml;
-use crate::rules::configuration::ConfigFinding;
+use crate::container::yaml::Yaml;
+use crate::discovery::input::Input;
+use crate::discovery::marks::{ShortHash, has, names, searchable};
+use crate::kubernetes::parse_manifests;
 
 /// The reason why a file is read.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]

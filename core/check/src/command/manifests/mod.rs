@@ -6,7 +6,6 @@
 
 mod catalog;
 mod file;
-mod index;
 mod object;
 mod sets;
 mod stream;
@@ -14,19 +13,20 @@ mod stream;
 use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
 
-use super::input::Input;
-use super::marks::ShortHash;
-use super::outside::OutsideNames;
-use super::result::Checked;
-use super::unread::alone;
-use crate::config::dialect::Dialect;
-use crate::containers::format::Formatter;
-use crate::containers::kubernetes::Manifests;
+use krabka_format_disks::config_finding::{ConfigFinding, Place};
+
+use crate::cluster::outside::OutsideNames;
+use crate::deployment::format::Formatter;
+use crate::discovery::index::NameIndex;
+use crate::discovery::input::Input;
+use crate::discovery::marks::ShortHash;
+use crate::discovery::unread::alone;
+use crate::kubernetes::Manifests;
+use crate::properties::dialect::Dialect;
+use crate::report::result::Checked;
 use crate::rule::declare_rules;
-use crate::rules::configuration::{ConfigFinding, Place};
 use catalog::Catalog;
 use file::ManifestFile;
-pub(super) use index::NameIndex;
 use object::{Role, without_ordinal};
 use sets::{Set, sets};
 

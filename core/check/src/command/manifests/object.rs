@@ -3,10 +3,10 @@
 use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
 
-use crate::check::marks::{has_marks_of_a_node, is_of_name};
-use crate::containers::kubernetes::is_kustomization;
-use crate::containers::reference::Reference;
-use crate::containers::yaml::Yaml;
+use crate::container::reference::Reference;
+use crate::container::yaml::Yaml;
+use crate::discovery::marks::{has_marks_of_a_node, is_of_name};
+use crate::kubernetes::is_kustomization;
 
 /// The keys whose value names a `ConfigMap`, a Secret or a claim.
 const DATA_KEYS: [&str; 7] = [

@@ -7,14 +7,15 @@ use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use krabka_format_formatter::filesystem::clean;
+
 use super::catalog::{Catalog, Workload};
 use super::file::{ManifestFile, Reason};
 use super::object::{ManifestObject, Role, without_ordinal};
-use crate::check::marks::ShortHash;
-use crate::check::partition::DisjointSets;
-use crate::containers::files::{resolve, split_path};
-use crate::containers::yaml::Yaml;
-use crate::filesystem::clean;
+use crate::command::partition::DisjointSets;
+use crate::container::files::{resolve, split_path};
+use crate::container::yaml::Yaml;
+use crate::discovery::marks::ShortHash;
 
 /// The manifests of one check of Kubernetes.
 pub(super) struct Set {

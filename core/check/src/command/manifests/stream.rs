@@ -3,10 +3,10 @@
 use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
 
+use krabka_format_formatter::text_file::TextFile;
 use zeroize::Zeroizing;
 
-use crate::check::marks::{has, is_of_name, mentions_kafka, names};
-use crate::text_file::TextFile;
+use crate::discovery::marks::{has, is_of_name, mentions_kafka, names};
 
 /// A smaller stream is parsed as a whole, so that each fault of its syntax is found.
 const LEAST_SIFTED_BYTES: usize = 1 << 20;

@@ -2,10 +2,11 @@
 
 use alloc::vec::Vec;
 
+use krabka_format_disks::config_finding::ConfigFinding;
+
 use super::subject::Subject;
-use crate::containers::images::Image;
+use crate::image_table::Image;
 use crate::rule::declare_rules;
-use crate::rules::configuration::ConfigFinding;
 
 declare_rules! {
     fn class_not_in_image(key: &str) {
@@ -36,7 +37,7 @@ pub(super) fn review(subject: &Subject<'_>, into: &mut Vec<ConfigFinding>) {
         let Some(value) = &entry.value else {
             continue;
         };
-        // `config::security::classes` judges the packages of Kafka.
+        // `properties::security::classes` judges the packages of Kafka.
         let is_foreign = |name: &str| {
             let is_name = |next: char| next.is_ascii_alphanumeric() || next == '.';
             name.contains('.')

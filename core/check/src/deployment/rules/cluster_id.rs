@@ -1,11 +1,12 @@
 //! What the image and its release demand of the cluster id with which the start script formats.
 
+use krabka_format_disks::config_finding::ConfigFinding;
+use krabka_format_formatter::ids::Uuid;
+
 use super::subject::{KeySource, Subject};
 use super::variables::value_needs;
-use crate::containers::images::image::Image;
-use crate::ids::Uuid;
+use crate::image_table::image::Image;
 use crate::rule::declare_rules;
-use crate::rules::configuration::ConfigFinding;
 
 declare_rules! {
     fn cluster_id_no_uuid(name: &str) {

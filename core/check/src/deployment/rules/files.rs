@@ -3,17 +3,17 @@
 use alloc::format;
 use alloc::vec::Vec;
 
+use krabka_format_disks::config_finding::{ConfigFinding, Place};
+use krabka_format_formatter::diagnostics::Problem;
+use krabka_format_formatter::filesystem::{ErrorKind, components};
 use zeroize::Zeroizing;
 
 use super::java::Jvm;
 use super::subject::{KeySource, Subject};
-use crate::containers::files::resolve;
-use crate::containers::images::image::Image;
-use crate::containers::mounts::MountSource;
-use crate::filesystem::{ErrorKind, components};
-use crate::problems::Problem;
+use crate::container::files::resolve;
+use crate::container::mounts::MountSource;
+use crate::image_table::image::Image;
 use crate::rule::{Words, declare_rules};
-use crate::rules::configuration::{ConfigFinding, Place};
 
 declare_rules! {
     fn file_not_mounted(what: Words) {

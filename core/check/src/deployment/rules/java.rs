@@ -3,15 +3,16 @@
 
 use alloc::vec::Vec;
 
+use krabka_format_disks::config_finding::{ConfigFinding, Place};
+use krabka_format_formatter::diagnostics::Problem;
+
 use super::java_option::JavaOption;
 use super::subject::{KeySource, Subject};
 use super::variables::value_needs;
-use crate::config::surroundings::JAVA_OPTIONS;
-use crate::containers::images::image::Image;
-use crate::containers::runtime::Stated;
-use crate::problems::Problem;
+use crate::container::runtime::Stated;
+use crate::image_table::image::Image;
+use crate::properties::surroundings::JAVA_OPTIONS;
 use crate::rule::{Words, declare_rules};
-use crate::rules::configuration::{ConfigFinding, Place};
 
 declare_rules! {
     fn option_in_quotes(name: Words) {

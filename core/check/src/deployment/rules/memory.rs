@@ -2,10 +2,11 @@
 
 use alloc::vec::Vec;
 
+use krabka_format_disks::config_finding::ConfigFinding;
+
 use super::java::Jvm;
 use super::subject::Subject;
 use crate::rule::declare_rules;
-use crate::rules::configuration::ConfigFinding;
 
 declare_rules! {
     fn heap_tiny() {

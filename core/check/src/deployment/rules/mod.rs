@@ -16,7 +16,8 @@ pub(crate) mod writes;
 
 use alloc::vec::Vec;
 
-use crate::rules::configuration::ConfigFinding;
+use krabka_format_disks::config_finding::ConfigFinding;
+
 use subject::Subject;
 
 /// Applies every rule.

@@ -3,13 +3,14 @@
 
 use alloc::vec::Vec;
 
+use krabka_format_disks::config_finding::ConfigFinding;
+use krabka_format_formatter::diagnostics::Problem;
+use krabka_format_formatter::filesystem::components;
+
 use super::subject::{KeySource, Subject};
-use crate::containers::images::traits::ImageTraits;
-use crate::containers::mounts::{Backing, Mount};
-use crate::filesystem::components;
-use crate::problems::Problem;
+use crate::container::mounts::{Backing, Mount};
+use crate::image_table::traits::ImageTraits;
 use crate::rule::{Words, declare_rules};
-use crate::rules::configuration::ConfigFinding;
 
 declare_rules! {
     fn mount_not_judged(target: &str) {

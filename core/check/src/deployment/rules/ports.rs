@@ -2,12 +2,13 @@
 
 use alloc::vec::Vec;
 
+use krabka_format_disks::config_finding::ConfigFinding;
+
 use super::java::Jvm;
 use super::subject::{KeySource, Subject};
-use crate::containers::images::image::Image;
-use crate::containers::runtime::Stated;
+use crate::container::runtime::Stated;
+use crate::image_table::image::Image;
 use crate::rule::{Words, declare_rules};
-use crate::rules::configuration::ConfigFinding;
 
 declare_rules! {
     fn port_no_number(user: Words) {

@@ -2,9 +2,10 @@
 
 use alloc::vec::Vec;
 
+use krabka_format_disks::config_finding::ConfigFinding;
+
 use super::subject::Subject;
 use crate::rule::declare_rules;
-use crate::rules::configuration::ConfigFinding;
 
 declare_rules! {
     fn probe_lacks_program(program: &str, right: &str) {

@@ -3,16 +3,17 @@
 use alloc::collections::BTreeSet;
 use alloc::string::String;
 
-use crate::config::entry::Entry;
-use crate::config::providers::Sources;
-use crate::config::review::Review;
-use crate::containers::images::Variable;
-use crate::containers::images::traits::ImageTraits;
-use crate::containers::mounts::Mounts;
-use crate::containers::reference::Reference;
-use crate::containers::runtime::Runtime;
-use crate::containers::text::Variables;
-use crate::rules::configuration::Place;
+use krabka_format_disks::config_finding::Place;
+
+use crate::container::mounts::Mounts;
+use crate::container::reference::Reference;
+use crate::container::runtime::Runtime;
+use crate::container::text::Variables;
+use crate::image_table::traits::ImageTraits;
+use crate::images::Variable;
+use crate::properties::entry::Entry;
+use crate::properties::providers::Sources;
+use crate::properties::review::Review;
 
 /// How the node gets its keys.
 #[derive(Clone, Copy, PartialEq, Eq)]

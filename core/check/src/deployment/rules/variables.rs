@@ -5,14 +5,15 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::cell::LazyCell;
 
+use krabka_format_disks::config_finding::{ConfigFinding, Place};
+use krabka_format_formatter::Code;
+use krabka_format_formatter::definitions::{Definitions, Key, Scope};
+
 use super::subject::{KeySource, Subject};
-use crate::Code;
-use crate::config::surroundings::JAVA_OPTIONS;
-use crate::containers::images::image::Image;
-use crate::containers::images::key_without_prefix;
-use crate::definitions::{Definitions, Key, Scope};
+use crate::image_table::image::Image;
+use crate::images::key_without_prefix;
+use crate::properties::surroundings::JAVA_OPTIONS;
 use crate::rule::declare_rules;
-use crate::rules::configuration::{ConfigFinding, Place};
 
 declare_rules! {
     pub(super) fn value_needs(name: &str, variable: &str) {

@@ -2,17 +2,18 @@
 
 use alloc::vec::Vec;
 
+use krabka_format_disks::config_finding::{ConfigFinding, Place};
+use krabka_format_formatter::diagnostics::{Detail, Problem};
+use krabka_format_formatter::filesystem::{ErrorKind, components, is_below, join};
+
 use super::subject::{KeySource, Subject};
-use crate::config::storage::{NamedPath, Storage};
-use crate::containers::files::resolve;
-use crate::containers::images::image::Image;
-use crate::containers::images::traits::{ImageTraits, Writers};
-use crate::containers::mounts::{Backing, MountSource, Mounted};
-use crate::containers::runtime::User;
-use crate::filesystem::{ErrorKind, components, is_below, join};
-use crate::problems::{Detail, Problem};
+use crate::container::files::resolve;
+use crate::container::mounts::{Backing, MountSource, Mounted};
+use crate::container::runtime::User;
+use crate::image_table::image::Image;
+use crate::image_table::traits::{ImageTraits, Writers};
+use crate::properties::storage::{NamedPath, Storage};
 use crate::rule::{Words, declare_rules};
-use crate::rules::configuration::{ConfigFinding, Place};
 
 declare_rules! {
     fn named_user_refused(name: Words, uid: Detail<'_>) {

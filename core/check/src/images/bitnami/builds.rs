@@ -1,7 +1,7 @@
 //! Which of Bitnami's scripts an image has. Bitnami builds a tag again with its newest scripts, as
 //! long as it keeps the release.
 
-use crate::config::dialect::Dialect;
+use crate::properties::dialect::Dialect;
 
 /// The scripts that the builds of a version may have.
 #[derive(Clone, Copy, PartialEq, Eq)]

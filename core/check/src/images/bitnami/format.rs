@@ -6,7 +6,7 @@ use super::names::{
     BOOTSTRAP_SERVERS, CLUSTER_IDS, INITIAL_CONTROLLERS, KRAFT_VERSION, OWN_CONTROLLER,
     SKIP_FORMAT, VOTERS, is_controller, is_yes,
 };
-use crate::containers::images::shell::{Shell, some_builds_need};
+use crate::images::shell::{Shell, some_builds_need};
 use crate::rule::declare_rules;
 
 declare_rules! {

@@ -11,13 +11,14 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use krabka_format_disks::config_finding::ConfigFinding;
+use krabka_format_formatter::definitions::{Key, Scope};
+
 use super::configure::CLUSTER_ID;
 use super::misnamed::{self, Misnamed};
 use super::shell::{Shell, known, some_builds_need};
 use super::shipped;
-use crate::config::keys;
-use crate::definitions::{Key, Scope};
-use crate::rules::configuration::ConfigFinding;
+use crate::properties::keys;
 use builds::Builds;
 use names::{
     ADVERTISED, BROKER_ID, CLUSTER_IDS, CONFIG, CONTROLLER_NAMES, LISTENERS, MOUNTED_CONFIG,

@@ -2,11 +2,12 @@
 
 use alloc::format;
 
-use super::builds::Builds;
-use crate::containers::images::shell::Shell;
-use crate::rules::configuration::ConfigFinding;
+use krabka_format_disks::config_finding::ConfigFinding;
 
-pub(in super::super) const PREFIX: &str = "KAFKA_CFG_";
+use super::builds::Builds;
+use crate::images::shell::Shell;
+
+pub(in crate::images) const PREFIX: &str = "KAFKA_CFG_";
 pub(super) const ROLES: &str = "KAFKA_CFG_PROCESS_ROLES";
 pub(super) const NODE_ID: &str = "KAFKA_CFG_NODE_ID";
 pub(super) const BROKER_ID: &str = "KAFKA_CFG_BROKER_ID";
@@ -35,7 +36,7 @@ pub(super) const KRAFT_VERSION: &str = "KAFKA_KRAFT_VERSION";
 pub(super) const SKIP_FORMAT: &str = "KAFKA_SKIP_KRAFT_STORAGE_INIT";
 
 /// The names of the cluster id. The first is the newer one, and wins.
-pub(in super::super) const CLUSTER_IDS: [&str; 2] = ["KAFKA_CLUSTER_ID", "KAFKA_KRAFT_CLUSTER_ID"];
+pub(in crate::images) const CLUSTER_IDS: [&str; 2] = ["KAFKA_CLUSTER_ID", "KAFKA_KRAFT_CLUSTER_ID"];
 
 /// The default of [`BOOTSTRAP_SERVERS`].
 pub(super) const OWN_CONTROLLER: &str = "localhost:9093";

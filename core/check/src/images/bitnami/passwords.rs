@@ -2,8 +2,8 @@
 //! knows them, so they are written only for a release that certainly has them.
 
 use super::names::{BROKER_PASSWORD, CONTROLLER_PASSWORD, PASSWORDS, USERS};
-use crate::config::dialect::Dialect;
-use crate::containers::images::shell::Shell;
+use crate::images::shell::Shell;
+use crate::properties::dialect::Dialect;
 use crate::rule::declare_rules;
 
 declare_rules! {

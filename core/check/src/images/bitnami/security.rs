@@ -4,6 +4,7 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use krabka_format_disks::config_finding::ConfigFinding;
 use zeroize::Zeroizing;
 
 use super::names::{
@@ -12,9 +13,8 @@ use super::names::{
     TRUSTSTORE, USERS,
 };
 use super::passwords;
-use crate::containers::images::shell::{Shell, VariableValue, known};
+use crate::images::shell::{Shell, VariableValue, known};
 use crate::rule::{Words, declare_rules};
-use crate::rules::configuration::ConfigFinding;
 
 declare_rules! {
     fn lists_differ() {

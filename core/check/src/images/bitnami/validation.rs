@@ -2,7 +2,7 @@
 
 use super::format;
 use super::names::{CONTROLLER_NAMES, LISTENERS, NODE_ID, ROLES, is_controller, is_yes};
-use crate::containers::images::shell::Shell;
+use crate::images::shell::Shell;
 use crate::rule::declare_rules;
 
 declare_rules! {

@@ -4,18 +4,18 @@ use alloc::format;
 use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 
+use krabka_format_disks::config_finding::{ConfigFinding, Place};
 use zeroize::Zeroizing;
 
 use super::script::{Script, ScriptStep};
-use crate::config::address::UNKNOWN_HOST;
-use crate::config::entry::Entry;
-use crate::config::keys::{NODE_ID, ROLES};
-use crate::containers::draft::chart_needs;
-use crate::containers::member::FirstVoters;
-use crate::containers::mounts::Mounts;
-use crate::containers::text::{Text, Variables};
+use crate::container::mounts::Mounts;
+use crate::container::text::{Text, Variables};
+use crate::deployment::draft::chart_needs;
+use crate::deployment::member::FirstVoters;
+use crate::properties::address::UNKNOWN_HOST;
+use crate::properties::entry::Entry;
+use crate::properties::keys::{NODE_ID, ROLES};
 use crate::rule::Words;
-use crate::rules::configuration::{ConfigFinding, Place};
 
 const ADVERTISED: &str = "advertised.listeners";
 const ADDRESS: &str = "advertised-address-placeholder";

@@ -7,17 +7,18 @@ mod script;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use krabka_format_disks::config_finding::ConfigFinding;
+use krabka_format_formatter::definitions::{Key, Scope};
+
 use super::variables::{Environment, InPod};
-use crate::containers::command::Argument;
-use crate::containers::draft::{CHARTS_FILE, ConfigDraft};
-use crate::containers::mounted;
-use crate::containers::mounts::Mounts;
-use crate::containers::programs::is_bitnami;
-use crate::containers::reference::Reference;
-use crate::containers::yaml::Yaml;
-use crate::definitions::{Key, Scope};
+use crate::container::mounted;
+use crate::container::mounts::Mounts;
+use crate::container::programs::is_bitnami;
+use crate::container::reference::Reference;
+use crate::container::yaml::Yaml;
+use crate::deployment::command::Argument;
+use crate::deployment::draft::{CHARTS_FILE, ConfigDraft};
 use crate::rule::declare_rules;
-use crate::rules::configuration::ConfigFinding;
 use keys::Init;
 use script::Script;
 

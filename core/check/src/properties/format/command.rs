@@ -3,8 +3,9 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use crate::config::release::Kafka;
-use crate::features::{KafkaRelease, MetadataVersion};
+use krabka_format_formatter::features::{KafkaRelease, MetadataVersion};
+
+use crate::properties::release::Kafka;
 
 /// The flag that chooses the first voters. The three flags exclude each other.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]

@@ -2,16 +2,17 @@
 
 use alloc::vec::Vec;
 
+use krabka_format_formatter::Code;
+use krabka_format_formatter::diagnostics::{Detail, Problem};
+use krabka_format_formatter::features::{Feature, FeatureError, FinalizedFeatures};
+use krabka_format_formatter::format::{FormatError, scram_example};
+use krabka_format_formatter::shown::Refused;
+
 use super::command::FormatCommand;
-use crate::Code;
-use crate::config::dialect::Dialect;
-use crate::config::node::NodeConfig;
-use crate::config::refusal::Refusal;
-use crate::features::{Feature, FeatureError, FinalizedFeatures};
-use crate::format::{FormatError, scram_example};
-use crate::problems::{Detail, Problem};
+use crate::properties::dialect::Dialect;
+use crate::properties::node::NodeConfig;
+use crate::properties::refusal::Refusal;
 use crate::rule::{Words, declare_rules};
-use crate::shown::Refused;
 
 declare_rules! {
     fn several_directories(version: Detail<'_>, first: Words) {

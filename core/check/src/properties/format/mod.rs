@@ -5,10 +5,9 @@ pub(crate) mod levels;
 pub(crate) mod named;
 pub(crate) mod restart;
 pub(crate) mod settings;
+#[cfg(test)]
+mod tests;
 
 pub use command::{Disks, FormatCommand, FormatFlags, QuorumFlag, StoredIds};
 pub use named::NamedKafka;
 pub use settings::Chosen;
-
-#[cfg(test)]
-mod tests;

@@ -3,13 +3,14 @@
 use alloc::string::String;
 use core::str::FromStr;
 
-use crate::config::dialect::Dialect;
-use crate::config::refusal::Refusal;
-use crate::config::release::{dialect_of, for_later_kafka, without_tag_prefix};
-use crate::features::{Feature, KafkaRelease, QuorumKind, resolve_for_kafka};
-use crate::format::Settings;
-use crate::layout::Layout;
-use crate::problems::Detail;
+use krabka_format_formatter::diagnostics::Detail;
+use krabka_format_formatter::features::{Feature, KafkaRelease, QuorumKind, resolve_for_kafka};
+use krabka_format_formatter::format::Settings;
+use krabka_format_formatter::layout::Layout;
+
+use crate::properties::dialect::Dialect;
+use crate::properties::refusal::Refusal;
+use crate::properties::release::{dialect_of, for_later_kafka, without_tag_prefix};
 use crate::rule::{Words, declare_rules};
 
 declare_rules! {

@@ -2,12 +2,13 @@
 //! start, so a refusal stops a node that would run. Only the directories and their ids count then,
 //! unless Kafka's own tool is known to refuse too.
 
+use krabka_format_formatter::Code;
+use krabka_format_formatter::format::Settings;
+use krabka_format_formatter::ids::{GivenClusterId, NodeId};
+
 use super::command::{FormatCommand, StoredIds};
-use crate::Code;
-use crate::config::refusal::Refusal;
-use crate::config::storage::{Storage, is_unresolved};
-use crate::format::Settings;
-use crate::ids::{GivenClusterId, NodeId};
+use crate::properties::refusal::Refusal;
+use crate::properties::storage::{Storage, is_unresolved};
 use crate::rule::declare_rules;
 
 declare_rules! {

@@ -5,19 +5,22 @@ use alloc::format;
 use alloc::string::{String, ToString as _};
 use core::fmt::Display;
 
+use krabka_format_formatter::Code;
+use krabka_format_formatter::diagnostics::Detail;
+use krabka_format_formatter::features::{
+    Feature, KafkaRelease, MetadataVersion, parse_feature_argument,
+};
+use krabka_format_formatter::format::{QuorumSettings, Settings};
+use krabka_format_formatter::ids::{GivenClusterId, Uuid};
+use krabka_format_formatter::shown::Refused;
+use krabka_format_formatter::voters::{ControllerListener, ListenerName};
+
 use super::command::{FormatCommand, QuorumFlag};
-use crate::Code;
-use crate::config::dialect::Dialect;
-use crate::config::node::NodeConfig;
-use crate::config::refusal::Refusal;
-use crate::config::release::for_later_kafka;
-use crate::features::{Feature, KafkaRelease, MetadataVersion, parse_feature_argument};
-use crate::format::{QuorumSettings, Settings};
-use crate::ids::{GivenClusterId, Uuid};
-use crate::problems::Detail;
+use crate::properties::dialect::Dialect;
+use crate::properties::node::NodeConfig;
+use crate::properties::refusal::Refusal;
+use crate::properties::release::for_later_kafka;
 use crate::rule::{Words, declare_rules};
-use crate::shown::Refused;
-use crate::voters::{ControllerListener, ListenerName};
 
 declare_rules! {
     fn release_refused(error: Detail<'_>) {

@@ -1,11 +1,12 @@
 //! Tests of the choice of settings, and of restarts.
 
+use krabka_format_formatter::Code;
+use krabka_format_formatter::format::{QuorumSettings, Settings};
+
 use super::{Disks, FormatCommand, FormatFlags, QuorumFlag, StoredIds};
-use crate::Code;
-use crate::config::refusal::Refusal;
-use crate::config::release::{Kafka, parse_version};
-use crate::config::testing::{accepted, read};
-use crate::format::{QuorumSettings, Settings};
+use crate::properties::refusal::Refusal;
+use crate::properties::release::{Kafka, parse_version};
+use crate::properties::testing::{accepted, read};
 
 const CLUSTER_ID: &str = "AQIDBAUGBwgJCgsMDQ4PEA";
 const DYNAMIC: [&str; 2] = [

@@ -6,10 +6,10 @@ use super::{
     AFTER_THE_VOTERS, BEFORE_THE_VOTERS, Listeners, bound_entries, controller_names,
     is_inter_broker_settled, parse,
 };
-use crate::config::findings::{NodeFindings, known};
-use crate::config::identity::Roles;
-use crate::config::keys::{ADVERTISED, CONTROLLER_NAMES, LISTENERS, PROTOCOL_MAP};
-use crate::config::properties::ServerProperties;
+use crate::properties::findings::{NodeFindings, known};
+use crate::properties::identity::Roles;
+use crate::properties::keys::{ADVERTISED, CONTROLLER_NAMES, LISTENERS, PROTOCOL_MAP};
+use crate::properties::server_properties::ServerProperties;
 
 impl Listeners {
     /// Reads the keys that are known, and applies the rules that need no other.

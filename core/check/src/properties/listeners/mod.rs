@@ -7,14 +7,15 @@ pub(crate) mod releases;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use krabka_format_disks::config_finding::ConfigFinding;
+
 use super::identity::Roles;
 use super::keys::{
     ADVERTISED, CONTROLLER_NAMES, EARLY_START, INTER_BROKER, INTER_BROKER_PROTOCOL, LISTENERS,
     PROTOCOL_MAP,
 };
-use super::properties::{ServerProperties, not_one_of};
+use super::server_properties::{ServerProperties, not_one_of};
 use crate::rule::{Words, declare_rules};
-use crate::rules::configuration::ConfigFinding;
 use parse::{PLAINTEXT, PROTOCOLS, ProtocolMap};
 
 pub(crate) use parse::{Listener, Protocol, controller_names};
@@ -438,7 +439,7 @@ fn names<'a>(listeners: impl Iterator<Item = &'a Listener>) -> Vec<&'a str> {
 
 #[cfg(test)]
 mod tests {
-    use crate::config::testing::{accepted, assert_refused};
+    use crate::properties::testing::{accepted, assert_refused};
 
     #[test]
     fn accepts_the_listeners_of_each_role() {

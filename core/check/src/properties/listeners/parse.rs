@@ -5,13 +5,14 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::net::IpAddr;
 
-use crate::config::address::Address;
-use crate::config::keys::{CONTROLLER_NAMES, LISTENERS, PROTOCOL_MAP};
-use crate::config::properties::ServerProperties;
-use crate::java::text::{is_blank, trim};
-use crate::problems::Problem;
+use krabka_format_disks::config_finding::ConfigFinding;
+use krabka_format_formatter::diagnostics::Problem;
+use krabka_format_formatter::java::text::{is_blank, trim};
+
+use crate::properties::address::Address;
+use crate::properties::keys::{CONTROLLER_NAMES, LISTENERS, PROTOCOL_MAP};
+use crate::properties::server_properties::ServerProperties;
 use crate::rule::{Words, declare_rules};
-use crate::rules::configuration::ConfigFinding;
 
 declare_rules! {
     fn pair_malformed(pair: &str) {
@@ -243,7 +244,7 @@ fn check_ports(listeners: &[Listener], all: &str) -> Result<(), Problem> {
 
 #[cfg(test)]
 mod tests {
-    use crate::config::testing::assert_refused;
+    use crate::properties::testing::assert_refused;
 
     #[test]
     fn refuses_a_malformed_listener() {

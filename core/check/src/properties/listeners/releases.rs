@@ -1,14 +1,15 @@
 //! What only the versions before 3.9.1 refuse about the listeners of controllers. They can be
 //! advertised since KIP-853, which came with 3.9.0.
 
+use krabka_format_disks::config_finding::ConfigFinding;
+use krabka_format_formatter::diagnostics::Problem;
+
 use super::{EVERY_INTERFACE, Listener, Listeners, not_routable};
-use crate::config::dialect::refused_by_some;
-use crate::config::identity::Roles;
-use crate::config::keys::{ADVERTISED, LISTENERS};
-use crate::config::properties::ServerProperties;
-use crate::problems::Problem;
+use crate::properties::dialect::refused_by_some;
+use crate::properties::identity::Roles;
+use crate::properties::keys::{ADVERTISED, LISTENERS};
+use crate::properties::server_properties::ServerProperties;
 use crate::rule::declare_rules;
-use crate::rules::configuration::ConfigFinding;
 
 declare_rules! {
     fn controller_not_routable(refusal: &Problem, name: &str) {

@@ -4,15 +4,16 @@
 use alloc::format;
 use alloc::string::String;
 
+use krabka_format_disks::config_finding::ConfigFinding;
+use krabka_format_formatter::diagnostics::Problem;
+use krabka_format_formatter::java::text::trim;
+
 use super::java_options::Property;
 use super::settings::{ListenerSettings, Unknown, secret, text};
-use crate::config::findings::NodeFindings;
-use crate::config::properties::ServerProperties;
-use crate::config::surroundings::Surroundings;
-use crate::java::text::trim;
-use crate::problems::Problem;
+use crate::properties::findings::NodeFindings;
+use crate::properties::server_properties::ServerProperties;
+use crate::properties::surroundings::Surroundings;
 use crate::rule::{Words, declare_rules};
-use crate::rules::configuration::ConfigFinding;
 
 declare_rules! {
     fn url_not_allowed(key: &str, property: Words) {

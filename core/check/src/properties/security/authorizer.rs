@@ -3,16 +3,16 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use krabka_format_disks::config_finding::Suspicion;
+use krabka_format_formatter::diagnostics::Problem;
+use krabka_format_formatter::java::text::trim;
 use zeroize::Zeroizing;
 
 use super::sasl::own_user;
 use super::settings::{ListenerSettings, Unknown, text};
-use crate::config::findings::NodeFindings;
-use crate::config::known::Outline;
-use crate::java::text::trim;
-use crate::problems::Problem;
+use crate::properties::findings::NodeFindings;
+use crate::properties::known::Outline;
 use crate::rule::{Words, declare_rules};
-use crate::rules::configuration::Suspicion;
 
 declare_rules! {
     fn super_user_malformed() {

@@ -3,12 +3,13 @@
 
 use alloc::format;
 
+use krabka_format_formatter::diagnostics::Problem;
+use krabka_format_formatter::java::text::trim;
+
 use super::settings::{LISTENER_PREFIX, ListenerSettings, settle, text};
-use crate::config::findings::NodeFindings;
-use crate::config::keys::ZOOKEEPER;
-use crate::config::properties::ServerProperties;
-use crate::java::text::trim;
-use crate::problems::Problem;
+use crate::properties::findings::NodeFindings;
+use crate::properties::keys::ZOOKEEPER;
+use crate::properties::server_properties::ServerProperties;
 use crate::rule::{Words, declare_rules};
 
 declare_rules! {

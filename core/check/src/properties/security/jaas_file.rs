@@ -3,15 +3,15 @@
 use alloc::collections::BTreeSet;
 use alloc::string::{String, ToString as _};
 
+use krabka_format_formatter::filesystem::ErrorKind;
+use krabka_format_formatter::mask::masked;
 use zeroize::Zeroizing;
 
 use super::jaas::section_names;
 use super::java_options::Property;
 use super::settings::read;
-use crate::config::properties::ServerProperties;
-use crate::config::surroundings::Surroundings;
-use crate::filesystem::ErrorKind;
-use crate::mask::masked;
+use crate::properties::server_properties::ServerProperties;
+use crate::properties::surroundings::Surroundings;
 
 pub(super) const SERVICE_NAME: &str = "serviceName";
 const PROPERTY: &str = "java.security.auth.login.config";
@@ -75,7 +75,7 @@ impl JaasFile {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::config::testing::file;
+    use crate::properties::testing::file;
 
     #[test]
     fn concludes_nothing_from_options_that_lead_elsewhere() {

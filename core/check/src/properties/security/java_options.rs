@@ -1,6 +1,6 @@
 //! The system properties that the Java options set.
 
-use crate::config::surroundings::Surroundings;
+use crate::properties::surroundings::Surroundings;
 
 /// The beginnings of options that bring more options, or another source of login entries.
 const INDIRECT: [&str; 6] = [

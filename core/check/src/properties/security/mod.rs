@@ -15,7 +15,7 @@ pub(crate) mod tls;
 
 use super::findings::NodeFindings;
 use super::known::Outline;
-use super::properties::ServerProperties;
+use super::server_properties::ServerProperties;
 use super::surroundings::Surroundings;
 use jaas_file::JaasFile;
 use settings::{ListenerSettings, settle};

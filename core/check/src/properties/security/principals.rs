@@ -4,9 +4,10 @@
 use alloc::format;
 use alloc::string::String;
 
+use krabka_format_formatter::java::text::trim;
+
 use super::settings::{ListenerSettings, Unknown};
-use crate::config::findings::NodeFindings;
-use crate::java::text::trim;
+use crate::properties::findings::NodeFindings;
 use crate::rule::{Words, declare_rules};
 
 declare_rules! {

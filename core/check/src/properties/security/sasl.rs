@@ -6,22 +6,22 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use krabka_format_disks::config_finding::{ConfigFinding, ScramLogin, Suspicion};
+use krabka_format_formatter::diagnostics::{Detail, Problem};
+use krabka_format_formatter::java::text::trim;
+use krabka_format_formatter::mask::Secret;
+use krabka_format_formatter::records::ScramMechanism;
 use zeroize::Zeroizing;
 
 use super::jaas::{self, LoginEntry};
 use super::jaas_file::{JaasFile, SERVICE_NAME};
 use super::settings::{ListenerSettings, Unknown, secret, settle, text};
 use super::{allowed, classes, principals};
-use crate::config::findings::NodeFindings;
-use crate::config::known::Outline;
-use crate::config::quorum::QuorumConfig;
-use crate::config::surroundings::Surroundings;
-use crate::java::text::trim;
-use crate::mask::Secret;
-use crate::problems::{Detail, Problem};
-use crate::records::ScramMechanism;
+use crate::properties::findings::NodeFindings;
+use crate::properties::known::Outline;
+use crate::properties::quorum::QuorumConfig;
+use crate::properties::surroundings::Surroundings;
 use crate::rule::declare_rules;
-use crate::rules::configuration::{ConfigFinding, ScramLogin, Suspicion};
 
 declare_rules! {
     fn no_mechanism(listener: &str) {

@@ -5,16 +5,17 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use crate::config::findings::NodeFindings;
-use crate::config::identity::Roles;
-use crate::config::keys::{LISTENERS, PROTOCOL_MAP};
-use crate::config::known::Outline;
-use crate::config::listeners::Protocol;
-use crate::config::properties::ServerProperties;
-use crate::filesystem::Fault;
-use crate::mask::Secret;
-use crate::problems::Problem;
-use crate::rules::configuration::ConfigFinding;
+use krabka_format_disks::config_finding::ConfigFinding;
+use krabka_format_formatter::diagnostics::Problem;
+use krabka_format_formatter::filesystem::Fault;
+use krabka_format_formatter::mask::Secret;
+
+use crate::properties::findings::NodeFindings;
+use crate::properties::identity::Roles;
+use crate::properties::keys::{LISTENERS, PROTOCOL_MAP};
+use crate::properties::known::Outline;
+use crate::properties::listeners::Protocol;
+use crate::properties::server_properties::ServerProperties;
 
 pub(super) const LISTENER_PREFIX: &str = "listener.name.";
 

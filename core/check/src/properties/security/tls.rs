@@ -1,15 +1,15 @@
 //! The key store and the trust store of a listener with TLS (`DefaultSslEngineFactory`).
 
+use krabka_format_disks::config_finding::ConfigFinding;
+use krabka_format_formatter::diagnostics::Detail;
+use krabka_format_formatter::filesystem::ErrorKind;
+use krabka_format_formatter::shown::NOT_SHOWN;
 use zeroize::Zeroizing;
 
 use super::settings::{ListenerSettings, Unknown, read};
-use crate::config::findings::{NeededStore, NodeFindings};
-use crate::config::surroundings::Surroundings;
-use crate::filesystem::ErrorKind;
-use crate::problems::Detail;
+use crate::properties::findings::{NeededStore, NodeFindings};
+use crate::properties::surroundings::Surroundings;
 use crate::rule::{Words, declare_rules};
-use crate::rules::configuration::ConfigFinding;
-use crate::shown::NOT_SHOWN;
 
 declare_rules! {
     fn stores_clash(listener: &str, key: &str, why: Words) {

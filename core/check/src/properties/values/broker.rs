@@ -2,11 +2,12 @@
 
 use alloc::vec::Vec;
 
+use krabka_format_formatter::diagnostics::{Detail, Problem};
+use krabka_format_formatter::java::number::parse_i32;
+use krabka_format_formatter::java::text::trim;
+
 use super::rules::{Number, Rules};
-use crate::config::keys::{PROTOCOL_VERSION, ROLES, ZOOKEEPER};
-use crate::java::number::parse_i32;
-use crate::java::text::trim;
-use crate::problems::{Detail, Problem};
+use crate::properties::keys::{PROTOCOL_VERSION, ROLES, ZOOKEEPER};
 use crate::rule::declare_rules;
 
 declare_rules! {

@@ -3,11 +3,12 @@
 use alloc::collections::BTreeMap;
 use alloc::string::String;
 
-use crate::config::findings::NodeFindings;
-use crate::config::known::Outline;
-use crate::config::properties::ServerProperties;
-use crate::config::surroundings::Surroundings;
-use crate::definitions::{Key, Scope};
+use krabka_format_formatter::definitions::{Key, Scope};
+
+use crate::properties::findings::NodeFindings;
+use crate::properties::known::Outline;
+use crate::properties::server_properties::ServerProperties;
+use crate::properties::surroundings::Surroundings;
 
 /// The beginning of a key that holds for one listener.
 pub(super) const LISTENER_PREFIX: &str = "listener.name.";

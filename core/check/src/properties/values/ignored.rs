@@ -3,13 +3,14 @@
 
 use alloc::string::String;
 
+use krabka_format_formatter::definitions::{Absence, Definitions, Key, Scope};
+use krabka_format_formatter::diagnostics::Problem;
+
 use super::given::LISTENER_PREFIX;
-use crate::config::dialect::Dialect;
-use crate::config::findings::NodeFindings;
-use crate::config::keys::harm_of_a_change;
-use crate::config::properties::ServerProperties;
-use crate::definitions::{Absence, Definitions, Key, Scope};
-use crate::problems::Problem;
+use crate::properties::dialect::Dialect;
+use crate::properties::findings::NodeFindings;
+use crate::properties::keys::harm_of_a_change;
+use crate::properties::server_properties::ServerProperties;
 use crate::rule::{Words, declare_rules};
 
 declare_rules! {

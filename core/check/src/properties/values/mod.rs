@@ -14,16 +14,17 @@ use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use krabka_format_disks::config_finding::{ConfigFinding, Place};
+use krabka_format_formatter::definitions::Definitions;
+use krabka_format_formatter::diagnostics::Problem;
+
 use super::dialect::refused_by_some;
 use super::findings::NodeFindings;
 use super::known::Outline;
 use super::node::NodeConfig;
-use super::properties::ServerProperties;
+use super::server_properties::ServerProperties;
 use super::surroundings::Surroundings;
-use crate::definitions::Definitions;
-use crate::problems::Problem;
 use crate::rule::{Words, declare_rules};
-use crate::rules::configuration::{ConfigFinding, Place};
 use given::GivenSettings;
 use rules::{KeyFault, Rules};
 

@@ -6,10 +6,11 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::fmt;
 
+use krabka_format_formatter::definitions::{Definitions, InvalidValue, Scope};
+use krabka_format_formatter::diagnostics::{Detail, Problem};
+use krabka_format_formatter::java::text::trim;
+
 use super::given::GivenSettings;
-use crate::definitions::{Definitions, InvalidValue, Scope};
-use crate::java::text::trim;
-use crate::problems::{Detail, Problem};
 use crate::rule::declare_rules;
 
 declare_rules! {

@@ -2,11 +2,12 @@
 
 use alloc::string::ToString as _;
 
+use krabka_format_formatter::definitions::{InvalidValue, Scope};
+
 use super::broker::RETENTION_TIMES;
 use super::rules::{Number, Rules};
-use crate::config::identity::BROKER;
-use crate::config::keys::ROLES;
-use crate::definitions::{InvalidValue, Scope};
+use crate::properties::identity::BROKER;
+use crate::properties::keys::ROLES;
 use crate::rule::{Words, declare_rules};
 
 declare_rules! {

@@ -4,12 +4,12 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use crate::config::dialect::Dialect;
-use crate::config::findings::NodeFindings;
-use crate::config::node::NodeConfig;
-use crate::config::properties::ServerProperties;
-use crate::config::surroundings::Surroundings;
-use crate::config::testing::file;
+use crate::properties::dialect::Dialect;
+use crate::properties::findings::NodeFindings;
+use crate::properties::node::NodeConfig;
+use crate::properties::server_properties::ServerProperties;
+use crate::properties::surroundings::Surroundings;
+use crate::properties::testing::file;
 
 const PROVIDER: [&str; 2] = [
     "config.providers=e",

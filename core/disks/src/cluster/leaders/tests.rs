@@ -1,7 +1,7 @@
 use alloc::collections::BTreeSet;
 
 use super::*;
-use crate::image::{Metadata, Registration};
+use crate::metadata_log::image::{Metadata, Registration};
 use crate::node::Holdings;
 
 const ALL: Lists<'_> = Lists {

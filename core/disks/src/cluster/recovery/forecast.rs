@@ -3,10 +3,10 @@
 use core::convert::Infallible;
 
 use super::Plan;
-use crate::rules::quorum::Quorum;
-use crate::rules::quorum::outlook::{Logged, LoggedTopic, Outlook, walk};
-use crate::rules::quorum::remains::Remains;
-use crate::rules::quorum::report::assignments_in_log;
+use crate::cluster::Quorum;
+use crate::cluster::outlook::{Logged, LoggedTopic, Outlook, walk};
+use crate::cluster::remains::Remains;
+use crate::cluster::report::assignments_in_log;
 
 pub(crate) struct Forecast {
     pub(crate) outlook: Outlook,

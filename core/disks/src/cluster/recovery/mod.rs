@@ -18,15 +18,16 @@ use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 use core::cmp::Reverse;
 
+use krabka_format_formatter::Code;
+use krabka_format_formatter::diagnostics::Consequence::Note;
+use krabka_format_formatter::diagnostics::Finding;
+use krabka_format_formatter::voters::{Addresses, ListenerName, VoterSet};
+
 use super::inputs::Inputs;
 use super::remains::Answers;
 use super::restore::{Fates, Members, Unsafe, judge_fates, judge_source};
 use super::{Named, Quorum, listed, outdated, voter_ids_of};
-use crate::Code;
 use crate::node::{Replica, Survivor};
-use crate::rules::Consequence::Note;
-use crate::rules::Finding;
-use crate::voters::{Addresses, ListenerName, VoterSet};
 
 pub(crate) use steps::old_log;
 

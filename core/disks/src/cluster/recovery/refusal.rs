@@ -2,9 +2,10 @@
 
 use alloc::string::String;
 
-use crate::rules::quorum::restore::Unsafe;
-use crate::shown::with_noun;
-use crate::voters::VoterSetError;
+use krabka_format_formatter::shown::with_noun;
+use krabka_format_formatter::voters::VoterSetError;
+
+use crate::cluster::restore::Unsafe;
 
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum PlanRefusal {

@@ -5,16 +5,18 @@ use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
+use krabka_format_formatter::diagnostics::Remedy;
+use krabka_format_formatter::ids::GivenClusterId;
+use krabka_format_formatter::layout::METADATA_PARTITION;
+use krabka_format_formatter::voters::Addresses;
+
 use super::{Forecast, Plan, PlanRefusal, listed_set};
-use crate::ids::GivenClusterId;
-use crate::layout::METADATA_PARTITION;
+use crate::cluster::listed;
 use crate::node::Replica;
 use crate::remedy::restore::{self as advice, Disks};
 use crate::remedy::{
-    Change, Edit, EntryPath, Identified, LastSegment, Offer, Remedy, Work, command, old_log_command,
+    Change, Edit, EntryPath, Identified, LastSegment, Offer, Work, command, old_log_command,
 };
-use crate::rules::quorum::listed;
-use crate::voters::Addresses;
 
 /// A step of the recovery.
 pub(crate) struct Step {

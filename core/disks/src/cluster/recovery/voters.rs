@@ -5,13 +5,15 @@ use alloc::format;
 use alloc::string::ToString as _;
 use alloc::vec::Vec;
 
+use krabka_format_formatter::ids::Uuid;
+use krabka_format_formatter::voters::{
+    ControllerListener, Endpoint, ListenerName, Voter, VoterSet,
+};
 use sha2::{Digest as _, Sha256};
 
 use super::{Circumstances, Plan, PlanRefusal, listed_set};
-use crate::ids::Uuid;
+use crate::cluster::Quorum;
 use crate::node::{RecordedVoter, Replica};
-use crate::rules::quorum::Quorum;
-use crate::voters::{ControllerListener, Endpoint, ListenerName, Voter, VoterSet};
 
 /// Returns the node ids of the new voters.
 pub(crate) fn ids(

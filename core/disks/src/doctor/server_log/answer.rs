@@ -4,17 +4,18 @@ use alloc::format;
 use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 
+use krabka_format_formatter::filesystem::Fault;
+use krabka_format_formatter::format::SCHEMA;
+use krabka_format_formatter::shown::{Shown, counted, joined};
+use krabka_format_formatter::{Code, ExitCode};
+
 use super::entry::{Hit, Quote};
 use super::node::{Node, Story};
 use super::signs::Signs;
 use super::start::Outcome;
+use crate::doctor::server_log::mask::{Trust, masked_log_line};
 use crate::doctor::{Effect, Entry, Examination, Verdict};
-use crate::filesystem::Fault;
-use crate::format::SCHEMA;
-use crate::mask::{Trust, masked_log_line};
-use crate::problems::causes::{Cause, CauseKind};
-use crate::shown::{Shown, counted, joined};
-use crate::{Code, ExitCode};
+use crate::explain::causes::{Cause, CauseKind};
 
 const ASK_ELSEWHERE: &str = "Run krabka-format check on the configuration, and krabka-format doctor on \
     the disks of the stopped node. Delete nothing before that.";

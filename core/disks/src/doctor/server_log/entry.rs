@@ -6,7 +6,7 @@ use memchr::memmem;
 
 use super::line::{Level, Line};
 use super::signs::Signs;
-use crate::problems::causes::CauseKind;
+use crate::explain::causes::CauseKind;
 
 /// The number of bytes that are kept of a line.
 const MOST_QUOTED_BYTES: usize = 1024;

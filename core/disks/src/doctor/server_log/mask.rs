@@ -3,9 +3,9 @@
 use alloc::string::{String, ToString as _};
 use core::ops::Range;
 
-use super::HIDDEN;
-use super::known::{is_harmless, is_known, is_of_name};
-use crate::shown::Shown;
+use krabka_format_formatter::mask::HIDDEN;
+use krabka_format_formatter::mask::known::{is_harmless, is_known, is_of_name};
+use krabka_format_formatter::shown::Shown;
 
 /// The number of characters that are shown, so that an answer fits a screen.
 const MOST_SHOWN: usize = 280;

@@ -10,6 +10,7 @@ mod entry;
 mod json;
 mod line;
 mod lines;
+mod mask;
 mod node;
 mod sieve;
 mod signs;
@@ -20,9 +21,10 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use alloc::{format, vec};
 
+use krabka_format_formatter::filesystem::{Fault, ReadFile, fill};
+
 use super::Examination;
-use crate::filesystem::{Fault, ReadFile, fill};
-use crate::problems::causes::{MARKS, Mark};
+use crate::explain::causes::{MARKS, Mark};
 use line::{Line, Origin};
 use lines::{Lines, MOST_LINE_BYTES};
 use node::Node;

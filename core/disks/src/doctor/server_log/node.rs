@@ -9,7 +9,7 @@ use super::entry::{Entry, Quote};
 use super::line::{Line, Origin};
 use super::signs::Signs;
 use super::start::{Outcome, Start};
-use crate::problems::causes::Mark;
+use crate::explain::causes::Mark;
 
 /// The last words of the names of services that are nodes.
 const NODE_NAMES: [&str; 5] = ["kafka", "broker", "controller", "kraft", "node"];

@@ -8,7 +8,7 @@ use aho_corasick::automaton::Automaton;
 use aho_corasick::nfa::contiguous::NFA;
 
 use super::sieve::{LEAST_TEXT_BYTES, Sieve};
-use crate::problems::causes::{self, Cause, CauseKind, MARKS, Mark};
+use crate::explain::causes::{self, Cause, CauseKind, MARKS, Mark};
 
 /// Texts that only a node or its formatter prints. They tell its service from the others in a log.
 const OF_NODES: [&str; 7] = [

@@ -3,7 +3,7 @@
 use alloc::vec::Vec;
 
 use super::entry::{Hit, Quote};
-use crate::problems::causes::{CauseKind, Mark, Stage};
+use crate::explain::causes::{CauseKind, Mark, Stage};
 
 const SECONDS_A_DAY: u32 = 24 * 60 * 60;
 

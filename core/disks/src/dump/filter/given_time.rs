@@ -3,9 +3,10 @@
 use alloc::format;
 use core::ops::Range;
 
-use crate::Code;
+use krabka_format_formatter::Code;
+
 use crate::dump::time::{IsoTime, Spelling, parse_spelled};
-use crate::log::Diagnosis;
+use crate::metadata_log::Diagnosis;
 
 /// The time from the beginning of a day to its last millisecond.
 const TO_END_OF_DAY_MS: i64 = 86_399_999;

@@ -7,13 +7,14 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use crate::Code;
-use crate::log::content::{Content, undecoded};
-use crate::log::{Diagnosis, Seeded};
-use crate::records::kafka::log::{Batch, Log, Record};
-use crate::records::kafka::metadata;
-use crate::seed::is_mistaken_for_comma;
-use crate::shown::Shown;
+use krabka_format_formatter::Code;
+use krabka_format_formatter::records::kafka::log::{Batch, Log, Record};
+use krabka_format_formatter::records::kafka::metadata;
+use krabka_format_formatter::seed::is_mistaken_for_comma;
+use krabka_format_formatter::shown::Shown;
+
+use crate::metadata_log::content::{Content, undecoded};
+use crate::metadata_log::{Diagnosis, Seeded};
 
 pub use given_time::GivenTime;
 pub(super) use topic::TopicIds;

@@ -3,9 +3,10 @@
 use alloc::collections::BTreeSet;
 use alloc::string::String;
 
-use crate::ids::Uuid;
-use crate::log::content::Content;
-use crate::records::{MetadataRecord, ResourceType};
+use krabka_format_formatter::ids::Uuid;
+use krabka_format_formatter::records::{MetadataRecord, ResourceType};
+
+use crate::metadata_log::content::Content;
 
 /// The maximum number of ids to keep in a set. A topic that is deleted and created again gets a new
 /// id.

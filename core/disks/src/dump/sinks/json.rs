@@ -6,16 +6,17 @@ use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 use core::fmt::{self, Write as _};
 
+use krabka_format_formatter::append;
+use krabka_format_formatter::java::properties;
+use krabka_format_formatter::json::{encoded, object};
+use krabka_format_formatter::records::kafka::log::{Batch, Record};
+use krabka_format_formatter::records::kafka::metadata;
+
 use super::text::size;
 use super::{payload, seeded};
-use crate::append;
 use crate::dump::options::Options;
-use crate::java::properties;
-use crate::json::{encoded, object};
-use crate::log::content::Content;
-use crate::log::{Event, Payload, Report, Sink};
-use crate::records::kafka::log::{Batch, Record};
-use crate::records::kafka::metadata;
+use crate::metadata_log::content::Content;
+use crate::metadata_log::{Event, Payload, Report, Sink};
 
 #[derive(Clone)]
 pub(super) struct Json {

@@ -12,8 +12,8 @@ mod text;
 use alloc::boxed::Box;
 
 use super::options::{Form, Options};
-use crate::log::verdict::Verdict;
-use crate::log::{Output, Purpose, Sink, Totals};
+use crate::metadata_log::verdict::Verdict;
+use crate::metadata_log::{Output, Purpose, Sink, Totals};
 use selection::Selection;
 
 /// Returns the purpose of the scan and its sink.

@@ -2,10 +2,11 @@
 
 use alloc::string::String;
 
-use crate::append;
+use krabka_format_formatter::append;
+use krabka_format_formatter::records::kafka::log::{Batch, Record};
+
 use crate::dump::options::Options;
-use crate::log::content::{Content, undecoded};
-use crate::records::kafka::log::{Batch, Record};
+use crate::metadata_log::content::{Content, undecoded};
 
 /// Appends `before`, and the type, version and data of a sound metadata record, without decoding
 /// it. If that is not possible, appends nothing, and returns the decoded content.

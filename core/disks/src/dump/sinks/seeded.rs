@@ -5,11 +5,11 @@ use alloc::vec::Vec;
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
+use krabka_format_formatter::json::{encoded, object};
+use krabka_format_formatter::records::MetadataRecord;
+use krabka_format_formatter::records::kafka::schema::REDACTED;
 
-use crate::json::{encoded, object};
-use crate::log::Seeded;
-use crate::records::MetadataRecord;
-use crate::records::kafka::schema::REDACTED;
+use crate::metadata_log::Seeded;
 
 /// Returns the fields of a record, in the order in which krabka writes them.
 pub(super) fn data(seeded: &Seeded<'_>, redact: bool) -> String {

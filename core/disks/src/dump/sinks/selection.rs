@@ -4,12 +4,13 @@ use alloc::boxed::Box;
 use alloc::format;
 use alloc::vec::Vec;
 
-use crate::Code;
+use krabka_format_formatter::Code;
+use krabka_format_formatter::records::kafka::log::{Batch, Log, Record};
+use krabka_format_formatter::shown::Shown;
+
 use crate::dump::filter::{Filter, TopicIds, topic_not_found};
 use crate::dump::options::Options;
-use crate::log::{Event, Output, Payload, Report, Sink, Totals};
-use crate::records::kafka::log::{Batch, Log, Record};
-use crate::shown::Shown;
+use crate::metadata_log::{Event, Output, Payload, Report, Sink, Totals};
 
 pub(super) struct Selection {
     sinks: Vec<Box<dyn Sink>>,

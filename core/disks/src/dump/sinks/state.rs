@@ -4,16 +4,17 @@ use alloc::format;
 use alloc::string::ToString as _;
 use core::ops::Range;
 
+use krabka_format_formatter::Code;
+use krabka_format_formatter::records::kafka::log::{Batch, Log, Record, Unread};
+use krabka_format_formatter::shown::Shown;
+
 use super::state_tree::print;
-use crate::Code;
 use crate::dump::options::Options;
-use crate::image::Replay;
-use crate::log::content::{Content, undecoded};
-use crate::log::damage::Damage;
-use crate::log::verdict::{NotRead, State, Verdict};
-use crate::log::{Diagnosis, Event, Output, Payload, Report, Sink, Totals};
-use crate::records::kafka::log::{Batch, Log, Record, Unread};
-use crate::shown::Shown;
+use crate::metadata_log::content::{Content, undecoded};
+use crate::metadata_log::damage::Damage;
+use crate::metadata_log::image::Replay;
+use crate::metadata_log::verdict::{NotRead, State, Verdict};
+use crate::metadata_log::{Diagnosis, Event, Output, Payload, Report, Sink, Totals};
 
 /// The maximum number of bytes that the state takes from compressed batches. No node compresses a
 /// metadata log, and a compressed batch of a few KB can have records of many GB.

@@ -4,16 +4,20 @@ use alloc::format;
 use alloc::string::{String, ToString};
 use core::mem;
 
+use krabka_format_formatter::append;
+use krabka_format_formatter::json::encoded;
+use krabka_format_formatter::records::kafka::schema::write_string;
+use krabka_format_formatter::records::{
+    AclOperation, AclPermission, PatternType, ResourceType, VoterEndpoint,
+};
+use krabka_format_formatter::shown::Shown;
 use serde::Serialize;
 use serde_json::{Value as Json, json};
 
-use crate::append;
-use crate::image::{AccessControl, ClusterImage, Configured, List, Partition, Topic, Topics};
-use crate::json::encoded;
-use crate::log::Output;
-use crate::records::kafka::schema::write_string;
-use crate::records::{AclOperation, AclPermission, PatternType, ResourceType, VoterEndpoint};
-use crate::shown::Shown;
+use crate::metadata_log::Output;
+use crate::metadata_log::image::{
+    AccessControl, ClusterImage, Configured, List, Partition, Topic, Topics,
+};
 
 /// Prints the whole image, or what it has about one topic.
 pub(super) fn print(

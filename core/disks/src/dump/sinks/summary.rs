@@ -5,17 +5,17 @@ use alloc::format;
 use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 
+use krabka_format_formatter::ids::Uuid;
+use krabka_format_formatter::json::{encoded, object};
+use krabka_format_formatter::records::MetadataRecord;
+use krabka_format_formatter::records::kafka::log::{Batch, Log, Record};
+use krabka_format_formatter::records::kafka::metadata;
+use krabka_format_formatter::records::kafka::schema::ControlType;
+use krabka_format_formatter::shown::Shown;
 use serde_json::json;
 
-use crate::ids::Uuid;
-use crate::json::{encoded, object};
-use crate::log::content::Content;
-use crate::log::{Event, Output, Payload, Report, Sink, Totals};
-use crate::records::MetadataRecord;
-use crate::records::kafka::log::{Batch, Log, Record};
-use crate::records::kafka::metadata;
-use crate::records::kafka::schema::ControlType;
-use crate::shown::Shown;
+use crate::metadata_log::content::Content;
+use crate::metadata_log::{Event, Output, Payload, Report, Sink, Totals};
 
 /// The maximum number of entries to keep in a list, so that no log fills the memory.
 const MOST_KEPT: usize = 100_000;

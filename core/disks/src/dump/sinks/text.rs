@@ -6,19 +6,20 @@ use alloc::format;
 use alloc::string::String;
 use core::fmt::{self, Write as _};
 
+use krabka_format_formatter::append;
+use krabka_format_formatter::java::properties;
+use krabka_format_formatter::java::text::decode_utf8;
+use krabka_format_formatter::records::kafka::batch::{BatchHeader, Compression};
+use krabka_format_formatter::records::kafka::log::{Batch, Log, Record};
+use krabka_format_formatter::records::kafka::metadata;
+use krabka_format_formatter::shown::Shown;
+
 use super::{payload, seeded};
-use crate::append;
 use crate::dump::options::Options;
 use crate::dump::time::IsoTime;
-use crate::java::properties;
-use crate::java::text::decode_utf8;
-use crate::log::content::Content;
-use crate::log::file_name::{FileKind, file_name};
-use crate::log::{Event, Payload, Report, Sink};
-use crate::records::kafka::batch::{BatchHeader, Compression};
-use crate::records::kafka::log::{Batch, Log, Record};
-use crate::records::kafka::metadata;
-use crate::shown::Shown;
+use crate::metadata_log::content::Content;
+use crate::metadata_log::file_name::{FileKind, file_name};
+use crate::metadata_log::{Event, Payload, Report, Sink};
 
 /// The text before a metadata record.
 const PAYLOAD: &str = " payload: {";

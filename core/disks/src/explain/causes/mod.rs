@@ -7,15 +7,17 @@
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
+use krabka_format_formatter::Code;
+
 use super::explanation;
-use crate::Code;
+use logged::logged;
 
 /// Defines the rows of a file: kind, codes, signs, meaning, and the sentences of the next step.
 macro_rules! causes {
     ($($kind:ident $($code:ident)|+, $($sign:literal)|+, $meaning:literal, $($step:expr),+;)+) => {
         pub(super) const ROWS: &[super::CauseRow] = &[$(super::CauseRow {
             kind: super::CauseKind::$kind,
-            codes: &[$(crate::Code::$code),+],
+            codes: &[$(krabka_format_formatter::Code::$code),+],
             signs: &[$($sign),+],
             meaning: $meaning,
             step: &[$($step),+],
@@ -34,7 +36,6 @@ mod quorum;
 mod scripts;
 mod security;
 
-use logged::logged;
 pub(crate) use marks::{MARKS, Mark, Stage};
 
 /// A log cannot show that a change to a disk is safe.

@@ -6,15 +6,16 @@ use alloc::format;
 use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 
+use krabka_format_formatter::ids::Uuid;
+use krabka_format_formatter::records::ScramMechanism;
+use krabka_format_formatter::records::kafka::FieldError;
+use krabka_format_formatter::records::kafka::control::endpoint;
+use krabka_format_formatter::records::kafka::message::Reader;
+use krabka_format_formatter::records::kafka::schema::{Frame, Struct, Value, decode_metadata};
+
 use super::error::Conflict;
 use super::partition::Update;
 use super::{AccessControl, Configured, Grouped, Metadata, Registration, Token, key};
-use crate::ids::Uuid;
-use crate::records::ScramMechanism;
-use crate::records::kafka::FieldError;
-use crate::records::kafka::control::endpoint;
-use crate::records::kafka::message::Reader;
-use crate::records::kafka::schema::{Frame, Struct, Value, decode_metadata};
 
 /// What decides the effect of a record, besides the image.
 #[derive(Debug, Default)]

@@ -2,12 +2,11 @@
 
 use alloc::string::String;
 
+use krabka_format_formatter::ids::Uuid;
+use krabka_format_formatter::records::kafka::schema::PayloadError;
+use krabka_format_formatter::records::kafka::{ControlError, FieldError};
+use krabka_format_formatter::shown::Shown;
 use thiserror::Error;
-
-use crate::ids::Uuid;
-use crate::records::kafka::schema::PayloadError;
-use crate::records::kafka::{ControlError, FieldError};
-use crate::shown::Shown;
 
 /// The maximum number of partitions in an image.
 pub(super) const MOST_PARTITIONS: usize = 4_000_000;

@@ -15,10 +15,9 @@ use alloc::collections::BTreeMap;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use krabka_format_formatter::ids::Uuid;
+use krabka_format_formatter::records::{VoterEndpoint, VoterRecord};
 use serde::Serialize;
-
-use crate::ids::Uuid;
-use crate::records::{VoterEndpoint, VoterRecord};
 
 pub(crate) use partition::{List, Partition};
 pub(crate) use replay::Replay;

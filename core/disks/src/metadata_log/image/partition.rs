@@ -1,9 +1,8 @@
 //! A partition, and its two records. A large log has millions of them, so they are read in place.
 
+use krabka_format_formatter::ids::Uuid;
+use krabka_format_formatter::records::kafka::message::{FieldError, Reader};
 use smallvec::SmallVec;
-
-use crate::ids::Uuid;
-use crate::records::kafka::message::{FieldError, Reader};
 
 /// The lists of a partition. Those that are usually empty come last, where they take no room.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

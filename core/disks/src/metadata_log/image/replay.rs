@@ -6,16 +6,17 @@ use alloc::vec::Vec;
 use core::ops::Range;
 use core::{hint, mem};
 
+use krabka_format_formatter::ids::Uuid;
+use krabka_format_formatter::records::kafka::log::{Batch, Record};
+use krabka_format_formatter::records::kafka::message::Reader;
+use krabka_format_formatter::records::kafka::schema::Frame;
+use krabka_format_formatter::records::kafka::{EncodeError, control, metadata};
+use krabka_format_formatter::records::{ControlRecord, MetadataRecord};
+
 use super::apply::Rules;
 use super::error::{Conflict, MOST_PARTITIONS, Missing, Rejected, TooLarge};
 use super::{ClusterImage, Metadata, key};
-use crate::ids::Uuid;
-use crate::log::file_name::FileKind;
-use crate::records::kafka::log::{Batch, Record};
-use crate::records::kafka::message::Reader;
-use crate::records::kafka::schema::Frame;
-use crate::records::kafka::{EncodeError, control, metadata};
-use crate::records::{ControlRecord, MetadataRecord};
+use crate::metadata_log::file_name::FileKind;
 
 /// The most memory that one byte of a record takes, when it is decoded or in the image.
 const GROWTH: usize = 128;

@@ -6,12 +6,12 @@ use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 use core::{iter, mem};
 
+use krabka_format_formatter::ids::Uuid;
 use smallvec::SmallVec;
 
 use super::error::Conflict;
 use super::partition::{List, Partition, Update};
 use super::partitions::Partitions;
-use crate::ids::Uuid;
 
 #[derive(Debug)]
 pub(crate) struct Topic {

@@ -3,12 +3,15 @@
 use alloc::boxed::Box;
 use alloc::vec::Vec;
 
+use krabka_format_formatter::filesystem::{ReadFile, fill};
+use krabka_format_formatter::records::crc32c;
+use krabka_format_formatter::records::kafka::batch::{
+    BatchHeader, HEADER_LENGTH, MAGIC, UNCHECKED_LENGTH,
+};
+use krabka_format_formatter::records::kafka::control;
+use krabka_format_formatter::records::kafka::log::{Records, is_old_message, to_u64};
+
 use super::{Budget, NotRead};
-use crate::filesystem::{ReadFile, fill};
-use crate::records::crc32c;
-use crate::records::kafka::batch::{BatchHeader, HEADER_LENGTH, MAGIC, UNCHECKED_LENGTH};
-use crate::records::kafka::control;
-use crate::records::kafka::log::{Records, is_old_message, to_u64};
 
 /// Many files are only opened for their first batch, so reads begin small, and then double.
 const FIRST_PART_BYTES: usize = 4 << 10;

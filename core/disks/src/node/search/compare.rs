@@ -3,10 +3,11 @@
 use alloc::collections::BTreeMap;
 use core::ops::RangeInclusive;
 
+use krabka_format_formatter::diagnostics::Target;
+use krabka_format_formatter::records::kafka::batch::BatchHeader;
+
 use super::batches::Batches;
 use super::{Fingerprint, NotRead, Search};
-use crate::records::kafka::batch::BatchHeader;
-use crate::remedy::Target;
 
 /// The files of a log, by their first offsets.
 pub(crate) type Segments = BTreeMap<i64, Target>;

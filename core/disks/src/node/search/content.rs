@@ -3,12 +3,13 @@
 use alloc::boxed::Box;
 use alloc::collections::BTreeSet;
 
+use krabka_format_formatter::diagnostics::Target;
+use krabka_format_formatter::filesystem::fill;
+use krabka_format_formatter::records::kafka::batch::BatchHeader;
+use krabka_format_formatter::records::kafka::compression::GzipFile;
+
 use super::batches::Batches;
 use super::{NotRead, Search};
-use crate::filesystem::fill;
-use crate::records::kafka::batch::BatchHeader;
-use crate::records::kafka::compression::GzipFile;
-use crate::remedy::Target;
 
 /// The bytes in which a glance looks for a batch. A heap dump is no reason for a slow answer.
 const GLANCED_BYTES: u64 = 1 << 20;

@@ -18,10 +18,11 @@ mod tree;
 use alloc::boxed::Box;
 use core::cell::Cell;
 
+use krabka_format_formatter::diagnostics::Target;
+use krabka_format_formatter::filesystem::{Directory, ErrorKind, Fault, Operation, ReadFile};
+use krabka_format_formatter::records::kafka::log::to_u64;
+
 use super::{Files, OpenNode};
-use crate::filesystem::{Directory, ErrorKind, Fault, Operation, ReadFile};
-use crate::records::kafka::log::to_u64;
-use crate::remedy::Target;
 
 pub(crate) use compare::{Kept, Segments};
 pub(crate) use content::{Content, Extent, Fingerprint, Look};

@@ -3,11 +3,12 @@
 use alloc::vec::Vec;
 use core::ops::Range;
 
+use krabka_format_formatter::diagnostics::Target;
+use krabka_format_formatter::records::kafka::log::to_u64;
+
 use super::batches::Batches;
 use super::{NotRead, Search};
 use crate::node::PartitionFiles;
-use crate::records::kafka::log::to_u64;
-use crate::remedy::Target;
 
 /// Valid batches that are adjacent in a file.
 #[derive(Debug, Clone)]

@@ -4,16 +4,17 @@ use alloc::collections::BTreeSet;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use krabka_format_formatter::diagnostics::Target;
+use krabka_format_formatter::filesystem::{Directory, EntryKind, ErrorKind};
+use krabka_format_formatter::ids::Uuid;
+use krabka_format_formatter::layout::{BROKER_LOCK, LEADER_EPOCHS, PARTITION_METADATA};
+use krabka_format_formatter::meta_properties::{FILE_NAME, MetaProperties};
+
 use super::{MAX_LEVELS, NotRead, Search, Segments};
-use crate::filesystem::{Directory, EntryKind, ErrorKind};
-use crate::ids::Uuid;
-use crate::layout::{BROKER_LOCK, LEADER_EPOCHS, PARTITION_METADATA};
-use crate::log::order::list_at_most;
-use crate::meta_properties::{FILE_NAME, MetaProperties};
+use crate::metadata_log::order::list_at_most;
 use crate::node::folder::whole;
 use crate::node::names::numbered;
 use crate::node::small_files;
-use crate::remedy::Target;
 
 /// A directory, and the small files that say whose it is.
 #[derive(Debug, Clone)]

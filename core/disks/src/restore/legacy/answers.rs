@@ -4,13 +4,16 @@ use alloc::collections::BTreeMap;
 use alloc::collections::btree_map::Entry;
 use alloc::string::ToString as _;
 
+use krabka_format_formatter::filesystem::{
+    EntryKind, ErrorKind, Fault, Filesystem, Operation, join,
+};
+
 use super::Restore;
-use super::error::RestoreRefusal;
-use super::report_file::{self, Unusable};
-use crate::filesystem::{EntryKind, ErrorKind, Fault, Filesystem, Operation, join};
-use crate::log::order::list_at_most;
+use crate::cluster::report::Report;
+use crate::metadata_log::order::list_at_most;
 use crate::node::{Holdings, Replica};
-use crate::rules::quorum::report::Report;
+use crate::quorum::report_file::{self, Unusable};
+use crate::restore::new_log::error::RestoreRefusal;
 
 /// The maximum number of entries in the directory.
 const MOST_ENTRIES: usize = 1000;

@@ -1,5 +1,5 @@
-//! Restores a quorum by formatting: empty directories get the metadata log of a survivor, and one
-//! more segment. No survivor is changed. `docs/RESTORE.md` is the operator's page.
+//! `--restore-from`: restores a quorum by formatting. Empty directories get the metadata log of a
+//! survivor, and one more segment. No survivor is changed.
 //!
 //! ```text
 //! source --read, judge--> Source --+--> the files to copy --+--> the plan of a format
@@ -8,44 +8,30 @@
 //!
 //! | file | job |
 //! |---|---|
-//! | `source` | reads the source, applies the rules, and chooses its files |
-//! | `answers`, `report_file` | read the answers of the survivors |
-//! | `counters` | the epochs and ids with which the cluster goes on |
-//! | `segment` | the records of the new segment |
-//! | `writer`, `packed` | its batches, and its bytes |
+//! | `source` | reads and checks the source |
+//! | `answers` | reads the reports of the survivors |
 //! | `staging` | the steps, and the check of their result |
-//! | `notes` | what a plan and a run say about losses |
-//! | `error` | the refusals beside those of `rules::quorum::restore` |
 
 mod answers;
-pub(crate) mod copied;
-pub(crate) mod counters;
-pub(crate) mod error;
-pub(crate) mod notes;
-mod packed;
-pub(crate) mod report_file;
-pub(crate) mod segment;
 pub(crate) mod source;
 mod staging;
-mod writer;
 
 use alloc::boxed::Box;
 use alloc::collections::BTreeSet;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use crate::filesystem::Filesystem;
-use crate::format::{
+use krabka_format_formatter::filesystem::Filesystem;
+use krabka_format_formatter::format::{
     Event, FailedRun, Platform, Report, Request, RunOptions, check_outside_restoring, run_restoring,
 };
-use crate::log_directories::{State, observe_nested};
+use krabka_format_formatter::log_directories::{State, observe_nested};
+
 use crate::node::{Holdings, OpenLinked};
 use crate::quorum::holdings_in;
-use error::RestoreRefusal;
+use crate::restore::new_log::error::RestoreRefusal;
 use staging::Staging;
 
-#[doc(hidden)]
-pub use crate::log_directories::restoring::{Unfinished, files_to_replace};
 pub use crate::node::{InvalidSurvivor, Survivor};
 #[doc(hidden)]
 pub use answers::is_answer;
@@ -92,7 +78,7 @@ pub struct FileProgress<'a> {
 /// features are those of the source.
 ///
 /// # Errors
-/// [`FailedRun`], as for [`format::run`](crate::format::run).
+/// [`FailedRun`], as for [`format::run`](krabka_format_formatter::format::run).
 pub fn run(
     request: &Request,
     restore: &Restore,
@@ -117,7 +103,7 @@ pub fn run(
     ended
 }
 
-/// Does what [`format::check_outside`](crate::format::check_outside) does, before a restore in a
+/// Does what [`format::check_outside`](krabka_format_formatter::format::check_outside) does, before a restore in a
 /// sandbox. Only the guest reads the source.
 ///
 /// # Errors

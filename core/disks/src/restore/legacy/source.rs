@@ -5,27 +5,27 @@ use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use sha2::{Digest as _, Sha256};
-
-use super::copied::{chosen_files, metadata_version};
-use super::error::RestoreRefusal;
-use super::segment::{self, Purpose, Segment};
-use super::{FileProgress, Restore, answers};
-use crate::filesystem::{
+use krabka_format_formatter::filesystem::{
     Directory, ErrorKind, Fault, Filesystem, Opened, Operation, ReadFile, in_blocks, join,
 };
-use crate::format::{Quorum as Requested, Request};
-use crate::ids::Uuid;
-use crate::image::ClusterImage;
-use crate::layout::{Layout, METADATA_PARTITION};
-use crate::log::verdict::Verdict;
-use crate::log::{Diagnosis, Output};
+use krabka_format_formatter::format::{Quorum as Requested, Request};
+use krabka_format_formatter::ids::Uuid;
+use krabka_format_formatter::layout::{Layout, METADATA_PARTITION};
+use krabka_format_formatter::shown::with_noun;
+use krabka_format_formatter::voters::VoterSet;
+use sha2::{Digest as _, Sha256};
+
+use super::{FileProgress, Restore, answers};
+use crate::cluster::inputs::Inputs;
+use crate::cluster::restore::{Fates, Members, judge_fates, judge_source};
+use crate::cluster::{Quorum, listed};
+use crate::metadata_log::image::ClusterImage;
+use crate::metadata_log::verdict::Verdict;
+use crate::metadata_log::{Diagnosis, Output};
 use crate::node::{Beginning, Files, Holdings, Replica, Replicas};
-use crate::rules::quorum::inputs::Inputs;
-use crate::rules::quorum::restore::{Fates, Members, judge_fates, judge_source};
-use crate::rules::quorum::{Quorum, listed};
-use crate::shown::with_noun;
-use crate::voters::VoterSet;
+use crate::restore::new_log::copied::{chosen_files, metadata_version};
+use crate::restore::new_log::error::RestoreRefusal;
+use crate::restore::new_log::segment::{self, Purpose, Segment};
 
 /// A log that is ready to be staged.
 #[derive(Debug)]

@@ -5,21 +5,27 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use krabka_format_formatter::diagnostics::{Depth, DirectoryFacts, NodeFacts};
+use krabka_format_formatter::filesystem::{Filesystem, Readers, fill, join};
+use krabka_format_formatter::format::{
+    FormatError, PlannedFile, Remark, Report, Request, Restoration,
+};
+use krabka_format_formatter::ids::Uuid;
+use krabka_format_formatter::layout::METADATA_PARTITION;
+use krabka_format_formatter::log_directories::restoring::COMMENT;
+use krabka_format_formatter::log_directories::{
+    BrokerData, Leftovers, Place, Source, State, Steps, Survey,
+};
+use krabka_format_formatter::meta_properties::{FILE_NAME, TEMPORARY_FILE_NAME};
+use krabka_format_formatter::shown::Shown;
 use sha2::{Digest as _, Sha256};
 
-use super::error::RestoreRefusal;
 use super::source::{Copied, RestoredLog, Watched, files};
-use super::{FileProgress, Restore, notes};
-use crate::filesystem::{Filesystem, Readers, fill, join};
-use crate::format::{FormatError, PlannedFile, Remark, Report, Request, Restoration};
-use crate::ids::Uuid;
-use crate::layout::METADATA_PARTITION;
-use crate::log_directories::restoring::COMMENT;
-use crate::log_directories::{BrokerData, Leftovers, Place, Source, State, Steps, Survey};
-use crate::meta_properties::{FILE_NAME, TEMPORARY_FILE_NAME};
-use crate::node::{Depth, DirectoryFacts, NodeFacts, NodeOnDisk, Scope};
-use crate::rules::start::judge_staged_log;
-use crate::shown::Shown;
+use super::{FileProgress, Restore};
+use crate::node::{NodeOnDisk, Scope};
+use crate::quorum::notes;
+use crate::restore::new_log::error::RestoreRefusal;
+use crate::startup::judge_staged_log;
 
 /// A log may have credentials and stored passwords.
 const READERS: Readers = Readers::Owner;

@@ -2,10 +2,11 @@
 
 use alloc::vec::Vec;
 
+use krabka_format_formatter::features::{Feature, MetadataVersion};
+use krabka_format_formatter::log_directories::restoring::MOST_FILES;
+
 use super::error::RestoreRefusal;
-use crate::features::{Feature, MetadataVersion};
-use crate::image::ClusterImage;
-use crate::log_directories::restoring::MOST_FILES;
+use crate::metadata_log::image::ClusterImage;
 use crate::node::LoadedLog;
 
 pub(crate) fn metadata_version(image: &ClusterImage) -> Result<MetadataVersion, RestoreRefusal> {

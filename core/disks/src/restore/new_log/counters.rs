@@ -5,8 +5,8 @@
 //! ignores metadata with an earlier leader epoch. So each counter jumps by more than a cluster uses.
 //! `docs/RESTORE.md` says why the other counters and ids need no jump.
 
-use crate::image::Metadata;
-use crate::rules::quorum::inputs::{Fingerprint, Inputs};
+use crate::cluster::inputs::{Fingerprint, Inputs};
+use crate::metadata_log::image::Metadata;
 
 /// The jump of leader epochs and partition epochs. With an election each minute, a partition needs
 /// two years for it.

@@ -2,14 +2,15 @@
 
 use alloc::string::{String, ToString as _};
 
-use crate::Code;
-use crate::filesystem::FsError;
-use crate::format::{FormatError, RestoreError};
-use crate::ids::Uuid;
-use crate::log_directories::restoring::MOST_FILES;
-use crate::records::kafka::EncodeError;
-use crate::rules::quorum::restore::Unsafe;
-use crate::shown::Shown;
+use krabka_format_formatter::Code;
+use krabka_format_formatter::filesystem::FsError;
+use krabka_format_formatter::format::{FormatError, RestoreError};
+use krabka_format_formatter::ids::Uuid;
+use krabka_format_formatter::log_directories::restoring::MOST_FILES;
+use krabka_format_formatter::records::kafka::EncodeError;
+use krabka_format_formatter::shown::Shown;
+
+use crate::cluster::restore::Unsafe;
 
 #[derive(Debug, Clone, thiserror::Error)]
 pub(crate) enum RestoreRefusal {

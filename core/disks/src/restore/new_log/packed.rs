@@ -5,10 +5,9 @@ use alloc::boxed::Box;
 use alloc::rc::Rc;
 use alloc::vec::Vec;
 
+use krabka_format_formatter::filesystem::{ErrorKind, Fault, Operation, ReadFile};
+use krabka_format_formatter::log_directories::MadeFile;
 use sha2::{Digest as _, Sha256};
-
-use crate::filesystem::{ErrorKind, Fault, Operation, ReadFile};
-use crate::log_directories::MadeFile;
 
 #[derive(Debug, Default)]
 pub(super) struct Packer {
@@ -18,10 +17,10 @@ pub(super) struct Packer {
 }
 
 #[derive(Debug, Clone)]
-pub(super) struct Packed {
+pub(crate) struct Packed {
     parts: Rc<[Box<[u8]>]>,
-    pub(super) size: u64,
-    pub(super) sha256: [u8; 32],
+    pub(crate) size: u64,
+    pub(crate) sha256: [u8; 32],
 }
 
 #[derive(Debug)]
@@ -86,7 +85,7 @@ impl ReadFile for Unpacker {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::filesystem::fill;
+    use krabka_format_formatter::filesystem::fill;
 
     #[test]
     fn gives_back_its_parts_in_reads_of_any_size() {

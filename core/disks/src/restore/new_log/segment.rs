@@ -5,23 +5,24 @@ use alloc::boxed::Box;
 use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 
+use krabka_format_formatter::features::MetadataVersion;
+use krabka_format_formatter::filesystem::ReadFile;
+use krabka_format_formatter::format::{Restored, UncleanElection, voter_record};
+use krabka_format_formatter::ids::Uuid;
+use krabka_format_formatter::log_directories::MadeFile as _;
+use krabka_format_formatter::records::ControlRecord;
+use krabka_format_formatter::records::kafka::EncodeError;
+use krabka_format_formatter::records::kafka::metadata::changes::{self, PartitionState, Resource};
+
 use super::counters::Counters;
 use super::error::RestoreRefusal;
 use super::writer::{Writer, Written};
-use crate::features::MetadataVersion;
-use crate::filesystem::ReadFile;
-use crate::format::{Restored, UncleanElection, voter_record};
-use crate::ids::Uuid;
-use crate::image::{ClusterImage, Configured, List, Metadata};
-use crate::log_directories::MadeFile as _;
+use crate::cluster::inputs::{Fingerprint, Inputs};
+use crate::cluster::leaders::{Loss, Nodes, Succession};
+use crate::cluster::outlook::{self, Change, Logged, Outlook};
+use crate::cluster::remains::Held;
+use crate::metadata_log::image::{ClusterImage, Configured, List, Metadata};
 use crate::node::segment_file;
-use crate::records::ControlRecord;
-use crate::records::kafka::EncodeError;
-use crate::records::kafka::metadata::changes::{self, PartitionState, Resource};
-use crate::rules::quorum::inputs::{Fingerprint, Inputs};
-use crate::rules::quorum::leaders::{Loss, Nodes, Succession};
-use crate::rules::quorum::outlook::{self, Change, Logged, Outlook};
-use crate::rules::quorum::remains::Held;
 
 pub(crate) const UNCLEAN: &str = "unclean.leader.election.enable";
 
@@ -35,7 +36,7 @@ const COMPACTED: [&str; 2] = ["__consumer_offsets", "__transaction_state"];
 #[derive(Debug)]
 pub(crate) struct Segment {
     pub(crate) name: String,
-    pub(super) written: Written,
+    pub(crate) written: Written,
     /// It gets the lists of the outlook when the run ends.
     pub(crate) restored: Restored,
     pub(crate) outlook: Outlook,

@@ -3,12 +3,13 @@
 use alloc::vec::Vec;
 use core::mem;
 
+use krabka_format_formatter::records::ControlRecord;
+use krabka_format_formatter::records::kafka::EncodeError;
+use krabka_format_formatter::records::kafka::batch::{Attributes, Record};
+use krabka_format_formatter::records::kafka::snapshot::{FileWriter, control_record};
+
 use super::packed::{Packed, Packer};
 use crate::node::LogEnd;
-use crate::records::ControlRecord;
-use crate::records::kafka::EncodeError;
-use crate::records::kafka::batch::{Attributes, Record};
-use crate::records::kafka::snapshot::{FileWriter, control_record};
 
 /// With this many records, a batch stays far below the size that a follower fetches.
 const BATCH_RECORDS: usize = 2000;
@@ -27,9 +28,9 @@ pub(super) struct Writer {
 
 /// A whole segment.
 #[derive(Debug)]
-pub(super) struct Written {
-    pub(super) bytes: Packed,
-    pub(super) end: LogEnd,
+pub(crate) struct Written {
+    pub(crate) bytes: Packed,
+    pub(crate) end: LogEnd,
 }
 
 impl Writer {

@@ -7,15 +7,15 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use krabka_format_formatter::diagnostics::Consequence::{Fails, Note, Unknown};
+use krabka_format_formatter::diagnostics::{Action, Finding, Target};
+use krabka_format_formatter::filesystem::EntryKind;
+use krabka_format_formatter::layout::{OLD_ASIDE, REPAIR_BEGUN, further_asides, is_aside};
+
 use super::guard::Guard;
 use super::logs::LiveLogs;
-use crate::filesystem::EntryKind;
-use crate::layout::{OLD_ASIDE, REPAIR_BEGUN, further_asides, is_aside};
-use crate::problems::elsewhere as problem;
-use crate::remedy::{Action, Target, elsewhere as remedy};
-use crate::rules::Consequence::{Fails, Note, Unknown};
-use crate::rules::Finding;
-use crate::rules::start::{Listed, Start};
+use crate::startup::misplaced_records::{problems as problem, remedies as remedy};
+use crate::startup::{Listed, Start};
 
 /// The lowest `metadata.version` level that requires Kafka 3.7.
 const LEVEL_OF_3_7: i16 = 15;
@@ -77,7 +77,7 @@ fn rename_unmovable_directories(
     unused_names: &mut dyn Iterator<Item = String>,
 ) {
     for finding in findings {
-        if finding.code() == crate::Code::ForeignName
+        if finding.code() == krabka_format_formatter::Code::ForeignName
             && let Some(proposed) = finding.remedy()
             && let [Action::MoveAside(entry)] = proposed.actions()
             && entry.directory == log_dir.path
@@ -109,7 +109,10 @@ fn check_removable(logs: &LiveLogs<'_>, folder: &Target) -> Finding {
     };
     match repairs.unwrap_or_default().into_iter().find(is_unfinished) {
         Some(name) => Note
-            .at(path, problem::aside_unfinished(crate::shown::Shown(&name)))
+            .at(
+                path,
+                problem::aside_unfinished(krabka_format_formatter::shown::Shown(&name)),
+            )
             .with(remedy::resume_repair()),
         None => Note
             .at(path, problem::aside_removable())

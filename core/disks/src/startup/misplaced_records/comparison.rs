@@ -8,16 +8,17 @@ use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec::Vec;
 use core::ops::RangeInclusive;
 
+use krabka_format_formatter::diagnostics::Target;
+use krabka_format_formatter::layout::QUORUM_STATE;
+
 use super::found_files::FoundFile;
 use super::logs::{LiveLogs, LogName, METADATA};
 use super::recovery::{PlanError, RecoveryPlan};
 use super::{segments, whole_directory};
-use crate::layout::QUORUM_STATE;
 use crate::node::names::{is_leftover, snapshot_in};
 use crate::node::search::{Content, FoundDirectory, Kept, NotRead, Segments};
-use crate::remedy::Target;
-use crate::remedy::elsewhere::Obstacle;
 use crate::remedy::peers::Peers;
+use crate::startup::misplaced_records::remedies::Obstacle;
 
 /// The result of the comparison for one log.
 #[derive(Default)]

@@ -6,21 +6,21 @@
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec::Vec;
 
+use krabka_format_formatter::Code;
+use krabka_format_formatter::diagnostics::Consequence::{self, Degraded, Note, Unknown};
+use krabka_format_formatter::diagnostics::{Action, Finding, Remedy, Target};
+use krabka_format_formatter::layout::{ASIDE, is_aside};
+use krabka_format_formatter::partition_name::PartitionName;
+
 use super::comparison::{ComparisonResult, has_peers};
 use super::found_files::FoundFile;
 use super::logs::{LiveLogs, LogName, METADATA, is_loss};
 use super::owner::Owner;
 use super::recovery::RecoveryPlan;
-use crate::Code;
-use crate::layout::{ASIDE, is_aside};
 use crate::node::names::from_offset;
 use crate::node::search::{NotRead, UnreadEntry};
-use crate::partition_name::PartitionName;
-use crate::problems::elsewhere as problem;
-use crate::remedy::elsewhere::{self as remedy, Obstacle};
-use crate::remedy::{Action, Remedy, Target};
-use crate::rules::Consequence::{self, Degraded, Note, Unknown};
-use crate::rules::Finding;
+use crate::startup::misplaced_records::problems as problem;
+use crate::startup::misplaced_records::remedies::{self as remedy, Obstacle};
 
 pub(super) struct FindingsBuilder<'a, 'b> {
     logs: &'b LiveLogs<'a>,

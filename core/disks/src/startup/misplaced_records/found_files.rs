@@ -6,14 +6,15 @@
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
+use krabka_format_formatter::diagnostics::Target;
+use krabka_format_formatter::layout::{ASIDE, is_aside};
+
 use super::logs::{LiveLogs, LogName, METADATA};
 use super::owner::Owner;
-use crate::layout::{ASIDE, is_aside};
 use crate::node::names::{
     from_offset, is_auxiliary, is_kafkas, is_leftover, numbered, snapshot_in,
 };
 use crate::node::search::{Content, FoundDirectory, Look, NotRead, Tree};
-use crate::remedy::Target;
 
 /// A misplaced segment or snapshot.
 #[derive(Debug, Clone)]

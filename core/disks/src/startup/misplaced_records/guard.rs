@@ -7,16 +7,16 @@
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec::Vec;
 
+use krabka_format_formatter::diagnostics::{Action, Finding, Remedy, Target};
+use krabka_format_formatter::layout::BOOTSTRAP_CHECKPOINT;
+
 use super::logs::{LiveLogs, LogName};
 use super::owner::Owner;
-use crate::layout::BOOTSTRAP_CHECKPOINT;
 use crate::node::names::{is_leftover, numbered, snapshot_in};
 use crate::node::search::{
     Content, FoundDirectory, Kept, Look, NotRead, Search, Segments, Tree, UnreadEntry,
 };
-use crate::remedy::elsewhere::{self as remedy, Loss};
-use crate::remedy::{Action, Remedy, Target};
-use crate::rules::Finding;
+use crate::startup::misplaced_records::remedies::{self as remedy, Loss};
 
 /// A finding whose remedy satisfies INV-11.
 pub(crate) struct Guarded(Finding);
@@ -260,7 +260,7 @@ impl<'a, 'b> Guard<'a, 'b> {
 }
 
 /// Returns whether `directory` has every record of `other`.
-pub(in crate::rules::start) fn has_all_records(
+pub(in crate::startup) fn has_all_records(
     search: &Search<'_>,
     directory: &FoundDirectory,
     other: &FoundDirectory,

@@ -10,19 +10,19 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::cell::{OnceCell, RefCell};
 
-use crate::Code;
-use crate::filesystem::EntryKind;
-use crate::ids::Uuid;
-use crate::image::Topics;
-use crate::layout::{METADATA_PARTITION, METADATA_TOPIC};
+use krabka_format_formatter::Code;
+use krabka_format_formatter::diagnostics::Consequence::Note;
+use krabka_format_formatter::diagnostics::{Finding, Target};
+use krabka_format_formatter::filesystem::EntryKind;
+use krabka_format_formatter::ids::Uuid;
+use krabka_format_formatter::layout::{METADATA_PARTITION, METADATA_TOPIC};
+use krabka_format_formatter::partition_name::{PartitionName, PartitionState};
+
+use crate::metadata_log::image::Topics;
 use crate::node::search::{Content, Fingerprint, FoundDirectory, Look, NotRead, Search};
 use crate::node::{Checkpointed, partition_key};
-use crate::partition_name::{PartitionName, PartitionState};
-use crate::remedy::Target;
-use crate::rules::Consequence::Note;
-use crate::rules::Finding;
-use crate::rules::start::files::METADATA_TOPIC_ID;
-use crate::rules::start::{Listed, Start};
+use crate::startup::files::METADATA_TOPIC_ID;
+use crate::startup::{Listed, Start};
 
 /// The findings which show that a log lacks records or cannot serve them.
 const LOSS_CODES: [Code; 15] = [
@@ -45,7 +45,7 @@ const LOSS_CODES: [Code; 15] = [
 
 /// A partition, or the metadata log.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, derive_more::Display)]
-#[display("{}-{partition}", crate::shown::Shown(topic))]
+#[display("{}-{partition}", krabka_format_formatter::shown::Shown(topic))]
 pub(super) struct LogName<'a> {
     pub(super) topic: &'a str,
     pub(super) partition: i32,

@@ -20,6 +20,7 @@
 //! | `findings` | the findings, and what they replace |
 //! | `aside` | the folders into which repairs move entries |
 //! | `guard` | INV-11, which every remedy passes |
+//! | `problems`, `remedies` | the messages that these files share |
 //!
 //! Unlike the other rules, these read files on demand, because each comparison decides which files
 //! must be read next.
@@ -32,28 +33,30 @@ mod guard;
 mod logs;
 mod nested;
 mod owner;
+pub(crate) mod problems;
 mod recovery;
+pub(crate) mod remedies;
 mod segments;
 mod whole_directory;
 
 use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
 
-use self::findings::FindingsBuilder;
-use self::found_files::{FoundFile, FoundFiles};
-use self::guard::Guard;
-use self::logs::{LiveLogs, METADATA};
+use krabka_format_formatter::diagnostics::{Finding, Target, placement};
+use krabka_format_formatter::filesystem::EntryKind;
+use krabka_format_formatter::layout::{METADATA_PARTITION, METADATA_TOPIC, REMOTE_INDEX_CACHE};
+use krabka_format_formatter::partition_name::{PartitionName, PartitionState};
+
 use super::files::METADATA_TOPIC_ID;
 use super::{PartitionDirectory, Start};
-use crate::filesystem::EntryKind;
-use crate::layout::{METADATA_PARTITION, METADATA_TOPIC, REMOTE_INDEX_CACHE};
 use crate::node::PartitionFacts;
 use crate::node::names::is_auxiliary;
 use crate::node::search::{Search, Tree};
-use crate::partition_name::{PartitionName, PartitionState};
-use crate::remedy::Target;
-use crate::remedy::elsewhere::Obstacle;
-use crate::rules::{Finding, placement};
+use crate::startup::misplaced_records::remedies::Obstacle;
+use findings::FindingsBuilder;
+use found_files::{FoundFile, FoundFiles};
+use guard::Guard;
+use logs::{LiveLogs, METADATA};
 
 pub(crate) use guard::Guarded;
 pub(super) use guard::has_all_records;

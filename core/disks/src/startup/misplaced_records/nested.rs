@@ -4,12 +4,13 @@
 
 use alloc::string::String;
 
+use krabka_format_formatter::diagnostics::Target;
+use krabka_format_formatter::layout::{METADATA_PARTITION, is_aside};
+use krabka_format_formatter::partition_name::PartitionName;
+
 use super::logs::LiveLogs;
-use crate::layout::{METADATA_PARTITION, is_aside};
 use crate::node::LoadedLog;
 use crate::node::search::{Content, FoundDirectory, Look};
-use crate::partition_name::PartitionName;
-use crate::remedy::Target;
 
 /// Returns whether `inner` has the node's records while the configured directory has none. If both
 /// have records, `inner` is a backup or a second disk, and its partitions are checked individually.

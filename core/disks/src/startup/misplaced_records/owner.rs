@@ -6,14 +6,15 @@
 
 use alloc::vec::Vec;
 
+use krabka_format_formatter::diagnostics::Target;
+use krabka_format_formatter::layout::METADATA_PARTITION;
+
 use super::logs::{LiveLogs, LogName, METADATA};
-use crate::image::Topic;
-use crate::layout::METADATA_PARTITION;
+use crate::metadata_log::image::Topic;
 use crate::node::names::numbered;
 use crate::node::search::{Content, Fingerprint, FoundDirectory, Look, NotRead};
 use crate::node::segment_file;
-use crate::remedy::Target;
-use crate::rules::start::files::METADATA_TOPIC_ID;
+use crate::startup::files::METADATA_TOPIC_ID;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Owner<'a> {
@@ -65,7 +66,9 @@ impl<'a> LiveLogs<'a> {
     /// `orders-1.old`.
     pub(super) fn owner_by_name(&self, entry: &Target) -> Owner<'a> {
         for name in entry.entry.rsplit('/') {
-            if name.starts_with(METADATA_PARTITION) && !crate::layout::is_aside(name) {
+            if name.starts_with(METADATA_PARTITION)
+                && !krabka_format_formatter::layout::is_aside(name)
+            {
                 return Owner::Log(METADATA);
             }
             // Topic names may contain hyphens, so try the longest name first.

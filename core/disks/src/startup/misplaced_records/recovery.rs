@@ -4,9 +4,10 @@
 use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
 
+use krabka_format_formatter::diagnostics::{Action, Target};
+
 use crate::node::search::NotRead;
-use crate::remedy::elsewhere::Obstacle;
-use crate::remedy::{Action, Target};
+use crate::startup::misplaced_records::remedies::Obstacle;
 
 /// The actions that put misplaced records back into a log.
 pub(super) struct RecoveryPlan {

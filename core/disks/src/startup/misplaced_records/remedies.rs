@@ -7,9 +7,9 @@ use alloc::vec::Vec;
 use core::fmt::Display;
 use core::ops::RangeInclusive;
 
-use super::{Action, Condition, Remedy, Target};
-use crate::layout::is_aside;
-use crate::shown::{Shown, counted};
+use krabka_format_formatter::diagnostics::{Action, Condition, Remedy, Target};
+use krabka_format_formatter::layout::is_aside;
+use krabka_format_formatter::shown::{Shown, counted};
 
 /// Why records are not put back.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -8,16 +8,17 @@ use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec::Vec;
 use core::cmp::Reverse;
 
+use krabka_format_formatter::diagnostics::{Action, Target, Transfer};
+use krabka_format_formatter::layout::{LEADER_EPOCHS, PARTITION_METADATA};
+
 use super::found_files::FoundFile;
 use super::logs::{LiveLogs, LogName, METADATA};
 use super::recovery::{PlanError, RecoveryPlan};
-use crate::layout::{LEADER_EPOCHS, PARTITION_METADATA};
 use crate::node::names::snapshot_in;
 use crate::node::search::{Content, Extent, FoundDirectory, Kept, NotRead, Segments};
 use crate::node::segment_file;
-use crate::remedy::elsewhere::Obstacle;
 use crate::remedy::partitions::topic_id_file;
-use crate::remedy::{Action, Target, Transfer};
+use crate::startup::misplaced_records::remedies::Obstacle;
 
 const INDEXES: [&str; 3] = ["index", "timeindex", "txnindex"];
 

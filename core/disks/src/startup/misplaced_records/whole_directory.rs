@@ -7,17 +7,18 @@
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
+use krabka_format_formatter::diagnostics::{Action, Target, Transfer};
+use krabka_format_formatter::layout::{CLEANER_OFFSETS, PARTITION_METADATA, ZERO_CHECKPOINT};
+
 use super::found_files::FoundFile;
 use super::guard::has_all_records;
 use super::logs::{LiveLogs, LogName, METADATA};
 use super::recovery::{PlanError, RecoveryPlan};
-use crate::layout::{CLEANER_OFFSETS, PARTITION_METADATA, ZERO_CHECKPOINT};
 use crate::node::names::{is_auxiliary, is_kafkas, snapshot_in};
 use crate::node::search::{Content, FoundDirectory, Look, NotRead};
 use crate::node::segment_file;
-use crate::remedy::elsewhere::Obstacle;
 use crate::remedy::partitions::topic_id_file;
-use crate::remedy::{Action, Target, Transfer};
+use crate::startup::misplaced_records::remedies::Obstacle;
 
 /// Returns `None` if the log must be recovered segment by segment.
 pub(super) fn plan(

@@ -6,10 +6,11 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::fmt;
 
-use crate::features::{Feature, MetadataVersion};
-use crate::image::{AccessControl, Metadata};
-use crate::records::{AccessControlEntry, FeatureLevel, MetadataRecord};
-use crate::shown::{Shown, counted, noun};
+use krabka_format_formatter::features::{Feature, MetadataVersion};
+use krabka_format_formatter::records::{AccessControlEntry, FeatureLevel, MetadataRecord};
+use krabka_format_formatter::shown::{Shown, counted, noun};
+
+use crate::metadata_log::image::{AccessControl, Metadata};
 
 /// The maximum number of users that a text names.
 const MOST_NAMED: usize = 5;

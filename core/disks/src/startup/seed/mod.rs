@@ -9,17 +9,17 @@
 
 mod lost;
 
+use krabka_format_formatter::diagnostics::Consequence::{Degraded, Unknown};
+use krabka_format_formatter::diagnostics::{Detail, DirectoryFacts, Finding, Unread, problems};
+use krabka_format_formatter::features::{Feature, KafkaVersion};
+use krabka_format_formatter::filesystem::join;
+use krabka_format_formatter::layout::{BOOTSTRAP_RECORDS, Layout};
+use krabka_format_formatter::records::{FeatureLevel, MetadataRecord};
+
 use super::Start;
-use crate::features::{Feature, KafkaVersion};
-use crate::filesystem::join;
-use crate::image::{ClusterImage, key};
-use crate::layout::{BOOTSTRAP_RECORDS, Layout};
-use crate::node::{DirectoryFacts, LoadedLog, Unread};
-use crate::problems::{Detail, problems};
-use crate::records::{FeatureLevel, MetadataRecord};
+use crate::metadata_log::image::{ClusterImage, key};
+use crate::node::LoadedLog;
 use crate::remedy::directories::{add_seed_by_hand, format_for_kafka, keep_the_only_seed};
-use crate::rules::Consequence::{Degraded, Unknown};
-use crate::rules::Finding;
 use lost::Lost;
 
 problems! {

@@ -48,7 +48,8 @@ impl FeatureSettings {
 
     /// Lists the features whose level was requested, by name or by release. The
     /// others get their default levels, except kraft.version, which follows the quorum mode.
-    pub(crate) fn asked(&self) -> BTreeSet<Feature> {
+    #[doc(hidden)]
+    pub fn asked(&self) -> BTreeSet<Feature> {
         let named = self.features.iter();
         let by_release = self.release.iter().map(|_| Feature::MetadataVersion);
         let named = named.filter_map(|(name, _)| Feature::from_name(name));
@@ -96,7 +97,8 @@ pub fn resolve(
 }
 
 /// Resolves the settings for nodes of Apache Kafka, for which release 4.4 is stable too.
-pub(crate) fn resolve_for_kafka(
+#[doc(hidden)]
+pub fn resolve_for_kafka(
     settings: &FeatureSettings,
     quorum: QuorumKind,
 ) -> Result<FinalizedFeatures, FeatureError> {

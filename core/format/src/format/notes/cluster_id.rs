@@ -168,7 +168,8 @@ pub(crate) fn has_other_nodes(request: &Request) -> bool {
 
 /// Returns a note if the requested id is a sample. Does not check whether the cluster is new. An
 /// existing cluster keeps its id, and needs no note.
-pub(crate) fn note_on_sample_id(request: &Request) -> Option<Note> {
+#[doc(hidden)]
+pub fn note_on_sample_id(request: &Request) -> Option<Note> {
     let id = request.cluster_id()?.id;
     let is_sample = SAMPLES.contains(&id.to_string().as_str());
     is_sample.then_some(Note::ClusterId(ClusterIdNote::Sample { id }))

@@ -36,13 +36,16 @@ mod seed;
 mod voters;
 
 pub use cluster_id::ClusterIdNote;
-pub(crate) use cluster_id::{has_other_nodes, note_on_sample_id};
+pub(crate) use cluster_id::has_other_nodes;
+#[doc(hidden)]
+pub use cluster_id::note_on_sample_id;
 pub use differences::Difference;
 use listed::Listed;
 pub use lists::ListNote;
 pub(super) use on_plan::note_on_modes;
 pub use on_plan::notes_on_plan;
-pub(crate) use on_refusal::scram_example;
+#[doc(hidden)]
+pub use on_refusal::scram_example;
 pub use on_refusal::{RefusedValue, note_on_refusal};
 #[doc(hidden)]
 pub use on_refusal::{note_after_refusal, note_on_syntax};

@@ -4,14 +4,13 @@ use alloc::vec::Vec;
 
 use super::{Note, cluster_id, differences};
 use crate::Code;
+use crate::diagnostics::partitions::{self, NewLog};
+use crate::diagnostics::{Consequence, Depth, Finding, NodeFacts, bootstrap, placement};
 use crate::filesystem::{Filesystem, Readers};
 use crate::format::plan::Plan;
 use crate::format::request::{Quorum, Request};
 use crate::layout::Layout;
 use crate::log_directories::Survey;
-use crate::node::{Depth, NodeFacts};
-use crate::rules::partitions::{self, NewLog};
-use crate::rules::{Consequence, Finding, bootstrap, placement};
 
 /// Returns the notes on a plan for these directories, in the order in which they are
 /// printed. Reads files of a formatted metadata log directory.

@@ -119,7 +119,8 @@ pub fn note_on_syntax(error: &FormatError) -> Option<Note> {
 }
 
 /// Returns an example for a bare password, and for a password that a comma has split.
-pub(crate) fn scram_example(error: &FormatError) -> Option<&'static str> {
+#[doc(hidden)]
+pub fn scram_example(error: &FormatError) -> Option<&'static str> {
     let (FormatError::Scram { cause, .. }
     | FormatError::ScramFileContent {
         cause:

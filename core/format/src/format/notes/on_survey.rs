@@ -5,11 +5,11 @@ use alloc::vec::Vec;
 
 use super::Note;
 use crate::Code;
+use crate::diagnostics::partitions::removal;
+use crate::diagnostics::{Depth, NodeFacts};
 use crate::format::remark::Remark;
 use crate::format::request::Request;
 use crate::log_directories::{EnsembleError, State, Survey, SurveyedDirectory};
-use crate::node::{Depth, NodeFacts};
-use crate::rules::partitions::removal;
 use crate::shown::Shown;
 
 /// Returns a note for each directory whose `meta.properties` has a newer version.

@@ -364,7 +364,8 @@ fn snapshot(
 
 /// Returns the record of a voter, with one endpoint, for kraft.version 0 to 1 (Kafka's
 /// `DynamicVoter.toVoterNode`).
-pub(crate) fn voter_record(voter: &Voter) -> VoterRecord {
+#[doc(hidden)]
+pub fn voter_record(voter: &Voter) -> VoterRecord {
     VoterRecord {
         voter_id: voter.node_id,
         directory_id: voter.directory_id,

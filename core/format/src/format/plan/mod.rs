@@ -29,15 +29,16 @@ use super::request::{Request, Seed};
 use super::restoration::Restoration;
 use super::restore_report::RestoreError;
 use crate::Code;
+use crate::diagnostics::identity;
 use crate::ids::{Entropy, EntropyError, Uuid};
 use crate::layout::Layout;
 use crate::log_directories::{State, Survey, SurveyedDirectory};
 use crate::records::{AccessControlEntry, MetadataRecord};
-use crate::rules::identity;
 use crate::seed::ScramFileError;
 
 pub use super::planned_file::PlannedFile;
-pub(crate) use contents::voter_record;
+#[doc(hidden)]
+pub use contents::voter_record;
 pub use planned::{IdSource, Plan, PlannedDirectory};
 
 /// Creates the plan of a run.

@@ -5,13 +5,13 @@ use alloc::vec::Vec;
 
 use super::warning;
 use crate::Code;
+use crate::diagnostics::{Depth, MetadataLog, NodeFacts};
 use crate::filesystem::join;
 use crate::format::notes::Note;
 use crate::format::options::RunOptions;
 use crate::format::request::Request;
 use crate::layout::REMOTE_INDEX_CACHE;
 use crate::log_directories::{Kept, Outer, Survey, SurveyedDirectory};
-use crate::node::{Depth, MetadataLog, NodeFacts};
 use crate::partition_name::PartitionName;
 use crate::shown::Shown;
 

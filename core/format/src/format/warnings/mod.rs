@@ -47,11 +47,7 @@ pub(super) fn on_plan(
 
 /// Returns the warnings that a first format gets from its arguments alone. `has_scram_file` is true
 /// if the arguments name a credentials file that was not read.
-pub(crate) fn on_first_format(
-    request: &Request,
-    options: &RunOptions,
-    has_scram_file: bool,
-) -> Vec<Note> {
+pub fn on_first_format(request: &Request, options: &RunOptions, has_scram_file: bool) -> Vec<Note> {
     let mut warnings = Vec::from_iter(arguments::cluster_id(request));
     if request.cluster_id().is_none() && has_other_nodes(request) {
         warnings.push(Note::ClusterId(ClusterIdNote::Generated { id: None }));

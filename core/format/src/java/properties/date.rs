@@ -27,7 +27,7 @@ mod tests {
     /// Hundreds of points in time, each with the text that Java 17 prints.
     const JAVA: &str = include_str!(concat!(
         env!("CARGO_MANIFEST_DIR"),
-        "/../tests/data/java-date/java17.tsv"
+        "/../../tests/data/java-date/java17.tsv"
     ));
 
     #[test]

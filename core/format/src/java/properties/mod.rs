@@ -6,7 +6,9 @@ mod reader;
 mod writer;
 
 pub use date::{LAST_SECOND, java_date};
-pub(crate) use reader::loads_unchanged;
+#[doc(hidden)]
+pub use reader::loads_unchanged;
 pub use reader::{PropertiesError, load, load_with_lines};
 pub use writer::store;
-pub(crate) use writer::store_ascii;
+#[doc(hidden)]
+pub use writer::store_ascii;

@@ -53,7 +53,8 @@ pub fn load_with_lines(bytes: &[u8]) -> Result<Vec<NumberedPair>, (usize, Proper
 }
 
 /// Returns whether the line `key=value` is certainly loaded as just this pair. Almost all are.
-pub(crate) fn loads_unchanged(key: &str, value: &str) -> bool {
+#[doc(hidden)]
+pub fn loads_unchanged(key: &str, value: &str) -> bool {
     let is_of_key = |byte: u8| byte.is_ascii_alphanumeric() || matches!(byte, b'.' | b'_' | b'-');
     let is_of_value = |byte: u8| byte.is_ascii_graphic() && byte != b'\\';
     key.bytes().all(is_of_key) && value.bytes().all(is_of_value)
@@ -237,7 +238,7 @@ mod tests {
     /// Files, each with the pairs that Java 17 loads from it.
     const JAVA: &str = include_str!(concat!(
         env!("CARGO_MANIFEST_DIR"),
-        "/../tests/data/java-properties/java17.tsv"
+        "/../../tests/data/java-properties/java17.tsv"
     ));
 
     #[test]

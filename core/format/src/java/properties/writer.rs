@@ -26,7 +26,8 @@ pub fn store(pairs: &[(&str, &str)], date: &str) -> String {
 /// Writes a line `key=value` for each pair, from which `Properties.load(InputStream)` gets the same
 /// pair. Characters that are not printable ASCII become `\uXXXX`. For the sake of human readers,
 /// `=`, `:`, `#` and `!` stay as they are in a value, where they have no meaning.
-pub(crate) fn store_ascii<'a>(pairs: impl Iterator<Item = (&'a str, &'a str)>) -> String {
+#[doc(hidden)]
+pub fn store_ascii<'a>(pairs: impl Iterator<Item = (&'a str, &'a str)>) -> String {
     let mut file = String::new();
     for (key, value) in pairs {
         push_ascii(&mut file, key, Part::Key);

@@ -23,7 +23,8 @@ pub enum DirectoryState {
 }
 
 impl DirectoryState {
-    pub(crate) fn of(state: &State) -> Self {
+    #[doc(hidden)]
+    pub fn of(state: &State) -> Self {
         match state {
             State::Absent => Self::Absent,
             State::Empty => Self::Empty,

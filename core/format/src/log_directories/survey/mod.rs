@@ -28,7 +28,7 @@ mod error;
 mod misplaced;
 mod nesting;
 mod newer;
-pub(crate) mod restoring;
+pub mod restoring;
 mod subdirectories;
 mod unmarked;
 
@@ -38,7 +38,7 @@ pub use directory_state::DirectoryState;
 pub use enclosing::EnclosingLogDirectory;
 pub use error::{ForeignDirectory, SurveyError};
 pub use misplaced::{LogRemedy, MisplacedLog};
-pub(crate) use nesting::{Nesting, Outer, refuse_nested_paths};
+pub use nesting::{Nesting, Outer, refuse_nested_paths};
 pub use unmarked::observe_unmarked;
 pub(crate) use unmarked::observe_unmarked_nested;
 
@@ -59,21 +59,22 @@ pub struct Survey {
     adoption: Option<Adoption>,
     /// Recognises further files of an unfinished run. Only a restore has such.
     recognise: Option<fn(&mut Self)>,
-    pub(crate) source: Option<Source>,
+    #[doc(hidden)]
+    pub source: Option<Source>,
 }
 
 /// The directory from which a plan copies files.
 #[derive(Debug)]
-pub(crate) struct Source {
-    pub(crate) path: String,
-    pub(crate) directory: Box<dyn Directory>,
+pub struct Source {
+    pub path: String,
+    pub directory: Box<dyn Directory>,
     /// The name of the segment that the restore adds, which is copied like the others.
-    pub(crate) new_name: String,
-    pub(crate) new_file: Box<dyn MadeFile>,
+    pub new_name: String,
+    pub new_file: Box<dyn MadeFile>,
 }
 
 /// A file that exists only in memory.
-pub(crate) trait MadeFile: core::fmt::Debug {
+pub trait MadeFile: core::fmt::Debug {
     fn open(&self) -> Box<dyn ReadFile>;
 }
 
@@ -99,7 +100,8 @@ pub struct SurveyedDirectory {
     /// What stays in a foreign directory that counts as empty or interrupted.
     pub(crate) kept: Option<Kept>,
     /// The opened directory, or its nearest existing ancestor. `None` if neither could be opened.
-    pub(crate) opened: Option<(Identity, Opened)>,
+    #[doc(hidden)]
+    pub opened: Option<(Identity, Opened)>,
 }
 
 /// The six states of a log directory. No other state will be added, so a `match` can name
@@ -189,7 +191,8 @@ impl Survey {
     }
 
     /// Applies `recognise` now, and again once the directories are locked.
-    pub(crate) fn recognise_with(&mut self, recognise: fn(&mut Self)) {
+    #[doc(hidden)]
+    pub fn recognise_with(&mut self, recognise: fn(&mut Self)) {
         self.recognise = Some(recognise);
         recognise(self);
     }
@@ -422,7 +425,7 @@ pub fn observe(
 ///
 /// # Errors
 /// The same as [`observe`].
-pub(crate) fn observe_nested(
+pub fn observe_nested(
     filesystem: &dyn Filesystem,
     paths: &[String],
     layout: Layout,

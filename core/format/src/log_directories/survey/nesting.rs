@@ -18,7 +18,7 @@ type Number = usize;
 /// The log directories that may contain other log directories. Kafka's `LogManager` takes each
 /// subdirectory of `log.dirs` for a partition, and stops if its name is not that of one.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub(crate) enum Outer {
+pub enum Outer {
     /// None, since each may hold partitions.
     #[default]
     None,
@@ -30,7 +30,7 @@ pub(crate) enum Outer {
 
 impl Outer {
     /// Returns the directories of a node of Apache Kafka that hold no partitions.
-    pub(crate) const fn of_kafka(is_broker: bool, metadata_holds_partitions: bool) -> Self {
+    pub const fn of_kafka(is_broker: bool, metadata_holds_partitions: bool) -> Self {
         match (is_broker, metadata_holds_partitions) {
             (false, _) => Self::All,
             (true, false) => Self::Metadata,
@@ -41,10 +41,10 @@ impl Outer {
 
 /// The nested log directories that are accepted. By default, none are.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub(crate) struct Nesting {
-    pub(crate) outer: Outer,
+pub struct Nesting {
+    pub outer: Outer,
     /// True if a formatted directory may be inside any other. Its node may be running.
-    pub(crate) keeps_formatted: bool,
+    pub keeps_formatted: bool,
 }
 
 /// A log directory to be checked.
@@ -81,7 +81,7 @@ pub(super) fn check(found: &[Found], nesting: Nesting) -> Result<(), SurveyError
 ///
 /// # Errors
 /// The same as [`check`].
-pub(crate) fn refuse_nested_paths(paths: &[String], outer: Outer) -> Result<(), SurveyError> {
+pub fn refuse_nested_paths(paths: &[String], outer: Outer) -> Result<(), SurveyError> {
     let given = paths.iter().map(|path| Given {
         path,
         opened: None,

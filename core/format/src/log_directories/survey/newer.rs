@@ -5,7 +5,8 @@ use crate::meta_properties::{FILE_NAME, MOST_BYTES, MetaProperties};
 
 impl State {
     /// Returns whether `meta.properties` has a higher version than any known Kafka writes.
-    pub(crate) const fn is_newer(&self) -> bool {
+    #[doc(hidden)]
+    pub const fn is_newer(&self) -> bool {
         match self {
             Self::Formatted(properties) => properties.is_newer(),
             Self::Unreadable(Unreadable::MetaProperties { cause, .. }) => cause.is_newer(),
@@ -17,7 +18,8 @@ impl State {
 impl Survey {
     /// Treats such directories as formatted, if their ids can still be read. Every known Kafka
     /// refuses them, so this is only for a node that may run a newer version.
-    pub(crate) fn accept_newer_versions(&mut self) {
+    #[doc(hidden)]
+    pub fn accept_newer_versions(&mut self) {
         for directory in &mut self.directories {
             if directory.state.is_newer()
                 && let Some(handle) = directory.handle()

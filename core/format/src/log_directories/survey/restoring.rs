@@ -15,10 +15,10 @@ use crate::log_directories::unfinished::is_left;
 use crate::meta_properties::{FILE_NAME, TEMPORARY_FILE_NAME};
 
 /// The first line of the `meta.properties` of a restored metadata log directory.
-pub(crate) const COMMENT: &[u8; 30] = b"#restored from a metadata log\n";
+pub const COMMENT: &[u8; 30] = b"#restored from a metadata log\n";
 
 /// The maximum number of files that a restore copies.
-pub(crate) const MOST_FILES: usize = 10_000;
+pub const MOST_FILES: usize = 10_000;
 
 /// Returns the files of an unfinished restore in a directory, if it has the marker of one. Entries
 /// beside the marker and the metadata log are not looked at.
@@ -96,7 +96,8 @@ pub struct Unfinished {
 
 impl Survey {
     /// Takes the metadata log directory for interrupted if it has only an unfinished restore.
-    pub(crate) fn recognise_restore(&mut self) {
+    #[doc(hidden)]
+    pub fn recognise_restore(&mut self) {
         let metadata = self.directories.first();
         if let Some(leftovers) = metadata.and_then(|metadata| self.restore_in(metadata))
             && let Some(metadata) = self.directories.first_mut()

@@ -103,11 +103,14 @@ pub fn decode(key: Option<&[u8]>, value: Option<&[u8]>) -> Result<ControlRecord,
 }
 
 /// The types of the markers at the end of a transaction.
-pub(crate) const ABORT: i16 = 0;
-pub(crate) const COMMIT: i16 = 1;
+#[doc(hidden)]
+pub const ABORT: i16 = 0;
+#[doc(hidden)]
+pub const COMMIT: i16 = 1;
 
 /// Returns the code of the type in a key (`ControlRecordType.parseTypeId`).
-pub(crate) fn type_code(key: Option<&[u8]>) -> Result<i16, ControlError> {
+#[doc(hidden)]
+pub fn type_code(key: Option<&[u8]>) -> Result<i16, ControlError> {
     let key = key.ok_or(ControlError::NoKey)?;
     if key.len() < KEY_BYTES {
         return Err(ControlError::KeyLength(key.len()));
@@ -171,7 +174,8 @@ fn endpoint_value(endpoint: &VoterEndpoint) -> Value {
     fields.into()
 }
 
-pub(crate) fn endpoint(mut fields: Struct) -> Result<VoterEndpoint, FieldError> {
+#[doc(hidden)]
+pub fn endpoint(mut fields: Struct) -> Result<VoterEndpoint, FieldError> {
     Ok(VoterEndpoint {
         name: fields.take("name")?,
         host: fields.take("host")?,

@@ -14,7 +14,8 @@ pub mod compression;
 pub mod control;
 mod error;
 pub mod log;
-pub(crate) mod message;
+#[doc(hidden)]
+pub mod message;
 pub mod metadata;
 pub mod schema;
 pub mod snapshot;

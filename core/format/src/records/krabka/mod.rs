@@ -9,12 +9,12 @@ mod error;
 mod manifest;
 pub mod record;
 mod records_file;
+#[cfg(test)]
+mod testing;
 mod wire;
 
 pub use error::{DecodeError, EncodeError};
 pub use manifest::{ManifestError, ManifestFile, manifest};
-pub(crate) use records_file::read_payloads;
+#[doc(hidden)]
+pub use records_file::read_payloads;
 pub use records_file::{FileError, read_records_file, records_file};
-
-#[cfg(test)]
-mod testing;

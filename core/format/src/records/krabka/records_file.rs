@@ -68,7 +68,8 @@ pub fn read_records_file(bytes: &[u8]) -> Result<Vec<MetadataRecord>, FileError>
 /// # Errors
 ///
 /// Those of [`FileError`].
-pub(crate) fn read_payloads<'a, T>(
+#[doc(hidden)]
+pub fn read_payloads<'a, T>(
     bytes: &'a [u8],
     mut read: impl FnMut(&'a [u8]) -> Result<T, DecodeError>,
 ) -> Result<Vec<T>, FileError> {

@@ -12,13 +12,13 @@ use crate::seed::testing::{never, once, unavailable};
 /// Arguments, with the results of Kafka's parser.
 const KAFKA: &str = include_str!(concat!(
     env!("CARGO_MANIFEST_DIR"),
-    "/../tests/data/scram/kafka-4.3.1.tsv"
+    "/../../tests/data/scram/kafka-4.3.1.tsv"
 ));
 
 /// Passwords and the keys that Python derives.
 const PYTHON: &str = include_str!(concat!(
     env!("CARGO_MANIFEST_DIR"),
-    "/../tests/data/scram/python-hashlib.tsv"
+    "/../../tests/data/scram/python-hashlib.tsv"
 ));
 
 fn rows(table: &str) -> impl Iterator<Item = Vec<&str>> {
@@ -151,7 +151,7 @@ macro_rules! golden {
     ($name:literal) => {
         include_bytes!(concat!(
             env!("CARGO_MANIFEST_DIR"),
-            "/../tests/data/krabka-1.x/records/scram-",
+            "/../../tests/data/krabka-1.x/records/scram-",
             $name,
             ".bin"
         ))

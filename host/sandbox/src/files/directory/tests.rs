@@ -12,8 +12,8 @@ use std::path::{Path, PathBuf};
 use std::pin::pin;
 use std::task::{Context, Poll, Waker};
 
-use krabka_format_core::layout::{BOOTSTRAP_MANIFEST, BOOTSTRAP_RECORDS, Layout};
-use krabka_format_core::meta_properties::TEMPORARY_FILE_NAME;
+use krabka_format_formatter::layout::{BOOTSTRAP_MANIFEST, BOOTSTRAP_RECORDS, Layout};
+use krabka_format_formatter::meta_properties::TEMPORARY_FILE_NAME;
 use rustix::fs::{CWD, Mode, mkfifoat};
 use tempfile::TempDir;
 use wasi_common::WasiFile;

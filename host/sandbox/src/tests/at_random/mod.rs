@@ -20,7 +20,7 @@ mod tree;
 
 use std::collections::BTreeSet;
 
-use krabka_format_core::dump::Form;
+use krabka_format_disks::dump::Form;
 
 use super::puppet::{AS_DIRECTORY, BUFFER, Puppet};
 use super::*;

@@ -6,12 +6,12 @@ use alloc::vec::Vec;
 
 use super::Difference;
 use super::seed::other_seed;
+use crate::diagnostics::{DirectoryFacts, NodeFacts};
 use crate::features::Feature;
 use crate::format::notes::Note;
 use crate::format::request::{Quorum, Request, Seed};
 use crate::ids::DirectoryId;
 use crate::layout::Layout;
-use crate::node::{DirectoryFacts, NodeFacts};
 use crate::ordered;
 use crate::records::MetadataRecord;
 use crate::voters::Voter;

@@ -16,7 +16,8 @@ pub(crate) const PREFIX_LENGTH: usize = 12;
 pub const UNCHECKED_LENGTH: usize = 21;
 
 /// The magic of every batch of a metadata log.
-pub(crate) const MAGIC: i8 = 2;
+#[doc(hidden)]
+pub const MAGIC: i8 = 2;
 
 /// The header of a batch.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -70,14 +71,16 @@ impl BatchHeader {
     }
 
     /// Returns the offset of the last record, as Java computes it.
-    pub(crate) fn last_offset(&self) -> i64 {
+    #[doc(hidden)]
+    pub fn last_offset(&self) -> i64 {
         let delta = i64::from(self.last_offset_delta);
         self.base_offset.wrapping_add(delta)
     }
 
     /// Returns the sequence number of the last record, or −1 if the records have no
     /// sequence numbers.
-    pub(crate) fn last_sequence(&self) -> i32 {
+    #[doc(hidden)]
+    pub fn last_sequence(&self) -> i32 {
         match self.base_sequence {
             -1 => -1,
             sequence => increment(sequence, self.last_offset_delta),

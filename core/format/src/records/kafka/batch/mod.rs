@@ -11,9 +11,13 @@ use crate::records::crc::crc32c;
 
 mod header;
 mod record;
+#[cfg(test)]
+mod tests;
 
+#[doc(hidden)]
+pub use header::MAGIC;
+pub(crate) use header::PREFIX_LENGTH;
 pub use header::{BatchHeader, HEADER_LENGTH, UNCHECKED_LENGTH};
-pub(crate) use header::{MAGIC, PREFIX_LENGTH};
 pub use record::{Record, int, write_part};
 // The deprecated batches of the crate `krabka-format` are made of the same parts.
 pub use super::{message::Reader, varint::write_signed};
@@ -152,6 +156,3 @@ impl Batch {
         Ok(out)
     }
 }
-
-#[cfg(test)]
-mod tests;

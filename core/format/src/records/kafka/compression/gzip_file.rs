@@ -15,7 +15,8 @@ const HELD_BYTES: usize = 256 << 10;
 /// The unpacked bytes of a file. If `gzip` was interrupted, they end early.
 #[derive(derive_more::Debug)]
 #[debug("GzipFile {{ .. }}")]
-pub(crate) struct GzipFile {
+#[doc(hidden)]
+pub struct GzipFile {
     file: Box<dyn ReadFile>,
     packed: Vec<u8>,
     /// The number of packed bytes that are used up.
@@ -28,11 +29,11 @@ pub(crate) struct GzipFile {
 
 impl GzipFile {
     /// Returns whether a file with this beginning is one.
-    pub(crate) fn begins(front: &[u8]) -> bool {
+    pub fn begins(front: &[u8]) -> bool {
         front.starts_with(&MAGIC)
     }
 
-    pub(crate) fn new(file: Box<dyn ReadFile>) -> Self {
+    pub fn new(file: Box<dyn ReadFile>) -> Self {
         Self {
             file,
             packed: Vec::new(),

@@ -20,7 +20,8 @@ mod tests;
 mod zstd;
 
 pub use error::DecompressError;
-pub(crate) use gzip_file::GzipFile;
+#[doc(hidden)]
+pub use gzip_file::GzipFile;
 
 /// The maximum number of bytes that a decompressor holds or yields at once: a
 /// window of Zstandard, or a block of Snappy. Kafka's producers use windows of

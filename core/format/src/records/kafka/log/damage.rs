@@ -106,7 +106,8 @@ pub enum LogDamage {
 
 impl LogDamage {
     /// Returns whether the fault may keep records from being read.
-    pub(crate) const fn hides_records(&self) -> bool {
+    #[doc(hidden)]
+    pub const fn hides_records(&self) -> bool {
         matches!(
             self,
             Self::Length(_)

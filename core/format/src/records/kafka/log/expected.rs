@@ -19,24 +19,25 @@ const MOST_SNAPSHOT_BATCH_BYTES: usize = 512 << 20;
 
 /// The expected properties of the next batch.
 #[derive(Debug, Clone, Copy)]
-pub(crate) struct Expected {
-    pub(crate) log: Log,
+#[doc(hidden)]
+pub struct Expected {
+    pub log: Log,
     /// True if the file is a snapshot of the metadata log, not a segment.
-    pub(crate) is_snapshot: bool,
+    pub is_snapshot: bool,
     /// The offset of the next record, if it is known.
-    pub(crate) offset: Option<i64>,
+    pub offset: Option<i64>,
     /// The lowest offset that the next record can have. A batch raises this offset only if the
     /// batch is valid and continues the sequence.
-    pub(crate) least_offset: i64,
+    pub least_offset: i64,
     /// The leader epoch of the last valid batch.
-    pub(crate) epoch: i32,
+    pub epoch: i32,
     /// The rest of [`MOST_TRIED_BYTES`].
-    pub(crate) left_to_try: u64,
+    pub left_to_try: u64,
 }
 
 impl Expected {
     /// Creates the expectation for the first batch of a segment.
-    pub(crate) fn new(first_offset: Option<i64>, log: Log) -> Self {
+    pub fn new(first_offset: Option<i64>, log: Log) -> Self {
         Self {
             log,
             is_snapshot: false,

@@ -12,6 +12,8 @@ mod read;
 mod record;
 mod records;
 mod search;
+#[cfg(test)]
+mod tests;
 mod unread;
 mod visitor;
 mod walk;
@@ -20,14 +22,22 @@ mod window;
 pub use damage::{LogDamage, Unread};
 pub use record::RecordError;
 
-pub(crate) use batch::{Batch, LENGTH_TO_MAGIC, Prefix};
-pub(crate) use expected::Expected;
-pub(crate) use read::{read, read_until};
-pub(crate) use record::Record;
-pub(crate) use records::Records;
-pub(crate) use visitor::Visitor;
-pub(crate) use walk::{Steps, Visited, Walk, is_old_message, walk};
-pub(crate) use window::{End, Window, to_u64};
+#[doc(hidden)]
+pub use batch::{Batch, LENGTH_TO_MAGIC, Prefix};
+#[doc(hidden)]
+pub use expected::Expected;
+#[doc(hidden)]
+pub use read::{read, read_until};
+#[doc(hidden)]
+pub use record::Record;
+#[doc(hidden)]
+pub use records::Records;
+#[doc(hidden)]
+pub use visitor::Visitor;
+#[doc(hidden)]
+pub use walk::{Steps, Visited, Walk, is_old_message, walk};
+#[doc(hidden)]
+pub use window::{End, Window, to_u64};
 
 /// The kind of a log.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
@@ -39,6 +49,3 @@ pub enum Log {
     /// belong to users, and compaction leaves gaps between their offsets.
     Partition,
 }
-
-#[cfg(test)]
-mod tests;

@@ -20,7 +20,8 @@ use crate::records::kafka::batch::{BatchHeader, HEADER_LENGTH, MAGIC, UNCHECKED_
 ///
 /// # Errors
 /// The file system's error.
-pub(crate) fn read(
+#[doc(hidden)]
+pub fn read(
     window: &mut Window<'_>,
     mut expected: Expected,
     visitor: &mut impl Visitor,
@@ -29,7 +30,8 @@ pub(crate) fn read(
 }
 
 /// Reads the batches that begin before the position `limit`. Returns whether there is more to read.
-pub(crate) fn read_until(
+#[doc(hidden)]
+pub fn read_until(
     window: &mut Window<'_>,
     expected: &mut Expected,
     visitor: &mut impl Visitor,

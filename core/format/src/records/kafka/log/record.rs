@@ -7,12 +7,18 @@ use crate::records::kafka::message::{FieldError, Reader};
 
 /// A record that borrows the bytes of its batch.
 #[derive(Debug, Clone)]
-pub(crate) struct Record<'a> {
-    pub(crate) offset: i64,
-    pub(crate) timestamp_ms: i64,
-    pub(crate) sequence: i32,
-    pub(crate) key: Option<&'a [u8]>,
-    pub(crate) value: Option<&'a [u8]>,
+#[doc(hidden)]
+pub struct Record<'a> {
+    #[doc(hidden)]
+    pub offset: i64,
+    #[doc(hidden)]
+    pub timestamp_ms: i64,
+    #[doc(hidden)]
+    pub sequence: i32,
+    #[doc(hidden)]
+    pub key: Option<&'a [u8]>,
+    #[doc(hidden)]
+    pub value: Option<&'a [u8]>,
     header_count: i32,
     headers: &'a [u8],
 }
@@ -134,7 +140,8 @@ impl<'a> Record<'a> {
     }
 
     /// Returns the keys of the headers.
-    pub(crate) fn header_keys(&self) -> impl Iterator<Item = &'a [u8]> + use<'a> {
+    #[doc(hidden)]
+    pub fn header_keys(&self) -> impl Iterator<Item = &'a [u8]> + use<'a> {
         let mut reader = Reader::new(self.headers);
         (0..self.header_count).map_while(move |_| {
             let key = part(&mut reader).ok()?;

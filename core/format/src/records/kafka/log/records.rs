@@ -12,7 +12,10 @@ const MAX_LENGTH_BYTES: usize = 5;
 
 /// The records of a batch that are still to be read
 /// (`DefaultRecordBatch.RecordIterator`).
-pub(crate) struct Records<'a> {
+#[doc(hidden)]
+#[derive(derive_more::Debug)]
+#[debug("Records {{ .. }}")]
+pub struct Records<'a> {
     header: &'a BatchHeader,
     left: i32,
     bytes: Bytes<'a>,
@@ -25,7 +28,8 @@ enum Bytes<'a> {
 
 impl<'a> Records<'a> {
     /// Creates a reader of the records in `bytes`, which follow the header.
-    pub(crate) fn new(header: &'a BatchHeader, bytes: &'a [u8]) -> Result<Self, RecordError> {
+    #[doc(hidden)]
+    pub fn new(header: &'a BatchHeader, bytes: &'a [u8]) -> Result<Self, RecordError> {
         // An empty batch has nothing to decompress, whatever its codec.
         let is_empty = header.count == 0 && bytes.is_empty();
         match header.attributes.compression() {
@@ -38,7 +42,8 @@ impl<'a> Records<'a> {
     }
 
     /// Creates a reader of records that are not compressed.
-    pub(crate) fn plain(header: &'a BatchHeader, bytes: &'a [u8]) -> Result<Self, RecordError> {
+    #[doc(hidden)]
+    pub fn plain(header: &'a BatchHeader, bytes: &'a [u8]) -> Result<Self, RecordError> {
         Self::of(header, Bytes::Plain(Reader::new(bytes)))
     }
 
@@ -61,7 +66,12 @@ impl<'a> Records<'a> {
     /// this record.
     #[expect(clippy::inline_always, reason = "a call copies the whole record")]
     #[inline(always)]
-    pub(crate) fn next(&mut self) -> Result<Option<Record<'_>>, RecordError> {
+    #[doc(hidden)]
+    #[expect(
+        clippy::should_implement_trait,
+        reason = "each record borrows the reader"
+    )]
+    pub fn next(&mut self) -> Result<Option<Record<'_>>, RecordError> {
         if self.left <= 0 {
             return Ok(None);
         }

@@ -5,7 +5,8 @@ use super::damage::{LogDamage, Unread};
 use super::record::Record;
 
 /// An observer of the findings in a log.
-pub(crate) trait Visitor {
+#[doc(hidden)]
+pub trait Visitor {
     /// True if the visitor stops at the first fault or compressed batch. Then the reader neither
     /// searches nor decompresses, and a program without other visitors lacks the code for both.
     const IS_STRICT: bool = false;

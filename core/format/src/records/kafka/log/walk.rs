@@ -25,37 +25,50 @@ const OLD_UNCHECKED_LENGTH: usize = 16;
 
 /// The batches of a segment, from some position on.
 #[derive(Debug, Clone, Default)]
-pub(crate) struct Walk {
+#[doc(hidden)]
+pub struct Walk {
     /// The offset after the last whole batch.
-    pub(crate) end: Option<i64>,
+    #[doc(hidden)]
+    pub end: Option<i64>,
     /// The leader epoch of the last sound batch.
-    pub(crate) epoch: Option<i32>,
+    #[doc(hidden)]
+    pub epoch: Option<i32>,
     /// That of the last batch before the first damaged one.
-    pub(crate) epoch_before_damage: Option<i32>,
+    #[doc(hidden)]
+    pub epoch_before_damage: Option<i32>,
     /// The reason why bytes are left after the last whole batch.
-    pub(crate) rest: Option<LogDamage>,
+    #[doc(hidden)]
+    pub rest: Option<LogDamage>,
     /// The first whole batch that is damaged: the offset that was due there, and the fault.
-    pub(crate) damage: Option<(i64, LogDamage)>,
+    #[doc(hidden)]
+    pub damage: Option<(i64, LogDamage)>,
     /// True if sound batches leave out offsets, as only compaction makes them do.
-    pub(crate) has_holes: bool,
+    #[doc(hidden)]
+    pub has_holes: bool,
     /// The offset that was due, if the last batch begins behind it.
-    pub(crate) last_jump: Option<i64>,
+    #[doc(hidden)]
+    pub last_jump: Option<i64>,
     /// The leader epoch of the first sound batch.
-    pub(crate) first_epoch: Option<i32>,
+    #[doc(hidden)]
+    pub first_epoch: Option<i32>,
     /// True if a batch has a lower epoch than the one before it.
-    pub(crate) has_falling_epoch: bool,
+    #[doc(hidden)]
+    pub has_falling_epoch: bool,
 }
 
 /// A whole batch that a walk has stepped over.
-pub(crate) struct Visited<'a> {
-    pub(crate) position: u64,
-    pub(crate) first: i64,
+#[doc(hidden)]
+#[derive(derive_more::Debug)]
+#[debug("Visited {{ .. }}")]
+pub struct Visited<'a> {
+    pub position: u64,
+    pub first: i64,
     /// The header, unless the batch is damaged or has an old format.
-    pub(crate) header: Option<&'a BatchHeader>,
+    pub header: Option<&'a BatchHeader>,
     /// True if it is the marker of an aborted transaction.
-    pub(crate) aborts: bool,
+    pub aborts: bool,
     /// True if this batch or one before it leaves out offsets.
-    pub(crate) has_holes: bool,
+    pub has_holes: bool,
 }
 
 impl Walk {
@@ -72,14 +85,16 @@ impl Walk {
     }
 
     /// Returns whether a node throws an exception at the end. A torn batch merely ends the file.
-    pub(crate) const fn throws(&self) -> bool {
+    #[doc(hidden)]
+    pub const fn throws(&self) -> bool {
         matches!(self.rest, Some(LogDamage::Length(_)))
     }
 }
 
 /// Walks from the position `from` to the size that the file had when it was opened. `base` is the
 /// offset in its name. `visit` gets each batch, and may end the walk.
-pub(crate) fn walk(
+#[doc(hidden)]
+pub fn walk(
     file: &mut dyn ReadFile,
     (base, from): (i64, u64),
     buffer: &mut Vec<u8>,
@@ -160,7 +175,8 @@ pub(crate) fn walk(
 }
 
 /// Returns whether the bytes begin with a whole message of a format before Kafka 0.11.
-pub(crate) fn is_old_message(bytes: &[u8]) -> bool {
+#[doc(hidden)]
+pub fn is_old_message(bytes: &[u8]) -> bool {
     let size = Prefix::read(bytes).ok().and_then(|prefix| prefix.size());
     let message = size.and_then(|size| bytes.get(..usize::try_from(size).ok()?));
     let parts = message.and_then(|message| message.split_at_checked(OLD_UNCHECKED_LENGTH));
@@ -168,7 +184,10 @@ pub(crate) fn is_old_message(bytes: &[u8]) -> bool {
 }
 
 /// A walk that its caller advances, so that several files can be walked side by side.
-pub(crate) struct Steps {
+#[doc(hidden)]
+#[derive(derive_more::Debug)]
+#[debug("Steps {{ .. }}")]
+pub struct Steps {
     file: Box<dyn ReadFile>,
     buffer: Vec<u8>,
     held: core::ops::Range<usize>,
@@ -176,7 +195,7 @@ pub(crate) struct Steps {
 }
 
 impl Steps {
-    pub(crate) fn new(file: Box<dyn ReadFile>) -> Self {
+    pub fn new(file: Box<dyn ReadFile>) -> Self {
         let unread = file.size();
         let most = usize::try_from(unread).unwrap_or(PART_BYTES);
         let room = most.clamp(HEADER_LENGTH, PART_BYTES);
@@ -189,7 +208,8 @@ impl Steps {
     }
 
     /// Steps over the next batch, if it is whole, and returns its header. It checks no checksum.
-    pub(crate) fn step(&mut self) -> Result<Option<BatchHeader>, Fault> {
+    #[doc(hidden)]
+    pub fn step(&mut self) -> Result<Option<BatchHeader>, Fault> {
         let mut bytes = Bytes {
             file: self.file.as_mut(),
             buffer: &mut self.buffer,

@@ -13,7 +13,8 @@ const SPARE_BYTES: usize = 16 << 20;
 /// A view of a file from a position on. It holds the requested bytes and one more part in
 /// memory, whatever the real or stated size of the file.
 #[derive(Debug)]
-pub(crate) struct Window<'a> {
+#[doc(hidden)]
+pub struct Window<'a> {
     file: &'a mut dyn ReadFile,
     /// It never gets shorter, since each read would then have to fill its room with zeros first.
     buffer: Vec<u8>,
@@ -34,7 +35,8 @@ pub(crate) struct Window<'a> {
 
 /// The end of a file that was read.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum End {
+#[doc(hidden)]
+pub enum End {
     /// The file ended at the size that it had when it was opened.
     Whole,
     /// The limit `end` stopped the reading. `position` is the end of the last complete batch, or
@@ -48,7 +50,7 @@ pub(crate) enum End {
 
 impl<'a> Window<'a> {
     /// Creates a window at the beginning of `file`, which is read up to `most_bytes`.
-    pub(crate) fn new(file: &'a mut dyn ReadFile, most_bytes: Option<u64>) -> Self {
+    pub fn new(file: &'a mut dyn ReadFile, most_bytes: Option<u64>) -> Self {
         let size = file.size();
         let end = size.min(most_bytes.unwrap_or(u64::MAX));
         Self {
@@ -65,22 +67,22 @@ impl<'a> Window<'a> {
     }
 
     /// Returns the position in the file, which is the number of skipped bytes.
-    pub(crate) const fn position(&self) -> u64 {
+    pub const fn position(&self) -> u64 {
         self.position
     }
 
     /// Returns the position at which reading ends.
-    pub(crate) const fn end(&self) -> u64 {
+    pub const fn end(&self) -> u64 {
         self.end
     }
 
     /// Returns false for a file that is read as it grows.
-    pub(crate) const fn has_known_size(&self) -> bool {
+    pub const fn has_known_size(&self) -> bool {
         self.size != u64::MAX
     }
 
     /// Returns whether a limit stops the reading before the end of the file.
-    pub(crate) fn is_cut(&self) -> bool {
+    pub fn is_cut(&self) -> bool {
         self.is_cut
     }
 
@@ -88,7 +90,7 @@ impl<'a> Window<'a> {
     ///
     /// # Errors
     /// The file system's error.
-    pub(crate) fn ended(&mut self) -> Result<End, Fault> {
+    pub fn ended(&mut self) -> Result<End, Fault> {
         let (position, end, size) = (self.position, self.end, self.size);
         Ok(if self.has_shrunk {
             End::Shrunk
@@ -107,12 +109,12 @@ impl<'a> Window<'a> {
 
     /// Returns whether the file has shrunk since it was opened. Then missing bytes are not
     /// damage.
-    pub(crate) const fn has_shrunk(&self) -> bool {
+    pub const fn has_shrunk(&self) -> bool {
         self.has_shrunk
     }
 
     /// Returns the number of bytes between the position and [`end`](Self::end).
-    pub(crate) const fn left(&self) -> u64 {
+    pub const fn left(&self) -> u64 {
         self.end.saturating_sub(self.position)
     }
 
@@ -135,7 +137,8 @@ impl<'a> Window<'a> {
 
     /// Returns the next `length` bytes, or fewer if the file ends before them.
     #[inline]
-    pub(crate) fn peek(&mut self, length: usize) -> Result<&[u8], Fault> {
+    #[doc(hidden)]
+    pub fn peek(&mut self, length: usize) -> Result<&[u8], Fault> {
         if self.held().len() < length {
             self.fill(length)?;
         }
@@ -161,7 +164,8 @@ impl<'a> Window<'a> {
     }
 
     /// Steps over `length` bytes.
-    pub(crate) fn skip(&mut self, length: u64) -> Result<(), Fault> {
+    #[doc(hidden)]
+    pub fn skip(&mut self, length: u64) -> Result<(), Fault> {
         let mut left = length.min(self.left());
         while left > 0 {
             let part = self.peek_part(1)?.len();
@@ -203,6 +207,7 @@ impl<'a> Window<'a> {
 }
 
 /// Converts a length to a position in a file.
-pub(crate) fn to_u64(length: usize) -> u64 {
+#[doc(hidden)]
+pub fn to_u64(length: usize) -> u64 {
     u64::try_from(length).unwrap_or(u64::MAX)
 }

@@ -58,7 +58,8 @@ impl<'a> Reader<'a> {
     }
 
     /// Reads a 16-bit integer.
-    pub(crate) fn i16(&mut self) -> Result<i16, FieldError> {
+    #[doc(hidden)]
+    pub fn i16(&mut self) -> Result<i16, FieldError> {
         self.chunk().map(i16::from_be_bytes)
     }
 
@@ -69,12 +70,14 @@ impl<'a> Reader<'a> {
 
     /// Reads a 32-bit integer.
     #[inline]
-    pub(crate) fn i32(&mut self) -> Result<i32, FieldError> {
+    #[doc(hidden)]
+    pub fn i32(&mut self) -> Result<i32, FieldError> {
         self.chunk().map(i32::from_be_bytes)
     }
 
     /// Reads a 64-bit integer.
-    pub(crate) fn i64(&mut self) -> Result<i64, FieldError> {
+    #[doc(hidden)]
+    pub fn i64(&mut self) -> Result<i64, FieldError> {
         self.chunk().map(i64::from_be_bytes)
     }
 
@@ -85,13 +88,15 @@ impl<'a> Reader<'a> {
 
     /// Reads the 16 bytes of an id.
     #[inline]
-    pub(crate) fn uuid(&mut self) -> Result<Uuid, FieldError> {
+    #[doc(hidden)]
+    pub fn uuid(&mut self) -> Result<Uuid, FieldError> {
         self.chunk().map(Uuid::from_bytes)
     }
 
     /// Reads an unsigned varint.
     #[inline]
-    pub(crate) fn unsigned_varint(&mut self) -> Result<u32, FieldError> {
+    #[doc(hidden)]
+    pub fn unsigned_varint(&mut self) -> Result<u32, FieldError> {
         varint::read_unsigned(&mut self.rest)
     }
 

@@ -17,30 +17,43 @@ const ELIGIBLE_TAG: u8 = 1;
 const LAST_KNOWN_TAG: u8 = 2;
 
 /// The fields of a `PartitionRecord`. Its leader is not recovering.
-pub(crate) struct PartitionState<'a> {
-    pub(crate) topic_id: Uuid,
-    pub(crate) index: i32,
-    pub(crate) replicas: &'a [i32],
-    pub(crate) isr: &'a [i32],
-    pub(crate) removing: &'a [i32],
-    pub(crate) adding: &'a [i32],
-    pub(crate) leader: i32,
-    pub(crate) leader_epoch: i32,
-    pub(crate) partition_epoch: i32,
+#[derive(Debug)]
+pub struct PartitionState<'a> {
+    #[doc(hidden)]
+    pub topic_id: Uuid,
+    #[doc(hidden)]
+    pub index: i32,
+    #[doc(hidden)]
+    pub replicas: &'a [i32],
+    #[doc(hidden)]
+    pub isr: &'a [i32],
+    #[doc(hidden)]
+    pub removing: &'a [i32],
+    #[doc(hidden)]
+    pub adding: &'a [i32],
+    #[doc(hidden)]
+    pub leader: i32,
+    #[doc(hidden)]
+    pub leader_epoch: i32,
+    #[doc(hidden)]
+    pub partition_epoch: i32,
     /// A `metadata.version` without directories leaves them out.
-    pub(crate) directories: &'a [Uuid],
-    pub(crate) eligible: &'a [i32],
-    pub(crate) last_known: &'a [i32],
+    #[doc(hidden)]
+    pub directories: &'a [Uuid],
+    #[doc(hidden)]
+    pub eligible: &'a [i32],
+    #[doc(hidden)]
+    pub last_known: &'a [i32],
 }
 
 /// The kind of thing that a setting belongs to (`ConfigResource.Type`).
-#[derive(Clone, Copy)]
-pub(crate) enum Resource {
+#[derive(Clone, Copy, Debug)]
+pub enum Resource {
     Topic,
     Broker,
 }
 
-pub(crate) fn producer_ids(broker: i32, epoch: i64, next: i64) -> Result<Vec<u8>, EncodeError> {
+pub fn producer_ids(broker: i32, epoch: i64, next: i64) -> Result<Vec<u8>, EncodeError> {
     let mut message = Message::new(&PRODUCER_IDS, 0)?;
     let fields = message.body_mut();
     fields.set("brokerId", broker);
@@ -49,20 +62,20 @@ pub(crate) fn producer_ids(broker: i32, epoch: i64, next: i64) -> Result<Vec<u8>
     message.encode()
 }
 
-pub(crate) fn topic(name: &str, id: Uuid) -> Result<Vec<u8>, EncodeError> {
+pub fn topic(name: &str, id: Uuid) -> Result<Vec<u8>, EncodeError> {
     let mut message = Message::new(&TOPIC, 0)?;
     message.body_mut().set("name", name);
     message.body_mut().set("topicId", id);
     message.encode()
 }
 
-pub(crate) fn remove_topic(id: Uuid) -> Result<Vec<u8>, EncodeError> {
+pub fn remove_topic(id: Uuid) -> Result<Vec<u8>, EncodeError> {
     let mut message = Message::new(&REMOVE_TOPIC, 0)?;
     message.body_mut().set("topicId", id);
     message.encode()
 }
 
-pub(crate) fn fence_broker(id: i32, epoch: i64) -> Result<Vec<u8>, EncodeError> {
+pub fn fence_broker(id: i32, epoch: i64) -> Result<Vec<u8>, EncodeError> {
     let mut message = Message::new(&BROKER_REGISTRATION_CHANGE, 0)?;
     let fields = message.body_mut();
     fields.set("brokerId", id);
@@ -71,7 +84,7 @@ pub(crate) fn fence_broker(id: i32, epoch: i64) -> Result<Vec<u8>, EncodeError> 
     message.encode()
 }
 
-pub(crate) fn setting(
+pub fn setting(
     resource: Resource,
     owner: &str,
     key: &str,
@@ -93,11 +106,8 @@ pub(crate) fn setting(
 impl PartitionState<'_> {
     /// Encodes the record without a [`Message`], which is too slow for a million of them. The record
     /// replaces the bytes of `out`.
-    pub(crate) fn encode(
-        &self,
-        metadata_version: i16,
-        mut out: Vec<u8>,
-    ) -> Result<Vec<u8>, EncodeError> {
+    #[doc(hidden)]
+    pub fn encode(&self, metadata_version: i16, mut out: Vec<u8>) -> Result<Vec<u8>, EncodeError> {
         let (api_key, version) = (PARTITION.api_key, partition_version(metadata_version));
         out.clear();
         Frame { api_key, version }.write(&mut out);

@@ -17,7 +17,8 @@ const MAX_TOPIC_NAME: usize = 249;
 
 /// Splits a record into parts that are each one record for Kafka: a configuration has a part for
 /// each setting, and any other record is its own only part.
-pub(crate) fn parts(record: &MetadataRecord) -> impl Iterator<Item = Cow<'_, MetadataRecord>> {
+#[doc(hidden)]
+pub fn parts(record: &MetadataRecord) -> impl Iterator<Item = Cow<'_, MetadataRecord>> {
     let (whole, config) = match record {
         MetadataRecord::TopicConfig(config) => (None, Some(config)),
         other => (Some(Cow::Borrowed(other)), None),

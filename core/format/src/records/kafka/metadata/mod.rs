@@ -22,11 +22,15 @@ use crate::records::{
     AclOperation, AclPermission, ClientQuota, PatternType, QuotaEntity, ResourceType,
 };
 
-pub(crate) mod changes;
+#[doc(hidden)]
+pub mod changes;
 mod config;
 pub(super) mod epoch;
+#[cfg(test)]
+mod tests;
 
-pub(crate) use config::parts;
+#[doc(hidden)]
+pub use config::parts;
 
 /// The `metadata.version` from which a partition has directories, 3.7-IV2.
 const DIRECTORIES_SINCE: i16 = 17;
@@ -67,7 +71,8 @@ pub fn encode(record: &MetadataRecord, version: i16) -> Result<Vec<u8>, EncodeEr
 }
 
 /// Returns the schema that Kafka has for a record.
-pub(crate) const fn schema(record: &MetadataRecord) -> &'static Schema {
+#[doc(hidden)]
+pub const fn schema(record: &MetadataRecord) -> &'static Schema {
     match record {
         MetadataRecord::Topic(_) => &TOPIC,
         MetadataRecord::Partition(_) => &PARTITION,
@@ -85,7 +90,8 @@ pub(crate) const fn schema(record: &MetadataRecord) -> &'static Schema {
 /// # Errors
 ///
 /// Those of [`encode`].
-pub(crate) fn to_message(record: &MetadataRecord, version: i16) -> Result<Message, EncodeError> {
+#[doc(hidden)]
+pub fn to_message(record: &MetadataRecord, version: i16) -> Result<Message, EncodeError> {
     let mut message = Message::new(schema(record), version)?;
     let fields = message.body_mut();
     match record {
@@ -299,6 +305,3 @@ fn partition(mut fields: Struct) -> Result<MetadataRecord, FieldError> {
         directories: fields.each("directories", Ok)?,
     }))
 }
-
-#[cfg(test)]
-mod tests;

@@ -24,7 +24,8 @@ pub enum ControlType {
 
 impl ControlType {
     /// Returns the text that Kafka's tool prints before a control record of `KRaft`.
-    pub(crate) const fn dump_label(self) -> &'static str {
+    #[doc(hidden)]
+    pub const fn dump_label(self) -> &'static str {
         match self {
             Self::LeaderChange => "LeaderChange:",
             Self::SnapshotHeader => "SnapshotHeader",
@@ -35,7 +36,8 @@ impl ControlType {
     }
 
     /// Returns the schema of the record's value.
-    pub(crate) const fn schema(self) -> &'static Schema {
+    #[doc(hidden)]
+    pub const fn schema(self) -> &'static Schema {
         match self {
             Self::LeaderChange => &LEADER_CHANGE,
             Self::SnapshotHeader => &SNAPSHOT_HEADER,

@@ -14,7 +14,8 @@ use crate::records::kafka::message::Reader;
 
 /// A metadata record of a known type and version, whose fields are still encoded.
 #[derive(Debug, Clone, Copy)]
-pub(crate) struct EncodedMessage<'a> {
+#[doc(hidden)]
+pub struct EncodedMessage<'a> {
     schema: &'static Schema,
     version: i16,
     fields: &'a [u8],
@@ -26,7 +27,7 @@ impl<'a> EncodedMessage<'a> {
     /// [`decode_metadata`](super::decode_metadata). That function reports the fault, or reads a
     /// version above the known ones.
     #[inline]
-    pub(crate) fn read(value: &'a [u8]) -> Option<Self> {
+    pub fn read(value: &'a [u8]) -> Option<Self> {
         let mut reader = Reader::new(value);
         let Frame { api_key, version } = Frame::read(&mut reader).ok()?;
         let schema = schema(api_key)?;
@@ -38,17 +39,17 @@ impl<'a> EncodedMessage<'a> {
     }
 
     /// Returns the name of its type, as [`Message::type_name`](super::Message::type_name) does.
-    pub(crate) const fn type_name(&self) -> &'static str {
+    pub const fn type_name(&self) -> &'static str {
         self.schema.body.name
     }
 
     /// Returns the version.
-    pub(crate) const fn version(&self) -> i16 {
+    pub const fn version(&self) -> i16 {
         self.version
     }
 
     /// Returns whether the record can be decoded.
-    pub(crate) fn is_sound(&self) -> bool {
+    pub fn is_sound(&self) -> bool {
         let mut walk = Walk::new(self.fields, self.schema, self.version);
         walk.skip(&self.schema.body).is_some() && walk.reader.rest().is_empty()
     }
@@ -57,7 +58,7 @@ impl<'a> EncodedMessage<'a> {
     /// `None` if the record has to be decoded: it is malformed, or a string is not UTF-8. The same
     /// applies if tagged fields are repeated or not in the order of the schema. A part of
     /// the JSON may be appended by then.
-    pub(crate) fn write_json(&self, out: &mut String) -> Option<()> {
+    pub fn write_json(&self, out: &mut String) -> Option<()> {
         let mut walk = Walk::new(self.fields, self.schema, self.version);
         if self.schema.api_key == PARTITION.api_key {
             partition(&mut walk, out)?;

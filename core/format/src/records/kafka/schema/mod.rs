@@ -15,20 +15,26 @@ mod control_type;
 mod encoded;
 mod json;
 #[rustfmt::skip]
-pub(crate) mod metadata_records;
+#[doc(hidden)]
+pub mod metadata_records;
 mod model;
 mod payload;
 mod read;
 mod table;
+#[cfg(test)]
+mod tests;
 mod value;
 mod write;
 
 use super::error::EncodeError;
 
-pub(crate) use encoded::EncodedMessage;
-pub(crate) use json::write_string;
+#[doc(hidden)]
+pub use encoded::EncodedMessage;
+#[doc(hidden)]
+pub use json::write_string;
 pub(crate) use model::{node_id, node_ids};
-pub(crate) use payload::{Frame, later_version};
+#[doc(hidden)]
+pub use payload::{Frame, later_version};
 pub(crate) use table::Schema;
 
 pub use control_type::ControlType;
@@ -38,7 +44,8 @@ pub use value::{Struct, Value};
 use crate::mask::is_harmless_key;
 
 /// The text in place of a secret.
-pub(crate) const REDACTED: &str = "***";
+#[doc(hidden)]
+pub const REDACTED: &str = "***";
 
 /// The value of a configuration is a secret if its name contains one of these words.
 const SECRETS: [&str; 6] = [
@@ -85,12 +92,14 @@ impl Message {
     }
 
     /// Returns the fields.
-    pub(crate) fn into_body(self) -> Struct {
+    #[doc(hidden)]
+    pub fn into_body(self) -> Struct {
         self.body
     }
 
     /// Returns the fields mutably.
-    pub(crate) const fn body_mut(&mut self) -> &mut Struct {
+    #[doc(hidden)]
+    pub const fn body_mut(&mut self) -> &mut Struct {
         &mut self.body
     }
 
@@ -148,7 +157,8 @@ impl Message {
     }
 
     /// Returns the value of a field, if it has this type.
-    pub(crate) fn get<'a, T>(&'a self, name: &str) -> Option<&'a T>
+    #[doc(hidden)]
+    pub fn get<'a, T>(&'a self, name: &str) -> Option<&'a T>
     where
         &'a T: TryFrom<&'a Value>,
     {
@@ -185,6 +195,3 @@ impl Message {
         Ok(out)
     }
 }
-
-#[cfg(test)]
-mod tests;

@@ -23,12 +23,14 @@ impl Struct {
     }
 
     /// Removes and returns a value. Null is an error.
-    pub(crate) fn take<T: TryFrom<Value>>(&mut self, field: &'static str) -> Result<T, FieldError> {
+    #[doc(hidden)]
+    pub fn take<T: TryFrom<Value>>(&mut self, field: &'static str) -> Result<T, FieldError> {
         typed(field, self.replace(field, Value::Null))
     }
 
     /// Removes and returns an integer, which must fit `T`.
-    pub(crate) fn int<T: TryFrom<i64>>(&mut self, field: &'static str) -> Result<T, FieldError> {
+    #[doc(hidden)]
+    pub fn int<T: TryFrom<i64>>(&mut self, field: &'static str) -> Result<T, FieldError> {
         typed(field, self.take::<i64>(field)?)
     }
 
@@ -39,7 +41,8 @@ impl Struct {
     }
 
     /// Removes an 8-bit code, and returns the result of `meaning` for this code.
-    pub(crate) fn code<T>(
+    #[doc(hidden)]
+    pub fn code<T>(
         &mut self,
         field: &'static str,
         meaning: impl FnOnce(i8) -> Option<T>,
@@ -62,7 +65,8 @@ impl Struct {
     }
 
     /// Removes an array, and returns the result of `read` for each element.
-    pub(crate) fn each<E: TryFrom<Value>, T>(
+    #[doc(hidden)]
+    pub fn each<E: TryFrom<Value>, T>(
         &mut self,
         field: &'static str,
         read: impl Fn(E) -> Result<T, FieldError>,

@@ -113,7 +113,8 @@ pub(super) fn schema(api_key: i16) -> Option<&'static Schema> {
 
 /// Returns the schema and the version of a metadata record whose version is above all known ones.
 /// Such a record may have fields that the known versions lack, so it need not decode.
-pub(crate) fn later_version(payload: &[u8]) -> Option<(&'static Schema, i16)> {
+#[doc(hidden)]
+pub fn later_version(payload: &[u8]) -> Option<(&'static Schema, i16)> {
     let Frame { api_key, version } = Frame::read(&mut Reader::new(payload)).ok()?;
     let schema = schema(api_key).filter(|schema| version > schema.highest)?;
     Some((schema, version))
@@ -141,11 +142,12 @@ pub fn decode_control(kind: ControlType, value: &[u8]) -> Result<Message, FieldE
 /// The frame in front of a metadata record's message, without the version of the frame
 /// itself.
 #[derive(Debug, Clone, Copy)]
-pub(crate) struct Frame {
+#[doc(hidden)]
+pub struct Frame {
     /// The type of the record.
-    pub(crate) api_key: i16,
+    pub api_key: i16,
     /// The version of its schema.
-    pub(crate) version: i16,
+    pub version: i16,
 }
 
 impl Frame {
@@ -158,7 +160,8 @@ impl Frame {
 
     /// Reads the frame.
     #[inline]
-    pub(crate) fn read(reader: &mut Reader<'_>) -> Result<Self, PayloadError> {
+    #[doc(hidden)]
+    pub fn read(reader: &mut Reader<'_>) -> Result<Self, PayloadError> {
         // In every frame that Kafka writes, each varint has one byte.
         let [1, api_key @ ..0x80, version @ ..0x80, message @ ..] = reader.rest() else {
             return Self::read_unusual(reader);

@@ -7,7 +7,8 @@
 
 /// The schema of a message. Kafka's generator creates a class from each schema.
 #[derive(Debug)]
-pub(crate) struct Schema {
+#[doc(hidden)]
+pub struct Schema {
     /// Kafka's `apiKey`: the type of a metadata record, or −1 for the value of
     /// a control record.
     pub(crate) api_key: i16,
@@ -19,12 +20,13 @@ pub(crate) struct Schema {
 
 impl Schema {
     /// Returns the name of the type.
-    pub(crate) const fn type_name(&self) -> &'static str {
+    #[doc(hidden)]
+    pub const fn type_name(&self) -> &'static str {
         self.body.name
     }
 
     /// Returns whether the message has this version.
-    pub(crate) const fn has_version(&self, version: i16) -> bool {
+    pub const fn has_version(&self, version: i16) -> bool {
         0 <= version && version <= self.highest
     }
 }

@@ -15,7 +15,7 @@ use crate::records::testing::unhex;
 /// values. The others are damaged or made up.
 const KAFKA: &str = include_str!(concat!(
     env!("CARGO_MANIFEST_DIR"),
-    "/../tests/data/kafka-messages/kafka-4.4.0.tsv"
+    "/../../tests/data/kafka-messages/kafka-4.4.0.tsv"
 ));
 
 fn rows() -> impl Iterator<Item = Vec<&'static str>> {

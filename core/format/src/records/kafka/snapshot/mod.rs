@@ -16,12 +16,15 @@ use crate::records::metadata_record::MetadataRecord;
 use crate::records::topic_config::join_settings;
 
 mod read;
+#[cfg(test)]
+mod tests;
 mod write;
 
 pub use super::batch::MAX_BATCH_BYTES;
 use read::{Kept, read};
 use write::data_record;
-pub(crate) use write::{FileWriter, control_record};
+#[doc(hidden)]
+pub use write::{FileWriter, control_record};
 pub use write::{Timestamps, zero_checkpoint};
 
 /// A decoded snapshot, from which the same bytes can be encoded again.
@@ -256,6 +259,3 @@ fn check_middle(records: &[ControlRecord], base_offset: i64) -> Result<(), Snaps
     }
     Ok(())
 }
-
-#[cfg(test)]
-mod tests;

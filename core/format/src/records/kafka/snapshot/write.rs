@@ -108,10 +108,13 @@ fn encoded_length(record: &Record) -> Result<usize, EncodeError> {
 }
 
 /// A writer of consecutive batches. It numbers the records in them.
-pub(crate) struct FileWriter {
+#[doc(hidden)]
+#[derive(derive_more::Debug)]
+#[debug("FileWriter {{ .. }}")]
+pub struct FileWriter {
     epoch: i32,
-    pub(crate) next_offset: i64,
-    pub(crate) out: Vec<u8>,
+    pub next_offset: i64,
+    pub out: Vec<u8>,
 }
 
 impl FileWriter {
@@ -119,7 +122,7 @@ impl FileWriter {
         Self::at(0, epoch)
     }
 
-    pub(crate) const fn at(next_offset: i64, epoch: i32) -> Self {
+    pub const fn at(next_offset: i64, epoch: i32) -> Self {
         Self {
             epoch,
             next_offset,
@@ -129,7 +132,8 @@ impl FileWriter {
 
     /// Numbers the records, and writes them as a batch. Writes nothing if there are no
     /// records. Returns the records, so that their memory can be used again.
-    pub(crate) fn batch(
+    #[doc(hidden)]
+    pub fn batch(
         &mut self,
         kind: Attributes,
         timestamp_ms: i64,
@@ -169,7 +173,8 @@ impl FileWriter {
     }
 }
 
-pub(crate) fn control_record(record: &ControlRecord) -> Result<Record, EncodeError> {
+#[doc(hidden)]
+pub fn control_record(record: &ControlRecord) -> Result<Record, EncodeError> {
     let (key, value) = control::encode(record)?;
     Ok(Record {
         key: Some(key),

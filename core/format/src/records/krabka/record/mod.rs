@@ -79,7 +79,8 @@ pub fn decode(payload: &[u8]) -> Result<MetadataRecord, DecodeError> {
 
 /// Decodes the payload of a record. Returns `None` if krabka has the variant, but the model does
 /// not.
-pub(crate) fn decode_if_seeded(payload: &[u8]) -> Result<Option<MetadataRecord>, DecodeError> {
+#[doc(hidden)]
+pub fn decode_if_seeded(payload: &[u8]) -> Result<Option<MetadataRecord>, DecodeError> {
     match decode(payload) {
         Err(DecodeError::UnsupportedRecord(..=LAST)) => Ok(None),
         result => result.map(Some),

@@ -3,5 +3,5 @@
 use std::io::{self, Write as _};
 
 fn main() -> io::Result<()> {
-    io::stdout().write_all(krabka_format_core::rule_list().as_bytes())
+    io::stdout().write_all(krabka_format_check::registry::rule_list().as_bytes())
 }

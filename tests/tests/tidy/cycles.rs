@@ -1,4 +1,5 @@
-//! The files of the core import each other in no circle.
+//! Inside each crate of the core, neither files nor top-level folders import each other in a cycle.
+//! The compiler checks this only between crates.
 //!
 //! An import counts for the file that defines the name, and not for one that exports it again. A
 //! file may use what the `mod.rs` above it defines, since the two are one module.
@@ -85,11 +86,11 @@ fn home(path: &[String], exports: &BTreeMap<ModulePath, Imports>) -> ModulePath 
     }
 }
 
-fn graph() -> Graph {
+fn file_graph(source_folder: &str) -> Graph {
     let (mut taken, mut exports) = (BTreeMap::new(), BTreeMap::new());
     for file in files() {
         let name = file.to_str().unwrap();
-        let name = name.strip_prefix("core/src/").unwrap_or_default();
+        let name = name.strip_prefix(source_folder).unwrap_or_default();
         let Some(name) = name.strip_suffix(".rs").filter(|_| !name.contains("test")) else {
             continue;
         };
@@ -110,16 +111,37 @@ fn graph() -> Graph {
     graph
 }
 
-pub(crate) fn none() {
-    let graph = graph();
-    let count: usize = graph.values().map(BTreeSet::len).sum();
-    assert!(count > 1000, "only {count} imports were found");
-    let mut ties = Vec::new();
-    for (module, others) in &graph {
-        let in_circle = others.iter().filter(|other| leads(other, module, &graph));
-        ties.extend(in_circle.map(|other| [module.join("/"), other.join("/")].join(" imports ")));
+/// Merges the files of each top-level folder into one node.
+fn folder_graph(files: &Graph) -> Graph {
+    let folder = |module: &ModulePath| module.iter().take(1).cloned().collect::<ModulePath>();
+    let mut graph = Graph::new();
+    for (module, imported) in files {
+        let own = folder(module);
+        let others = imported.iter().map(folder).filter(|other| *other != own);
+        graph.entry(own.clone()).or_default().extend(others);
     }
-    assert!(ties.is_empty(), "{ties:#?}");
+    graph
+}
+
+/// Lists the imports that are part of a cycle.
+fn cyclic_imports(graph: &Graph) -> Vec<String> {
+    let mut found = Vec::new();
+    for (module, imported) in graph {
+        let cyclic = imported.iter().filter(|other| leads(other, module, graph));
+        found.extend(cyclic.map(|other| [module.join("/"), other.join("/")].join(" imports ")));
+    }
+    found
+}
+
+pub(crate) fn none() {
+    for source_folder in ["core/format/src/", "core/disks/src/", "core/check/src/"] {
+        let files = file_graph(source_folder);
+        let count: usize = files.values().map(BTreeSet::len).sum();
+        assert!(count > 300, "{source_folder}: only {count} imports");
+        let mut cyclic = cyclic_imports(&files);
+        cyclic.extend(cyclic_imports(&folder_graph(&files)));
+        assert!(cyclic.is_empty(), "{source_folder}: {cyclic:#?}");
+    }
 }
 
 /// Returns whether a chain of imports leads from one file to another.

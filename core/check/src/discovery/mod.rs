@@ -1,0 +1,19 @@
+//! Finds the files that may define a node, and determines the kind of each.
+
+pub(crate) mod comments;
+pub(crate) mod file_kind;
+mod glance;
+pub(crate) mod index;
+pub(crate) mod input;
+pub(crate) mod marks;
+pub(crate) mod patterns;
+pub(crate) mod request;
+pub(crate) mod selector;
+pub(crate) mod unread;
+pub(crate) mod walk;
+
+pub use file_kind::FileKind;
+pub(crate) use index::NameIndex;
+pub use request::{Inputs, MOST_FILE_BYTES, Program, Request};
+pub use selector::Selector;
+pub use walk::MOST_DEPTH;

@@ -1,0 +1,6 @@
+//! The Kafka images that `check` knows, with the user, paths and programs of each.
+
+pub(crate) mod image;
+pub(crate) mod traits;
+
+pub use image::Image;

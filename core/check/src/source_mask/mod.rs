@@ -1,0 +1,9 @@
+//! Hides secrets in the source lines and command lines that a finding quotes.
+
+mod arguments;
+mod lines;
+#[cfg(test)]
+mod tests;
+
+pub use arguments::masked_arguments;
+pub use lines::{masked_lines, without_value};

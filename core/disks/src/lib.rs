@@ -1,0 +1,53 @@
+//! Inspects and recovers the disks of KRaft nodes that have run: `dump`, `info`, `doctor`,
+//! `repair`, `quorum` and `restore`. Like the formatter, this crate does no I/O of its own.
+//!
+//! ```text
+//! directories --node, metadata_log--> facts --startup--> findings --a command--> report
+//! ```
+//!
+//! This crate is internal: programs use the paths of `krabka-format-core`, which are stable.
+#![no_std]
+#![forbid(unsafe_code)]
+#![warn(
+    clippy::alloc_instead_of_core,
+    clippy::arithmetic_side_effects,
+    clippy::as_conversions,
+    clippy::expect_used,
+    clippy::indexing_slicing,
+    clippy::panic,
+    clippy::std_instead_of_alloc,
+    clippy::std_instead_of_core,
+    clippy::string_slice,
+    clippy::unreachable,
+    clippy::unwrap_used
+)]
+#![cfg_attr(
+    test,
+    allow(
+        clippy::arithmetic_side_effects,
+        reason = "a test that overflows fails"
+    )
+)]
+
+extern crate alloc;
+#[cfg(test)]
+extern crate std;
+
+mod cluster;
+#[doc(hidden)]
+pub mod config_finding;
+pub mod doctor;
+pub mod dump;
+#[doc(hidden)]
+pub mod explain;
+pub mod info;
+mod metadata_log;
+mod node;
+pub mod quorum;
+mod remedy;
+#[doc(hidden)]
+pub mod repair;
+#[doc(hidden)]
+pub mod restore;
+#[doc(hidden)]
+pub mod startup;

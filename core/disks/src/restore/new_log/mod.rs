@@ -1,0 +1,9 @@
+//! Builds the restored metadata log: the files of a surviving log, followed by one new segment.
+//! `restore plan` and `--restore-from` share this code, so both write the same bytes.
+
+pub(crate) mod copied;
+pub(crate) mod counters;
+pub(crate) mod error;
+mod packed;
+pub(crate) mod segment;
+mod writer;
