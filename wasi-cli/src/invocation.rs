@@ -19,7 +19,7 @@ use crate::commands::kit::{KitArguments, KitInvocation};
 use crate::commands::quorum::QuorumInvocation;
 use crate::commands::random_uuid::RandomUuidArguments;
 use crate::commands::repair::{RepairArguments, RepairInvocation};
-use crate::commands::restore;
+use crate::commands::restore_from;
 use crate::form::Inputs;
 use crate::kafka_storage::{self, Delegated};
 use crate::overview;
@@ -53,7 +53,7 @@ fn listed_commands() -> [Command; 2] {
 /// Builds the whole command line: the flags of `format` at the top level, and the
 /// subcommands. With a subcommand, no flag of `format` is required.
 pub fn command() -> Command {
-    Other::augment_subcommands(restore::with_flags(format::command()))
+    Other::augment_subcommands(restore_from::with_flags(format::command()))
         .subcommands(listed_commands())
 }
 
@@ -159,9 +159,9 @@ impl Typed {
 /// would be a third of its work. So a correct format does without them. A help or an error may
 /// name them.
 fn matches(inputs: &Inputs) -> Result<ArgMatches, Usage> {
-    let against = |command| format::matches(command, restore::with_flags, inputs);
+    let against = |command| format::matches(command, restore_from::with_flags, inputs);
     if !format::may_name_another_command(inputs)
-        && let Ok(matches) = against(restore::with_flags(format::command()))
+        && let Ok(matches) = against(restore_from::with_flags(format::command()))
     {
         return Ok(matches);
     }
@@ -171,7 +171,7 @@ fn matches(inputs: &Inputs) -> Result<ArgMatches, Usage> {
 fn invocation(matches: &ArgMatches, inputs: &Inputs) -> Result<Invocation, Usage> {
     let Some(name) = matches.subcommand_name() else {
         let mut invocation = FormatInvocation::new(matches, inputs)?;
-        restore::read(&mut invocation, matches, inputs)?;
+        restore_from::read(&mut invocation, matches, inputs)?;
         return Ok(Invocation::Format(Box::new(invocation)));
     };
     let usage = |error| Usage::of_clap(error, inputs);

@@ -6,7 +6,7 @@ use krabka_format_formatter::ExitCode;
 use krabka_format_formatter::records::MetadataRecord;
 
 use crate::commands::{
-    check, doctor, dump, explain, features, format, info, kit, quorum, random_uuid, repair, restore,
+    check, doctor, dump, explain, features, format, info, kit, quorum, random_uuid, repair, restore_from,
 };
 use crate::console::{Console, Styled};
 use crate::ending::{Ended, print_usage};
@@ -58,7 +58,7 @@ pub fn execute(
     match invocation {
         Invocation::Format(invocation) => match &invocation.restore {
             None => format::run(invocation, records, form, console),
-            Some(log) if records.is_empty() => restore::run(invocation, log, form, console),
+            Some(log) if records.is_empty() => restore_from::run(invocation, log, form, console),
             Some(_) => {
                 let usage = Usage::new("--restore-from takes no records from the caller");
                 print_usage(&usage, console).into()

@@ -17,5 +17,5 @@ mod machine;
 pub(crate) mod quorum;
 pub(crate) mod random_uuid;
 pub(crate) mod repair;
-pub(crate) mod restore;
+pub(crate) mod restore_from;
 pub(crate) mod shared;

@@ -8,7 +8,7 @@ use krabka_format_formatter::text_file::{EncodingFault, TextFile};
 
 use crate::InputFiles;
 use crate::commands::format::{FormatInvocation, prepare};
-use crate::commands::restore;
+use crate::commands::restore_from;
 use crate::form::Inputs;
 
 /// Checks a file of command lines.
@@ -133,7 +133,7 @@ pub(super) fn node(
             .collect(),
         ..Inputs::default()
     };
-    let parsed = restore::parse(&inputs);
+    let parsed = restore_from::parse(&inputs);
     inputs.wipe();
     let invocation = match parsed {
         Ok(Some(invocation)) => invocation,
