@@ -15,10 +15,10 @@ use crate::commands::features::{
 };
 use crate::commands::format::{self, FormatInvocation};
 use crate::commands::info::{InfoArguments, InfoInvocation};
-use crate::commands::kit::{KitArguments, KitInvocation};
 use crate::commands::quorum::QuorumInvocation;
 use crate::commands::random_uuid::RandomUuidArguments;
 use crate::commands::repair::{RepairArguments, RepairInvocation};
+use crate::commands::restore::{KitArguments, KitInvocation};
 use crate::commands::restore_from;
 use crate::form::Inputs;
 use crate::kafka_storage::{self, Delegated};

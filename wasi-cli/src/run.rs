@@ -6,7 +6,8 @@ use krabka_format_formatter::ExitCode;
 use krabka_format_formatter::records::MetadataRecord;
 
 use crate::commands::{
-    check, doctor, dump, explain, features, format, info, kit, quorum, random_uuid, repair, restore_from,
+    check, doctor, dump, explain, features, format, info, quorum, random_uuid, repair, restore,
+    restore_from,
 };
 use crate::console::{Console, Styled};
 use crate::ending::{Ended, print_usage};
@@ -78,7 +79,7 @@ pub fn execute(
         Invocation::Info(invocation) => info::run(invocation, form, console).into(),
         Invocation::Doctor(invocation) => doctor::run(invocation, form, console).into(),
         Invocation::Repair(invocation) => repair::run(invocation, form, console).into(),
-        Invocation::Restore(invocation) => kit::run(invocation, form, console).into(),
+        Invocation::Restore(invocation) => restore::run(invocation, form, console).into(),
         Invocation::Quorum(invocation) => quorum::run(invocation, form, console).into(),
         Invocation::Check(invocation) => check::run(invocation, form, console).into(),
         Invocation::Explain(code) => explain::run(*code, console).into(),

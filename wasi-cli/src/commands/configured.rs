@@ -8,8 +8,8 @@ use krabka_format_formatter::filesystem::Fault;
 use super::configuration::{Call, NodeOptions, environment, keys, release};
 use super::doctor::{self, DoctorInvocation};
 use super::info::{self, InfoInvocation};
-use super::kit::{self, KitInvocation};
 use super::repair::{self, RepairInvocation};
+use super::restore::{self, KitInvocation};
 use super::shared::Shared;
 use crate::console::Console;
 use crate::form::{Form, Inputs};
@@ -80,7 +80,9 @@ pub(crate) fn run(task: &Task, call: &mut Call<'_>) -> Result<ExitCode, Refusal>
         Task::Repair(repair) => {
             repair::run(&repair.of_node(question(call)?), call.form, call.console)
         }
-        Task::Restore(step) => kit::run(&step.of_node(question(call)?), call.form, call.console),
+        Task::Restore(step) => {
+            restore::run(&step.of_node(question(call)?), call.form, call.console)
+        }
     })
 }
 

@@ -11,9 +11,9 @@ mod dry_run;
 mod explained;
 mod features;
 mod info;
-mod restore;
 mod quorum;
 mod repair;
+mod restore;
 mod run;
 mod screen;
 
@@ -24,9 +24,9 @@ pub(crate) use doctor::{examination, examination_on_screen};
 pub(crate) use explained::explained;
 pub(crate) use features::dependency;
 pub(crate) use info::{info, meta_properties};
-pub(crate) use restore::{kit_answer, kit_refusal};
 pub(crate) use quorum::description;
 pub(crate) use repair::{repaired, unrepaired};
+pub(crate) use restore::{kit_answer, kit_refusal};
 pub(crate) use screen::SourceFiles;
 
 use std::borrow::Cow;
