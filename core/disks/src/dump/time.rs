@@ -36,7 +36,7 @@ pub(super) enum Spelling {
 /// milliseconds.
 ///
 /// ```
-/// use krabka_format_core::dump::parse_time;
+/// use krabka_format_disks::dump::parse_time;
 ///
 /// assert_eq!(parse_time("1764460800000"), Some(1_764_460_800_000));
 /// assert_eq!(parse_time("2025-11-30T00:00:00Z"), Some(1_764_460_800_000));

@@ -103,9 +103,9 @@ impl Boot {
 /// The first [`BootError`].
 ///
 /// ```
-/// use krabka_format_core::boot::{self, BootError, BootSettings};
-/// use krabka_format_core::filesystem::{ErrorKind, Fault, Filesystem, Opened, Operation};
-/// use krabka_format_core::ids::{Entropy, EntropyError, NodeId};
+/// use krabka_format_formatter::boot::{self, BootError, BootSettings};
+/// use krabka_format_formatter::filesystem::{ErrorKind, Fault, Filesystem, Opened, Operation};
+/// use krabka_format_formatter::ids::{Entropy, EntropyError, NodeId};
 ///
 /// struct FailedDisk;
 ///

@@ -45,10 +45,10 @@
 //!
 //! # Example
 //! ```
-//! use krabka_format_core::boot::{self, BootSettings, Node};
-//! use krabka_format_core::filesystem::Filesystem;
-//! use krabka_format_core::log_directories::Progress;
-//! use krabka_format_core::ids::{Entropy, NodeId};
+//! use krabka_format_formatter::boot::{self, BootSettings, Node};
+//! use krabka_format_formatter::filesystem::Filesystem;
+//! use krabka_format_formatter::log_directories::Progress;
+//! use krabka_format_formatter::ids::{Entropy, NodeId};
 //!
 //! fn node(
 //!     filesystem: &dyn Filesystem,

@@ -30,7 +30,7 @@ pub struct Nearest<'p, T> {
 /// removed.
 ///
 /// ```
-/// use krabka_format_core::filesystem::nearest;
+/// use krabka_format_formatter::filesystem::nearest;
 ///
 /// // `link` leads to `a/b`, so its parent is `a`.
 /// let enter = |names: &[&str]| match names.join("/").as_str() {

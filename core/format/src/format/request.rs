@@ -104,8 +104,8 @@ impl Settings {
     /// features of the latest stable release, and generated ids.
     ///
     /// ```
-    /// use krabka_format_core::format::Settings;
-    /// use krabka_format_core::ids::NodeId;
+    /// use krabka_format_formatter::format::Settings;
+    /// use krabka_format_formatter::ids::NodeId;
     ///
     /// let mut settings = Settings::new(["/data/1", "/data/2"], NodeId::new(1)?);
     /// settings.features.release = Some("4.2".to_owned());
@@ -319,9 +319,9 @@ fn check_for_kafka(
 /// they are written.
 ///
 /// ```
-/// use krabka_format_core::format::{Seed, Settings};
-/// use krabka_format_core::ids::NodeId;
-/// use krabka_format_core::seed::ScramSpecification;
+/// use krabka_format_formatter::format::{Seed, Settings};
+/// use krabka_format_formatter::ids::NodeId;
+/// use krabka_format_formatter::seed::ScramSpecification;
 ///
 /// let mut seed = Seed::default();
 /// let text = "SCRAM-SHA-256=[name=alice,password=secret]";

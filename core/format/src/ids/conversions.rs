@@ -3,7 +3,7 @@
 use super::{ClusterId, DirectoryId, Uuid};
 
 /// ```
-/// use krabka_format_core::ids::{ClusterId, Uuid};
+/// use krabka_format_formatter::ids::{ClusterId, Uuid};
 ///
 /// let id = uuid::Uuid::from_u128(0x0102_0304_0506_0708_090a_0b0c_0d0e_0f10);
 /// assert_eq!(Uuid::from(id).to_string(), "AQIDBAUGBwgJCgsMDQ4PEA");

@@ -63,7 +63,7 @@ const BEGINNINGS: [(&str, &[u8]); 8] = [
 /// shorter.
 ///
 /// ```
-/// use krabka_format_core::log_directories::unfinished::can_be_left;
+/// use krabka_format_formatter::log_directories::unfinished::can_be_left;
 ///
 /// assert!(can_be_left("bootstrap.json", b"{\n  \"version\": 1,\n  \"clu"));
 /// assert!(can_be_left("bootstrap.json", &[0; 35]));

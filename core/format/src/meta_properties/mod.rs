@@ -155,7 +155,7 @@ impl MetaProperties {
     /// [`MetaPropertiesError`], with Kafka's text if Kafka refuses the file too.
     ///
     /// ```
-    /// use krabka_format_core::meta_properties::{MetaProperties, MetaPropertiesError};
+    /// use krabka_format_formatter::meta_properties::{MetaProperties, MetaPropertiesError};
     ///
     /// let file = b"version=1\nnode.id=7\ncluster.id=AQIDBAUGBwgJCgsMDQ4PEA\n";
     /// let properties = MetaProperties::parse(file)?;
@@ -257,8 +257,8 @@ impl MetaProperties {
     /// ids are in their canonical form.
     ///
     /// ```
-    /// use krabka_format_core::ids::{ClusterId, DirectoryId, NodeId};
-    /// use krabka_format_core::meta_properties::MetaProperties;
+    /// use krabka_format_formatter::ids::{ClusterId, DirectoryId, NodeId};
+    /// use krabka_format_formatter::meta_properties::MetaProperties;
     ///
     /// let cluster_id = ClusterId::parse_given("AQIDBAUGBwgJCgsMDQ4PEA")?;
     /// let directory_id = DirectoryId::parse_given("ERITFBUWFxgZGhscHR4fIA")?;

@@ -46,5 +46,5 @@ pub(super) fn golden_files(directory: &str) -> Vec<String> {
 }
 
 fn data() -> PathBuf {
-    Path::new(env!("CARGO_MANIFEST_DIR")).join("../tests/data")
+    Path::new(env!("CARGO_MANIFEST_DIR")).join("../../tests/data")
 }

@@ -65,6 +65,7 @@ pub struct Survey {
 
 /// The directory from which a plan copies files.
 #[derive(Debug)]
+#[doc(hidden)]
 pub struct Source {
     pub path: String,
     pub directory: Box<dyn Directory>,
@@ -74,6 +75,7 @@ pub struct Source {
 }
 
 /// A file that exists only in memory.
+#[doc(hidden)]
 pub trait MadeFile: core::fmt::Debug {
     fn open(&self) -> Box<dyn ReadFile>;
 }

@@ -41,6 +41,7 @@ impl Outer {
 
 /// The nested log directories that are accepted. By default, none are.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+#[doc(hidden)]
 pub struct Nesting {
     pub outer: Outer,
     /// True if a formatted directory may be inside any other. Its node may be running.

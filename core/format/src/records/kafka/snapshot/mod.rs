@@ -154,10 +154,10 @@ impl Snapshot {
     /// Those of [`SnapshotError`].
     ///
     /// ```
-    /// use krabka_format_core::records::kafka::{
+    /// use krabka_format_formatter::records::kafka::{
     ///     Snapshot, SnapshotError, Timestamps, zero_checkpoint,
     /// };
-    /// use krabka_format_core::records::{FeatureLevel, MetadataRecord};
+    /// use krabka_format_formatter::records::{FeatureLevel, MetadataRecord};
     ///
     /// let level = MetadataRecord::FeatureLevel(FeatureLevel {
     ///     name: "metadata.version".to_owned(),
