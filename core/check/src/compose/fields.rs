@@ -5,7 +5,6 @@ use alloc::vec::Vec;
 use krabka_format_disks::config_finding::ConfigFinding;
 
 use super::service::Service;
-use super::shape;
 use crate::container::yaml::Yaml;
 use crate::deployment::fields::Inner::{HarmlessIf, Has};
 use crate::deployment::fields::{Fields, field_not_judged};
@@ -94,11 +93,6 @@ pub(super) fn gaps(service: &Service, volumes: &[&Yaml]) -> Vec<ConfigFinding> {
     for definition in &service.definitions {
         SERVICE.left_over(&definition.yaml, &mut left_over);
     }
-    // A key that Compose lacks has a finding of its own.
-    left_over.retain(|field| {
-        !core::ptr::eq(field.among.judged, SERVICE.judged)
-            || shape::SERVICE.get(field.name).is_some()
-    });
     for definition in volumes {
         VOLUME.left_over(definition, &mut left_over);
     }

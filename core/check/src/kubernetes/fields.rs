@@ -264,9 +264,6 @@ pub(super) fn of_workload(workload: &Workload<'_>) -> Vec<ConfigFinding> {
 pub(super) fn of_container(yaml: &Yaml) -> Vec<ConfigFinding> {
     let mut left_over = Vec::new();
     CONTAINER.left_over(yaml, &mut left_over);
-    // A map in place of the list has a fault of its own.
-    let has_list = yaml.get("env").is_none_or(Yaml::is_list);
-    left_over.retain(|field| has_list || !core::ptr::eq(field.among.judged, VARIABLE.judged));
     let mut found: Vec<ConfigFinding> = left_over.iter().map(finding).collect();
     let mut targets = BTreeSet::new();
     for target in (yaml.items_at(&["volumeMounts"]).iter()).filter_map(|it| it.at(&["mountPath"])) {
