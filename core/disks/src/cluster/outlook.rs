@@ -40,7 +40,7 @@ pub(crate) struct Logged<'a> {
 }
 
 /// A record that a restore needs.
-pub(crate) enum Change<'a> {
+pub(crate) enum MetadataChange<'a> {
     RemoveTopic(Uuid),
     CreateTopic {
         name: &'a str,
@@ -56,7 +56,7 @@ pub(crate) enum Change<'a> {
 
 /// Partitions that only the disks have, and that the restore adds to the metadata.
 #[derive(Debug)]
-pub(crate) struct Kept {
+pub(crate) struct KeptPartitions {
     pub(crate) topic: String,
     pub(crate) partitions: Vec<i32>,
     /// True if the source lacks the topic itself, and so its settings.
@@ -84,7 +84,7 @@ pub(crate) enum StrayCause {
 #[derive(Debug, Default)]
 pub(crate) struct Outlook {
     pub(crate) losses: Losses,
-    pub(crate) kept: Vec<Kept>,
+    pub(crate) kept: Vec<KeptPartitions>,
     pub(crate) strays: Vec<Stray>,
     /// The survivors that may have replicas in directories that were not read.
     pub(crate) unseen: BTreeSet<i32>,
@@ -112,14 +112,14 @@ struct Share<'a> {
     topic: &'a HeldTopic,
 }
 
-struct Walk<'a, E> {
+struct TopicWalk<'a, E> {
     remains: &'a Remains<'a>,
     /// The topics on the disks that the source has not claimed so far.
     on_disks: BTreeMap<Key<'a>, Vec<Share<'a>>>,
     names: BTreeSet<&'a str>,
     ids: BTreeSet<Uuid>,
     gaps_left: usize,
-    take: &'a mut dyn FnMut(Change<'_>) -> Result<(), E>,
+    take: &'a mut dyn FnMut(MetadataChange<'_>) -> Result<(), E>,
     outlook: Outlook,
 }
 
@@ -127,7 +127,7 @@ struct Walk<'a, E> {
 pub(crate) fn walk_image<E>(
     inputs: &Inputs<'_>,
     metadata: &Metadata,
-    take: &mut dyn FnMut(Change<'_>) -> Result<(), E>,
+    take: &mut dyn FnMut(MetadataChange<'_>) -> Result<(), E>,
 ) -> Result<Outlook, E> {
     let remains = Remains::new(inputs.survivors, inputs.lost, inputs.answers).with(metadata);
     let topics = metadata.topics.iter().map(|topic| LoggedTopic {
@@ -146,9 +146,9 @@ pub(crate) fn walk_image<E>(
 pub(crate) fn walk<'a, P: Iterator<Item = Logged<'a>>, E>(
     remains: &'a Remains<'a>,
     topics: impl Iterator<Item = LoggedTopic<'a, P>>,
-    take: &'a mut dyn FnMut(Change<'_>) -> Result<(), E>,
+    take: &'a mut dyn FnMut(MetadataChange<'_>) -> Result<(), E>,
 ) -> Result<Outlook, E> {
-    let mut walk = Walk {
+    let mut walk = TopicWalk {
         remains,
         on_disks: BTreeMap::new(),
         names: BTreeSet::new(),
@@ -176,7 +176,7 @@ pub(crate) fn walk<'a, P: Iterator<Item = Logged<'a>>, E>(
     Ok(walk.outlook)
 }
 
-impl<'a, E> Walk<'a, E> {
+impl<'a, E> TopicWalk<'a, E> {
     /// Lists the replicas of a topic, by partition and then by node.
     fn held(&self, shares: &[Share<'_>]) -> Vec<Held> {
         let mut held = Vec::new();
@@ -218,7 +218,7 @@ impl<'a, E> Walk<'a, E> {
         // The lost log has deleted the topic, and has given its name to another one.
         let is_gone = shares.is_empty() && unseen.next().is_none();
         if is_gone && self.later_topics_named(name).count() == 1 {
-            return (self.take)(Change::RemoveTopic(id));
+            return (self.take)(MetadataChange::RemoveTopic(id));
         }
         self.names.insert(name);
         self.ids.insert(id);
@@ -254,7 +254,7 @@ impl<'a, E> Walk<'a, E> {
         {
             self.stray(key, StrayCause::Implausible);
         } else {
-            (self.take)(Change::CreateTopic { name, id })?;
+            (self.take)(MetadataChange::CreateTopic { name, id })?;
             let lost = self.later_partitions(key, 0, &held)?;
             self.outlook.losses.add(name, lost);
         }
@@ -297,7 +297,7 @@ impl<'a, E> Walk<'a, E> {
             };
             lost.extend(self.partition(key.id, logged, held)?);
         }
-        self.outlook.kept.push(Kept {
+        self.outlook.kept.push(KeptPartitions {
             topic: key.name.into(),
             partitions: (first..=highest).collect(),
             is_new: first == 0,
@@ -312,7 +312,7 @@ impl<'a, E> Walk<'a, E> {
         held: &[Held],
     ) -> Result<Option<Lost>, E> {
         let next = succession(logged.lists, held, self.remains);
-        (self.take)(Change::Partition {
+        (self.take)(MetadataChange::Partition {
             topic_id,
             logged,
             next: &next,

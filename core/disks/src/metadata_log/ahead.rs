@@ -52,7 +52,7 @@ pub(super) fn read(
     mut twin: Box<dyn Sink + Send>,
     both: Both,
 ) -> Result<(), Fault> {
-    let (mut part, mut next_part) = (Part::default(), Part::default());
+    let (mut part, mut next_part) = (BatchChunk::default(), BatchChunk::default());
     let mut printing = Printed::default();
     loop {
         let mut goes_on = Ok(true);
@@ -77,12 +77,12 @@ pub(super) fn read(
 
 /// A copy of whole batches.
 #[derive(Default)]
-struct Part {
+struct BatchChunk {
     position: u64,
     bytes: Vec<u8>,
 }
 
-impl Part {
+impl BatchChunk {
     fn end(&self) -> u64 {
         self.position.saturating_add(to_u64(self.bytes.len()))
     }
@@ -151,7 +151,7 @@ impl Printed {
         false
     }
 
-    fn fill(&mut self, sink: &mut dyn Sink, part: &Part) {
+    fn fill(&mut self, sink: &mut dyn Sink, part: &BatchChunk) {
         self.lines.0.clear();
         self.batches.clear();
         let (mut rest, mut position) = (part.bytes.as_slice(), part.position);

@@ -90,7 +90,7 @@ pub(crate) struct SegmentReader<'a> {
 
 /// The part of a segment to read, by its first position.
 #[derive(Clone, Copy)]
-enum Part {
+enum SegmentRange {
     From(u64),
     /// The same, but a short segment is read whole.
     Tail(u64),
@@ -154,7 +154,8 @@ impl<'a> SegmentReader<'a> {
             if (from..next.base).contains(&segment.end()) {
                 for neighbour in [&mut *segment, &mut *next] {
                     if !neighbour.batches.has_holes {
-                        let found = self.walk(folder, neighbour, Part::UpToAHole, &mut |_| ());
+                        let found =
+                            self.walk(folder, neighbour, SegmentRange::UpToAHole, &mut |_| ());
                         neighbour.batches.has_holes = found.has_holes;
                     }
                     if neighbour.batches.has_holes {
@@ -206,11 +207,11 @@ impl<'a> SegmentReader<'a> {
         let mut is_reached = from == Some(0);
         let mut visit = |batch: &Visited<'_>| is_reached |= Some(batch.position) == from;
         let mut batches =
-            from.map(|from| self.walk(folder, &mut segment, Part::Tail(from), &mut visit));
+            from.map(|from| self.walk(folder, &mut segment, SegmentRange::Tail(from), &mut visit));
         let mut audit = core::mem::take(&mut self.audit);
         let mut tail = match from {
             Some(from) if !is_reached && segment.size <= SHORT_BYTES => {
-                Some(self.walk(folder, &mut segment, Part::From(from), &mut |_| ()))
+                Some(self.walk(folder, &mut segment, SegmentRange::From(from), &mut |_| ()))
             }
             _ => batches.clone(),
         };
@@ -246,7 +247,7 @@ impl<'a> SegmentReader<'a> {
         &mut self,
         folder: &Folder<'_>,
         segment: &mut Segment,
-        part: Part,
+        part: SegmentRange,
         visit: &mut dyn FnMut(&Visited<'_>),
     ) -> Walk {
         let path = self.is_deep.then(|| join(&folder.path, &segment.name));
@@ -257,9 +258,9 @@ impl<'a> SegmentReader<'a> {
                 segment.linked = file.linked_identity();
             }
             let from = match part {
-                Part::UpToAHole => 0,
-                Part::Tail(_) if size <= SHORT_BYTES => 0,
-                Part::Tail(from) | Part::From(from) => from,
+                SegmentRange::UpToAHole => 0,
+                SegmentRange::Tail(_) if size <= SHORT_BYTES => 0,
+                SegmentRange::Tail(from) | SegmentRange::From(from) => from,
             };
             self.audit = Audit::default();
             if from == 0 {
@@ -272,7 +273,7 @@ impl<'a> SegmentReader<'a> {
                 self.audit.add(batch, &self.aborted);
                 visit(batch);
                 match part {
-                    Part::UpToAHole if batch.has_holes => ControlFlow::Break(()),
+                    SegmentRange::UpToAHole if batch.has_holes => ControlFlow::Break(()),
                     _ => ControlFlow::Continue(()),
                 }
             };
@@ -295,7 +296,7 @@ impl<'a> SegmentReader<'a> {
         let mut note =
             |relative: i32| wrong = Some(wrong.map_or(relative, |lowest| lowest.min(relative)));
         let mut entries = entries.into_iter().peekable();
-        let batches = self.walk(folder, segment, Part::From(0), &mut |batch| {
+        let batches = self.walk(folder, segment, SegmentRange::From(0), &mut |batch| {
             let position = i64::try_from(batch.position).unwrap_or(i64::MAX);
             while let Some((relative, at)) = entries.next_if(|(_, at)| i64::from(*at) <= position) {
                 if i64::from(at) != position || offset(relative) < batch.first {

@@ -15,7 +15,7 @@ use krabka_format_formatter::shown::{Shown, noun, with_noun};
 use crate::cluster::leaders::Loss;
 use crate::cluster::listed;
 use crate::cluster::losses::Group;
-use crate::cluster::outlook::{Kept, Outlook, Stray, StrayCause};
+use crate::cluster::outlook::{KeptPartitions, Outlook, Stray, StrayCause};
 
 /// The maximum number of notes of one kind. The JSON has all.
 const MOST_NOTES: usize = 200;
@@ -114,7 +114,7 @@ fn loss(group: &Group<'_>) -> String {
     format!("topic {topic}, {partitions}: {outcome}{then}")
 }
 
-fn kept(kept: &Kept) -> String {
+fn kept(kept: &KeptPartitions) -> String {
     let (topic, partitions) = (Shown(&kept.topic), partitions(&kept.partitions));
     let settings = if kept.is_new {
         " Its settings and ACLs are lost, and so is any higher partition. Retention is turned off \
@@ -172,8 +172,8 @@ impl From<Group<'_>> for PartitionLoss {
     }
 }
 
-impl From<&Kept> for KeptTopic {
-    fn from(kept: &Kept) -> Self {
+impl From<&KeptPartitions> for KeptTopic {
+    fn from(kept: &KeptPartitions) -> Self {
         Self::new(kept.topic.clone(), kept.partitions.clone())
     }
 }

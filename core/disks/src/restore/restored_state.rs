@@ -19,7 +19,7 @@ use super::members::Reports;
 use crate::cluster::inputs::Inputs;
 use crate::cluster::leaders::{Loss, latest_of};
 use crate::cluster::losses::Lost;
-use crate::cluster::outlook::{Change, walk_image};
+use crate::cluster::outlook::{MetadataChange, walk_image};
 use crate::metadata_log::image::{Configured, Metadata};
 use crate::node::partition_key;
 use crate::restore::new_log::segment::TopicSetting;
@@ -85,11 +85,16 @@ impl RestoredState {
         state
     }
 
-    fn record_change(&mut self, change: &Change<'_>, metadata: &Metadata, reports: &Reports) {
-        if let Change::CreateTopic { name, id } = *change {
+    fn record_change(
+        &mut self,
+        change: &MetadataChange<'_>,
+        metadata: &Metadata,
+        reports: &Reports,
+    ) {
+        if let MetadataChange::CreateTopic { name, id } = *change {
             self.created_topics.insert(id, name.into());
         }
-        let Change::Partition {
+        let MetadataChange::Partition {
             topic_id,
             logged,
             next,

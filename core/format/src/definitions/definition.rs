@@ -5,7 +5,7 @@ use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 
 use super::check::{Check, Fault, Value};
-use super::table::Row;
+use super::table::KeyRow;
 use crate::java::number::{parse_f64, parse_i16, parse_i32};
 use crate::java::text::trim;
 use crate::shown::{Refused, Shown};
@@ -110,7 +110,7 @@ pub(super) fn is_type_of_secret(value_type: &str) -> bool {
 }
 
 impl Definition {
-    pub(super) fn of(row: &Row) -> Option<Self> {
+    pub(super) fn of(row: &KeyRow) -> Option<Self> {
         Some(Self {
             key: row.key,
             value_type: Type::named(row.value_type)?,

@@ -57,7 +57,7 @@ impl Numbers {
 
 /// The definition of a key in a run of releases.
 #[derive(Debug)]
-pub(super) struct Row {
+pub(super) struct KeyRow {
     pub(super) scope: &'static str,
     pub(super) key: &'static str,
     pub(super) since: Numbers,
@@ -69,7 +69,7 @@ pub(super) struct Row {
     pub(super) arguments: &'static str,
 }
 
-impl Row {
+impl KeyRow {
     /// Parses the first line of a text.
     fn parse(text: &'static str) -> Option<Self> {
         let line = text.get(..memchr(b'\n', text.as_bytes()).unwrap_or(text.len()))?;
@@ -105,8 +105,8 @@ pub(super) fn releases() -> impl Iterator<Item = Numbers> {
     releases.filter(move |release| last.replace(*release) != Some(*release))
 }
 
-pub(super) fn rows() -> impl Iterator<Item = Row> {
-    TEXT.lines().filter_map(Row::parse)
+pub(super) fn rows() -> impl Iterator<Item = KeyRow> {
+    TEXT.lines().filter_map(KeyRow::parse)
 }
 
 /// Returns the names of the keys in all releases. A name with several rows is repeated.
@@ -142,8 +142,8 @@ impl Rows {
         })
     }
 
-    pub(super) fn parsed(self) -> impl Iterator<Item = Row> {
-        (self.0.iter()).filter_map(|start| Row::parse(text_from(*start)))
+    pub(super) fn parsed(self) -> impl Iterator<Item = KeyRow> {
+        (self.0.iter()).filter_map(|start| KeyRow::parse(text_from(*start)))
     }
 
     /// Returns whether a row holds for a release. It reads only the columns `since` and `until`.
@@ -152,9 +152,9 @@ impl Rows {
     }
 
     /// Returns the row that holds for a release, and parses no other.
-    pub(super) fn of_release(self, release: Numbers) -> Option<Row> {
+    pub(super) fn of_release(self, release: Numbers) -> Option<KeyRow> {
         let mut texts = self.0.iter().map(|start| text_from(*start));
-        Row::parse(texts.find(|text| holds(text, release))?)
+        KeyRow::parse(texts.find(|text| holds(text, release))?)
     }
 
     /// Returns the column `value_type` of each row.

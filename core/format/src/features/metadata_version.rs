@@ -15,11 +15,11 @@ use crate::shown::Refused;
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Display, derive_more::Debug)]
 #[display("{}", self.name())]
 #[debug("{} ({})", self.name(), self.feature_level())]
-pub struct MetadataVersion(&'static Row);
+pub struct MetadataVersion(&'static VersionRow);
 
 /// A row of the table. Rows are ordered by their first field, which is unique.
 #[derive(PartialEq, Eq, PartialOrd, Ord, Hash)]
-struct Row {
+struct VersionRow {
     level: i16,
     name: &'static str,
     did_metadata_change: bool,
@@ -158,7 +158,7 @@ fn release_key(text: &str) -> &str {
     has_more.unwrap_or(text)
 }
 
-static TABLE: [Row; 28] = [
+static TABLE: [VersionRow; 28] = [
     row(7, "3.3-IV3", true),
     row(8, "3.4-IV0", true),
     row(9, "3.5-IV0", false),
@@ -189,8 +189,8 @@ static TABLE: [Row; 28] = [
     row(34, "4.5-IV0", false),
 ];
 
-const fn row(level: i16, name: &'static str, did_metadata_change: bool) -> Row {
-    Row {
+const fn row(level: i16, name: &'static str, did_metadata_change: bool) -> VersionRow {
+    VersionRow {
         level,
         name,
         did_metadata_change,

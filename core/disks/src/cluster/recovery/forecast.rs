@@ -2,7 +2,7 @@
 
 use core::convert::Infallible;
 
-use super::Plan;
+use super::RecoveryPlanner;
 use crate::cluster::Quorum;
 use crate::cluster::outlook::{Logged, LoggedTopic, Outlook, walk};
 use crate::cluster::remains::Remains;
@@ -15,7 +15,7 @@ pub(crate) struct Forecast {
 }
 
 impl Forecast {
-    pub(super) fn of(plan: &Plan<'_>, quorum: &Quorum<'_>) -> Self {
+    pub(super) fn of(plan: &RecoveryPlanner<'_>, quorum: &Quorum<'_>) -> Self {
         let (at_hand, survivors) = (assignments_in_log(plan.source), plan.survivor_ids());
         let reported = quorum.told.assignments.get(&plan.source.number);
         let Some(assignments) = at_hand.as_ref().or(reported) else {

@@ -60,7 +60,7 @@ pub(crate) struct Planned {
 }
 
 /// A restore that the rules allow.
-struct Plan<'a> {
+struct RecoveryPlanner<'a> {
     source: &'a Replica,
     /// By node id, so that the order of the arguments changes no command.
     survivors: Vec<&'a Replica>,
@@ -126,7 +126,7 @@ pub(crate) fn plan(
         .into_iter()
         .flat_map(|all| all.voters);
     let holdings = |node: &&Replica| Some((node.node_id(), &quorum.partitions_of(node)?.holdings));
-    let mut plan = Plan {
+    let mut plan = RecoveryPlanner {
         source,
         answers: survivors.iter().filter_map(holdings).collect(),
         earlier_restores: circumstances.earlier_restores,
@@ -212,7 +212,7 @@ fn survivors<'a>(
     }
 }
 
-impl Plan<'_> {
+impl RecoveryPlanner<'_> {
     fn states(&self) -> Vec<Survivor> {
         self.survivors.iter().map(|node| node.survivor()).collect()
     }

@@ -10,7 +10,7 @@ use krabka_format_formatter::ids::GivenClusterId;
 use krabka_format_formatter::layout::METADATA_PARTITION;
 use krabka_format_formatter::voters::Addresses;
 
-use super::{Forecast, Plan, PlanRefusal, listed_set};
+use super::{Forecast, PlanRefusal, RecoveryPlanner, listed_set};
 use crate::cluster::listed;
 use crate::node::Replica;
 use crate::remedy::restore::{self as advice, Disks};
@@ -43,7 +43,7 @@ impl Step {
         })
     }
 
-    fn starting(plan: &Plan<'_>) -> Self {
+    fn starting(plan: &RecoveryPlanner<'_>) -> Self {
         let mut nodes = plan.restored();
         nodes.extend(plan.survivors.iter().map(|node| node.node_id()));
         let remedy = advice::start(&listed_set(&nodes));
@@ -55,7 +55,7 @@ impl Step {
 }
 
 /// Returns the steps for a static quorum that has all its disks.
-pub(super) fn of_new_addresses(plan: &Plan<'_>, addresses: &Addresses) -> Vec<Step> {
+pub(super) fn of_new_addresses(plan: &RecoveryPlanner<'_>, addresses: &Addresses) -> Vec<Step> {
     let configure = advice::set_static_voters(&addresses.to_string());
     [
         Step::saying(&advice::stop_without_restore()),
@@ -66,7 +66,7 @@ pub(super) fn of_new_addresses(plan: &Plan<'_>, addresses: &Addresses) -> Vec<St
 }
 
 pub(super) fn of_restore(
-    plan: &Plan<'_>,
+    plan: &RecoveryPlanner<'_>,
     forecast: &Forecast,
     addresses: Option<&Addresses>,
 ) -> Result<Vec<Step>, PlanRefusal> {
@@ -167,7 +167,7 @@ pub(crate) fn old_log(node: &Replica) -> Offer {
 }
 
 /// Returns the flags that are the same on all nodes.
-fn flags(plan: &Plan<'_>) -> Vec<String> {
+fn flags(plan: &RecoveryPlanner<'_>) -> Vec<String> {
     let mut flags = Vec::new();
     let cluster_id = plan.source.cluster_id().unwrap_or_default();
     // The run takes the id from the source. The flag only refuses a copy from another cluster.

@@ -11,7 +11,7 @@ use krabka_format_formatter::voters::{
 };
 use sha2::{Digest as _, Sha256};
 
-use super::{Circumstances, Plan, PlanRefusal, listed_set};
+use super::{Circumstances, PlanRefusal, RecoveryPlanner, listed_set};
 use crate::cluster::Quorum;
 use crate::node::{RecordedVoter, Replica};
 
@@ -43,7 +43,7 @@ pub(crate) fn ids(
 
 /// Gives the plan the voters of a dynamic quorum, and the survivors whose logs they replace.
 pub(super) fn choose(
-    plan: &mut Plan<'_>,
+    plan: &mut RecoveryPlanner<'_>,
     quorum: &Quorum<'_>,
     circumstances: &Circumstances,
 ) -> Result<(), PlanRefusal> {
@@ -147,7 +147,7 @@ fn recorded_endpoint(
 }
 
 /// Digests all that the commands say, so that asking again prints the same commands.
-fn digest(plan: &Plan<'_>, voters: &[Voter]) -> Sha256 {
+fn digest(plan: &RecoveryPlanner<'_>, voters: &[Voter]) -> Sha256 {
     let mut digest = Sha256::new();
     digest.update(plan.source.cluster_id().unwrap_or_default());
     digest.update(format!("\n{}\n", listed_set(&plan.lost)));

@@ -22,7 +22,7 @@ const ASK_ELSEWHERE: &str = "Run krabka-format check on the configuration, and k
 const READ_ON: &str = "Ask again with more of the log. kubectl logs --previous has the start before. A \
     process that was killed logs nothing: kubectl describe pod, or dmesg, shows that.";
 
-pub(super) struct Answer<'a> {
+pub(super) struct LogAnswer<'a> {
     signs: &'a Signs,
     names_files: bool,
     findings: Vec<Ranked>,
@@ -36,7 +36,7 @@ struct Ranked {
     follows: bool,
 }
 
-impl<'a> Answer<'a> {
+impl<'a> LogAnswer<'a> {
     pub(super) fn new(signs: &'a Signs, names_files: bool) -> Self {
         Self {
             signs,

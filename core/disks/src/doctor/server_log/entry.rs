@@ -63,7 +63,7 @@ pub(super) struct Hit {
 
 /// The entry whose lines are being read.
 #[derive(Debug, Default)]
-pub(super) struct Entry {
+pub(super) struct LogEntry {
     /// `None` for what scripts and Java print.
     level: Option<Level>,
     has_trace: bool,
@@ -73,7 +73,7 @@ pub(super) struct Entry {
     pub(super) error: Option<Quote>,
 }
 
-impl Entry {
+impl LogEntry {
     pub(super) const fn begin(&mut self, level: Option<Level>) {
         (self.level, self.has_trace) = (level, false);
     }

@@ -42,7 +42,7 @@ pub type OpenLog<'a> = &'a dyn Fn(&str) -> Result<Box<dyn ReadFile>, Fault>;
 /// Reads logs, and judges the last start of each node in them.
 pub fn examine_logs(paths: &[String], open: OpenLog<'_>) -> Examination {
     let signs = Signs::new();
-    let mut answer = answer::Answer::new(&signs, paths.len() > 1);
+    let mut answer = answer::LogAnswer::new(&signs, paths.len() > 1);
     for path in paths {
         let log = open(path).and_then(|mut file| Log::read(file.as_mut(), &signs));
         add(&mut answer, path, log);
@@ -53,12 +53,12 @@ pub fn examine_logs(paths: &[String], open: OpenLog<'_>) -> Examination {
 /// Does the same for one log that is open.
 pub fn examine_log(file: &mut dyn ReadFile) -> Examination {
     let signs = Signs::new();
-    let mut answer = answer::Answer::new(&signs, false);
+    let mut answer = answer::LogAnswer::new(&signs, false);
     add(&mut answer, "-", Log::read(file, &signs));
     answer.finish()
 }
 
-fn add(answer: &mut answer::Answer<'_>, path: &str, log: Result<Log, Fault>) {
+fn add(answer: &mut answer::LogAnswer<'_>, path: &str, log: Result<Log, Fault>) {
     match log {
         Ok(log) => {
             answer.leave_out(log.left_out());

@@ -5,7 +5,7 @@ use core::mem;
 
 use smallvec::SmallVec;
 
-use super::entry::{Entry, Quote};
+use super::entry::{LogEntry, Quote};
 use super::line::{Line, Origin};
 use super::signs::Signs;
 use super::start::{Outcome, Start};
@@ -18,7 +18,7 @@ pub(super) struct Node {
     /// Empty if the lines name none.
     pub(super) name: Vec<u8>,
     has_text_of_kafka: bool,
-    entry: Entry,
+    entry: LogEntry,
     start: Start,
     /// What came of the start before this one.
     previous: Option<Outcome>,
@@ -37,7 +37,7 @@ impl Node {
         Self {
             name: name.into(),
             has_text_of_kafka: false,
-            entry: Entry::default(),
+            entry: LogEntry::default(),
             start: Start::default(),
             previous: None,
             earlier_starts: 0,

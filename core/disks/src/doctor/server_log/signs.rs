@@ -23,7 +23,7 @@ const OF_NODES: [&str; 7] = [
 
 /// One of the texts of a sign, or that of a mark.
 #[derive(Debug, Default)]
-pub(super) struct Part {
+pub(super) struct SearchText {
     pub(super) text: &'static str,
     pub(super) mark: Option<Mark>,
     pub(super) is_of_node: bool,
@@ -43,7 +43,7 @@ pub(super) struct Sign {
 /// The table, ready for a search.
 pub(super) struct Signs {
     pub(super) causes: Vec<Cause>,
-    parts: Vec<Part>,
+    parts: Vec<SearchText>,
     /// Almost all lines are below the level of errors.
     quiet: Sieve,
     all: Option<NFA>,
@@ -52,13 +52,13 @@ pub(super) struct Signs {
 impl Signs {
     pub(super) fn new() -> Self {
         let causes = causes::all();
-        let (mut parts, mut positions) = (Vec::<Part>::new(), BTreeMap::new());
-        let mut add = |text: &'static str, change: &mut dyn FnMut(&mut Part)| {
+        let (mut parts, mut positions) = (Vec::<SearchText>::new(), BTreeMap::new());
+        let mut add = |text: &'static str, change: &mut dyn FnMut(&mut SearchText)| {
             let position = *positions.entry(text).or_insert(parts.len());
             if position == parts.len() {
-                parts.push(Part {
+                parts.push(SearchText {
                     text,
-                    ..Part::default()
+                    ..SearchText::default()
                 });
             }
             parts.get_mut(position).map(change);
@@ -103,7 +103,7 @@ impl Signs {
         }
     }
 
-    pub(super) fn part(&self, position: usize) -> Option<&Part> {
+    pub(super) fn part(&self, position: usize) -> Option<&SearchText> {
         self.parts.get(position)
     }
 

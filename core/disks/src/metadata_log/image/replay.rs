@@ -42,7 +42,7 @@ pub(crate) struct Replay {
     pub(crate) earliest_transaction: Option<i64>,
     /// The offset at which the latest transaction begins.
     last_transaction: i64,
-    source: Source,
+    source: ReplaySource,
     /// The first offset that counts in this file. A snapshot or another segment had those before.
     first: i64,
     /// The last offset that counts.
@@ -59,7 +59,7 @@ pub(crate) struct Replay {
 
 /// The file whose records follow.
 #[derive(Debug, Default, PartialEq, Eq)]
-enum Source {
+enum ReplaySource {
     /// The first records of a cluster. They count until a snapshot or the log has metadata records.
     #[default]
     Bootstrap,
@@ -95,40 +95,43 @@ impl Replay {
         self.is_first = true;
         self.first = self.image.end.map_or(0, |(end, _)| end);
         self.source = match file {
-            FileKind::Segment(_) => Source::Segment,
-            FileKind::Checkpoint(None) => Source::Snapshot,
+            FileKind::Segment(_) => ReplaySource::Segment,
+            FileKind::Checkpoint(None) => ReplaySource::Snapshot,
             FileKind::Checkpoint(Some((end @ 1.., epoch))) => {
                 if self.last.is_some_and(|last| end > last.saturating_add(1)) {
-                    Source::LaterSnapshot
+                    ReplaySource::LaterSnapshot
                 } else {
                     self.image = ClusterImage::default();
                     self.image.end = Some((end, epoch));
                     (self.next, self.rules.has_log, self.has_gap) = (end, true, false);
                     (self.transaction, self.cut_at) = (None, None);
                     self.earliest_transaction = None;
-                    Source::Snapshot
+                    ReplaySource::Snapshot
                 }
             }
-            _ => Source::Bootstrap,
+            _ => ReplaySource::Bootstrap,
         };
     }
 
     /// Notes that a limit ended the file early. Returns false if the image needs the whole file.
     pub(crate) fn cut(&mut self) -> bool {
-        self.cut_at = (self.source == Source::Segment).then_some(self.next);
-        matches!(self.source, Source::Segment | Source::LaterSnapshot)
+        self.cut_at = (self.source == ReplaySource::Segment).then_some(self.next);
+        matches!(
+            self.source,
+            ReplaySource::Segment | ReplaySource::LaterSnapshot
+        )
     }
 
     /// Notes that the last file was not sound. In a snapshot, no offsets show what is missing.
     pub(crate) fn doubt(&mut self) {
-        self.has_gap |= self.source == Source::Snapshot;
+        self.has_gap |= self.source == ReplaySource::Snapshot;
     }
 
     /// Notes that the log has this range of offsets, and returns the gap before it. If a limit left
     /// the gap, the image ends before it instead.
     pub(crate) fn follow(&mut self, records: &Range<i64>) -> Option<Missing> {
         let due = self.next;
-        if self.source != Source::Segment || self.last.is_some_and(|last| due > last) {
+        if self.source != ReplaySource::Segment || self.last.is_some_and(|last| due > last) {
             return None;
         }
         if let Some(cut) = self.cut_at.take().filter(|cut| records.start > *cut) {
@@ -152,7 +155,7 @@ impl Replay {
         if !self.counts(offset) || !self.has_room(value.len()) {
             return;
         }
-        if self.source == Source::Segment {
+        if self.source == ReplaySource::Segment {
             self.image.end = Some((
                 offset.saturating_add(1),
                 batch.header.partition_leader_epoch,
@@ -200,10 +203,10 @@ impl Replay {
 
     fn counts(&self, offset: i64) -> bool {
         match self.source {
-            Source::Bootstrap => !self.rules.has_log,
-            Source::Segment => (self.first..=self.last.unwrap_or(i64::MAX)).contains(&offset),
-            Source::Snapshot => true,
-            Source::LaterSnapshot => false,
+            ReplaySource::Bootstrap => !self.rules.has_log,
+            ReplaySource::Segment => (self.first..=self.last.unwrap_or(i64::MAX)).contains(&offset),
+            ReplaySource::Snapshot => true,
+            ReplaySource::LaterSnapshot => false,
         }
     }
 
@@ -212,7 +215,7 @@ impl Replay {
         if mem::take(&mut self.is_first) && !self.rules.has_log {
             (self.image.metadata, self.image.skipped) = (Metadata::default(), 0);
         }
-        self.rules.has_log |= self.source != Source::Bootstrap;
+        self.rules.has_log |= self.source != ReplaySource::Bootstrap;
         let frame = Frame::read(&mut Reader::new(value)).ok();
         match (frame.map(|frame| frame.api_key), &mut self.transaction) {
             (Some(key::BEGIN_TRANSACTION), None) => {

@@ -19,7 +19,7 @@ use super::error::RestoreRefusal;
 use super::writer::{Writer, Written};
 use crate::cluster::inputs::{Fingerprint, Inputs};
 use crate::cluster::leaders::{Loss, Nodes, Succession};
-use crate::cluster::outlook::{self, Change, Logged, Outlook};
+use crate::cluster::outlook::{self, Logged, MetadataChange, Outlook};
 use crate::cluster::remains::Held;
 use crate::metadata_log::image::{ClusterImage, Configured, List, Metadata};
 use crate::node::segment_file;
@@ -165,9 +165,9 @@ impl Topics<'_> {
         metadata: &Metadata,
     ) -> Result<Outlook, EncodeError> {
         outlook::walk_image(inputs, metadata, &mut |change| match change {
-            Change::RemoveTopic(id) => self.writer.add(changes::remove_topic(id)),
-            Change::CreateTopic { name, id } => self.create(name, id),
-            Change::Partition {
+            MetadataChange::RemoveTopic(id) => self.writer.add(changes::remove_topic(id)),
+            MetadataChange::CreateTopic { name, id } => self.create(name, id),
+            MetadataChange::Partition {
                 topic_id,
                 logged,
                 next,

@@ -15,9 +15,9 @@ pub fn store(pairs: &[(&str, &str)], date: &str) -> String {
     file.push_str(date);
     file.push('\n');
     for (key, value) in pairs {
-        push_escaped(&mut file, key, Part::Key);
+        push_escaped(&mut file, key, KeyOrValue::Key);
         file.push('=');
-        push_escaped(&mut file, value, Part::Value);
+        push_escaped(&mut file, value, KeyOrValue::Value);
         file.push('\n');
     }
     file
@@ -30,19 +30,19 @@ pub fn store(pairs: &[(&str, &str)], date: &str) -> String {
 pub fn store_ascii<'a>(pairs: impl Iterator<Item = (&'a str, &'a str)>) -> String {
     let mut file = String::new();
     for (key, value) in pairs {
-        push_ascii(&mut file, key, Part::Key);
+        push_ascii(&mut file, key, KeyOrValue::Key);
         file.push('=');
-        push_ascii(&mut file, value, Part::Value);
+        push_ascii(&mut file, value, KeyOrValue::Value);
         file.push('\n');
     }
     file
 }
 
-fn push_ascii(file: &mut String, text: &str, part: Part) {
+fn push_ascii(file: &mut String, text: &str, part: KeyOrValue) {
     for (position, character) in text.chars().enumerate() {
         match character {
-            '=' | ':' | '#' | '!' if part == Part::Value => file.push(character),
-            ' ' if part == Part::Value && position > 0 => file.push(character),
+            '=' | ':' | '#' | '!' if part == KeyOrValue::Value => file.push(character),
+            ' ' if part == KeyOrValue::Value && position > 0 => file.push(character),
             '\t' | '\n' | '\r' | ' '..='~' => {
                 push_escaped(file, character.encode_utf8(&mut [0; 4]), part);
             }
@@ -56,14 +56,14 @@ fn push_ascii(file: &mut String, text: &str, part: Part) {
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Part {
+enum KeyOrValue {
     Key,
     Value,
 }
 
 /// Escapes tabs, line ends, form feeds, `\`, `=`, `:`, `#` and `!`, as Java does. A space is
 /// escaped in a key, and at the start of a value.
-fn push_escaped(file: &mut String, text: &str, part: Part) {
+fn push_escaped(file: &mut String, text: &str, part: KeyOrValue) {
     for (position, character) in text.chars().enumerate() {
         let written = match character {
             '\t' => 't',
@@ -71,7 +71,7 @@ fn push_escaped(file: &mut String, text: &str, part: Part) {
             '\r' => 'r',
             '\u{c}' => 'f',
             '\\' | '=' | ':' | '#' | '!' => character,
-            ' ' if position == 0 || part == Part::Key => ' ',
+            ' ' if position == 0 || part == KeyOrValue::Key => ' ',
             plain => {
                 file.push(plain);
                 continue;

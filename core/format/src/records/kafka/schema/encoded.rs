@@ -6,8 +6,8 @@ use alloc::string::String;
 use super::json::{write_bytes, write_float, write_string, write_uuid};
 use super::metadata_records::{PARTITION, PARTITION_FIELDS};
 use super::payload::{Frame, schema};
-use super::read::{Fields, Item, Walk};
-use super::table::{Default, Field, Kind, Part, Schema};
+use super::read::{FieldReader, Fields, Item};
+use super::table::{Default, Field, Kind, Schema, StructSchema};
 use crate::append;
 use crate::ids::Uuid;
 use crate::records::kafka::message::Reader;
@@ -50,7 +50,7 @@ impl<'a> EncodedMessage<'a> {
 
     /// Returns whether the record can be decoded.
     pub fn is_sound(&self) -> bool {
-        let mut walk = Walk::new(self.fields, self.schema, self.version);
+        let mut walk = FieldReader::new(self.fields, self.schema, self.version);
         walk.skip(&self.schema.body).is_some() && walk.reader.rest().is_empty()
     }
 
@@ -59,7 +59,7 @@ impl<'a> EncodedMessage<'a> {
     /// applies if tagged fields are repeated or not in the order of the schema. A part of
     /// the JSON may be appended by then.
     pub fn write_json(&self, out: &mut String) -> Option<()> {
-        let mut walk = Walk::new(self.fields, self.schema, self.version);
+        let mut walk = FieldReader::new(self.fields, self.schema, self.version);
         if self.schema.api_key == PARTITION.api_key {
             partition(&mut walk, out)?;
         } else {
@@ -69,14 +69,14 @@ impl<'a> EncodedMessage<'a> {
     }
 }
 
-fn object(walk: &mut Walk<'_>, part: &'static Part, out: &mut String) -> Option<()> {
+fn object(walk: &mut FieldReader<'_>, part: &'static StructSchema, out: &mut String) -> Option<()> {
     out.push('{');
     members(walk, Fields::of(part), &mut Object::begun(out), out)
 }
 
 /// Does what [`object`] does, for the record that fills most of a long log. The loop over its first
 /// fields is written out, so that the compiler knows the name and the kind of each.
-fn partition(walk: &mut Walk<'_>, out: &mut String) -> Option<()> {
+fn partition(walk: &mut FieldReader<'_>, out: &mut String) -> Option<()> {
     out.push('{');
     let (object, mut count) = (&mut Object::begun(out), 0);
     macro_rules! fields {
@@ -95,7 +95,7 @@ fn partition(walk: &mut Walk<'_>, out: &mut String) -> Option<()> {
 
 /// Appends the fields that are left, and ends the object.
 fn members(
-    walk: &mut Walk<'_>,
+    walk: &mut FieldReader<'_>,
     mut left: Fields,
     object: &mut Object,
     out: &mut String,
@@ -127,7 +127,7 @@ impl Object {
     #[inline(always)]
     fn member(
         &mut self,
-        walk: &mut Walk<'_>,
+        walk: &mut FieldReader<'_>,
         index: usize,
         field: &Field,
         out: &mut String,
@@ -200,7 +200,7 @@ fn is_default(field: &Field, item: &Item<'_>) -> Option<bool> {
 
 #[expect(clippy::inline_always, reason = "as for `Walk::item`")]
 #[inline(always)]
-fn value(walk: &mut Walk<'_>, item: &Item<'_>, out: &mut String) -> Option<()> {
+fn value(walk: &mut FieldReader<'_>, item: &Item<'_>, out: &mut String) -> Option<()> {
     match *item {
         Item::Null => out.push_str("null"),
         Item::Bool(value) => append::flag(out, "", value),

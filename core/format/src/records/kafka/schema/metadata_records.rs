@@ -2,7 +2,7 @@
 //! (`metadata/src/main/resources/common/metadata/*.json`). Kafka 4.3.1 has the
 //! same records, except `UnregisterControllerRecord`.
 
-use super::table::{Field, Part, Schema, field, part, record};
+use super::table::{Field, StructSchema, Schema, field, part, record};
 use super::table::Default::{Int, Null, True};
 use super::table::Kind::{Array, Bool, Bytes, Float64, Int16, Int32, Int64, Int8, String, Struct, Uint16, Uuid};
 
@@ -16,14 +16,14 @@ pub(super) static ALL: [&Schema; 27] = [
     &REMOVE_DELEGATION_TOKEN, &REGISTER_CONTROLLER, &CLEAR_ELR, &UNREGISTER_CONTROLLER,
 ];
 
-static BROKER_ENDPOINT: Part = part("BrokerEndpoint", &[
+static BROKER_ENDPOINT: StructSchema = part("BrokerEndpoint", &[
     field("name", String),
     field("host", String),
     field("port", Uint16),
     field("securityProtocol", Int16),
 ]);
 
-static BROKER_FEATURE: Part = part("BrokerFeature", &[
+static BROKER_FEATURE: StructSchema = part("BrokerFeature", &[
     field("name", String),
     field("minSupportedVersion", Int16),
     field("maxSupportedVersion", Int16),
@@ -131,7 +131,7 @@ pub(crate) static FEATURE_LEVEL: Schema = record(12, "FEATURE_LEVEL_RECORD", 0, 
     field("featureLevel", Int16),
 ]);
 
-pub(crate) static ENTITY_DATA: Part = part("EntityData", &[
+pub(crate) static ENTITY_DATA: StructSchema = part("EntityData", &[
     field("entityType", String),
     field("entityName", String).nullable(0),
 ]);
@@ -198,9 +198,9 @@ static REMOVE_DELEGATION_TOKEN: Schema = record(26, "REMOVE_DELEGATION_TOKEN_REC
     field("tokenId", String),
 ]);
 
-static CONTROLLER_ENDPOINT: Part = part("ControllerEndpoint", BROKER_ENDPOINT.fields);
+static CONTROLLER_ENDPOINT: StructSchema = part("ControllerEndpoint", BROKER_ENDPOINT.fields);
 
-static CONTROLLER_FEATURE: Part = part("ControllerFeature", BROKER_FEATURE.fields);
+static CONTROLLER_FEATURE: StructSchema = part("ControllerFeature", BROKER_FEATURE.fields);
 
 static REGISTER_CONTROLLER: Schema = record(27, "REGISTER_CONTROLLER_RECORD", 0, &[
     field("controllerId", Int32),

@@ -5,7 +5,7 @@
 use alloc::vec::Vec;
 
 use super::control_type::ControlType;
-use super::read::Walk;
+use super::read::FieldReader;
 use super::table::Schema;
 use super::{Message, metadata_records};
 use crate::records::kafka::message::{FieldError, Reader};
@@ -131,7 +131,7 @@ pub fn decode_control(kind: ControlType, value: &[u8]) -> Result<Message, FieldE
     let schema = kind.schema();
     // The first field of every control record's value is its version.
     let version = Reader::new(value).i16()?;
-    let body = Walk::new(value, schema, 0).decode(&schema.body)?;
+    let body = FieldReader::new(value, schema, 0).decode(&schema.body)?;
     Ok(Message {
         schema,
         version,
@@ -193,7 +193,7 @@ impl Frame {
         schema: &'static Schema,
     ) -> Result<Message, PayloadError> {
         let Self { api_key, version } = self;
-        let mut walk = Walk::new(reader.rest(), schema, version);
+        let mut walk = FieldReader::new(reader.rest(), schema, version);
         let body = walk
             .decode(&schema.body)
             .map_err(|source| PayloadError::Field { api_key, source })?;

@@ -5,7 +5,7 @@
 
 use alloc::vec::Vec;
 
-use super::table::{Field, Kind, Part, Schema};
+use super::table::{Field, Kind, Schema, StructSchema};
 use super::value::{Struct, Value};
 use crate::ids::Uuid;
 use crate::java::text as java_text;
@@ -26,12 +26,12 @@ pub(super) enum Item<'a> {
     String(&'a [u8]),
     Bytes(&'a [u8]),
     Array(Kind, usize),
-    Struct(&'static Part),
+    Struct(&'static StructSchema),
 }
 
 /// The only walk through an encoded message. Decoding, checking and printing all use it, so they
 /// find the same faults.
-pub(super) struct Walk<'a> {
+pub(super) struct FieldReader<'a> {
     pub(super) reader: Reader<'a>,
     pub(super) version: i16,
     highest: i16,
@@ -43,7 +43,7 @@ pub(super) struct Walk<'a> {
     clippy::inline_always,
     reason = "an item is cheap only if it never is in memory"
 )]
-impl<'a> Walk<'a> {
+impl<'a> FieldReader<'a> {
     pub(super) const fn new(bytes: &'a [u8], schema: &Schema, version: i16) -> Self {
         Self {
             reader: Reader::new(bytes),
@@ -103,7 +103,7 @@ impl<'a> Walk<'a> {
             Kind::Int64 => Item::Int(reader.i64()?),
             Kind::Float64 => Item::Float(reader.f64()?),
             Kind::Uuid => Item::Uuid(reader.borrowed()?),
-            Kind::Struct(Part { name, .. }) if version > self.highest => {
+            Kind::Struct(StructSchema { name, .. }) if version > self.highest => {
                 return Err(FieldError::StructVersion { name, version });
             }
             Kind::Struct(part) => Item::Struct(part),
@@ -139,7 +139,7 @@ impl<'a> Walk<'a> {
     }
 
     /// Steps over a struct. Returns `None` if it cannot be decoded.
-    pub(super) fn skip(&mut self, part: &'static Part) -> Option<()> {
+    pub(super) fn skip(&mut self, part: &'static StructSchema) -> Option<()> {
         let mut left = Fields::of(part);
         while let Some((_, field)) = self.field(&mut left).ok()? {
             if let Some(width) = field.kind.width() {
@@ -172,7 +172,7 @@ impl<'a> Walk<'a> {
     }
 
     /// Decodes a struct. If a tag is repeated, the last field counts.
-    pub(super) fn decode(&mut self, part: &'static Part) -> Result<Struct, FieldError> {
+    pub(super) fn decode(&mut self, part: &'static StructSchema) -> Result<Struct, FieldError> {
         let (mut fields, mut left) = (Struct::new(part), Fields::of(part));
         while let Some((index, field)) = self.field(&mut left)? {
             if let Some((_, value)) = fields.fields_mut().nth(index) {
@@ -213,7 +213,7 @@ pub(super) struct Fields {
 
 impl Fields {
     #[inline]
-    pub(super) fn of(part: &'static Part) -> Self {
+    pub(super) fn of(part: &'static StructSchema) -> Self {
         let front = part.fields.get(..part.tagged_from);
         Self {
             all: part.fields,

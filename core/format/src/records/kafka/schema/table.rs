@@ -15,7 +15,7 @@ pub struct Schema {
     /// The highest version; the lowest version is 0.
     pub(super) highest: i16,
     /// The name of the type, e.g. `FEATURE_LEVEL_RECORD`, and the fields.
-    pub(super) body: Part,
+    pub(super) body: StructSchema,
 }
 
 impl Schema {
@@ -33,7 +33,7 @@ impl Schema {
 
 /// The fields of a message, or of a struct inside a message.
 #[derive(Debug)]
-pub(crate) struct Part {
+pub(crate) struct StructSchema {
     /// The name. For a struct, it is the name of its class in Kafka.
     pub(super) name: &'static str,
     /// The fields. The untagged fields are in the order in which they are encoded.
@@ -87,7 +87,7 @@ pub(crate) enum Kind {
     /// A compact array.
     Array(&'static Kind),
     /// A struct, with tagged fields of its own.
-    Struct(&'static Part),
+    Struct(&'static StructSchema),
 }
 
 impl Kind {
@@ -163,7 +163,7 @@ pub(super) const fn control(name: &'static str, highest: i16, fields: &'static [
 }
 
 /// Creates the schema of a struct inside a message.
-pub(super) const fn part(name: &'static str, fields: &'static [Field]) -> Part {
+pub(super) const fn part(name: &'static str, fields: &'static [Field]) -> StructSchema {
     let mut front = fields;
     while let [before @ .., last] = front
         && last.tag.is_some()
@@ -171,7 +171,7 @@ pub(super) const fn part(name: &'static str, fields: &'static [Field]) -> Part {
     {
         front = before;
     }
-    Part {
+    StructSchema {
         name,
         fields,
         tagged_from: front.len(),

@@ -6,7 +6,7 @@ use core::fmt;
 
 use derive_more::{From, TryInto};
 
-use super::table::{Default, Field, Kind, Part};
+use super::table::{Default, Field, Kind, StructSchema};
 use crate::ids::Uuid;
 
 /// The value of a field. The `Debug` form of bytes shows only their number,
@@ -47,13 +47,13 @@ pub enum Value {
 /// is the default.
 #[derive(Clone)]
 pub struct Struct {
-    part: &'static Part,
+    part: &'static StructSchema,
     values: Vec<Value>,
 }
 
 impl Struct {
     /// Creates a struct whose fields have their default values.
-    pub(crate) fn new(part: &'static Part) -> Self {
+    pub(crate) fn new(part: &'static StructSchema) -> Self {
         let values = part.fields.iter().map(Field::default_value).collect();
         Self { part, values }
     }

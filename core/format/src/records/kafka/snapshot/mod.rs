@@ -21,7 +21,7 @@ mod tests;
 mod write;
 
 pub use super::batch::MAX_BATCH_BYTES;
-use read::{Kept, read};
+use read::{KeptRecords, read};
 use write::data_record;
 #[doc(hidden)]
 pub use write::{FileWriter, control_record};
@@ -170,7 +170,7 @@ impl Snapshot {
     /// # Ok::<(), Box<dyn std::error::Error>>(())
     /// ```
     pub fn decode(bytes: &[u8]) -> Result<Self, SnapshotError> {
-        let (snapshot, positions) = read(bytes, Kept::All)?;
+        let (snapshot, positions) = read(bytes, KeptRecords::All)?;
         let encoded = snapshot.encode().unwrap_or_default();
         if encoded == bytes {
             return Ok(snapshot);
@@ -188,7 +188,7 @@ impl Snapshot {
             Err(error @ (SnapshotError::OtherRecord(_) | SnapshotError::UnusualBatch(_))) => error,
             result => return result,
         };
-        let (snapshot, _) = read(bytes, Kept::Seeded)?;
+        let (snapshot, _) = read(bytes, KeptRecords::Seeded)?;
         if let SnapshotError::UnusualBatch(_) = error
             && !matches!(snapshot.encode(), Err(EncodeError::BatchTooLarge { .. }))
         {
@@ -199,7 +199,7 @@ impl Snapshot {
 
     /// Decodes only the control records of a snapshot. The batches of metadata records are empty.
     pub(crate) fn decode_control(bytes: &[u8]) -> Result<Self, SnapshotError> {
-        Ok(read(bytes, Kept::Control)?.0)
+        Ok(read(bytes, KeptRecords::Control)?.0)
     }
 
     /// Returns the metadata records, in their order. All settings of a topic become one record.

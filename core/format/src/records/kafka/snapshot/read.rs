@@ -14,7 +14,7 @@ use crate::records::metadata_record::MetadataRecord;
 
 /// The records that are kept. The others are left out.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Kept {
+pub(super) enum KeptRecords {
     /// All records. A record that a formatter never seeds is an error.
     All,
     /// The records that a formatter may seed.
@@ -24,7 +24,10 @@ pub(super) enum Kept {
 }
 
 /// Reads the batches of a snapshot, and the position of each.
-pub(super) fn read(mut bytes: &[u8], kept: Kept) -> Result<(Snapshot, Vec<u64>), SnapshotError> {
+pub(super) fn read(
+    mut bytes: &[u8],
+    kept: KeptRecords,
+) -> Result<(Snapshot, Vec<u64>), SnapshotError> {
     let mut builder = SnapshotBuilder {
         snapshot: Snapshot {
             epoch: 0,
@@ -53,7 +56,7 @@ pub(super) fn read(mut bytes: &[u8], kept: Kept) -> Result<(Snapshot, Vec<u64>),
 struct SnapshotBuilder {
     snapshot: Snapshot,
     positions: Vec<u64>,
-    kept: Kept,
+    kept: KeptRecords,
     /// The first fault.
     error: Option<SnapshotError>,
 }
@@ -100,13 +103,13 @@ impl Visitor for SnapshotBuilder {
             SnapshotRecords::Control(records) => {
                 control_record(record).map(|record| records.push(record))
             }
-            SnapshotRecords::Metadata(_) if self.kept == Kept::Control => return,
+            SnapshotRecords::Metadata(_) if self.kept == KeptRecords::Control => return,
             SnapshotRecords::Metadata(records) => {
                 metadata_record(record).map(|record| records.push(record))
             }
         };
         match result {
-            Err(SnapshotError::OtherRecord(_)) if self.kept == Kept::Seeded => {}
+            Err(SnapshotError::OtherRecord(_)) if self.kept == KeptRecords::Seeded => {}
             Err(error) => self.fail(error),
             Ok(()) => {}
         }
