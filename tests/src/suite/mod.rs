@@ -155,7 +155,9 @@ impl Suite {
                 continue;
             }
             let (form, case) = (*form, Arc::clone(&case));
-            let trial_name = format!("{form}::{}{name}", self.prefix);
+            let is_slow = self.sample.is_slow(form, forms);
+            let speed = if is_slow { "slow_" } else { "" };
+            let trial_name = format!("{speed}{form}::{}{name}", self.prefix);
             let run = move || failure::of(|| case(&Context::new(form)));
             let trial = match available.as_ref().and(needed.as_ref()) {
                 Ok(()) if self.sample.leaves_out(form, name, forms) => {

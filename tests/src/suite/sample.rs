@@ -40,14 +40,22 @@ impl Sample {
     ///
     /// Only the name decides, so a failure repeats, and a new case moves no other.
     pub(super) fn leaves_out(&self, form: Form, name: &str, case_forms: &[Form]) -> bool {
-        // A case without the native form, or without any foreign one, tests what is special
-        // about its forms.
-        let is_general =
-            case_forms.contains(&Form::Native) && case_forms.iter().any(|form| form.is_foreign());
         // Each form gets other cases than the others.
         let is_drawn = crc32c::crc32c(name.as_bytes()) % CASES_PER_SAMPLED_CASE == form as u32;
-        self.forms.contains(&form) && is_general && !is_drawn
+        self.forms.contains(&form) && is_general(case_forms) && !is_drawn
     }
+
+    /// Returns whether a trial only repeats a native case of a large suite in another form. Such
+    /// trials run with `SLOW=yes`.
+    pub(super) fn is_slow(&self, form: Form, case_forms: &[Form]) -> bool {
+        !self.forms.is_empty() && form != Form::Native && is_general(case_forms)
+    }
+}
+
+/// A case without the native form, or without any foreign one, tests what is special about its
+/// forms. Any other case is general.
+fn is_general(case_forms: &[Form]) -> bool {
+    case_forms.contains(&Form::Native) && case_forms.iter().any(|form| form.is_foreign())
 }
 
 /// Returns whether [`ALL_CASES_VARIABLE`] asks for every case in every form.
@@ -75,6 +83,15 @@ mod tests {
         }
         assert_eq!(count_run(&sample, Form::Native, &Form::ALL), 800);
         assert_eq!(count_run(&sample, Form::Sandboxed, &Form::ALL), 800);
+    }
+
+    #[test]
+    fn only_repetitions_in_a_large_suite_are_slow() {
+        let sample = Sample::in_forms(&Form::FOREIGN);
+        assert!(sample.is_slow(Form::Sandboxed, &Form::ALL));
+        assert!(!sample.is_slow(Form::Native, &Form::ALL));
+        assert!(!sample.is_slow(Form::Node, &Form::FOREIGN));
+        assert!(!Sample::default().is_slow(Form::Node, &Form::ALL));
     }
 
     #[test]

@@ -136,7 +136,7 @@ fn shuffled(text: &str, random: &mut Random) -> String {
 }
 
 #[test]
-fn the_order_of_services_changes_no_verdict() {
+fn slow_the_order_of_services_changes_no_verdict() {
     let slips = [
         ["9093", "9094"],
         ["\"2\"", "\"1\""],

@@ -27,7 +27,7 @@ pub(crate) fn cases(suite: Suite) -> Suite {
         .case_in(
             &OURS,
             REASON,
-            "doctor_gives_no_alarm_on_any_replica",
+            "slow_doctor_gives_no_alarm_on_any_replica",
             replicas,
         )
 }

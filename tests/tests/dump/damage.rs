@@ -27,7 +27,7 @@ pub(crate) fn cases(suite: Suite) -> Suite {
         .plain("a_wrong_leader_epoch_is_one_fault", wrong_epoch)
         .plain("reports_every_fault_with_kafkas_text", kafkas_text)
         .plain("reads_every_prefix_of_a_log_to_its_last_batch", prefixes)
-        .plain("detects_every_flipped_bit", flips)
+        .plain("slow_detects_every_flipped_bit", flips)
         .plain("detects_every_cut_snapshot", snapshots)
         .plain("reads_a_log_in_parts_with_the_same_result", parts)
         .plain("a_file_that_shrinks_is_read_to_its_end", shrinking)

@@ -107,7 +107,7 @@ pub(crate) fn add(suite: Suite, traced: &Result<(), Unavailable>) -> Suite {
     let reason = "a foreign runtime makes other calls too";
     let forms = [Form::Native, Form::Sandboxed];
     let name = "slow_finishes_the_job_after_a_fault_at_any_call";
-    let interrupted = "advises_a_retry_after_an_interrupted_open";
+    let interrupted = "slow_advises_a_retry_after_an_interrupted_open";
     suite
         .case_where(traced, &forms, reason, name, each_call_may_fail)
         .case_where(traced, &forms, reason, interrupted, interrupted_opens)
@@ -122,7 +122,7 @@ pub(crate) fn add(suite: Suite, traced: &Result<(), Unavailable>) -> Suite {
             traced,
             &forms,
             reason,
-            "refuses_a_nested_directory_even_if_a_call_fails",
+            "slow_refuses_a_nested_directory_even_if_a_call_fails",
             nested,
         )
         .case_where(

@@ -26,7 +26,7 @@ pub(crate) fn add(mut suite: Suite, traced: &Result<(), Unavailable>) -> Suite {
     let reason = "a foreign runtime makes other calls too";
     for scene in Scene::ALL {
         let name = format!(
-            "finishes_the_job_after_a_kill_at_any_call_over_{}",
+            "slow_finishes_the_job_after_a_kill_at_any_call_over_{}",
             scene.name()
         );
         let forms = [Form::Native, Form::Sandboxed];

@@ -21,7 +21,7 @@ const CALLS: [&str; 6] = [
 
 pub(crate) fn add(suite: Suite, traced: &Result<(), Unavailable>) -> Suite {
     let (forms, reason) = (&[Form::Native], "only this form repairs");
-    let name = "repair_finishes_the_job_after_a_kill_at_any_call";
+    let name = "slow_repair_finishes_the_job_after_a_kill_at_any_call";
     let suite = suite.case_where(traced, forms, reason, name, killed);
     let name = "repair_holds_the_lock_of_the_node_until_its_last_rename";
     suite.case_where(traced, forms, reason, name, holds_the_lock)

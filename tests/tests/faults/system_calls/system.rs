@@ -52,7 +52,7 @@ pub(crate) fn add(suite: Suite, traced: &Result<(), Unavailable>) -> Suite {
             traced,
             &forms,
             reason,
-            "never_panics_after_a_failed_call",
+            "slow_never_panics_after_a_failed_call",
             failed_calls,
         )
         .case_where(

@@ -10,6 +10,9 @@ use crate::runs;
 /// The maximum number of states that are visited for one crash.
 const STATES_MAX: usize = 4096;
 
+/// The quick test takes one in this many runs of the table.
+const QUICK_RUN_INTERVAL: usize = 5;
+
 /// The variable that limits the crash test to one state. Its value is the id
 /// that a failure printed.
 const REPLAY_VARIABLE: &str = "KRABKA_FORMAT_REPLAY";
@@ -52,8 +55,21 @@ fn finishes_the_job_after_a_crash_at_any_step() {
         println!("{}: {:#?}", expected.run.name, state.disk.contents().keys());
         return check_state(&id, &expected, &state);
     }
+    let visited = visit_crash_states(|number| number % QUICK_RUN_INTERVAL == 0);
+    assert!(visited > 100, "only {visited} states were visited");
+}
+
+#[test]
+fn slow_finishes_every_kind_of_run_after_a_crash_at_any_step() {
+    let visited = visit_crash_states(|_| true);
+    assert!(visited > 4000, "only {visited} states were visited");
+}
+
+/// Checks each crash state of the selected runs, and returns the number of states.
+fn visit_crash_states(is_selected: impl Fn(usize) -> bool) -> usize {
     let mut visited = 0;
-    for (number, run) in runs::of_both_programs().into_iter().enumerate() {
+    let runs = runs::of_both_programs().into_iter().enumerate();
+    for (number, run) in runs.filter(|(number, _)| is_selected(*number)) {
         let expected = Expected::of(run);
         let mut of_this_run = 0;
         check_end(&expected, None).unwrap();
@@ -68,7 +84,7 @@ fn finishes_the_job_after_a_crash_at_any_step() {
         visited += of_this_run;
     }
     println!("{visited:6} crash states in all");
-    assert!(visited > 4000, "only {visited} states were visited");
+    visited
 }
 
 #[test]

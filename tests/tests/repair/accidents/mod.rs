@@ -36,7 +36,7 @@ fn slow_random_accidents_lose_no_record() {
 }
 
 #[test]
-fn measured_accidents_are_cured_if_their_records_are_there() {
+fn slow_measured_accidents_are_cured_if_their_records_are_there() {
     let rows = Row::chosen(Row::measured()).into_iter();
     let (of_root, rows): (Vec<Row>, Vec<Row>) = rows.partition(Row::needs_root);
     println!(

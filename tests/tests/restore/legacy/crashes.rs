@@ -20,7 +20,7 @@ fn different_states(expected: &Expected, most: usize) -> Vec<CrashState> {
 }
 
 #[test]
-fn finishes_the_restore_after_a_crash_at_any_step() {
+fn slow_finishes_the_restore_after_a_crash_at_any_step() {
     for expected in runs::ALL.map(Expected::of) {
         check_end(&expected, None).unwrap();
         let states = different_states(&expected, 4096);
