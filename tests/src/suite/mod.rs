@@ -413,7 +413,7 @@ mod tests {
     fn counts_the_trials_that_the_sample_leaves_out() {
         let suite = sampled(&Form::ALL);
         let names: Vec<&str> = suite.trials.iter().map(Trial::name).collect();
-        assert_eq!(names, ["native::123456789", "wasmtime::123456789"]);
+        assert_eq!(names, ["native::123456789", "slow_wasmtime::123456789"]);
         assert_eq!(suite.left_out, 2);
         assert_eq!(outcome(suite, &[]), (2, 0, 0));
     }
@@ -438,7 +438,7 @@ mod tests {
             "group::across",
             "group::plain",
             "native::123456789",
-            "wasmtime::123456789",
+            "slow_wasmtime::123456789",
         ];
         assert_eq!(names, expected);
     }
