@@ -82,6 +82,7 @@ pub(super) fn check(found: &[Found], nesting: Nesting) -> Result<(), SurveyError
 ///
 /// # Errors
 /// The same as [`check`].
+#[doc(hidden)]
 pub fn refuse_nested_paths(paths: &[String], outer: Outer) -> Result<(), SurveyError> {
     let given = paths.iter().map(|path| Given {
         path,
