@@ -115,7 +115,10 @@ struct Object {
     last: Option<usize>,
 }
 
-#[expect(clippy::inline_always, reason = "as for `Walk::item` and `partition`")]
+#[expect(
+    clippy::inline_always,
+    reason = "as for `FieldReader::item` and `partition`"
+)]
 impl Object {
     const fn begun(out: &str) -> Self {
         Self {
@@ -198,7 +201,7 @@ fn is_default(field: &Field, item: &Item<'_>) -> Option<bool> {
     }
 }
 
-#[expect(clippy::inline_always, reason = "as for `Walk::item`")]
+#[expect(clippy::inline_always, reason = "as for `FieldReader::item`")]
 #[inline(always)]
 fn value(walk: &mut FieldReader<'_>, item: &Item<'_>, out: &mut String) -> Option<()> {
     match *item {
