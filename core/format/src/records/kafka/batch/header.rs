@@ -41,6 +41,7 @@ pub struct BatchHeader {
 #[doc(hidden)]
 impl BatchHeader {
     /// Reads the header at the beginning of `bytes`.
+    #[inline]
     pub fn read(bytes: &[u8]) -> Result<Self, FieldError> {
         let header: [u8; HEADER_LENGTH] = Reader::new(bytes).chunk()?;
         let mut reader = Reader::new(&header);

@@ -29,6 +29,7 @@ enum Bytes<'a> {
 impl<'a> Records<'a> {
     /// Creates a reader of the records in `bytes`, which follow the header.
     #[doc(hidden)]
+    #[inline]
     pub fn new(header: &'a BatchHeader, bytes: &'a [u8]) -> Result<Self, RecordError> {
         // An empty batch has nothing to decompress, whatever its codec.
         let is_empty = header.count == 0 && bytes.is_empty();
@@ -43,6 +44,7 @@ impl<'a> Records<'a> {
 
     /// Creates a reader of records that are not compressed.
     #[doc(hidden)]
+    #[inline]
     pub fn plain(header: &'a BatchHeader, bytes: &'a [u8]) -> Result<Self, RecordError> {
         Self::of(header, Bytes::Plain(Reader::new(bytes)))
     }

@@ -165,6 +165,7 @@ impl<'a> Window<'a> {
 
     /// Steps over `length` bytes.
     #[doc(hidden)]
+    #[inline]
     pub fn skip(&mut self, length: u64) -> Result<(), Fault> {
         let mut left = length.min(self.left());
         while left > 0 {

@@ -49,6 +49,7 @@ impl<'a> EncodedMessage<'a> {
     }
 
     /// Returns whether the record can be decoded.
+    #[inline]
     pub fn is_sound(&self) -> bool {
         let mut walk = FieldReader::new(self.fields, self.schema, self.version);
         walk.skip(&self.schema.body).is_some() && walk.reader.rest().is_empty()
