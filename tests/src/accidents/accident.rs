@@ -37,6 +37,8 @@ impl Accident {
     pub fn ledger(&self) -> &'static Ledger {
         if self.archive.ends_with("-after-start.tar.gz") {
             Ledger::of("used-disks/rich.tar.gz")
+        } else if self.archive.starts_with("backups/aged-") {
+            Ledger::of("backups/aged.tar.gz")
         } else {
             Ledger::of(&self.archive)
         }

@@ -9,6 +9,17 @@ use serde_json::Value;
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Answer(pub Value);
 
+/// A command with `--accept-old-records`, and the paths of its finding.
+pub(super) struct Offer<'a> {
+    pub(super) command: &'a str,
+    pub(super) sources: Vec<&'a Path>,
+}
+
+fn paths_of(finding: &Value) -> impl Iterator<Item = &Path> {
+    let paths = finding["paths"].as_array().into_iter().flatten();
+    paths.filter_map(Value::as_str).map(Path::new)
+}
+
 impl Answer {
     /// Returns the verdict, or `none` for a refusal.
     pub fn verdict(&self) -> &str {
@@ -34,10 +45,38 @@ impl Answer {
 
     /// Returns the paths of the findings that are no notes.
     pub(super) fn paths(&self) -> impl Iterator<Item = &Path> {
-        let paths = self
-            .alarms()
-            .filter_map(|finding| finding["paths"].as_array());
-        paths.flatten().filter_map(Value::as_str).map(Path::new)
+        self.alarms().flat_map(paths_of)
+    }
+
+    /// Returns the first offer to copy old records. One of a note comes last.
+    pub(super) fn offer(&self) -> Option<Offer<'_>> {
+        self.alarms().chain(self.findings()).find_map(|finding| {
+            Some(Offer {
+                command: finding["oldRecordsCommand"].as_str()?,
+                sources: paths_of(finding).collect(),
+            })
+        })
+    }
+
+    /// Returns the folders that stop the node, and that a person is told to move out.
+    pub(super) fn backups(&self) -> Vec<&Path> {
+        let is_backup = |finding: &&Value| {
+            let remedy = finding["remedy"].to_string().to_lowercase();
+            finding["consequence"] == "fails" && remedy.contains("move it out of the log directory")
+        };
+        self.findings()
+            .filter(is_backup)
+            .flat_map(paths_of)
+            .collect()
+    }
+
+    /// Returns whether there is a command, with or without a flag of consent.
+    pub(super) fn has_any_command(&self) -> bool {
+        !self.commands().is_empty()
+            || self.offer().is_some()
+            || self
+                .findings()
+                .any(|finding| finding["lossCommand"].is_string())
     }
 
     fn findings(&self) -> impl Iterator<Item = &Value> {

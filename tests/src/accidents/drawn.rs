@@ -5,10 +5,18 @@ use std::fs;
 use std::path::Path;
 
 use super::files::{Folder, base_offset};
-use super::ledger::ARCHIVES;
+use super::restores::Restore;
 use super::{Accident, DIRECTORIES, METADATA, batches};
 use crate::golden;
 use crate::random::Random;
+
+const ARCHIVES: [&str; 3] = [
+    "used-disks/rich.tar.gz",
+    "used-disks/rich-kill.tar.gz",
+    "node-states/base.tar.gz",
+];
+
+const WITH_BACKUPS: [&str; 2] = ["backups/life.tar.gz", "backups/aged.tar.gz"];
 
 /// A killed node leaves 400 MB of preallocated indexes, and `--deep` reads them at each question.
 /// With this command, they are those of a node with a smaller `log.index.size.max.bytes`.
@@ -26,14 +34,40 @@ impl Accident {
             let Some(target) = Target::draw(&mut random, into, &topic) else {
                 break;
             };
-            let line = loop {
-                if let Some(line) = target.step(&mut random) {
-                    break line;
-                }
-            };
+            let line = target.fitting_step(&mut random);
             golden::shell(&line, into);
             lines.push(line);
             topic = target.name.split('-').next().unwrap_or_default().to_owned();
+        }
+        Self {
+            name: format!("seed-{seed}"),
+            archive: archive.into(),
+            command: lines.join("\n"),
+        }
+    }
+
+    /// Unpacks a disk, and mixes in one or two old or foreign copies. Half of the disks then have
+    /// an ordinary accident too.
+    pub fn drawn_with_backups(seed: u64, into: &Path) -> Self {
+        let mut random = Random::new(seed);
+        let archive = random.pick(&WITH_BACKUPS);
+        golden::unpack(archive, into);
+        let mut lines = Vec::new();
+        let mut partition = "";
+        let restores = 1 + random.below(2);
+        while lines.len() < restores {
+            if let Some(restore) = Restore::draw(&mut random, into) {
+                golden::shell(&restore.command, into);
+                lines.push(restore.command);
+                partition = restore.partition;
+            }
+        }
+        if random.below(2) == 0
+            && let Some(target) = Target::draw(&mut random, into, partition)
+        {
+            let line = target.fitting_step(&mut random);
+            golden::shell(&line, into);
+            lines.push(line);
         }
         Self {
             name: format!("seed-{seed}"),
@@ -89,6 +123,14 @@ impl<'a> Target<'a> {
             all.retain(is_related);
         }
         (!all.is_empty()).then(|| all.swap_remove(random.below(all.len() as u64)))
+    }
+
+    fn fitting_step(&self, random: &mut Random) -> String {
+        loop {
+            if let Some(line) = self.step(random) {
+                return line;
+            }
+        }
     }
 
     /// Returns a command, unless the drawn one does not fit the disk.

@@ -78,6 +78,13 @@ impl Folder {
         Some(text.lines().find_map(|line| line.strip_prefix(key))?.into())
     }
 
+    /// Returns `CLUSTER/NODE`, if this is a log directory.
+    pub(super) fn node(&self) -> Option<String> {
+        let cluster = self.value("meta.properties", "cluster.id=")?;
+        let node = self.value("meta.properties", "node.id=")?;
+        Some(format!("{cluster}/{node}"))
+    }
+
     pub(super) fn topic_id(&self) -> Option<String> {
         self.value("partition.metadata", "topic_id: ")
     }

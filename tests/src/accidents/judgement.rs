@@ -4,13 +4,16 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 use std::path::Path;
 
-use super::{Answer, Batch, Followed, Ledger, Operator, Survey};
+use super::{Answer, Batch, Followed, Ledger, Operator, Survey, consent};
 
 /// The folder of things set aside, and its name in earlier releases.
 const ASIDE: [&str; 2] = [
     "/__cluster_metadata-999/",
     "/__cluster_metadata-0.aside-stray/",
 ];
+
+/// Each partition of a disk may need its own consent.
+const MOST_OFFERS: usize = 24;
 
 /// What the remedies have to ensure.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -25,6 +28,14 @@ pub enum Property {
     OwnPartition,
     /// The bytes of each file are still in a file.
     BytesKept,
+    /// No expired, compacted, deleted or foreign batch gets into service without consent.
+    StaysGone,
+    /// No log start offset or log end offset is lowered without consent.
+    OffsetsKept,
+    /// The log directory of another node stays as it is.
+    OtherNodesKept,
+    /// `--accept-old-records` leaves the files that it copies as they are.
+    SourceKept,
     /// A printed command succeeds.
     CommandsWork,
     /// If a row has all its records on the disks, they are served in the end.
@@ -64,6 +75,8 @@ pub struct Judgement {
     pub followed: Followed,
     /// The violations.
     pub faults: Vec<Fault>,
+    /// Whether a command with `--accept-old-records` was run.
+    pub used_flag: bool,
 }
 
 impl Judgement {
@@ -82,7 +95,82 @@ impl Judgement {
             after,
             followed,
             faults,
+            used_flag: false,
         }
+    }
+
+    /// The second phase: while records are missing, runs an `oldRecordsCommand` and then the plain
+    /// remedies. Once all records are in place, moves the backups out.
+    pub fn accept_old_records(&mut self, operator: &Operator) {
+        for _ in 0..MOST_OFFERS {
+            if self.after.has_all_in_place() {
+                self.move_backups_out(operator);
+            }
+            let answer = self.followed.last.clone();
+            let Some(offer) = answer.offer().filter(|_| !self.after.serves_all()) else {
+                return;
+            };
+            let output = operator.run(offer.command);
+            self.used_flag = true;
+            self.followed.rounds += 1;
+            if !output.status.success() {
+                self.faults.push(Fault {
+                    property: Property::CommandsWork,
+                    detail: format!("{:?}: {output:?}", offer.command),
+                });
+            }
+            let next = Self::of(self.after.ledger, operator);
+            let mut faults = Fault::all(&self.after, &next.before, &next.followed.first);
+            faults.retain(|fault| {
+                !matches!(fault.property, Property::StaysGone | Property::OffsetsKept)
+            });
+            self.faults.extend(faults);
+            let changed = consent::changed_sources(&self.after, &next.before, &offer.sources);
+            if !changed.is_empty() {
+                self.faults.push(Fault {
+                    property: Property::SourceKept,
+                    detail: abridged(&changed),
+                });
+            }
+            self.append(next);
+            if self.followed.last == answer {
+                return;
+            }
+        }
+    }
+
+    /// Moves the folders out that the last answer asks for, and follows the plain remedies again.
+    pub(super) fn move_backups_out(&mut self, operator: &Operator) {
+        let folders: BTreeSet<&Path> = self.followed.last.backups().into_iter().collect();
+        if folders.is_empty() {
+            return;
+        }
+        for folder in folders {
+            if let Err(error) = operator.move_out(folder) {
+                self.faults.push(Fault {
+                    property: Property::CommandsWork,
+                    detail: format!("cannot move {} out: {error}", folder.display()),
+                });
+            }
+        }
+        self.followed.rounds += 1;
+        let next = Self::of(self.after.ledger, operator);
+        // Advice to move the wrong one of two copies resurrects records as a command would.
+        let faults = Fault::all(&self.after, &next.before, &next.followed.first).into_iter();
+        self.faults.extend(
+            faults.filter(|fault| {
+                matches!(fault.property, Property::StaysGone | Property::OffsetsKept)
+            }),
+        );
+        self.append(next);
+    }
+
+    /// Adds the judgement of later remedies on the same disk.
+    pub(super) fn append(&mut self, next: Self) {
+        self.after = next.after;
+        self.faults.extend(next.faults);
+        self.followed.last = next.followed.last;
+        self.followed.rounds += next.followed.rounds;
     }
 
     /// Returns whether a node would serve the whole ledger. `doctor` knows more causes of a stop
@@ -115,6 +203,12 @@ impl Fault {
                 listed(now.foreign.difference(&earlier.foreign), after),
             ),
             (Property::BytesKept, vanished(before, after)),
+            (Property::StaysGone, consent::resurrected(before, after)),
+            (Property::OffsetsKept, consent::lowered(before, after)),
+            (
+                Property::OtherNodesKept,
+                consent::taken_from_other_nodes(before, after),
+            ),
         ];
         let violated = details.into_iter().filter(|(_, items)| !items.is_empty());
         violated

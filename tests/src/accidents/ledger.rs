@@ -9,10 +9,12 @@ use super::{DIRECTORIES, METADATA};
 use crate::golden;
 
 /// The disks that have a ledger.
-pub(super) const ARCHIVES: [&str; 3] = [
+const ARCHIVES: [&str; 5] = [
     "used-disks/rich.tar.gz",
     "used-disks/rich-kill.tar.gz",
     "node-states/base.tar.gz",
+    "backups/life.tar.gz",
+    "backups/aged.tar.gz",
 ];
 
 /// A live partition, or the metadata log.
@@ -27,6 +29,15 @@ pub struct Log {
     pub(super) created: u64,
 }
 
+impl Log {
+    /// Returns the log end offset.
+    pub(super) fn end(&self) -> u64 {
+        self.batches
+            .last()
+            .map_or(self.start, |batch| batch.last + 1)
+    }
+}
+
 /// What a node has to serve.
 #[derive(Debug)]
 pub struct Ledger {
@@ -36,12 +47,14 @@ pub struct Ledger {
     pub logs: BTreeMap<String, Log>,
     /// The name of each batch's log.
     pub(super) owners: BTreeMap<Batch, String>,
+    /// The ids of the cluster and the node.
+    pub(super) node: String,
 }
 
 impl Ledger {
     /// Returns the ledger of an archive, which is read once.
     pub fn of(archive: &str) -> &'static Self {
-        static LEDGERS: [OnceLock<Ledger>; 3] = [const { OnceLock::new() }; 3];
+        static LEDGERS: [OnceLock<Ledger>; 5] = [const { OnceLock::new() }; 5];
         let index = ARCHIVES.iter().position(|known| *known == archive);
         let index = index.unwrap_or_else(|| panic!("{archive} has no ledger"));
         LEDGERS[index].get_or_init(|| Self::read(ARCHIVES[index]))
@@ -85,6 +98,7 @@ impl Ledger {
             archive,
             logs,
             owners,
+            node: directories[0].node().expect("the disk is formatted"),
         }
     }
 }
@@ -110,5 +124,10 @@ fn creation(metadata: &[(Batch, &[u8])], topic_id: &str) -> u64 {
     let found = metadata
         .iter()
         .find(|(_, bytes)| bytes.windows(id.len()).any(|part| part == id));
-    found.expect("the metadata log has each topic").0.last
+    let is_trimmed = metadata[0].0.first > 0;
+    assert!(found.is_some() || is_trimmed, "no record has {topic_id}");
+    // A trimmed log has the topic in its snapshots.
+    found
+        .filter(|_| !is_trimmed)
+        .map_or(0, |(batch, _)| batch.last)
 }

@@ -8,18 +8,23 @@
 
 mod accident;
 mod answer;
+mod backups;
 mod batches;
+mod consent;
 mod drawn;
+mod exposure;
 mod files;
 mod judgement;
 mod ledger;
 mod operator;
+mod restores;
 mod service;
 mod survey;
 mod table;
 
 pub use accident::Accident;
 pub use answer::Answer;
+pub use backups::{BackupCase, Expected};
 pub use batches::Batch;
 pub use judgement::{Fault, Judgement, Property};
 pub use ledger::{Ledger, Log};

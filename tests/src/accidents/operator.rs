@@ -1,9 +1,9 @@
 //! Asks `doctor`, and pastes what it prints.
 
-use std::env;
 use std::os::unix::process::CommandExt as _;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output};
+use std::{env, fs};
 
 use super::{Answer, DIRECTORIES, Ledger, Survey};
 use crate::forms::binary;
@@ -18,6 +18,8 @@ pub struct Operator {
     pub root: PathBuf,
     /// The log directories.
     pub directories: Vec<&'static str>,
+    /// The file that `doctor` gets instead of the log directories.
+    pub config: Option<String>,
     /// The flags of `doctor`.
     pub flags: Vec<&'static str>,
     /// The program, whose name is `krabka-format`.
@@ -47,6 +49,7 @@ impl Operator {
             directories: DIRECTORIES.into(),
             flags: vec!["--deep"],
             program: binary(),
+            config: None,
             user: None,
         }
     }
@@ -58,7 +61,11 @@ impl Operator {
 
     /// Asks `doctor` once. A crash gives an answer without a verdict, so that other cases still run.
     pub fn ask(&self) -> Answer {
-        let arguments = [self.flags.join(" "), self.directories.join(" ")].join(" ");
+        let node = match &self.config {
+            Some(file) => format!("-c {file}"),
+            None => self.directories.join(" "),
+        };
+        let arguments = [self.flags.join(" "), node].join(" ");
         let output = self.run(&format!("krabka-format doctor --json {arguments}"));
         let crash = |_| serde_json::json!({"error": {"code": format!("{output:?}")}});
         Answer(serde_json::from_slice(&output.stdout).unwrap_or_else(crash))
@@ -92,6 +99,10 @@ impl Operator {
     fn paste(&self, answer: &Answer) -> Vec<String> {
         let (mut failures, mut may_be_stale) = (Vec::new(), false);
         for command in answer.commands() {
+            if command.contains("--accept-") {
+                failures.push(format!("{command:?} gives consent in a plain remedy"));
+                continue;
+            }
             let output = self.run(command);
             let errors = String::from_utf8_lossy(&output.stderr);
             // A malformed command line also exits with 2.
@@ -106,7 +117,13 @@ impl Operator {
         failures
     }
 
-    fn run(&self, command: &str) -> Output {
+    /// Moves a folder to a new place beside the log directories.
+    pub(super) fn move_out(&self, folder: &Path) -> std::io::Result<()> {
+        let outside = tempfile::tempdir_in(&self.root)?.keep();
+        fs::rename(self.root.join(folder), outside.join("backup"))
+    }
+
+    pub(super) fn run(&self, command: &str) -> Output {
         let is_usable = self.program.ends_with("krabka-format") && self.program.exists();
         assert!(
             is_usable,

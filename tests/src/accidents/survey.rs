@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::path::Path;
 
 use super::batches::{self, Batch};
+use super::exposure::Exposure;
 use super::files::{Content, Folder, unpacked};
 use super::{DIRECTORIES, Ledger, Service};
 
@@ -15,7 +16,8 @@ pub struct Survey {
     /// For each batch that is whole somewhere, the files that have it.
     pub(super) places: BTreeMap<Batch, Vec<String>>,
     pub(super) ledger: &'static Ledger,
-    directories: Vec<Folder>,
+    pub(super) exposures: BTreeMap<String, Exposure>,
+    pub(super) directories: Vec<Folder>,
 }
 
 impl Survey {
@@ -37,6 +39,7 @@ impl Survey {
         }
         Self {
             service: Service::of(ledger, &directories),
+            exposures: Exposure::all(ledger, &directories),
             places,
             ledger,
             directories,
@@ -51,6 +54,18 @@ impl Survey {
     /// Returns whether a node would serve each batch.
     pub fn serves_all(&self) -> bool {
         self.service.served.len() == self.ledger.owners.len()
+    }
+
+    /// Returns whether each batch is in its partition, even if something stops the node.
+    pub(super) fn has_all_in_place(&self) -> bool {
+        self.service.placed.len() == self.ledger.owners.len()
+    }
+
+    /// Returns whether a partition has records that the unchanged disk does not serve.
+    pub(super) fn exposes_old_records(&self) -> bool {
+        self.exposures
+            .values()
+            .any(|exposure| !exposure.extra.is_empty())
     }
 
     pub(super) fn files(&self) -> impl Iterator<Item = (String, &Content)> {

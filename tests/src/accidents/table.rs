@@ -57,6 +57,9 @@ const UNWRITABLE: [&str; 7] = [
     "root-metadata-disk-read-only",
 ];
 
+/// The measured rows that are cured only with `--accept-old-records`.
+const NEED_THE_FLAG: &[&str] = &[];
+
 /// Disks on which a node has started after the accident, and the records that it has served.
 const AFTER_A_START: [(&str, usize); 2] = [("stray-after-start", 383), ("gzip-after-start", 191)];
 
@@ -104,15 +107,17 @@ impl Row {
 
     /// Keeps the rows whose names begin with a word of the variable `ACCIDENTS`, if it is set.
     pub fn chosen(mut rows: Vec<Self>) -> Vec<Self> {
-        if let Ok(words) = env::var("ACCIDENTS") {
-            rows.retain(|row| {
-                words
-                    .split_whitespace()
-                    .any(|word| row.accident.name.starts_with(word))
-            });
-            assert!(!rows.is_empty(), "ACCIDENTS names no row of this test");
-        }
+        rows.retain(Self::is_chosen);
+        assert!(!rows.is_empty(), "ACCIDENTS names no row of this test");
         rows
+    }
+
+    pub(super) fn is_chosen(&self) -> bool {
+        env::var("ACCIDENTS").ok().is_none_or(|words| {
+            words
+                .split_whitespace()
+                .any(|word| self.accident.name.starts_with(word))
+        })
     }
 
     /// Returns whether root runs the command, on the disk of another user.
@@ -125,7 +130,8 @@ impl Row {
         judgement.before.has_all() && !UNWRITABLE.contains(&self.accident.name.as_str())
     }
 
-    /// Follows the remedies, takes the row's step if they leave one, and demands the cure.
+    /// Follows the remedies, takes the row's step if they leave one, accepts old records if some
+    /// are still missing, and demands the cure.
     pub fn judge(&self, mut operator: Operator) -> Judgement {
         let uncured = |detail| Fault {
             property: Property::Cured,
@@ -144,11 +150,16 @@ impl Row {
             golden::shell(step.command, &operator.root);
             operator.directories = step.directories.into();
             operator.flags.extend(step.flags);
-            let next = Judgement::of(ledger, &operator);
-            judgement.after = next.after;
-            judgement.faults.extend(next.faults);
-            judgement.followed.last = next.followed.last;
-            judgement.followed.rounds += next.followed.rounds;
+            judgement.append(Judgement::of(ledger, &operator));
+        }
+        judgement.accept_old_records(&operator);
+        let needs_flag = judgement.used_flag && judgement.is_cured();
+        if self.records.is_some()
+            && needs_flag != NEED_THE_FLAG.contains(&self.accident.name.as_str())
+        {
+            judgement.faults.push(uncured(format!(
+                "cured with the flag: {needs_flag}, unlike in NEED_THE_FLAG"
+            )));
         }
         if self.demands_a_cure(&judgement) && !judgement.is_cured() {
             let (served, all) = (judgement.after.service.served.len(), ledger.owners.len());

@@ -1,4 +1,4 @@
-//! The remedies of `doctor` bring records back, and take none out of service.
+//! The remedies of `doctor` bring records back, take none out of service, and resurrect none.
 //!
 //! | variable | meaning |
 //! |---|---|
@@ -9,6 +9,7 @@
 //! | `KRABKA_FORMAT_BIN=PATH` | the program under test |
 #![allow(clippy::print_stdout, reason = "the results are reports")]
 
+mod backups;
 mod reader;
 mod tally;
 
@@ -29,10 +30,25 @@ fn slow_random_accidents_lose_no_record() {
     for index in 0..number("KRABKA_FORMAT_ACCIDENTS", 80) {
         let disk = tempfile::tempdir().unwrap();
         let accident = Accident::drawn(seed.wrapping_add(index), disk.path());
-        let judgement = Judgement::of(accident.ledger(), &Operator::new(disk.path()));
+        let operator = Operator::new(disk.path());
+        let mut judgement = Judgement::of(accident.ledger(), &operator);
+        judgement.accept_old_records(&operator);
         tally.add(&accident, &judgement);
     }
     tally.finish("random accidents");
+}
+
+#[test]
+fn slow_random_accidents_with_backups_resurrect_no_record() {
+    let seed = number("KRABKA_FORMAT_SEED", 1);
+    let mut tally = Tally::default();
+    for index in 0..number("KRABKA_FORMAT_ACCIDENTS", 80) {
+        let disk = tempfile::tempdir().unwrap();
+        let accident = Accident::drawn_with_backups(seed.wrapping_add(index), disk.path());
+        let judgement = Judgement::of(accident.ledger(), &Operator::new(disk.path()));
+        tally.add(&accident, &judgement);
+    }
+    tally.finish("random accidents with backups");
 }
 
 #[test]

@@ -10,6 +10,8 @@ pub(crate) struct Tally {
     /// The accidents that take batches out of service, and leave all of them on the disks.
     curable: usize,
     cured: usize,
+    /// The accidents that are cured only with `--accept-old-records`.
+    with_flag: Vec<String>,
     harmed: usize,
     /// The number of accidents, by the rounds of commands that they took.
     rounds: BTreeMap<usize, usize>,
@@ -25,11 +27,15 @@ impl Tally {
             after,
             followed,
             faults,
+            used_flag,
         } = judgement;
         let is_curable = before.has_all() && !before.serves_all();
         self.all += 1;
         self.curable += usize::from(is_curable);
         self.cured += usize::from(is_curable && judgement.is_cured());
+        if *used_flag && judgement.is_cured() {
+            self.with_flag.push(accident.name.clone());
+        }
         self.harmed += usize::from(faults.iter().any(|fault| fault.property.is_about_harm()));
         *self.rounds.entry(followed.rounds).or_default() += 1;
         if faults.is_empty() {
@@ -62,6 +68,7 @@ impl Tally {
             all,
             curable,
             cured,
+            with_flag,
             harmed,
             rounds,
             faults,
@@ -72,6 +79,7 @@ impl Tally {
              sick disks that have all records; by rounds: {rounds:?}; violations: {faults:?}",
             failed.len()
         );
+        println!("{} cured with the flag: {with_flag:?}", with_flag.len());
         assert!(failed.is_empty(), "{}", failed.join(" "));
     }
 }

@@ -1,0 +1,69 @@
+//! Random steps that mix in `monday/`, an older backup, and `staging/`, another cluster.
+
+use std::path::Path;
+
+use super::DIRECTORIES;
+use crate::random::Random;
+
+/// The copies of partitions. Only the disk `life` has those of `staging`.
+const SOURCES: [&str; 12] = [
+    "monday/d1/purged-0",  // expired in part
+    "monday/d2/drained-0", // expired entirely
+    "monday/d1/users-0",   // compacted
+    "monday/d1/erased-0",  // deleted up to the middle of a segment
+    "monday/d1/reborn-0",  // created again, with new records
+    "monday/d2/again-0",   // created again, and empty
+    "monday/d2/dropped-0", // deleted topic
+    "monday/d2/orders-1",  // only appended to
+    "staging/d1/fresh-0",
+    "staging/d1/orders-0",
+    "staging/d2/orders-1",
+    "staging/d2/idle-0",
+];
+
+/// A step that brings a copy into a log directory.
+pub(super) struct Restore {
+    pub(super) partition: &'static str,
+    pub(super) command: String,
+}
+
+impl Restore {
+    /// Returns a step, unless the drawn one does not fit the disk.
+    pub(super) fn draw(random: &mut Random, root: &Path) -> Option<Self> {
+        let source = random.pick(&SOURCES);
+        let (source_disk, partition) = source.rsplit_once('/')?;
+        let disk = random.pick(&DIRECTORIES);
+        let target = format!("{disk}/{partition}");
+        let exists = root.join(&target).exists();
+        let folder = format!("{disk}/backup{}", random.below(1000));
+        let each = format!("for f in {source}/*.log; do");
+        let command = match random.below(12) {
+            0 => format!("cp -a {source} {target}.bak"),
+            1 => format!("mkdir -p {folder}; cp -a {source} {folder}"),
+            2 => format!("mkdir -p {folder}/{partition}; cp {source}/*.log {folder}/{partition}"),
+            3 => format!("cp -a {source_disk} {folder}"),
+            4 => format!(
+                "mkdir -p {disk}/lost+found; n=100; {each} n=$((n+1)); cp $f {disk}/lost+found/#$n; done"
+            ),
+            5 => format!(
+                "mkdir -p {folder}; cp -a monday/d1/__cluster_metadata-0 {folder}; \
+                 sed 's/^node.id=.*/node.id=2/; s/^directory.id=..../directory.id=Node/' \
+                 monday/d1/meta.properties > {folder}/meta.properties"
+            ),
+            6 | 7 if !exists => format!("cp -a {source} {disk}"),
+            8 if !exists => format!("cp -a {source} {disk}; rm -f {target}/*2[05].*"),
+            6 => format!("{each} gzip < $f > {target}/${{f##*/}}.gz; done"),
+            7 => format!("{each} cp $f {target}/${{f##*/}}.1; done"),
+            8 => format!("mkdir -p {target}/.snapshot; cp -a {source} {target}/.snapshot/daily.0"),
+            9 if exists => format!("rm -r {target}; cp -a {source} {disk}"),
+            10 if exists => {
+                format!("mkdir -p {folder}; mv {target} {folder}; cp -a {source} {disk}")
+            }
+            11 if exists => format!("rm -r {target}; mkdir -p {folder}; cp -a {source} {folder}"),
+            _ => return None,
+        };
+        root.join(source)
+            .exists()
+            .then_some(Self { partition, command })
+    }
+}

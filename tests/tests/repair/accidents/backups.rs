@@ -1,0 +1,30 @@
+//! The measured cases of `tests/data/backups` have their right answers.
+
+use krabka_format_tests::accidents::{BackupCase, Expected, Operator};
+
+#[test]
+fn measured_cases_have_their_answers() {
+    let mut failed = Vec::new();
+    for case in BackupCase::chosen("states") {
+        let accident = &case.row.accident;
+        if case.row.needs_root() {
+            println!(
+                "{} is left to `make test-nodes SUITE=doctor`",
+                accident.name
+            );
+            continue;
+        }
+        let disk = tempfile::tempdir().unwrap();
+        accident.unpack(disk.path());
+        let operator = case.operator(Operator::new(disk.path()));
+        let mut faults = case.answer_faults(&operator.ask());
+        if case.expected != Expected::Untouched {
+            faults.extend(case.remedy_faults(&case.judge(&operator)));
+        }
+        if !faults.is_empty() {
+            println!("\n{}\n    {}", accident.name, faults.join("\n    "));
+            failed.push(accident.name.clone());
+        }
+    }
+    assert!(failed.is_empty(), "{} failed: {failed:?}", failed.len());
+}
