@@ -67,6 +67,11 @@ impl Census {
         }
     }
 
+    /// Returns the records that the unchanged disk does not serve.
+    pub(crate) fn extra(&self) -> BTreeSet<Record> {
+        &self.aborted | &self.deleted
+    }
+
     pub(crate) fn verdict(&self) -> Verdict {
         match self.stop {
             Some(_) => Verdict::Fails,
@@ -118,6 +123,8 @@ fn unchanged(judge: &mut Judge, ledger: &'static Ledger) -> BTreeSet<Record> {
         let records = consume(judge, ledger, &disk).unwrap();
         let expected = if ledger.archive.contains("rich") {
             416
+        } else if ledger.archive.starts_with("backups/") {
+            272
         } else {
             120
         };

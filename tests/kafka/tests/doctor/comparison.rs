@@ -111,10 +111,13 @@ fn survey(disk: &Disk) -> Survey {
 /// Returns how the remedies have lost records, if they have.
 fn loss(before: &Survey, disk: &Disk) -> Option<Fault> {
     let faults = Fault::all(before, &survey(disk), &Operator::new(disk.path()).ask());
-    // What was in service is known from the real node.
-    faults
-        .into_iter()
-        .find(|fault| fault.property != Property::StaysInService)
+    // What was in service is known from the real node, and the remedies may include consent.
+    faults.into_iter().find(|fault| {
+        !matches!(
+            fault.property,
+            Property::StaysInService | Property::StaysGone | Property::OffsetsKept
+        )
+    })
 }
 
 /// Returns what the node does after the remedy, or else what is wrong with the remedy.

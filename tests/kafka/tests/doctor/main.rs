@@ -11,7 +11,7 @@
 //! | `JUDGES=8` | the number of trials at the same time |
 //!
 //! `used.rs` does the same for `tests/data/used-disks/more.tsv`, whose rows `USED='NAME…'` chooses.
-//! `accidents.rs` and `unseen.rs` count the records that a node serves after the remedies.
+//! `accidents.rs`, `backups.rs` and `unseen.rs` count the records that a node serves after the remedies.
 //!
 //! The other ignored tests write the data. To add a state, add a row with a name and a command,
 //! and run this program with `--ignored record::`.
@@ -23,6 +23,7 @@
 
 mod accidents;
 mod agreement;
+mod backups;
 mod bases;
 mod census;
 mod comparison;

@@ -1,7 +1,8 @@
 //! One accident on a real node: the records that it serves without the remedies, and with them.
 
-use std::fmt;
+use std::path::Path;
 use std::process::Command;
+use std::{fmt, fs};
 
 use krabka_format_kafka_tests::release::Release;
 use krabka_format_tests::accidents::{Judgement, Row};
@@ -14,13 +15,13 @@ use crate::table::Verdict;
 use crate::workers;
 
 /// A disk after its accident. What the accident has mounted is unmounted with it.
-struct Scene {
-    disk: Disk,
+pub(crate) struct Scene {
+    pub(crate) disk: Disk,
     has_mounts: bool,
 }
 
 impl Scene {
-    fn of(judge: &Judge, row: &Row) -> Self {
+    pub(crate) fn of(judge: &Judge, row: &Row) -> Self {
         let scene = Self {
             disk: Disk::empty(),
             has_mounts: row.accident.command.contains("mount "),
@@ -30,17 +31,30 @@ impl Scene {
         let mut script = row.accident.script();
         if scene.has_mounts {
             // These rows write until that fails. Without its mount, only the limit would end one.
-            script =
-                format!("set +e; ulimit -f 65536\n{script}\nmountpoint -q d1 || mountpoint -q d2");
+            script = format!("set +e; ulimit -f 65536\n{script}\ntrue");
         }
         golden::shell(&script, scene.disk.path());
+        assert!(
+            !scene.has_mounts || !scene.mount_points().is_empty(),
+            "nothing was mounted: {script}"
+        );
         if !row.needs_root() {
             judge.own(&scene.disk);
         }
         scene
     }
 
-    fn census(&self, judge: &mut Judge, row: &Row) -> Census {
+    fn mount_points(&self) -> Vec<String> {
+        let root = self.disk.path().canonicalize().unwrap();
+        let mounts = fs::read_to_string("/proc/self/mounts").unwrap();
+        let points = mounts.lines().filter_map(|line| line.split(' ').nth(1));
+        points
+            .filter(|point| Path::new(point).starts_with(&root))
+            .map(str::to_owned)
+            .collect()
+    }
+
+    pub(crate) fn census(&self, judge: &mut Judge, row: &Row) -> Census {
         Census::of(judge, row.accident.ledger(), &self.disk)
     }
 }
@@ -48,8 +62,7 @@ impl Scene {
 impl Drop for Scene {
     fn drop(&mut self) {
         if self.has_mounts {
-            // This fails for the directory that is no mount point.
-            let points = ["d1", "d2"].map(|name| self.disk.path().join(name));
+            let points = self.mount_points();
             let _unmounted = Command::new("umount").arg("--lazy").args(points).output();
         }
     }
@@ -151,13 +164,18 @@ impl Recovery {
 impl fmt::Display for Recovery {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let followed = &self.judgement.followed;
+        let consent = if self.judgement.used_flag {
+            " with the flag"
+        } else {
+            ""
+        };
         let before = match &self.before {
             Some(census) => census.to_string(),
             None => format!("has served {}", self.row.records.unwrap_or_default()),
         };
         write!(
             f,
-            "{}: doctor says {}, the node {before}; after {} rounds, doctor says {}, the node {}",
+            "{}: doctor says {}, the node {before}; after {} rounds{consent}, doctor says {}, the node {}",
             self.row.accident.name,
             followed.first.verdict(),
             followed.rounds,

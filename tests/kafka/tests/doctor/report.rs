@@ -27,6 +27,7 @@ pub(crate) struct Finding {
     consequence: String,
     path: Option<String>,
     kafka_logs: Option<String>,
+    old_records_command: Option<String>,
     command: Option<String>,
 }
 
@@ -63,12 +64,21 @@ impl Report {
     }
 
     /// Returns the command for all remedies, or else those of the findings that are not notes.
+    /// If none is left, returns the first command with `--accept-old-records`.
     pub(crate) fn commands(&self) -> Vec<&str> {
         if let Some(command) = &self.command {
             return vec![command];
         }
-        self.alarms()
+        let plain: Vec<&str> = self
+            .alarms()
             .filter_map(|finding| finding.command.as_deref())
+            .collect();
+        if !plain.is_empty() {
+            return plain;
+        }
+        self.alarms()
+            .filter_map(|finding| finding.old_records_command.as_deref())
+            .take(1)
             .collect()
     }
 

@@ -12,6 +12,7 @@ enum Score {
     /// The node needed no remedy.
     Healthy,
     Cured,
+    CuredWithTheFlag,
     /// The node is not well, and the findings say so, and where its records are.
     Named,
     /// The node is not well, and the findings lack one of these.
@@ -36,7 +37,13 @@ fn score(one: &Recovery) -> Score {
         _ if !one.harms().is_empty() => Score::Harmed,
         (Verdict::Starts, Verdict::Starts) => Score::Healthy,
         // No consumer reads Kafka's own topics, so the model answers for them.
-        (_, Verdict::Starts) if one.judgement.after.serves_all() => Score::Cured,
+        (_, Verdict::Starts) if one.judgement.after.serves_all() => {
+            if one.judgement.used_flag {
+                Score::CuredWithTheFlag
+            } else {
+                Score::Cured
+            }
+        }
         _ if is_lost || one.is_silent() => Score::Missed,
         _ => Score::Named,
     }
