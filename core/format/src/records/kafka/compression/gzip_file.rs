@@ -16,8 +16,8 @@ const HELD_BYTES: usize = 256 << 10;
 #[derive(derive_more::Debug)]
 #[debug("GzipFile {{ .. }}")]
 #[doc(hidden)]
-pub struct GzipFile {
-    file: Box<dyn ReadFile>,
+pub struct GzipFile<'a> {
+    file: Box<dyn ReadFile + 'a>,
     packed: Vec<u8>,
     /// The number of packed bytes that are used up.
     used: usize,
@@ -27,13 +27,13 @@ pub struct GzipFile {
     has_ended: bool,
 }
 
-impl GzipFile {
+impl<'a> GzipFile<'a> {
     /// Returns whether a file with this beginning is one.
     pub fn begins(front: &[u8]) -> bool {
         front.starts_with(&MAGIC)
     }
 
-    pub fn new(file: Box<dyn ReadFile>) -> Self {
+    pub fn new(file: Box<dyn ReadFile + 'a>) -> Self {
         Self {
             file,
             packed: Vec::new(),
@@ -43,6 +43,11 @@ impl GzipFile {
             part: Vec::new(),
             has_ended: false,
         }
+    }
+
+    /// Returns whether the file has ended inside a member.
+    pub const fn is_truncated(&self) -> bool {
+        self.has_ended && (self.member.is_some() || self.used < self.packed.len())
     }
 
     fn refill(&mut self) -> Result<(), Fault> {
@@ -75,7 +80,7 @@ impl GzipFile {
     }
 }
 
-impl ReadFile for GzipFile {
+impl ReadFile for GzipFile<'_> {
     fn size(&self) -> u64 {
         u64::MAX
     }
