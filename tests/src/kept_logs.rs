@@ -15,6 +15,14 @@ use crate::starts::SECRET;
 /// The planted cause of a node that has come up.
 pub const HEALTHY: &str = "healthy";
 
+/// What Kafka logs when it takes a directory offline, or stops serving a stray partition.
+const DEGRADED_LINES: [&str; 4] = [
+    "Stopping serving replicas in dir",
+    "potentially offline log directories",
+    "marked stray and renamed",
+    "Found stray log dir",
+];
+
 /// A folder of logs.
 #[derive(Debug)]
 pub struct KeptLogs(pub PathBuf);
@@ -28,7 +36,7 @@ pub struct Score {
     pub missed: Vec<String>,
     /// The number of nodes that have come up.
     pub healthy: usize,
-    /// Those that have got a cause.
+    /// Those that have got a cause, or are called degraded without a line of Kafka that says so.
     pub accused: Vec<String>,
 }
 
@@ -76,9 +84,9 @@ impl KeptLogs {
             let said = format!("{name}: {} {:?}", answer["verdict"], codes(&answer));
             if planted == HEALTHY {
                 score.healthy += 1;
-                score
-                    .accused
-                    .extend((codes(&answer) != ["no-cause-in-log"]).then_some(said));
+                let is_right = codes(&answer) == ["no-cause-in-log"]
+                    || (answer["verdict"] == "degraded" && shows_degradation(&path));
+                score.accused.extend((!is_right).then_some(said));
             } else {
                 let is_named = planted
                     .split('+')
@@ -105,6 +113,14 @@ impl Score {
         );
         assert!(self.accused.is_empty() && named * 10 >= failed * 9);
     }
+}
+
+/// A node's own verdict cannot decide this: an offline directory or a stray partition may have no
+/// records that a client misses.
+fn shows_degradation(log: &Path) -> bool {
+    let bytes = fs::read(log).expect("the log is read");
+    let text = String::from_utf8_lossy(&bytes);
+    DEGRADED_LINES.iter().any(|line| text.contains(line))
 }
 
 fn ask(log: &Path) -> Value {

@@ -1,9 +1,10 @@
 //! Any bytes as the log of a node. The answer has no control character and no planted secret, and does
-//! not depend on the parts in which the bytes come.
+//! not depend on the parts in which the bytes come. The same holds for the bytes inside a Loki export.
 
 use krabka_format_core::doctor::Verdict;
 use krabka_format_core::filesystem::{Fault, ReadFile};
 use krabka_format_disks::doctor::{examine_log, is_server_log};
+use serde_json::json;
 
 use super::assert_shown;
 
@@ -28,6 +29,8 @@ impl ReadFile for Parts<'_> {
 
 pub(super) fn check(bytes: &[u8]) {
     is_server_log(bytes);
+    // Planting secrets would break a gzip stream.
+    check_answer(bytes);
     let mut log = Vec::new();
     for byte in bytes {
         match byte {
@@ -36,9 +39,15 @@ pub(super) fn check(bytes: &[u8]) {
             _ => log.push(*byte),
         }
     }
-    let answer = examine_log(&mut Parts(&log, usize::MAX));
-    assert_eq!(answer, examine_log(&mut Parts(&log, 7)));
-    assert!(matches!(answer.verdict, Verdict::Fails | Verdict::Unknown));
+    check_answer(&log);
+    let record = json!({"line": String::from_utf8_lossy(&log), "timestamp": "1"});
+    check_answer(record.to_string().as_bytes());
+}
+
+fn check_answer(log: &[u8]) {
+    let answer = examine_log(&mut Parts(log, usize::MAX));
+    assert_eq!(answer, examine_log(&mut Parts(log, 7)));
+    assert_ne!(answer.verdict, Verdict::Starts);
     assert!(
         !answer.findings.is_empty() && !answer.to_json().contains(SECRET),
         "{answer:?}"

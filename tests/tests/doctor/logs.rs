@@ -10,10 +10,10 @@ use krabka_format_tests::suite::{Context, Suite};
 use krabka_format_tests::{golden, schema};
 use serde_json::{Value, json};
 
-const OTHER_NODE: &str = "other-node.node-id-mismatch";
+pub(crate) const OTHER_NODE: &str = "other-node.node-id-mismatch";
 const LOST_FOUND: &str = "lost-found.lost-and-found";
-const WAITING: &str = "controller-down.controller-unreachable";
-const HEALTHY: &str = "first-of-three.healthy";
+pub(crate) const WAITING: &str = "controller-down.controller-unreachable";
+pub(crate) const HEALTHY: &str = "first-of-three.healthy";
 
 const PROCESSES: [&str; 3] = ["processes-3.5.2", "processes-3.9.1", "processes-4.4.0"];
 
@@ -63,37 +63,37 @@ fn unpack(context: &Context) {
 }
 
 /// Returns a log of Kafka 4.4.0.
-fn log(context: &Context, name: &str) -> String {
+pub(crate) fn log(context: &Context, name: &str) -> String {
     if !context.dir().join(PROCESSES[2]).exists() {
         unpack(context);
     }
     fs::read_to_string(context.path(&format!("{}/{name}.log", PROCESSES[2]))).unwrap()
 }
 
-fn piped(context: &Context, log: impl Into<Vec<u8>>) -> Run {
+pub(crate) fn piped(context: &Context, log: impl Into<Vec<u8>>) -> Run {
     context.invocation(&["doctor", "-"]).stdin(log).run()
 }
 
-fn ask(context: &Context, log: impl Into<Vec<u8>>) -> Value {
+pub(crate) fn ask(context: &Context, log: impl Into<Vec<u8>>) -> Value {
     let run = context
         .invocation(&["doctor", "--json", "-"])
         .stdin(log)
         .run();
     let answer = serde_json::from_str(&run.stdout).unwrap();
     schema::assert_valid("doctor", &answer);
-    run.assert_code(if answer["verdict"] == "fails" { 3 } else { 4 });
+    run.assert_code(if answer["verdict"] == "unknown" { 4 } else { 3 });
     answer
 }
 
 #[track_caller]
-fn assert_says(answer: &Value, verdict: &str, code: &str) {
+pub(crate) fn assert_says(answer: &Value, verdict: &str, code: &str) {
     assert!(
         answer["verdict"] == verdict && codes(answer).contains(&code),
         "{answer:#}"
     );
 }
 
-fn each_line(log: &str, change: impl Fn(&str) -> String) -> String {
+pub(crate) fn each_line(log: &str, change: impl Fn(&str) -> String) -> String {
     log.lines().map(|line| change(line) + "\n").collect()
 }
 

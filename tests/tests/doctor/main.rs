@@ -6,6 +6,8 @@
 
 mod elsewhere;
 mod findings;
+mod log_evidence;
+mod log_formats;
 mod logs;
 mod net;
 mod used_disks;
@@ -33,6 +35,8 @@ fn main() -> ExitCode {
     Suite::new()
         .group("elsewhere", &Form::FOREIGN, elsewhere::cases)
         .group("findings", &Form::FOREIGN, findings::cases)
+        .group("log_evidence", &Form::FOREIGN, log_evidence::cases)
+        .group("log_formats", &Form::FOREIGN, log_formats::cases)
         .group("logs", &Form::FOREIGN, logs::cases)
         .group("net", &Form::FOREIGN, net::cases)
         .group("used_disks", &Form::FOREIGN, used_disks::cases)

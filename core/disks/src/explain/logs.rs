@@ -11,7 +11,7 @@ pub(super) const WHAT_A_LOG_SHOWS: Section = Section {
         ExplainedCodes {
             codes: &[Code::NoCauseInLog],
             meaning: "The last start came up, has not ended, or has an error that this program does \
-                      not know.",
+                      not know. Or the log lacks the beginning of the start, or has an unknown format.",
             help: "Give the whole log of the failed start. Run `check` on the configuration, and \
                    `doctor` on the disks.",
         },

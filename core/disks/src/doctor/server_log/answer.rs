@@ -21,6 +21,14 @@ const ASK_ELSEWHERE: &str = "Run krabka-format check on the configuration, and k
     the disks of the stopped node. Delete nothing before that.";
 const READ_ON: &str = "Ask again with more of the log. kubectl logs --previous has the start before. A \
     process that was killed logs nothing: kubectl describe pod, or dmesg, shows that.";
+const CUT_OFF: &str = "The log lacks the beginning of the start, and the rest shows no cause.";
+const ASK_FOR_MORE: &str = "Ask again with more of the log, from the beginning of the start: use \
+    kubectl logs --tail=-1, a longer time range, or the rotated file before this one. If there is no \
+    more, run krabka-format check on the configuration. Delete nothing.";
+const NOT_UNDERSTOOD: &str = "No line was understood: the input is empty, or is not a Kafka log in a \
+    known format.";
+const ASK_FOR_FORMAT: &str = "Give the node's output as text, as JSON lines or as a Loki JSON export. \
+    It may be compressed with gzip.";
 
 pub(super) struct LogAnswer<'a> {
     signs: &'a Signs,
@@ -90,9 +98,26 @@ impl<'a> LogAnswer<'a> {
             };
             let story = node.finish(self.signs);
             self.earlier_starts = self.earlier_starts.saturating_add(story.earlier_starts);
-            let mut new = self.finding(story);
-            new.entry.path = (path != "-").then(|| path.into());
-            self.merge(new, name);
+            // An offline directory or a stray partition is logged before the node comes up.
+            if !story.has_beginning
+                && matches!(
+                    story.last,
+                    Outcome::Open {
+                        started: Some(_),
+                        ..
+                    }
+                )
+            {
+                self.leave_out(Vec::from(["the beginning of the last start".into()]));
+            }
+            let note = story
+                .note
+                .as_ref()
+                .map(|hit| self.of_hit(hit, Effect::Note, ""));
+            for mut new in self.findings_of(story).into_iter().chain(note) {
+                new.entry.path = (path != "-").then(|| path.into());
+                self.merge(new, name.clone());
+            }
         }
     }
 
@@ -113,8 +138,18 @@ impl<'a> LogAnswer<'a> {
         entry.paths.extend(path);
     }
 
-    fn finding(&self, Story { last, previous, .. }: Story) -> Ranked {
-        match (last, previous) {
+    fn findings_of(&self, story: Story) -> Vec<Ranked> {
+        let finding = match (story.last, story.previous) {
+            (
+                Outcome::Degraded {
+                    hits,
+                    directory_error,
+                },
+                _,
+            ) => {
+                let finding = |hit| self.of_degradation(hit, directory_error.as_ref());
+                return hits.iter().map(finding).collect();
+            }
             (
                 Outcome::Failed {
                     hit,
@@ -122,19 +157,7 @@ impl<'a> LogAnswer<'a> {
                     of_script,
                 },
                 _,
-            ) => {
-                // A script may go on after its format has failed.
-                let lacks_format = self
-                    .cause(&hit)
-                    .is_some_and(|it| it.codes.contains(&Code::NotFormatted));
-                let hit = of_script.filter(|_| lacks_format).unwrap_or(hit);
-                let lead = if started.is_some() {
-                    "The node came up, and ended later. "
-                } else {
-                    ""
-                };
-                self.of_hit(&hit, Effect::Fails, lead)
-            }
+            ) => self.of_failure(hit, started, of_script),
             (
                 Outcome::Open {
                     started: None,
@@ -153,15 +176,63 @@ impl<'a> LogAnswer<'a> {
                 Effect::Unknown,
                 "The log does not show that this stops the node. ",
             ),
+            (Outcome::CutOff(hit), _) => {
+                let mut finding = unknown(CUT_OFF, Some(ASK_FOR_MORE), None);
+                quote(&mut finding.entry, &hit.quote, &[], Trust::Known);
+                finding
+            }
             (
                 Outcome::Open {
                     started,
                     signalled,
                     error,
                 },
-                _,
-            ) => without_cause(started, signalled, error.as_ref()),
+                previous,
+            ) => {
+                if error.is_none() && !story.is_understood {
+                    unknown(NOT_UNDERSTOOD, Some(ASK_FOR_FORMAT), None)
+                } else if started.is_none() && previous.is_none() && !story.has_beginning {
+                    unknown(CUT_OFF, Some(ASK_FOR_MORE), error.as_ref())
+                } else {
+                    without_cause(started, signalled, error.as_ref())
+                }
+            }
+        };
+        Vec::from([finding])
+    }
+
+    fn of_failure(&self, hit: Hit, started: Option<u64>, of_script: Option<Hit>) -> Ranked {
+        // A script may go on after its format has failed.
+        let lacks_format = self
+            .cause(&hit)
+            .is_some_and(|it| it.codes.contains(&Code::NotFormatted));
+        let hit = of_script.filter(|_| lacks_format).unwrap_or(hit);
+        let lead = if started.is_some() {
+            "The node came up, and ended later. "
+        } else {
+            ""
+        };
+        self.of_hit(&hit, Effect::Fails, lead)
+    }
+
+    /// An offline directory gets the codes and the remedy of its error. The quoted line names the
+    /// directory, which the error may not.
+    fn of_degradation(&self, hit: &Hit, directory_error: Option<&Hit>) -> Ranked {
+        let finding = self.of_hit(hit, Effect::Degraded, "");
+        let Some(error) = directory_error.filter(|_| hit.kind == CauseKind::Offline) else {
+            return finding;
+        };
+        let lead = format!(
+            "{} Line {} has the error: ",
+            finding.entry.message, error.quote.number
+        );
+        let mut explained = self.of_hit(error, Effect::Degraded, &lead);
+        explained.entry.line = finding.entry.line;
+        explained.entry.kafka_logs = finding.entry.kafka_logs;
+        if let Some(remedy) = &mut explained.entry.remedy {
+            remedy.push_str(" The directory stays offline until the node restarts.");
         }
+        explained
     }
 
     fn cause(&self, hit: &Hit) -> Option<&Cause> {
@@ -193,8 +264,15 @@ impl<'a> LogAnswer<'a> {
     }
 
     pub(super) fn finish(mut self) -> Examination {
-        self.findings
-            .sort_by_key(|it| (it.entry.consequence, it.follows));
+        // A healthy node is `unknown` too, and must not hide a degraded one.
+        self.findings.sort_by_key(|it| {
+            let effect = it.entry.consequence;
+            (
+                !matches!(effect, Effect::Fails | Effect::Degraded),
+                effect,
+                it.follows,
+            )
+        });
         let mut findings: Vec<Entry> = self.findings.into_iter().map(|it| it.entry).collect();
         for entry in findings.iter_mut().filter(|entry| !entry.nodes.is_empty()) {
             entry.message = format!("{}: {}", listed(&entry.nodes), entry.message);
@@ -206,20 +284,18 @@ impl<'a> LogAnswer<'a> {
                 "earlier starts",
             ));
         }
-        let fails = findings
-            .iter()
-            .any(|entry| entry.consequence == Effect::Fails);
+        let verdict = match findings.first().map(|entry| entry.consequence) {
+            Some(Effect::Fails) => Verdict::Fails,
+            Some(Effect::Degraded) => Verdict::Degraded,
+            Some(Effect::Unknown | Effect::Note) | None => Verdict::Unknown,
+        };
         Examination {
             schema: SCHEMA,
-            verdict: if fails {
-                Verdict::Fails
-            } else {
-                Verdict::Unknown
-            },
-            exit_code: if fails {
-                ExitCode::Directory
-            } else {
+            verdict,
+            exit_code: if verdict == Verdict::Unknown {
                 ExitCode::Write
+            } else {
+                ExitCode::Directory
             },
             assumed: None,
             findings,
@@ -272,6 +348,10 @@ fn without_cause(started: Option<u64>, signalled: Option<u64>, error: Option<&Qu
             Some(READ_ON),
         ),
     };
+    unknown(message, remedy, error)
+}
+
+fn unknown(message: &str, remedy: Option<&str>, error: Option<&Quote>) -> Ranked {
     let mut entry = Entry::of_configuration(Code::NoCauseInLog, Effect::Unknown, message.into());
     entry.remedy = remedy.map(Into::into);
     if let Some(error) = error {

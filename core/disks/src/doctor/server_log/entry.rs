@@ -2,6 +2,7 @@
 
 use alloc::vec::Vec;
 
+use krabka_format_formatter::Code;
 use memchr::memmem;
 
 use super::line::{Level, Line};
@@ -42,13 +43,15 @@ impl Quote {
         let before = before.get(near..).unwrap_or_default();
         let cause =
             (before.len() > MOST_QUOTED_BYTES / 4).then(|| memmem::rfind(before, b"Caused by: "));
-        let before = before
-            .get(cause.flatten().unwrap_or(0)..)
-            .unwrap_or_default();
+        // A script may have joined other output to the front of the exception.
+        let start = cause
+            .flatten()
+            .or_else(|| memmem::rfind(before, b"Exception in thread \"main\" "));
+        let before = before.get(start.unwrap_or(0)..).unwrap_or_default();
         Self {
             number,
             bytes: [before, from.get(..end).unwrap_or(from)].concat(),
-            is_cut: near > 0 && cause.flatten().is_none(),
+            is_cut: near > 0 && start.is_none(),
         }
     }
 }
@@ -58,7 +61,25 @@ impl Quote {
 pub(super) struct Hit {
     pub(super) cause: usize,
     pub(super) kind: CauseKind,
+    /// The row's first code.
+    pub(super) code: Code,
     pub(super) quote: Quote,
+}
+
+impl Hit {
+    /// Returns whether many different faults end in this line.
+    pub(super) fn is_symptom(&self) -> bool {
+        self.kind == CauseKind::Sums || self.code == Code::NoLeader
+    }
+
+    /// Returns whether a healthy node logs this line while a peer is down or a client is misconfigured.
+    pub(super) fn is_routine(&self) -> bool {
+        self.kind == CauseKind::Waits
+            && matches!(
+                self.code,
+                Code::ControllerUnreachable | Code::HostUnknown | Code::ListenerProtocolsDiffer
+            )
+    }
 }
 
 /// The entry whose lines are being read.
@@ -138,8 +159,7 @@ impl LogEntry {
         for (position, (part, _)) in self.seen.iter().enumerate() {
             for sign in signs.part(*part).into_iter().flat_map(|part| &part.signs) {
                 let kind = signs.causes.get(sign.cause).map(|cause| cause.kind);
-                let counts =
-                    self.is_error() || matches!(kind, Some(CauseKind::Refuses | CauseKind::Waits));
+                let counts = self.is_error() || kind.is_some_and(CauseKind::counts_at_any_level);
                 if counts
                     && sign.parts.iter().all(has)
                     && best.is_none_or(|(cause, _)| sign.cause < cause)
@@ -152,6 +172,7 @@ impl LogEntry {
             Some(Hit {
                 cause,
                 kind: signs.causes.get(cause)?.kind,
+                code: *signs.causes.get(cause)?.codes.first()?,
                 quote: self.seen.get_mut(position)?.1.take()?,
             })
         });

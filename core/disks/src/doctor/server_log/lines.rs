@@ -36,10 +36,11 @@ fn is_wide(head: &[u8]) -> bool {
     )
 }
 
-/// Returns whether a file begins as gzip, Zstandard, xz or zip do.
+/// Returns whether a file begins as gzip, Zstandard, xz, zip or tar do.
 pub(super) fn is_packed(head: &[u8]) -> bool {
     let magics: [&[u8]; 4] = [b"\x1f\x8b", b"\x28\xb5\x2f\xfd", b"\xfd7zXZ", b"PK\x03\x04"];
     magics.iter().any(|magic| head.starts_with(magic))
+        || matches!(head.get(257..263), Some(b"ustar\0" | b"ustar ") if head.contains(&0))
 }
 
 /// A segment is named `.log` too, and its records may be lines of logs.

@@ -1,17 +1,20 @@
 //! A line of Kafka's log. Kafka, Java and shells repeat what they cannot parse, and that may be a secret.
 
 use alloc::string::{String, ToString as _};
+use alloc::vec::Vec;
 use core::ops::Range;
 
 use krabka_format_formatter::mask::HIDDEN;
 use krabka_format_formatter::mask::known::{is_harmless, is_known, is_of_name};
 use krabka_format_formatter::shown::Shown;
 
+use super::fields::{directory_of_secret, known_messages};
+
 /// The number of characters that are shown, so that an answer fits a screen.
 const MOST_SHOWN: usize = 280;
 
 /// Near these words, any other word may be a secret.
-const OF_SECRETS: [&str; 14] = [
+const OF_SECRETS: [&str; 17] = [
     "passw",
     "passphrase",
     "pwd",
@@ -26,6 +29,10 @@ const OF_SECRETS: [&str; 14] = [
     "bearer",
     "api.key",
     "access.key",
+    // A shell has taken the rest of a password after a `$` or a blank for a variable.
+    "unbound variable",
+    "bad substitution",
+    "not a valid identifier",
 ];
 
 /// The fields with which Kafka's loggers begin a message.
@@ -126,6 +133,7 @@ pub(crate) enum Trust {
 pub(crate) fn masked_log_line(line: &str, texts: &[&str], trust: Trust) -> String {
     let line = line.trim().trim_start_matches("Caused by: ");
     let line = line.trim_start_matches("Exception in thread \"main\" ");
+    let mut harmless = harmless_ranges(line, trust);
     let mut trust = if may_have_secret(line) {
         Trust::None
     } else {
@@ -146,12 +154,18 @@ pub(crate) fn masked_log_line(line: &str, texts: &[&str], trust: Trust) -> Strin
             rest = rest.strip_prefix(sign).unwrap_or_default();
             continue;
         }
-        let is_own = is_in_texts(
-            line,
-            before.len()..before.len().saturating_add(length),
-            texts,
-        );
+        let place = before.len()..before.len().saturating_add(length);
+        let is_own = is_in_texts(line, place, texts);
+        let end = before
+            .len()
+            .saturating_add(word.trim_end_matches('.').len());
+        let message_end = harmless
+            .iter()
+            .filter(|range| range.contains(&before.len()) && end <= range.end)
+            .map(|range| range.end)
+            .max();
         let is_shown = match trust {
+            _ if message_end.is_some() => true,
             _ if is_own || is_name(word) || (before.ends_with(": line ") && is_number(word)) => {
                 true
             }
@@ -161,7 +175,10 @@ pub(crate) fn masked_log_line(line: &str, texts: &[&str], trust: Trust) -> Strin
             Trust::Known => true,
             Trust::Unknown => is_plain(word),
         };
-        if is_shown {
+        let secret_directory = directory_of_secret(word);
+        if is_shown && let Some(directory) = secret_directory {
+            shown.extend([directory, HIDDEN]);
+        } else if is_shown {
             shown.push_str(word);
         } else if shown.trim_end().ends_with(HIDDEN) {
             shown.truncate(shown.trim_end().len());
@@ -170,16 +187,34 @@ pub(crate) fn masked_log_line(line: &str, texts: &[&str], trust: Trust) -> Strin
         }
         // Nothing shows where the value of an unknown key ends.
         let is_assigned = after.trim_start().starts_with('=') && !after.starts_with(" ==> ");
-        if is_assigned && !is_own && !is_field(word) && !is_harmless(word) {
+        let has_known_value = is_own || message_end.is_some_and(|it| end < it);
+        let begins_value = is_assigned && !has_known_value && !is_field(word) && !is_harmless(word);
+        if begins_value || secret_directory.is_some() {
+            harmless.clear();
             trust = Trust::None;
         }
         rest = after;
     }
-    let shown = Shown(&shown).to_string();
+    escaped_and_shortened(&shown)
+}
+
+fn escaped_and_shortened(line: &str) -> String {
+    let shown = Shown(line).to_string();
     match shown.char_indices().nth(MOST_SHOWN) {
         Some((end, _)) => [shown.get(..end).unwrap_or_default(), "…"].concat(),
         None => shown,
     }
+}
+
+/// Returns the places of known messages. After a mention of a secret, a field may be a part of it.
+fn harmless_ranges(line: &str, trust: Trust) -> Vec<Range<usize>> {
+    known_messages(line)
+        .filter(|message| {
+            let before = line.get(..message.range.start).unwrap_or(line);
+            !message.has_fields || (trust != Trust::None && !may_have_secret(before))
+        })
+        .map(|message| message.range)
+        .collect()
 }
 
 /// A text may begin or end inside a word, but no secret may be joined to it.

@@ -1,40 +1,46 @@
 //! The cause of a failed start, from what Kafka, its script and Java have printed. A log of any size is
-//! read once, in constant memory.
+//! read once, in constant memory. Only a Loki export is held in memory.
 //!
 //! ```text
-//! bytes --lines, json--> lines --line--> node, level, message --signs--> entries --start--> causes
+//! bytes --gzip, loki, lines, json--> lines --line--> node, level, message --signs--> entries --start--> causes
 //! ```
 
 mod answer;
 mod entry;
+mod fields;
+mod input;
 mod json;
 mod line;
 mod lines;
+mod loki;
 mod mask;
 mod node;
 mod sieve;
 mod signs;
 mod start;
+mod timestamp;
 
 use alloc::boxed::Box;
+use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
-use alloc::{format, vec};
 
-use krabka_format_formatter::filesystem::{Fault, ReadFile, fill};
+use krabka_format_formatter::filesystem::{Fault, ReadFile};
+use krabka_format_formatter::records::kafka::compression::GzipFile;
+use zeroize::Zeroizing;
 
 use super::Examination;
 use crate::explain::causes::{MARKS, Mark};
+pub use input::HEAD_BYTES;
+use input::{Input, InputError, MAX_DECOMPRESSED_BYTES, MAX_EXPORT_BYTES};
 use line::{Line, Origin};
 use lines::{Lines, MOST_LINE_BYTES};
+use loki::ExportFormat;
 use node::Node;
 use signs::Signs;
 
 /// The maximum number of services or pods in a log.
 const MOST_SOURCES: usize = 256;
-
-/// The number of bytes that are read at once, and that show whether a file is a log.
-pub const HEAD_BYTES: usize = 64 << 10;
 
 /// Opens a log, or standard input for `-`.
 pub type OpenLog<'a> = &'a dyn Fn(&str) -> Result<Box<dyn ReadFile>, Fault>;
@@ -74,7 +80,7 @@ pub fn is_server_log(head: &[u8]) -> bool {
     if lines::is_binary(head) {
         return false;
     }
-    let mut is_log = false;
+    let mut is_log = ExportFormat::detect(head).is_some();
     let mut look = |_, bytes: &[u8]| {
         let line = Line::of(bytes);
         let has = |text: &str| memchr::memmem::find(bytes, text.as_bytes()).is_some();
@@ -104,34 +110,89 @@ struct Log {
     latest: usize,
     long_lines: u64,
     has_more_sources: bool,
-    is_binary: bool,
+    is_truncated: bool,
 }
 
 impl Log {
     fn read(file: &mut dyn ReadFile, signs: &Signs) -> Result<Self, Fault> {
-        let (mut log, mut lines) = (Self::default(), Lines::default());
-        let mut buffer = zeroize::Zeroizing::new(vec![0; HEAD_BYTES]);
-        let mut length = fill(file, &mut buffer)?;
-        log.is_binary = lines::is_packed(buffer.get(..length).unwrap_or_default());
-        while length > 0 && !log.is_binary {
-            let bytes = buffer.get(..length).unwrap_or_default();
-            lines.feed(bytes, &mut |number, line| log.add(number, line, signs));
-            length = file.read(&mut buffer)?;
+        let input = Input::new(file)?;
+        if !GzipFile::begins(input.head()) {
+            return Self::read_text(input, u64::MAX, signs);
         }
-        lines.finish(&mut |number, line| log.add(number, line, signs));
+        let mut gzip = GzipFile::new(Box::new(input));
+        let mut log = Self::read_text(Input::new(&mut gzip)?, MAX_DECOMPRESSED_BYTES, signs)?;
+        log.is_truncated = gzip.is_truncated();
+        Ok(log)
+    }
+
+    /// Exceeding `max_bytes` is an error, because the last start is at the end.
+    fn read_text(input: Input<'_>, max_bytes: u64, signs: &Signs) -> Result<Self, Fault> {
+        if lines::is_packed(input.head()) {
+            return Err(InputError::Archive.into());
+        }
+        if let Some(format) = ExportFormat::detect(input.head()) {
+            return Self::read_export(input, format, signs);
+        }
+        let mut log = Self::default();
+        let mut lines = Lines::default();
+        let mut remaining = max_bytes;
+        let mut add = |number, bytes: &[u8]| log.add(number, &Line::of(bytes), signs);
+        input.each_block(&mut |block| {
+            let length = u64::try_from(block.len()).unwrap_or(u64::MAX);
+            remaining = remaining
+                .checked_sub(length)
+                .ok_or(InputError::GzipTooLarge)?;
+            lines.feed(block, &mut add);
+            Ok(())
+        })?;
+        lines.finish(&mut add);
         log.long_lines = lines.cut;
         Ok(log)
     }
 
-    fn add(&mut self, number: u64, bytes: &[u8], signs: &Signs) {
-        let line = Line::of(bytes);
+    fn read_export(input: Input<'_>, format: ExportFormat, signs: &Signs) -> Result<Self, Fault> {
+        let mut export = Zeroizing::new(Vec::new());
+        input.each_block(&mut |block| {
+            if export.len().saturating_add(block.len()) > MAX_EXPORT_BYTES {
+                return Err(InputError::ExportTooLarge);
+            }
+            export.extend_from_slice(block);
+            Ok(())
+        })?;
+        let mut log = Self::default();
+        let mut lines = Lines::default();
+        for record in format.records(&export)? {
+            let mut add = |number, bytes: &[u8]| {
+                let mut line = Line::of(bytes);
+                if line.source.is_empty() {
+                    line.source = record.node.0.as_bytes();
+                }
+                // Loki's time zone may differ from the logger's, so only a layout without times uses it.
+                if line.level.is_some() || line.origin == Origin::Json {
+                    line.time = line.time.or_else(|| record.timestamp.second_of_day());
+                }
+                log.add(number, &line, signs);
+            };
+            lines.feed(
+                record.line.trim_end_matches(['\r', '\n']).as_bytes(),
+                &mut add,
+            );
+            lines.finish(&mut add);
+        }
+        log.long_lines = lines.cut;
+        Ok(log)
+    }
+
+    fn add(&mut self, number: u64, line: &Line<'_>, signs: &Signs) {
         let Some(node) = self.node(line.source) else {
             return;
         };
         if line.origin == Origin::Json {
-            json::each_line(&line, signs, &mut |inner| node.add(number, inner, signs));
+            node.is_understood = node.is_understood || json::is_of_a_log(line.message);
+            json::each_line(line, signs, &mut |inner| node.add(number, inner, signs));
         } else {
-            node.add(number, &line, signs);
+            node.is_understood = node.is_understood || line.level.is_some() || line.is_of_a_log();
+            node.add(number, line, signs);
         }
     }
 
@@ -154,8 +215,8 @@ impl Log {
 
     fn left_out(&self) -> Vec<String> {
         let mut left_out = Vec::new();
-        if self.is_binary {
-            left_out.push("a packed file: unpack it into a pipe, as with zcat".into());
+        if self.is_truncated {
+            left_out.push("the end of a truncated gzip file, which may have a later start".into());
         }
         if self.long_lines > 0 {
             let most = MOST_LINE_BYTES >> 10;

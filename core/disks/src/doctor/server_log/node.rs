@@ -5,7 +5,7 @@ use core::mem;
 
 use smallvec::SmallVec;
 
-use super::entry::{LogEntry, Quote};
+use super::entry::{Hit, LogEntry, Quote};
 use super::line::{Line, Origin};
 use super::signs::Signs;
 use super::start::{Outcome, Start};
@@ -18,6 +18,10 @@ pub(super) struct Node {
     /// Empty if the lines name none.
     pub(super) name: Vec<u8>,
     has_text_of_kafka: bool,
+    /// True if any line has a known layout, or is a known line of a start.
+    pub(super) is_understood: bool,
+    /// True if the previous line has [`Mark::Formats`].
+    follows_format: bool,
     entry: LogEntry,
     start: Start,
     /// What came of the start before this one.
@@ -28,6 +32,10 @@ pub(super) struct Node {
 /// What the log of a node shows.
 pub(super) struct Story {
     pub(super) last: Outcome,
+    pub(super) note: Option<Hit>,
+    pub(super) is_understood: bool,
+    /// True if the log includes the beginning of the last start.
+    pub(super) has_beginning: bool,
     pub(super) previous: Option<Outcome>,
     pub(super) earlier_starts: u64,
 }
@@ -37,6 +45,8 @@ impl Node {
         Self {
             name: name.into(),
             has_text_of_kafka: false,
+            is_understood: false,
+            follows_format: false,
             entry: LogEntry::default(),
             start: Start::default(),
             previous: None,
@@ -67,6 +77,17 @@ impl Node {
             self.begin_start();
             self.entry.begin(None);
         }
+        // The format's output may begin with a harmless level and end with its error.
+        if mem::take(&mut self.follows_format) {
+            return self.add(
+                number,
+                &Line {
+                    level: None,
+                    ..*line
+                },
+                signs,
+            );
+        }
         if !self.entry.takes(line) {
             self.close_entry(signs);
             self.entry.begin(line.level);
@@ -81,6 +102,18 @@ impl Node {
                 continue;
             };
             self.has_text_of_kafka |= part.is_of_node;
+            if part.mark == Some(Mark::Uncaught) && !self.entry.is_error() && line.level.is_some() {
+                let message = line.message.get(at..).unwrap_or_default();
+                return self.add(
+                    number,
+                    &Line {
+                        level: None,
+                        message,
+                        ..*line
+                    },
+                    signs,
+                );
+            }
             if let Some(mark) = part.mark {
                 self.add_mark(mark, number, line, signs);
             }
@@ -93,6 +126,8 @@ impl Node {
     }
 
     fn add_mark(&mut self, mark: Mark, number: u64, line: &Line<'_>, signs: &Signs) {
+        self.is_understood = true;
+        self.follows_format |= mark == Mark::Formats;
         if let Mark::Begins(stage) = mark {
             // A banner may follow the last words of the start before it, and neither has a level.
             self.close_entry(signs);
@@ -125,6 +160,9 @@ impl Node {
     pub(super) fn finish(mut self, signs: &Signs) -> Story {
         self.close_entry(signs);
         Story {
+            note: self.start.note.take(),
+            is_understood: self.is_understood,
+            has_beginning: self.start.has_beginning(),
             last: self.start.outcome(),
             previous: self.previous,
             earlier_starts: self.earlier_starts,

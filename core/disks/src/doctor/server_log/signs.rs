@@ -8,7 +8,7 @@ use aho_corasick::automaton::Automaton;
 use aho_corasick::nfa::contiguous::NFA;
 
 use super::sieve::{LEAST_TEXT_BYTES, Sieve};
-use crate::explain::causes::{self, Cause, CauseKind, MARKS, Mark};
+use crate::explain::causes::{self, Cause, MARKS, Mark};
 
 /// Texts that only a node or its formatter prints. They tell its service from the others in a log.
 const OF_NODES: [&str; 7] = [
@@ -77,7 +77,7 @@ impl Signs {
             });
         }
         for (cause, row) in causes.iter().enumerate() {
-            let is_quiet = matches!(row.kind, CauseKind::Refuses | CauseKind::Waits);
+            let is_quiet = row.kind.counts_at_any_level();
             for sign in &row.signs {
                 let texts = sign.split('…');
                 let own = texts.map(|text| add(text, &mut |part| part.is_quiet |= is_quiet));

@@ -2,6 +2,8 @@
 
 use alloc::vec::Vec;
 
+use krabka_format_formatter::Code;
+
 use super::entry::{Hit, Quote};
 use crate::explain::causes::{CauseKind, Mark, Stage};
 
@@ -60,6 +62,14 @@ pub(super) enum Outcome {
     },
     /// The log ends before it shows that this lasts.
     Waiting(Hit),
+    /// The node runs, but does not serve all of its data.
+    Degraded {
+        hits: Vec<Hit>,
+        /// The error that has taken a log directory offline.
+        directory_error: Option<Hit>,
+    },
+    /// The log lacks the beginning of the start, and has only a symptom.
+    CutOff(Hit),
     /// No row fits.
     Open {
         started: Option<u64>,
@@ -91,9 +101,21 @@ pub(super) struct Start {
     waits_since: Option<Moment>,
     gave_up: Option<Hit>,
     error: Option<Quote>,
+    has_initialized: bool,
+    /// One entry for each code of data that is not served.
+    degradations: Vec<Hit>,
+    /// The number of the latest entry with [`Mark::DirectoryError`].
+    directory_error_entry: Option<u64>,
+    directory_error: Option<Hit>,
+    pub(super) note: Option<Hit>,
 }
 
 impl Start {
+    /// Returns whether the log includes the beginning of this start.
+    pub(super) const fn has_beginning(&self) -> bool {
+        self.stage.is_some() || self.has_initialized
+    }
+
     pub(super) fn next_entry(&mut self, time: Option<u32>) {
         self.now.entries = self.now.entries.saturating_add(1);
         let Some(time) = time else {
@@ -132,12 +154,16 @@ impl Start {
             || self.end.is_some()
             || self.has_exited
             || !self.waits.is_empty()
+            || !self.degradations.is_empty()
     }
 
     /// Returns whether a program that begins belongs to this start. A script runs several JVMs.
     pub(super) fn goes_on_with(&self, stage: Stage) -> bool {
-        let has_run =
-            self.stage == Some(Stage::Node) || self.started.is_some() || self.has_leader.is_some();
+        let has_run = self.stage == Some(Stage::Node)
+            || self.started.is_some()
+            || self.has_leader.is_some()
+            || !self.degradations.is_empty()
+            || self.note.is_some();
         stage != Stage::Script && !has_run && self.end.is_none()
     }
 
@@ -151,9 +177,18 @@ impl Start {
                 (self.error, self.waits_since) = (None, None);
                 self.waits.clear();
             }
+            Mark::Initializes => self.has_initialized = true,
+            Mark::DirectoryError => self.directory_error_entry = Some(self.now.entries),
+            Mark::Formats | Mark::Uncaught => {}
             // Threads may log the two in either order.
             Mark::LacksLeader => self.has_leader = self.has_leader.or(Some(false)),
-            Mark::HasLeader => self.has_leader = Some(true),
+            Mark::HasLeader => {
+                self.has_leader = Some(true);
+                // The node has reached a leader, so earlier connection failures explain nothing.
+                self.waits
+                    .retain(|wait| !wait.hit.is_routine() && !wait.hit.is_symptom());
+                self.waits_since.take_if(|_| self.waits.is_empty());
+            }
             Mark::Started => self.started = Some(number),
             Mark::Dies => self.die(),
             Mark::Signalled => self.end = self.end.or(Some(End::Signalled(number))),
@@ -208,7 +243,14 @@ impl Start {
         }
         self.forget_survived();
         let at = self.now;
+        if hit.kind == CauseKind::Ends && self.directory_error_entry == Some(at.entries) {
+            self.directory_error.get_or_insert_with(|| hit.clone());
+        }
         match hit.kind {
+            CauseKind::Offline | CauseKind::Degrades => self.add_degradation(hit),
+            CauseKind::Notes => {
+                self.note.get_or_insert(hit);
+            }
             // Clients of a node that is up are refused too.
             CauseKind::Refuses | CauseKind::Waits if self.is_up() => {}
             CauseKind::Sums if self.cause.is_none() => {
@@ -232,6 +274,18 @@ impl Start {
         }
     }
 
+    fn add_degradation(&mut self, hit: Hit) {
+        match self
+            .degradations
+            .iter_mut()
+            .find(|old| old.code == hit.code)
+        {
+            Some(old) if hit.cause < old.cause => *old = hit,
+            Some(_) => {}
+            None => self.degradations.push(hit),
+        }
+    }
+
     /// Returns the most special thing that the node has waited for to the end, and for how long it has
     /// waited.
     fn wait(&mut self) -> Option<(Hit, u32)> {
@@ -244,6 +298,45 @@ impl Start {
     }
 
     pub(super) fn outcome(mut self) -> Outcome {
+        let is_cut_off = !self.has_beginning();
+        let has_died = self.end == Some(End::Died);
+        let outcome = self.apparent_outcome();
+        let has_run = match &outcome {
+            // A running node survives the error that takes one of its directories offline.
+            Outcome::Failed { .. } => {
+                let is_offline = self
+                    .degradations
+                    .iter()
+                    .any(|hit| hit.kind == CauseKind::Offline);
+                is_offline && is_cut_off && !has_died && !self.is_starting()
+            }
+            _ => self.is_up() || !has_died,
+        };
+        match outcome {
+            _ if has_run && !self.degradations.is_empty() => Outcome::Degraded {
+                hits: self.degradations,
+                directory_error: self.directory_error,
+            },
+            Outcome::Failed { hit, .. } if is_cut_off && hit.is_symptom() => Outcome::CutOff(hit),
+            Outcome::Waiting(hit) if is_cut_off && (hit.is_symptom() || hit.is_routine()) => {
+                Outcome::CutOff(hit)
+            }
+            // The node has given up although the quorum had a leader.
+            Outcome::Failed { hit, started, .. }
+                if hit.code == Code::NoLeader && self.has_leader == Some(true) =>
+            {
+                Outcome::Open {
+                    started,
+                    signalled: None,
+                    error: self.error.or(Some(hit.quote)),
+                }
+            }
+            outcome => outcome,
+        }
+    }
+
+    /// Returns what the errors and the waits suggest, without regard to missing lines or unserved data.
+    fn apparent_outcome(&mut self) -> Outcome {
         self.forget_survived();
         let (started, wait) = (self.started.filter(|_| self.is_up()), self.wait());
         let has_died = self.end == Some(End::Died);
@@ -267,12 +360,12 @@ impl Start {
             Some(hit) => Outcome::Failed {
                 hit,
                 started,
-                of_script: self.of_script,
+                of_script: self.of_script.take(),
             },
             None => Outcome::Open {
                 started,
                 signalled,
-                error: self.error,
+                error: self.error.take(),
             },
         }
     }

@@ -8,6 +8,13 @@ causes! {
         "Kafka does not find its server.properties.",
         "Correct the path. Kafka 4 has it in config, no longer in config/kraft.";
     Ends ServerProperties,
+        "Setting default values of environment variables…Missing required configuration"
+            | "KafkaDockerWrapper…Missing required configuration",
+        "A required key is not set. The image apache/kafka drops its default server.properties as soon \
+         as one KAFKA_* variable sets a key, or a file is mounted.",
+        "Set the whole KRaft configuration: roles, node id, listeners and controllers. A cluster that \
+         has run with ZooKeeper needs a migration first.", ASK_CHECK;
+    Ends ServerProperties,
         "Missing required configuration…zookeeper.connect" | "Missing required configuration \"process.roles"
             | "appears to be for a legacy cluster" | "ZooKeeperClientTimeoutException",
         "Kafka has got no process.roles. The file is one for ZooKeeper, or the variables have the names \

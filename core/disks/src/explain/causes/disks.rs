@@ -20,8 +20,11 @@ causes! {
          another path, or the file is lost.", ASK_DISKS,
         "Do not format before that: a node that has had data would start empty, and can then erase \
          other replicas.";
+    Ends ServerProperties, "Found unexpected version in",
+        "A log directory is formatted for KRaft, but the node was started with a ZooKeeper configuration.",
+        "Start the node with its KRaft configuration, which sets process.roles.", KEEP_IDENTITY;
     Ends NotMigrated | MetaProperties,
-        "Unexpected version in meta.properties" | "Expected version 1, but found" | "Found unexpected version in",
+        "Unexpected version in meta.properties" | "Expected version 1, but found",
         "A log directory is that of a broker with ZooKeeper.",
         "Such a cluster needs Kafka's migration to KRaft.", ASK_DISKS, KEEP_IDENTITY;
     Ends DuplicateDirectoryId, "Duplicate directory ID",

@@ -64,7 +64,8 @@ causes! {
         "Unrecognized VM option" | "Improperly specified VM option" | "Invalid maximum heap size"
             | "Invalid initial heap size" | "Initial heap size set to a larger value"
             | "Too small maximum heap" | "Too small initial heap"
-            | "Multiple garbage collectors selected" | "Missing +/- setting for VM option",
+            | "Multiple garbage collectors selected" | "Missing +/- setting for VM option"
+            | "Unrecognized option: -Xlog" | "Unrecognized option: --add-",
         "Java refuses its options.", OPTIONS;
     Quotes JavaOptions,
         "Unrecognized option" | "Could not find or load main class"

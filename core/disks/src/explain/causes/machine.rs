@@ -2,6 +2,8 @@
 
 use super::{ASK_CHECK, ASK_DISKS, KEEP_FILES};
 
+const AVOID_WINDOWS: &str = "To keep this from recurring, run Kafka on a Linux file system, as in WSL 2 or a Docker volume.";
+
 causes! {
     // Ports and addresses
     Ends PortTaken, "Address already in use" | "Address in use",
@@ -20,6 +22,10 @@ causes! {
         "A file system is full.",
         "Enlarge the volume, or free room outside the log directories. Do not delete segments.",
         ASK_DISKS;
+    Ends NoSpace | InputOutput, "InternalError…unsafe memory access",
+        "Java cannot access a memory-mapped file, such as an index. The disk is full or failing, or the \
+         file was truncated while in use.",
+        "Check the free space with df, and enlarge a full volume. Do not delete segments.", ASK_DISKS;
     Ends TooManyOpenFiles, "Too many open files",
         "The process may open no more files.", "Raise ulimit -n, or LimitNOFILE, to 100000 or more.";
     Ends InputOutput, "Input/output error" | "Stale file handle" | "Structure needs cleaning",
@@ -32,6 +38,15 @@ causes! {
     Ends ReadOnly | NotWritable, "Read-only file system",
         "The node or its start script writes to a file system that is read-only.",
         "Mount a writable volume at that path.", ASK_CHECK;
+    Ends NoAccess, "WindowsException….checkpoint.deleted…AccessDeniedException",
+        "Windows refuses to delete an old metadata snapshot, which is read-only or still open.",
+        "Clear the file's read-only attribute with attrib -R.", AVOID_WINDOWS, KEEP_FILES;
+    Ends NoAccess,
+        "WindowsException…AccessDeniedException" | ":\\…AccessDeniedException"
+            | "being used by another process",
+        "Windows refuses access to a file. It does not delete or rename one that is open or read-only.",
+        "Check the file's attributes and permissions, and close programs that use it.", AVOID_WINDOWS,
+        KEEP_FILES;
     Ends NoAccess | NotWritable | OwnedByRoot | VolumeOfRoot,
         "AccessDeniedException" | "Permission denied" | "Operation not permitted"
             | "is not a readable log directory" | "Failed to create data directory",

@@ -15,6 +15,14 @@ pub(crate) enum Stage {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Mark {
     Begins(Stage),
+    /// The server initializes. An embedded node logs nothing before this line.
+    Initializes,
+    /// An image runs the format. If the format fails, the next line is its whole output.
+    Formats,
+    /// Java's report of an uncaught exception, which a script may have joined to another line.
+    Uncaught,
+    /// The error of this entry takes a log directory offline.
+    DirectoryError,
     /// The node has no metadata yet. A controller logs that it has started all the same.
     LacksLeader,
     HasLeader,
@@ -34,6 +42,18 @@ pub(crate) const MARKS: &[(&str, Mark)] = &[
         Mark::Begins(Stage::Java),
     ),
     ("Registered signal handlers", Mark::Begins(Stage::Node)),
+    ("Starting controller", Mark::Initializes),
+    ("Starting SharedServer", Mark::Initializes),
+    ("Using provided cluster id", Mark::Formats),
+    ("Exception in thread \"main\"", Mark::Uncaught),
+    ("LogDirFailureChannel", Mark::DirectoryError),
+    // The logger's name is not in every layout.
+    ("Disk error while", Mark::DirectoryError),
+    ("while loading log dir", Mark::DirectoryError),
+    ("while appending records to", Mark::DirectoryError),
+    ("while writing to checkpoint", Mark::DirectoryError),
+    ("while reading checkpoint", Mark::DirectoryError),
+    ("while reading meta.properties", Mark::DirectoryError),
     ("still don't know the high water", Mark::LacksLeader),
     ("finished catching up to the", Mark::HasLeader),
     ("Kafka Server started", Mark::Started),

@@ -26,6 +26,7 @@ macro_rules! causes {
 }
 
 mod configuration;
+mod degraded;
 mod disks;
 mod general;
 mod java;
@@ -74,6 +75,18 @@ pub(crate) enum CauseKind {
     Waits,
     /// The node has stopped waiting. What it has waited for counts first.
     GivesUp,
+    /// At any level: the node runs without a log directory. An earlier error has the reason.
+    Offline,
+    /// At any level: the node runs, but has stopped serving some records.
+    Degrades,
+    /// At any level: worth knowing, but a healthy node logs it too.
+    Notes,
+}
+
+impl CauseKind {
+    pub(crate) const fn counts_at_any_level(self) -> bool {
+        !matches!(self, Self::Ends | Self::Quotes | Self::Sums | Self::GivesUp)
+    }
 }
 
 struct CauseRow {
@@ -106,6 +119,7 @@ pub(crate) fn all() -> Vec<Cause> {
         disks::ROWS,
         configuration::ROWS,
         quorum::ROWS,
+        degraded::ROWS,
     ];
     let written = |row: &CauseRow| Cause {
         kind: row.kind,

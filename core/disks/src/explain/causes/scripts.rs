@@ -11,6 +11,11 @@ causes! {
         "The image reads a variable, such as KAFKA_PORT, that Kubernetes sets for a Service.", NO_LINKS;
 
     // The images' own checks
+    Ends StartScript, "\"KAFKA_PROCESS_ROLES\" is not set" | "ensure KAFKA_PROCESS_ROLES",
+        "The image needs KAFKA_PROCESS_ROLES. Confluent's images have no ZooKeeper mode from 8.0 on, \
+         which includes the tag latest.",
+        "If the cluster uses ZooKeeper, pin the 7.x image that it has run with, and migrate to KRaft \
+         before upgrading. For a new cluster, set the KRaft variables.", ASK_CHECK;
     Ends StartScript,
         "KAFKA_ZOOKEEPER_CONNECT is required" | "dub ensure KAFKA_ZOOKEEPER_CONNECT"
             | "been configured to work in either Raft or Zook",

@@ -12,7 +12,9 @@ causes! {
             | "Failed to load SSL keystore…AccessDeniedException"
             | "Failed to load SSL keystore…FileNotFoundException"
             | "Failed to load PEM SSL keystore…NoSuchFileException"
-            | "Failed to load PEM SSL keystore…AccessDeniedException",
+            | "Failed to load PEM SSL keystore…AccessDeniedException"
+            | "FileBasedStore.load…NoSuchFileException" | "FileBasedStore.load…AccessDeniedException"
+            | "FileBasedStore.load…Is a directory",
         "The node cannot open a key store or a trust store.", MOUNT;
     Ends TlsStore,
         "keystore password was incorrect" | "Keystore was tampered with" | "Cannot recover key"

@@ -1,0 +1,138 @@
+//! Known messages and the types of their fields. The mask shows a message whose fields all have the
+//! syntax of their types. A field that can hold a part of a password is never listed here.
+
+use core::ops::Range;
+
+use krabka_format_formatter::mask::known::is_of_name;
+
+use Token::{Address, Host, Name, Number, Path, Text};
+
+/// A part of a message.
+#[derive(Debug, Clone, Copy)]
+enum Token {
+    /// The program's own words.
+    Text(&'static str),
+    /// A host that ends its clause. `user:password@host` is none.
+    Host,
+    /// A socket address as Java prints it: `host/127.0.0.1:9093`.
+    Address,
+    /// The name of a key, variable, listener, mechanism, class or JVM option, without a value.
+    Name,
+    Number,
+    /// A path that Kafka has found on a disk.
+    Path,
+}
+
+/// Each message begins with a text.
+#[rustfmt::skip]
+const MESSAGES: &[&[Token]] = &[
+    // Hosts
+    &[Text("UnknownHostException: "), Host],
+    &[Text("UnknownHostException: "), Host, Text(": "), Host],
+    &[Text(": Name or service not known")],
+    &[Text(": Temporary failure in name resolution")],
+    &[Text("No name matching "), Name, Text(" found")],
+    &[Text("No subject alternative DNS name matching "), Name, Text(" found")],
+    &[Text("Socket server failed to bind to "), Name, Text(":"), Number, Text(": ")],
+    &[Text("Error connecting to node "), Name, Text(":"), Number, Text(" (id: ")],
+    &[Text("Connection to node "), Number, Text(" ("), Address, Text(") ")],
+    &[Text("[RaftManager id="), Number, Text("]")],
+    // JVM options and classes
+    &[Text("VM option '"), Name],
+    &[Text("Cannot invoke \""), Name, Text("()\" because \""), Name, Text("\" is null")],
+    &[Text("No LoginModule found for "), Name],
+    &[Text("unable to find LoginModule class: "), Name],
+    // Keys and variables
+    &[Text("Missing required configuration \""), Name, Text("\" which has no default value")],
+    &[Text("Missing required configuration `"), Name, Text("` which has no default value")],
+    &[Text("environment variable \""), Name, Text("\" is not set")],
+    &[Text("dub ensure "), Name, Text("] FAILED")],
+    // Listeners, mechanisms and key stores
+    &[Text("Could not find a 'KafkaServer' or '"), Name, Text("' entry in the JAAS configuration. System property")],
+    &[Text("Could not find a '"), Name, Text("' entry in the JAAS configuration. System property")],
+    &[Text("'java.security.auth.login.config' is not set")],
+    &[Text("'java.security.auth.login.config' is ")],
+    &[Text("No serviceName defined in either JAAS or Kafka config")],
+    &[Text("failed authentication due to: Authentication failed")],
+    &[Text("during authentication due to invalid credentials with SASL mechanism "), Name],
+    &[Text("Client SASL mechanism '"), Name, Text("' not enabled in the server")],
+    &[Text("Both SSL key store location and separate private key are specified")],
+    &[Text("SSL trust store password cannot be specified for PEM format")],
+    &[Text("SSL private key can be specified only for PEM, but key store type is "), Name],
+    // Disks
+    &[Text("Found directory "), Path, Text(", '"), Path, Text("' is not in the form")],
+    &[Text("metadata location in data directory `"), Path, Text("`")],
+    &[Text("Log in "), Path, Text(" marked stray and renamed to "), Path],
+    &[Text("(stored crc = "), Number, Text(", computed crc = "), Number, Text(")")],
+];
+
+/// The endings of the files that a directory of secrets has.
+const SECRET_FILE_ENDINGS: [&str; 16] = [
+    ".jks",
+    ".p12",
+    ".pfx",
+    ".pkcs12",
+    ".pem",
+    ".crt",
+    ".key",
+    ".conf",
+    ".config",
+    ".keytab",
+    ".properties",
+    ".txt",
+    "keystore",
+    "truststore",
+    "creds",
+    "credentials",
+];
+
+/// The place of a known message in a line.
+pub(super) struct KnownMessage {
+    pub(super) range: Range<usize>,
+    pub(super) has_fields: bool,
+}
+
+impl Token {
+    /// Returns the text after this token, if the text begins with the token.
+    fn strip(self, text: &str) -> Option<&str> {
+        let rest = match self {
+            Text(words) => text.strip_prefix(words)?,
+            Host | Name => text.trim_start_matches(is_of_name),
+            Number => text.trim_start_matches(|next: char| next.is_ascii_digit() || next == '-'),
+            Address => text.trim_start_matches(|next| is_of_name(next) || "/:[]<>".contains(next)),
+            Path => text.trim_start_matches(|next| is_of_name(next) || "/\\:+".contains(next)),
+        };
+        let ends_clause = rest.is_empty()
+            || [": ", " at ", " (", "\t"]
+                .iter()
+                .any(|end| rest.starts_with(end));
+        (rest.len() < text.len() && (ends_clause || !matches!(self, Host))).then_some(rest)
+    }
+}
+
+/// Finds the known messages in a line.
+pub(super) fn known_messages(line: &str) -> impl Iterator<Item = KnownMessage> {
+    MESSAGES.iter().filter_map(|tokens| {
+        let Text(first) = tokens.first()? else {
+            return None;
+        };
+        let start = line.find(first)?;
+        let rest = tokens
+            .iter()
+            .try_fold(line.get(start..)?, |rest, token| token.strip(rest))?;
+        Some(KnownMessage {
+            range: start..line.len().saturating_sub(rest.len()),
+            has_fields: tokens.len() > 1,
+        })
+    })
+}
+
+/// Returns the directory of a path whose file name may be a password. The images read
+/// `KAFKA_SSL_KEY_CREDENTIALS` as the name of a file in `secrets`, and users set it to the password.
+pub(super) fn directory_of_secret(path: &str) -> Option<&str> {
+    let (_, name) = path.split_once("/secrets/")?;
+    let is_file = SECRET_FILE_ENDINGS
+        .iter()
+        .any(|ending| name.trim_end_matches('.').ends_with(ending));
+    path.strip_suffix(name).filter(|_| !is_file)
+}

@@ -1,0 +1,24 @@
+//! The data that a running node does not serve. Of the rows with the same first code, the first counts.
+
+use super::{ASK_DISKS, KEEP_FILES};
+
+const CHECK_STRAYS: &str = "That is harmless if the topic was deleted or the replica was reassigned, \
+    which the log does not show. Otherwise:";
+
+causes! {
+    Offline DamagedFiles | NoAccess | NoSpace | InputOutput,
+        "Stopping serving replicas in dir" | "Stopping serving logs in dir"
+            | "Stopped serving replicas in dir" | "due to failure on log directory",
+        "A log directory is offline, so the node does not serve its partitions.", ASK_DISKS, KEEP_FILES;
+    Offline DamagedFiles | NoAccess | NoSpace | InputOutput, "there are potentially offline log directories",
+        "The node does not serve a partition, because a log directory is offline.", ASK_DISKS, KEEP_FILES;
+    Degrades StrayPartition, "marked stray and renamed",
+        "Kafka has renamed at least one partition to -stray, and does not serve its records.",
+        CHECK_STRAYS, ASK_DISKS, KEEP_FILES;
+    Degrades StrayPartition, "Found stray log dir",
+        "Kafka has found at least one stray partition, and does not serve its records.",
+        CHECK_STRAYS, ASK_DISKS, KEEP_FILES;
+    Notes StrayDirectory, "Loaded stray log",
+        "An earlier start has renamed at least one partition to -stray. Kafka does not serve that copy.",
+        CHECK_STRAYS, ASK_DISKS, KEEP_FILES;
+}

@@ -1,0 +1,211 @@
+//! `doctor` claims only what a log shows, and shows only the fields that are no secrets.
+
+use std::fs;
+
+use krabka_format_tests::forms::Form;
+use krabka_format_tests::golden;
+use krabka_format_tests::kept_logs::{KeptLogs, codes};
+use krabka_format_tests::suite::{Context, Suite};
+
+use crate::logs::{HEALTHY, OTHER_NODE, ask, assert_says, each_line, log, piped};
+
+/// The label of a row of `cases.tsv`, as texts of the answer.
+struct Label {
+    name: &'static str,
+    verdict: &'static str,
+    present: &'static [&'static str],
+    absent: &'static [&'static str],
+}
+
+#[rustfmt::skip]
+const LABELS: [Label; 13] = [
+    Label { name: "flattened", verdict: "fails", present: &["list of controllers"], absent: &[] },
+    Label { name: "windows", verdict: "fails", present: &["Windows", "snapshot"], absent: &["chown", "fsGroup"] },
+    Label { name: "zookeeper-on-8", verdict: "fails", present: &["no ZooKeeper mode"], absent: &[] },
+    Label { name: "one-variable", verdict: "fails", present: &["drops its default"], absent: &[] },
+    Label { name: "tail", verdict: "unknown", present: &["more of the log"], absent: &["no-leader", "Stop"] },
+    Label { name: "mask-listener", verdict: "fails", present: &["controller.KafkaServer"], absent: &["***"] },
+    Label { name: "kraft-disk-zookeeper-config", verdict: "fails", present: &["formatted for KRaft"], absent: &["migrat"] },
+    Label { name: "offline-directory", verdict: "degraded", present: &["offline", "/d2", "[no-access]"], absent: &[] },
+    Label { name: "full-disk", verdict: "fails", present: &["no-space"], absent: &[] },
+    Label { name: "mask-host", verdict: "unknown", present: &["kafka-0.kafka-hl.prod.svc"], absent: &[] },
+    Label { name: "mask-option", verdict: "fails", present: &["UseConcMarkSweepGC"], absent: &[] },
+    Label { name: "secret-unbound", verdict: "fails", present: &["unbound variable"], absent: &["Zq7"] },
+    Label { name: "secret-file", verdict: "fails", present: &["/etc/kafka/secrets/"], absent: &["Zq7"] },
+];
+
+pub(crate) fn cases(suite: Suite) -> Suite {
+    let native = [Form::Native];
+    let why = "the other forms have the same reader";
+    suite
+        .case("labelled_logs_get_their_answers", labelled)
+        .case_in(
+            &native,
+            why,
+            "slow_tails_of_real_logs_get_no_wrong_cause",
+            tails,
+        )
+        .case_in(
+            &native,
+            why,
+            "no_leader_needs_a_whole_start_without_one",
+            no_leader,
+        )
+        .case_in(
+            &native,
+            why,
+            "unserved_data_degrades_only_its_start",
+            degraded,
+        )
+        .case_in(&native, why, "fields_are_masked_by_their_types", fields)
+}
+
+fn labelled_file(context: &Context, name: &str) -> String {
+    if !context.dir().join("server-logs").exists() {
+        golden::unpack("server-logs.tar.gz", context.dir());
+    }
+    fs::read_to_string(context.path(&format!("server-logs/{name}"))).unwrap()
+}
+
+fn labelled(context: &Context) {
+    assert_eq!(
+        labelled_file(context, "cases.tsv").lines().skip(1).count(),
+        LABELS.len()
+    );
+    for label in LABELS {
+        let run = piped(
+            context,
+            labelled_file(context, &format!("{}.log", label.name)),
+        );
+        let has = |text: &&str| run.stdout.contains(text);
+        assert_eq!(run.stdout.lines().next(), Some(label.verdict), "{run:?}");
+        assert!(
+            label.present.iter().all(has) && !label.absent.iter().any(has),
+            "{run:?}"
+        );
+    }
+}
+
+fn tails(context: &Context) {
+    golden::unpack("kept-logs.tar.gz", context.dir());
+    let folders = KeptLogs(context.dir().into()).paths();
+    let mut wrong = Vec::new();
+    for path in folders
+        .into_iter()
+        .flat_map(|folder| KeptLogs(folder).paths())
+    {
+        let name = path.file_name().unwrap().to_str().unwrap();
+        let planted: Vec<&str> = name.split('.').nth(1).unwrap().split('+').collect();
+        let text = fs::read_to_string(&path).unwrap();
+        let lines: Vec<&str> = text.lines().collect();
+        for count in [100, 50, 20]
+            .into_iter()
+            .filter(|count| *count < lines.len())
+        {
+            let answer = ask(context, lines[lines.len() - count..].join("\n"));
+            let found = codes(&answer);
+            if found != ["no-cause-in-log"] && !found.iter().any(|code| planted.contains(code)) {
+                wrong.push(format!("{name}, last {count} lines: {found:?}"));
+            }
+        }
+    }
+    assert!(wrong.is_empty(), "{wrong:#?}");
+}
+
+fn no_leader(context: &Context) {
+    let beginning = "INFO Registered signal handlers for TERM, INT, HUP\n";
+    let leader = "WARN [RaftManager id=1] Connection to node 2 could not be established\n\
+                  INFO The loader finished catching up to the current high water mark of 9\n";
+    let end = labelled_file(context, "tail.log");
+    assert_says(
+        &ask(context, [beginning, &end].concat()),
+        "fails",
+        "no-leader",
+    );
+    assert_says(
+        &ask(context, [beginning, leader, &end].concat()),
+        "unknown",
+        "no-cause-in-log",
+    );
+}
+
+fn degraded(context: &Context) {
+    let healthy = log(context, HEALTHY);
+    let offline = labelled_file(context, "offline-directory.log");
+    let started = "INFO Kafka Server started\n";
+    let stray = "WARN Log in /data/a-0 marked stray and renamed to /data/a-0.1f-stray\n";
+    assert_says(
+        &ask(context, [stray, started].concat()),
+        "degraded",
+        "stray-partition",
+    );
+    let earlier = ask(
+        context,
+        ["WARN Loaded stray log: /data/a-0.1f-stray\n", started].concat(),
+    );
+    assert_says(&earlier, "unknown", "no-cause-in-log");
+    assert_eq!(earlier["findings"][1]["code"], "stray-directory");
+
+    assert_says(
+        &ask(context, [&*offline, &healthy].concat()),
+        "unknown",
+        "no-cause-in-log",
+    );
+    assert_says(
+        &ask(context, [&*offline, &log(context, OTHER_NODE)].concat()),
+        "fails",
+        "node-id-mismatch",
+    );
+    let services = each_line(&healthy, |line| format!("a | {line}"))
+        + &each_line(&offline, |line| format!("b | {line}"));
+    assert_says(&ask(context, services), "degraded", "no-access");
+
+    let full = "ERROR Error while appending records to a-0 in dir /data\n\
+                java.io.IOException: No space left on device\n\
+                WARN Stopping serving logs in dir /data\n";
+    for before in [
+        "",
+        started,
+        &format!("{started}ERROR PKIX path building failed\n"),
+    ] {
+        let answer = ask(context, [before, full].concat());
+        assert_eq!(answer["verdict"], "degraded");
+        assert_eq!(codes(&answer), ["no-space"]);
+    }
+    let fatal = "ERROR Shutdown broker because all log dirs in /data have failed\n";
+    assert_says(
+        &ask(context, [started, full, fatal].concat()),
+        "fails",
+        "no-space",
+    );
+}
+
+fn fields(context: &Context) {
+    for line in [
+        "java.net.UnknownHostException: token-2.example: Name or service not known",
+        "Improperly specified VM option 'MaxRAMPercentage'",
+        "Unrecognized option: --add-opens",
+        "Missing required configuration \"plugin.token\" which has no default value.",
+        "Error: environment variable \"KAFKA_SSL_KEY_CREDENTIALS\" is not set",
+        "/etc/kafka/docker/run: line 3: KAFKA_NODE_ID: unbound variable",
+        "Command [/usr/local/bin/dub path /etc/kafka/secrets/b1.jks exists] FAILED !",
+    ] {
+        piped(context, line).assert_stdout_contains(line);
+    }
+    for line in [
+        "java.net.UnknownHostException: me:hunter2@host",
+        "java.net.UnknownHostException: hunter2@host",
+        "Error: auth=a UnknownHostException: hunter2",
+        "Error: password a VM option 'hunter'",
+        "Unrecognized VM option 'Auth=hunter'",
+        "run: line 3: hunter: unbound variable",
+        "Command [/usr/local/bin/dub path /etc/kafka/secrets/!hunter a#hunter exists] FAILED !",
+        "java.nio.file.NoSuchFileException: /etc/kafka/secrets/hunter",
+    ] {
+        let run = piped(context, line);
+        assert!(
+            run.stdout.contains("Line 1: ") && !run.stdout.contains("hunter"),
+            "{run:?}"
+        );
+    }
+}
