@@ -10,6 +10,7 @@ mod log_evidence;
 mod log_formats;
 mod logs;
 mod net;
+mod stale_state;
 mod used_disks;
 mod verdicts;
 
@@ -39,6 +40,7 @@ fn main() -> ExitCode {
         .group("log_formats", &Form::FOREIGN, log_formats::cases)
         .group("logs", &Form::FOREIGN, logs::cases)
         .group("net", &Form::FOREIGN, net::cases)
+        .group("stale_state", &Form::FOREIGN, stale_state::cases)
         .group("used_disks", &Form::FOREIGN, used_disks::cases)
         .group("verdicts", &Form::FOREIGN, verdicts::cases)
         .run()

@@ -276,7 +276,7 @@ pub(super) const WHAT_DOCTOR_FINDS: Section = Section {
                 Code::PartitionMetadata,
                 Code::QuorumState,
             ],
-            meaning: "Kafka refuses this small file.",
+            meaning: "Kafka refuses this small file, or the file lacks an entry.",
             help: "Run the command of the finding. For a voter's `quorum-state`, follow its \
                    steps: the file has a vote.",
         },

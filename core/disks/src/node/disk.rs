@@ -60,6 +60,8 @@ pub(crate) struct Disk {
     pub(crate) shutdown_mark: ShutdownMark,
     /// True if a broker has left the mark of a clean shutdown.
     pub(crate) is_clean: bool,
+    /// The broker epoch in that mark, if it has a valid one.
+    pub(crate) broker_epoch: Option<i64>,
     /// True if a restore has written its `meta.properties`.
     pub(crate) is_restored: bool,
     /// The node that runs on it.
@@ -121,6 +123,7 @@ impl Disk {
             obstacles: Obstacles::default(),
             shutdown_mark: ShutdownMark::observe(folder),
             is_clean: folder.kind(CLEAN_SHUTDOWN).is_some(),
+            broker_epoch: broker_epoch(folder),
             is_restored: is_restored(folder),
             holder: has_lock
                 .then(|| folder.handle.file_locked_by(BROKER_LOCK))
@@ -187,6 +190,15 @@ impl Disk {
         let has = |name: &&str| self.listing.kind(name).is_some();
         self.is_clean || CHECKPOINTS.iter().any(has)
     }
+}
+
+/// Kafka ignores a mark that it cannot read, so a read error is no obstacle.
+fn broker_epoch(folder: &Folder<'_>) -> Option<i64> {
+    folder
+        .kind(CLEAN_SHUTDOWN)
+        .filter(|kind| *kind == EntryKind::File)?;
+    let mut mark = folder.file(CLEAN_SHUTDOWN).ok()?;
+    small_files::broker_epoch(&whole(mark.as_mut()).ok()?)
 }
 
 /// The survey has reported a `meta.properties` that cannot be read.

@@ -11,6 +11,7 @@ use serde::{Deserialize, Serialize};
 
 use super::folder::{Folder, Obstacles};
 use super::history::{History, LogEnd};
+use super::indexes::last_used_entry;
 use super::partition::{PartitionFiles, segment_file};
 use super::records::{Beginning, Records, Replayed, Scope};
 use super::small_files::QuorumState;
@@ -34,6 +35,8 @@ pub(crate) struct LoadedLog {
     /// The result for the latest snapshot.
     pub(crate) snapshot: Option<Replayed>,
     pub(crate) last_segment: Option<SegmentFile>,
+    /// True if the last segment has zero bytes, but its offset index has an entry.
+    pub(crate) has_index_of_empty_segment: bool,
     pub(crate) records: Records,
     /// The segments whose transaction index Kafka refuses.
     pub(crate) wrong_transactions: Vec<i64>,
@@ -102,6 +105,10 @@ impl LoadedLog {
                 records.go_on_from(beginning);
             }
             let size = records.read_segment(folder, *base, name, output);
+            log.has_index_of_empty_segment = size == Some(0)
+                && folder
+                    .with(&segment_file(*base, "index"), last_used_entry)
+                    .is_some_and(|(_, position)| position > 0);
             log.last_segment = size.map(|size| SegmentFile {
                 name: name.clone(),
                 size,

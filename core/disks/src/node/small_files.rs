@@ -122,6 +122,18 @@ pub(super) fn topic_id(bytes: &[u8]) -> Result<Uuid, ParserException> {
     }
 }
 
+/// Reads `.kafka_cleanshutdown` (`CleanShutdownFileHandler`). A broker that never registered writes -1.
+pub(super) fn broker_epoch(bytes: &[u8]) -> Option<i64> {
+    #[derive(Deserialize)]
+    #[serde(rename_all = "camelCase")]
+    struct Mark {
+        version: i32,
+        broker_epoch: i64,
+    }
+    let mark: Mark = serde_json::from_slice(bytes).ok()?;
+    (mark.version == 0 && mark.broker_epoch >= 0).then_some(mark.broker_epoch)
+}
+
 /// The content of `quorum-state`: the last election that a node knows.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "camelCase")]

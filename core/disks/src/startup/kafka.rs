@@ -12,9 +12,10 @@ use krabka_format_formatter::partition_name::PartitionState;
 use super::census::{self, Census};
 use super::files::{self, Place};
 use super::segments::PartitionLog;
+use super::start_offsets::StartOffsets;
 use super::{
     Listed, PartitionDirectory, Reach, Start, Tell, cleaner, controller, directories, gaps,
-    markers, release, settings, strays, unclean_stop,
+    markers, release, settings, stale_disks, strays, unclean_stop,
 };
 use crate::node::search::Search;
 use crate::node::{PartitionFacts, PartitionFiles};
@@ -25,6 +26,7 @@ pub(crate) struct Judge<'a> {
     /// The codes that the user accepts. They hide no other finding.
     accepted: &'a [Code],
     census: Census<'a>,
+    start_offsets: StartOffsets<'a>,
     /// True if the node may never get an answer from a controller. Until then, it loads no partition.
     may_wait: bool,
     /// The findings on partitions that are on several disks. A remedy may move one of them away.
@@ -56,6 +58,7 @@ impl<'a> Judge<'a> {
             start,
             accepted,
             census: Census::new(start, search),
+            start_offsets: StartOffsets::new(start),
             may_wait,
             of_copies: Vec::new(),
         }
@@ -172,6 +175,8 @@ impl<'a> Judge<'a> {
             is_clean: directory.on.disk.is_clean,
         };
         if is_live {
+            self.start_offsets
+                .add(start, directory, &place, facts.end());
             findings.extend(self.census.shared_segment(&place, facts));
         }
         // A broker loads the logs that it does not serve too, so they can stop it.
@@ -214,6 +219,8 @@ impl<'a> Judge<'a> {
         }
         cleaner::judge(start)
             .into_iter()
+            .chain(stale_disks::judge(start))
+            .chain(self.start_offsets.findings(start))
             .chain(unclean_stop::judge(start))
             .for_each(tell);
     }

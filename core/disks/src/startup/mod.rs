@@ -9,6 +9,7 @@ pub(crate) mod census;
 pub(crate) mod cleaner;
 pub(crate) mod controller;
 pub(crate) mod directories;
+mod emptied_metadata;
 pub(crate) mod files;
 pub(crate) mod gaps;
 pub(crate) mod kafka;
@@ -23,6 +24,8 @@ pub(crate) mod restored;
 pub(crate) mod seed;
 pub(crate) mod segments;
 pub(crate) mod settings;
+mod stale_disks;
+mod start_offsets;
 pub(crate) mod stored_quorum;
 pub(crate) mod strays;
 #[cfg(test)]

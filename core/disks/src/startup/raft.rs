@@ -11,7 +11,7 @@ use krabka_format_formatter::layout::{METADATA_PARTITION, QUORUM_STATE};
 use krabka_format_formatter::partition_name::PartitionState;
 
 use super::files::{self, Place};
-use super::{Start, directories, fresh_log, newer, voters};
+use super::{Start, directories, emptied_metadata, fresh_log, newer, voters};
 use crate::metadata_log::verdict::State;
 use crate::node::{Cut, LoadedLog, Misfit, segment_file};
 use crate::remedy::{metadata_log as remedy, peers};
@@ -362,7 +362,7 @@ impl Loading<'_> {
             _ if start.is_running => return None,
             Some(reached) if reached > end => end_lost(end, reached.saturating_sub(1)),
             _ if is_emptied => segments_lost(end),
-            _ => return None,
+            _ => emptied_metadata::problem(start, log)?,
         };
         if !start.is_only_voter() {
             let finding = self

@@ -1,0 +1,146 @@
+//! Disks on which a node starts without an error, but from an older state.
+
+use krabka_format_tests::command_line::paste;
+use krabka_format_tests::doctor::{findings, json};
+use krabka_format_tests::forms::Form;
+use krabka_format_tests::golden::{shell, unpack};
+use krabka_format_tests::suite::{Context, Suite};
+use serde_json::Value;
+
+const LIFE: &str = "backups/life.tar.gz";
+const KILLED: &str = "used-disks/rich-kill.tar.gz";
+
+pub(crate) fn cases(suite: Suite) -> Suite {
+    const REASON: &str = "the rules are the same in every form, and only this one repairs";
+    let native = &[Form::Native];
+    suite
+        .case_in(
+            native,
+            REASON,
+            "doctor_finds_a_disk_of_an_earlier_run",
+            stale_disks,
+        )
+        .case_in(
+            native,
+            REASON,
+            "doctor_finds_emptied_metadata_segments",
+            emptied_metadata,
+        )
+        .case_in(
+            native,
+            REASON,
+            "doctor_finds_start_offsets_left_behind",
+            start_offsets,
+        )
+}
+
+fn diagnose(context: &Context, archive: &str, change: &str) -> Value {
+    shell("rm -rf ./*", context.dir());
+    unpack(archive, context.dir());
+    shell(change, context.dir());
+    json(context, &["d1", "d2"])
+}
+
+fn says(answer: &Value, words: &str) -> bool {
+    findings(answer)
+        .iter()
+        .any(|finding| finding.to_string().contains(words))
+}
+
+#[track_caller]
+fn assert_degraded(answer: &Value, words: &str) {
+    assert!(
+        answer["verdict"] == "degraded" && says(answer, words),
+        "{answer:#}"
+    );
+}
+
+fn stale_disks(context: &Context) {
+    let answer = diagnose(context, LIFE, "rm -r d2; cp -a monday/d2 .");
+    assert_degraded(
+        &answer,
+        "epoch 12, and that of d1 has 109. It lacks reborn-0.",
+    );
+    let answer = diagnose(context, LIFE, "rm -r d1; cp -a monday/d1 .");
+    assert_degraded(&answer, "the only voter's metadata log");
+    for healthy in [
+        "true",
+        "rm -r d1 d2; cp -a monday/d? .",
+        "rm d2/.kafka_cleanshutdown",
+        ": > d2/.kafka_cleanshutdown",
+        "sed -i s/109/-1/ d2/.kafka_cleanshutdown",
+    ] {
+        assert_eq!(
+            diagnose(context, LIFE, healthy)["verdict"],
+            "starts",
+            "{healthy}"
+        );
+    }
+    let unregistered = "sed -i s/109/12/ d2/.kafka_cleanshutdown
+        sed -i s/^directory.id=.*/directory.id=AQIDBAUGBwgJCgsMDQ4PEA/ d2/meta.properties";
+    assert!(!says(&diagnose(context, LIFE, unregistered), "earlier run"));
+}
+
+fn emptied_metadata(context: &Context) {
+    let mut answer;
+    for (change, evidence) in [
+        ("truncate -s0 *.log", "the segment before it"),
+        ("rm *234*; truncate -s0 *172.log", "its index has entries"),
+        (
+            "rm *234*; truncate -s0 *172.log *172.index",
+            "a snapshot was taken",
+        ),
+    ] {
+        answer = diagnose(
+            context,
+            KILLED,
+            &format!("cd d1/__cluster_metadata-0; {change}"),
+        );
+        assert_degraded(&answer, evidence);
+    }
+    // The snapshot covers the emptied segment in the first case. The second is a kill after a roll.
+    answer = diagnose(
+        context,
+        KILLED,
+        "truncate -s0 d1/__cluster_metadata-0/*172.log",
+    );
+    assert_eq!(answer["verdict"], "starts");
+    let rolled = "rm d?/.kafka_cleanshutdown; : > d1/__cluster_metadata-0/00000000000000000196.log";
+    assert_eq!(diagnose(context, LIFE, rolled)["verdict"], "starts");
+}
+
+fn start_offsets(context: &Context) {
+    const FINDING: &str = "log start offset of erased-0, 15";
+    const FILE: &str = "log-start-offset-checkpoint";
+    let moved = format!(
+        r"mv d1/erased-0 d1/idle-0 d1/users-0 d1/purged-0 d2; printf '0\n1\norders 1 3\n' > d2/{FILE}"
+    );
+    let answer = diagnose(context, LIFE, &moved);
+    assert_degraded(&answer, FINDING);
+    assert!(paste(context, answer["command"].as_str().unwrap()));
+    shell(
+        &format!(r"printf '0\n2\norders 1 3\nerased 0 15\n' | cmp - d2/{FILE}"),
+        context.dir(),
+    );
+    assert_eq!(json(context, &["d1", "d2"])["verdict"], "starts");
+
+    for harmless in [
+        format!("mv d1/erased-0 d2; cp d1/{FILE} d2"),
+        // An entry on a disk that the partition is not assigned to, as after Kafka's own move.
+        format!(r"rm d2/*-offset-checkpoint; printf '0\n1\norders 1 5\n' > d1/{FILE}"),
+        // After a kill, the entry may be that of the earlier topic `reborn`.
+        format!(
+            r"rm d?/.kafka_cleanshutdown; mv d2/reborn-0 d1; printf '0\n1\nreborn 0 5\n' > d2/{FILE}"
+        ),
+        // No segment has records before this offset.
+        format!("mv d1/erased-0 d2; sed -i s/15/10/ d1/{FILE}"),
+    ] {
+        assert!(
+            !says(
+                &diagnose(context, LIFE, &harmless),
+                "lacks the log start offset"
+            ),
+            "{harmless}"
+        );
+    }
+}
