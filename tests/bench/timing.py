@@ -11,10 +11,11 @@ from typing import Literal
 
 @dataclass(frozen=True)
 class Refused:
-    """A command that has to exit with 4, and to print these words."""
+    """A command that has to fail with this exit code, and to print these words."""
 
     command: list[str]
     words: str
+    exit_code: int = 4
 
 
 @dataclass(frozen=True)
@@ -45,7 +46,7 @@ def call(command: list[str] | Refused, prefix: Iterable[str] = ()) -> str:
     """Runs a command with its output discarded, and returns its standard error."""
     code, words = 0, ""
     if isinstance(command, Refused):
-        code, words, command = 4, command.words, command.command
+        code, words, command = command.exit_code, command.words, command.command
     done = subprocess.run(
         [*prefix, *command], stdout=subprocess.DEVNULL, stderr=subprocess.PIPE
     )
