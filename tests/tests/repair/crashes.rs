@@ -159,7 +159,7 @@ impl Case {
 /// Leaves out what an interrupted run was writing, the files that are only locked, and the ids that a
 /// run draws.
 fn finished(contents: &Contents) -> Contents {
-    let passing = ["/partial-", "/begun.json", "/.lock"];
+    let passing = ["/partial-", "/staged/", "/begun.json", "/.lock"];
     let whole = (contents.iter()).filter(|(path, _)| !passing.iter().any(|it| path.contains(it)));
     let without_new_id = |(path, content): (&String, &Content)| match content {
         Content::File(bytes) if path.ends_with("/meta.properties") && bytes.starts_with(b"#") => {
@@ -189,7 +189,43 @@ fn slow_finishes_each_kind_of_repair_after_a_crash_at_any_step() {
 }
 
 fn check_each_crash(damages: &[Damage]) {
-    for case in damages.iter().map(Case::of) {
+    check_crashes_of(damages.iter().map(Case::of));
+}
+
+/// No rule offers these steps. Only the record of an earlier release is finished in spite of that.
+#[test]
+fn finishes_a_recorded_copy_of_a_directory_after_a_crash_at_any_step() {
+    const WORK: &str = r#""work":{"copies":[],"needsMount":false,"parts":[
+        [{"spot":{"disk":1,"entry":"x"},"edit":"moveAside"}],
+        [{"spot":{"disk":1,"entry":"t-0"},
+          "edit":{"return":{"from":{"disk":0,"entry":"saved"},"size":0,"by":"copy"}}}]]}"#;
+    let mut case = Case::of(&TWO_DUPLICATES);
+    let folder = format!("/d2/{ASIDE}/0000000a");
+    case.name = "a recorded copy";
+    case.command[2] = "0000000a".into();
+    let with_record = |record: String| {
+        let disk = case
+            .disk()
+            .file("/d1/saved/f", "text")
+            .file(&format!("{folder}/moved/x"), "x");
+        disk.file(&format!("{folder}/begun.json"), record)
+    };
+    assert_eq!(
+        case.run(&with_record(format!(r#"{{"version":1,{WORK}}}"#))),
+        3
+    );
+    case.before = with_record(format!("{{{WORK}}}")).contents();
+    let disk = case.disk();
+    assert_eq!(case.run(&disk), 0);
+    assert_eq!(disk.crash_states().len(), 1, "not durable");
+    case.after = disk.contents();
+    case.steps = disk.steps();
+    assert_eq!(case.after["/d2/t-0/f"], case.after["/d1/saved/f"]);
+    check_crashes_of([case].into_iter());
+}
+
+fn check_crashes_of(cases: impl Iterator<Item = Case>) {
+    for case in cases {
         let mut met = BTreeSet::new();
         for step in 0..case.steps.len() {
             for state in case.killed_at(step).crash_states_up_to(64) {

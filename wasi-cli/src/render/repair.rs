@@ -3,26 +3,31 @@
 use krabka_format_disks::repair::{Outcome, RepairStep, RepairStepKind, Report};
 use krabka_format_formatter::Code;
 use krabka_format_formatter::format::Failure;
-use krabka_format_formatter::shown::Shown;
+use krabka_format_formatter::shown::{Shown, counted};
 
 use super::Line;
+
+/// A repair with more steps is summarized.
+const MAX_LISTED_STEPS: usize = 40;
+/// The steps that a summary shows as examples.
+const EXAMPLE_STEPS: usize = 5;
 
 /// Returns what a run has done or would do, and how to undo it.
 pub(crate) fn repaired(report: &Report) -> Vec<Line> {
     let mut lines = Vec::new();
     match report.result {
         Outcome::Planned => {
-            lines.extend(report.steps.iter().map(planned));
+            lines.extend(steps(report, planned));
             lines.push("Dry run: nothing was changed.".into());
         }
         Outcome::Repaired => {
-            lines.extend(report.steps.iter().map(done));
+            lines.extend(steps(report, done));
             lines.extend(undo(report));
             lines.push("Run doctor again: one fault can hide another.".into());
         }
         Outcome::DoneBefore => {
             lines.push("An earlier run has done this repair. Nothing was changed now.".into());
-            lines.extend(report.steps.iter().map(done));
+            lines.extend(steps(report, done));
             lines.extend(undo(report));
         }
         _ => {}
@@ -39,6 +44,23 @@ pub(crate) fn unrepaired(report: &Report, failure: &Failure) -> String {
     } else {
         message.clone()
     }
+}
+
+fn steps(report: &Report, describe: fn(&RepairStep) -> String) -> Vec<String> {
+    let all = &report.steps;
+    if all.len() <= MAX_LISTED_STEPS {
+        return all.iter().map(describe).collect();
+    }
+    let count = |kind| all.iter().filter(|step| step.action == kind).count();
+    let summary = format!(
+        "The repair has {} steps: {}, {} and {}. --json lists them all. The first {EXAMPLE_STEPS}:",
+        all.len(),
+        counted(count(RepairStepKind::Move), "move", "moves"),
+        counted(count(RepairStepKind::Copy), "copy", "copies"),
+        counted(count(RepairStepKind::Write), "new file", "new files"),
+    );
+    let examples = all.iter().take(EXAMPLE_STEPS).map(describe);
+    [summary].into_iter().chain(examples).collect()
 }
 
 fn planned(step: &RepairStep) -> String {
@@ -69,6 +91,15 @@ fn sentence(verb: &str, step: &RepairStep) -> String {
 fn undo(report: &Report) -> Vec<String> {
     if report.undo.is_empty() {
         return vec!["A copy needs no undoing.".into()];
+    }
+    if report.steps.len() > MAX_LISTED_STEPS {
+        return vec![match &report.undo_file {
+            Some(path) => format!(
+                "To undo it, before the node starts, run this file with sh from the current directory: {}",
+                Shown(path)
+            ),
+            None => "--json also lists the commands that undo it.".into(),
+        }];
     }
     let mut lines = vec!["To undo it, before the node starts:".into()];
     lines.extend(report.undo.iter().map(|line| format!("    {line}")));

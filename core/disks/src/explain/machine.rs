@@ -82,7 +82,8 @@ pub(super) const THE_OPERATING_SYSTEM: Section = Section {
         },
         ExplainedCodes {
             codes: &[Code::MountPoint],
-            meaning: "Something is mounted on a file of the formatter.",
+            meaning: "Something is mounted on a file of the formatter, or on a path that a repair \
+                      has to move.",
             help: "Unmount it.",
         },
         ExplainedCodes {

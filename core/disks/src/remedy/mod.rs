@@ -29,6 +29,6 @@ pub use id::{FindingId, InvalidFindingId};
 pub(crate) use id::{Identified, LastSegment};
 pub(crate) use offer::{Offer, Offers};
 pub(crate) use shell::{
-    Flag, OwnerLine, RepairLine, command, command_with, move_command, old_log_command,
+    Flag, OwnerLine, RepairLine, command, command_on, command_with, move_command, old_log_command,
 };
 pub(crate) use work::{ByteRange, Change, Edit, EntryPath, LogFile, RestoredLog, Work};

@@ -153,8 +153,13 @@ pub(crate) fn command_with(before: &str, path: &str, after: &str) -> Option<Stri
 
 /// Returns the command that moves an entry, and replaces nothing.
 pub(crate) fn move_command(from: &str, to: &str) -> Option<String> {
-    let (from, to) = (quoting::path(from), quoting::path(to));
-    quoting::finished(format!("mv -n {from} {to}"))
+    command_on("mv -n", &[from, to])
+}
+
+/// Returns a command whose arguments are paths.
+pub(crate) fn command_on(program: &str, paths: &[&str]) -> Option<String> {
+    let words: Vec<String> = paths.iter().copied().map(quoting::path).collect();
+    quoting::finished(format!("{program} {}", words.join(" ")))
 }
 
 /// The formatter checks the source and the directories itself.

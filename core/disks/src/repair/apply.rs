@@ -11,7 +11,9 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use krabka_format_formatter::diagnostics::Transfer;
-use krabka_format_formatter::filesystem::{ErrorKind, FsError, Owner, ReadFile, join_all};
+use krabka_format_formatter::filesystem::{
+    EntryKind, ErrorKind, FsError, Owner, ReadFile, join_all,
+};
 use krabka_format_formatter::ids::{DirectoryId, NodeId};
 use krabka_format_formatter::json::encoded;
 use krabka_format_formatter::meta_properties::MetaProperties;
@@ -22,7 +24,7 @@ use super::disks::Disks;
 use super::folder::Folder;
 use super::plan::Plan;
 use super::progress::{is_copied, is_done};
-use super::record::{Attempt, BEGUN, DONE, components};
+use super::record::{Attempt, BEGUN, DONE, STAGED_COPY, components, parents};
 use super::salvage_reader::SalvageReader;
 use super::{Machine, RepairError};
 use crate::remedy::{Change, Edit, EntryPath, LogFile};
@@ -50,6 +52,14 @@ pub(super) fn apply(
         executor.write(record_dir, begun, encoded(record).as_bytes())?;
     }
     executor.sync_attempt_folder(record_dir)?;
+    if let Some(script) = plan.undo_script.as_ref().filter(|script| !script.exists) {
+        executor.write(
+            record_dir,
+            &attempt.file(&script.name),
+            script.text.as_bytes(),
+        )?;
+        executor.sync_attempt_folder(record_dir)?;
+    }
     for entry_path in &record.work.copies {
         executor.copy(disks.folder(entry_path.disk)?, entry_path)?;
     }
@@ -97,6 +107,11 @@ impl Executor<'_> {
                 sync_parent(disk, entry)?;
                 return Ok(sync_former_parent(disk, &components(from))?);
             }
+            Edit::Return { from, .. }
+                if self.copies_directory(disks, change, from, is_pending)? =>
+            {
+                return Ok(self.copy_directory(disks, from, &change.entry_path)?);
+            }
             Edit::Return { from, size, by } => {
                 if is_pending {
                     let source = disks.folder(from.disk)?;
@@ -141,6 +156,59 @@ impl Executor<'_> {
             }
         }
         Ok(sync_parent(disk, entry)?)
+    }
+
+    fn copies_directory(
+        &self,
+        disks: &Disks,
+        change: &Change,
+        from: &EntryPath,
+        is_pending: bool,
+    ) -> Result<bool, FsError> {
+        let to = &change.entry_path;
+        let kind = if is_pending {
+            disks.folder(from.disk)?.kind_below(&components(from))?
+        } else {
+            // The source may be gone by now.
+            disks
+                .folder(to.disk)?
+                .kind_below(parents(&self.attempt.staged_path(to)))?
+        };
+        Ok(kind == Some(EntryKind::Directory))
+    }
+
+    /// Brings the copy of a directory into service, and only reads the source.
+    fn copy_directory(
+        &mut self,
+        disks: &Disks,
+        from: &EntryPath,
+        to: &EntryPath,
+    ) -> Result<(), FsError> {
+        let disk = disks.folder(to.disk)?;
+        let staged = &self.attempt.staged_path(to);
+        let wrapper = parents(staged);
+        self.ensure_folders(disk, parents(wrapper))?;
+        if disk.kind_below(wrapper)?.is_none() {
+            self.publish(disk, wrapper, &|partial, owner| {
+                let folder = &create::folder(partial.folder, partial.name, owner)?;
+                let copy = FolderEntry {
+                    folder,
+                    name: STAGED_COPY,
+                };
+                disks
+                    .folder(from.disk)?
+                    .within(&components(from), |source| {
+                        create::partition(copy, source, owner)
+                    })
+            })?;
+        }
+        self.sync_attempt_folder(disk)?;
+        sync_parent(disk, wrapper)?;
+        if disk.kind_below(staged)?.is_some() {
+            rename(disk, staged, &components(to))?;
+        }
+        sync_parent(disk, &components(to))?;
+        sync_parent(disk, staged)
     }
 
     fn create(&mut self, disk: &Folder, change: &Change) -> Result<(), RepairError> {
@@ -258,10 +326,6 @@ pub(super) fn rename(disk: &Folder, from: &[&str], to: &[&str]) -> Result<(), Fs
         ErrorKind::AlreadyExists => fault.at(join_all(&disk.path, to)),
         _ => fault.at(join_all(&disk.path, from)),
     })
-}
-
-fn parents<'a>(path: &'a [&'a str]) -> &'a [&'a str] {
-    path.split_last().map_or(&[], |(_, parents)| parents)
 }
 
 fn sync_parent(disk: &Folder, entry: &[&str]) -> Result<(), FsError> {

@@ -13,7 +13,7 @@ use krabka_format_formatter::filesystem::{
 use super::folder::Folder;
 
 /// Limits the recursion of a copy. Real logs have at most one level of subdirectories.
-const MAX_DEPTH: u8 = 16;
+pub(super) const MAX_DEPTH: u8 = 16;
 const MAX_ENTRIES: usize = 1_000_000;
 
 /// Creates or opens a folder. Ownership and syncs are always repeated, because an interrupted run
@@ -78,6 +78,31 @@ pub(super) fn records(
         .copy_file(to.name, source, size, Readers::Owner);
     copied.map_err(to.folder.at(to.name))?;
     set_access_and_sync(to, owner)
+}
+
+/// Creates a partition from the files of `source`. Kafka reads no subdirectory, so none is copied.
+pub(super) fn partition(
+    to: FolderEntry<'_>,
+    source: &Folder,
+    owner: Option<Owner>,
+) -> Result<(), FsError> {
+    let copy = &folder(to.folder, to.name, owner)?;
+    for entry in source.list()? {
+        if entry.kind != EntryKind::Directory {
+            let mut file = source.open_below(&[&entry.name])?;
+            let size = file.size();
+            records(
+                FolderEntry {
+                    folder: copy,
+                    name: &entry.name,
+                },
+                file.as_mut(),
+                size,
+                owner,
+            )?;
+        }
+    }
+    copy.sync()
 }
 
 fn set_access_and_sync(
@@ -157,6 +182,6 @@ fn copy_file(
     Ok(())
 }
 
-fn too_large(directory: &Folder) -> FsError {
+pub(super) fn too_large(directory: &Folder) -> FsError {
     Fault::new(Operation::Read, ErrorKind::FileTooLarge).at(&directory.path)
 }

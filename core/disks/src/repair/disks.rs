@@ -15,13 +15,14 @@ use krabka_format_formatter::filesystem::{
 use krabka_format_formatter::layout::BROKER_LOCK;
 use krabka_format_formatter::meta_properties::FILE_NAME;
 
+use super::blocker::Blocker;
 use super::folder::Folder;
 use super::{RepairError, create};
 use crate::node::node_user;
 use crate::remedy::Work;
 
 /// The blocks that stay free for the small files of a start.
-const SPARE_BLOCKS: u64 = 256;
+pub(super) const SPARE_BLOCKS: u64 = 256;
 
 /// The given log directories, in their order.
 pub(super) struct Disks {
@@ -263,22 +264,29 @@ impl Disks {
             if needed == 0 {
                 continue;
             }
-            let needed = needed.saturating_add(SPARE_BLOCKS);
-            let folder = match self.all.get(index) {
-                Some(Disk::Absent { ancestor, .. }) => ancestor,
-                _ => self.folder(index)?,
-            };
-            let room = folder
-                .handle
-                .room()
-                .map_err(|fault| fault.at(&folder.path))?;
-            if room.is_some_and(|room| room.blocks < needed) {
-                let path = folder.path.clone();
-                let mebibytes = needed.div_ceil(Room::blocks_of(1 << 20));
-                return Err(RepairError::NoRoom { path, mebibytes });
-            }
+            let blocks = needed.saturating_add(SPARE_BLOCKS);
+            self.require_room(index, Room { blocks, entries: 0 })?;
         }
         Ok(())
+    }
+
+    pub(super) fn require_room(&self, index: usize, needed: Room) -> Result<(), RepairError> {
+        let folder = match self.all.get(index) {
+            Some(Disk::Absent { ancestor, .. }) => ancestor,
+            _ => self.folder(index)?,
+        };
+        let path = folder.path.clone();
+        match folder.handle.room().map_err(|fault| fault.at(&path))? {
+            Some(room) if room.blocks < needed.blocks => {
+                let mebibytes = needed.blocks.div_ceil(Room::blocks_of(1 << 20));
+                Err(RepairError::NoRoom { path, mebibytes })
+            }
+            Some(room) if room.entries < needed.entries => Err(RepairError::Blocked {
+                path,
+                blocker: Blocker::NoInodes,
+            }),
+            _ => Ok(()),
+        }
     }
 
     pub(super) const fn count(&self) -> usize {
@@ -333,9 +341,12 @@ impl Disks {
     }
 }
 
-/// Returns the indexes of the log directories that `work` touches.
-fn affected_disks(work: &Work) -> BTreeSet<usize> {
-    work.entry_paths()
+/// Returns the indexes of the log directories that `work` writes to. The source of a copy is only
+/// read, and the source of a rename is in the log directory of its destination.
+pub(super) fn affected_disks(work: &Work) -> BTreeSet<usize> {
+    work.changes()
+        .map(|change| &change.entry_path)
+        .chain(&work.copies)
         .map(|entry_path| entry_path.disk)
         .collect()
 }

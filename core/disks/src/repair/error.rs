@@ -7,6 +7,7 @@ use krabka_format_formatter::filesystem::{FsError, Holder};
 use krabka_format_formatter::ids::EntropyError;
 use krabka_format_formatter::shown::Shown;
 
+use super::blocker::Blocker;
 use crate::remedy::FindingId;
 
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -18,6 +19,19 @@ pub(crate) enum RepairError {
         Shown(path)
     )]
     Running { path: String, holder: Holder },
+    #[error("{} {blocker}. This run has changed nothing", Shown(path))]
+    Blocked { path: String, blocker: Blocker },
+    #[error(
+        "{} is a log directory of node {node_id} of cluster {}, and the interrupted repair would \
+         move its files. The repair was not continued. Run doctor again",
+        Shown(path),
+        Shown(cluster_id)
+    )]
+    OtherNode {
+        path: String,
+        node_id: i32,
+        cluster_id: String,
+    },
     #[error("{} is locked by {holder}", Shown(path))]
     InUse { path: String, holder: Holder },
     #[error(
@@ -61,7 +75,7 @@ pub(crate) enum RepairError {
     )]
     Started(String),
     #[error(
-        "{} needs {mebibytes} MiB free for the records that come back. Nothing was repaired. Enlarge the \
+        "{} needs {mebibytes} MiB free for the files that the repair writes. Nothing was repaired. Enlarge the \
          volume, and run the command again",
         Shown(path)
     )]
@@ -80,7 +94,11 @@ impl RepairError {
             Self::NoLocks | Self::LossNotAccepted(_) => Code::Usage,
             Self::NoRoom { .. } => Code::NoSpace,
             Self::Running { .. } | Self::InUse { .. } | Self::Started(_) => Code::Locked,
-            Self::FindingGone(_) | Self::OtherLog(_) | Self::ChangedSince(_) => Code::FindingGone,
+            Self::FindingGone(_)
+            | Self::OtherLog(_)
+            | Self::ChangedSince(_)
+            | Self::OtherNode { .. } => Code::FindingGone,
+            Self::Blocked { blocker, .. } => blocker.code(),
             Self::NotMounted(_) => Code::MountNotConfirmed,
             Self::StopNotConfirmed => Code::StopNotConfirmed,
             Self::InvalidRecord(_) => Code::RepairRecord,
@@ -94,6 +112,8 @@ impl RepairError {
             Self::Running { path, .. }
             | Self::InUse { path, .. }
             | Self::NoRoom { path, .. }
+            | Self::Blocked { path, .. }
+            | Self::OtherNode { path, .. }
             | Self::Started(path)
             | Self::OtherLog(path)
             | Self::NotMounted(path)

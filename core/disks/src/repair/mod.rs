@@ -19,6 +19,9 @@
 //! | `record` | the folder of a repair, and the file by which a second run finishes it |
 //! | `previous_run`, `progress` | the record of an earlier run, and which of its changes are done |
 //! | `plan` | whether to start, resume or refuse |
+//! | `legacy`, `other_nodes` | which recorded steps are still safe |
+//! | `preflight`, `blocker` | whether every remaining step can work |
+//! | `undo_script` | the file that undoes the steps |
 //! | `apply` | the renames, in an order that survives a crash |
 //! | `start_detector` | a node that starts in spite of the lock |
 //! | `create` | new files and folders, which appear whole and with the node's owner |
@@ -26,19 +29,27 @@
 //! | `report`, `error` | the result as a value |
 
 mod apply;
+mod blocker;
 mod create;
 mod diagnose;
 mod disks;
 mod error;
 mod folder;
+mod legacy;
 mod node_restore;
+mod other_nodes;
 mod plan;
+mod preflight;
 mod previous_run;
 mod progress;
 mod record;
 mod report;
 mod salvage_reader;
 mod start_detector;
+mod undo_script;
+
+use alloc::string::String;
+use alloc::vec::Vec;
 
 use krabka_format_formatter::filesystem::Filesystem;
 use krabka_format_formatter::ids::Entropy;
@@ -47,8 +58,10 @@ use crate::doctor::{OpenLinked, Question, may_run_unlocked};
 use crate::metadata_log::Output;
 use crate::remedy::Work;
 use disks::Disks;
-use plan::Decision;
+use plan::{Decision, Plan};
+use progress::Progress;
 use start_detector::StartDetector;
+use undo_script::UndoScript;
 
 pub use crate::remedy::{FindingId, InvalidFindingId};
 pub(crate) use error::RepairError;
@@ -141,7 +154,10 @@ fn repair(
         decision = decide(request, &disks, machine)?;
     }
     match decision {
-        Decision::AlreadyDone(plan) => report.describe(Outcome::DoneBefore, &plan, request),
+        Decision::AlreadyDone(plan) => {
+            report.describe(Outcome::DoneBefore, &plan, request);
+            report.undo_file = stored_undo_script(&disks, &plan);
+        }
         Decision::Apply(plan) if request.dry_run => {
             report.describe(Outcome::Planned, &plan, request);
         }
@@ -150,7 +166,9 @@ fn repair(
             require_not_started(&Work::default())?;
             report.changed = true;
             report.describe(Outcome::Repaired, &plan, request);
-            apply::apply(&plan, &mut disks, None, machine)?;
+            let applied = apply::apply(&plan, &mut disks, None, machine);
+            report.undo_file = stored_undo_script(&disks, &plan);
+            applied?;
             require_not_started(&plan.record.work)?;
         }
     }
@@ -165,12 +183,12 @@ fn decide(
     let offers = diagnose::offers(request, machine);
     disks.require_stopped()?;
     let previous = previous_run::latest(disks, request.id)?;
-    let decision = plan::decide(request, &offers, previous)?;
+    let mut decision = plan::decide(request, &offers, previous)?;
+    let (Decision::Apply(plan) | Decision::AlreadyDone(plan)) = &mut decision;
+    plan.undo_script =
+        UndoScript::prepare(disks, &plan.attempt, &plan.record, &request.question.paths)?;
     if let Decision::Apply(plan) = &decision {
-        disks.require_writable(&plan.record.work)?;
-        if plan.is_new {
-            disks.require_free_space(&plan.record.work)?;
-        }
+        check_remaining_steps(disks, plan)?;
         // A matching id does not prove that the node is stopped: its metadata log may be idle or
         // unreadable.
         let needs_confirmation = !request.dry_run && !request.is_stopped;
@@ -179,4 +197,23 @@ fn decide(
         }
     }
     Ok(decision)
+}
+
+fn check_remaining_steps(disks: &Disks, plan: &Plan) -> Result<(), RepairError> {
+    let work = &plan.record.work;
+    let mut pending: Vec<_> = work.changes().collect();
+    if !plan.is_new {
+        pending = Progress::observe(disks, &plan.attempt, work)?.pending(work);
+        other_nodes::require_untouched(disks, &pending)?;
+    }
+    preflight::check(disks, plan, &pending)?;
+    Ok(disks.require_writable(work)?)
+}
+
+/// Returns the path of the undo script, if the file exists.
+fn stored_undo_script(disks: &Disks, plan: &Plan) -> Option<String> {
+    let script = plan.undo_script.as_ref()?;
+    let disk = disks.folder(plan.record.disk_index()).ok()?;
+    let kind = disk.kind_below(&plan.attempt.file(&script.name)).ok()?;
+    kind.map(|_| script.path.clone())
 }

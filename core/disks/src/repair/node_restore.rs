@@ -17,7 +17,7 @@ use super::folder::Folder;
 use super::plan::Plan;
 use super::previous_run::{self, PreviousRun};
 use super::progress::{Progress, Stage, is_done};
-use super::record::{Attempt, BEGUN, DONE, Record, components};
+use super::record::{Attempt, BEGUN, DONE, Record, VERSION, components};
 use super::start_detector::StartDetector;
 use super::{Machine, RepairError, create};
 use crate::remedy::{Edit, FindingId, RestoredLog, Work};
@@ -147,6 +147,7 @@ impl<'a> LockedNode<'a> {
             attempt = attempt.next();
         }
         let record = Record {
+            version: VERSION,
             last_segment: None,
             work,
         };
@@ -242,6 +243,7 @@ impl<'a> LockedNode<'a> {
             attempt,
             record,
             is_new: false,
+            undo_script: None,
         };
         apply::apply(&plan, &mut self.disks, Some(source), machine)?;
         let metadata_dir = self.disks.folder(0)?;

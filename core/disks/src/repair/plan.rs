@@ -9,7 +9,8 @@ use krabka_format_formatter::layout::METADATA_PARTITION;
 
 use super::previous_run::{PreviousRun, RecordedAttempt};
 use super::progress::Stage;
-use super::record::{Attempt, Record};
+use super::record::{Attempt, Record, VERSION};
+use super::undo_script::UndoScript;
 use super::{RepairError, Request};
 use crate::node::names::is_auxiliary;
 use crate::remedy::{Change, Edit, LastSegment, Offers};
@@ -20,6 +21,7 @@ pub(super) struct Plan {
     pub(super) record: Record,
     /// True if no change has been applied yet.
     pub(super) is_new: bool,
+    pub(super) undo_script: Option<UndoScript>,
 }
 
 pub(super) enum Decision {
@@ -35,7 +37,10 @@ pub(super) fn decide(
 ) -> Result<Decision, RepairError> {
     let plan = match previous {
         PreviousRun::NotFound(attempt) => start(request, offers, attempt)?,
-        PreviousRun::Unfinished(previous) if previous.progress.is_all(Stage::Untouched) => {
+        PreviousRun::Unfinished(previous)
+            if previous.progress.is_all(Stage::Untouched)
+                && !is_offered_under_new_id(request, &previous.record, offers) =>
+        {
             start(request, offers, previous.attempt)?
         }
         PreviousRun::Unfinished(previous) if can_resume(request, &previous, offers) => {
@@ -74,6 +79,7 @@ fn start(request: &Request, offers: &Offers, attempt: Attempt) -> Result<Plan, R
         return Err(RepairError::LossNotAccepted(request.id));
     }
     let record = Record {
+        version: VERSION,
         last_segment: offers.last_segment.clone(),
         work: offer.work.clone(),
     };
@@ -81,7 +87,25 @@ fn start(request: &Request, offers: &Offers, attempt: Attempt) -> Result<Plan, R
         attempt,
         record,
         is_new: true,
+        undo_script: None,
     })
+}
+
+/// Returns whether today's rules repair the same entries as a legacy record, by other steps. A repair
+/// that has changed nothing yet brings no records back on the word of the earlier rules (INV-13).
+fn is_offered_under_new_id(request: &Request, record: &Record, offers: &Offers) -> bool {
+    if !record.is_legacy() || offers.find(request.id).is_some() {
+        return false;
+    }
+    let without_consent = offers.all.iter().filter(|offer| !offer.is_loss);
+    let changes = without_consent.flat_map(|offer| offer.work.changes());
+    let offered: BTreeSet<_> = changes.map(|change| &change.entry_path).collect();
+    let is_offered = |change: &Change| offered.contains(&change.entry_path);
+    let mut returns = record
+        .work
+        .changes()
+        .filter(|change| matches!(change.edit, Edit::Return { .. }));
+    record.work.changes().any(is_offered) && returns.all(is_offered)
 }
 
 /// Returns whether an interrupted repair can safely continue.
@@ -106,8 +130,11 @@ fn can_resume(request: &Request, previous: &RecordedAttempt, offers: &Offers) ->
     let offered = allowed.flat_map(|offer| offer.work.changes());
     let offered: BTreeSet<&Change> = offered.collect();
     let mut groups = record.work.groups.iter().zip(&progress.groups);
-    let is_still_safe =
-        |change: &Change| offered.contains(change) || is_auxiliary(change.entry_path.name());
+    let is_still_safe = |change: &Change| {
+        offered.contains(change)
+            || previous.lossless.contains(change)
+            || is_auxiliary(change.entry_path.name())
+    };
     groups.all(|(group, stage)| match stage {
         Stage::Untouched => group.iter().all(is_still_safe),
         // An entry to be replaced had no unique records at planning. Check that this still holds
@@ -158,6 +185,7 @@ impl From<RecordedAttempt> for Plan {
             attempt: previous.attempt,
             record: previous.record,
             is_new: false,
+            undo_script: None,
         }
     }
 }
@@ -241,7 +269,9 @@ mod tests {
     fn recorded(stages: [Stage; 2]) -> RecordedAttempt {
         RecordedAttempt {
             attempt: attempt(),
+            lossless: BTreeSet::new(),
             record: Record {
+                version: VERSION,
                 last_segment: Some(last_segment(100)),
                 work: work(),
             },

@@ -3,6 +3,7 @@
 //! A new attempt never reuses a folder that holds set-aside entries, because those entries would
 //! make its steps look complete.
 
+use alloc::collections::BTreeSet;
 use alloc::format;
 
 use krabka_format_formatter::filesystem::{FsError, join_all};
@@ -11,9 +12,10 @@ use krabka_format_formatter::layout::{ASIDE, OLD_ASIDE};
 use super::RepairError;
 use super::disks::Disks;
 use super::folder::Folder;
+use super::legacy::lossless_changes;
 use super::progress::Progress;
-use super::record::{Attempt, BEGUN, COPIED, DONE, MOVED, REPLACED, Record};
-use crate::remedy::FindingId;
+use super::record::{Attempt, BEGUN, COPIED, DONE, MOVED, REPLACED, REVERTED, Record, STAGED};
+use crate::remedy::{Change, FindingId};
 
 const MAX_FOLDERS: usize = 1_000_000;
 
@@ -30,6 +32,8 @@ pub(super) struct RecordedAttempt {
     pub(super) attempt: Attempt,
     pub(super) record: Record,
     pub(super) progress: Progress,
+    /// The pending changes of a legacy record that are safe even if no rule offers them today.
+    pub(super) lossless: BTreeSet<Change>,
 }
 
 /// Finds the latest attempt, falling back to the folder name that version 0.3.0 used.
@@ -63,7 +67,7 @@ fn latest_in(
         if has(BEGUN)? {
             return read_attempt(disks, folder, attempt, BEGUN).map(PreviousRun::Unfinished);
         }
-        is_used |= has(MOVED)? || has(REPLACED)? || has(COPIED)?;
+        is_used |= has(MOVED)? || has(REPLACED)? || has(COPIED)? || has(STAGED)? || has(REVERTED)?;
     }
     // Skip an attempt whose record was removed by hand while its entries remain.
     Ok(PreviousRun::NotFound(if is_used {
@@ -100,9 +104,15 @@ fn read_attempt(
         )));
     }
     let progress = Progress::observe(disks, &attempt, &record.work)?;
+    let lossless = if record.is_legacy() && name == BEGUN {
+        lossless_changes(disks, &progress.pending(&record.work))?
+    } else {
+        BTreeSet::new()
+    };
     Ok(RecordedAttempt {
         attempt,
         record,
         progress,
+        lossless,
     })
 }

@@ -11,7 +11,7 @@ use krabka_format_formatter::layout::{OLD_MARKER, is_aside};
 
 use super::disks::Disks;
 use super::folder::Folder;
-use super::record::{Attempt, components};
+use super::record::{Attempt, components, parents};
 use crate::remedy::{Change, Edit, EntryPath, Work};
 
 /// The progress of one attempt.
@@ -45,6 +45,19 @@ impl Progress {
             has_all_copies,
             groups: groups.collect::<Result<_, _>>()?,
         })
+    }
+
+    /// Lists the changes that are not applied yet.
+    pub(super) fn pending<'a>(&self, work: &'a Work) -> Vec<&'a Change> {
+        let groups = work.groups.iter().zip(&self.groups);
+        let pending = groups.flat_map(|(group, stage)| {
+            group.iter().skip(match stage {
+                Stage::Untouched => 0,
+                Stage::Started { done } => *done,
+                Stage::Done => group.len(),
+            })
+        });
+        pending.collect()
     }
 
     pub(super) fn is_all(&self, stage: Stage) -> bool {
@@ -90,7 +103,13 @@ pub(super) fn is_done(disk: &Folder, attempt: &Attempt, change: &Change) -> Resu
             by: Transfer::Rename,
             ..
         } => disk.kind_below(&components(from))?.is_none() && disk.kind_below(entry)?.is_some(),
-        Edit::Return { size, .. } => disk.size_below(entry)? == Some(*size),
+        Edit::Return { size, .. } => {
+            let staged = &attempt.staged_path(&change.entry_path);
+            match disk.kind_below(parents(staged))? {
+                Some(_) => disk.kind_below(staged)?.is_none(),
+                None => disk.size_below(entry)? == Some(*size),
+            }
+        }
         Edit::Write(text) => has_text(disk, entry, text)?,
         Edit::Rename(name) => disk.kind_below(entry)?.is_none() && disk.kind(name)?.is_some(),
         Edit::AddDirectory { .. } | Edit::Salvage(_) | Edit::Restore(_) => {
@@ -99,7 +118,7 @@ pub(super) fn is_done(disk: &Folder, attempt: &Attempt, change: &Change) -> Resu
     })
 }
 
-fn has_text(disk: &Folder, entry: &[&str], text: &str) -> Result<bool, FsError> {
+pub(super) fn has_text(disk: &Folder, entry: &[&str], text: &str) -> Result<bool, FsError> {
     if disk.kind_below(entry)? != Some(EntryKind::File) {
         return Ok(false);
     }

@@ -8,6 +8,8 @@
 //! __cluster_metadata-999/99a00af3/
 //!     begun.json, then done.json    the record, in one of the log directories
 //!     moved/, replaced/, copied/    the entries, under their former paths
+//!     undo.sh                       beside the record; it renames begun.json to reverted.json
+//!     staged/                       whole copies of directories, until they enter service
 //!     partial-1                     what an interrupted run was writing
 //! ```
 
@@ -30,6 +32,12 @@ pub(super) const DONE: &str = "done.json";
 pub(super) const MOVED: &str = "moved";
 pub(super) const REPLACED: &str = "replaced";
 pub(super) const COPIED: &str = "copied";
+pub(super) const REVERTED: &str = "reverted.json";
+pub(super) const STAGED: &str = "staged";
+pub(super) const STAGED_COPY: &str = "copy";
+
+/// The version of new records. Those of 0.4.0 and earlier releases have none, which reads as 0.
+pub(super) const VERSION: u32 = 1;
 
 /// Enough for a change of each entry that `doctor` lists in a directory.
 const MAX_BYTES: usize = 512 << 20;
@@ -39,6 +47,8 @@ const MAX_DEPTH: usize = 32;
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub(super) struct Record {
+    #[serde(default)]
+    pub(super) version: u32,
     pub(super) last_segment: Option<LastSegment>,
     pub(super) work: Work,
 }
@@ -108,6 +118,22 @@ impl Attempt {
         [&self.file(folder)[..], &components(&change.entry_path)].concat()
     }
 
+    /// Returns the path at which the copy of a directory waits. Its parent appears together with the
+    /// copy and stays, so an empty parent proves that the copy has entered service.
+    pub(super) fn staged_path<'a>(&'a self, entry_path: &'a EntryPath) -> Vec<&'a str> {
+        [
+            &self.file(STAGED)[..],
+            &components(entry_path),
+            &[STAGED_COPY],
+        ]
+        .concat()
+    }
+
+    /// Returns where an undo, which deletes nothing either, moves the entry that a change created.
+    pub(super) fn undone_path(&self, log_dir: &str, change_index: usize) -> String {
+        join_all(log_dir, &self.file(&format!("undone-{change_index}")))
+    }
+
     /// Returns the path of the copy of an entry.
     pub(super) fn copied_path<'a>(&'a self, entry_path: &'a EntryPath) -> Vec<&'a str> {
         [&self.file(COPIED)[..], &components(entry_path)].concat()
@@ -119,7 +145,29 @@ pub(super) fn components(entry_path: &EntryPath) -> Vec<&str> {
     entry_path.entry.split('/').collect()
 }
 
+pub(super) fn parents<'a, 'b>(path: &'a [&'b str]) -> &'a [&'b str] {
+    path.split_last().map_or(&[], |(_, parents)| parents)
+}
+
+/// Returns the existing entry that a change renames.
+pub(super) const fn moved_entry(change: &Change) -> Option<&EntryPath> {
+    match &change.edit {
+        Edit::MoveAside | Edit::Replace | Edit::Rename(_) => Some(&change.entry_path),
+        Edit::Return {
+            from,
+            by: Transfer::Rename,
+            ..
+        } => Some(from),
+        _ => None,
+    }
+}
+
 impl Record {
+    /// Returns whether the steps were planned by rules that did not enforce INV-13.
+    pub(super) const fn is_legacy(&self) -> bool {
+        self.version == 0
+    }
+
     pub(super) fn read(
         record_dir: &Folder,
         attempt: &Attempt,

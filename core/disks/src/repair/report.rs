@@ -1,7 +1,6 @@
 //! The result of a repair. The steps and undo commands come from the plan that is executed, so a
 //! dry run lists exactly what a real run does.
 
-use alloc::format;
 use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 
@@ -36,11 +35,13 @@ pub struct Report {
     pub steps: Vec<RepairStep>,
     /// Shell commands that undo the steps, in the order to run them. Copies need no undo.
     pub undo: Vec<String>,
+    /// The path of a script for `sh` that undoes the completed steps. A dry run writes none.
+    pub undo_file: Option<String>,
     /// Why the run was refused, or has failed.
     pub error: Option<Failure>,
 }
 
-/// Copies a file or directory, decompressing a gzipped segment.
+/// How a run has ended.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
 #[non_exhaustive]
@@ -91,6 +92,7 @@ impl Report {
             changed: false,
             steps: Vec::new(),
             undo: Vec::new(),
+            undo_file: None,
             error: None,
         }
     }
@@ -134,8 +136,7 @@ impl Report {
     fn add_change(&mut self, index: usize, change: &Change, attempt: &Attempt, paths: &[String]) {
         let disk = paths.get(change.entry_path.disk).map_or("", String::as_str);
         let path = change.entry_path.path(paths);
-        // An undo deletes nothing either: it moves a created entry here.
-        let undone = join_all(disk, &attempt.file(&format!("undone-{index}")));
+        let undone = attempt.undone_path(disk, index);
         match &change.edit {
             Edit::MoveAside | Edit::Replace => {
                 let to = join_all(disk, &attempt.moved_path(change));

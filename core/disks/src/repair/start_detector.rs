@@ -3,7 +3,7 @@
 //! The lock is not enough: a combined broker and controller holds an election and appends to its
 //! metadata log before it takes `.lock` (`KafkaRaftServer.startup`).
 
-use alloc::collections::BTreeMap;
+use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::String;
 use alloc::vec::Vec;
 
@@ -46,15 +46,20 @@ impl<'a> StartDetector<'a> {
     /// Fails if a file has changed for any reason other than the work in `done`.
     pub(super) fn require_not_started(&self, done: &Work) -> Result<(), RepairError> {
         let current = read_file_states(self.filesystem, &self.path).unwrap_or_default();
-        let is_changed_by_repair = |name: &str| {
-            let file = join(METADATA_PARTITION, name);
-            let mut entry_paths = done.changes().flat_map(Change::entry_paths);
-            // Records of version 0.3.0 put the log back with `Edit::Rename`.
-            let renamed = Edit::Rename(METADATA_PARTITION.into());
-            entry_paths.any(|path| {
-                path.disk == 0 && (path.entry == file || path.entry == METADATA_PARTITION)
-            }) || done.changes().any(|change| change.edit == renamed)
-        };
+        let entry_paths = done.changes().flat_map(Change::entry_paths);
+        let changed: BTreeSet<&str> = entry_paths
+            .filter(|path| path.disk == 0)
+            .map(|path| path.entry.as_str())
+            .collect();
+        // Records of version 0.3.0 put the log back with `Edit::Rename`.
+        let renamed = Edit::Rename(METADATA_PARTITION.into());
+        if changed.contains(METADATA_PARTITION)
+            || done.changes().any(|change| change.edit == renamed)
+        {
+            return Ok(());
+        }
+        let is_changed_by_repair =
+            |name: &str| changed.contains(join(METADATA_PARTITION, name).as_str());
         let mut names = current.keys().chain(self.file_states.keys());
         if names.any(|name| {
             current.get(name) != self.file_states.get(name) && !is_changed_by_repair(name)

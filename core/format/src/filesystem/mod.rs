@@ -37,7 +37,7 @@ pub use read_file::ReadFile;
 pub use read_file::fill;
 #[doc(hidden)]
 pub use read_file::in_blocks;
-pub use repairable::{Owner, Repairable};
+pub use repairable::{Owner, RenameLimits, Repairable};
 pub use room::Room;
 #[doc(hidden)]
 pub use volume_owner::VolumeOwner;

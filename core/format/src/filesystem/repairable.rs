@@ -19,6 +19,21 @@ impl Owner {
     }
 }
 
+/// The properties of an entry that can make a rename fail.
+#[doc(hidden)]
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct RenameLimits {
+    pub device: u64,
+    /// Tells two bind mounts of one device apart. Linux shows it since 5.8.
+    pub mount_id: Option<u64>,
+    pub is_mount_point: bool,
+    /// True if the entry is immutable or append-only.
+    pub is_immutable: bool,
+    /// True if the sticky bit of the parent keeps this user from moving the entry.
+    pub is_sticky_protected: bool,
+}
+
 /// The operations with which `repair` changes the directories of a node. Like those of
 /// [`Directory`](super::Directory), they follow no symbolic link.
 pub trait Repairable {
@@ -42,6 +57,12 @@ pub trait Repairable {
     /// # After a crash
     /// Until both parents are synced, the entry has either the old path or the new path.
     fn move_exclusively(&self, from: &[&str], to: &[&str]) -> Result<(), Fault>;
+
+    /// Inspects the entry `name`, or this directory. Returns `None` if the platform cannot.
+    #[doc(hidden)]
+    fn rename_limits(&self, _name: Option<&str>) -> Option<RenameLimits> {
+        None
+    }
 
     /// Returns the owner of the entry `name`, or of this directory, if root runs this process
     /// (`fstatat`). Returns `None` for any other user, and if there is no such entry.

@@ -1,5 +1,6 @@
 //! Uses cap-std to implement the core's handle on a directory.
 
+mod rename_limits;
 mod repairable;
 
 use std::cell::{OnceCell, RefCell};

@@ -6,7 +6,7 @@ use std::io;
 use cap_fs_ext::{DirExt as _, FollowSymlinks, OpenOptionsFollowExt as _, OpenOptionsSyncExt as _};
 use cap_std::fs::{Dir, File, MetadataExt as _, OpenOptions, Permissions, PermissionsExt as _};
 use krabka_format_formatter::filesystem::{
-    ErrorKind, Fault, Operation, Owner, Readers, Repairable,
+    ErrorKind, Fault, Operation, Owner, Readers, RenameLimits, Repairable,
 };
 use krabka_format_os::fault;
 use rustix::fs::{AtFlags, Gid, Mode, Uid, chownat, fchmod, fchown};
@@ -37,6 +37,10 @@ impl Repairable for NativeDirectory {
         let source = descend(&self.directory, above_from).map_err(failed(Operation::Open))?;
         let target = descend(&self.directory, above_to).map_err(failed(Operation::Open))?;
         move_exclusively(&source, from, &target, to).map_err(failed(Operation::Rename))
+    }
+
+    fn rename_limits(&self, name: Option<&str>) -> Option<RenameLimits> {
+        super::rename_limits::read(&self.directory, name.unwrap_or("."))
     }
 
     fn owner(&self, name: Option<&str>) -> Result<Option<Owner>, Fault> {

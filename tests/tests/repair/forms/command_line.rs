@@ -56,7 +56,7 @@ fn report(run: &Run, exit: i32) -> Value {
 }
 
 /// Returns what the node sees of its directories.
-fn seen(context: &Context) -> Contents {
+pub(crate) fn seen(context: &Context) -> Contents {
     let mut contents = context.tree().contents();
     contents.retain(|path, _| !path.contains(ASIDE) && !path.ends_with("/.lock"));
     contents

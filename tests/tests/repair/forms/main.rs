@@ -5,7 +5,9 @@
 )]
 
 mod command_line;
+mod interrupted;
 mod pasted;
+mod steps;
 
 use std::process::ExitCode;
 
@@ -16,5 +18,7 @@ fn main() -> ExitCode {
     Suite::new()
         .group("command_line", &Form::FOREIGN, command_line::cases)
         .group("pasted", &Form::FOREIGN, pasted::cases)
+        .group("interrupted", &Form::FOREIGN, interrupted::cases)
+        .group("steps", &Form::FOREIGN, steps::cases)
         .run()
 }

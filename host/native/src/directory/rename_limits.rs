@@ -1,0 +1,58 @@
+//! Reads what would make `rename` fail, apart from the permissions of the two directories.
+
+use cap_std::fs::{Dir, MetadataExt as _};
+use krabka_format_formatter::filesystem::RenameLimits;
+use rustix::process::geteuid;
+
+const STICKY: u32 = 0o1000;
+
+/// What only `statx` shows.
+#[derive(Default)]
+struct Attributes {
+    mount_id: Option<u64>,
+    is_immutable: bool,
+}
+
+pub(super) fn read(directory: &Dir, name: &str) -> Option<RenameLimits> {
+    let parent = directory.dir_metadata().ok()?;
+    let entry = directory.symlink_metadata(name).ok()?;
+    let own = attributes(directory, name);
+    let user = geteuid().as_raw();
+    let mut limits = RenameLimits::default();
+    limits.device = entry.dev();
+    limits.mount_id = own.mount_id;
+    limits.is_immutable = own.is_immutable;
+    limits.is_mount_point = match own.mount_id {
+        Some(_) => own.mount_id != attributes(directory, ".").mount_id,
+        // On an overlay file system, a plain file may have the device of a lower layer.
+        None => entry.is_dir() && entry.dev() != parent.dev(),
+    };
+    limits.is_sticky_protected =
+        parent.mode() & STICKY != 0 && ![0, parent.uid(), entry.uid()].contains(&user);
+    Some(limits)
+}
+
+#[cfg(target_os = "linux")]
+fn attributes(directory: &Dir, name: &str) -> Attributes {
+    use rustix::fs::{AtFlags, StatxAttributes, StatxFlags, statx};
+
+    let Ok(status) = statx(
+        directory,
+        name,
+        AtFlags::SYMLINK_NOFOLLOW,
+        StatxFlags::MNT_ID,
+    ) else {
+        return Attributes::default();
+    };
+    let has_mount_id = status.stx_mask & StatxFlags::MNT_ID.bits() != 0;
+    let protecting = StatxAttributes::IMMUTABLE | StatxAttributes::APPEND;
+    Attributes {
+        mount_id: has_mount_id.then_some(status.stx_mnt_id),
+        is_immutable: status.stx_attributes.intersects(protecting),
+    }
+}
+
+#[cfg(not(target_os = "linux"))]
+fn attributes(_: &Dir, _: &str) -> Attributes {
+    Attributes::default()
+}

@@ -1,0 +1,97 @@
+//! Repairs in which version 0.4.0 was killed. `scripts/record-interrupted-repairs` wrote the disks.
+
+use std::fs;
+
+use krabka_format_tests::command_line::typed;
+use krabka_format_tests::doctor::ASIDE;
+use krabka_format_tests::forms::Form;
+use krabka_format_tests::golden::{shell, unpack};
+use krabka_format_tests::suite::{Context, Suite};
+
+pub(crate) fn cases(suite: Suite) -> Suite {
+    const REASON: &str = "only this form repairs";
+    suite
+        .case_in(
+            &[Form::Native],
+            REASON,
+            "repair_finishes_what_0_4_0_began",
+            finishes,
+        )
+        .case_in(
+            &[Form::Native],
+            REASON,
+            "repair_refuses_unsafe_steps_of_0_4_0",
+            refuses,
+        )
+}
+
+const ARCHIVE: &str = "released/e69b76dc-interrupted.tar.gz";
+
+/// Copies the disks that a case left after this many renames. The copy has no hard links.
+fn disks_after(recorded: &Context, case: &str, renames: usize) -> Context {
+    let context = Context::new(recorded.form());
+    shell(
+        &format!(
+            "cp -r '{}/{renames}/.' .",
+            recorded.dir().join(case).display()
+        ),
+        context.dir(),
+    );
+    context
+}
+
+fn command(recorded: &Context, case: &str) -> String {
+    fs::read_to_string(recorded.dir().join(case).join("command"))
+        .unwrap()
+        .trim()
+        .into()
+}
+
+fn finishes(recorded: &Context) {
+    unpack(ARCHIVE, recorded.dir());
+    // The first rename only stores the record. Expired archives need consent at that point (INV-13).
+    for (case, first) in [("rotated", 1), ("duplicates", 1), ("archives", 2)] {
+        let folder = recorded.dir().join(case);
+        let last = fs::read_dir(&folder).unwrap().count() - ["command", "finished"].len();
+        assert!(last > first, "{case}");
+        for renames in first..=last {
+            let context = &disks_after(recorded, case, renames);
+            let run = typed(context, &command(recorded, case));
+            assert_eq!(run.stderr, "", "{case} after {renames} renames");
+            let compare = format!(
+                "diff -r -x {ASIDE} . '{}/finished'; test -f d?/{ASIDE}/*/done.json",
+                folder.display()
+            );
+            shell(&compare, context.dir());
+        }
+    }
+}
+
+fn refuses(recorded: &Context) {
+    unpack(ARCHIVE, recorded.dir());
+    for (case, change, message) in [
+        (
+            "nested",
+            "true",
+            "b2/controller is a log directory of node 1",
+        ),
+        (
+            "duplicates",
+            "rm -r d1/orders-0 d2/users-0",
+            "the disks have changed",
+        ),
+        (
+            "rotated",
+            "for f in d1/__*-0/*.log; do :; done; echo >> $f",
+            "the disks have changed",
+        ),
+    ] {
+        let context = &disks_after(recorded, case, 2);
+        shell(change, context.dir());
+        let before = context.tree();
+        typed(context, &command(recorded, case))
+            .assert_code(3)
+            .assert_stderr_contains(message);
+        context.assert_unchanged(&before);
+    }
+}

@@ -1,0 +1,198 @@
+//! The checks before the first step of a repair, copies of directories, and the undo script.
+
+use krabka_format_tests::command_line::{paste, typed};
+use krabka_format_tests::doctor::{ASIDE, json};
+use krabka_format_tests::forms::{Form, require_root};
+use krabka_format_tests::golden::{node_state, shell};
+use krabka_format_tests::suite::{Context, Suite};
+use serde_json::{Value, json};
+
+use crate::command_line::seen;
+
+pub(crate) fn cases(suite: Suite) -> Suite {
+    const REASON: &str = "only this form repairs";
+    let native = &[Form::Native];
+    let root = &require_root("the case mounts directories and changes users");
+    suite
+        .case_where(
+            root,
+            native,
+            REASON,
+            "repair_checks_every_step_first",
+            refusals,
+        )
+        .case_where(
+            root,
+            native,
+            REASON,
+            "repair_copies_from_read_only_sources",
+            copies,
+        )
+        .case_in(native, REASON, "repair_summarizes_many_steps", summary)
+        .case_in(native, REASON, "repair_can_be_undone_halfway", undo_halfway)
+}
+
+const READ_ONLY: &str = "mount --bind -o ro d2/a d2/a";
+const REPAIR: &str = "repair --finding 0000000a d1 d2";
+
+fn in_d2(entry: &str, edit: &Value) -> Value {
+    json!({"spot": {"disk": 1, "entry": entry}, "edit": edit})
+}
+
+fn returned(from: &str, to: &str, by: &str, size: u64) -> Value {
+    in_d2(
+        to,
+        &json!({"return": {"from": {"disk": 1, "entry": from}, "size": size, "by": by}}),
+    )
+}
+
+/// Leaves a repair with one finished step, so that the steps under test depend on no rule of `doctor`.
+fn interrupted(context: &Context, remaining: &[Value]) {
+    node_state("clean", context.dir());
+    let folder = format!("d2/{ASIDE}/0000000a");
+    shell(
+        &format!("mkdir -p {folder}/moved/first d2/second d2/a/b; echo text > d2/a/b/f"),
+        context.dir(),
+    );
+    let moves = ["first", "second"].map(|name| in_d2(name, &json!("moveAside")));
+    let steps = [&moves, remaining].concat();
+    let record =
+        json!({"version": 1, "work": {"copies": [], "parts": [steps], "needsMount": false}});
+    context.write(&format!("{folder}/begun.json"), record.to_string());
+}
+
+/// Runs a script in a private mount namespace. In it, `run` calls the program as the node's user.
+fn with_mounts(context: &Context, script: &str) {
+    let prelude = "exec 3< \"$(command -v krabka-format)\"; chown -R 65534 .
+        run() { setpriv --reuid 65534 --regid 65534 --clear-groups /proc/self/fd/3 \"$@\"; }";
+    context.write("script", format!("{prelude}\n{script}"));
+    let has_passed = paste(context, "unshare -m sh -ex script > trace 2>&1");
+    assert!(
+        has_passed,
+        "{}",
+        std::fs::read_to_string(context.path("trace")).unwrap()
+    );
+}
+
+/// The conditions are those of `rename(2)` and `open(2)`.
+fn refusals(context: &Context) {
+    let rename = &returned("a/b", "t-0", "rename", 0);
+    let copy = &returned("a/b", "t-0", "copy", 0);
+    let copy_file = &returned("a/b/f", "users-0/f", "copy", 5);
+    let small_disk =
+        |limit: &str| format!("mv d2 x; mkdir d2; mount -t tmpfs -o {limit} x d2; cp -a x/. d2");
+    for (step, setup, message) in [
+        (rename, READ_ONLY, "d2/a is on a read-only"),
+        (rename, "mount --bind d2/a d2/a", "d2/a is on another mount"),
+        (
+            rename,
+            "mount --bind d2/a/b d2/a/b",
+            "d2/a/b is a mount point",
+        ),
+        (rename, "chmod 555 d2/a", "d2/a is not writable"),
+        (rename, "chmod 555 d2/a/b", "d2/a/b is not writable"),
+        (
+            rename,
+            "chown -R 0 d2/a; chmod -R 1777 d2/a",
+            "d2/a/b belongs to another user",
+        ),
+        (copy, "chmod 0 d2/a/b/f", "d2/a/b/f is not readable"),
+        (copy, "mkdir d2/t-0", "d2/t-0 already exists"),
+        (copy, "rm -r d2/a", "d2/a/b is missing"),
+        (copy, &small_disk("size=1m"), "d2 needs 2 MiB"),
+        (
+            copy_file,
+            "mount --bind d2/users-0 d2/users-0",
+            "d2/users-0 is on another mount",
+        ),
+    ] {
+        let context = &Context::new(context.form());
+        interrupted(context, std::slice::from_ref(step));
+        let script = format!(
+            "{setup}; ls -lAR --full-time d1 d2 > before
+             for flag in --dry-run ''; do
+                 if run {REPAIR} $flag 2> error; then exit 1; fi
+                 cat error; grep -qF '{message}' error
+             done
+             ls -lAR --full-time d1 d2 | cmp - before"
+        );
+        with_mounts(context, &script);
+    }
+}
+
+fn copies(context: &Context) {
+    let steps = [
+        returned("a/b", "t-0", "copy", 0),
+        returned("a/b/f", "t-0/g", "copy", 5),
+        returned("a/f.gz", "users-0/f", "unpack", 5),
+    ];
+    interrupted(context, &steps);
+    let script = format!(
+        "gzip < d2/a/b/f > d2/a/f.gz; chmod -R a-w d2/a; {READ_ONLY}
+         run {REPAIR}
+         mv d2/{ASIDE}/0000000a/done.json d2/{ASIDE}/0000000a/begun.json
+         run {REPAIR}
+         for copy in t-0/f t-0/g users-0/f; do cmp d2/a/b/f d2/$copy; done
+         test -z \"$(find d2/t-0 ! -perm -u+w)\""
+    );
+    with_mounts(context, &script);
+}
+
+fn summary(context: &Context) {
+    node_state("clean", context.dir());
+    let names = "\"it's\" ./-rf '$(touch x) y' 'line\nend\n' '\u{1b}[2J' $(seq 200)";
+    shell(
+        &format!("cd d2; mkdir {names}; : > meta.properties"),
+        context.dir(),
+    );
+    let before = seen(context);
+    let answer = json(context, &["d1", "d2"]);
+    let command = answer["command"]
+        .as_str()
+        .unwrap()
+        .trim_start_matches("krabka-format ");
+    let script = format!("d2/{ASIDE}/{}/undo.sh", command.split(' ').nth(2).unwrap());
+    let dry_run = typed(context, &format!("{command} --dry-run"));
+    assert!(
+        dry_run.assert_code(0).stdout.lines().count() < 20,
+        "{dry_run}"
+    );
+    for _ in 0..2 {
+        let run = typed(context, command);
+        run.assert_code(0).assert_stdout_contains(&script);
+        assert!(run.stdout.lines().count() < 20, "{run}");
+    }
+    let report: Value =
+        serde_json::from_str(&typed(context, &format!("{command} --json")).stdout).unwrap();
+    assert_eq!(report["undoFile"], script);
+    assert_eq!(report["undo"].as_array().unwrap().len(), 207);
+    let with_script = json(context, &["d1", "d2"]);
+    shell(&format!("mv {script} saved"), context.dir());
+    assert_eq!(json(context, &["d1", "d2"]), with_script);
+    shell(&format!("mv saved {script}"), context.dir());
+
+    assert!(!paste(context, &format!("cd d1; sh ../{script}")));
+    for _ in 0..2 {
+        shell(&format!("sh {script}"), context.dir());
+        assert_eq!(seen(context), before);
+    }
+}
+
+/// The original file must not be mistaken for its replacement, which was never written.
+fn undo_halfway(context: &Context) {
+    interrupted(
+        context,
+        &[
+            in_d2("a/b/f", &json!("moveAside")),
+            in_d2("a/b/f", &json!({"write": "new"})),
+        ],
+    );
+    shell("cp -a d2 halfway", context.dir());
+    typed(context, REPAIR).assert_code(0);
+    let folder = format!("{ASIDE}/0000000a");
+    let script = format!(
+        "cp d2/{folder}/undo.sh halfway/{folder}; rm -r d2; mv halfway d2; sh d2/{folder}/undo.sh
+         test -d d2/first; test -d d2/second; grep -q text d2/a/b/f; test ! -e d2/{folder}/begun.json"
+    );
+    shell(&script, context.dir());
+}
