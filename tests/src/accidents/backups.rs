@@ -99,10 +99,10 @@ impl BackupCase {
         for phrase in self.words.iter().flat_map(|words| words.split(';')) {
             match phrase.strip_prefix('!') {
                 Some(banned) if text.contains(banned) => {
-                    faults.push(format!("a finding says {banned:?}"))
+                    faults.push(format!("a finding says {banned:?}"));
                 }
                 None if !text.contains(phrase) => {
-                    faults.push(format!("no finding says {phrase:?}"))
+                    faults.push(format!("no finding says {phrase:?}"));
                 }
                 _ => {}
             }

@@ -58,7 +58,7 @@ const UNWRITABLE: [&str; 7] = [
 ];
 
 /// The measured rows that are cured only with `--accept-old-records`.
-const NEED_THE_FLAG: &[&str] = &[];
+const NEED_THE_FLAG: &[&str] = &["stray-after-start", "gzip-after-start"];
 
 /// Disks on which a node has started after the accident, and the records that it has served.
 const AFTER_A_START: [(&str, usize); 2] = [("stray-after-start", 383), ("gzip-after-start", 191)];

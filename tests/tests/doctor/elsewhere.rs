@@ -174,18 +174,29 @@ fn revives_nothing(context: &Context) {
 }
 
 fn unread(context: &Context) {
-    for damage in [
-        "mkdir d2/x; printf 'PK\\3\\4' > d2/x/data",
-        "mkdir -p d2/x/1/2/3/4/5/6/7/8/9/a/b/c/d/e/f/g/h",
+    const KEEP: &str = "Do not remove it: d2/x/";
+    const MOVE_OUT: &str = "Move it out of the log directory, and keep it";
+    for (damage, advice) in [
+        ("mkdir d2/x; printf 'PK\\3\\4' > d2/x/data", MOVE_OUT),
+        ("mkdir -p d2/x/1/2/3/4/5/6/7/8/9/a/b/c/d/e/f/g/h", KEEP),
         // These only seem to be copies.
-        "mkdir d2/x; mv d2/users-0 d2/x; ln -s x/users-0 d2/users-0",
-        "mkdir d2/x; mv d2/users-0/*.log d2/x; cd d2/users-0; ln -s ../x/*.log .",
-        "mkdir d2/x; ln -s ../../was d2/x/link",
-        "mkdir d2/x; head -c 2000000 /dev/zero | cat - d2/users-0/*.log > d2/x/image; rm d2/users-0/0*",
+        (
+            "mkdir d2/x; mv d2/users-0 d2/x; ln -s x/users-0 d2/users-0",
+            KEEP,
+        ),
+        (
+            "mkdir d2/x; mv d2/users-0/*.log d2/x; cd d2/users-0; ln -s ../x/*.log .",
+            KEEP,
+        ),
+        ("mkdir d2/x; ln -s ../../was d2/x/link", MOVE_OUT),
+        (
+            "mkdir d2/x; head -c 2000000 /dev/zero | cat - d2/users-0/*.log > d2/x/image; rm d2/users-0/0*",
+            MOVE_OUT,
+        ),
     ] {
         let context = &Context::new(context.form());
         let answer = damaged(context, damage);
-        assert_remedy(&answer, "foreign-name", "Do not remove it: d2/x/");
+        assert_remedy(&answer, "foreign-name", advice);
         assert_no_command(&answer);
     }
 }
@@ -290,7 +301,7 @@ fn running(context: &Context) {
     assert_remedy(
         &answer,
         "records-elsewhere",
-        "Deleted records among them may be served again",
+        "deleted records may come back",
     );
     assert_no_command(&answer);
 }

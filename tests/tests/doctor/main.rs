@@ -10,6 +10,7 @@ mod log_evidence;
 mod log_formats;
 mod logs;
 mod net;
+mod old_records;
 mod stale_state;
 mod used_disks;
 mod verdicts;
@@ -41,6 +42,7 @@ fn main() -> ExitCode {
         .group("logs", &Form::FOREIGN, logs::cases)
         .group("net", &Form::FOREIGN, net::cases)
         .group("stale_state", &Form::FOREIGN, stale_state::cases)
+        .group("old_records", &Form::FOREIGN, old_records::cases)
         .group("used_disks", &Form::FOREIGN, used_disks::cases)
         .group("verdicts", &Form::FOREIGN, verdicts::cases)
         .run()

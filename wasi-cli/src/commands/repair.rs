@@ -42,6 +42,10 @@ pub(crate) struct RepairArguments {
     #[arg(long, value_name = "ID", group = "id")]
     accept_loss: Option<FindingId>,
 
+    /// Serve records that may have been deleted, or may belong to another topic or cluster. doctor prints the ID
+    #[arg(long, value_name = "ID", group = "id")]
+    accept_old_records: Option<FindingId>,
+
     /// Move the metadata log aside, as the plan of a restore has printed it
     #[arg(long, value_name = "ID", group = "id")]
     old_log: Option<FindingId>,
@@ -159,6 +163,7 @@ impl RepairInvocation {
         let Some(id) = arguments
             .finding
             .or(arguments.accept_loss)
+            .or(arguments.accept_old_records)
             .or(arguments.old_log)
         else {
             return Err(Usage::new(
@@ -183,6 +188,7 @@ impl RepairInvocation {
         request.is_mounted = arguments.mounted.as_deref() == Some("yes");
         request.is_stopped = arguments.stopped.as_deref() == Some("yes");
         request.accepts_loss = arguments.accept_loss.is_some();
+        request.accepts_old_records = arguments.accept_old_records.is_some();
         request.dry_run = arguments.dry_run;
         let json = arguments.json;
         Ok(Self { request, json })

@@ -216,6 +216,10 @@ fn commands(entry: &Entry) -> Vec<String> {
     if commands.next().is_some() {
         lines.push("  --json has the commands for up to 1000 paths.".into());
     }
+    if let Some(line) = &entry.old_records_command {
+        lines.push("  Only if you want those records served:".into());
+        lines.push(format!("    {line}"));
+    }
     if let Some(line) = &entry.loss_command {
         lines.push(format!(
             "  Only if you can do without those records: {line}"

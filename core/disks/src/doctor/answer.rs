@@ -141,6 +141,9 @@ pub struct Entry {
     /// The call of `repair` that sets records aside which the node lacks. No script should run it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub loss_command: Option<String>,
+    /// The call of `repair` that may serve deleted or foreign records. No script should run it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub old_records_command: Option<String>,
     /// True if the user accepts these findings, so that they do not count for the exit code.
     #[serde(skip_serializing_if = "core::ops::Not::not")]
     pub ignored: bool,
@@ -219,6 +222,7 @@ impl Entry {
             nodes: Vec::new(),
             other_codes: Vec::new(),
             loss_command: None,
+            old_records_command: None,
             ignored: false,
             needs_only_a_format: false,
             source: None,
@@ -260,6 +264,7 @@ impl Entry {
             nodes: Vec::new(),
             other_codes: Vec::new(),
             loss_command: None,
+            old_records_command: None,
             ignored: false,
             needs_only_a_format: finding.consequence() == Consequence::NeedsFormat,
             source: None,

@@ -73,7 +73,7 @@ impl<'a> Needed<'a> {
         let line = RepairLine {
             program: self.question.program.as_deref().unwrap_or("krabka-format"),
             id: offer.id,
-            is_loss: offer.is_loss,
+            consent: offer.consent,
             flags: &self.flags(work, accepted),
             needs_mount: work.needs_mount,
             metadata_directory,

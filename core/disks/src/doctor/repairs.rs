@@ -13,7 +13,7 @@ use super::group::Group;
 use super::shares::Workplace;
 use super::{Entry, Question, may_run_unlocked};
 use crate::node::names::is_auxiliary;
-use crate::remedy::{Identified, LastSegment, Offer, Offers, OwnerLine, Work};
+use crate::remedy::{Consent, Identified, LastSegment, Offer, Offers, OwnerLine, Work};
 use crate::startup::Start;
 
 /// The command does not have the flag, since only the operator can say it.
@@ -78,19 +78,21 @@ impl<'a> StoppedNode<'a> {
             if share.work.is_empty() {
                 continue;
             }
-            let offer = self.offer(share.work, &share.losses);
+            let offer = self.offer(share.work, share.consent, &share.losses);
             if let Some(line) = self.flags.line(&offer, &accepted) {
-                if offer.is_loss {
-                    entry.loss_command = Some(line);
-                } else {
+                if offer.consent != Some(Consent::Loss) {
                     add_sentence(entry, &offer.work.sentence(paths));
-                    entry.add_command(line);
+                }
+                match offer.consent {
+                    Some(Consent::Loss) => entry.loss_command = Some(line),
+                    Some(Consent::OldRecords) => entry.old_records_command = Some(line),
+                    None => entry.add_command(line),
                 }
                 if *is_unlocked {
                     add_sentence(entry, STOP_FIRST);
                 }
             }
-            if !offer.is_loss
+            if offer.consent.is_none()
                 && !offer.work.needs_mount
                 && !entry.is_accepted(&self.question.ignored)
             {
@@ -98,13 +100,13 @@ impl<'a> StoppedNode<'a> {
             }
             offers.push(offer);
         }
-        let all = together(safe).map(|work| self.offer(work, &[]));
+        let all = together(safe).map(|work| self.offer(work, None, &[]));
         let command = all.as_ref().and_then(|all| self.flags.line(all, &accepted));
         offers.extend(all);
         Prescription { offers, command }
     }
 
-    fn offer(&self, mut work: Work, losses: &[String]) -> Offer {
+    fn offer(&self, mut work: Work, consent: Option<Consent>, losses: &[String]) -> Offer {
         work.drop_repetitions();
         let last_segment = last_segment(self.start);
         let identified = |last_segment| Identified {
@@ -119,7 +121,7 @@ impl<'a> StoppedNode<'a> {
             id: identified(last_segment.as_ref()).id(),
             // An earlier repair of the same answer may have given the node its log back.
             earlier_id: Some(identified(None).id()),
-            is_loss: !losses.is_empty(),
+            consent,
             work,
         }
     }

@@ -9,7 +9,7 @@ use krabka_format_formatter::meta_properties::FILE_NAME;
 
 use super::group::Group;
 use crate::node::Listing;
-use crate::remedy::{Change, Edit, EntryPath, Work};
+use crate::remedy::{Change, Consent, Edit, EntryPath, Work};
 use crate::startup::Start;
 
 /// The work of one entry.
@@ -18,7 +18,8 @@ pub(super) struct Share {
     pub(super) work: Work,
     /// True if the command of another entry does some of it.
     pub(super) is_helped: bool,
-    /// What the user has to accept for it.
+    pub(super) consent: Option<Consent>,
+    /// The losses that the user has to accept.
     pub(super) losses: Vec<String>,
 }
 
@@ -58,8 +59,16 @@ impl Workplace<'_> {
                 Condition::AfterReturns if !are_all_returned => continue,
                 Condition::PutsBack | Condition::AfterReturns => returner,
                 Condition::Always => work.entry_paths().filter_map(changer).min().unwrap_or(own),
+                Condition::OldRecordsAccepted => {
+                    if let Some(share) = shares.get_mut(own) {
+                        share.consent = Some(Consent::OldRecords);
+                        share.work.add(work);
+                    }
+                    continue;
+                }
                 Condition::Accepted(losses) => {
                     if let Some(share) = shares.get_mut(own) {
+                        share.consent = Some(Consent::Loss);
                         share.losses.extend_from_slice(losses);
                         share.work.add(work);
                     }

@@ -226,11 +226,12 @@ pub(super) const WHAT_DOCTOR_FINDS: Section = Section {
             codes: &[Code::RecordsElsewhere],
             meaning: "An entry has [records that the node does not \
                       serve](DOCTOR.md#records-in-the-wrong-place).",
-            help: "Keep it. If the records can come back, the finding has the command.",
+            help: "Keep it. If the records can come back, the finding has the command. It needs \
+                   `--accept-old-records` if they may have been deleted.",
         },
         ExplainedCodes {
             codes: &[Code::LogDirectoryBelow],
-            meaning: "The node's log directory lies inside the given one.",
+            meaning: "A log directory of this node or of another node lies inside the given one.",
             help: "Correct `log.dirs`, `metadata.log.dir` or the mount.",
         },
         ExplainedCodes {

@@ -75,3 +75,21 @@ pub trait Output {
         None
     }
 }
+
+/// An output that prints nothing.
+#[derive(Default)]
+pub(crate) struct Silent(String);
+
+impl Output for Silent {
+    fn text(&mut self) -> &mut String {
+        &mut self.0
+    }
+
+    fn end_line(&mut self) {
+        self.0.clear();
+    }
+
+    fn verdict(&mut self, _: &Verdict) {}
+
+    fn diagnosis(&mut self, _: &Diagnosis) {}
+}

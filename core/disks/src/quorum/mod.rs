@@ -23,8 +23,7 @@ use crate::cluster::report::{Judgement, Report, Told, assignments_in_log};
 use crate::cluster::{Quorum, recovery, replicas as compared};
 use crate::doctor::{Entry, OpenLinked};
 use crate::dump::IsoTime;
-use crate::metadata_log::verdict::Verdict;
-use crate::metadata_log::{Diagnosis, Output};
+use crate::metadata_log::Silent;
 use crate::node::{
     Coverage, Files, Holdings, QuorumChange, Replica, ReplicaKey, Replicas, Summary,
 };
@@ -315,24 +314,6 @@ fn recovery(quorum: &Quorum<'_>, findings: &[Finding], circumstances: &Circumsta
         recovery.unseen_brokers = outlook.unseen.into_iter().collect();
     }
     recovery
-}
-
-/// An output for a replay whose findings the rules report.
-#[derive(Default)]
-struct Silent(String);
-
-impl Output for Silent {
-    fn text(&mut self) -> &mut String {
-        &mut self.0
-    }
-
-    fn end_line(&mut self) {
-        self.0.clear();
-    }
-
-    fn verdict(&mut self, _: &Verdict) {}
-
-    fn diagnosis(&mut self, _: &Diagnosis) {}
 }
 
 /// Returns the partitions of a node whose only log directory is `path`.

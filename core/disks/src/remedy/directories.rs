@@ -146,14 +146,14 @@ pub(crate) fn move_foreign(entry: Target) -> Remedy {
         "Move it away. A check of the file system creates it again: a log directory below the mount \
          point avoids that."
     } else {
-        "Move it away. It has no record that the node lacks."
+        "Move it out of the log directory, or let repair set it aside. It has no record that the node lacks."
     })
     .by_moving(entry)
 }
 
 pub(crate) fn drop_checkpoint(checkpoint: Target) -> Remedy {
     let cost = match &*checkpoint.entry {
-        LOG_START_OFFSETS => "Records that clients have deleted may be served again.",
+        LOG_START_OFFSETS => "Each partition then starts at its first segment.",
         HIGH_WATERMARKS => "Consumers wait until the replicas have caught up.",
         CLEANER_OFFSETS => "Compaction begins again at the first segment.",
         _ => "After an unclean shutdown, it then checks every segment, which takes longer.",

@@ -27,7 +27,7 @@ mod work;
 
 pub use id::{FindingId, InvalidFindingId};
 pub(crate) use id::{Identified, LastSegment};
-pub(crate) use offer::{Offer, Offers};
+pub(crate) use offer::{Consent, Offer, Offers};
 pub(crate) use shell::{
     Flag, OwnerLine, RepairLine, command, command_on, command_with, move_command, old_log_command,
 };

@@ -4,14 +4,22 @@ use alloc::vec::Vec;
 
 use super::{FindingId, LastSegment, Work};
 
+/// A risk that the user must accept, by passing the repair's id to a flag other than `--finding`.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Consent {
+    /// The repair sets aside records that the node lacks (INV-11).
+    Loss,
+    /// The repair may put deleted or foreign records into service (INV-13).
+    OldRecords,
+}
+
 /// The work behind one printed command.
 #[derive(Debug, Clone)]
 pub(crate) struct Offer {
     pub(crate) id: FindingId,
     /// The id that the same work had if the node's metadata log was not to be seen.
     pub(crate) earlier_id: Option<FindingId>,
-    /// True if it sets records aside, so that only `--accept-loss` names it.
-    pub(crate) is_loss: bool,
+    pub(crate) consent: Option<Consent>,
     pub(crate) work: Work,
 }
 

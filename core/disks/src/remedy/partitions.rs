@@ -25,12 +25,9 @@ pub(crate) fn topic_id_file(partition: &Target, id: Uuid) -> Action {
 }
 
 pub(crate) fn write_topic_id(partition: &Target, exists: bool, id: Uuid) -> Remedy {
-    Remedy::say(
-        "Write the file with the id that the topic has in the metadata. If the records are those of an \
-         earlier topic of this name, the node then serves them.",
-    )
-    .by(exists.then(|| Action::MoveAside(partition.file(PARTITION_METADATA))))
-.by([topic_id_file(partition, id)])
+    Remedy::say("Write the file with the id that the topic has in the metadata.")
+        .by(exists.then(|| Action::MoveAside(partition.file(PARTITION_METADATA))))
+        .by([topic_id_file(partition, id)])
 }
 
 pub(crate) fn find_the_topic() -> Remedy {
@@ -68,15 +65,11 @@ pub(crate) struct Dropped {
     pub(crate) is_misnamed: bool,
     /// True if the disk's checkpoint of the cleaner would be left with the partition.
     pub(crate) has_cleaner_entry: bool,
-    /// True if only this disk knows which records clients have deleted.
-    pub(crate) has_start_offset: bool,
 }
 
 pub(crate) fn drop_copy(copy: Target, dropped: Dropped) -> Remedy {
     let advice = if dropped.is_misnamed {
         "Move this directory away. It has the id of another topic."
-    } else if dropped.has_start_offset {
-        "Move this copy away. The other has all its records, but may serve deleted ones again."
     } else {
         "Move this copy away. The other has all its records."
     };
@@ -184,6 +177,6 @@ pub(crate) fn find_the_copy() -> Remedy {
 
 pub(crate) fn drop_start_offsets(directory: &str) -> Remedy {
     let checkpoint = Target::new(directory, LOG_START_OFFSETS);
-    Remedy::say("Move the checkpoint away. Records that clients have deleted may be served again.")
+    Remedy::say("Move the checkpoint away. Each partition then starts at its first segment.")
         .by([Action::MoveAsideIfThere(checkpoint)])
 }

@@ -7,6 +7,7 @@ use alloc::vec::Vec;
 use krabka_format_formatter::diagnostics::Action;
 
 use super::FindingId;
+use super::offer::Consent;
 use super::quoting::{self, word};
 
 /// The maximum length of a line of `repair`, without its paths.
@@ -26,7 +27,7 @@ pub(crate) struct Flag {
 pub(crate) struct RepairLine<'a> {
     pub(crate) program: &'a str,
     pub(crate) id: FindingId,
-    pub(crate) is_loss: bool,
+    pub(crate) consent: Option<Consent>,
     pub(crate) flags: &'a [Flag],
     pub(crate) needs_mount: bool,
     /// The value of `--metadata-log-dir`.
@@ -59,10 +60,10 @@ impl RepairLine<'_> {
             Spelling::Short => format!("-{short}"),
         };
         let mut words = Vec::from([word(self.program), "repair".into()]);
-        let flag = if self.is_loss {
-            "--accept-loss".into()
-        } else {
-            name("finding", 'f')
+        let flag = match self.consent {
+            Some(Consent::Loss) => "--accept-loss".into(),
+            Some(Consent::OldRecords) => "--accept-old-records".into(),
+            None => name("finding", 'f'),
         };
         words.extend([flag, format!("{}", self.id)]);
         for flag in self.flags {
@@ -213,7 +214,7 @@ mod tests {
                 program: "krabka-format",
                 id: "99a00af3".parse().unwrap(),
                 flags,
-                is_loss: false,
+                consent: None,
                 needs_mount: false,
                 metadata_directory: None,
                 directories: &["d1".into(), "-d 2".into()],

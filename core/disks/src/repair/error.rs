@@ -82,6 +82,11 @@ pub(crate) enum RepairError {
     NoRoom { path: String, mebibytes: u64 },
     #[error("repair {0} sets records aside that the node lacks. Only --accept-loss carries it out")]
     LossNotAccepted(FindingId),
+    #[error(
+        "repair {0} may bring back deleted records, or records of another topic or cluster. Read the \
+         finding of doctor, and confirm with --accept-old-records {0}"
+    )]
+    OldRecordsNotAccepted(FindingId),
     #[error(transparent)]
     File(#[from] FsError),
     #[error(transparent)]
@@ -91,7 +96,9 @@ pub(crate) enum RepairError {
 impl RepairError {
     pub(crate) const fn code(&self) -> Code {
         match self {
-            Self::NoLocks | Self::LossNotAccepted(_) => Code::Usage,
+            Self::NoLocks | Self::LossNotAccepted(_) | Self::OldRecordsNotAccepted(_) => {
+                Code::Usage
+            }
             Self::NoRoom { .. } => Code::NoSpace,
             Self::Running { .. } | Self::InUse { .. } | Self::Started(_) => Code::Locked,
             Self::FindingGone(_)
@@ -122,6 +129,7 @@ impl RepairError {
             Self::NoLocks
             | Self::StopNotConfirmed
             | Self::LossNotAccepted(_)
+            | Self::OldRecordsNotAccepted(_)
             | Self::FindingGone(_)
             | Self::ChangedSince(_)
             | Self::Entropy(_) => None,

@@ -86,6 +86,8 @@ pub struct Request {
     pub is_stopped: bool,
     /// True if the user accepts the loss that this id stands for (INV-11).
     pub accepts_loss: bool,
+    /// True if the user accepts that this repair may serve deleted or foreign records (INV-13).
+    pub accepts_old_records: bool,
     /// True if the run only reports what it would do. It then takes no lock.
     pub dry_run: bool,
 }
@@ -100,6 +102,7 @@ impl Request {
             is_mounted: false,
             is_stopped: false,
             accepts_loss: false,
+            accepts_old_records: false,
             dry_run: false,
         }
     }

@@ -13,7 +13,7 @@ use super::record::{Attempt, Record, VERSION};
 use super::undo_script::UndoScript;
 use super::{RepairError, Request};
 use crate::node::names::is_auxiliary;
-use crate::remedy::{Change, Edit, LastSegment, Offers};
+use crate::remedy::{Change, Consent, Edit, LastSegment, Offers};
 
 /// The changes of a repair, and the folder for what it sets aside.
 pub(super) struct Plan {
@@ -67,7 +67,8 @@ pub(super) fn decide(
     Ok(Decision::Apply(plan))
 }
 
-/// Plans a new attempt. The finding must be present (INV-10), and any loss accepted (INV-11).
+/// Plans a new attempt. The finding must be present (INV-10), and its risk accepted (INV-11,
+/// INV-13).
 fn start(request: &Request, offers: &Offers, attempt: Attempt) -> Result<Plan, RepairError> {
     let Some(offer) = offers.find(request.id) else {
         return Err(match request.question.paths.first() {
@@ -75,7 +76,10 @@ fn start(request: &Request, offers: &Offers, attempt: Attempt) -> Result<Plan, R
             _ => RepairError::FindingGone(request.id),
         });
     };
-    if offer.is_loss && !request.accepts_loss {
+    if offer.consent == Some(Consent::OldRecords) && !request.accepts_old_records {
+        return Err(RepairError::OldRecordsNotAccepted(request.id));
+    }
+    if offer.consent == Some(Consent::Loss) && !request.accepts_loss {
         return Err(RepairError::LossNotAccepted(request.id));
     }
     let record = Record {
@@ -97,7 +101,7 @@ fn is_offered_under_new_id(request: &Request, record: &Record, offers: &Offers) 
     if !record.is_legacy() || offers.find(request.id).is_some() {
         return false;
     }
-    let without_consent = offers.all.iter().filter(|offer| !offer.is_loss);
+    let without_consent = offers.all.iter().filter(|offer| offer.consent.is_none());
     let changes = without_consent.flat_map(|offer| offer.work.changes());
     let offered: BTreeSet<_> = changes.map(|change| &change.entry_path).collect();
     let is_offered = |change: &Change| offered.contains(&change.entry_path);
@@ -126,7 +130,7 @@ fn can_resume(request: &Request, previous: &RecordedAttempt, offers: &Offers) ->
     let allowed = offers
         .all
         .iter()
-        .filter(|offer| !offer.is_loss || offer.id == request.id);
+        .filter(|offer| offer.consent.is_none() || offer.id == request.id);
     let offered = allowed.flat_map(|offer| offer.work.changes());
     let offered: BTreeSet<&Change> = offered.collect();
     let mut groups = record.work.groups.iter().zip(&progress.groups);
@@ -253,7 +257,7 @@ mod tests {
         offers.all.push(Offer {
             id: id(),
             earlier_id: None,
-            is_loss: false,
+            consent: None,
             work: work(),
         });
         offers
@@ -321,7 +325,7 @@ mod tests {
     #[test]
     fn a_loss_needs_consent() {
         let mut offers = finding_present();
-        offers.all[0].is_loss = true;
+        offers.all[0].consent = Some(Consent::Loss);
         let mut request = Request::new(Question::default(), id());
         for (accepts_loss, expected) in [
             (false, Verdict::Refuse(RepairError::LossNotAccepted(id()))),

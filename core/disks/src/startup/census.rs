@@ -14,10 +14,10 @@ use krabka_format_formatter::partition_name::{PartitionName, PartitionState};
 use krabka_format_formatter::shown::Shown;
 
 use super::files::Place;
-use super::misplaced_records::has_all_records;
+use super::misplaced_records::{compare_recency, has_all_records};
 use super::restored::Awaited;
 use super::{Listed, PartitionDirectory, Replica, Start, Tell, loss, strays};
-use crate::node::search::Search;
+use crate::node::search::{FoundDirectory, Search};
 use crate::node::{Checkpointed, PartitionFacts, partition_key};
 use crate::remedy::partitions as remedy;
 
@@ -62,10 +62,27 @@ struct Log<'a> {
 struct Found<'a> {
     disk: usize,
     name: &'a str,
-    /// The end offset, or 0 without bytes. `None` if the directory has a finding of its own.
+    /// The log end offset. `None` if the directory has a finding of its own.
     end: Option<i64>,
     /// True if the directory has the id of another topic than its name has.
     is_misnamed: bool,
+}
+
+/// The reasons to keep one of two directories of a log, the strongest first.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+#[expect(clippy::struct_excessive_bools, reason = "they are sort keys")]
+struct Preference {
+    has_topic_id: bool,
+    /// A start without the log's disk creates an empty log with a newer epoch.
+    has_had_records: bool,
+    is_more_recent: bool,
+    has_all_records: bool,
+    end: Option<i64>,
+    is_assigned: bool,
+    /// A disk whose id is lost may be the assigned one.
+    may_be_assigned: bool,
+    /// Of two disks with one id, one was copied over the other, which then has more entries.
+    entries_of_clone: core::cmp::Reverse<Option<usize>>,
 }
 
 /// A disk, and a directory id that the metadata has for partitions on it.
@@ -197,7 +214,8 @@ impl<'a> Census<'a> {
             let this = Found {
                 disk: place.disk,
                 name: directory.name,
-                end: Some(end),
+                // A log that retention has emptied ends at the base offset of its empty segment.
+                end: Some(end).max(place.files.segments.keys().next_back().copied()),
                 is_misnamed: !is_kept,
             };
             if let Some(other) = self
@@ -237,7 +255,7 @@ impl<'a> Census<'a> {
             }
             self.add_unread(directory);
         }
-        strays::judge(start, place, self.checkpointed(start, directory).is_some())
+        strays::judge(start, place, self.checkpointed(start, directory))
     }
 
     /// A tool that links equal files takes all empty segments for one.
@@ -259,24 +277,12 @@ impl<'a> Census<'a> {
         Some(finding.with(remedy::unlink_segment(segment)))
     }
 
-    /// Returns whether one copy was seen to have all records of another.
-    fn has_all_records(
-        &self,
-        start: &Start<'_>,
-        copy: Found<'_>,
-        other: Found<'_>,
-    ) -> Option<bool> {
-        let search = self.search?;
-        let list = |it: Found<'_>| {
-            search
-                .directory(&Target::new(start.path(it.disk), it.name))
-                .ok()
-        };
-        has_all_records(search, &list(copy)?, &list(other)?).ok()
+    fn list(&self, start: &Start<'_>, found: Found<'_>) -> Option<FoundDirectory> {
+        let directory = Target::new(start.path(found.disk), found.name);
+        self.search?.directory(&directory).ok()
     }
 
-    /// Judges two directories that a broker loads for one partition. The one to keep has the right
-    /// topic, then all records, and then the disk that the metadata names.
+    /// Checks two directories that a broker loads for one partition, and proposes which to keep.
     fn duplicate(
         &mut self,
         start: &Start<'_>,
@@ -284,24 +290,27 @@ impl<'a> Census<'a> {
         [other, this]: [Found<'a>; 2],
         directory_id: Option<Uuid>,
     ) -> Option<Finding> {
-        let rank = |found: Found<'a>, rival: Found<'a>| {
-            let has_all_records = self.has_all_records(start, found, rival) == Some(true);
-            let own_id = start.directory_id(found.disk);
-            // A disk whose id is lost may be the named one, and is once its remedy has been run.
-            let (is_assigned, may_be_assigned) = (own_id == directory_id, own_id.is_none());
-            // Of two disks with one id, one was copied over the other, which then has more.
-            let entries = start.disk(found.disk).map(|on| on.disk.listing.len());
-            let is_cloned = own_id == start.directory_id(rival.disk);
-            let is_source = core::cmp::Reverse(entries.filter(|_| is_cloned));
-            (
-                !found.is_misnamed,
-                has_all_records,
-                found.end,
-                is_assigned,
-                may_be_assigned,
-                is_source,
-            )
-        };
+        let rank =
+            |found: Found<'a>, rival: Found<'a>| {
+                let listings = self.list(start, found).zip(self.list(start, rival));
+                let own_id = start.directory_id(found.disk);
+                let entries = start.disk(found.disk).map(|on| on.disk.listing.len());
+                let is_cloned = own_id == start.directory_id(rival.disk);
+                Preference {
+                    has_topic_id: !found.is_misnamed,
+                    has_had_records: found.end > Some(0),
+                    is_more_recent: listings
+                        .as_ref()
+                        .is_some_and(|(own, other)| compare_recency(own, other).is_gt()),
+                    has_all_records: self.search.zip(listings).is_some_and(
+                        |(search, (own, other))| has_all_records(search, &own, &other) == Ok(true),
+                    ),
+                    end: found.end,
+                    is_assigned: own_id == directory_id,
+                    may_be_assigned: own_id.is_none(),
+                    entries_of_clone: core::cmp::Reverse(entries.filter(|_| is_cloned)),
+                }
+            };
         let (kept, moved) = if rank(other, this) >= rank(this, other) {
             (other, this)
         } else {
@@ -314,15 +323,11 @@ impl<'a> Census<'a> {
             join(start.path(kept.disk), kept.name),
         );
         let left = self.entries(start, on, log.of).unwrap_or_default();
-        let beside_kept = self
-            .entries(start, start.disk(kept.disk)?, log.of)
-            .unwrap_or_default();
         let dropped = remedy::Dropped {
             is_misnamed: moved.is_misnamed,
             has_cleaner_entry: !log.is_future
                 && moved.disk != kept.disk
                 && left.cleaned_to.is_some(),
-            has_start_offset: left.log_start > beside_kept.log_start,
         };
         let problem = duplicate(moved.end?, Shown(&kept_path), kept.end?);
         let finding = Fails.at(&copy.path(), problem);

@@ -11,7 +11,7 @@ use krabka_format_formatter::shown::Shown;
 
 use super::files::Place;
 use super::{PartitionDirectory, Replica, Start, loss};
-use crate::node::partition_key;
+use crate::node::{Checkpointed, partition_key};
 use crate::remedy::{partitions as remedy, peers};
 
 problems! {
@@ -40,12 +40,12 @@ problems! {
          it. {reason}";
 }
 
-/// Judges a directory with records that is no replica of this node. `is_checkpointed` is true if the
-/// broker has served it.
+/// Judges a directory with records that is no replica of this node. `checkpointed` is present if
+/// the broker has served a partition with its name.
 pub(super) fn judge(
     start: &Start<'_>,
     place: &Place<'_>,
-    is_checkpointed: bool,
+    checkpointed: Option<Checkpointed>,
 ) -> Option<Finding> {
     // A damaged file has a finding of its own.
     let id = place.files.topic_id.transpose().ok()?;
@@ -58,6 +58,13 @@ pub(super) fn judge(
         return Some(Note.at(path, of_a_deleted_topic()));
     }
     if let Some(replica) = place.replica {
+        // The current topic was empty at the clean shutdown, so the records are another topic's.
+        let was_empty = checkpointed.and_then(Checkpointed::reached) == Some(0)
+            && start.disk(place.disk).is_some_and(|on| on.disk.is_clean);
+        if let Some(found) = id.filter(|_| was_empty && !has_topic(start, id)) {
+            let file = place.file(PARTITION_METADATA).path();
+            return Some(Note.at(&file, other_topic_id(found, replica.topic.id)));
+        }
         return Some(of_other_topic(start, place, replica, id));
     }
     if id.is_none() && log.is_none() {
@@ -76,7 +83,7 @@ pub(super) fn judge(
     }
     let has_lost_records = log.is_none_or(|log| log.records.cut.is_some());
     // The broker has served it, and no record says why it should stop.
-    let is_unexplained = is_checkpointed && !has_topic(start, id);
+    let is_unexplained = checkpointed.is_some() && !has_topic(start, id);
     Some(if has_lost_records || is_unexplained {
         Degraded
             .at(path, no_replica())

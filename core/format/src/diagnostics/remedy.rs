@@ -17,7 +17,7 @@ pub struct Remedy {
     pub condition: Condition,
 }
 
-/// When the actions of a remedy keep INV-11.
+/// When the actions of a remedy keep INV-11 and INV-13.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Condition {
     Always,
@@ -27,6 +27,8 @@ pub enum Condition {
     AfterReturns,
     /// If the user accepts these losses.
     Accepted(Vec<String>),
+    /// If the user accepts that deleted or foreign records may be served (INV-13).
+    OldRecordsAccepted,
 }
 
 /// A change of a disk.
@@ -96,7 +98,7 @@ pub enum Action {
 #[serde(rename_all = "camelCase")]
 pub enum Transfer {
     Rename,
-    /// From another log directory.
+    /// From another log directory, or from a source that must stay intact.
     Copy,
     /// From a file of `gzip`.
     Unpack,

@@ -126,6 +126,7 @@ else echo '{"verdict":"starts"}'; fi
 "#;
 
 #[test]
+#[expect(clippy::disallowed_methods, reason = "the test writes its own script")]
 fn old_records_have_to_be_copied() {
     for (transfer, expected) in [("cp -a", vec![]), ("mv", vec![Property::SourceKept])] {
         let disk = tempfile::tempdir().unwrap();

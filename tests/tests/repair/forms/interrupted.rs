@@ -69,6 +69,10 @@ fn finishes(recorded: &Context) {
 
 fn refuses(recorded: &Context) {
     unpack(ARCHIVE, recorded.dir());
+    let untouched = &disks_after(recorded, "archives", 1);
+    let before = untouched.tree();
+    typed(untouched, &command(recorded, "archives")).assert_code(3);
+    untouched.assert_unchanged(&before);
     for (case, change, message) in [
         (
             "nested",

@@ -161,7 +161,7 @@ pub(crate) fn old_log(node: &Replica) -> Offer {
     Offer {
         id: identified.id(),
         earlier_id: None,
-        is_loss: false,
+        consent: None,
         work,
     }
 }

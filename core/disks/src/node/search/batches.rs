@@ -26,6 +26,9 @@ const MAX_FALSE_BYTES: usize = 256 << 20;
 
 const MAGIC_POSITION: usize = 16;
 
+const TAR_MAGIC: &[u8] = b"ustar";
+const TAR_MAGIC_RANGE: core::ops::Range<usize> = 257..262;
+
 /// Kafka's `ControlRecordType.SNAPSHOT_HEADER`.
 const SNAPSHOT_HEADER: i16 = 3;
 
@@ -105,7 +108,12 @@ impl<'a> Batches<'a> {
 
     /// Refuses a file that may have records in a form that is not read.
     pub(super) fn require_readable(&mut self) -> Result<(), NotRead> {
-        let front = self.peek(HEADER_LENGTH)?;
+        let front = self.peek(TAR_MAGIC_RANGE.end)?;
+        // A tar archive mixes the batches of many logs. It starts with a file name, whereas a
+        // segment starts with the high byte of an offset.
+        if front.get(TAR_MAGIC_RANGE) == Some(TAR_MAGIC) && front.first() != Some(&0) {
+            return Err(NotRead::Tar);
+        }
         if PACKED.iter().any(|magic| front.starts_with(magic)) {
             return Err(NotRead::Packed);
         }

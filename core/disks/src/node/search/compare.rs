@@ -8,6 +8,7 @@ use krabka_format_formatter::records::kafka::batch::BatchHeader;
 
 use super::batches::Batches;
 use super::{Fingerprint, NotRead, Search};
+use crate::node::names::numbered;
 
 /// The files of a log, by their first offsets.
 pub(crate) type Segments = BTreeMap<i64, Target>;
@@ -45,9 +46,12 @@ impl Search<'_> {
     pub(crate) fn compare(&self, file: &Target, kept: Kept<'_>) -> Result<Difference, NotRead> {
         let (mut difference, mut cursor) = (Difference::default(), None);
         let mut batches = self.batches(file)?;
+        let mut expected = numbered(file.name()).map(|name| name.offset);
         while let Some(batch) = batches.next(u64::MAX)? {
-            let (first, last) = (batch.base_offset, batch.last_offset());
-            match self.seek(&mut cursor, kept, first)? {
+            let first = plausible_offset(&batch, expected);
+            let last = first.saturating_add(batch.last_offset_delta.into());
+            expected = Some(last.saturating_add(1));
+            match self.seek(&mut cursor, kept, batch.base_offset)? {
                 Some(same) if Fingerprint::of(&same) == Fingerprint::of(&batch) => continue,
                 Some(other) if other.base_offset <= last && !is_thinned(&batch, &other) => {
                     difference.has_others = true;
@@ -96,6 +100,15 @@ impl Search<'_> {
         }
         Ok(cursor.batch.clone())
     }
+}
+
+/// Returns the base offset of a batch, or `expected` if that field is damaged. No checksum covers
+/// the field, but the offsets of one segment differ by at most 31 bits.
+fn plausible_offset(batch: &BatchHeader, expected: Option<i64>) -> i64 {
+    let is_damaged = |expected: &i64| {
+        batch.base_offset < 0 || batch.base_offset.saturating_sub(*expected) > i32::MAX.into()
+    };
+    expected.filter(is_damaged).unwrap_or(batch.base_offset)
 }
 
 /// Compaction keeps the offsets, the epoch and the producer of a batch (`MemoryRecords.filterTo`).

@@ -22,9 +22,12 @@ use krabka_format_formatter::diagnostics::Target;
 use krabka_format_formatter::filesystem::{Directory, ErrorKind, Fault, Operation, ReadFile};
 use krabka_format_formatter::records::kafka::log::to_u64;
 
-use super::{Files, OpenNode};
+use super::folder::Folder;
+use super::loaded_log::LoadedLog;
+use super::{Files, OpenNode, Scope};
+use crate::metadata_log::Silent;
 
-pub(crate) use compare::{Kept, Segments};
+pub(crate) use compare::{Difference, Kept, Segments};
 pub(crate) use content::{Content, Extent, Fingerprint, Look};
 pub(crate) use salvage::SegmentScan;
 pub(crate) use tree::{FoundDirectory, Tree, UnreadEntry};
@@ -43,8 +46,10 @@ pub(crate) enum NotRead {
     TooManyEntries,
     #[error("it seems to have a batch of more than 64 MiB, or 256 MiB of damaged ones")]
     TooLarge,
-    #[error("it is packed or encrypted, and not just with gzip")]
+    #[error("it is an archive, or is encrypted; only a gzipped segment is read")]
     Packed,
+    #[error("it is a tar archive")]
+    Tar,
     #[error("it has messages of Kafka before 0.11")]
     OldFormat,
     #[error("it is a symbolic link")]
@@ -147,6 +152,49 @@ impl<'a> Search<'a> {
             }
             opened => opened,
         }
+    }
+
+    /// Loads a copy of the metadata log as Kafka would.
+    pub(crate) fn metadata_log(&self, directory: &Target) -> Result<LoadedLog, NotRead> {
+        let files = Files {
+            checks_access: false,
+            ..self.files
+        };
+        let folder = Folder::open(files, &directory.path())?;
+        Ok(LoadedLog::observe(
+            &folder,
+            Scope::All,
+            None,
+            &mut Silent::default(),
+        ))
+    }
+
+    /// Returns whether a directory is on another device than its log directory, or is mounted
+    /// read-only unlike its log directory. No rename reaches into such a mount.
+    pub(crate) fn is_on_other_mount(&self, directory: &Target) -> bool {
+        #[derive(PartialEq)]
+        struct Mount {
+            device: u64,
+            is_read_only: bool,
+        }
+        let mount_of = |directory: &Target| {
+            self.within(directory, |handle| {
+                Ok(Mount {
+                    device: handle.identity()?.device,
+                    is_read_only: handle
+                        .room()
+                        .is_err_and(|fault| fault.kind == ErrorKind::ReadOnly),
+                })
+            })
+        };
+        let outer = mount_of(&Target::new(&directory.directory, ""));
+        mount_of(directory).is_ok_and(|inner| outer.is_ok_and(|outer| inner != outer))
+    }
+
+    /// Returns whether the user of the node can rename entries out of a directory.
+    pub(crate) fn can_move_from(&self, directory: &Target) -> bool {
+        directory.entry.is_empty()
+            || self.may_write(directory) && !self.is_on_other_mount(directory)
     }
 
     /// Returns false if the user of the node is known to be unable to write an entry.

@@ -66,6 +66,27 @@ impl FoundDirectory {
         self.files.contains(name) || self.directories.contains(name)
     }
 
+    /// Returns whether the directory has the files that Kafka keeps beside a log's segments.
+    pub(crate) const fn is_whole_log(&self) -> bool {
+        self.topic_id.is_some() || self.highest_epoch.is_some()
+    }
+
+    /// Lists the base offsets up to `offset` of the files with a suffix, in descending order.
+    pub(crate) fn bases_up_to(
+        &self,
+        offset: i64,
+        suffix: &'static str,
+    ) -> impl Iterator<Item = i64> {
+        let names = self
+            .files
+            .range(..=alloc::format!("{offset:020}{suffix}"))
+            .rev();
+        let files = names.filter_map(|name| numbered(name));
+        files
+            .filter(move |file| file.suffix == suffix)
+            .map(|file| file.offset)
+    }
+
     /// Returns the files that Kafka would load as segments. A swap sorts after the one it replaces.
     pub(crate) fn segments(&self) -> Segments {
         self.segments_without(&|_| false)

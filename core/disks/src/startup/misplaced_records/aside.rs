@@ -11,9 +11,11 @@ use krabka_format_formatter::diagnostics::Consequence::{Fails, Note, Unknown};
 use krabka_format_formatter::diagnostics::{Action, Finding, Target};
 use krabka_format_formatter::filesystem::EntryKind;
 use krabka_format_formatter::layout::{OLD_ASIDE, REPAIR_BEGUN, further_asides, is_aside};
+use krabka_format_formatter::shown::Shown;
 
-use super::guard::Guard;
 use super::logs::LiveLogs;
+use super::losses::Simulation;
+use super::nested::other_node;
 use crate::startup::misplaced_records::{problems as problem, remedies as remedy};
 use crate::startup::{Listed, Start};
 
@@ -94,7 +96,14 @@ fn rename_unmovable_directories(
 
 fn check_removable(logs: &LiveLogs<'_>, folder: &Target) -> Finding {
     let path = &folder.path();
-    if let Some(loss) = Guard::new(logs).losses(folder).first() {
+    let tree = logs.tree(folder);
+    for inner in &tree.directories {
+        if let Some(owner) = other_node(logs, inner) {
+            let problem = problem::aside_with_other_node(Shown(&inner.target.path()), &owner);
+            return Note.at(path, problem).with(remedy::return_to_other_node());
+        }
+    }
+    if let Some(loss) = Simulation::new(logs).losses(folder, tree).first() {
         return Note
             .at(path, problem::aside_with_records(loss))
             .with(remedy::keep_aside());
@@ -109,10 +118,7 @@ fn check_removable(logs: &LiveLogs<'_>, folder: &Target) -> Finding {
     };
     match repairs.unwrap_or_default().into_iter().find(is_unfinished) {
         Some(name) => Note
-            .at(
-                path,
-                problem::aside_unfinished(krabka_format_formatter::shown::Shown(&name)),
-            )
+            .at(path, problem::aside_unfinished(Shown(&name)))
             .with(remedy::resume_repair()),
         None => Note
             .at(path, problem::aside_removable())

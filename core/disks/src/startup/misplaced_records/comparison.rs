@@ -10,15 +10,16 @@ use core::ops::RangeInclusive;
 
 use krabka_format_formatter::diagnostics::Target;
 use krabka_format_formatter::layout::QUORUM_STATE;
+use krabka_format_formatter::partition_name::PartitionName;
 
+use super::evidence::Evidence;
 use super::found_files::FoundFile;
 use super::logs::{LiveLogs, LogName, METADATA};
 use super::recovery::{PlanError, RecoveryPlan};
 use super::{segments, whole_directory};
 use crate::node::names::{is_leftover, snapshot_in};
-use crate::node::search::{Content, FoundDirectory, Kept, NotRead, Segments};
-use crate::remedy::peers::Peers;
-use crate::startup::misplaced_records::remedies::Obstacle;
+use crate::node::search::{Content, Difference, FoundDirectory, Kept, NotRead, Segments};
+use crate::startup::misplaced_records::remedies::{Doubt, Obstacle};
 
 /// The result of the comparison for one log.
 #[derive(Default)]
@@ -27,8 +28,18 @@ pub(super) struct ComparisonResult {
     pub(super) lacking: BTreeMap<Target, RangeInclusive<i64>>,
     /// The copies with records that retention or compaction has removed since.
     pub(super) outdated: BTreeSet<Target>,
+    /// The entries among `lacking` that are no sign of a loss: the log is intact, and their records
+    /// are foreign or may have been deleted.
+    pub(super) backups: BTreeSet<Target>,
     /// `None` if the log lacks nothing.
     pub(super) plan: Option<Result<RecoveryPlan, Obstacle>>,
+}
+
+#[derive(Default)]
+struct Candidates<'a> {
+    files: Vec<FoundFile<'a>>,
+    /// True if the log has other records at some of their offsets.
+    has_conflict: bool,
 }
 
 struct Comparison<'a, 'b> {
@@ -36,7 +47,10 @@ struct Comparison<'a, 'b> {
     log: LogName<'a>,
     live_dir: Option<&'b FoundDirectory>,
     served: Segments,
-    needed: Vec<FoundFile<'b>>,
+    /// The files whose records the log is shown to have lost.
+    proven: Candidates<'b>,
+    /// The other files with records that the log lacks.
+    doubtful: Candidates<'b>,
     obstacle: Option<Obstacle>,
     outcome: ComparisonResult,
 }
@@ -62,16 +76,27 @@ pub(super) fn compare_with_log<'a>(
         log,
         live_dir,
         served,
-        needed: Vec::new(),
+        proven: Candidates::default(),
+        doubtful: Candidates::default(),
         obstacle: obstacle.or((live_dirs.len() > 1).then_some(Obstacle::OtherError)),
         outcome: ComparisonResult::default(),
     };
+    let id = logs.topic_id(log);
+    let is_impostor =
+        live_dir.is_some_and(|live_dir| live_dir.topic_id.is_some() && live_dir.topic_id != id);
+    let original = found_files
+        .iter()
+        .find(|found| id.is_some() && found.directory.topic_id == id);
+    if is_impostor && original.is_some() && log != METADATA {
+        comparison.obstacle = Some(Obstacle::NameTaken);
+    }
     // Try to rename a whole directory first, which avoids comparing a large partition.
     if comparison.obstacle.is_none()
         && let Some(planned) = whole_directory::plan(logs, log, live_dir, found_files).transpose()
     {
         match comparison.check_replication(planned)? {
             Ok(plan) => {
+                comparison.describe_directory(&plan)?;
                 comparison.outcome.plan = Some(Ok(plan));
                 return Ok(comparison.outcome);
             }
@@ -81,26 +106,55 @@ pub(super) fn compare_with_log<'a>(
     for found_file in found_files {
         comparison.add(found_file)?;
     }
-    if !comparison.needed.is_empty() {
-        comparison.outcome.plan = Some(match (comparison.obstacle, live_dir) {
-            (Some(obstacle), _) => Err(obstacle),
-            (None, None) => Err(Obstacle::NoDestination),
-            (None, Some(live_dir)) => {
-                let served = core::mem::take(&mut comparison.served);
-                comparison.check_replication(segments::plan(
-                    logs,
-                    log,
-                    live_dir,
-                    served,
-                    &comparison.needed,
-                ))?
-            }
-        });
+    // Proven files go first and alone, so that an old backup never rides along with a plain repair.
+    let mut candidates = [&comparison.proven, &comparison.doubtful].into_iter();
+    if let Some(candidates) = candidates.find(|candidates| !candidates.files.is_empty()) {
+        comparison.outcome.plan = Some(comparison.plan(candidates)?);
     }
     Ok(comparison.outcome)
 }
 
 impl<'b> Comparison<'_, 'b> {
+    /// The outer error is a read failure.
+    fn plan(&self, candidates: &Candidates<'_>) -> Result<Result<RecoveryPlan, Obstacle>, NotRead> {
+        let conflict = candidates.has_conflict.then_some(Obstacle::NewRecords);
+        let conflict = conflict.filter(|_| self.obstacle != Some(Obstacle::NameTaken));
+        match (conflict.or(self.obstacle), self.live_dir) {
+            (Some(obstacle), _) => Ok(Err(obstacle)),
+            (None, None) => Ok(Err(Obstacle::NoDestination)),
+            (None, Some(live_dir)) => self.check_replication(segments::plan(
+                self.logs,
+                self.log,
+                live_dir,
+                self.served.clone(),
+                &candidates.files,
+            )),
+        }
+    }
+
+    /// Notes the offsets of a whole directory that needs consent, so that the finding names them.
+    fn describe_directory(&mut self, plan: &RecoveryPlan) -> Result<(), NotRead> {
+        for source in plan.sources.iter().filter(|_| plan.doubt.is_some()) {
+            let copy = self.logs.directory(source)?;
+            let offsets =
+                self.logs.first_offset(&copy)?..=self.logs.end_offset(&copy)?.saturating_sub(1);
+            if !offsets.is_empty() {
+                self.outcome.lacking.insert(source.clone(), offsets);
+            }
+            if plan.doubt == Some(Doubt::Origin) && self.may_be_backup(source) {
+                self.outcome.backups.insert(source.clone());
+            }
+        }
+        Ok(())
+    }
+
+    /// Returns whether the log is intact, and the directory is not one that Kafka has loaded.
+    fn may_be_backup(&self, directory: &Target) -> bool {
+        let is_partition =
+            directory.entry == directory.top() && PartitionName::parse(directory.top()).is_some();
+        self.live_dir.is_some() && !self.logs.is_missing_records(self.log) && !is_partition
+    }
+
     /// Rejects a plan that could make replicas diverge. A replicated log may only return to the
     /// state in which the node left it: after a start without the records, replicas may have
     /// synchronised without them. The outer error is a read failure.
@@ -119,7 +173,7 @@ impl<'b> Comparison<'_, 'b> {
         } else {
             self.logs.checkpointed_end(self.log) > plan.former_end
         };
-        if is_expected_by_node || !has_peers(self.logs, self.log) {
+        if is_expected_by_node || !self.logs.has_peers(self.log) {
             Ok(Ok(plan))
         } else {
             Ok(Err(Obstacle::OtherReplicas))
@@ -130,8 +184,12 @@ impl<'b> Comparison<'_, 'b> {
         let logs = self.logs;
         let log = self.log;
         let is_missing_records = logs.is_missing_records(log);
+        let mut difference = Difference::default();
         let is_needed = match found_file.content {
-            Content::Batches(_) => self.has_needed_records(found_file)?,
+            Content::Batches(_) => {
+                difference = self.difference(found_file)?;
+                difference.lacking.is_some()
+            }
             Content::Snapshot => {
                 let name = snapshot_in(found_file.file.name()).unwrap_or_default();
                 let latest = logs.start.log.and_then(|log| log.snapshots.last());
@@ -142,14 +200,37 @@ impl<'b> Comparison<'_, 'b> {
                     && found_file.named_offset.as_ref() > self.served.keys().next_back()
             }
         };
-        if is_needed {
-            self.needed.push(found_file.clone());
+        if !is_needed {
+            return Ok(());
         }
+        let proof = match self.live_dir {
+            Some(live_dir) => Evidence { logs, log }.for_file(&found_file.file, live_dir),
+            None => Err(Doubt::Origin),
+        };
+        if let Some(offsets) = &difference.lacking {
+            // Retention and compaction only remove records below the active segment.
+            let may_be_removed =
+                !difference.has_others && Some(offsets.end()) < self.served.keys().next_back();
+            let is_backup = match &proof {
+                Ok(()) => false,
+                Err(Doubt::Origin) if self.may_be_backup(&found_file.directory.target) => true,
+                Err(_) => may_be_removed && !is_missing_records,
+            };
+            self.outcome
+                .add_lacking(found_file.reported_entry(), offsets, is_backup);
+        }
+        let candidates = if proof.is_ok() {
+            &mut self.proven
+        } else {
+            &mut self.doubtful
+        };
+        candidates.has_conflict |= difference.has_others;
+        candidates.files.push(found_file.clone());
         Ok(())
     }
 
-    /// Returns whether a file has records that the log should have but lacks.
-    fn has_needed_records(&mut self, found_file: &FoundFile<'_>) -> Result<bool, NotRead> {
+    /// Returns the records of a file that the log lacks, unless the file is an outdated copy.
+    fn difference(&mut self, found_file: &FoundFile<'_>) -> Result<Difference, NotRead> {
         let logs = self.logs;
         let log = self.log;
         let file = &found_file.file;
@@ -169,54 +250,44 @@ impl<'b> Comparison<'_, 'b> {
             kept.from = 0;
         }
         let mut difference = logs.search.compare(file, kept)?;
-        if difference.lacking.is_some() && logs.search.extent(file)?.is_broken {
+        if difference.lacking.is_some() && logs.extent(file)?.is_broken {
             // Also count the batches behind the damage, so that a copy of a damaged segment is
             // recognised as redundant.
             kept.counts_unserved = true;
             difference = logs.search.compare(file, kept)?;
         }
-        let Some(offsets) = difference.lacking else {
-            return Ok(false);
-        };
         // A file of another log may have been copied here.
-        if !found_file.is_in_copy && logs.is_copy(found_file)? {
-            return Ok(false);
+        if difference.lacking.is_none() || !found_file.is_in_copy && logs.is_copy(found_file)? {
+            return Ok(Difference::default());
         }
-        // Records below the first epoch have expired. A start without the first segments also trims
-        // the epochs, but such segments were moved singly, not copied with their directory.
-        let log_start = self
+        // A start without the first segments looks like retention afterwards. So a single segment
+        // before the log's start stays on offer, with consent.
+        let is_removed = self
             .live_dir
-            .and_then(|live_dir| live_dir.first_epoch_offset);
-        let log_start = log_start.min(self.served.keys().next().copied());
-        let is_expired = !is_moved_segment && Some(*offsets.end()) < log_start;
-        let may_be_compacted = *offsets.end() < logs.compacted_to(log, beside)
-            && Some(offsets.end()) < self.served.keys().next_back();
-        if !difference.has_others && (is_expired || may_be_compacted && !difference.has_absent) {
+            .is_some_and(|live_dir| logs.has_removed(log, live_dir, kept, &difference));
+        if is_removed && !(is_moved_segment && difference.has_absent) {
             self.outcome
                 .outdated
                 .insert(found_file.reported_entry().clone());
-            return Ok(false);
+            return Ok(Difference::default());
         }
-        if difference.has_others {
-            self.obstacle = Some(Obstacle::NewRecords);
-        } else if may_be_compacted && !is_moved_segment && !is_missing_records {
-            self.obstacle.get_or_insert(Obstacle::MayBeCompacted);
-        }
-        let range = self
-            .outcome
-            .lacking
-            .entry(found_file.reported_entry().clone());
-        let range = range.or_insert_with(|| offsets.clone());
-        *range = *range.start().min(offsets.start())..=*range.end().max(offsets.end());
-        Ok(true)
+        Ok(difference)
     }
 }
 
-/// Returns whether other nodes may have a replica of the log.
-pub(super) fn has_peers(logs: &LiveLogs<'_>, log: LogName<'_>) -> bool {
-    match logs.start.replica(log.topic, log.partition) {
-        Some(replica) => replica.peers != Peers::None,
-        None => !logs.start.is_only_voter(),
+impl ComparisonResult {
+    /// An entry is a backup only if all its files are.
+    fn add_lacking(&mut self, entry: &Target, offsets: &RangeInclusive<i64>, is_backup: bool) {
+        if !is_backup {
+            self.backups.remove(entry);
+        } else if !self.lacking.contains_key(entry) {
+            self.backups.insert(entry.clone());
+        }
+        let range = self
+            .lacking
+            .entry(entry.clone())
+            .or_insert_with(|| offsets.clone());
+        *range = *range.start().min(offsets.start())..=*range.end().max(offsets.end());
     }
 }
 

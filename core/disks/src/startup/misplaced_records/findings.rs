@@ -4,23 +4,31 @@
 //! Findings about the same entries therefore get the remedy that puts the records back.
 
 use alloc::collections::{BTreeMap, BTreeSet};
+use alloc::string::String;
 use alloc::vec::Vec;
 
 use krabka_format_formatter::Code;
 use krabka_format_formatter::diagnostics::Consequence::{self, Degraded, Note, Unknown};
 use krabka_format_formatter::diagnostics::{Action, Finding, Remedy, Target};
 use krabka_format_formatter::layout::{ASIDE, is_aside};
-use krabka_format_formatter::partition_name::PartitionName;
+use krabka_format_formatter::partition_name::{PartitionName, PartitionState};
 
-use super::comparison::{ComparisonResult, has_peers};
+use super::comparison::ComparisonResult;
 use super::found_files::FoundFile;
 use super::logs::{LiveLogs, LogName, METADATA, is_loss};
-use super::owner::Owner;
+use super::nested::OtherNode;
 use super::recovery::RecoveryPlan;
-use crate::node::names::from_offset;
+use crate::node::names::{from_offset, numbered};
 use crate::node::search::{NotRead, UnreadEntry};
 use crate::startup::misplaced_records::problems as problem;
 use crate::startup::misplaced_records::remedies::{self as remedy, Obstacle};
+
+/// A kind of finding that carries the actions of a remedy.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct Carrier {
+    remedy: usize,
+    code: &'static str,
+}
 
 pub(super) struct FindingsBuilder<'a, 'b> {
     logs: &'b LiveLogs<'a>,
@@ -39,6 +47,8 @@ pub(super) struct FindingsBuilder<'a, 'b> {
     /// The ancestors of all entries that those remedies move or create.
     changed_ancestors: BTreeSet<Target>,
     nested: Vec<Target>,
+    /// The names of the logs whose place a directory of another topic has taken.
+    taken_names: BTreeSet<String>,
 }
 
 impl<'a, 'b> FindingsBuilder<'a, 'b> {
@@ -56,6 +66,7 @@ impl<'a, 'b> FindingsBuilder<'a, 'b> {
             remedies: Vec::new(),
             changed_ancestors: BTreeSet::new(),
             nested: Vec::new(),
+            taken_names: BTreeSet::new(),
         }
     }
 
@@ -66,6 +77,27 @@ impl<'a, 'b> FindingsBuilder<'a, 'b> {
         self.nested.push(inner.clone());
     }
 
+    pub(super) fn add_other_node(&mut self, inner: &Target, owner: &OtherNode) {
+        // The folders of repairs have a finding of their own.
+        if is_aside(inner.top()) {
+            return;
+        }
+        // Kafka takes a name such as `broker-2` for a stray partition, and renames the directory.
+        let is_loaded = self
+            .logs
+            .disk(inner)
+            .is_some_and(|log_dir| self.logs.start.loads(log_dir.number));
+        let is_at_risk = is_loaded && PartitionName::parse(inner.top()).is_some();
+        let consequence = if is_at_risk {
+            self.uncertain_consequence
+        } else {
+            Note
+        };
+        let finding = consequence.at(&inner.path(), problem::other_log_directory(owner));
+        self.new_findings
+            .push(finding.with(is_at_risk.then(|| remedy::separate_nodes(inner, owner))));
+    }
+
     pub(super) const fn has_nested(&self) -> bool {
         !self.nested.is_empty()
     }
@@ -74,6 +106,7 @@ impl<'a, 'b> FindingsBuilder<'a, 'b> {
         let ComparisonResult {
             lacking,
             outdated,
+            backups,
             plan,
         } = outcome;
         for entry in outdated {
@@ -84,33 +117,37 @@ impl<'a, 'b> FindingsBuilder<'a, 'b> {
         }
         let Some(plan) = plan else { return };
         let plan = plan.and_then(|plan| self.reject_overlap(plan));
-        let is_certain =
-            !has_peers(self.logs, log) && !matches!(plan, Err(Obstacle::MayBeCompacted));
-        let consequence = if is_certain {
-            Degraded
-        } else {
+        let consequence = if self.logs.has_peers(log) {
             self.uncertain_consequence
+        } else {
+            Degraded
         };
         let finding = |entry: &Target| {
             let problem = match lacking.get(entry) {
                 Some(offsets) => problem::misplaced_records(*offsets.start(), *offsets.end(), &log),
                 None => problem::misplaced_files(&log),
             };
+            let consequence = if backups.contains(entry) {
+                Note
+            } else {
+                consequence
+            };
             consequence.at(&entry.path(), problem)
         };
         match plan {
             Err(obstacle) => {
+                if obstacle == Obstacle::NameTaken {
+                    self.taken_names.insert(log.directory_name());
+                }
                 let reported = lacking.keys().map(finding);
                 self.new_findings
                     .extend(reported.map(|finding| finding.with(remedy::keep(obstacle))));
             }
             Ok(plan) => {
-                let mut remedy = if log == METADATA {
-                    remedy::put_metadata_back(plan.actions)
-                } else {
-                    remedy::put_back(plan.actions, plan.revives_deleted)
-                };
-                self.register_remedy(log, &remedy);
+                let mut remedy = remedy::put_back(plan.actions, plan.doubt.as_ref());
+                if plan.doubt.is_none() {
+                    self.register_remedy(log, &remedy);
+                }
                 // Only the first finding carries the actions, so that they run once.
                 for source in &plan.sources {
                     let advice_only = remedy.in_words();
@@ -159,13 +196,14 @@ impl<'a, 'b> FindingsBuilder<'a, 'b> {
             .filter_map(|finding| start.target_at(finding.path()?))
             .collect();
         for found_file in found_files {
-            // Stray partitions are normal if a topic was deleted while the broker was down. That
-            // cannot happen to the only voter.
+            // Stray partitions are normal if a topic was deleted while the broker was down. The only
+            // voter knows of every deletion, until its metadata log is trimmed.
             let is_stray = PartitionName::parse(&found_file.directory.target.entry).is_some()
                 && !found_file.directory.target.entry.contains('/')
                 && !found_file.is_aside();
-            let is_routine =
-                is_stray && logs.topics().is_some() && !start.is_only_voter() && !logs.has_losses();
+            let knows_all_topics =
+                start.is_only_voter() && start.log.is_some_and(|log| log.start() == 0);
+            let is_routine = is_stray && logs.are_complete() && !knows_all_topics;
             let entry = if is_stray {
                 &found_file.directory.target
             } else {
@@ -175,18 +213,19 @@ impl<'a, 'b> FindingsBuilder<'a, 'b> {
                 continue;
             }
             reported.insert(entry.clone());
-            let finding = self
-                .uncertain_consequence
-                .at(&entry.path(), problem::unowned_records());
+            // On an intact node, other unmatched records are backups or foreign data.
+            let consequence = if logs.are_complete() && !is_stray {
+                Note
+            } else {
+                self.uncertain_consequence
+            };
+            let finding = consequence.at(&entry.path(), problem::unowned_records());
             self.new_findings
                 .push(finding.with(remedy::identify_owner()));
         }
     }
 
     pub(super) fn add_unread(&mut self, UnreadEntry { entry, why: reason }: &UnreadEntry) {
-        let is_at_limit = matches!(reason, NotRead::TooManyBytes | NotRead::TooManyEntries);
-        let has_log_name =
-            from_offset(entry.name()).is_some() || self.logs.owner_by_name(entry) != Owner::Unknown;
         // Entries in the aside folder have already passed INV-11, and an unreadable partition has a
         // finding of its own.
         let is_partition = PartitionName::parse(&entry.entry).is_some()
@@ -196,7 +235,7 @@ impl<'a, 'b> FindingsBuilder<'a, 'b> {
         {
             return;
         }
-        let consequence = if is_at_limit || has_log_name || self.logs.has_losses() {
+        let consequence = if self.logs.has_losses() || self.may_be_forgotten(entry) {
             self.uncertain_consequence
         } else {
             Note
@@ -206,6 +245,26 @@ impl<'a, 'b> FindingsBuilder<'a, 'b> {
             .push(finding.with(remedy::make_readable()));
     }
 
+    /// Returns whether an unread entry may hold records that a start has since forgotten: it is in a
+    /// stray partition, or is named like a segment beyond the records of its directory.
+    fn may_be_forgotten(&self, entry: &Target) -> bool {
+        if PartitionName::parse(entry.top()).is_some_and(|name| name.state == PartitionState::Stray)
+        {
+            return true;
+        }
+        let parent = entry.parent();
+        if let Some(name) = from_offset(entry.name()).and_then(numbered)
+            && self.logs.served_by(&parent).is_some()
+            && let Ok(live_dir) = self.logs.directory(&parent)
+        {
+            let last = live_dir.bases_up_to(i64::MAX, ".log").next();
+            return last.is_none_or(|base| {
+                name.offset > base || name.offset == base && self.logs.is_lost(&live_dir, base)
+            });
+        }
+        false
+    }
+
     pub(super) fn finish(mut self) -> Vec<Finding> {
         let errors = self
             .new_findings
@@ -213,6 +272,7 @@ impl<'a, 'b> FindingsBuilder<'a, 'b> {
             .filter(|finding| finding.consequence() != Note);
         let reported: BTreeSet<&str> = errors.filter_map(Finding::path).collect();
         let mut all = Vec::new();
+        let mut carriers = BTreeSet::new();
         for finding in core::mem::take(&mut self.other_findings) {
             // Drop a note that would call an entry harmless although the search reports it.
             if finding.consequence() == Note
@@ -220,7 +280,7 @@ impl<'a, 'b> FindingsBuilder<'a, 'b> {
             {
                 continue;
             }
-            all.push(match self.replacement_remedy(&finding) {
+            all.push(match self.replacement_remedy(&finding, &mut carriers) {
                 Some(remedy) => finding.with(remedy),
                 None => finding,
             });
@@ -230,8 +290,13 @@ impl<'a, 'b> FindingsBuilder<'a, 'b> {
     }
 
     /// Returns a replacement for the remedy of another rule's finding, if the search has made that
-    /// remedy wrong.
-    fn replacement_remedy(&self, finding: &Finding) -> Option<Remedy> {
+    /// remedy wrong. A log may have thousands of findings, so only the first with each code gets the
+    /// actions; `carriers` tracks those.
+    fn replacement_remedy(
+        &self,
+        finding: &Finding,
+        carriers: &mut BTreeSet<Carrier>,
+    ) -> Option<Remedy> {
         if matches!(
             finding.code(),
             Code::NoAccess | Code::OwnedByRoot | Code::NodeRunning
@@ -249,6 +314,9 @@ impl<'a, 'b> FindingsBuilder<'a, 'b> {
             return Some(remedy::configure_nested_directory(inner));
         }
         let entry = entry?;
+        if finding.code() == Code::StrayPartition && self.taken_names.contains(entry.top()) {
+            return Some(remedy::free_the_name());
+        }
         let live_dir = Target::new(&entry.directory, entry.top());
         let concerns_segments = is_loss(finding)
             || matches!(
@@ -263,7 +331,16 @@ impl<'a, 'b> FindingsBuilder<'a, 'b> {
             .get(&live_dir)
             .filter(|_| concerns_segments))
         {
-            return self.remedies.get(*index).cloned();
+            let remedy = self.remedies.get(*index)?;
+            let is_first = carriers.insert(Carrier {
+                remedy: *index,
+                code: finding.code().name(),
+            });
+            return Some(if is_first {
+                remedy.clone()
+            } else {
+                remedy.in_words()
+            });
         }
         // These remedies rest on metadata that is about to change, or on files that are about to move.
         let needs_metadata = matches!(

@@ -19,8 +19,11 @@ use krabka_format_formatter::layout::{METADATA_PARTITION, METADATA_TOPIC};
 use krabka_format_formatter::partition_name::{PartitionName, PartitionState};
 
 use crate::metadata_log::image::Topics;
-use crate::node::search::{Content, Fingerprint, FoundDirectory, Look, NotRead, Search};
+use crate::node::search::{
+    Content, Difference, Extent, Fingerprint, FoundDirectory, Kept, Look, NotRead, Search, Tree,
+};
 use crate::node::{Checkpointed, partition_key};
+use crate::remedy::peers::Peers;
 use crate::startup::files::METADATA_TOPIC_ID;
 use crate::startup::{Listed, Start};
 
@@ -72,6 +75,13 @@ impl LogName<'_> {
     }
 }
 
+/// A segment that is missing or empty, although its time index has entries.
+pub(super) struct LostSegment<'a> {
+    pub(super) log: LogName<'a>,
+    /// The offsets up to the next segment.
+    pub(super) offsets: core::ops::Range<i64>,
+}
+
 pub(super) struct LiveLogs<'a> {
     pub(super) start: &'a Start<'a>,
     pub(super) search: &'a Search<'a>,
@@ -82,6 +92,11 @@ pub(super) struct LiveLogs<'a> {
     directory_cache: RefCell<BTreeMap<Target, Rc<FoundDirectory>>>,
     /// The logs, indexed by the first batch of each of their segments.
     by_first_batch: OnceCell<BTreeMap<Fingerprint, Vec<LogName<'a>>>>,
+    /// The segments of which only the time index remains, by the last timestamp in that index.
+    pub(super) lost_segments: OnceCell<BTreeMap<i64, Vec<LostSegment<'a>>>>,
+    /// The logs with which each directory has a segment in common.
+    pub(super) shared_segments: RefCell<BTreeMap<Target, BTreeSet<LogName<'a>>>>,
+    extent_cache: RefCell<BTreeMap<Target, Extent>>,
 }
 
 impl<'a> LiveLogs<'a> {
@@ -100,6 +115,9 @@ impl<'a> LiveLogs<'a> {
             directories_by_name: OnceCell::new(),
             directory_cache: RefCell::default(),
             by_first_batch: OnceCell::new(),
+            lost_segments: OnceCell::new(),
+            shared_segments: RefCell::default(),
+            extent_cache: RefCell::default(),
         }
     }
 
@@ -128,6 +146,14 @@ impl<'a> LiveLogs<'a> {
     pub(super) fn incomplete_logs(&self) -> impl Iterator<Item = LogName<'a>> {
         let all = self.directories_by_name().keys().copied();
         all.filter(|log| *log == METADATA || self.is_missing_records(*log))
+    }
+
+    /// Lists the partitions that have a directory.
+    pub(super) fn partitions(&self) -> impl Iterator<Item = LogName<'a>> {
+        self.directories_by_name()
+            .keys()
+            .copied()
+            .filter(|log| *log != METADATA)
     }
 
     pub(super) fn has_losses(&self) -> bool {
@@ -176,6 +202,75 @@ impl<'a> LiveLogs<'a> {
         let found = Rc::new(self.search.directory(target)?);
         (self.directory_cache.borrow_mut()).insert(target.clone(), Rc::clone(&found));
         Ok(found)
+    }
+
+    /// Lists an entry and everything below it.
+    pub(super) fn tree(&self, entry: &Target) -> Tree {
+        let mut tree = Tree::default();
+        self.search.add_to(&mut tree, entry);
+        tree
+    }
+
+    pub(super) fn extent(&self, file: &Target) -> Result<Extent, NotRead> {
+        if let Some(extent) = self.extent_cache.borrow().get(file) {
+            return Ok(extent.clone());
+        }
+        let extent = self.search.extent(file)?;
+        self.extent_cache
+            .borrow_mut()
+            .insert(file.clone(), extent.clone());
+        Ok(extent)
+    }
+
+    /// Returns the offset of the first batch in a directory. Without batches, no offset is served.
+    pub(super) fn first_offset(&self, directory: &FoundDirectory) -> Result<i64, NotRead> {
+        for file in directory.segments().values() {
+            if let Content::Batches(first) = self.search.content(file, Look::Glance)? {
+                return Ok(first.offset);
+            }
+        }
+        Ok(i64::MAX)
+    }
+
+    /// Returns the log end offset of a directory. An empty last segment ends at its base offset.
+    pub(super) fn end_offset(&self, directory: &FoundDirectory) -> Result<i64, NotRead> {
+        match directory.segments().pop_last() {
+            Some((base, last)) => Ok(self.extent(&last)?.end().unwrap_or(base)),
+            None => Ok(0),
+        }
+    }
+
+    /// Returns whether other nodes may have a replica of the log.
+    pub(super) fn has_peers(&self, log: LogName<'_>) -> bool {
+        match self.start.replica(log.topic, log.partition) {
+            Some(replica) => replica.peers != Peers::None,
+            None => !self.start.is_only_voter(),
+        }
+    }
+
+    /// Returns whether the metadata is readable, and no log is missing records.
+    pub(super) fn are_complete(&self) -> bool {
+        self.topics().is_some() && !self.has_losses()
+    }
+
+    /// Returns whether retention or compaction explains every record that a log lacks.
+    pub(super) fn has_removed(
+        &self,
+        log: LogName<'_>,
+        live_dir: &FoundDirectory,
+        kept: Kept<'_>,
+        difference: &Difference,
+    ) -> bool {
+        let Some(last) = difference.lacking.as_ref().map(|offsets| *offsets.end()) else {
+            return false;
+        };
+        let first_base = kept.segments.keys().next().copied();
+        let is_expired = Some(last) < live_dir.first_epoch_offset.min(first_base);
+        // The cleaner never touches the active segment.
+        let is_compacted = last < self.compacted_to(log, &live_dir.target)
+            && Some(&last) < kept.segments.keys().next_back()
+            && !difference.has_absent;
+        !difference.has_others && (is_expired || is_compacted)
     }
 
     /// Returns the live directories of a log. Kafka fails to start if there are several.

@@ -3,7 +3,8 @@
 //!
 //! A directory is *in service*, or *live*, if Kafka loads it as a log. Guarantees:
 //!
-//! - Records return only to a log that the evidence identifies as their owner.
+//! - Records return only if the disks show that they belong to the log and are missing from it,
+//!   unless the user accepts old records (INV-13).
 //! - No remedy of any rule sets aside a readable record that the log in service lacks, unless the
 //!   user accepts that exact loss (INV-11).
 //!
@@ -19,7 +20,10 @@
 //! | `comparison`, `whole_directory`, `segments`, `recovery` | whether the records come back, and how |
 //! | `findings` | the findings, and what they replace |
 //! | `aside` | the folders into which repairs move entries |
-//! | `guard` | INV-11, which every remedy passes |
+//! | `copies` | which of two directories of a log is current |
+//! | `guard` | the check that every remedy passes |
+//! | `losses` | INV-11: the records that a remedy takes out of service |
+//! | `old_records`, `evidence` | INV-13: the records that a remedy puts into service, and their evidence |
 //! | `problems`, `remedies` | the messages that these files share |
 //!
 //! Unlike the other rules, these read files on demand, because each comparison decides which files
@@ -27,11 +31,15 @@
 
 mod aside;
 mod comparison;
+mod copies;
+mod evidence;
 mod findings;
 mod found_files;
 mod guard;
 mod logs;
+mod losses;
 mod nested;
+mod old_records;
 mod owner;
 pub(crate) mod problems;
 mod recovery;
@@ -55,11 +63,10 @@ use crate::node::search::{Search, Tree};
 use crate::startup::misplaced_records::remedies::Obstacle;
 use findings::FindingsBuilder;
 use found_files::{FoundFile, FoundFiles};
-use guard::Guard;
 use logs::{LiveLogs, METADATA};
 
+pub(super) use copies::{compare_recency, has_all_records};
 pub(crate) use guard::Guarded;
-pub(super) use guard::has_all_records;
 
 /// The entries to search. Live directories that hold only Kafka's own files are skipped, so a
 /// healthy node needs no extra reads.
@@ -122,7 +129,7 @@ impl SearchRoots {
     }
 }
 
-/// Adds findings about misplaced records, and passes all findings through the INV-11 guard.
+/// Adds findings about misplaced records, and passes all findings through the guard.
 pub(crate) fn check(
     start: &Start<'_>,
     search: &Search<'_>,
@@ -142,13 +149,12 @@ pub(crate) fn check(
     // Reset the read budget. Otherwise a large stray directory could leave the guard unable to
     // approve the move of a small file.
     search.renew();
-    Guard::new(logs).check_all(findings)
+    guard::check_all(logs, findings)
 }
 
 fn check_tree<'a>(logs: &LiveLogs<'a>, tree: &Tree, builder: &mut FindingsBuilder<'a, '_>) {
     let mut found = FoundFiles::default();
     let mut log_directories = Vec::new();
-    let mut of_other_nodes = Vec::new();
     for directory in &tree.directories {
         let target = &directory.target;
         if log_directories.iter().any(|outer| target.is_within(outer)) {
@@ -166,13 +172,13 @@ fn check_tree<'a>(logs: &LiveLogs<'a>, tree: &Tree, builder: &mut FindingsBuilde
         if !is_loaded && id.is_some_and(is_given) {
             // A dedicated metadata log directory may have the node's other ones in it.
             log_directories.push(target.clone());
+        } else if let Some(owner) = nested::other_node(logs, directory) {
+            builder.add_other_node(target, &owner);
+            log_directories.push(target.clone());
         } else if nested::is_real_log_directory(logs, directory) {
             builder.add_nested_directory(target);
             log_directories.push(target.clone());
         } else {
-            if nested::is_of_another_node(logs, directory) {
-                of_other_nodes.push(target);
-            }
             found.add(logs, directory);
         }
     }
@@ -182,7 +188,13 @@ fn check_tree<'a>(logs: &LiveLogs<'a>, tree: &Tree, builder: &mut FindingsBuilde
     for (log, mut found_files) in found.by_log {
         // A restore sets the old metadata log aside on purpose.
         found_files.retain(|found_file| log != METADATA || !found_file.is_aside());
-        let obstacle = location_obstacle(&found_files, &of_other_nodes)
+        // Renaming a symbolic link would not move its records.
+        let is_linked =
+            |found: &FoundFile<'_>| found.directory.linked_files.contains(found.file.name());
+        let obstacle = found_files
+            .iter()
+            .any(is_linked)
+            .then_some(Obstacle::Link)
             .or(has_layout_error.then_some(Obstacle::OtherError));
         match comparison::compare_with_log(logs, log, &found_files, obstacle) {
             Ok(outcome) => builder.add_comparison(log, outcome),
@@ -198,24 +210,5 @@ fn check_tree<'a>(logs: &LiveLogs<'a>, tree: &Tree, builder: &mut FindingsBuilde
     builder.add_unowned(&found.unowned);
     for unread in tree.unread.iter().chain(&found.unreadable.unread) {
         builder.add_unread(unread);
-    }
-}
-
-/// Returns why files cannot be moved from where they are. Another node's log directory is never
-/// touched (INV-13), and renaming a symbolic link would not move its records.
-fn location_obstacle(files: &[FoundFile<'_>], of_other_nodes: &[&Target]) -> Option<Obstacle> {
-    let is_of_other_node = |found: &FoundFile<'_>| {
-        of_other_nodes
-            .iter()
-            .any(|outer| found.file.is_within(outer))
-    };
-    let is_linked =
-        |found: &FoundFile<'_>| found.directory.linked_files.contains(found.file.name());
-    if files.iter().any(is_of_other_node) {
-        Some(Obstacle::OtherNode)
-    } else if files.iter().any(is_linked) {
-        Some(Obstacle::Link)
-    } else {
-        None
     }
 }

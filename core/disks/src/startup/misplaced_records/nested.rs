@@ -1,12 +1,14 @@
-//! Detects a whole log directory below the configured one, as after a change of the mount path.
-//!
-//! The fix is then to correct the path, so its partitions must not be moved one by one.
+//! Detects a whole log directory below the configured one, which is this node's after a change
+//! of the mount path, or another node's. In both cases the fix is to correct a path, so its
+//! partitions must not be moved one by one.
 
 use alloc::string::String;
 
 use krabka_format_formatter::diagnostics::Target;
 use krabka_format_formatter::layout::{METADATA_PARTITION, is_aside};
+use krabka_format_formatter::meta_properties::FILE_NAME;
 use krabka_format_formatter::partition_name::PartitionName;
+use krabka_format_formatter::shown::Shown;
 
 use super::logs::LiveLogs;
 use crate::node::LoadedLog;
@@ -57,10 +59,40 @@ fn has_records(logs: &LiveLogs<'_>, directory: &Target) -> Option<bool> {
     Some(false)
 }
 
-/// Returns whether a directory is a log directory of another node, or of another cluster.
-pub(super) fn is_of_another_node(logs: &LiveLogs<'_>, inner: &FoundDirectory) -> bool {
-    inner.marker.as_ref().is_some_and(|marker| {
-        Some(marker.node_id()) != logs.start.node_id
-            || Some(marker.cluster_id_text()) != logs.start.cluster_id()
-    })
+/// The owner of a log directory that is not known to be this node's.
+#[derive(derive_more::Display)]
+pub(super) enum OtherNode {
+    #[display("node {_0}")]
+    SameCluster(i32),
+    #[display("node {node_id} of another cluster ({})", Shown(cluster_id))]
+    OtherCluster { node_id: i32, cluster_id: String },
+    #[display("an unknown node (its meta.properties is unreadable)")]
+    Unknown,
+}
+
+/// Returns the owner of `inner`, if it is a log directory of another node or cluster.
+pub(super) fn other_node(logs: &LiveLogs<'_>, inner: &FoundDirectory) -> Option<OtherNode> {
+    // A repair keeps the `meta.properties` that it has replaced in `ASIDE/ID/moved`.
+    let is_repair_folder =
+        inner.target.name() == "moved" && is_aside(&inner.target.parent().parent().entry);
+    if inner.target.entry.is_empty() || is_repair_folder {
+        return None;
+    }
+    let Some(marker) = &inner.marker else {
+        let has_logs = inner
+            .directories
+            .iter()
+            .any(|name| PartitionName::parse(name).is_some());
+        return (has_logs && inner.files.contains(FILE_NAME)).then_some(OtherNode::Unknown);
+    };
+    let node_id = marker.node_id();
+    let cluster_id = marker.cluster_id_text();
+    if logs.start.cluster_id().is_some_and(|own| own != cluster_id) {
+        return Some(OtherNode::OtherCluster {
+            node_id,
+            cluster_id: cluster_id.into(),
+        });
+    }
+    let is_other = logs.start.node_id.is_some_and(|own| own != node_id);
+    is_other.then_some(OtherNode::SameCluster(node_id))
 }

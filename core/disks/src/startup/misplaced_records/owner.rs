@@ -1,17 +1,17 @@
 //! Determines which log a misplaced file or directory belongs to.
 //!
-//! A batch does not name its partition, so the evidence is the topic id, the path, a shared batch
-//! or a leftover time index. Ambiguous evidence gives [`Owner::Unknown`], because records in the
-//! wrong partition are worse than records out of service.
+//! A batch does not name its partition, so the clues are the topic id, the path, a shared batch or
+//! a leftover time index. Ambiguous clues give [`Owner::Unknown`]. An owner only selects the log to
+//! compare with: `evidence` decides whether the records may return without consent.
 
+use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
 use krabka_format_formatter::diagnostics::Target;
 use krabka_format_formatter::layout::METADATA_PARTITION;
 
-use super::logs::{LiveLogs, LogName, METADATA};
+use super::logs::{LiveLogs, LogName, LostSegment, METADATA};
 use crate::metadata_log::image::Topic;
-use crate::node::names::numbered;
 use crate::node::search::{Content, Fingerprint, FoundDirectory, Look, NotRead};
 use crate::node::segment_file;
 use crate::startup::files::METADATA_TOPIC_ID;
@@ -108,7 +108,7 @@ impl<'a> LiveLogs<'a> {
         let Some((base, last)) = segments.last_key_value() else {
             return Ok(None);
         };
-        let end = self.search.extent(last)?.end().unwrap_or(*base);
+        let end = self.extent(last)?.end().unwrap_or(*base);
         let all = topic.partitions.iter().map(|(partition, _)| LogName {
             topic: &topic.name,
             partition,
@@ -134,37 +134,52 @@ impl<'a> LiveLogs<'a> {
         }
         // A moved segment leaves its time index behind, whose last entry is the segment's latest
         // timestamp.
-        let mut latest_time_ms = None;
-        let mut matching = Vec::new();
+        let lost_segments = self.lost_segments.get_or_init(|| self.find_lost_segments());
+        if lost_segments.is_empty() {
+            return Ok(Owner::Unknown);
+        }
+        let candidates = lost_segments
+            .get(&self.extent(file)?.latest_time_ms)
+            .into_iter()
+            .flatten();
+        let matching = candidates.filter(|lost| lost.offsets.contains(&first.offset));
+        Ok(exactly_one(matching).map_or(Owner::Unknown, |lost| Owner::Log(lost.log)))
+    }
+
+    /// Reads each orphaned time index once. An unreadable index matches no file.
+    fn find_lost_segments(&self) -> BTreeMap<i64, Vec<LostSegment<'a>>> {
+        let mut by_time: BTreeMap<_, Vec<_>> = BTreeMap::new();
         for log in self.incomplete_logs() {
-            for live_dir in self.live_dirs(log)? {
-                let Some(base) = self.lost_segment_at(&live_dir, first.offset) else {
-                    continue;
-                };
-                if latest_time_ms.is_none() {
-                    latest_time_ms = Some(self.search.extent(file)?.latest_time_ms);
-                }
-                let index = live_dir.target.file(&segment_file(base, "timeindex"));
-                if self.search.last_time_ms(&index)? == latest_time_ms {
-                    matching.push(log);
+            for live_dir in self.live_dirs(log).unwrap_or_default() {
+                let mut next_base = i64::MAX;
+                for base in live_dir.bases_up_to(i64::MAX, ".timeindex") {
+                    let index = live_dir.target.file(&segment_file(base, "timeindex"));
+                    if self.is_lost(&live_dir, base)
+                        && let Ok(Some(time_ms)) = self.search.last_time_ms(&index)
+                    {
+                        let offsets = base..next_base;
+                        by_time
+                            .entry(time_ms)
+                            .or_default()
+                            .push(LostSegment { log, offsets });
+                    }
+                    next_base = base;
                 }
             }
         }
-        Ok(exactly_one(matching.into_iter()).map_or(Owner::Unknown, Owner::Log))
+        by_time
     }
 
     /// Returns the base offset of the segment that held `offset`, if only its time index remains.
     pub(super) fn lost_segment_at(&self, live_dir: &FoundDirectory, offset: i64) -> Option<i64> {
-        let mut files = live_dir
-            .files
-            .iter()
-            .rev()
-            .filter_map(|name| numbered(name));
-        let index = files.find(|file| file.suffix == ".timeindex" && file.offset <= offset)?;
-        let segment = &segment_file(index.offset, "log");
-        let is_lost =
-            !live_dir.has(segment) || self.search.size(&live_dir.target.file(segment)) == Ok(0);
-        is_lost.then_some(index.offset)
+        let base = live_dir.bases_up_to(offset, ".timeindex").next()?;
+        self.is_lost(live_dir, base).then_some(base)
+    }
+
+    /// Returns whether a segment is missing or empty.
+    pub(super) fn is_lost(&self, live_dir: &FoundDirectory, base: i64) -> bool {
+        let segment = &segment_file(base, "log");
+        !live_dir.has(segment) || self.search.size(&live_dir.target.file(segment)) == Ok(0)
     }
 }
 

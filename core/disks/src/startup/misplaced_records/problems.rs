@@ -17,6 +17,8 @@ problems! {
     log_directory_below() => LogDirectoryBelow,
         "is a log directory with records, and the given one around it has none. Kafka does not look \
          into it";
+    other_log_directory(owner: Detail<'_>) => LogDirectoryBelow,
+        "is the log directory of {owner}. This node does not serve its records";
     not_searched(why: Detail<'_>) => NotSearched, "was not searched for records: {why}";
     outdated_copy(log: Detail<'_>) => OutdatedCopy,
         "is an earlier copy of {log}, from before retention or compaction";
@@ -25,5 +27,7 @@ problems! {
         logs "is not in the form of topic-partition";
     aside_removable() => SetAside, "has what repairs have set aside. The node has every record in it";
     aside_with_records(loss: Detail<'_>) => SetAside, "has what repairs have set aside. {loss}";
+    aside_with_other_node(path: Shown<'_>, owner: Detail<'_>) => SetAside,
+        "has what repairs have set aside. {path} is the log directory of {owner}";
     aside_unfinished(repair: Shown<'_>) => SetAside, "has the unfinished repair {repair}";
 }

@@ -7,7 +7,7 @@ use alloc::vec::Vec;
 use krabka_format_formatter::diagnostics::{Action, Target};
 
 use crate::node::search::NotRead;
-use crate::startup::misplaced_records::remedies::Obstacle;
+use crate::startup::misplaced_records::remedies::{Doubt, Obstacle};
 
 /// The actions that put misplaced records back into a log.
 pub(super) struct RecoveryPlan {
@@ -16,9 +16,8 @@ pub(super) struct RecoveryPlan {
     pub(super) actions: Vec<Action>,
     /// The end offset of the log before the recovery.
     pub(super) former_end: i64,
-    /// True if deleted records may be served again, because the node no longer knows of the
-    /// deletion.
-    pub(super) revives_deleted: bool,
+    /// Why the plan needs consent. It then leaves its sources intact.
+    pub(super) doubt: Option<Doubt>,
 }
 
 /// Why there is no plan.

@@ -11,6 +11,8 @@ use krabka_format_formatter::diagnostics::{Action, Condition, Remedy, Target};
 use krabka_format_formatter::layout::is_aside;
 use krabka_format_formatter::shown::{Shown, counted};
 
+use crate::node::search::NotRead;
+
 /// Why records are not put back.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Obstacle {
@@ -19,11 +21,48 @@ pub(crate) enum Obstacle {
     CopiesDiffer,
     Damaged,
     OpenTransaction,
-    MayBeCompacted,
-    OtherNode,
     Link,
     NoDestination,
+    /// A directory with another topic id has the name of the log.
+    NameTaken,
     OtherError,
+}
+
+/// Why a repair needs `--accept-old-records`. It displays as what may come back.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+pub(crate) enum Doubt {
+    #[error(
+        "Only a name ties these records to the partition. They may belong to an earlier topic of this \
+         name, or to another cluster, and deleted records may come back."
+    )]
+    Origin,
+    #[error("The records probably belong to a deleted topic of this name, or to another cluster.")]
+    OtherTopicId,
+    #[error(
+        "The disks do not show that the partition should have all these records. Expired or deleted \
+         records may come back."
+    )]
+    Deleted,
+    #[error("The topic is compacted, so old values and deleted keys may come back.")]
+    Compacted,
+    #[error(
+        "The copy that would be served is older than the partition's last state. Expired records, \
+         deleted records and deleted keys may come back."
+    )]
+    OlderCopy,
+    #[error("The log end offset would go back, so offsets would be used a second time.")]
+    LowerEnd,
+    #[error("Records that clients have deleted from partitions on this disk may come back.")]
+    StartOffsets,
+    #[error(
+        "The disks do not show that this is the node's latest metadata log. With an older log, deleted \
+         topics, users and ACLs come back, and newer partitions become stray."
+    )]
+    Metadata,
+    #[error(
+        "Deleted or foreign records may come back. A file that could rule this out was not read: {0}."
+    )]
+    NotRead(#[from] NotRead),
 }
 
 /// The records that would go out of service with one file. It displays as a sentence.
@@ -32,12 +71,18 @@ pub(crate) enum Obstacle {
 pub(crate) struct Loss {
     entry: Target,
     description: String,
+    /// True if retention or compaction explains why the log lacks the records.
+    pub(super) is_outdated: bool,
 }
 
 impl Loss {
     fn new(entry: &Target, description: String) -> Self {
         let entry = entry.clone();
-        Self { entry, description }
+        Self {
+            entry,
+            description,
+            is_outdated: false,
+        }
     }
 
     pub(crate) fn records(file: &Target, offsets: &RangeInclusive<i64>) -> Self {
@@ -61,29 +106,80 @@ impl Loss {
     }
 }
 
-/// Returns records to their log, with a warning for each risk that the disks cannot rule out.
-pub(crate) fn put_back(actions: Vec<Action>, revives_deleted: bool) -> Remedy {
-    let mut advice = String::from("The records are on these disks: put them back.");
-    if revives_deleted {
-        advice.push_str(" Deleted records among them may be served again.");
-    }
-    if actions
-        .iter()
-        .any(|action| matches!(action, Action::Write { .. }))
-    {
-        advice.push_str(" They have no topic id, so be sure that they are not of an earlier topic of this name.");
-    }
-    let remedy = Remedy::say(advice);
-    Remedy {
-        condition: Condition::PutsBack,
-        ..remedy.by(actions)
+/// Returns records to their log. With a doubt, the actions must leave their sources intact.
+pub(crate) fn put_back(actions: Vec<Action>, doubt: Option<&Doubt>) -> Remedy {
+    match doubt {
+        None => Remedy {
+            advice: "The records are on these disks: put them back.".into(),
+            actions,
+            condition: Condition::PutsBack,
+        },
+        Some(doubt) => {
+            let advice = "If this is a backup, move it out of the log directory. repair can copy the records back, \
+                          but only with your consent.";
+            with_consent(Remedy::say(advice).by(actions), doubt)
+        }
     }
 }
 
-pub(crate) fn put_metadata_back(actions: Vec<Action>) -> Remedy {
-    let mut remedy = put_back(actions, false);
-    remedy.advice.push_str(" If they are an old backup, or were set aside on purpose, move them out of the log directory instead.");
-    remedy
+/// Makes a remedy depend on `--accept-old-records`.
+pub(crate) fn with_consent(remedy: Remedy, doubt: &Doubt) -> Remedy {
+    Remedy {
+        advice: format!("{} {doubt}", remedy.advice),
+        actions: remedy.actions,
+        condition: Condition::OldRecordsAccepted,
+    }
+}
+
+pub(crate) fn undecided(doubt: &Doubt) -> Remedy {
+    Remedy::say(format!(
+        "No command is safe here, so keep all files. {doubt} Decide which copy is obsolete, move it out of \
+         the log directory, and run doctor again."
+    ))
+}
+
+pub(crate) fn move_backup_out() -> Remedy {
+    Remedy::say(
+        "Move it out of the log directory, and keep it. It may hold records that this node does not serve, \
+         such as a backup from before retention or compaction.",
+    )
+}
+
+pub(crate) fn decide_then_move_out() -> Remedy {
+    Remedy::say(
+        "Decide whether you want its records back: another finding has the command. Then move it out of \
+         the log directory, and keep it.",
+    )
+}
+
+pub(crate) fn free_the_name() -> Remedy {
+    Remedy::say(
+        "Another directory has the right topic id. Keep this partition directory, but move it out of the log \
+         directory. Then run doctor again.",
+    )
+}
+
+pub(crate) fn hide_mount() -> Remedy {
+    Remedy::say(
+        "It is a mount point or a read-only snapshot, which repair cannot move. Unmount it, or hide the \
+         snapshot directory (ZFS: snapdir=hidden). Or use a subdirectory of the volume as the log directory.",
+    )
+}
+
+pub(crate) fn separate_nodes(directory: &Target, owner: &dyn Display) -> Remedy {
+    Remedy::say(format!(
+        "{} is the log directory of {owner}, so repair never moves it. Do not delete it. If it is a \
+         copy, move it out of the log directory. If that node uses it, stop that node first, and configure the new path there.",
+        Shown(&directory.path())
+    ))
+}
+
+pub(crate) fn inspect_first(entry: &Target, reason: &NotRead) -> Remedy {
+    Remedy::say(format!(
+        "Do not remove it: {} may hold records or another node's log directory, and was not read: {reason}. \
+         If no node uses it, move it out of the log directory.",
+        Shown(&entry.path())
+    ))
 }
 
 pub(crate) fn keep(obstacle: Obstacle) -> Remedy {
@@ -95,10 +191,13 @@ pub(crate) fn keep(obstacle: Obstacle) -> Remedy {
         Obstacle::OpenTransaction => {
             "the end of a transaction is missing, so aborted records could be served"
         }
-        Obstacle::MayBeCompacted => "compaction may have removed them on purpose",
-        Obstacle::OtherNode => "some are in a log directory of another node",
         Obstacle::Link => "some are behind a symbolic link",
         Obstacle::NoDestination => "the log has no place for them on this disk",
+        Obstacle::NameTaken => {
+            return Remedy::say(
+                "Keep it. A directory with another topic id is in its place: fix that finding first.",
+            );
+        }
         Obstacle::OtherError => {
             return Remedy::say("Keep it. Mend the other faults, and run doctor again.");
         }
@@ -193,6 +292,12 @@ pub(crate) fn remove_aside() -> Remedy {
 
 pub(crate) fn keep_aside() -> Remedy {
     Remedy::say("Keep the folder, unless you can do without those records.")
+}
+
+pub(crate) fn return_to_other_node() -> Remedy {
+    Remedy::say(
+        "Keep the folder. Move that directory to a path outside this log directory, and configure that path on its node.",
+    )
 }
 
 pub(crate) fn resume_repair() -> Remedy {

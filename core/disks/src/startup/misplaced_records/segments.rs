@@ -13,8 +13,9 @@ use krabka_format_formatter::layout::{LEADER_EPOCHS, PARTITION_METADATA};
 
 use super::found_files::FoundFile;
 use super::logs::{LiveLogs, LogName, METADATA};
+use super::old_records;
 use super::recovery::{PlanError, RecoveryPlan};
-use crate::node::names::snapshot_in;
+use crate::node::names::{is_kafkas, snapshot_in};
 use crate::node::search::{Content, Extent, FoundDirectory, Kept, NotRead, Segments};
 use crate::node::segment_file;
 use crate::remedy::partitions::topic_id_file;
@@ -28,6 +29,8 @@ struct Candidate<'a> {
     base: i64,
     end: i64,
     extent: Extent,
+    /// True if the file is part of a backup, or cannot be moved.
+    must_stay: bool,
 }
 
 /// Candidates are placed by offset, the longest first. Among equal files, the cheapest to move wins.
@@ -45,7 +48,6 @@ struct SimulatedLog<'a, 'b> {
     log: LogName<'a>,
     live_dir: &'b FoundDirectory,
     segments: Segments,
-    extents: BTreeMap<Target, Extent>,
     returned: Vec<Candidate<'b>>,
     /// The live segments that will be set aside.
     replaced: Segments,
@@ -65,7 +67,6 @@ pub(super) fn plan<'a>(
         log,
         live_dir,
         segments,
-        extents: BTreeMap::new(),
         returned: Vec::new(),
         replaced: Segments::new(),
     };
@@ -84,7 +85,7 @@ pub(super) fn plan<'a>(
     candidates.sort_by_key(|candidate| PlacementOrder {
         base: candidate.base,
         end: Reverse(candidate.end),
-        transfer: candidate.transfer(live_dir),
+        transfer: candidate.transfer(live_dir, candidate.must_stay),
         path_length: candidate.found_file.file.entry.len(),
     });
     let (broken, valid): (Vec<_>, Vec<_>) = candidates
@@ -103,21 +104,34 @@ pub(super) fn plan<'a>(
         return Err(obstacle.into());
     }
     simulation.require_free_destinations()?;
-    let mut plan = simulation.plan_preparation(former_end)?;
-    for (name, snapshot) in snapshots {
-        snapshot.add_to(&mut plan, live_dir, name);
-    }
-    for segment in &simulation.returned {
-        segment.add_to(&mut plan, live_dir, &segment_file(segment.base, "log"));
-    }
-    Ok(plan)
+    let preparation = simulation.plan_preparation(former_end)?;
+    let plan_with = |doubt| {
+        let mut plan = RecoveryPlan {
+            sources: BTreeSet::new(),
+            actions: preparation.clone(),
+            former_end,
+            doubt,
+        };
+        for (name, snapshot) in &snapshots {
+            snapshot.add_to(&mut plan, live_dir, name);
+        }
+        for segment in &simulation.returned {
+            segment.add_to(&mut plan, live_dir, &segment_file(segment.base, "log"));
+        }
+        plan
+    };
+    let plain = plan_with(None);
+    Ok(match old_records::check(logs, &plain.actions) {
+        Ok(()) => plain,
+        Err(doubt) => plan_with(Some(doubt)),
+    })
 }
 
 impl Candidate<'_> {
-    fn transfer(&self, live_dir: &FoundDirectory) -> Transfer {
+    fn transfer(&self, live_dir: &FoundDirectory, keeps_source: bool) -> Transfer {
         if self.extent.is_gzipped {
             Transfer::Unpack
-        } else if self.found_file.file.directory == live_dir.target.directory {
+        } else if !keeps_source && self.found_file.file.directory == live_dir.target.directory {
             Transfer::Rename
         } else {
             Transfer::Copy
@@ -126,7 +140,8 @@ impl Candidate<'_> {
 
     fn add_to(&self, plan: &mut RecoveryPlan, live_dir: &FoundDirectory, name: &str) {
         let from = &self.found_file.file;
-        let by = self.transfer(live_dir);
+        let keeps_source = self.must_stay || plan.doubt.is_some();
+        let by = self.transfer(live_dir, keeps_source);
         plan.sources
             .insert(self.found_file.reported_entry().clone());
         if *from == live_dir.target.file(name) {
@@ -138,39 +153,28 @@ impl Candidate<'_> {
             size: self.extent.size,
             by,
         });
-        // Set the source of a copy aside. It would look like lost records again once retention has
-        // deleted the segment.
-        if by != Transfer::Rename && !self.found_file.is_aside() {
+        // A source that Kafka would load beside its copy cannot stay.
+        let is_loaded = from.parent() == live_dir.target && is_kafkas(from.name());
+        if by != Transfer::Rename && (is_loaded || !keeps_source && !self.found_file.is_aside()) {
             plan.actions.push(Action::Replace(from.clone()));
         }
     }
 }
 
 impl<'b> SimulatedLog<'_, 'b> {
-    fn extent(&mut self, file: &Target) -> Result<Extent, NotRead> {
-        if let Some(extent) = self.extents.get(file) {
-            return Ok(extent.clone());
-        }
-        let extent = self.logs.search.extent(file)?;
-        self.extents.insert(file.clone(), extent.clone());
-        Ok(extent)
-    }
-
     /// Returns the offset that the next record would get.
-    fn end(&mut self) -> Result<i64, NotRead> {
+    fn end(&self) -> Result<i64, NotRead> {
         let Some((base, last)) = self.segments.last_key_value() else {
             return Ok(0);
         };
-        let base = *base;
-        let last = last.clone();
-        Ok(self.extent(&last)?.end().unwrap_or(base))
+        Ok(self.logs.extent(last)?.end().unwrap_or(*base))
     }
 
     /// Returns the last segment with records before an offset.
-    fn segment_before(&mut self, mut offset: i64) -> Result<Option<Extent>, NotRead> {
+    fn segment_before(&self, mut offset: i64) -> Result<Option<Extent>, NotRead> {
         while let Some((base, file)) = self.segments.range(..offset).next_back() {
             offset = *base;
-            let extent = self.extent(&file.clone())?;
+            let extent = self.logs.extent(file)?;
             if extent.last.is_some() {
                 return Ok(Some(extent));
             }
@@ -178,8 +182,8 @@ impl<'b> SimulatedLog<'_, 'b> {
         Ok(None)
     }
 
-    fn candidate(&mut self, found_file: &'b FoundFile<'b>) -> Result<Candidate<'b>, NotRead> {
-        let mut extent = self.extent(&found_file.file)?;
+    fn candidate(&self, found_file: &'b FoundFile<'b>) -> Result<Candidate<'b>, NotRead> {
+        let mut extent = self.logs.extent(&found_file.file)?;
         let first = extent.first.as_ref().map(|batch| batch.base_offset);
         let first = first.or(found_file.named_offset).unwrap_or(0);
         // After compaction, a segment's first record may lie beyond the base offset in its name.
@@ -190,7 +194,12 @@ impl<'b> SimulatedLog<'_, 'b> {
         let end = extent.end().unwrap_or(base);
         // An index stores the distance from the first offset in 32 bits.
         extent.is_broken |= i32::try_from(end.saturating_sub(base)).is_err();
+        let source = found_file.directory;
+        let is_backup = source.is_whole_log()
+            && !found_file.is_aside()
+            && self.logs.served_by(&source.target).is_none();
         Ok(Candidate {
+            must_stay: is_backup || !self.logs.search.can_move_from(&source.target),
             found_file,
             base,
             end,
@@ -292,7 +301,7 @@ impl<'b> SimulatedLog<'_, 'b> {
 
     /// Returns the base offsets of the segments that Kafka must recover. Only recovery rebuilds the
     /// index of aborted transactions, and a transaction may end in a later segment.
-    fn segments_to_recover(&mut self) -> Result<BTreeSet<i64>, PlanError> {
+    fn segments_to_recover(&self) -> Result<BTreeSet<i64>, PlanError> {
         let mut recovered: BTreeSet<i64> =
             self.returned.iter().map(|incoming| incoming.base).collect();
         let Some(first) = self
@@ -304,7 +313,7 @@ impl<'b> SimulatedLog<'_, 'b> {
         };
         let mut open_at = None;
         for (base, file) in self.segments.clone().split_off(&first.base) {
-            let extent = self.extent(&file)?;
+            let extent = self.logs.extent(&file)?;
             let may_lack_marker = open_at
                 .is_some_and(|end| extent.is_broken || base > end && !self.is_compacted_at(end));
             if may_lack_marker {
@@ -321,7 +330,7 @@ impl<'b> SimulatedLog<'_, 'b> {
     }
 
     /// Plans the actions that precede the return of the first file.
-    fn plan_preparation(&mut self, former_end: i64) -> Result<RecoveryPlan, PlanError> {
+    fn plan_preparation(&mut self, former_end: i64) -> Result<Vec<Action>, PlanError> {
         let live_dir = self.live_dir;
         let log = self.log;
         let first = self.returned.first().map_or(0, |incoming| incoming.base);
@@ -372,17 +381,6 @@ impl<'b> SimulatedLog<'_, 'b> {
         let leaving = auxiliary.chain(self.replaced.values().cloned());
         let mut actions: Vec<Action> = leaving.map(Action::Replace).collect();
         actions.extend(new_id.map(|id| topic_id_file(&live_dir.target, id)));
-        let is_before_start = live_dir
-            .first_epoch_offset
-            .is_none_or(|start| first < start);
-        let may_be_compacted = self.is_compacted_at(first) && !self.logs.is_missing_records(log);
-        let knows_start =
-            log == METADATA || self.logs.first_needed_offset(log, &live_dir.target) > 0;
-        Ok(RecoveryPlan {
-            sources: BTreeSet::new(),
-            actions,
-            former_end,
-            revives_deleted: may_be_compacted || !knows_start && (has_restarted || is_before_start),
-        })
+        Ok(actions)
     }
 }

@@ -1,23 +1,27 @@
 //! Plans the return of a whole directory.
 //!
 //! This applies only if the log has no live directory, or one that has never held a record, so
-//! replacing it loses nothing. Of several copies, one must have all records of the others, because
-//! copies are never merged.
+//! replacing it loses nothing. The most recent copy is chosen. Of equally recent copies, one must
+//! have all records of the others, because copies are never merged.
 
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
 use krabka_format_formatter::diagnostics::{Action, Target, Transfer};
-use krabka_format_formatter::layout::{CLEANER_OFFSETS, PARTITION_METADATA, ZERO_CHECKPOINT};
+use krabka_format_formatter::layout::{
+    CLEANER_OFFSETS, PARTITION_METADATA, ZERO_CHECKPOINT, is_aside,
+};
 
+use super::copies::{compare_recency, has_all_records};
 use super::found_files::FoundFile;
-use super::guard::has_all_records;
 use super::logs::{LiveLogs, LogName, METADATA};
+use super::old_records;
 use super::recovery::{PlanError, RecoveryPlan};
 use crate::node::names::{is_auxiliary, is_kafkas, snapshot_in};
 use crate::node::search::{Content, FoundDirectory, Look, NotRead};
 use crate::node::segment_file;
 use crate::remedy::partitions::topic_id_file;
+use crate::startup::Listed;
 use crate::startup::misplaced_records::remedies::Obstacle;
 
 /// Returns `None` if the log must be recovered segment by segment.
@@ -27,6 +31,13 @@ pub(super) fn plan(
     live_dir: Option<&FoundDirectory>,
     found_files: &[FoundFile<'_>],
 ) -> Result<Option<RecoveryPlan>, PlanError> {
+    // A directory that has lost only its segments still knows the log start offset, and must stay.
+    if log != METADATA
+        && logs.is_missing_records(log)
+        && live_dir.is_some_and(|live_dir| live_dir.highest_epoch.is_some())
+    {
+        return Ok(None);
+    }
     let mut copies = BTreeMap::new();
     for found_file in found_files {
         if live_dir.is_some_and(|live_dir| live_dir.target == found_file.directory.target) {
@@ -34,9 +45,7 @@ pub(super) fn plan(
         }
         // Segments without auxiliary files are better moved into the live directory, which has
         // those files.
-        let is_whole =
-            found_file.directory.topic_id.is_some() || found_file.directory.highest_epoch.is_some();
-        if found_file.is_in_copy && (live_dir.is_none() || is_whole) {
+        if found_file.is_in_copy && (live_dir.is_none() || found_file.directory.is_whole_log()) {
             copies.insert(&found_file.directory.target, found_file.directory);
         }
     }
@@ -45,64 +54,146 @@ pub(super) fn plan(
     {
         return Ok(None);
     }
-    let copy = most_complete_copy(logs, &copies.into_values().collect::<Vec<_>>())?;
-    let log_dir = logs.disk(&copy.target).ok_or(Obstacle::NoDestination)?;
-    let destination = log_dir.target(&log.directory_name());
-    let is_loaded = if log == METADATA {
-        log_dir.number == 0
-    } else {
-        logs.start.loads(log_dir.number)
+    let copy = current_copy(logs, copies.into_values().collect())?;
+    let planner = Planner {
+        logs,
+        log,
+        live_dir,
+        copy,
     };
-    let is_free = !log_dir.disk.listing.has(&destination.entry)
-        || destination == copy.target
-        || live_dir.is_some_and(|live_dir| live_dir.target == destination);
-    // Setting the live directory aside would take a copy inside it along, so move single files
-    // instead.
-    let is_nested = live_dir.is_some_and(|live_dir| copy.target.is_within(&live_dir.target));
-    if !is_loaded || !is_free {
-        return Err(Obstacle::NoDestination.into());
+    let own_disk = logs.disk(&copy.target).ok_or(Obstacle::NoDestination)?;
+    if planner.may_move()? && planner.can_serve_from(own_disk) {
+        let plan = planner.plan(own_disk, Transfer::Rename)?;
+        if plan.doubt.is_none() {
+            return Ok(Some(plan));
+        }
     }
-    let mut actions = Vec::new();
-    let unusable = unusable_files(logs, log, copy)?;
-    if let Some(live_dir) = live_dir.filter(|_| is_nested) {
-        actions = move_files_up(logs, copy, live_dir, &unusable)?;
-    } else {
-        actions.extend(unusable.into_iter().map(Action::Replace));
-        actions.extend(live_dir.map(|live_dir| Action::Replace(live_dir.target.clone())));
-        if destination != copy.target {
+    // The log's former disk has the checkpoint with its start offset.
+    let mut disks = planner.former_disk().into_iter().chain([own_disk]);
+    let log_dir = disks.find(|log_dir| planner.can_serve_from(*log_dir));
+    Ok(Some(planner.plan(
+        log_dir.ok_or(Obstacle::NoDestination)?,
+        Transfer::Copy,
+    )?))
+}
+
+struct Planner<'a, 'b> {
+    logs: &'b LiveLogs<'a>,
+    log: LogName<'b>,
+    live_dir: Option<&'b FoundDirectory>,
+    copy: &'b FoundDirectory,
+}
+
+impl<'a> Planner<'a, '_> {
+    /// Returns false if the copy cannot be moved, or is part of a backup of a whole log directory.
+    fn may_move(&self) -> Result<bool, NotRead> {
+        let search = self.logs.search;
+        let parent = self.copy.target.parent();
+        let is_in_backup = !parent.entry.is_empty()
+            && !is_aside(parent.top())
+            && self.logs.directory(&parent)?.marker.is_some();
+        Ok(!is_in_backup
+            && search.can_move_from(&parent)
+            && search.can_move_from(&self.copy.target))
+    }
+
+    fn former_disk(&self) -> Option<Listed<'a>> {
+        let start = self.logs.start;
+        match self.live_dir {
+            Some(live_dir) => self.logs.disk(&live_dir.target),
+            None if self.log == METADATA => start.disk(0),
+            None => start.loaded().find(|log_dir| {
+                log_dir
+                    .disk
+                    .offsets
+                    .contains_key(&self.log.directory_name())
+            }),
+        }
+    }
+
+    fn can_serve_from(&self, log_dir: Listed<'_>) -> bool {
+        let destination = log_dir.target(&self.log.directory_name());
+        let is_loaded = if self.log == METADATA {
+            log_dir.number == 0
+        } else {
+            self.logs.start.loads(log_dir.number)
+        };
+        let is_free = !log_dir.disk.listing.has(&destination.entry)
+            || destination == self.copy.target
+            || self
+                .live_dir
+                .is_some_and(|live_dir| live_dir.target == destination);
+        is_loaded && is_free
+    }
+
+    fn plan(&self, log_dir: Listed<'_>, by: Transfer) -> Result<RecoveryPlan, NotRead> {
+        let logs = self.logs;
+        let destination = log_dir.target(&self.log.directory_name());
+        let mut actions = self.transfer(&destination, by)?;
+        if let Some(id) = logs.topic_id(self.log).filter(|_| self.log != METADATA)
+            && self.copy.topic_id.is_none()
+        {
+            actions.push(topic_id_file(&destination, id));
+        }
+        for other in logs
+            .start
+            .loaded()
+            .filter(|other| other.number != log_dir.number)
+        {
+            let checkpoint = other.target(CLEANER_OFFSETS);
+            if logs
+                .checkpointed(self.log, &checkpoint)
+                .cleaned_to
+                .is_some()
+            {
+                actions.push(Action::MoveAside(checkpoint));
+            }
+        }
+        Ok(RecoveryPlan {
+            sources: [self.copy.target.clone()].into(),
+            doubt: old_records::check(logs, &actions).err(),
+            actions,
+            former_end: 0,
+        })
+    }
+
+    /// Lists the actions that bring the usable files of the copy to `destination`.
+    fn transfer(&self, destination: &Target, by: Transfer) -> Result<Vec<Action>, NotRead> {
+        let source = &self.copy.target;
+        let unusable = unusable_files(self.logs, self.log, self.copy)?;
+        // Setting the live directory aside would take a copy inside it along.
+        if let Some(live_dir) = self
+            .live_dir
+            .filter(|live_dir| source.is_within(&live_dir.target))
+        {
+            return transfer_files(self.logs, self.copy, live_dir, &unusable, by);
+        }
+        let is_copied = by == Transfer::Copy && destination != source;
+        let mut actions = Vec::new();
+        if !is_copied {
+            actions.extend(unusable.iter().cloned().map(Action::Replace));
+        }
+        actions.extend(
+            self.live_dir
+                .map(|live_dir| Action::Replace(live_dir.target.clone())),
+        );
+        if destination != source {
             actions.push(Action::Return {
-                from: copy.target.clone(),
+                from: source.clone(),
                 to: destination.clone(),
                 size: 0,
-                by: Transfer::Rename,
+                by,
             });
         }
-    }
-    if let Some(id) = logs.topic_id(log).filter(|_| log != METADATA)
-        && copy.topic_id.is_none()
-    {
-        actions.push(topic_id_file(&destination, id));
-    }
-    // The log start offset is only in this disk's checkpoint, and a start without the partition
-    // drops that entry.
-    let revives_deleted =
-        log != METADATA && logs.checkpointed(log, &destination).reached() <= Some(0);
-    for other in logs
-        .start
-        .loaded()
-        .filter(|other| other.number != log_dir.number)
-    {
-        let checkpoint = other.target(CLEANER_OFFSETS);
-        if logs.checkpointed(log, &checkpoint).cleaned_to.is_some() {
-            actions.push(Action::MoveAside(checkpoint));
+        if is_copied {
+            actions.extend(
+                unusable
+                    .iter()
+                    .map(|file| Action::MoveAside(destination.file(file.name()))),
+            );
         }
+        Ok(actions)
     }
-    Ok(Some(RecoveryPlan {
-        sources: [copy.target.clone()].into(),
-        actions,
-        former_end: 0,
-        revives_deleted,
-    }))
 }
 
 /// Returns whether a log has never held a record. A log emptied by retention starts above offset 0.
@@ -120,15 +211,20 @@ fn has_never_had_records(logs: &LiveLogs<'_>, live_dir: &FoundDirectory) -> Resu
     Ok(true)
 }
 
-/// Returns the copy that has the records of all other copies, preferring the one with the most
-/// files.
-fn most_complete_copy<'a>(
+/// Returns the most recent copy that has the records of all equally recent ones, preferring the one
+/// with the most files.
+fn current_copy<'a>(
     logs: &LiveLogs<'_>,
-    copies: &[&'a FoundDirectory],
+    mut copies: Vec<&'a FoundDirectory>,
 ) -> Result<&'a FoundDirectory, PlanError> {
-    let mut sorted = copies.to_vec();
-    sorted.sort_by_key(|copy| core::cmp::Reverse(copy.files.len()));
-    for copy in sorted {
+    // The epochs of a copy without the topic id may be those of another topic.
+    if copies.iter().any(|copy| copy.topic_id.is_some()) {
+        copies.retain(|copy| copy.topic_id.is_some());
+    }
+    let all = copies.clone();
+    copies.retain(|copy| all.iter().all(|other| compare_recency(copy, other).is_ge()));
+    copies.sort_by_key(|copy| core::cmp::Reverse(copy.files.len()));
+    for copy in &copies {
         let mut covers_others = true;
         for other in copies.iter().filter(|other| other.target != copy.target) {
             covers_others = covers_others && has_all_records(logs.search, copy, other)?;
@@ -164,20 +260,21 @@ fn unusable_files(
         unusable.push(copy.target.file(&time_index));
         // A missing offset index makes Kafka recover the segment, which would truncate a damaged
         // one.
-        if copy.has(&offset_index) && !logs.search.extent(&last)?.is_broken {
+        if copy.has(&offset_index) && !logs.extent(&last)?.is_broken {
             unusable.push(copy.target.file(&offset_index));
         }
     }
     Ok(unusable)
 }
 
-/// Moves the files of a nested copy up into the live directory. Records move last, so that the copy
+/// Brings the files of a nested copy into the live directory. Records come last, so that the copy
 /// is found again after an interruption.
-fn move_files_up(
+fn transfer_files(
     logs: &LiveLogs<'_>,
     copy: &FoundDirectory,
     live_dir: &FoundDirectory,
     unusable: &[Target],
+    by: Transfer,
 ) -> Result<Vec<Action>, NotRead> {
     let old = (live_dir.files.iter()).filter(|name| is_kafkas(name) || copy.has(name));
     let old = old.map(|name| Action::Replace(live_dir.target.file(name)));
@@ -191,7 +288,7 @@ fn move_files_up(
                 size: logs.search.size(&from)?,
                 from,
                 to: live_dir.target.file(name),
-                by: Transfer::Rename,
+                by,
             });
         }
     }

@@ -1,0 +1,308 @@
+//! The evidence that a repair needs before it puts records into service (INV-13).
+//!
+//! The disks must show two things: that the records belong to the log, and that the log has lost
+//! them rather than deleted them. A file or folder name shows neither. Each check returns the
+//! [`Doubt`] that remains.
+
+use alloc::collections::BTreeSet;
+
+use krabka_format_formatter::diagnostics::Target;
+
+use super::logs::{LiveLogs, LogName, METADATA};
+use super::remedies::Doubt;
+use crate::node::search::{Content, Extent, FoundDirectory, Look, NotRead};
+use crate::node::segment_file;
+
+pub(super) type Proof = Result<(), Doubt>;
+
+pub(super) fn require(condition: bool, otherwise: Doubt) -> Proof {
+    if condition { Ok(()) } else { Err(otherwise) }
+}
+
+/// What the time index in the live directory says about a file that would replace its segment.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum TimeIndex {
+    Matches,
+    Differs,
+    /// The index is missing or empty, or Kafka has not closed it.
+    Silent,
+}
+
+/// The checks for one log.
+#[derive(Clone, Copy)]
+pub(super) struct Evidence<'a, 'b> {
+    pub(super) logs: &'b LiveLogs<'a>,
+    pub(super) log: LogName<'a>,
+}
+
+impl Evidence<'_, '_> {
+    /// Checks a segment or snapshot that would be added to the live directory.
+    pub(super) fn for_file(self, file: &Target, live_dir: &FoundDirectory) -> Proof {
+        let extent = self.logs.extent(file)?;
+        // An empty segment has no record to serve.
+        let Some(first) = extent.first.as_ref().map(|batch| batch.base_offset) else {
+            return Ok(());
+        };
+        require(self.belongs(file, live_dir)?, Doubt::Origin)?;
+        // Kafka ignores the metadata records that a snapshot covers, and deletes no others.
+        if self.log == METADATA {
+            return Ok(());
+        }
+        let time_index = self.time_index(&extent, live_dir)?;
+        let is_missing_records = self.logs.is_missing_records(self.log);
+        let is_in_place = file.parent() == live_dir.target;
+        // A segment does not show how often it was compacted. Only the file that lies beside the
+        // segment's own index is taken for the latest version.
+        if first < self.cleaned_to(&live_dir.target) {
+            let has_index = self.logs.lost_segment_at(live_dir, first).is_some();
+            let is_missing = is_missing_records || time_index == TimeIndex::Matches;
+            require(is_in_place && has_index && is_missing, Doubt::Compacted)?;
+        }
+        self.for_start(first, &live_dir.target, live_dir.first_epoch_offset)?;
+        // Retention deletes from the front, and deletes a segment together with its indexes.
+        if time_index == TimeIndex::Matches || self.has_records_up_to(first, live_dir) {
+            return Ok(());
+        }
+        // A start without any segment resets the leader epochs and the checkpoints. The log start
+        // offset is then unknown.
+        let knows_start = is_missing_records && live_dir.first_epoch_offset.is_some();
+        require(knows_start, Doubt::Deleted)
+    }
+
+    /// Returns whether something other than a name ties a file to the log.
+    pub(super) fn belongs(self, file: &Target, live_dir: &FoundDirectory) -> Result<bool, NotRead> {
+        let source = self.logs.directory(&file.parent())?;
+        let extent = self.logs.extent(file)?;
+        let time_index = match self.logs.search.content(file, Look::Glance)? {
+            Content::Batches(first)
+                if self.logs.logs_with_first_batch(first).contains(&self.log) =>
+            {
+                return Ok(true);
+            }
+            Content::Batches(_) => self.time_index(&extent, live_dir)?,
+            Content::Snapshot | Content::Empty | Content::Other => TimeIndex::Silent,
+        };
+        let is_in_place = source.target == live_dir.target;
+        if !is_in_place && self.has_topic_id(&source) {
+            return Ok(true);
+        }
+        Ok(match time_index {
+            TimeIndex::Matches => true,
+            TimeIndex::Differs => false,
+            TimeIndex::Silent => {
+                is_in_place
+                    || self.shares_a_segment(&source)
+                    || self.fills_a_hole(&extent, live_dir)?
+            }
+        })
+    }
+
+    /// Checks a directory that would become the whole log, at `destination`.
+    pub(super) fn for_directory(self, copy: &FoundDirectory, destination: &Target) -> Proof {
+        if self.log == METADATA {
+            return self.for_metadata_log(copy);
+        }
+        require(self.has_topic_id(copy), Doubt::Origin)?;
+        let end = self.logs.end_offset(copy)?;
+        require(
+            self.matches_checkpoint(end).ok_or(Doubt::Deleted)?,
+            Doubt::OlderCopy,
+        )?;
+        // Retention and compaction go on while the end offset stands still.
+        require(copy.highest_epoch.is_some(), Doubt::Deleted)?;
+        require(self.has_latest_epoch(copy) != Some(false), Doubt::OlderCopy)?;
+        require(!self.predates_shutdown(copy)?, Doubt::OlderCopy)?;
+        self.for_start(
+            self.logs.first_offset(copy)?,
+            destination,
+            copy.first_epoch_offset,
+        )
+    }
+
+    /// Checks a directory under the log's name that would be given the topic's id. `end` is its log
+    /// end offset after the repair.
+    pub(super) fn for_topic_id(self, directory: &FoundDirectory, end: i64) -> Proof {
+        if self.log == METADATA || end == 0 {
+            return Ok(());
+        }
+        require(directory.topic_id.is_none(), Doubt::OtherTopicId)?;
+        let signs = [
+            self.matches_checkpoint(end),
+            self.has_latest_epoch(directory),
+        ];
+        require(
+            signs.contains(&Some(true)) && !signs.contains(&Some(false)),
+            Doubt::Origin,
+        )?;
+        // A checkpoint of 0 after a clean shutdown shows that the log had no records.
+        let checkpoint = self
+            .logs
+            .checkpointed(self.log, &directory.target)
+            .reached();
+        require(
+            checkpoint != Some(0) || !self.was_shut_down(),
+            Doubt::Origin,
+        )?;
+        // An earlier topic of this name went through the same epochs, so only the exact end counts.
+        let is_successor = self
+            .logs
+            .start
+            .log
+            .zip(self.logs.topic_id(self.log))
+            .is_some_and(|(metadata, id)| metadata.records.topics.is_successor(id));
+        require(!is_successor || checkpoint == Some(end), Doubt::Origin)
+    }
+
+    /// Checks that no record below the log start offset is served. Kafka applies only the
+    /// checkpoint on the log's own disk, but has also trimmed the first leader epoch to that offset.
+    pub(super) fn for_start(
+        self,
+        first: i64,
+        destination: &Target,
+        first_epoch_offset: Option<i64>,
+    ) -> Proof {
+        let served_from = first.max(self.logs.first_needed_offset(self.log, destination));
+        let disks = self.logs.start.listed();
+        let checkpoints =
+            disks.filter_map(|disk| self.logs.checkpointed(self.log, &disk.target("")).log_start);
+        require(
+            Some(served_from) >= checkpoints.max().max(first_epoch_offset),
+            Doubt::Deleted,
+        )
+    }
+
+    /// The metadata log has the same topic id in every cluster. A copy is current if it knows the
+    /// topic and the latest leader epoch of every partition on the disks.
+    fn for_metadata_log(self, copy: &FoundDirectory) -> Proof {
+        let loaded = self.logs.search.metadata_log(&copy.target)?;
+        let topics = &loaded.image().ok_or(Doubt::Metadata)?.metadata.topics;
+        let mut has_witness = false;
+        for log in self.logs.partitions() {
+            for live_dir in self.logs.live_dirs(log)? {
+                let topic = live_dir.topic_id.and_then(|id| topics.with_id(id));
+                let partition = topic.and_then(|topic| topic.partitions.get(log.partition));
+                let epoch = partition.ok_or(Doubt::Metadata)?.leader_epoch;
+                require(Some(epoch) >= live_dir.highest_epoch, Doubt::Metadata)?;
+                has_witness = true;
+            }
+        }
+        require(has_witness, Doubt::Metadata)
+    }
+
+    /// Returns the offset below which the cleaner may have removed records.
+    pub(super) fn cleaned_to(self, live_dir: &Target) -> i64 {
+        let checkpoint = self.logs.checkpointed(self.log, live_dir).cleaned_to;
+        checkpoint.unwrap_or_else(|| self.logs.compacted_to(self.log, live_dir))
+    }
+
+    fn has_topic_id(self, directory: &FoundDirectory) -> bool {
+        self.log != METADATA
+            && directory.topic_id.is_some()
+            && directory.topic_id == self.logs.topic_id(self.log)
+    }
+
+    /// Returns whether a disk that has checkpointed the log was shut down cleanly.
+    fn was_shut_down(self) -> bool {
+        let name = self.log.directory_name();
+        self.logs
+            .start
+            .listed()
+            .any(|log_dir| log_dir.disk.is_clean && log_dir.disk.offsets.contains_key(&name))
+    }
+
+    /// Returns `None` without a checkpoint. After a kill, the checkpoint may lag behind the log.
+    fn matches_checkpoint(self, end: i64) -> Option<bool> {
+        let checkpoint = self.logs.checkpointed_end(self.log);
+        (checkpoint > 0).then(|| end == checkpoint || end > checkpoint && !self.was_shut_down())
+    }
+
+    /// Returns whether a directory has the epoch in which this node last led the partition. Returns
+    /// `None` for a follower, which records an epoch only with its first batch.
+    fn has_latest_epoch(self, directory: &FoundDirectory) -> Option<bool> {
+        let topic = self.logs.topics()?.named(self.log.topic)?;
+        let partition = topic.partitions.get(self.log.partition)?;
+        let latest = if Some(partition.leader) == self.logs.start.node_id {
+            partition.leader_epoch
+        } else if self.logs.has_peers(self.log) {
+            return None;
+        } else {
+            // Fencing the only replica has raised the epoch once more.
+            partition.leader_epoch.saturating_sub(1)
+        };
+        Some((latest..=partition.leader_epoch).contains(&directory.highest_epoch?))
+    }
+
+    /// A clean shutdown trims the last time index. A copy in which it is still padded is older.
+    fn predates_shutdown(self, copy: &FoundDirectory) -> Result<bool, NotRead> {
+        let Some(base) = copy.bases_up_to(i64::MAX, ".timeindex").next() else {
+            return Ok(false);
+        };
+        let index = copy.target.file(&segment_file(base, "timeindex"));
+        Ok(self.was_shut_down() && self.logs.search.last_time_ms(&index)? == Some(0))
+    }
+
+    fn time_index(self, extent: &Extent, live_dir: &FoundDirectory) -> Result<TimeIndex, NotRead> {
+        let first = extent.first.as_ref();
+        let Some(base) =
+            first.and_then(|batch| self.logs.lost_segment_at(live_dir, batch.base_offset))
+        else {
+            return Ok(TimeIndex::Silent);
+        };
+        let index = live_dir.target.file(&segment_file(base, "timeindex"));
+        Ok(match self.logs.search.last_time_ms(&index)? {
+            None | Some(0) => TimeIndex::Silent,
+            Some(time_ms) if time_ms == extent.latest_time_ms => TimeIndex::Matches,
+            Some(_) => TimeIndex::Differs,
+        })
+    }
+
+    fn has_records_up_to(self, offset: i64, live_dir: &FoundDirectory) -> bool {
+        let mut bases = live_dir.bases_up_to(offset, ".log");
+        bases.any(|base| !self.logs.is_lost(live_dir, base))
+    }
+
+    fn shares_a_segment(self, source: &FoundDirectory) -> bool {
+        let mut cache = self.logs.shared_segments.borrow_mut();
+        let sharing = cache.entry(source.target.clone()).or_insert_with(|| {
+            let mut sharing = BTreeSet::new();
+            for file in source.segments().values() {
+                if let Ok(Content::Batches(first)) = self.logs.search.content(file, Look::Glance) {
+                    sharing.extend(self.logs.logs_with_first_batch(first));
+                }
+            }
+            sharing
+        });
+        // A folder with the segments of several logs says nothing about its other files.
+        sharing.iter().eq([&self.log])
+    }
+
+    /// Returns whether a file fits exactly between two live segments, by offset, epoch and time.
+    /// Offsets alone would also match a sibling partition or another cluster.
+    fn fills_a_hole(self, extent: &Extent, live_dir: &FoundDirectory) -> Result<bool, NotRead> {
+        let Some((first, end)) = extent.first.as_ref().zip(extent.end()) else {
+            return Ok(false);
+        };
+        let next = segment_file(end, "log");
+        let mut earlier = live_dir.bases_up_to(first.base_offset.saturating_sub(1), ".log");
+        let Some(previous) = live_dir.has(&next).then(|| earlier.next()).flatten() else {
+            return Ok(false);
+        };
+        let before = self
+            .logs
+            .extent(&live_dir.target.file(&segment_file(previous, "log")))?;
+        let after = self.logs.extent(&live_dir.target.file(&next))?;
+        Ok(is_continued_by(&before, extent) && is_continued_by(extent, &after))
+    }
+}
+
+fn is_continued_by(earlier: &Extent, later: &Extent) -> bool {
+    earlier
+        .last
+        .as_ref()
+        .zip(later.first.as_ref())
+        .is_some_and(|(last, first)| {
+            earlier.end() == Some(first.base_offset)
+                && last.partition_leader_epoch <= first.partition_leader_epoch
+                && last.max_timestamp_ms <= first.max_timestamp_ms
+        })
+}

@@ -1,0 +1,154 @@
+//! Finds the actions of a remedy that put records into service, and asks for their evidence.
+//!
+//! Only the actions count, so the check covers every rule. Records come into service when they are
+//! returned, when their directory gets a topic id, when a rival copy is removed, and when the log
+//! start offsets are removed.
+
+use krabka_format_formatter::diagnostics::{Action, Target};
+use krabka_format_formatter::layout::{LOG_START_OFFSETS, METADATA_PARTITION, PARTITION_METADATA};
+use krabka_format_formatter::partition_name::PartitionName;
+
+use super::evidence::{Evidence, Proof, require};
+use super::logs::{LiveLogs, LogName, METADATA};
+use super::remedies::Doubt;
+use crate::node::names::is_auxiliary;
+use crate::node::search::{FoundDirectory, Kept};
+
+/// Checks that the actions serve no record that may be deleted or foreign (INV-13).
+pub(super) fn check(logs: &LiveLogs<'_>, actions: &[Action]) -> Proof {
+    if let Some((from, to)) = actions.iter().find_map(returned_directory) {
+        return evidence_for(logs, &to)?.for_directory(&*logs.directory(&from)?, &to);
+    }
+    let mut returned_end = 0;
+    let mut extended_dir = None;
+    for action in actions {
+        if let Action::Return { from, to, .. } = action {
+            let live_dir = logs.directory(&to.parent())?;
+            evidence_for(logs, to)?.for_file(from, &live_dir)?;
+            returned_end = returned_end.max(logs.extent(from)?.end().unwrap_or(0));
+            extended_dir = Some(live_dir);
+        }
+    }
+    if let Some(live_dir) = extended_dir {
+        check_tombstones(logs, &live_dir, returned_end)?;
+    }
+    let is_rewritten = |file: &Target| {
+        actions
+            .iter()
+            .any(|action| matches!(action, Action::Write { target, .. } if target == file))
+    };
+    for action in actions {
+        match action {
+            Action::Write { target, .. } if target.name() == PARTITION_METADATA => {
+                let directory = logs.directory(&target.parent())?;
+                let end = returned_end.max(logs.end_offset(&directory)?);
+                evidence_for(logs, target)?.for_topic_id(&directory, end)?;
+            }
+            Action::MoveAside(entry) | Action::MoveAsideIfThere(entry) => {
+                if entry.entry == LOG_START_OFFSETS && !is_rewritten(entry) {
+                    check_start_offsets(logs, entry)?;
+                } else if let Some(log) = logs.served_by(entry) {
+                    check_duplicate(Evidence { logs, log }, &*logs.directory(entry)?)?;
+                }
+            }
+            _ => {}
+        }
+    }
+    Ok(())
+}
+
+/// Returns the source and destination of a whole log. A log that is returned file by file brings
+/// its auxiliary files along, unlike single segments.
+fn returned_directory(action: &Action) -> Option<(Target, Target)> {
+    match action {
+        Action::Return { from, to, .. } if to.entry == to.top() => Some((from.clone(), to.clone())),
+        Action::Return { from, to, .. } if is_auxiliary(to.name()) => {
+            Some((from.parent(), to.parent()))
+        }
+        _ => None,
+    }
+}
+
+/// Returns the checks for the log that Kafka loads from the top-level directory of `entry`.
+fn evidence_for<'a, 'b>(logs: &'b LiveLogs<'a>, entry: &Target) -> Result<Evidence<'a, 'b>, Doubt> {
+    let in_metadata = || {
+        let name = PartitionName::parse_as_kafka(entry.top())?;
+        Some(LogName {
+            topic: &logs.start.replica(name.topic, name.partition)?.topic.name,
+            partition: name.partition,
+        })
+    };
+    let log = (entry.top() == METADATA_PARTITION)
+        .then_some(METADATA)
+        .or_else(in_metadata)
+        .or_else(|| logs.served_by(&Target::new(&entry.directory, entry.top())))
+        .ok_or(Doubt::Origin)?;
+    Ok(Evidence { logs, log })
+}
+
+/// If the end of a compacted log stays lost, so may the tombstones for the returned keys.
+fn check_tombstones(logs: &LiveLogs<'_>, live_dir: &FoundDirectory, returned_end: i64) -> Proof {
+    let log = evidence_for(logs, &live_dir.target)?.log;
+    if !logs.start.compacts(log.topic) {
+        return Ok(());
+    }
+    let end = returned_end.max(logs.end_offset(live_dir)?);
+    require(end >= logs.checkpointed_end(log), Doubt::Compacted)
+}
+
+/// Without the checkpoint, each log on its disk starts at its first segment. That is safe if the
+/// first leader epoch of each log shows no later start.
+fn check_start_offsets(logs: &LiveLogs<'_>, checkpoint: &Target) -> Proof {
+    for log in logs.partitions() {
+        for live_dir in logs.live_dirs(log)? {
+            if live_dir.target.directory == checkpoint.directory {
+                let log_start = logs
+                    .checkpointed(log, checkpoint)
+                    .log_start
+                    .max(live_dir.first_epoch_offset);
+                require(
+                    log_start.unwrap_or(i64::MAX) <= logs.first_offset(&live_dir)?,
+                    Doubt::StartOffsets,
+                )?;
+            }
+        }
+    }
+    Ok(())
+}
+
+/// Checks the copies that stay in service when `removed` is set aside.
+fn check_duplicate(evidence: Evidence<'_, '_>, removed: &FoundDirectory) -> Proof {
+    let logs = evidence.logs;
+    let removed_segments = Kept {
+        segments: &removed.segments(),
+        from: removed
+            .bases_up_to(i64::MAX, ".log")
+            .last()
+            .unwrap_or(i64::MAX),
+        counts_unserved: true,
+    };
+    let cleaned_to = logs
+        .checkpointed(evidence.log, &removed.target)
+        .cleaned_to
+        .unwrap_or(0);
+    for kept in logs.live_dirs(evidence.log)? {
+        if kept.target == removed.target {
+            continue;
+        }
+        require(
+            kept.highest_epoch >= removed.highest_epoch,
+            Doubt::OlderCopy,
+        )?;
+        let log_start = kept.first_epoch_offset.max(removed.first_epoch_offset);
+        evidence.for_start(logs.first_offset(&kept)?, &kept.target, log_start)?;
+        for (_, file) in kept.segments().range(..cleaned_to) {
+            let extra = logs.search.compare(file, removed_segments)?.lacking;
+            require(extra.is_none(), Doubt::Compacted)?;
+        }
+        require(
+            logs.end_offset(&kept)? >= logs.end_offset(removed)?,
+            Doubt::LowerEnd,
+        )?;
+    }
+    Ok(())
+}
