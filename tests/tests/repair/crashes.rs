@@ -82,7 +82,13 @@ impl Case {
         let answer: Value = serde_json::from_str(&doctor.stdout[0]).unwrap();
         let command = answer["command"]
             .as_str()
-            .or(answer["findings"][0]["command"].as_str());
+            .or(answer["findings"][0]["command"].as_str())
+            .or_else(|| {
+                answer["findings"]
+                    .as_array()?
+                    .iter()
+                    .find_map(|it| it["oldRecordsCommand"].as_str())
+            });
         let command = command.unwrap_or_else(|| panic!("{answer:#}"));
         let command = command.replace("\"$MOUNTED\"", "yes");
         let mut case = Self {

@@ -112,9 +112,20 @@ impl Workplace<'_> {
                     (self.entry_path(target)?, Edit::Rename(name.clone()))
                 }
                 Action::Replace(target) => (self.entry_path(target)?, Edit::Replace),
-                Action::Return { from, to, size, by } => {
-                    let (from, size, by) = (self.entry_path(from)?, *size, *by);
-                    (self.entry_path(to)?, Edit::Return { from, size, by })
+                Action::Return {
+                    from,
+                    to,
+                    size,
+                    by,
+                    except,
+                } => {
+                    let edit = Edit::Return {
+                        from: self.entry_path(from)?,
+                        size: *size,
+                        by: *by,
+                        except: except.clone(),
+                    };
+                    (self.entry_path(to)?, edit)
                 }
                 Action::AddDirectory {
                     directory,

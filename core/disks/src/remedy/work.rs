@@ -51,6 +51,9 @@ pub(crate) enum Edit {
         /// The bytes of a file's whole batches.
         size: u64,
         by: Transfer,
+        /// The files that the copy of a directory leaves out.
+        #[serde(default, skip_serializing_if = "Vec::is_empty")]
+        except: Vec<String>,
     },
     /// It is created from these parts of the file that it replaces.
     Salvage(Vec<ByteRange>),

@@ -107,12 +107,12 @@ impl Executor<'_> {
                 sync_parent(disk, entry)?;
                 return Ok(sync_former_parent(disk, &components(from))?);
             }
-            Edit::Return { from, .. }
+            Edit::Return { from, except, .. }
                 if self.copies_directory(disks, change, from, is_pending)? =>
             {
-                return Ok(self.copy_directory(disks, from, &change.entry_path)?);
+                return Ok(self.copy_directory(disks, from, &change.entry_path, except)?);
             }
-            Edit::Return { from, size, by } => {
+            Edit::Return { from, size, by, .. } => {
                 if is_pending {
                     let source = disks.folder(from.disk)?;
                     self.publish(disk, entry, &|partial, owner| {
@@ -183,6 +183,7 @@ impl Executor<'_> {
         disks: &Disks,
         from: &EntryPath,
         to: &EntryPath,
+        except: &[String],
     ) -> Result<(), FsError> {
         let disk = disks.folder(to.disk)?;
         let staged = &self.attempt.staged_path(to);
@@ -198,7 +199,7 @@ impl Executor<'_> {
                 disks
                     .folder(from.disk)?
                     .within(&components(from), |source| {
-                        create::partition(copy, source, owner)
+                        create::partition(copy, source, except, owner)
                     })
             })?;
         }

@@ -84,11 +84,12 @@ pub(super) fn records(
 pub(super) fn partition(
     to: FolderEntry<'_>,
     source: &Folder,
+    except: &[String],
     owner: Option<Owner>,
 ) -> Result<(), FsError> {
     let copy = &folder(to.folder, to.name, owner)?;
     for entry in source.list()? {
-        if entry.kind != EntryKind::Directory {
+        if entry.kind != EntryKind::Directory && !except.contains(&entry.name) {
             let mut file = source.open_below(&[&entry.name])?;
             let size = file.size();
             records(

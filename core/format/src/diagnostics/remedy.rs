@@ -62,6 +62,8 @@ pub enum Action {
         /// The bytes of a file's whole batches.
         size: u64,
         by: Transfer,
+        /// The files that the copy of a directory leaves out.
+        except: Vec<String>,
     },
     /// Makes an empty or absent directory one of the node.
     AddDirectory {

@@ -115,8 +115,7 @@ pub(crate) fn put_back(actions: Vec<Action>, doubt: Option<&Doubt>) -> Remedy {
             condition: Condition::PutsBack,
         },
         Some(doubt) => {
-            let advice = "If this is a backup, move it out of the log directory. repair can copy the records back, \
-                          but only with your consent.";
+            let advice = "Keep it, unless it is only a backup. repair copies the records back only with your consent.";
             with_consent(Remedy::say(advice).by(actions), doubt)
         }
     }

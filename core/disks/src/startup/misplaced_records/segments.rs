@@ -151,6 +151,7 @@ impl Candidate<'_> {
             from: from.clone(),
             to: live_dir.target.file(name),
             size: self.extent.size,
+            except: Vec::new(),
             by,
         });
         // A source that Kafka would load beside its copy cannot stay.

@@ -170,7 +170,10 @@ impl<'a> Planner<'a, '_> {
         }
         let is_copied = by == Transfer::Copy && destination != source;
         let mut actions = Vec::new();
-        if !is_copied {
+        let mut except = Vec::new();
+        if is_copied {
+            except.extend(unusable.iter().map(|file| file.name().into()));
+        } else {
             actions.extend(unusable.iter().cloned().map(Action::Replace));
         }
         actions.extend(
@@ -182,15 +185,9 @@ impl<'a> Planner<'a, '_> {
                 from: source.clone(),
                 to: destination.clone(),
                 size: 0,
+                except,
                 by,
             });
-        }
-        if is_copied {
-            actions.extend(
-                unusable
-                    .iter()
-                    .map(|file| Action::MoveAside(destination.file(file.name()))),
-            );
         }
         Ok(actions)
     }
@@ -286,6 +283,7 @@ fn transfer_files(
         if !unusable.contains(&from) {
             actions.push(Action::Return {
                 size: logs.search.size(&from)?,
+                except: Vec::new(),
                 from,
                 to: live_dir.target.file(name),
                 by,
