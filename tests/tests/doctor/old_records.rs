@@ -41,6 +41,8 @@ fn need_consent(context: &Context) {
         "cp -a monday/d1/__cluster_metadata-0 d1/x; rm -r d1/__cluster_metadata-0",
         "cp -a staging/d1/__cluster_metadata-0 d1/x; rm -r d1/__cluster_metadata-0",
         "rm -r d1/idle-0; cp -a staging/d2/idle-0 d1; rm d1/idle-0/partition.metadata",
+        "rm d1/idle-0/*10.*; for f in staging/d2/idle-0/*10.log; do cp $f d1/idle-0/${f##*/}.1; done",
+        "cp -a d2/orders-3 d1/x/orders-1; rm -r d2/orders-1",
         "echo x > d1/log-start-offset-checkpoint",
     ] {
         let context = &Context::new(context.form());

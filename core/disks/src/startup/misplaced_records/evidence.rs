@@ -10,6 +10,7 @@ use krabka_format_formatter::diagnostics::Target;
 
 use super::logs::{LiveLogs, LogName, METADATA};
 use super::remedies::Doubt;
+use crate::node::names::{from_offset, numbered};
 use crate::node::search::{Content, Extent, FoundDirectory, Look, NotRead};
 use crate::node::segment_file;
 
@@ -35,7 +36,7 @@ pub(super) struct Evidence<'a, 'b> {
     pub(super) log: LogName<'a>,
 }
 
-impl Evidence<'_, '_> {
+impl<'a> Evidence<'a, '_> {
     /// Checks a segment or snapshot that would be added to the live directory.
     pub(super) fn for_file(self, file: &Target, live_dir: &FoundDirectory) -> Proof {
         let extent = self.logs.extent(file)?;
@@ -80,6 +81,7 @@ impl Evidence<'_, '_> {
                 return Ok(true);
             }
             Content::Batches(_) => self.time_index(&extent, live_dir)?,
+            Content::Snapshot if source.target == live_dir.target => return Ok(true),
             Content::Snapshot | Content::Empty | Content::Other => TimeIndex::Silent,
         };
         let is_in_place = source.target == live_dir.target;
@@ -89,9 +91,13 @@ impl Evidence<'_, '_> {
         Ok(match time_index {
             TimeIndex::Matches => true,
             TimeIndex::Differs => false,
+            // Anyone can drop a file into the directory. Its own index shows that it was there before.
+            TimeIndex::Silent if is_in_place => {
+                has_own_index(file, live_dir) || self.fills_a_hole(&extent, live_dir)?
+            }
+            // A folder with the segments of several logs says nothing about its other files.
             TimeIndex::Silent => {
-                is_in_place
-                    || self.shares_a_segment(&source)
+                self.sharing_logs(&source).iter().eq([&self.log])
                     || self.fills_a_hole(&extent, live_dir)?
             }
         })
@@ -195,10 +201,16 @@ impl Evidence<'_, '_> {
         checkpoint.unwrap_or_else(|| self.logs.compacted_to(self.log, live_dir))
     }
 
+    /// All partitions of a topic have the same id, so it does not count for the copy of a sibling.
     fn has_topic_id(self, directory: &FoundDirectory) -> bool {
-        self.log != METADATA
-            && directory.topic_id.is_some()
-            && directory.topic_id == self.logs.topic_id(self.log)
+        if self.log == METADATA
+            || directory.topic_id.is_none()
+            || directory.topic_id != self.logs.topic_id(self.log)
+        {
+            return false;
+        }
+        let sharing = self.sharing_logs(directory);
+        sharing.contains(&self.log) || sharing.iter().all(|other| other.topic != self.log.topic)
     }
 
     /// Returns whether a disk that has checkpointed the log was shut down cleanly.
@@ -261,7 +273,8 @@ impl Evidence<'_, '_> {
         bases.any(|base| !self.logs.is_lost(live_dir, base))
     }
 
-    fn shares_a_segment(self, source: &FoundDirectory) -> bool {
+    /// Returns the logs with which a directory has a segment in common.
+    fn sharing_logs(self, source: &FoundDirectory) -> BTreeSet<LogName<'a>> {
         let mut cache = self.logs.shared_segments.borrow_mut();
         let sharing = cache.entry(source.target.clone()).or_insert_with(|| {
             let mut sharing = BTreeSet::new();
@@ -272,8 +285,7 @@ impl Evidence<'_, '_> {
             }
             sharing
         });
-        // A folder with the segments of several logs says nothing about its other files.
-        sharing.iter().eq([&self.log])
+        sharing.clone()
     }
 
     /// Returns whether a file fits exactly between two live segments, by offset, epoch and time.
@@ -293,6 +305,11 @@ impl Evidence<'_, '_> {
         let after = self.logs.extent(&live_dir.target.file(&next))?;
         Ok(is_continued_by(&before, extent) && is_continued_by(extent, &after))
     }
+}
+
+fn has_own_index(file: &Target, live_dir: &FoundDirectory) -> bool {
+    let name = from_offset(file.name()).and_then(numbered);
+    name.is_some_and(|name| live_dir.has(&segment_file(name.offset, "timeindex")))
 }
 
 fn is_continued_by(earlier: &Extent, later: &Extent) -> bool {
