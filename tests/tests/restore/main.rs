@@ -5,6 +5,7 @@
     reason = "the tests look at the real file system, beside the program under test"
 )]
 
+mod absent_nodes;
 mod compared;
 mod crashes;
 mod legacy;

@@ -50,3 +50,14 @@ fn undoes_a_restore_that_e69b76dc_finished() {
         done",
     );
 }
+
+#[test]
+fn absent_nodes_need_a_new_plan_in_a_kit_of_e69b76dc() {
+    let site = released_site("planned");
+    site.shell("apply 0 2");
+    site.refuses("verify kit --absent-nodes 1", "step-missing", "--undo");
+    site.shell(
+        "for id in 0 2; do restore apply kit --undo --node-id $id n$id; done
+        restore plan kit; apply 0 2; restore verify kit --absent-nodes 1",
+    );
+}

@@ -78,7 +78,15 @@ enum StepArguments {
         undo: bool,
     },
     /// Anywhere: exits with 0 only if every node has a current receipt
-    Verify(KitPath),
+    Verify {
+        #[command(flatten)]
+        kit: KitPath,
+
+        /// Start without these nodes, separated by commas. They must have lost all their disks,
+        /// and the other voters must be a majority
+        #[arg(long, value_name = "IDS", value_delimiter = ',', value_parser = value_parser!(i32).range(0..))]
+        absent_nodes: Vec<i32>,
+    },
 }
 
 #[derive(Debug, Args)]
@@ -209,7 +217,12 @@ impl KitInvocation {
                     undo,
                 },
             ),
-            StepArguments::Verify(kit) => (kit.path, Step::Verify),
+            StepArguments::Verify { kit, absent_nodes } => (
+                kit.path,
+                Step::Verify {
+                    absent_nodes: absent_nodes.into_iter().collect(),
+                },
+            ),
         };
         Ok(Self {
             kit,

@@ -13,6 +13,7 @@ use serde::Serialize;
 use super::Step;
 use super::error::KitError;
 use super::forecast::Forecast;
+use super::schema::PartitionsByTopic;
 use crate::remedy::command_with;
 
 /// What a command has found and done.
@@ -29,6 +30,10 @@ pub struct Answer {
     pub(super) forecast: Option<Forecast>,
     /// The nodes that have no receipt for the current plan.
     pub(super) awaited_nodes: Vec<i32>,
+    /// The nodes without which `verify` allows the cluster to start.
+    pub(super) absent_nodes: Vec<i32>,
+    /// The partitions that have no leader until the absent nodes start.
+    pub(super) unavailable_partitions: PartitionsByTopic,
     /// The paragraphs of the human-readable result.
     pub summary: Vec<String>,
     /// Losses and warnings.
@@ -57,13 +62,15 @@ impl Answer {
                 Step::Collect { .. } => "collect",
                 Step::Plan(_) => "plan",
                 Step::Apply { .. } => "apply",
-                Step::Verify => "verify",
+                Step::Verify { .. } => "verify",
             },
             exit_code: ExitCode::Success,
             node_id: None,
             plan_id: None,
             forecast: None,
             awaited_nodes: Vec::new(),
+            absent_nodes: Vec::new(),
+            unavailable_partitions: PartitionsByTopic::new(),
             summary: Vec::new(),
             notes: Vec::new(),
             next: Vec::new(),

@@ -20,7 +20,7 @@ use super::directories::LogDirectories;
 use super::error::KitError;
 use super::schema::{NodePlan, Plan, Receipt, ReceiptState, ReplicaAction};
 use super::store::{Kit, PLAN, SEGMENT, verify_file};
-use super::{Node, disk_changes, files, format_nodes};
+use super::{Node, absent_nodes, disk_changes, files, format_nodes};
 use crate::remedy::Identified;
 use crate::repair::{Folder, LockedNode, Machine, PendingRestore};
 
@@ -147,6 +147,16 @@ impl TargetNode<'_> {
             answer.add_note(Code::OwnedByRoot, "the new files belong to root. If Kafka runs as another user, give it the log directories with chown -R.");
         }
         self.report_success(&receipt, node_plan, answer);
+        // The kit does not show whether the other nodes have started.
+        if absent_nodes::check(&plan, &[node_id].into()).is_ok() {
+            answer.add_next_step(
+                format!(
+                    "Exception: if the cluster already runs on this plan, with node {node_id} in \
+                     --absent-nodes, start this node now and run finish.sh again."
+                ),
+                None,
+            );
+        }
         Ok(())
     }
 

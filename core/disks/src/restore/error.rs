@@ -62,6 +62,29 @@ pub(super) enum KitError {
         "These directories have no restore to undo: none was applied, or the node has run since."
     )]
     NothingToUndo,
+    // Absent nodes
+    #[error("--absent-nodes names node {given}, but the plan covers only {planned}.")]
+    AbsentNodeUnknown { given: i32, planned: String },
+    #[error(
+        "Start no node: node {0} is a survivor, and only nodes that lost all their disks can be \
+         absent. Run restore apply on node {0}, and remove it from --absent-nodes."
+    )]
+    AbsentSurvivor(i32),
+    #[error(
+        "Start no node: only {present} of the voters ({voters}) would run, and a majority is \
+         {majority}. Run restore apply on more voters, and remove them from --absent-nodes."
+    )]
+    NoMajority {
+        voters: String,
+        present: usize,
+        majority: usize,
+    },
+    #[error(
+        "Start no node: this plan is from 0.4.0, whose finish.sh needs every node. Apply the plan \
+         on all nodes. Or, to use --absent-nodes, run restore apply --undo wherever the plan was \
+         applied, and repeat restore plan and restore apply with this release."
+    )]
+    AbsenceUnsupported,
     // A node
     #[error("The node is running on {}. Stop all nodes, and keep them from restarting.", Shown(.0))]
     Running(String),
@@ -152,6 +175,9 @@ impl KitError {
             Self::NothingCollected
             | Self::NotPlanned
             | Self::PlanOutdated
+            | Self::AbsentSurvivor(_)
+            | Self::NoMajority { .. }
+            | Self::AbsenceUnsupported
             | Self::ReceiptsMissing(_) => Code::StepMissing,
             Self::Pending { .. } => Code::RestorePending,
             Self::Changed(_) | Self::AppliedBefore(_) | Self::NothingToUndo => Code::NodeChanged,
@@ -165,7 +191,7 @@ impl KitError {
             | Self::NodeNotInPlan { .. }
             | Self::NotEmpty(_)
             | Self::OtherDirectories(_) => Code::NodeUnfit,
-            Self::NoNodeId => Code::Usage,
+            Self::NoNodeId | Self::AbsentNodeUnknown { .. } => Code::Usage,
             Self::Plan(_)
             | Self::BrokersNotCollected(_)
             | Self::RetiredVoter(_)

@@ -51,6 +51,7 @@ pub(super) struct Members {
     pub(super) lost: BTreeSet<i32>,
     /// The id of the metadata log directory of each node that starts.
     pub(super) directory_ids: BTreeMap<i32, Uuid>,
+    pub(super) voter_ids: BTreeSet<i32>,
     /// `None` for a static quorum.
     pub(super) voters: Option<VoterSet>,
 }
@@ -174,10 +175,11 @@ impl Members {
             survivors,
             lost,
             directory_ids,
+            voter_ids,
             voters: None,
         };
         if source.summary.is_dynamic {
-            let mut voters = voters::with_addresses(quorum, &voter_ids, circumstances)?;
+            let mut voters = voters::with_addresses(quorum, &members.voter_ids, circumstances)?;
             for voter in &mut voters {
                 voter.directory_id = members
                     .directory_ids

@@ -12,7 +12,7 @@
 //!   resume after a crash (INV-10).
 //! - A plan that takes committed records out of service is stored only after the operator has
 //!   accepted that exact loss (INV-11).
-//! - `verify` succeeds only if every node has applied the current plan.
+//! - `verify` succeeds only if every node that will start has applied the current plan.
 //!
 //! ```text
 //! disks --collect--> reports, logs --plan--> plan, segment, script --apply--> receipts --verify
@@ -25,6 +25,7 @@
 //! | `directories` | the log directories of one node, and whether it has run |
 //! | `scan`, `damage` | what a survivor holds, and what is left of a damaged replica |
 //! | `members` | the source, and the nodes of the restored cluster |
+//! | `absent_nodes` | whether the cluster may start before all lost nodes are replaced |
 //! | `replica_selection`, `offsets` | which replicas stay in service, and what only the others have |
 //! | `restored_state`, `script` | what is left to do in the running cluster |
 //! | `disk_changes` | converts a node's plan into a repair |
@@ -32,6 +33,7 @@
 //! | `new_log` | the restored metadata log |
 //! | `legacy` | `--restore-from`, which restores while it formats |
 
+mod absent_nodes;
 mod answer;
 mod apply;
 mod checksums;
@@ -89,7 +91,10 @@ pub enum Step {
         undo: bool,
     },
     /// Check the receipts.
-    Verify,
+    Verify {
+        /// The lost nodes without which the cluster will start.
+        absent_nodes: BTreeSet<i32>,
+    },
 }
 
 /// A node, as given on the command line.
@@ -123,7 +128,7 @@ pub fn run(kit: &str, step: &Step, machine: &mut Machine<'_>) -> Answer {
         }
         Step::Plan(options) => plan::run(kit, options, machine, &mut answer),
         Step::Apply { node, undo } => apply::run(kit, node, *undo, machine, &mut answer),
-        Step::Verify => verify::run(kit, machine, &mut answer),
+        Step::Verify { absent_nodes } => verify::run(kit, absent_nodes, machine, &mut answer),
     };
     if let Err(error) = result {
         answer.fail(&error);

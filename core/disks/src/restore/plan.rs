@@ -21,10 +21,10 @@ use super::forecast::{Forecast, SetAsideLog};
 use super::members::{Members, MetadataLogs, Reports};
 use super::replica_selection::ReplicaSelection;
 use super::restored_state::RestoredState;
-use super::schema::{NodePlan, Plan};
+use super::schema::{Availability, NodePlan, Plan};
 use super::script::Script;
 use super::store::{Kit, PLAN, SCRIPT, SEGMENT};
-use super::{PlanOptions, format_nodes};
+use super::{PlanOptions, absent_nodes, format_nodes};
 use crate::cluster::Quorum;
 use crate::cluster::inputs::Inputs;
 use crate::dump::IsoTime;
@@ -54,6 +54,7 @@ struct Planner<'a> {
 
 /// The generated output, before it is stored in the kit.
 struct Draft {
+    availability: Availability,
     segment: Segment,
     script: String,
     forecast: Forecast,
@@ -171,6 +172,7 @@ impl Planner<'_> {
         } else {
             Vec::new()
         };
+        let availability = absent_nodes::predict(&inputs, metadata, &members.voter_ids);
         let inputs_fingerprint = inputs.fingerprint().of_kit(is_stale);
         let version = metadata_version(self.image)?;
         let mut segment = segment::write(
@@ -201,6 +203,7 @@ impl Planner<'_> {
         };
         let script = script.text();
         Ok(Draft {
+            availability,
             segment,
             script,
             forecast,
@@ -294,6 +297,7 @@ impl Planner<'_> {
             node_plans,
             clients_wait: draft.forecast.clients_wait,
             configuration: addresses.map(|voters| advice(&voters.to_string()).advice().into()),
+            availability: Some(draft.availability.clone()),
         })
     }
 }

@@ -3,7 +3,7 @@
 //! The ids of reports, plans and receipts are digests of this JSON. Serialised names and the order
 //! of fields must therefore stay the same, or existing kits stop matching their receipts.
 
-use alloc::collections::BTreeMap;
+use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::String;
 use alloc::vec::Vec;
 
@@ -112,6 +112,21 @@ pub(super) struct Plan {
     pub(super) clients_wait: bool,
     /// What to change in the configurations, if an address changes.
     pub(super) configuration: Option<String>,
+    /// `None` in a plan of 0.4.0.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(super) availability: Option<Availability>,
+}
+
+/// Partition numbers in ascending order, by topic name.
+pub(super) type PartitionsByTopic = BTreeMap<String, Vec<i32>>;
+
+/// What `verify --absent-nodes` needs to know about the restored cluster.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub(super) struct Availability {
+    pub(super) voters: BTreeSet<i32>,
+    /// The partitions that only a lost node can lead, by node id.
+    pub(super) led_by_lost_nodes: BTreeMap<i32, PartitionsByTopic>,
 }
 
 /// What the plan does on one node.

@@ -1,38 +1,118 @@
 //! `restore verify`: checks that every node has applied the current plan.
 //!
 //! A node that starts on its old metadata could form a quorum or lead with stale data. The operator
-//! is therefore told to start the cluster only when all receipts are present. Only the kit is read.
+//! is therefore told to start the cluster only when each node has a receipt or may be absent.
+//! Only the kit is read.
 
+use alloc::collections::BTreeSet;
 use alloc::format;
+use alloc::string::{String, ToString as _};
+use alloc::vec::Vec;
 
 use krabka_format_formatter::filesystem::join;
+use krabka_format_formatter::shown::{Shown, counted, joined};
 
 use super::answer::{Answer, restore_command};
 use super::checksums::content_id;
 use super::error::KitError;
-use super::format_nodes;
+use super::schema::Plan;
 use super::store::{Kit, SCRIPT, verify_file};
+use super::{absent_nodes, format_nodes};
 use crate::remedy::command_with;
 use crate::repair::Machine;
 
-pub(super) fn run(path: &str, machine: &Machine<'_>, answer: &mut Answer) -> Result<(), KitError> {
+/// The number of unavailable topics that the text names. The JSON lists all.
+const MAX_SHOWN_TOPICS: usize = 20;
+
+pub(super) fn run(
+    path: &str,
+    absent: &BTreeSet<i32>,
+    machine: &Machine<'_>,
+    answer: &mut Answer,
+) -> Result<(), KitError> {
     let kit = Kit::open(path, machine)?;
     let plan = kit.plan()?;
     verify_file(&kit.folder, SCRIPT, &plan.script, u64::MAX)?;
     let id = content_id(&plan);
     answer.plan_id = Some(id.clone());
     answer.awaited_nodes = kit.nodes_without_receipt(&plan)?;
-    if !answer.awaited_nodes.is_empty() {
-        let awaited = format_nodes(answer.awaited_nodes.iter().copied());
-        answer.add_next_step(
-            format!("Apply the plan on {awaited}, and copy the kit back from there:"),
-            restore_command("apply", path),
-        );
-        return Err(KitError::ReceiptsMissing(awaited));
+    absent_nodes::check(&plan, absent)?;
+    require_receipts(path, &plan, absent, answer)?;
+    if absent.is_empty() {
+        answer.add_summary(format!(
+            "Every node has a receipt of plan {id}. It holds for their next start, and no later one."
+        ));
+    } else {
+        answer.add_summary(format!(
+            "Every node except {} has a receipt of plan {id}, valid for its next start only.",
+            format_nodes(absent.iter().copied())
+        ));
+        answer.absent_nodes.extend(absent);
+        answer.unavailable_partitions = absent_nodes::unavailable_partitions(&plan, absent);
+        describe_unavailable(answer);
     }
-    answer.add_summary(format!(
-        "Every node has a receipt of plan {id}. It holds for their next start, and no later one."
-    ));
+    add_start_steps(path, plan, absent, answer);
+    Ok(())
+}
+
+fn require_receipts(
+    path: &str,
+    plan: &Plan,
+    absent: &BTreeSet<i32>,
+    answer: &mut Answer,
+) -> Result<(), KitError> {
+    let awaited: BTreeSet<i32> = answer.awaited_nodes.iter().copied().collect();
+    if awaited.is_subset(absent) {
+        return Ok(());
+    }
+    let missing = format_nodes(awaited.difference(absent).copied());
+    answer.add_next_step(
+        format!("Apply the plan on {missing}, and copy the kit back from there:"),
+        restore_command("apply", path),
+    );
+    let could_be_absent = &awaited | absent;
+    if absent_nodes::check(plan, &could_be_absent).is_ok() {
+        answer.add_next_step(
+            format!("Or, to start the cluster before replacing {missing}:"),
+            command_with(
+                "krabka-format restore verify",
+                path,
+                &absent_flag(&could_be_absent),
+            ),
+        );
+    }
+    Err(KitError::ReceiptsMissing(missing))
+}
+
+fn describe_unavailable(answer: &mut Answer) {
+    let topics = &answer.unavailable_partitions;
+    let mut names: Vec<String> = topics
+        .iter()
+        .take(MAX_SHOWN_TOPICS)
+        .map(|(topic, partitions)| format!("{} ({})", Shown(topic), partitions.len()))
+        .collect();
+    if topics.len() > MAX_SHOWN_TOPICS {
+        names.push(format!(
+            "{} more topics",
+            topics.len().saturating_sub(MAX_SHOWN_TOPICS)
+        ));
+    }
+    let text = match topics.values().map(Vec::len).sum::<usize>() {
+        0 => "No partition needs an absent node as its leader.".into(),
+        count => format!(
+            "Unavailable until the absent nodes start: {}, in {}. --json lists each partition.",
+            counted(count, "partition", "partitions"),
+            joined(names)
+        ),
+    };
+    answer.add_summary(text);
+    answer.add_summary(
+        "A partition with fewer running replicas than min.insync.replicas rejects writes with \
+         acks=all. Groups and transactions stall if their internal partition cannot be written.",
+    );
+}
+
+fn add_start_steps(path: &str, plan: Plan, absent: &BTreeSet<i32>, answer: &mut Answer) {
     if let Some(text) = plan.configuration {
         answer.add_next_step(text, None);
     }
@@ -41,13 +121,41 @@ pub(super) fn run(path: &str, machine: &Machine<'_>, answer: &mut Answer) -> Res
                     run. Partitions may have lost records, and consumers would skip new ones.";
         answer.add_next_step(text, None);
     }
-    let text = format!(
-        "Start {}, in any order. Then run this until it exits with 0:",
-        format_nodes(plan.node_plans.into_keys())
+    let starting = format_nodes(
+        plan.node_plans
+            .into_keys()
+            .filter(|id| !absent.contains(id)),
+    );
+    let finish = |flags: &str| {
+        command_with(
+            "sh",
+            &join(path, SCRIPT),
+            &format!("--bootstrap-server HOST:PORT {flags}"),
+        )
+    };
+    if absent.is_empty() {
+        answer.add_next_step(
+            format!("Start {starting}, in any order. Then run this until it exits with 0:"),
+            finish(""),
+        );
+        return;
+    }
+    answer.add_next_step(
+        format!(
+            "Start {starting}, in any order. Then run this, which exits with 3 while work is left \
+             for absent nodes:"
+        ),
+        finish(&absent_flag(absent)),
     );
     answer.add_next_step(
-        text,
-        command_with("sh", &join(path, SCRIPT), "--bootstrap-server HOST:PORT"),
+        "Keep this kit. Before an absent node first starts, apply the plan on its empty \
+         directories instead of formatting them. The other nodes can keep running:",
+        restore_command("apply", path),
     );
-    Ok(())
+    answer.add_next_step("Once all nodes run, finish the restore:", finish(""));
+}
+
+fn absent_flag(nodes: &BTreeSet<i32>) -> String {
+    let ids: Vec<String> = nodes.iter().map(i32::to_string).collect();
+    format!("--absent-nodes {}", ids.join(","))
 }
