@@ -35,6 +35,13 @@ pub(crate) fn let_it_fetch() -> Remedy {
     Remedy::say("After the restore, the node fetches this replica from its leader.")
 }
 
+pub(crate) fn release_cleanup() -> Remedy {
+    Remedy::say(
+        "Once the cluster runs, review the topics' settings, and run the kit's finish.sh with \
+         --release TOPIC or --release-all.",
+    )
+}
+
 pub(crate) fn stop_all() -> Remedy {
     Remedy::say(
         "Stop all nodes, brokers too, and keep them from restarting. If one has run since its disk \

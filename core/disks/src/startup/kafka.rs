@@ -15,7 +15,7 @@ use super::segments::PartitionLog;
 use super::start_offsets::StartOffsets;
 use super::{
     Listed, PartitionDirectory, Reach, Start, Tell, cleaner, controller, directories, gaps,
-    markers, release, settings, stale_disks, strays, unclean_stop,
+    markers, release, restored, settings, stale_disks, strays, unclean_stop,
 };
 use crate::node::search::Search;
 use crate::node::{PartitionFacts, PartitionFiles};
@@ -222,6 +222,7 @@ impl<'a> Judge<'a> {
             .chain(stale_disks::judge(start))
             .chain(self.start_offsets.findings(start))
             .chain(unclean_stop::judge(start))
+            .chain(restored::suspended_cleanup(start))
             .for_each(tell);
     }
 

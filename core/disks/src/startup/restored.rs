@@ -1,16 +1,57 @@
-//! A restored node, before its first start. Its replicas are missing on purpose.
+//! Notes on a restored node: replicas that are missing on purpose before its first start, and
+//! retention that is still suspended.
 
 use krabka_format_formatter::diagnostics::Consequence::Note;
 use krabka_format_formatter::diagnostics::{Detail, Finding, problems};
-use krabka_format_formatter::shown::counted;
+use krabka_format_formatter::shown::{Shown, counted};
 
-use super::Start;
-use crate::metadata_log::image::{List, Partition};
+use super::{Sight, Start};
+use crate::metadata_log::image::{Configured, List, Partition};
+use crate::remedy::restore::release_cleanup;
 
 problems! {
     restored_empty(replicas: Detail<'_>, leaderless: usize) => RestoredEmpty,
         "was restored, and the node has not started since. It lacks {replicas}, and cannot lead them. \
          It fetches each from its leader; {leaderless} have no leader";
+    cleanup_suspended(topics: Detail<'_>, example: Detail<'_>) => CleanupHeld,
+        "has metadata in which a restore has suspended retention or compaction of {topics}, such as \
+         {example}. Disks fill until the topics are released";
+}
+
+/// The settings that stop cleanup while they are suspended.
+const CLEANUP_KEYS: [&str; 5] = [
+    "local.retention.bytes",
+    "local.retention.ms",
+    "min.compaction.lag.ms",
+    "retention.bytes",
+    "retention.ms",
+];
+
+/// Recognises the values that `docs/FORMAT.md` defines. Other huge values are the operator's own.
+fn is_suspended(value: &str) -> bool {
+    matches!(
+        value.parse::<i64>(),
+        Ok(3_000_000_000_000_000_000 | 4_000_000_000_000_000_000
+            ..4_001_000_000_000_000_000 | 5_000_000_000_000_000_000)
+    )
+}
+
+/// Notes the topics that `finish.sh` has not released yet.
+pub(super) fn suspended_cleanup(start: &Start<'_>) -> Option<Finding> {
+    if !matches!(start.sight, Sight::OneNode) {
+        return None;
+    }
+    let configurations = start.image()?.metadata.configurations.iter();
+    let mut topics = configurations.filter_map(|((resource, name), settings)| {
+        let mut values = CLEANUP_KEYS.iter().filter_map(|key| settings.get(*key));
+        (*resource == Configured::Topic && values.any(|value| is_suspended(value))).then_some(name)
+    });
+    let example = Shown(topics.next()?);
+    let count = counted(topics.count().saturating_add(1), "topic", "topics");
+    Some(
+        Note.at(start.path(0), cleanup_suspended(&count, &example))
+            .with(release_cleanup()),
+    )
 }
 
 /// The replicas that a restored node lacks, and cannot lead.
