@@ -8,6 +8,7 @@
 mod absent_nodes;
 mod compared;
 mod crashes;
+mod forecast;
 mod legacy;
 mod records;
 mod released;

@@ -133,7 +133,7 @@ fn a_lost_node_that_was_formatted_as_usual_is_restored() {
 #[test]
 fn each_damaged_file_of_a_kit_is_named() {
     let site = planned();
-    let files = site.shell("apply 0 >said; cp -a kit whole; find kit -type f");
+    let files = site.shell("apply 0 >said; cp -a kit whole; find kit -type f ! -name forecast.txt");
     for file in files.lines() {
         let command = match file {
             "kit/finish.sh" => "verify kit",
@@ -203,4 +203,112 @@ fn the_sandbox_refuses_each_step() {
         ran.says(2, "restore works only in the native program");
     }
     assert_eq!(site.shell("find . -printf '%p %s %T@\\n' | sort"), before);
+}
+
+#[test]
+fn a_metadata_log_directory_that_is_left_out_is_asked_for() {
+    let site = Site::of("prod-4.3.1");
+    site.refuses("collect kit n4/a n4/b", "node-unfit", "metadata.log.dir");
+    site.refuses(
+        "collect kit n4/a n4/b empty",
+        "node-unfit",
+        "metadata.log.dir",
+    );
+    site.shell("restore collect kit n4/{a,b,m}; restore collect kit empty n4/{a,b}");
+    site.shell("rm -r n4/m/__cluster_metadata-0; restore collect kit n4/{m,a,b}");
+    let site = Site::of(POWER_CUT);
+    site.shell("rm -r n0/__cluster_metadata-0");
+    site.refuses("collect kit n0", "node-unfit", "--metadata-log-dir");
+    site.shell(
+        "restore collect kit --metadata-log-dir n0 n0; collect 1 2; restore plan kit; apply 0",
+    );
+}
+
+#[test]
+fn a_replacement_disk_that_the_user_of_kafka_cannot_write_is_refused() {
+    let site = Site::of(ONE_LOST);
+    let is_root = site.shell("id -u") == "0\n";
+    site.shell("mkdir -m 555 n1 n8");
+    if is_root {
+        site.shell("chown 0 .; chown -R 1234 n0 n2");
+    }
+    site.shell("collect 0; restore collect kit n2 n8; restore plan kit");
+    if is_root {
+        for arguments in ["1 n1", "1 n1/below", "2 n2 n8"] {
+            site.refuses(
+                &format!("apply kit --node-id {arguments}"),
+                "node-unfit",
+                "chown",
+            );
+        }
+        site.shell("chown 1234 n1 n8");
+    } else {
+        assert_ne!(
+            site.ask("restore", "apply kit --node-id 1 n1")["exitCode"],
+            0
+        );
+    }
+    site.refuses("verify kit", "step-missing", "nodes 0, 1, 2");
+    site.shell(
+        "chmod 755 n1 n8; apply 0 1; restore apply kit --node-id 2 n2 n8; restore verify kit",
+    );
+    assert_eq!(site.shell("find n? -user 0"), "");
+}
+
+#[test]
+fn a_reused_kit_does_not_count_a_lost_node_as_a_survivor() {
+    for collect in ["collect 0", "restore collect other n0; cp -r other/. kit"] {
+        let site = planned();
+        site.shell(&format!("apply 0 1 2; {START_0}; rm -r n1 n2; {collect}"));
+        site.refuses("plan kit", "kit-unusable", "report of node 2");
+    }
+    // After an undo, a new report is no sign that the restored cluster has run.
+    planned().shell(&format!(
+        "apply 0; restore apply kit --undo --node-id 0 n0; {START_0}; collect 0; restore plan kit"
+    ));
+}
+
+#[test]
+fn unlisted_files_do_not_change_a_plan() {
+    let site = planned();
+    site.shell("apply 0");
+    let expected = site.ask("restore", "plan kit");
+    site.shell(
+        r#"for f in $(find kit -mindepth 1); do echo junk | tee "${f%/*}/._${f##*/}" "$f~"; done
+        for d in kit/node-*/__*0; do echo junk >$d/00000000000000009999.log; done"#,
+    );
+    assert_eq!(site.ask("restore", "plan kit"), expected);
+    site.shell("apply 1 2; restore verify kit; diff -r n[01]/__cluster_metadata-0");
+}
+
+#[test]
+fn a_huge_file_is_refused_within_256_mib() {
+    let site = planned();
+    let files = site.shell("apply 0 >said; cp -a kit whole; find kit -type f ! -name forecast.txt");
+    for file in files.lines() {
+        let command = if file.contains("/finish.") {
+            "verify kit"
+        } else if file.contains("/node-") {
+            "plan kit"
+        } else {
+            "apply kit --node-id 2 n2"
+        };
+        let ran = site.0.bash(&format!(
+            "cp -a whole/. kit; truncate -s 900M {file}; ulimit -v 262144
+            krabka-format restore {command}"
+        ));
+        ran.says(3, file);
+    }
+}
+
+#[test]
+fn a_large_plan_is_read_only_if_its_checksum_matches() {
+    let site = planned();
+    site.shell(
+        r#"{ printf %5000000s; tail -c +100 kit/plan.json | head -c -2; } >content
+        { printf '{"version":1,"sha256":"%.64s","content":' "$(sha256sum content)"
+          cat content; printf '}\r\n'; } >kit/plan.json
+        ulimit -v 262144; apply 0; sed -i 's/  / /' kit/plan.json"#,
+    );
+    site.refuses("verify kit", "kit-unusable", "plan.json");
 }

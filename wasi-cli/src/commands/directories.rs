@@ -21,6 +21,10 @@ pub(crate) struct DirectoryArguments {
 }
 
 impl DirectoryArguments {
+    pub(crate) const fn names_metadata_dir(&self) -> bool {
+        self.metadata_log_dir.is_some()
+    }
+
     /// Returns the paths, the metadata log directory first, and whether the flags put that one
     /// among `log.dirs`. A value of `--log-dir` may list several paths, as in a run that formats.
     pub(crate) fn paths(&self) -> Result<(Vec<String>, Option<bool>), Usage> {

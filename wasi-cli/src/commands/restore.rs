@@ -139,7 +139,7 @@ struct PlanArguments {
     #[arg(long, value_name = "N", default_value_t = 0)]
     earlier_restores: u8,
 
-    /// Some survivors are old copies: hold deletion and compaction, whose settings may be outdated
+    /// Some survivors are old copies: suspend retention and compaction, whose settings may be outdated
     #[arg(long)]
     from_backups: bool,
 
@@ -177,6 +177,7 @@ impl NodeArguments {
         Ok(Node {
             id: self.node_id,
             paths,
+            has_explicit_metadata_dir: self.directories.names_metadata_dir(),
         })
     }
 }
@@ -235,7 +236,9 @@ impl KitInvocation {
     pub(crate) fn of_node(&self, question: Question) -> Self {
         let mut invocation = self.clone();
         if let Step::Collect { node, .. } | Step::Apply { node, .. } = &mut invocation.step {
-            (node.id, node.paths) = (question.node_id, question.paths);
+            node.id = question.node_id;
+            node.paths = question.paths;
+            node.has_explicit_metadata_dir = true;
         }
         invocation
     }

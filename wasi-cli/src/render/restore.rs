@@ -14,7 +14,7 @@ const LABELLED_WIDTH: usize = 73;
 pub(crate) fn kit_answer(answer: &Answer) -> Vec<Line> {
     let paragraph = |text: &String| Line::stdout(wrapped(text, WIDTH));
     let mut lines: Vec<Line> = answer.summary.iter().map(paragraph).collect();
-    for note in &answer.notes {
+    for note in answer.shown_notes() {
         let text = wrapped(&note.message, LABELLED_WIDTH).replace('\n', "\n      ");
         let mut line = Line::stdout(format!("note: {text}"));
         line.code = Some(note.code);

@@ -22,7 +22,7 @@ pub(super) const A_RESTORE: Section = Section {
         ExplainedCodes {
             codes: &[Code::KitUnusable],
             meaning: "The folder is no kit, lies in a log directory, or has a file that is \
-                      damaged or of a later release.",
+                      damaged, too large, left from an earlier restore or of a later release.",
             help: "Copy the kit again, or collect into a new one.",
         },
         ExplainedCodes {
@@ -70,9 +70,15 @@ pub(super) const A_RESTORE: Section = Section {
         },
         ExplainedCodes {
             codes: &[Code::CleanupHeld],
-            meaning: "The source may have outdated settings, so no topic is deleted from or \
-                      compacted.",
+            meaning: "A restore has suspended retention and compaction, because the restored \
+                      settings may be out of date. Disks fill meanwhile.",
             help: "Review the settings, and run `finish.sh --release`.",
+        },
+        ExplainedCodes {
+            codes: &[Code::CleanupNotSuspended],
+            meaning: "A note: `--restore-from` keeps retention settings that may be out of date, \
+                      and Kafka deletes records by them.",
+            help: "Use `restore`, which suspends retention and compaction.",
         },
         ExplainedCodes {
             codes: &[Code::SourceUnfit, Code::SourceInUse],

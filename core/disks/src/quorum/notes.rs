@@ -20,12 +20,19 @@ use crate::cluster::outlook::{KeptPartitions, Outlook, Stray, StrayCause};
 /// The maximum number of notes of one kind. The JSON has all.
 const MOST_NOTES: usize = 200;
 
-const TRANSACTIONS: &str = "__transaction_state";
+pub(crate) const TRANSACTIONS: &str = "__transaction_state";
 
 pub(crate) fn not_restored(path: &str) -> Remark {
     let path = Shown(path);
     let text = format!("{path} was restored before, so it stays as it is.");
     Remark::new(Code::NotRestored, text)
+}
+
+pub(crate) fn cleanup_not_suspended() -> Remark {
+    let text = "--restore-from keeps the retention and compaction settings of the source. If they \
+                are out of date, Kafka deletes records soon after it starts. Prefer krabka-format \
+                restore, which suspends both until you have reviewed them.";
+    Remark::new(Code::CleanupNotSuspended, text.into())
 }
 
 pub(crate) fn of_outlook(outlook: &Outlook) -> Vec<Remark> {
@@ -52,7 +59,7 @@ pub(crate) fn without_partitions(source: i32) -> Remark {
     Remark::new(Code::ReplicasNotCompared, text)
 }
 
-pub(crate) fn capped(code: Code, texts: impl Iterator<Item = String>, count: usize) -> Vec<Remark> {
+fn capped(code: Code, texts: impl Iterator<Item = String>, count: usize) -> Vec<Remark> {
     let more = count.saturating_sub(MOST_NOTES);
     let last =
         (more > 0).then(|| format!("there are {more} more such notes. --json has them all."));
@@ -71,7 +78,7 @@ fn partitions(numbers: &[i32]) -> String {
     format!("{noun} {}", texts.collect::<Vec<_>>().join(", "))
 }
 
-fn unseen(brokers: &BTreeSet<i32>) -> Option<Remark> {
+pub(crate) fn unseen(brokers: &BTreeSet<i32>) -> Option<Remark> {
     if brokers.is_empty() {
         return None;
     }
@@ -84,7 +91,7 @@ fn unseen(brokers: &BTreeSet<i32>) -> Option<Remark> {
     Some(Remark::new(Code::ReplicasNotCompared, text))
 }
 
-fn loss(group: &Group<'_>) -> String {
+pub(crate) fn loss(group: &Group<'_>) -> String {
     let outcome = match group.loss {
         Loss::NoData => {
             "no replica is left. The records are lost, and new ones begin at offset 0.".into()
@@ -114,7 +121,7 @@ fn loss(group: &Group<'_>) -> String {
     format!("topic {topic}, {partitions}: {outcome}{then}")
 }
 
-fn kept(kept: &KeptPartitions) -> String {
+pub(crate) fn kept(kept: &KeptPartitions) -> String {
     let (topic, partitions) = (Shown(&kept.topic), partitions(&kept.partitions));
     let settings = if kept.is_new {
         " Its settings and ACLs are lost, and so is any higher partition. Retention is turned off \
@@ -128,7 +135,7 @@ fn kept(kept: &KeptPartitions) -> String {
     )
 }
 
-fn stray(stray: &Stray) -> String {
+pub(crate) fn stray(stray: &Stray) -> String {
     let cause = match stray.cause {
         StrayCause::Deleted => "the source has deleted it",
         StrayCause::Taken => "another topic has its name or its id",

@@ -38,6 +38,9 @@ pub struct Answer {
     pub summary: Vec<String>,
     /// Losses and warnings.
     pub notes: Vec<Remark>,
+    /// The notes for a terminal, if they may be too many for one screen.
+    #[serde(skip)]
+    pub(super) abridged_notes: Option<Vec<Remark>>,
     /// What to do now.
     pub next: Vec<NextStep>,
     /// Why the command was refused, or has failed.
@@ -73,9 +76,15 @@ impl Answer {
             unavailable_partitions: PartitionsByTopic::new(),
             summary: Vec::new(),
             notes: Vec::new(),
+            abridged_notes: None,
             next: Vec::new(),
             error: None,
         }
+    }
+
+    /// Returns the notes to print as text.
+    pub fn shown_notes(&self) -> &[Remark] {
+        self.abridged_notes.as_ref().unwrap_or(&self.notes)
     }
 
     /// Returns the answer as JSON, on one line and without control characters.

@@ -12,7 +12,7 @@ use alloc::format;
 use krabka_format_formatter::Code;
 use krabka_format_formatter::filesystem::join;
 use krabka_format_formatter::layout::{ASIDE, METADATA_PARTITION, is_snapshot_or_segment};
-use krabka_format_formatter::shown::counted;
+use krabka_format_formatter::shown::{Shown, counted};
 
 use super::answer::{Answer, restore_command};
 use super::checksums::content_id;
@@ -129,6 +129,8 @@ impl TargetNode<'_> {
             if last_receipt == Some(&receipt) {
                 return Err(KitError::AppliedBefore(node_id));
             }
+            self.directories
+                .require_usable_by_kafka(plan.is_unprivileged)?;
             let work = disk_changes::for_node(&plan, node_id, node_plan, &self.directories)?;
             let id = Identified {
                 is_of_restore: true,
@@ -180,6 +182,16 @@ impl TargetNode<'_> {
             };
             answer.add_summary(format!(
                 "{subject} in {ASIDE}. Until the node starts, --undo puts all back."
+            ));
+        }
+        // Empty disks do not show which directory the configuration names.
+        if node_plan.fingerprint.is_none()
+            && let Some(first) = self.directories.all.first()
+        {
+            answer.add_summary(format!(
+                "The metadata log is in {}. That must be the node's metadata.log.dir or, if that \
+                 is not set, the first of log.dirs.",
+                Shown(&first.path)
             ));
         }
         let kit = &self.kit.folder.path;

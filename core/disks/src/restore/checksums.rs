@@ -7,7 +7,7 @@
 use alloc::format;
 use alloc::string::String;
 
-use krabka_format_formatter::filesystem::{Fault, ReadFile, in_blocks};
+use krabka_format_formatter::filesystem::{Fault, ReadFile, fill, in_blocks};
 use krabka_format_formatter::json::encoded;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
@@ -20,6 +20,16 @@ const VERSION: u32 = 1;
 
 /// The number of hexadecimal digits in the id of a report or a plan.
 const ID_DIGITS: usize = 16;
+
+/// The length of `{"version":1,"sha256":"…","content":`.
+const HEADER_BYTES: usize = 99;
+
+/// Covers the closing brace and any line ending.
+const TAIL_BYTES: usize = 16;
+
+pub(super) fn is_content_id(text: &str) -> bool {
+    text.len() == ID_DIGITS && text.bytes().all(|byte| byte.is_ascii_hexdigit())
+}
 
 pub(super) fn to_hex(digest: Sha256) -> String {
     let digits = digest
@@ -64,13 +74,49 @@ pub(super) fn to_envelope(value: &impl Serialize) -> String {
 }
 
 pub(super) fn from_envelope<T: DeserializeOwned>(bytes: &[u8], path: &str) -> Result<T, KitError> {
+    let expected = stated_checksum(bytes, path)?;
+    bytes
+        .get(HEADER_BYTES..)
+        .and_then(without_closing_brace)
+        .filter(|content| to_hex(Sha256::new_with_prefix(content)) == expected)
+        .and_then(|content| serde_json::from_slice(content).ok())
+        .ok_or_else(|| KitError::Damaged(path.into()))
+}
+
+/// Verifies the version and checksum of a large file in constant memory.
+pub(super) fn verify_envelope(file: &mut dyn ReadFile, path: &str) -> Result<(), KitError> {
+    let at_path = |fault: Fault| fault.at(path);
+    let frame_bytes = u64::try_from(HEADER_BYTES + TAIL_BYTES).unwrap_or(u64::MAX);
+    let middle_bytes = file.size().saturating_sub(frame_bytes);
+    let mut header = [0; HEADER_BYTES];
+    fill(file, &mut header).map_err(at_path)?;
+    let expected = stated_checksum(&header, path)?;
+    let mut digest = Sha256::new();
+    in_blocks(file, middle_bytes, &mut |block| {
+        digest.update(block);
+        Ok(())
+    })
+    .map_err(at_path)?;
+    let mut tail = [0; TAIL_BYTES];
+    fill(file, &mut tail).map_err(at_path)?;
+    if without_closing_brace(&tail)
+        .is_some_and(|rest| to_hex(digest.chain_update(rest)) == expected)
+    {
+        return Ok(());
+    }
+    Err(KitError::Damaged(path.into()))
+}
+
+/// Checks the version in an envelope's header, and returns the checksum.
+fn stated_checksum<'a>(bytes: &'a [u8], path: &str) -> Result<&'a str, KitError> {
     let damaged = || KitError::Damaged(path.into());
-    let text = str::from_utf8(bytes).ok();
-    let fields = text.and_then(|text| text.strip_prefix("{\"version\":")?.split_once(','));
+    let header = str::from_utf8(bytes.get(..HEADER_BYTES).unwrap_or(bytes)).ok();
+    let fields = header.and_then(|text| text.strip_prefix("{\"version\":")?.split_once(','));
     let (version, rest) = fields.ok_or_else(damaged)?;
     match version.parse().map_err(|_| damaged())? {
-        VERSION => verified_content(rest)
-            .and_then(|json| serde_json::from_str(json).ok())
+        VERSION => rest
+            .strip_prefix("\"sha256\":\"")
+            .and_then(|rest| rest.strip_suffix("\",\"content\":"))
             .ok_or_else(damaged),
         version => Err(KitError::Version {
             path: path.into(),
@@ -79,10 +125,6 @@ pub(super) fn from_envelope<T: DeserializeOwned>(bytes: &[u8], path: &str) -> Re
     }
 }
 
-fn verified_content(rest: &str) -> Option<&str> {
-    let (expected, content) = rest
-        .strip_prefix("\"sha256\":\"")?
-        .split_once("\",\"content\":")?;
-    let content = content.trim_end().strip_suffix('}')?;
-    (to_hex(Sha256::new_with_prefix(content)) == expected).then_some(content)
+fn without_closing_brace(bytes: &[u8]) -> Option<&[u8]> {
+    bytes.trim_ascii_end().strip_suffix(b"}")
 }

@@ -44,6 +44,9 @@ pub(super) fn run(
         });
     }
     let mut report = new_report(&directories, node)?;
+    if !node.has_explicit_metadata_dir {
+        directories.require_evident_metadata_dir()?;
+    }
     report.is_quick = is_quick;
     answer.node_id = Some(report.node_id);
     let has_quorum_state = scan::scan_replicas(&directories, &mut report, machine)?;
@@ -112,6 +115,7 @@ fn new_report(directories: &LogDirectories<'_>, node: &Node) -> Result<NodeRepor
         cluster_id: meta_properties.cluster_id_text().into(),
         fingerprint: directories.fingerprint()?,
         notes: empty_paths.into_iter().map(remark).collect(),
+        is_unprivileged: directories.is_unprivileged(),
         ..NodeReport::default()
     })
 }

@@ -9,10 +9,10 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use krabka_format_formatter::diagnostics::{Depth, DirectoryFacts};
-use krabka_format_formatter::filesystem::{EntryKind, FsError, Identity, Opened, join};
+use krabka_format_formatter::filesystem::{EntryKind, FsError, Identity, NodeUser, Opened, join};
 use krabka_format_formatter::ids::Uuid;
 use krabka_format_formatter::layout::{
-    BROKER_LOCK, METADATA_PARTITION, QUORUM_STATE, ZERO_CHECKPOINT, is_aside,
+    BROKER_LOCK, HIGH_WATERMARKS, METADATA_PARTITION, QUORUM_STATE, ZERO_CHECKPOINT, is_aside,
     is_snapshot_or_segment,
 };
 use krabka_format_formatter::meta_properties::MetaProperties;
@@ -22,8 +22,8 @@ use sha2::{Digest as _, Sha256};
 use super::checksums::{checksum_file, to_hex};
 use super::error::KitError;
 use super::schema::DiskFingerprint;
-use crate::node::Files;
 use crate::node::names::is_auxiliary;
+use crate::node::{Files, node_user};
 use crate::repair::{Folder, PendingRestore};
 
 pub(super) struct LogDirectory {
@@ -118,6 +118,77 @@ impl<'a> LogDirectories<'a> {
             .map(PendingRestore::find)
             .transpose()?
             .flatten())
+    }
+
+    /// Returns the owner of the node's files, if root runs this command for another user.
+    fn node_user(&self) -> Option<NodeUser> {
+        let handles: Vec<_> = self
+            .folders()
+            .map(|folder| folder.handle.as_ref())
+            .collect();
+        node_user(&handles)
+    }
+
+    /// Returns whether the files belong to another user than root, or such a user runs the command.
+    pub(super) fn is_unprivileged(&self) -> bool {
+        let user = self
+            .folders()
+            .find_map(|folder| folder.handle.access(None)?.user);
+        self.node_user().is_some() || user.is_some_and(|user| user != 0)
+    }
+
+    /// Refuses directories that root can write, but Kafka's user could not use afterwards.
+    /// `is_unprivileged` tells that Kafka is known not to run as root.
+    pub(super) fn require_usable_by_kafka(&self, is_unprivileged: bool) -> Result<(), KitError> {
+        let mut user = self.node_user();
+        for LogDirectory {
+            path,
+            folder,
+            meta_properties,
+        } in &self.all
+        {
+            let nearest = self
+                .files
+                .filesystem
+                .open(path)
+                .map_err(|fault| fault.at(path))?;
+            // The owner is only reported to root. Other users fail the check of write access.
+            let Some(access) = nearest
+                .directory
+                .access(None)
+                .filter(|access| access.owner.is_some())
+            else {
+                continue;
+            };
+            // A missing directory is created for the node's user, or for the owner of its parent.
+            user = user.or_else(|| NodeUser::of(nearest.directory.as_ref(), None));
+            let is_usable = if user.is_none() {
+                !is_unprivileged
+            } else {
+                // Kafka has used a formatted directory, perhaps through an ACL.
+                folder.is_none() || meta_properties.is_some() || access.of(user).may_write
+            };
+            if !is_usable {
+                return Err(KitError::WrongOwner(path.clone()));
+            }
+        }
+        Ok(())
+    }
+
+    /// Refuses a first directory with partitions but no metadata log. The disks do not show whether
+    /// the log is lost or in a directory that was left out, and Kafka dies on a second copy.
+    pub(super) fn require_evident_metadata_dir(&self) -> Result<(), KitError> {
+        let Some(folder) = self.metadata_dir() else {
+            return Ok(());
+        };
+        let has_broker_data = folder.kind(HIGH_WATERMARKS)?.is_some()
+            || folder.list()?.iter().any(|entry| {
+                !is_aside(&entry.name) && PartitionName::parse_as_kafka(&entry.name).is_some()
+            });
+        if has_broker_data && folder.kind(METADATA_PARTITION)?.is_none() {
+            return Err(KitError::MetadataDirLeftOut(folder.path.clone()));
+        }
+        Ok(())
     }
 
     pub(super) fn require_stopped(&self) -> Result<(), KitError> {

@@ -29,6 +29,18 @@ pub(super) enum KitError {
     Version { path: String, version: u32 },
     #[error("{} would have more than 1 GiB, which is the limit of a kit's reports and plans.", Shown(.0))]
     TooLarge(String),
+    #[error(
+        "{} has {mebibytes} MiB, and does not fit in memory. Copy the kit again or, if the \
+         original is as large, raise the memory limit.",
+        Shown(path)
+    )]
+    OutOfMemory { path: String, mebibytes: usize },
+    #[error(
+        "The kit is from an earlier restore: node {restarted} has run or changed since it applied \
+         the plan, so the report of {outdated} may describe disks that are gone. Collect all \
+         survivors into a new kit."
+    )]
+    Reused { restarted: i32, outdated: String },
     // The order of the steps
     #[error("The kit has no survivor. Run restore collect on each.")]
     NothingCollected,
@@ -110,6 +122,19 @@ pub(super) enum KitError {
     )]
     DirectoryLeftOut(Uuid),
     #[error(
+        "None of these directories has a metadata log. If the node sets metadata.log.dir, give \
+         that directory first, or its empty replacement. If the log was in {} and is lost, name \
+         that directory with --metadata-log-dir.",
+        Shown(.0)
+    )]
+    MetadataDirLeftOut(String),
+    #[error(
+        "Kafka could not write to {}, because the surviving disks show that Kafka does not run as \
+         root. Create the directory if needed, chown it to Kafka's user, and run restore apply again.",
+        Shown(.0)
+    )]
+    WrongOwner(String),
+    #[error(
         "{0}. A restore does not mend that. Ask krabka-format doctor about this node, and collect it \
              afterwards."
     )]
@@ -151,8 +176,8 @@ pub(super) enum KitError {
     )]
     NoValidLog(String),
     #[error(
-        "The plan was not stored, since it takes readable records out of service. To accept just \
-             these losses, run it again with --accept-loss={0}"
+        "The plan was not stored, since it takes readable records out of service. To accept the \
+             losses in the kit's forecast.txt, run it again with --accept-loss={0}"
     )]
     LossNotAccepted(String),
     #[error(transparent)]
@@ -171,6 +196,8 @@ impl KitError {
             | Self::Nested(_)
             | Self::Damaged(_)
             | Self::Version { .. }
+            | Self::OutOfMemory { .. }
+            | Self::Reused { .. }
             | Self::TooLarge(_) => Code::KitUnusable,
             Self::NothingCollected
             | Self::NotPlanned
@@ -186,6 +213,8 @@ impl KitError {
             | Self::OtherNode { .. }
             | Self::NothingToCollect
             | Self::DirectoryLeftOut(_)
+            | Self::MetadataDirLeftOut(_)
+            | Self::WrongOwner(_)
             | Self::Unfit(_)
             | Self::NoTopicId(_)
             | Self::NodeNotInPlan { .. }
@@ -212,6 +241,9 @@ impl KitError {
             | Self::Damaged(path)
             | Self::Version { path, .. }
             | Self::TooLarge(path)
+            | Self::OutOfMemory { path, .. }
+            | Self::MetadataDirLeftOut(path)
+            | Self::WrongOwner(path)
             | Self::Running(path)
             | Self::Overlapping(path)
             | Self::OtherNode { path, .. }

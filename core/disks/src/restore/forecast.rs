@@ -3,10 +3,11 @@
 //! The id for `--accept-loss` is a digest of the losses, so consent to one loss never covers
 //! another (INV-11). Serialised names and field order are part of that digest.
 
+use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_formatter::format::{KeptTopic, PartitionLoss, StrayTopic};
+use krabka_format_formatter::format::{KeptTopic, LossCause, PartitionLoss, StrayTopic};
 use serde::Serialize;
 
 use super::checksums::content_id;
@@ -28,6 +29,9 @@ pub(super) struct Forecast {
     /// The survivors whose batches were not all read.
     pub(super) quick_nodes: Vec<i32>,
     pub(super) damaged_logs: Vec<SetAsideLog>,
+    pub(super) partition_count: usize,
+    /// The topics of which no partition has a replica left.
+    pub(super) lost_topics: BTreeSet<String>,
     pub(super) losses: Vec<PartitionLoss>,
     pub(super) holes: Vec<Hole>,
     pub(super) set_aside: Vec<SetAsideReplica>,
@@ -47,6 +51,19 @@ pub(super) struct SetAsideLog {
 }
 
 impl Forecast {
+    /// Counts the partitions of the restored cluster, and finds the wholly lost topics.
+    pub(super) fn add_totals(&mut self, end_offsets: &BTreeMap<String, Vec<i64>>) {
+        self.partition_count = end_offsets.values().map(Vec::len).sum();
+        for loss in &self.losses {
+            let partition_count = end_offsets.get(&loss.topic).map(Vec::len);
+            if loss.cause == Some(LossCause::NoReplica)
+                && partition_count == Some(loss.partitions.len())
+            {
+                self.lost_topics.insert(loss.topic.clone());
+            }
+        }
+    }
+
     /// Returns the id that `--accept-loss` must give, or `None` if the plan needs no consent.
     pub(super) fn compute_loss_id(&self) -> Option<String> {
         let replicas: Vec<_> = self

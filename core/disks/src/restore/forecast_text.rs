@@ -1,29 +1,56 @@
-//! Renders a forecast as text. Lists of partitions are capped so that a large cluster stays
-//! readable. The JSON forecast is complete.
+//! Renders a forecast: totals first, then the notes, worst first.
+//!
+//! The terminal gets one screen, and the kit's `forecast.txt` and the JSON get every note. Wholly
+//! lost topics and warnings about the whole cluster are never left out.
 
+use alloc::collections::BTreeSet;
 use alloc::format;
-use alloc::string::String;
+use alloc::string::{String, ToString as _};
+use alloc::vec::Vec;
+use core::mem;
 
 use krabka_format_formatter::Code;
-use krabka_format_formatter::layout::ASIDE;
-use krabka_format_formatter::shown::{Shown, counted};
+use krabka_format_formatter::format::{LossCause, Remark};
+use krabka_format_formatter::shown::{Shown, counted, joined};
 
 use super::answer::Answer;
-use super::forecast::{Forecast, SetAsideLog};
-use super::format_nodes;
-use super::replica_selection::SetAsideReplica;
-use crate::quorum::notes::capped;
+use super::forecast::Forecast;
+use super::{forecast_notes, format_nodes};
+use crate::cluster::outlook::Outlook;
+use crate::quorum::notes::TRANSACTIONS;
+
+/// The terminal lines for notes on single topics, and the usual length of such a line.
+const NOTE_LINES: usize = 10;
+const LINE_LENGTH: usize = 68;
+
+/// A long note keeps this many words at each end. Its middle is a list of partitions or offsets.
+const KEPT_WORDS: usize = 36;
 
 impl Forecast {
-    pub(super) fn render(&self, answer: &mut Answer) {
+    /// Fills in the summary and the notes. `file` is the path of the full list.
+    pub(super) fn render(&self, outlook: &Outlook, file: &str, answer: &mut Answer) {
+        let disk_warnings = mem::take(&mut answer.notes);
+        self.render_nodes(answer);
+        self.render_totals(disk_warnings.len(), answer);
+        answer.notes = forecast_notes::worst_first(self, outlook, disk_warnings);
+        let mut shown = one_screen(&answer.notes, file);
+        let warnings = self.cluster_warnings();
+        shown.extend_from_slice(&warnings);
+        answer.notes.extend(warnings);
+        answer.abridged_notes = Some(shown);
+    }
+
+    fn render_nodes(&self, answer: &mut Answer) {
         answer.add_summary(format!(
             "Survived: {}.",
             format_nodes(self.survivors.iter().copied())
         ));
         if !self.lost_nodes.is_empty() {
             answer.add_summary(format!(
-                "Lost with all disks: {}. If such a disk is left, collect it, and plan again. Later, never \
-                 start a node on it.", format_nodes(self.lost_nodes.iter().copied())));
+                "Lost with all disks: {}. If such a disk is left, collect it, and plan again. \
+                 Later, never start a node on it.",
+                format_nodes(self.lost_nodes.iter().copied())
+            ));
         }
         answer.add_summary(format!(
             "The metadata is that of node {}, up to {}.",
@@ -34,93 +61,148 @@ impl Forecast {
                 "If the cluster ran on after that, as after a backup, add --from-backups.",
             );
         }
-        if !self.is_lossy() {
-            answer.add_summary("The disks show no partition that has lost committed records.");
+    }
+
+    fn render_totals(&self, disk_warnings: usize, answer: &mut Answer) {
+        answer.add_summary(self.partition_totals());
+        if !self.lost_topics.is_empty() {
+            answer.add_summary(format!(
+                "{} lost all records: {}.",
+                counted(self.lost_topics.len(), "topic", "topics"),
+                joined(
+                    self.lost_topics
+                        .iter()
+                        .map(|topic| Shown(topic).to_string())
+                )
+            ));
         }
-        self.render_replicas(answer);
-        for SetAsideLog { node_id, is_loss } in &self.damaged_logs {
-            let loss = if *is_loss {
-                "It may have later records than the source."
-            } else {
-                "The source has all committed records."
-            };
-            answer.add_note(
-                Code::ReplicaSetAside,
-                format!("the metadata log of node {node_id} is damaged, and is set aside. {loss}"),
-            );
-        }
-        if !self.quick_nodes.is_empty() {
-            answer.add_note(Code::ReplicasNotCompared, format!(
-                "--quick has skipped the older batches of {}. Damage there is not seen, and may lead.",
-                format_nodes(self.quick_nodes.iter().copied())));
-        }
-        if self.cleanup_suspended {
-            answer.add_note(Code::CleanupHeld,
-                "the cluster may have run on after that time. Its later records, topics and settings are \
-                 then gone, and no survivor can name them. Deletion and compaction are held, so disks \
-                 fill until you release them with finish.sh. Review users and ACLs: revoked ones may be \
-                 back.");
+        let mut totals = Vec::new();
+        let mut add = |label: &str, count: usize| {
+            if count > 0 {
+                totals.push(format!("{label}: {count}."));
+            }
+        };
+        let replicas = self.set_aside.iter().map(|replica| replica.is_loss);
+        let set_aside = replicas.chain(self.damaged_logs.iter().map(|log| log.is_loss));
+        add("Logs or tails set aside", set_aside.clone().count());
+        add(
+            "Losses that need --accept-loss",
+            set_aside.filter(|is_loss| *is_loss).count(),
+        );
+        add("Topics recovered from disks", self.kept_topics.len());
+        add("Topics not kept", self.stray_topics.len());
+        add("Open transactions", self.open_transactions.len());
+        add("Disk warnings", disk_warnings);
+        if !totals.is_empty() {
+            answer.add_summary(totals.join(" "));
         }
     }
 
-    fn render_replicas(&self, answer: &mut Answer) {
-        let holes = self.holes.iter().map(|hole| {
-            format!(
-                "{}-{} has lost {}.",
-                Shown(&hole.topic),
-                hole.partition,
-                hole.offsets
-            )
-        });
-        answer
-            .notes
-            .extend(capped(Code::ReplicasLost, holes, self.holes.len()));
-        let aside = self.set_aside.iter().map(describe_set_aside);
-        answer
-            .notes
-            .extend(capped(Code::ReplicaSetAside, aside, self.set_aside.len()));
-        let open = self.open_transactions.iter().map(|transaction| format!(
-            "{}-{} has an open transaction of producer {}, from offset {}. finish.sh sees to it.",
-            Shown(&transaction.topic), transaction.partition, transaction.producer_id, transaction.start_offset));
-        answer.notes.extend(capped(
-            Code::OpenTransaction,
-            open,
-            self.open_transactions.len(),
-        ));
+    fn partition_totals(&self) -> String {
+        let mut without_replica = 0_usize;
+        // A partition can appear in all three lists, and counts once.
+        let mut incomplete = BTreeSet::new();
+        for loss in &self.losses {
+            if loss.cause == Some(LossCause::NoReplica) {
+                without_replica = without_replica.saturating_add(loss.partitions.len());
+            } else {
+                incomplete.extend(loss.partitions.iter().map(|index| (&loss.topic, *index)));
+            }
+        }
+        incomplete.extend(self.holes.iter().map(|hole| (&hole.topic, hole.partition)));
+        let set_aside = self.set_aside.iter().filter(|replica| replica.is_loss);
+        incomplete.extend(set_aside.map(|replica| (&replica.topic, replica.partition)));
+        let total = counted(self.partition_count, "partition", "partitions");
+        if without_replica == 0 && incomplete.is_empty() {
+            return format!(
+                "The disks show no loss of committed records in {total}. If Kafka has started \
+                 since the failure, it may have truncated records, which no plan can see or recover."
+            );
+        }
+        format!(
+            "Of {total}, {without_replica} lost all records, and {} lost or may have lost some.",
+            incomplete.len()
+        )
+    }
+
+    fn cluster_warnings(&self) -> Vec<Remark> {
+        let mut warnings = Vec::new();
+        // A coordinator with an incomplete log would reuse producer epochs.
+        if self
+            .losses
+            .iter()
+            .any(|loss| loss.topic == TRANSACTIONS && loss.cause != Some(LossCause::NoReplica))
+        {
+            let text = "transaction state may be incomplete. Give each transactional producer a \
+                        new transactional.id before the cluster starts.";
+            warnings.push(Remark::new(Code::ReplicasLost, text.into()));
+        }
+        if !self.quick_nodes.is_empty() {
+            let text = format!(
+                "--quick has skipped the older batches of {}. A replica with damage there may \
+                 become the leader.",
+                format_nodes(self.quick_nodes.iter().copied())
+            );
+            warnings.push(Remark::new(Code::ReplicasNotCompared, text));
+        }
+        if self.cleanup_suspended {
+            let text = "the metadata may be out of date, and no survivor can name later records, \
+                        topics or settings. Retention and compaction are suspended, so disks fill \
+                        until you release them with finish.sh. Pause topic operators, which would \
+                        revert that. Review users and ACLs: revoked ones may be back.";
+            warnings.push(Remark::new(Code::CleanupHeld, text.into()));
+        }
+        warnings
     }
 }
 
-fn describe_set_aside(replica: &SetAsideReplica) -> String {
-    let SetAsideReplica {
-        node_id,
-        partition,
-        only_here,
-        ..
-    } = replica;
-    let name = format!("{}-{partition} on node {node_id}", Shown(&replica.topic));
-    let out_of_order_batches = (replica.out_of_order_batches > 0).then(|| {
-        let batches = counted(replica.out_of_order_batches, "batch", "batches");
-        format!(
-            "{name} has {batches} with a wrong offset or epoch, which will be only in {ASIDE}. "
-        )
-    });
-    let outcome = if only_here.is_empty() && !replica.is_whole_replica {
-        "The rest stays.".into()
-    } else if only_here.is_empty() {
-        format!("{name} is set aside, and fetched again.")
-    } else if replica.is_whole_replica {
-        format!(
-            "{name} is set aside, and fetched again. The leader lacks its {only_here}, which will be only in {ASIDE}."
-        )
-    } else {
-        let commit_status = if replica.is_loss {
-            "Some were committed."
-        } else {
-            "They may never have been acknowledged."
-        };
-        format!(
-            "{name} has records at {only_here} that a later leader has replaced. {commit_status} A copy goes to {ASIDE}."
-        )
-    };
-    [out_of_order_batches.unwrap_or_default(), outcome].concat()
+/// Returns the content of `forecast.txt`, with one line for each note. The heading identifies the
+/// plan, because the kit may still have an earlier one.
+pub(super) fn full_text(plan_id: &str, answer: &Answer) -> String {
+    let mut text = format!(
+        "Forecast of plan {plan_id}\n\n{}\n\n",
+        answer.summary.join("\n")
+    );
+    for note in &answer.notes {
+        text.extend([note.code.name(), ": ", &note.message, "\n"]);
+    }
+    text
+}
+
+/// Returns the first notes, and a pointer to `file` if anything is left out.
+fn one_screen(notes: &[Remark], file: &str) -> Vec<Remark> {
+    let mut shown = Vec::new();
+    let mut lines = 0_usize;
+    let mut omitted_code = None;
+    for note in notes {
+        let text = shortened(&note.message);
+        lines = lines.saturating_add(text.len().div_ceil(LINE_LENGTH));
+        if lines > NOTE_LINES && !shown.is_empty() {
+            omitted_code = Some(note.code);
+            break;
+        }
+        if text != note.message {
+            omitted_code = Some(note.code);
+        }
+        shown.push(Remark::new(note.code, text));
+    }
+    if let Some(code) = omitted_code {
+        let text = format!(
+            "showing the worst {} of {}. The full list is in {}",
+            shown.len(),
+            notes.len(),
+            Shown(file)
+        );
+        shown.push(Remark::new(code, text));
+    }
+    shown
+}
+
+fn shortened(message: &str) -> String {
+    let mut words: Vec<&str> = message.split(' ').collect();
+    let middle = KEPT_WORDS..words.len().saturating_sub(KEPT_WORDS);
+    if !middle.is_empty() {
+        words.splice(middle, ["..."]);
+    }
+    words.join(" ")
 }

@@ -19,12 +19,13 @@ use krabka_format_formatter::voters::VoterSet;
 use sha2::{Digest as _, Sha256};
 
 use super::error::KitError;
+use super::listed_files::ListedFiles;
 use super::schema::NodeReport;
 use super::{PlanOptions, files, format_nodes};
 use crate::cluster::recovery::{self, PlanRefusal, voters};
 use crate::cluster::restore::{Unsafe, judge_source};
 use crate::cluster::{Quorum, listed, voter_ids_of};
-use crate::node::{Coverage, LogEnd, Replica, Replicas};
+use crate::node::{Coverage, Files, LogEnd, Replica, Replicas};
 use crate::repair::Machine;
 
 /// The latest report of each survivor, by node id.
@@ -58,8 +59,15 @@ pub(super) struct Members {
 
 impl MetadataLogs {
     /// Separates valid logs from damaged ones, skips empty logs, and replays the latest valid log.
-    pub(super) fn read(paths: &[String], machine: &mut Machine<'_>) -> Self {
-        let files = files(machine);
+    pub(super) fn read(
+        paths: &[String],
+        listed_files: &ListedFiles<'_>,
+        machine: &mut Machine<'_>,
+    ) -> Self {
+        let files = Files {
+            filesystem: listed_files,
+            ..files(machine)
+        };
         let mut valid = Replicas::observe(files, paths, BTreeMap::new(), machine.output);
         let known_epoch = valid.all.iter().map(Replica::known_epoch).fold(0, i32::max);
         let quorum = Quorum::of(&valid);

@@ -22,6 +22,7 @@
 //! |---|---|
 //! | `collect`, `plan`, `apply`, `verify` | the four commands |
 //! | `store`, `checksums`, `schema` | the folder, its checksums, and its file formats |
+//! | `listed_files` | hides the files of a kit that no report lists |
 //! | `directories` | the log directories of one node, and whether it has run |
 //! | `scan`, `damage` | what a survivor holds, and what is left of a damaged replica |
 //! | `members` | the source, and the nodes of the restored cluster |
@@ -29,7 +30,7 @@
 //! | `replica_selection`, `offsets` | which replicas stay in service, and what only the others have |
 //! | `restored_state`, `script` | what is left to do in the running cluster |
 //! | `disk_changes` | converts a node's plan into a repair |
-//! | `answer`, `forecast`, `forecast_text`, `error` | the result as a value, and as text |
+//! | `answer`, `forecast`, `forecast_notes`, `forecast_text`, `error` | the result as a value, and as text |
 //! | `new_log` | the restored metadata log |
 //! | `legacy` | `--restore-from`, which restores while it formats |
 
@@ -43,9 +44,11 @@ mod directories;
 mod disk_changes;
 mod error;
 mod forecast;
+mod forecast_notes;
 mod forecast_text;
 #[doc(hidden)]
 pub mod legacy;
+mod listed_files;
 mod members;
 mod new_log;
 mod offsets;
@@ -104,6 +107,8 @@ pub struct Node {
     pub id: Option<i32>,
     /// The log directories, starting with the metadata log directory.
     pub paths: Vec<String>,
+    /// True if a flag or a configuration has named the metadata log directory.
+    pub has_explicit_metadata_dir: bool,
 }
 
 /// The options of `restore plan`: facts that the disks cannot show.

@@ -1,7 +1,7 @@
 //! `restore plan`: reports the losses, and stores the plan, the new metadata segment and
 //! `finish.sh`.
 //!
-//! Planning reads only the kit, so it can run on any machine. Nothing is stored until the operator
+//! Planning reads only the kit, so it can run on any machine. No plan is stored until the operator
 //! has accepted the losses that need consent (INV-11). `plan.json` is written last and has the
 //! checksums of the other files, so an interrupted run cannot leave a usable mix of two plans.
 
@@ -18,19 +18,20 @@ use super::answer::{Answer, restore_command};
 use super::checksums::{checksum_file, content_id};
 use super::error::KitError;
 use super::forecast::{Forecast, SetAsideLog};
+use super::forecast_text::full_text;
+use super::listed_files::ListedFiles;
 use super::members::{Members, MetadataLogs, Reports};
 use super::replica_selection::ReplicaSelection;
 use super::restored_state::RestoredState;
 use super::schema::{Availability, NodePlan, Plan};
 use super::script::Script;
-use super::store::{Kit, PLAN, SCRIPT, SEGMENT};
+use super::store::{FORECAST, Kit, PLAN, SCRIPT, SEGMENT};
 use super::{PlanOptions, absent_nodes, format_nodes};
 use crate::cluster::Quorum;
 use crate::cluster::inputs::Inputs;
 use crate::dump::IsoTime;
 use crate::metadata_log::image::ClusterImage;
 use crate::node::{LoadedLog, Replica};
-use crate::quorum::notes;
 use crate::remedy::LogFile;
 use crate::remedy::restore::{set_bootstrap_servers, set_static_voters};
 use crate::repair::Machine;
@@ -67,20 +68,24 @@ pub(super) fn run(
     answer: &mut Answer,
 ) -> Result<(), KitError> {
     let kit = Kit::open(path, machine)?;
+    kit.require_current_reports()?;
+    let mut listed_files = ListedFiles::new(machine.filesystem);
     let mut reports = Reports::new();
     let mut paths = Vec::new();
     for (node_id, entry) in kit.survivors()? {
         let report = kit.report(&entry)?;
         answer.notes.extend_from_slice(&report.notes);
         if !report.files.is_empty() {
-            paths.push(join(path, &entry.name));
+            let folder = join(path, &entry.name);
+            listed_files.add(&folder, &report.files);
+            paths.push(folder);
         }
         reports.insert(node_id, report);
     }
     if reports.is_empty() {
         return Err(KitError::NothingCollected);
     }
-    let logs = &MetadataLogs::read(&paths, machine);
+    let logs = &MetadataLogs::read(&paths, &listed_files, machine);
     let quorum = &Quorum::of(&logs.valid);
     let source = logs.source(quorum, &reports)?;
     let log = source.node.log.as_ref().ok_or(RestoreRefusal::Version)?;
@@ -107,10 +112,12 @@ pub(super) fn run(
     };
     let draft = planner.draft()?;
     let plan = planner.into_plan(&draft, &kit)?;
-    answer
-        .notes
-        .extend(notes::of_outlook(&draft.segment.outlook));
-    draft.forecast.render(answer);
+    let id = content_id(&plan);
+    draft
+        .forecast
+        .render(&draft.segment.outlook, &join(path, FORECAST), answer);
+    // The operator needs the full list to decide on `--accept-loss`.
+    kit.copy(FORECAST, &mut full_text(&id, answer).as_bytes())?;
     let loss_id = draft.forecast.loss_id.clone();
     answer.forecast = Some(draft.forecast);
     if let Some(id) = loss_id
@@ -122,7 +129,6 @@ pub(super) fn run(
     kit.copy(SEGMENT, draft.segment.open().as_mut())?;
     kit.copy(SCRIPT, &mut draft.script.as_bytes())?;
     kit.write(PLAN, &plan)?;
-    let id = content_id(&plan);
     let all_nodes = format_nodes(plan.node_plans.into_keys());
     let text = format!(
         "Plan {id} is stored. For a way back, back up the survivors. Copy the kit to {all_nodes}, and \
@@ -188,6 +194,7 @@ impl Planner<'_> {
             segment.outlook.losses.add(&topic, lost);
         }
         let mut forecast = self.forecast(&segment, is_stale);
+        forecast.add_totals(&restored_state.end_offsets);
         forecast.open_transactions = mem::take(&mut restored_state.open_transactions);
         // After a power cut, every replica may have lost its last records without a trace.
         let is_clean = self.reports.values().all(|report| report.is_clean);
@@ -238,7 +245,7 @@ impl Planner<'_> {
             stray_topics: outlook.strays.iter().map(Into::into).collect(),
             ..Forecast::default()
         };
-        // List losses first: the notes are capped, and must show what `--accept-loss` accepts.
+        // List first what `--accept-loss` accepts.
         forecast.set_aside.sort_by_key(|replica| !replica.is_loss);
         forecast.loss_id = forecast.compute_loss_id();
         forecast
@@ -259,6 +266,7 @@ impl Planner<'_> {
             copies.push(checksum_file(name, file.as_mut(), max_bytes).map_err(log.at(name))?);
         }
         let time_ms = self.time_ms();
+        let is_unprivileged = self.reports.values().all(|report| report.is_unprivileged);
         let mut node_plans = BTreeMap::new();
         for (&node_id, &directory_id) in &self.members.directory_ids {
             let node_plan = NodePlan {
@@ -298,6 +306,7 @@ impl Planner<'_> {
             clients_wait: draft.forecast.clients_wait,
             configuration: addresses.map(|voters| advice(&voters.to_string()).advice().into()),
             availability: Some(draft.availability.clone()),
+            is_unprivileged,
         })
     }
 }

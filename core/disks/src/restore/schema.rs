@@ -36,6 +36,9 @@ pub(super) struct NodeReport {
     pub(super) details: BTreeMap<String, ReplicaDetails>,
     /// Warnings that `plan` repeats.
     pub(super) notes: Vec<Remark>,
+    /// True if the node is known to run as another user than root.
+    #[serde(default, skip_serializing_if = "core::ops::Not::not")]
+    pub(super) is_unprivileged: bool,
 }
 
 /// A fingerprint with which `apply` detects changes since `collect`.
@@ -115,6 +118,9 @@ pub(super) struct Plan {
     /// `None` in a plan of 0.4.0.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(super) availability: Option<Availability>,
+    /// True if every survivor is known to run as another user than root.
+    #[serde(default, skip_serializing_if = "core::ops::Not::not")]
+    pub(super) is_unprivileged: bool,
 }
 
 /// Partition numbers in ascending order, by topic name.

@@ -10,14 +10,18 @@ use alloc::collections::BTreeMap;
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
+use core::hint::black_box;
 
 use krabka_format_formatter::filesystem::{EntryKind, ErrorKind, FsError, ReadFile, Readers, join};
 use krabka_format_formatter::layout::METADATA_PARTITION;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
-use super::checksums::{checksum_file, content_id, from_envelope, to_envelope};
+use super::checksums::{
+    checksum_file, content_id, from_envelope, is_content_id, to_envelope, verify_envelope,
+};
 use super::error::KitError;
+use super::format_nodes;
 use super::schema::{NodeReport, Plan, Receipt, ReceiptState};
 use crate::remedy::LogFile;
 use crate::repair::{Folder, Machine};
@@ -25,12 +29,19 @@ use crate::repair::{Folder, Machine};
 const MARKER: &str = "kit.json";
 const MARKER_CONTENT: &str = "krabka-format restore";
 const REPORT: &str = "report.json";
+pub(super) const FORECAST: &str = "forecast.txt";
 pub(super) const PLAN: &str = "plan.json";
 pub(super) const SEGMENT: &str = "segment";
 pub(super) const SCRIPT: &str = "finish.sh";
 const PARTIAL: &str = "partial-";
 
 const MAX_JSON_BYTES: usize = 1 << 30;
+
+/// A larger JSON file is checked before it is loaded.
+const SMALL_JSON_BYTES: usize = 4 << 20;
+
+/// The memory for a JSON file and its parsed value, as a multiple of the file size.
+const MEMORY_PER_JSON_BYTE: usize = 4;
 
 pub(super) struct Kit {
     pub(super) folder: Folder,
@@ -117,7 +128,11 @@ impl Kit {
             Some(KitEntry {
                 node_id: fields.next()?.parse().ok()?,
                 number: fields.next()?.parse().ok()?,
-                id: fields.next()?.into(),
+                // A backup or an archive of an entry has a longer name, and is ignored.
+                id: fields
+                    .next()
+                    .filter(|id| is_content_id(id.strip_suffix(".json").unwrap_or(id)))?
+                    .into(),
                 name: name.into(),
             })
         };
@@ -247,6 +262,44 @@ impl Kit {
         Ok(plan)
     }
 
+    /// Refuses a mix of reports from before and after a restore. `collect` rejects a restored node
+    /// until it has run, so a new report without an undo shows that the stored plan was used. A
+    /// node that still has its old report may have lost its disks since.
+    pub(super) fn require_current_reports(&self) -> Result<(), KitError> {
+        let plan: Plan = match read_json(&self.folder, PLAN) {
+            Ok(plan) => plan,
+            // Planning is the way to replace a missing or damaged plan.
+            Err(KitError::Damaged(_)) => return Ok(()),
+            Err(error) => return Err(error),
+        };
+        let plan_id = content_id(&plan);
+        let receipts = self.receipts()?;
+        let mut restarted = None;
+        let mut outdated = Vec::new();
+        for (node_id, entry) in self.survivors()? {
+            let has_applied = receipts
+                .iter()
+                .rfind(|receipt| {
+                    receipt.node_id == node_id && receipt.state != ReceiptState::Invalidated
+                })
+                .is_some_and(|receipt| {
+                    receipt.plan == plan_id && receipt.state == ReceiptState::Applied
+                });
+            if plan.reports.get(&node_id) == Some(&entry.id) {
+                outdated.push(node_id);
+            } else if has_applied {
+                restarted = Some(node_id);
+            }
+        }
+        match restarted {
+            Some(restarted) if !outdated.is_empty() => Err(KitError::Reused {
+                restarted,
+                outdated: format_nodes(outdated),
+            }),
+            _ => Ok(()),
+        }
+    }
+
     /// Lists the receipts of all nodes. Each node's latest receipt comes last.
     pub(super) fn receipts(&self) -> Result<Vec<Receipt>, KitError> {
         self.list_entries("receipt")?
@@ -301,6 +354,7 @@ pub(super) fn verify_file(
     let names: Vec<&str> = path.split('/').collect();
     if names.iter().copied().all(is_plain_name)
         && folder.kind_below(&names)? == Some(EntryKind::File)
+        && folder.size_below(&names)?.map(|size| size.min(max_bytes)) == Some(expected.size)
     {
         let found = checksum_file(
             &expected.name,
@@ -325,7 +379,12 @@ fn encode_within_limit(name: &str, value: &impl Serialize) -> Result<String, Kit
 fn read_json<T: DeserializeOwned>(folder: &Folder, name: &str) -> Result<T, KitError> {
     let path = join(&folder.path, name);
     match folder.size_below(&[name])?.map(usize::try_from) {
-        Some(Ok(..=MAX_JSON_BYTES)) => {}
+        Some(Ok(..=SMALL_JSON_BYTES)) => {}
+        Some(Ok(size)) if size <= MAX_JSON_BYTES => {
+            require_memory(size, &path)?;
+            // A container's memory limit kills the process instead of failing an allocation.
+            verify_envelope(folder.open_below(&[name])?.as_mut(), &path)?;
+        }
         _ => return Err(KitError::Damaged(path)),
     }
     let bytes = folder
@@ -333,6 +392,17 @@ fn read_json<T: DeserializeOwned>(folder: &Folder, name: &str) -> Result<T, KitE
         .read(name, MAX_JSON_BYTES)
         .map_err(folder.at(name))?;
     from_envelope(&bytes, &path)
+}
+
+/// Tries the allocation in advance, because the JSON parser aborts if memory runs out.
+fn require_memory(file_size: usize, path: &str) -> Result<(), KitError> {
+    let mut probe = Vec::<u8>::new();
+    let reserved = probe.try_reserve_exact(file_size.saturating_mul(MEMORY_PER_JSON_BYTE));
+    black_box(&probe);
+    reserved.map_err(|_| KitError::OutOfMemory {
+        path: path.into(),
+        mebibytes: file_size >> 20,
+    })
 }
 
 fn create_private_folder(parent: &Folder, name: &str) -> Result<Folder, FsError> {

@@ -487,6 +487,8 @@ codes! {
     StrictRefusal "strict-refusal" Directory;
     // Files and records of a newer Kafka
     NewerFormat "newer-format" Note;
+    // The warning of `--restore-from`
+    CleanupNotSuspended "cleanup-not-suspended" Note;
 }
 
 impl Code {

@@ -226,6 +226,7 @@ impl Restoration for Staging<'_> {
             Ok(log) if self.is_staged => [
                 notes::of_outlook(&log.segment.outlook),
                 notes::of_settings(&log.segment.restored.unclean_elections),
+                [notes::cleanup_not_suspended()].into(),
             ]
             .concat(),
             _ => [notes::not_restored(self.path())].into(),

@@ -40,6 +40,7 @@ fn copies(context: &Context) {
     let survivor = Tree::of(&context.dir().join("n1"));
     let run = command(context, &node_2("")).run();
     run.assert_code(0);
+    assert!(codes(&run).contains(&"cleanup-not-suspended"), "{run}");
     let after = Tree::of(&context.dir().join("n1"));
     assert_eq!(survivor.differences(&after), "");
     let (source, restored) = (log(context, "n1/d1"), log(context, "new/d1"));
