@@ -24,8 +24,8 @@ use super::members::{Members, MetadataLogs, Reports};
 use super::replica_selection::ReplicaSelection;
 use super::restored_state::RestoredState;
 use super::schema::{Availability, NodePlan, Plan};
-use super::script::Script;
-use super::store::{FORECAST, Kit, PLAN, SCRIPT, SEGMENT};
+use super::script::{Facts, LAUNCHER, PROGRAM};
+use super::store::{FACTS, FORECAST, JAR, Kit, PLAN, SCRIPT, SEGMENT};
 use super::{PlanOptions, absent_nodes, format_nodes};
 use crate::cluster::Quorum;
 use crate::cluster::inputs::Inputs;
@@ -57,7 +57,7 @@ struct Planner<'a> {
 struct Draft {
     availability: Availability,
     segment: Segment,
-    script: String,
+    facts: String,
     forecast: Forecast,
 }
 
@@ -127,7 +127,9 @@ pub(super) fn run(
     }
     answer.awaited_nodes = kit.nodes_without_receipt(&plan)?;
     kit.copy(SEGMENT, draft.segment.open().as_mut())?;
-    kit.copy(SCRIPT, &mut draft.script.as_bytes())?;
+    kit.copy(SCRIPT, &mut LAUNCHER.as_bytes())?;
+    kit.copy(JAR, &mut { PROGRAM })?;
+    kit.copy(FACTS, &mut draft.facts.as_bytes())?;
     kit.write(PLAN, &plan)?;
     let all_nodes = format_nodes(plan.node_plans.into_keys());
     let text = format!(
@@ -200,7 +202,7 @@ impl Planner<'_> {
         let is_clean = self.reports.values().all(|report| report.is_clean);
         forecast.clients_wait =
             forecast.is_lossy() || !is_clean || !forecast.open_transactions.is_empty();
-        let script = Script {
+        let facts = Facts {
             cluster_id: self.source.cluster_id().unwrap_or_default(),
             metadata,
             restored: &segment.restored,
@@ -208,11 +210,11 @@ impl Planner<'_> {
             retired_brokers: &self.options.retired_brokers,
             forecast: &forecast,
         };
-        let script = script.text();
+        let facts = facts.text();
         Ok(Draft {
             availability,
             segment,
-            script,
+            facts,
             forecast,
         })
     }
@@ -290,7 +292,9 @@ impl Planner<'_> {
         };
         let addresses = self.options.circumstances.new_addresses.as_ref();
         let segment = checksum_file(&draft.segment.name, draft.segment.open().as_mut(), u64::MAX);
-        let script = checksum_file(SCRIPT, &mut draft.script.as_bytes(), u64::MAX);
+        let checksum = |name, mut bytes: &[u8]| {
+            checksum_file(name, &mut bytes, u64::MAX).map_err(kit.folder.at(name))
+        };
         Ok(Plan {
             cluster_id: self.source.cluster_id().unwrap_or_default().into(),
             reports: survivors
@@ -301,7 +305,9 @@ impl Planner<'_> {
             time_ms,
             copies,
             segment: segment.map_err(kit.folder.at(SEGMENT))?,
-            script: script.map_err(kit.folder.at(SCRIPT))?,
+            script: checksum(SCRIPT, LAUNCHER.as_bytes())?,
+            jar: Some(checksum(JAR, PROGRAM)?),
+            facts: Some(checksum(FACTS, draft.facts.as_bytes())?),
             node_plans,
             clients_wait: draft.forecast.clients_wait,
             configuration: addresses.map(|voters| advice(&voters.to_string()).advice().into()),

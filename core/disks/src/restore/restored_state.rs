@@ -25,7 +25,7 @@ use crate::node::partition_key;
 use crate::restore::new_log::segment::TopicSetting;
 
 /// Added to a setting to suspend it. The original value can be recovered by subtraction, even after
-/// a second restore. `finish.sh` uses this constant and the next two.
+/// a second restore. `Retention.java` uses this constant and the next two.
 const SUSPENDED: i64 = 4_000_000_000_000_000_000;
 /// Suspends a setting that the topic did not override.
 const SUSPENDED_UNSET: i64 = 3_000_000_000_000_000_000;
@@ -35,13 +35,13 @@ const SUSPENDED_UNSET_MAX_LAG: i64 = 5_000_000_000_000_000_000;
 /// A limit of 30,000 years or a petabyte deletes nothing, and need not be suspended.
 const UNLIMITED: i64 = 1_000_000_000_000_000;
 
-/// Compaction is suspended through its lag, because clients validate `cleanup.policy`.
-const CLEANUP_KEYS: [&str; 4] = [
-    MAX_COMPACTION_LAG,
-    "min.compaction.lag.ms",
-    "retention.bytes",
-    "retention.ms",
+/// Each retention limit, with its counterpart for the local segments of a tiered topic.
+const RETENTION_KEYS: [[&str; 2]; 2] = [
+    ["retention.bytes", "local.retention.bytes"],
+    ["retention.ms", "local.retention.ms"],
 ];
+/// Compaction is suspended through its lag, because clients validate `cleanup.policy`.
+const MIN_COMPACTION_LAG: &str = "min.compaction.lag.ms";
 const MAX_COMPACTION_LAG: &str = "max.compaction.lag.ms";
 
 /// Never suspended: Kafka configures these topics, and their coordinators rely on cleanup.
@@ -55,6 +55,7 @@ const INTERNAL_TOPICS: [&str; 3] = [
 pub(super) struct RestoredState {
     /// The end offsets of each topic, indexed by partition.
     pub(super) end_offsets: BTreeMap<String, Vec<i64>>,
+    pub(super) topic_ids: BTreeMap<String, Uuid>,
     pub(super) open_transactions: Vec<OpenTransaction>,
     /// The partitions that are led by a replica from before they were moved.
     pub(super) moved: BTreeMap<String, Vec<Lost>>,
@@ -107,6 +108,7 @@ impl RestoredState {
         let Some(topic) = self.created_topics.get(&topic_id).or(name_in_source) else {
             return;
         };
+        self.topic_ids.insert(topic.clone(), topic_id);
         let index = logged.index;
         let latest = latest_of(held.iter().map(|replica| replica.end));
         self.end_offsets
@@ -167,15 +169,42 @@ impl RestoredState {
             let stored = metadata
                 .configurations
                 .get(&(Configured::Topic, topic.clone()));
-            for key in CLEANUP_KEYS {
-                let current = stored.and_then(|config| config.get(key)?.trim().parse().ok());
-                if let Some(value) = suspended_value(key, current) {
-                    settings.push(TopicSetting { topic, key, value });
-                }
+            let setting = |key: &str| Some(stored?.get(key)?.trim());
+            for (key, value) in suspended_settings(&setting) {
+                settings.push(TopicSetting { topic, key, value });
             }
         }
         settings
     }
+}
+
+/// Returns the changes that suspend one topic. They must pass Kafka's `LogConfig.validate`, or
+/// Kafka would refuse every later change to the topic.
+fn suspended_settings<'a>(
+    setting: &dyn Fn(&str) -> Option<&'a str>,
+) -> BTreeMap<&'static str, i64> {
+    let number = |key| setting(key)?.parse::<i64>().ok();
+    let is_on = |key| setting(key).is_some_and(|value| value.eq_ignore_ascii_case("true"));
+    let mut changes = BTreeMap::new();
+    let mut suspend = |key, current| {
+        changes.extend(suspended_value(key, current).map(|value| (key, value)));
+    };
+    for key in [MAX_COMPACTION_LAG, MIN_COMPACTION_LAG] {
+        suspend(key, number(key));
+    }
+    for [total_key, local_key] in RETENTION_KEYS {
+        match number(local_key).filter(|_| is_on("remote.storage.enable")) {
+            // The total limit is at least the local limit, so it is already unlimited.
+            Some(-1 | UNLIMITED..) => {}
+            // Without copying to the remote tier, Kafka requires the two limits to be equal.
+            Some(local @ 0..) if is_on("remote.log.copy.disable") => {
+                suspend(total_key, number(total_key).or(Some(local)));
+                suspend(local_key, Some(local));
+            }
+            _ => suspend(total_key, number(total_key)),
+        }
+    }
+    changes
 }
 
 /// Returns the value that suspends a setting, or `None` if the current value can stay.
@@ -203,6 +232,31 @@ mod tests {
             (4_000_000_000_604_800_000, None),
         ] {
             assert_eq!(suspended_value("retention.ms", Some(current)), expected);
+        }
+    }
+
+    /// The rules are those of Kafka's `LogConfig.validateTopicLogConfigValues`.
+    #[test]
+    fn a_tiered_topic_stays_valid() {
+        let suspended = Some(4_000_000_000_000_000_500);
+        let unset = Some(3_000_000_000_000_000_000);
+        for (tiered, no_copy, local, expected) in [
+            ("true", "false", "-1", [None, None]),
+            ("true", "true", "500", [suspended, suspended]),
+            ("true", "true", "-2", [unset, None]),
+            ("true", "false", "500", [unset, None]),
+            ("false", "false", "-1", [unset, None]),
+        ] {
+            let stored = BTreeMap::from([
+                ("remote.storage.enable", tiered),
+                ("remote.log.copy.disable", no_copy),
+                ("local.retention.bytes", local),
+                ("local.retention.ms", local),
+            ]);
+            let changes = suspended_settings(&|key| stored.get(key).copied());
+            for keys in RETENTION_KEYS {
+                assert_eq!(keys.map(|key| changes.get(key).copied()), expected);
+            }
         }
     }
 

@@ -109,6 +109,11 @@ pub(super) struct Plan {
     pub(super) copies: Vec<LogFile>,
     pub(super) segment: LogFile,
     pub(super) script: LogFile,
+    /// Absent in a plan of 0.4.0, whose script is self-contained.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(super) jar: Option<LogFile>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(super) facts: Option<LogFile>,
     #[serde(rename = "parts")]
     pub(super) node_plans: BTreeMap<i32, NodePlan>,
     /// True if clients must stay away until `finish.sh` allows them.

@@ -1,23 +1,37 @@
-//! Generates `finish.sh`, which completes a restore in the running cluster.
+//! The three files that finish a restore in the running cluster: a launcher, a Java program, and
+//! the plan's facts. The sources of the first two are in this crate's folder `finish`.
 //!
-//! The plan's facts are inserted as rows of data with control characters escaped, never as shell
-//! code, because names come from the disks.
+//! `finish.facts` has one row per line, with one space between words. Control characters are
+//! escaped, because names come from the disks. Seven header rows in a fixed order precede these:
+//!
+//! ```text
+//! lost NODE
+//! retired NODE
+//! throttle topics|brokers NAME|default KEY VALUE
+//! unclean topics|brokers NAME
+//! open TOPIC PARTITION PRODUCER START_OFFSET [LAST_OFFSET]
+//! topic NAME ID END_OFFSET...
+//! sha256 DIGEST_OF_ALL_EARLIER_LINES
+//! ```
 
 use alloc::collections::BTreeSet;
 use alloc::format;
-use alloc::string::String;
+use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 
 use krabka_format_formatter::format::Restored;
 use krabka_format_formatter::shown::Shown;
+use sha2::{Digest as _, Sha256};
 
+use super::checksums::to_hex;
 use super::forecast::Forecast;
 use super::restored_state::RestoredState;
 use crate::metadata_log::image::{Configured, Metadata};
 use crate::restore::new_log::counters::QUORUM_EPOCH_MARGIN;
-use crate::restore::new_log::segment::UNCLEAN;
 
-const TEMPLATE: &str = include_str!("finish.sh");
+pub(super) const LAUNCHER: &str = include_str!("../../finish/finish.sh");
+/// Built by `scripts/finish-jar`. No .wasm links the code of a kit, so none contains the jar.
+pub(super) const PROGRAM: &[u8] = include_bytes!("../../finish/finish.jar");
 
 /// `kafka-reassign-partitions` leaves these until it is run with `--verify`.
 const THROTTLES: [&str; 4] = [
@@ -27,7 +41,7 @@ const THROTTLES: [&str; 4] = [
     "leader.replication.throttled.replicas",
 ];
 
-pub(super) struct Script<'a> {
+pub(super) struct Facts<'a> {
     pub(super) cluster_id: &'a str,
     pub(super) metadata: &'a Metadata,
     pub(super) restored: &'a Restored,
@@ -36,16 +50,24 @@ pub(super) struct Script<'a> {
     pub(super) forecast: &'a Forecast,
 }
 
-impl Script<'_> {
+impl Facts<'_> {
     pub(super) fn text(&self) -> String {
         let epoch = self.restored.epoch;
         let mut rows = Vec::from([
+            "facts 1".into(),
             format!("cluster {}", self.cluster_id),
             format!("epoch {epoch}"),
             format!("later-epoch {}", epoch.saturating_add(QUORUM_EPOCH_MARGIN)),
+            format!("leader-epoch {}", self.restored.leader_epoch.unwrap_or(0)),
             format!("clients-wait {}", self.forecast.clients_wait),
             format!("lossy {}", self.forecast.is_lossy()),
         ]);
+        rows.extend(
+            self.forecast
+                .lost_nodes
+                .iter()
+                .map(|id| format!("lost {id}")),
+        );
         rows.extend(
             self.retired_brokers
                 .iter()
@@ -57,24 +79,30 @@ impl Script<'_> {
         self.add_end_offsets(&mut rows);
         let escaped: Vec<String> = rows
             .iter()
-            .map(|row| format!("{}", Shown(row.trim_end())))
+            .map(|row| format!("{}\n", Shown(row.trim_end())))
             .collect();
-        TEMPLATE.replacen("@FACTS@", &escaped.join("\n"), 1)
+        let body = escaped.concat();
+        let digest = to_hex(Sha256::new_with_prefix(&body));
+        format!("{body}sha256 {digest}\n")
     }
 
     /// The script removes replication throttles, which would stall the new replicas.
     fn add_throttles(&self, rows: &mut Vec<String>) {
         for ((kind, entity), settings) in &self.metadata.configurations {
-            let is_retired = entity
-                .parse()
-                .is_ok_and(|id| self.retired_brokers.contains(&id));
-            let kind = match kind {
-                Configured::Topic => "topics",
-                Configured::Broker if !is_retired => "brokers",
+            let is_broker = entity.parse().is_ok_and(|id| {
+                self.metadata.brokers.contains_key(&id) && !self.retired_brokers.contains(&id)
+            });
+            let owner = match kind {
+                Configured::Topic => format!("topics {entity}"),
+                Configured::Broker if entity.is_empty() => "brokers default".into(),
+                Configured::Broker if is_broker => format!("brokers {entity}"),
                 _ => continue,
             };
-            if THROTTLES.iter().any(|key| settings.contains_key(*key)) {
-                rows.push(format!("throttle {kind} {entity}"));
+            for key in THROTTLES {
+                if let Some(value) = settings.get(key) {
+                    let value: String = value.split_whitespace().collect();
+                    rows.push(format!("throttle {owner} {key} {value}"));
+                }
             }
         }
     }
@@ -84,11 +112,7 @@ impl Script<'_> {
         for setting in &self.restored.unclean_elections {
             let kind = &setting.entity_type;
             let entity = &setting.entity_name;
-            rows.push(if setting.was_stored {
-                format!("unclean --add-config={UNCLEAN}=true {kind} {entity}")
-            } else {
-                format!("unclean --delete-config={UNCLEAN} {kind} {entity}")
-            });
+            rows.push(format!("unclean {kind} {entity}"));
         }
     }
 
@@ -110,9 +134,14 @@ impl Script<'_> {
 
     /// The script resets group offsets beyond these ends, or consumers would skip new records.
     fn add_end_offsets(&self, rows: &mut Vec<String>) {
-        for (topic, end_offsets) in &self.restored_state.end_offsets {
-            let with_records = end_offsets.iter().enumerate().filter(|(_, end)| **end > 0);
-            rows.extend(with_records.map(|(index, end)| format!("end {topic} {index} {end}")));
+        for (topic, id) in &self.restored_state.topic_ids {
+            let ends = self.restored_state.end_offsets.get(topic);
+            let ends: Vec<String> = ends
+                .into_iter()
+                .flatten()
+                .map(|end| end.max(&0).to_string())
+                .collect();
+            rows.push(format!("topic {topic} {id} {}", ends.join(" ")));
         }
     }
 }

@@ -33,6 +33,8 @@ pub(super) const FORECAST: &str = "forecast.txt";
 pub(super) const PLAN: &str = "plan.json";
 pub(super) const SEGMENT: &str = "segment";
 pub(super) const SCRIPT: &str = "finish.sh";
+pub(super) const JAR: &str = "finish.jar";
+pub(super) const FACTS: &str = "finish.facts";
 const PARTIAL: &str = "partial-";
 
 const MAX_JSON_BYTES: usize = 1 << 30;

@@ -16,7 +16,7 @@ use super::answer::{Answer, restore_command};
 use super::checksums::content_id;
 use super::error::KitError;
 use super::schema::Plan;
-use super::store::{Kit, SCRIPT, verify_file};
+use super::store::{FACTS, JAR, Kit, SCRIPT, verify_file};
 use super::{absent_nodes, format_nodes};
 use crate::remedy::command_with;
 use crate::repair::Machine;
@@ -33,6 +33,11 @@ pub(super) fn run(
     let kit = Kit::open(path, machine)?;
     let plan = kit.plan()?;
     verify_file(&kit.folder, SCRIPT, &plan.script, u64::MAX)?;
+    for (name, checksum) in [(JAR, &plan.jar), (FACTS, &plan.facts)] {
+        if let Some(checksum) = checksum {
+            verify_file(&kit.folder, name, checksum, u64::MAX)?;
+        }
+    }
     let id = content_id(&plan);
     answer.plan_id = Some(id.clone());
     answer.awaited_nodes = kit.nodes_without_receipt(&plan)?;

@@ -6,4 +6,5 @@ pub(crate) mod counters;
 pub(crate) mod error;
 mod packed;
 pub(crate) mod segment;
+mod unclean;
 mod writer;

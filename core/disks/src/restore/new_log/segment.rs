@@ -16,6 +16,7 @@ use krabka_format_formatter::records::kafka::metadata::changes::{self, Partition
 
 use super::counters::Counters;
 use super::error::RestoreRefusal;
+use super::unclean::{self, UNCLEAN};
 use super::writer::{Writer, Written};
 use crate::cluster::inputs::{Fingerprint, Inputs};
 use crate::cluster::leaders::{Loss, Nodes, Succession};
@@ -23,8 +24,6 @@ use crate::cluster::outlook::{self, Logged, MetadataChange, Outlook};
 use crate::cluster::remains::Held;
 use crate::metadata_log::image::{ClusterImage, Configured, List, Metadata};
 use crate::node::segment_file;
-
-pub(crate) const UNCLEAN: &str = "unclean.leader.election.enable";
 
 /// Kafka's `DirectoryId.UNASSIGNED`: the broker chooses a log directory.
 const UNASSIGNED: Uuid = Uuid::from_bytes(1_u128.to_be_bytes());
@@ -114,10 +113,16 @@ pub(crate) fn write(
     };
     let outlook = topics.write_all(inputs, metadata)?;
     let changed_partitions = topics.changed_partitions;
-    let mut unclean_elections = Vec::new();
-    if has_lost_broker || outlook.has_laggards {
-        unclean_elections = forbid_unclean_elections(metadata, &outlook, &mut writer)?;
-    }
+    let has_short_replicas = has_lost_broker || outlook.has_laggards;
+    let unclean_elections = match purpose {
+        Purpose::Format if has_short_replicas => {
+            forbid_unclean_elections(metadata, &outlook, &mut writer)?
+        }
+        Purpose::Kit { .. } if has_short_replicas || unclean::is_suspended(metadata) => {
+            unclean::suspend(metadata, &outlook, &mut writer)?
+        }
+        Purpose::Format | Purpose::Kit { .. } => Vec::new(),
+    };
     let settings = match purpose {
         Purpose::Format => &[],
         Purpose::Kit { settings } => settings,

@@ -1,0 +1,86 @@
+package krabka.finish;
+
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Future;
+import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsResult;
+import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsSpec;
+import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+
+/** The offsets of consumer groups and streams groups, which Kafka stores and serves alike. */
+final class ConsumerOffsets implements OffsetStore {
+    private static final String TOPIC = "__consumer_offsets";
+    private static final int OFFSET_COMMIT_TYPE = 1;
+    private static final int OFFSET_COMMIT_VERSION = 4;
+
+    private final LiveCluster cluster;
+    private final LogReader reader;
+
+    ConsumerOffsets(LiveCluster cluster, LogReader reader) {
+        this.cluster = cluster;
+        this.reader = reader;
+    }
+
+    /** Returns the partition in which Kafka's coordinator stores a group. */
+    static TopicPartition logOf(String group, LiveCluster cluster) {
+        TopicDescription topic = cluster.topics.get(TOPIC);
+        if (topic == null) {
+            throw new UnknownTopicOrPartitionException(TOPIC + " is being created");
+        }
+        int hash = Math.max(0, Math.abs(group.hashCode()));
+        return new TopicPartition(TOPIC, hash % topic.partitions().size());
+    }
+
+    @Override
+    public GroupOffsets read(List<String> groups) {
+        Map<String, ListConsumerGroupOffsetsSpec> request = new HashMap<>();
+        groups.forEach(group -> request.put(group, new ListConsumerGroupOffsetsSpec()));
+        ListConsumerGroupOffsetsResult result = cluster.admin.listConsumerGroupOffsets(request);
+        GroupOffsets offsets = new GroupOffsets();
+        Set<TopicPartition> logs = new HashSet<>();
+        for (String group : groups) {
+            Calls.get(result.partitionsToOffsetAndMetadata(group)).forEach((partition, committed) -> {
+                long restoredEnd = cluster.restoredEnd(partition);
+                if (committed != null && committed.offset() > restoredEnd) {
+                    offsets.of(group).put(partition, new OffsetHistory(restoredEnd, committed.offset()));
+                    logs.add(logOf(group, cluster));
+                }
+            });
+        }
+        offsets.hasGaps = reader.replay(cluster, logs, record -> apply(record, offsets));
+        return offsets;
+    }
+
+    /** Decodes Kafka's OffsetCommitKey and OffsetCommitValue. Type 0 is their older form. */
+    static void apply(StateRecord record, GroupOffsets offsets) {
+        if (record.type > OFFSET_COMMIT_TYPE) {
+            return;
+        }
+        String group = record.readKeyString();
+        TopicPartition partition = new TopicPartition(record.readKeyString(), record.key.getInt());
+        OffsetHistory history = offsets.byGroup.getOrDefault(group, Collections.emptyMap()).get(partition);
+        if (history == null) {
+            return;
+        }
+        if (record.value == null) {
+            history.delete();
+        } else {
+            record.readVersion(OFFSET_COMMIT_VERSION);
+            history.commit(record.value.getLong(), record.isBeforeRestore);
+        }
+    }
+
+    @Override
+    public Future<Void> reset(String group, Map<TopicPartition, Long> offsets) {
+        Map<TopicPartition, OffsetAndMetadata> request = new HashMap<>();
+        offsets.forEach((partition, offset) -> request.put(partition, new OffsetAndMetadata(offset)));
+        return cluster.admin.alterConsumerGroupOffsets(group, request).all();
+    }
+}

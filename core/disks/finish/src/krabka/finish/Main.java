@@ -1,0 +1,95 @@
+package krabka.finish;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.Paths;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Properties;
+import java.util.StringJoiner;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.errors.AuthorizationException;
+
+/** The entry point. finish.sh passes its own folder, and then the operator's flags. */
+public final class Main {
+    private Main() {
+    }
+
+    public static void main(String[] arguments) {
+        try {
+            run(Paths.get(arguments[0]), new Options(Arrays.asList(arguments).subList(1, arguments.length)));
+        } catch (Stop | KafkaException | IOException | UncheckedIOException | LinkageError e) {
+            Stop stop = explain(e);
+            System.err.println(Text.printable(stop.getMessage()));
+            System.exit(stop.exitCode);
+        }
+        // A login plugin may have left threads running.
+        System.exit(0);
+    }
+
+    private static void run(Path kit, Options options) throws IOException {
+        if (options.help) {
+            System.out.println(Options.USAGE);
+            return;
+        }
+        Facts facts = FactsParser.read(kit.resolve("finish.facts"));
+        for (int id : options.absentNodes) {
+            if (!facts.lostNodes.contains(id)) {
+                throw Stop.refused("--absent-nodes: node " + id + " is not a lost node of this plan. "
+                        + "Only nodes that have lost their disks can be absent.");
+            }
+        }
+        Properties client = clientProperties(options);
+        Admin admin = Admin.create(client);
+        try {
+            LiveCluster cluster = new LiveCluster(admin, facts, options.absentNodes);
+            new Finish(cluster, options, kit.resolve("finish-" + facts.epoch)).run(client);
+        } finally {
+            admin.close(Duration.ofSeconds(1));
+        }
+    }
+
+    private static Properties clientProperties(Options options) {
+        Properties client = new Properties();
+        if (options.commandConfig != null) {
+            try (InputStream file = Files.newInputStream(Paths.get(options.commandConfig))) {
+                client.load(file);
+            } catch (IOException | IllegalArgumentException e) {
+                throw Stop.refused("Cannot read --command-config " + options.commandConfig + ": " + e);
+            }
+        }
+        client.put("bootstrap.servers", options.bootstrapServer);
+        // Failed calls are repeated, so a short limit only keeps a run close to its --timeout.
+        client.putIfAbsent("request.timeout.ms", client.getOrDefault("default.api.timeout.ms", "20000"));
+        client.putIfAbsent("default.api.timeout.ms", client.get("request.timeout.ms"));
+        return client;
+    }
+
+    static Stop explain(Throwable error) {
+        if (error instanceof Stop) {
+            return (Stop) error;
+        }
+        if (error instanceof AuthorizationException) {
+            return Stop.refused("This user has too few rights (" + error.getMessage()
+                    + "). Pass the credentials of a super user with --command-config.");
+        }
+        if (error instanceof LinkageError) {
+            return Stop.failed("The installed Kafka cannot run finish.jar (" + error
+                    + "). Set KAFKA_HOME to Kafka 3.5 or later.");
+        }
+        if (error instanceof IOException || error instanceof UncheckedIOException) {
+            return Stop.failed("Cannot use a file beside the script (" + error
+                    + "). Run the script from a writable folder with free space.");
+        }
+        StringJoiner causes = new StringJoiner(": ");
+        for (Throwable cause = error; cause != null; cause = cause.getCause()) {
+            causes.add(cause.getMessage() == null ? cause.toString() : cause.getMessage());
+        }
+        return Stop.failed("A call to Kafka failed (" + causes
+                + "). Check --bootstrap-server and --command-config, and run this script again.");
+    }
+}
