@@ -1,5 +1,6 @@
 package krabka.finish;
 
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -36,6 +37,23 @@ final class ConsumerOffsets implements OffsetStore {
         }
         int hash = Math.max(0, Math.abs(group.hashCode()));
         return new TopicPartition(TOPIC, hash % topic.partitions().size());
+    }
+
+    /**
+     * A broker that has yet to learn of its election lists no groups, and reports no error. A request for
+     * offsets waits for the coordinator, so this asks for one unused group in each restored partition.
+     */
+    void awaitCoordinators() {
+        Set<TopicPartition> logs =
+                new HashSet<>(cluster.partitions(log -> log.topic().equals(TOPIC) && cluster.restoredEnd(log) > 0));
+        List<String> unusedGroups = new ArrayList<>();
+        for (int number = 0; !logs.isEmpty(); number++) {
+            String group = "krabka-format-restore-" + number;
+            if (logs.remove(logOf(group, cluster))) {
+                unusedGroups.add(group);
+            }
+        }
+        Calls.batches(unusedGroups).forEach(this::read);
     }
 
     @Override

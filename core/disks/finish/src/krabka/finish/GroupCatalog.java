@@ -4,6 +4,7 @@ import java.util.Arrays;
 import java.util.Set;
 import java.util.TreeSet;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.FeatureMetadata;
 import org.apache.kafka.clients.admin.FinalizedVersionRange;
 import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.common.GroupType;
@@ -50,8 +51,8 @@ final class GroupCatalog {
     @SuppressWarnings({"deprecation", "removal"})
     private void listBeforeKafka4(LiveCluster cluster) {
         Calls.get(cluster.admin.listConsumerGroups().all()).forEach(group -> consumerGroups.add(group.groupId()));
-        FinalizedVersionRange streams =
-                Calls.get(cluster.admin.describeFeatures().featureMetadata()).finalizedFeatures().get("streams.version");
+        FeatureMetadata features = Calls.get(cluster.admin.describeFeatures().featureMetadata());
+        FinalizedVersionRange streams = features.finalizedFeatures().get("streams.version");
         boolean allowsStreamsGroups = streams != null && streams.maxVersionLevel() > 0;
         isIncomplete = allowsStreamsGroups || cluster.topics.containsKey(ShareOffsets.TOPIC);
     }

@@ -61,10 +61,12 @@ final class Groups {
 
     private Optional<String> attempt(LogReader reader) {
         cluster.refresh();
+        ConsumerOffsets consumerOffsets = new ConsumerOffsets(cluster, reader);
+        consumerOffsets.awaitCoordinators();
         GroupCatalog catalog = new GroupCatalog(cluster);
         checkCatalog(catalog);
         busy.clear();
-        resetAll(new ConsumerOffsets(cluster, reader), catalog.consumerGroups);
+        resetAll(consumerOffsets, catalog.consumerGroups);
         resetAll(new ShareOffsets(cluster, reader), catalog.shareGroups);
         if (busy.isEmpty()) {
             return Optional.empty();

@@ -68,7 +68,10 @@ final class LiveCluster {
             int minInSync = settingsOf(topic.name()).minInSync;
             for (TopicPartitionInfo info : topic.partitions()) {
                 TopicPartition partition = new TopicPartition(topic.name(), info.partition());
-                health.put(partition, Health.of(info, minInSync, runningBrokers, excused));
+                Health state = Health.of(info, minInSync, runningBrokers, excused);
+                // Restored records are on a survivor, and a survivor cannot be absent.
+                boolean awaitsSurvivor = state == Health.OFFLINE && restoredEnd(partition) > 0;
+                health.put(partition, awaitsSurvivor ? Health.UNAVAILABLE : state);
             }
         }
     }
@@ -160,10 +163,11 @@ final class LiveCluster {
         return partitions(partition -> isRestored(partition) && Arrays.asList(states).contains(health.get(partition)));
     }
 
-    /** Returns the offsets of those partitions that have a leader. */
+    /** Returns the offsets of these partitions, except those with neither a leader nor restored records. */
     Map<TopicPartition, Long> offsets(Collection<TopicPartition> partitions, OffsetSpec spec) {
         Map<TopicPartition, OffsetSpec> request = new HashMap<>();
-        partitions.stream().filter(this::hasLeader).forEach(partition -> request.put(partition, spec));
+        partitions.stream().filter(partition -> hasLeader(partition) || restoredEnd(partition) > 0)
+                .forEach(partition -> request.put(partition, spec));
         Map<TopicPartition, Long> offsets = new HashMap<>();
         if (!request.isEmpty()) {
             Calls.get(admin.listOffsets(request).all()).forEach((key, info) -> offsets.put(key, info.offset()));

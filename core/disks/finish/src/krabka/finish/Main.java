@@ -78,7 +78,7 @@ public final class Main {
                     + "). Pass the credentials of a super user with --command-config.");
         }
         if (error instanceof LinkageError) {
-            return Stop.failed("The installed Kafka cannot run finish.jar (" + error
+            return Stop.failed("The installed Kafka cannot run finish.jar (" + error.toString().split("\n")[0]
                     + "). Set KAFKA_HOME to Kafka 3.5 or later.");
         }
         if (error instanceof IOException || error instanceof UncheckedIOException) {

@@ -13,7 +13,6 @@ import java.util.LongSummaryStatistics;
 import java.util.StringJoiner;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.KafkaException;
-import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.header.Header;
 
@@ -77,7 +76,7 @@ final class RecordArchive {
                 }
                 offsets.accept(record.offset());
             });
-        } catch (AuthorizationException | AuthenticationException e) {
+        } catch (AuthorizationException e) {
             throw e;
         } catch (KafkaException e) {
             // A damaged batch must not block --accept-unsaved.

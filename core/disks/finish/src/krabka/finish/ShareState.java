@@ -1,5 +1,8 @@
 package krabka.finish;
 
+import java.util.Map;
+import java.util.TreeMap;
+
 /** Decodes Kafka's ShareSnapshotValue or ShareUpdateValue, and interprets it as a commit. */
 final class ShareState {
     /** The offset of a history before its first record. */
@@ -14,7 +17,8 @@ final class ShareState {
     private final boolean isCopy;
     private final int leaderEpoch;
     private final long startOffset;
-    private long deliveredEnd;
+    /** The first offset and the end of each batch that will not be delivered again. */
+    private final Map<Long, Long> delivered = new TreeMap<>();
 
     ShareState(StateRecord record) {
         if (record.type > UPDATE_TYPE) {
@@ -29,12 +33,11 @@ final class ShareState {
         long createTime = isSnapshot ? record.value.getLong() : 0;
         long writeTime = isSnapshot ? record.value.getLong() : 0;
         isCopy = createTime != writeTime;
-        deliveredEnd = startOffset;
         for (int batches = record.readVarint() - 1; batches > 0; batches--) {
-            record.skip(Long.BYTES); // FirstOffset
+            long firstOffset = record.value.getLong();
             long lastOffset = record.value.getLong();
             if (record.value.get() != AVAILABLE) {
-                deliveredEnd = Math.max(deliveredEnd, lastOffset + 1);
+                delivered.put(firstOffset, lastOffset + 1);
             }
             record.skip(Short.BYTES); // DeliveryCount
             record.skipTaggedFields();
@@ -42,6 +45,7 @@ final class ShareState {
     }
 
     void applyTo(OffsetHistory history, long firstNewEpoch) {
+        long deliveredEnd = delivered.values().stream().reduce(startOffset, Math::max);
         // An update has only the changed batches, and -1 for an unchanged start.
         long offset = isSnapshot ? deliveredEnd : Math.max(deliveredEnd, history.current);
         if (history.current == UNSEEN && !isBeforeRestore && isCopy && leaderEpoch < firstNewEpoch) {
@@ -53,5 +57,11 @@ final class ShareState {
         }
         history.current = offset;
         history.start = Math.max(0, isSnapshot ? startOffset : Math.max(startOffset, history.start));
+        // The stored start lags behind the latest acknowledgements.
+        delivered.forEach((first, end) -> {
+            if (first <= history.start) {
+                history.start = Math.max(history.start, end);
+            }
+        });
     }
 }
