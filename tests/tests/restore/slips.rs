@@ -136,7 +136,7 @@ fn each_damaged_file_of_a_kit_is_named() {
     let files = site.shell("apply 0 >said; cp -a kit whole; find kit -type f ! -name forecast.txt");
     for file in files.lines() {
         let command = match file {
-            "kit/finish.sh" => "verify kit",
+            "kit/finish.sh" | "kit/finish.jar" | "kit/finish.facts" => "verify kit",
             _ if file.contains("/node-") => "plan kit",
             _ => "apply kit --node-id 2 n2",
         };

@@ -7,6 +7,7 @@ package krabka.finish;
  * lost records, whose offsets new records reuse. A reset is itself a commit, so every copy of the script sees it.
  */
 final class OffsetHistory {
+    /** What to do with an offset. */
     enum Verdict {
         SAFE,
         /** A reset repeats nothing that the group has consumed since the restore. */

@@ -1,0 +1,53 @@
+package krabka.finish;
+
+import static org.junit.Assert.assertEquals;
+import static org.junit.Assert.assertFalse;
+import static org.junit.Assert.assertTrue;
+
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.junit.Test;
+
+/** The restore's own settings are reverted, and the operator's are not. */
+public final class SettingsTest {
+    private static List<AlterConfigOp> release(String key, String value) {
+        return Retention.release(Collections.singletonMap(key, value));
+    }
+
+    @Test
+    public void releasesOnlySuspendedValues() {
+        for (String key : Arrays.asList("retention.ms", "local.retention.bytes", "max.compaction.lag.ms")) {
+            assertEquals(Arrays.asList(Settings.set(key, "604800000")), release(key, "4000000000604800000"));
+            assertEquals(Arrays.asList(Settings.set(key, "0")), release(key, "4000000000000000000"));
+            assertEquals(Arrays.asList(Settings.delete(key)), release(key, "3000000000000000000"));
+            assertEquals(Arrays.asList(Settings.delete(key)), release(key, "5000000000000000000"));
+            for (String value : Arrays.asList("-1", "40000", "9223372036854775807", "4611686018427387904")) {
+                assertTrue(release(key, value).isEmpty());
+            }
+        }
+        assertTrue(release("segment.ms", "3000000000000000000").isEmpty());
+    }
+
+    @Test
+    public void removesOnlyThePlansThrottles() {
+        Map<String, String> planned = Collections.singletonMap("key", "0:1,0:2");
+        assertEquals(planned.keySet(), Throttles.leftovers(planned, Collections.singletonMap("key", "0:1, 0:2")));
+        assertEquals(planned.keySet(), Throttles.leftovers(planned, Collections.singletonMap("key", null)));
+        assertTrue(Throttles.leftovers(planned, Collections.singletonMap("key", "0:3")).isEmpty());
+        assertTrue(Throttles.leftovers(planned, Collections.emptyMap()).isEmpty());
+    }
+
+    @Test
+    public void neverEnablesElectionsThatTheOperatorHasDisabled() {
+        assertEquals(Optional.of(Settings.set(UncleanElections.KEY, "true")), UncleanElections.original("fALSE"));
+        assertEquals(Optional.of(Settings.set(UncleanElections.KEY, "false")), UncleanElections.original("faLSE"));
+        assertEquals(Optional.of(Settings.delete(UncleanElections.KEY)), UncleanElections.original("falSE"));
+        for (String value : Arrays.asList("false", "False", "FALSE", "true", null)) {
+            assertFalse(UncleanElections.original(value).isPresent());
+        }
+    }
+}
