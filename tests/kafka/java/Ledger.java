@@ -35,6 +35,7 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AccessControlEntry;
@@ -116,6 +117,7 @@ public final class Ledger {
             case "reassign":
                 Optional<NewPartitionReassignment> target = Optional.of(new NewPartitionReassignment(replicas(call)));
                 return admin.alterPartitionReassignments(Map.of(partition(text(call, "partition")), target)).all().get();
+            case "electPreferred": return admin.electLeaders(ElectionType.PREFERRED, null).partitions().get().size();
             case "commit": return commit(admin, call);
             case "addUser": return addUser(admin, text(call, "user"));
             case "addAcl": return addAcl(admin, text(call, "user"));

@@ -1,6 +1,7 @@
 //! Free ports of the loopback interface.
 
 use std::net::{Ipv4Addr, TcpListener};
+use std::ops::Range;
 use std::process;
 use std::sync::atomic::{AtomicU16, Ordering};
 
@@ -9,6 +10,9 @@ use std::sync::atomic::{AtomicU16, Ordering};
 /// finds its port free.
 const FIRST: u16 = 20_000;
 const COUNT: u16 = 12_000;
+
+/// The ports of the voters in a recorded restore kit, whose plan fixes them.
+pub const RECORDED: Range<u16> = 22_100..22_103;
 
 /// The number of ports that this process has tried. The number only grows, so
 /// no two nodes of this process share a port.
@@ -23,7 +27,7 @@ pub fn free() -> u16 {
     for _ in 0..COUNT {
         let looked_at = LOOKED_AT.fetch_add(1, Ordering::Relaxed) % COUNT;
         let port = FIRST + (process + looked_at) % COUNT;
-        if TcpListener::bind((Ipv4Addr::LOCALHOST, port)).is_ok() {
+        if !RECORDED.contains(&port) && TcpListener::bind((Ipv4Addr::LOCALHOST, port)).is_ok() {
             return port;
         }
     }

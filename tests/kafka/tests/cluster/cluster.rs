@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
 use std::{env, thread};
 
-use krabka_format_kafka_tests::cluster::{Client, Host, Phase, Settings, tool};
+use krabka_format_kafka_tests::cluster::{Host, Phase, Settings, tool};
 use krabka_format_kafka_tests::release::Release;
 use krabka_format_tests::storage::Home;
 use serde_json::{Value, json};
@@ -73,8 +73,7 @@ pub(crate) struct Cluster {
     pub(crate) quorum: Quorum,
     members: BTreeMap<u32, Member>,
     running: BTreeSet<u32>,
-    pub(crate) voters: [u32; 3],
-    _tools: Client,
+    pub(crate) voters: Vec<u32>,
     pub(crate) home: Home,
 }
 
@@ -87,6 +86,7 @@ impl Cluster {
         nodes: &[u32],
     ) -> Self {
         let home = Home::of(release.version());
+        crate::tools::install_run_class(release, &home);
         let member = |id| Member {
             settings: on_free_ports(roles, id, &home),
             kept: None,
@@ -97,8 +97,7 @@ impl Cluster {
             roles,
             quorum,
             members: nodes.iter().map(|id| (*id, member(*id))).collect(),
-            voters: *nodes.first_chunk().unwrap(),
-            _tools: crate::tools::install(release, &home),
+            voters: nodes.iter().copied().take(VOTERS.len()).collect(),
             running: BTreeSet::new(),
             home,
         };
@@ -127,7 +126,8 @@ impl Cluster {
 
     /// Returns the voters, as in `controller.quorum.voters`.
     pub(crate) fn voters(&self) -> String {
-        self.voters.map(|id| self.voter(id)).join(",")
+        let voters: Vec<_> = self.voters.iter().map(|id| self.voter(*id)).collect();
+        voters.join(",")
     }
 
     fn voter(&self, id: u32) -> String {
@@ -135,9 +135,11 @@ impl Cluster {
     }
 
     fn configure(&mut self, id: u32) {
-        let addresses = self
+        let addresses: Vec<_> = self
             .voters
-            .map(|id| self.members[&id].settings.controller_address());
+            .iter()
+            .map(|id| self.members[id].settings.controller_address())
+            .collect();
         let voters = self.voters();
         let [first, second] = ["d1", "d2"].map(|disk| format!("{}/{disk}", self.directory(id)));
         let settings = &mut self.members.get_mut(&id).unwrap().settings;
@@ -219,15 +221,19 @@ impl Cluster {
         self.running.is_empty()
     }
 
-    pub(crate) fn brokers(&self) -> [u32; 3] {
+    pub(crate) fn brokers(&self) -> Vec<u32> {
         match self.roles {
-            Roles::Combined => self.voters,
-            Roles::Dedicated => [4, 5, 6],
+            Roles::Combined => self.voters.clone(),
+            Roles::Dedicated => vec![4, 5, 6],
         }
     }
 
+    pub(crate) fn settings(&mut self, id: u32) -> &mut Settings {
+        &mut self.members.get_mut(&id).unwrap().settings
+    }
+
     pub(crate) fn set(&mut self, id: u32, key: &str, value: &str) {
-        self.members.get_mut(&id).unwrap().settings.set(key, value);
+        self.settings(id).set(key, value);
     }
 
     pub(crate) fn set_all(&mut self, key: &str, value: &str) {
@@ -290,7 +296,7 @@ impl Cluster {
 
     /// Returns the configuration of a client of the running brokers.
     pub(crate) fn client(&self) -> Value {
-        let mut running = self.brokers().to_vec();
+        let mut running = self.brokers();
         running.retain(|id| self.running.contains(id));
         self.client_of(&running)
     }

@@ -5,6 +5,7 @@ use std::thread::sleep;
 use std::time::Duration;
 
 use krabka_format_kafka_tests::cluster::{Client, until};
+use krabka_format_kafka_tests::release::Release;
 use serde::Deserialize;
 use serde_json::{Value, json};
 
@@ -57,8 +58,10 @@ const GROUPS: [&str; 2] = ["early", "late"];
 
 impl Ledger {
     pub(crate) fn new(cluster: &Cluster) -> Self {
+        // Older clients do not know the directory ids of voters.
+        let release = cluster.release.max(Release::V3_9_1);
         Self {
-            client: Client::of(cluster.release, cluster.home.path(), "Ledger"),
+            client: Client::of(release, cluster.home.path(), "Ledger"),
             entries: BTreeSet::new(),
             partitions: BTreeSet::new(),
         }
@@ -141,7 +144,7 @@ impl Ledger {
     }
 
     fn create(&mut self, cluster: &Cluster, history: History) {
-        let [a, b, c] = cluster.brokers();
+        let [a, b, c]: [u32; 3] = cluster.brokers().try_into().unwrap();
         let orders = json!([
             [a, b, c],
             [b, c, a],

@@ -1,46 +1,48 @@
-//! Puts Kafka's tools into the `PATH` of a cluster's folder.
+//! Puts Kafka's launchers into the `PATH` of a cluster's folder.
 
-use krabka_format_kafka_tests::cluster::Client;
-use krabka_format_kafka_tests::release::Release;
+use krabka_format_kafka_tests::release::{Release, repository};
 use krabka_format_tests::storage::Home;
-use serde_json::json;
 
-/// The tools work until the returned JVM is dropped. With `OWN_JVM=1`, each is a process, as for users.
-pub(crate) fn install(release: Release, home: &Home) -> Client {
-    let mut jvm = Client::of(release, home.path(), "Tools");
-    let (port, jars) = (jvm.succeed(&json!({}), "port", json!({})), release.jars());
+/// Installs `kafka-run-class.sh`, the only program of Kafka that `finish.sh` needs.
+pub(crate) fn install_run_class(release: Release, home: &Home) {
+    let script = format!(
+        r#"export STAND_IN_JARS='{jars}/*'
+export STAND_IN_OPTIONS='-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xlog:disable
+    -XX:SharedArchiveFile={jars}/classes.jsa -Djava.io.tmpdir={home}'
+exec '{repository}/tests/kafka/kafka-run-class.sh' "$@""#,
+        jars = release.jars().display(),
+        home = home.path().display(),
+        repository = repository().display(),
+    );
+    install(home, "run-class", &script);
+}
+
+/// Installs the tools of Kafka 4.3 that the `finish.sh` of krabka-format 0.4.0 calls.
+pub(crate) fn install_command_line_tools(home: &Home) {
     for (name, class) in [
-        ("configs", "ConfigCommand"),
-        ("console-consumer", "consumer.ConsoleConsumer"),
-        ("consumer-groups", "consumer.group.ConsumerGroupCommand"),
-        ("leader-election", "LeaderElectionCommand"),
-        ("metadata-quorum", "MetadataQuorumCommand"),
-        ("topics", "TopicCommand"),
-        ("transactions", "TransactionsCommand"),
+        ("configs", "kafka.admin.ConfigCommand"),
+        (
+            "consumer-groups",
+            "org.apache.kafka.tools.consumer.group.ConsumerGroupCommand",
+        ),
+        (
+            "metadata-quorum",
+            "org.apache.kafka.tools.MetadataQuorumCommand",
+        ),
+        ("topics", "org.apache.kafka.tools.TopicCommand"),
+        ("transactions", "org.apache.kafka.tools.TransactionsCommand"),
     ] {
-        let package = if name == "configs" && release != Release::V4_4_0 {
-            "kafka.admin"
-        } else {
-            "org.apache.kafka.tools"
-        };
-        // The consumer counts its records in a static field.
-        let script = format!(
-            r#"#!/bin/bash
-if [[ $OWN_JVM || {name} == console-consumer ]]; then
-    exec java -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Dorg.slf4j.simpleLogger.defaultLogLevel=warn \
-        -cp '{}/*' {package}.{class} "$@"
-fi
-exec 3<>/dev/tcp/127.0.0.1/{port}
-printf '%s\n' {package}.{class} $# "$@" >&3
-read -r code <&3
-cat <&3
-exit "$code"
-"#,
-            jars.display()
+        install(
+            home,
+            name,
+            &format!(r#"exec kafka-run-class.sh {class} "$@""#),
         );
-        home.write(&format!("bin/kafka-{name}.sh"), script);
-        home.bash(&format!("chmod +x bin/kafka-{name}.sh"))
-            .says(0, "");
     }
-    jvm
+}
+
+fn install(home: &Home, name: &str, script: &str) {
+    let path = format!("bin/kafka-{name}.sh");
+    // A child that another thread forks could inherit an open file, which then cannot be executed.
+    home.write("launcher", format!("#!/bin/sh\n{script}\n"));
+    home.bash(&format!("install launcher {path}")).says(0, "");
 }

@@ -39,7 +39,7 @@ pub(super) fn on_disks(cluster: &Cluster, folder: &str) -> Records {
 }
 
 /// Reads topics with librdkafka.
-fn consume<'a>(
+pub(super) fn consume<'a>(
     cluster: &Cluster,
     topics: impl IntoIterator<Item = &'a String>,
     flags: &str,
@@ -65,8 +65,16 @@ pub(super) fn parse(line: &str) -> Stored {
     }
 }
 
+/// Returns the offsets that a group gets from a topic of one partition. This consumer does not join
+/// the group, and commits when it ends.
+pub(super) fn consume_as(cluster: &Cluster, group: &str, topic: &str) -> Vec<i64> {
+    let flags = format!("-o stored -X 'group.id={group}'");
+    let records = consume(cluster, [&topic.to_owned()], &flags);
+    records.iter().map(|record| record.offset).collect()
+}
+
 #[track_caller]
-fn assert_has(found: &Records, expected: &Records, who: &str) {
+pub(super) fn assert_has(found: &Records, expected: &Records, who: &str) {
     let missing: Vec<_> = expected
         .difference(found)
         .map(|it| (&it.partition, it.offset))
@@ -94,7 +102,7 @@ impl Base {
         }
         let restored = steps::restore(&self.cluster, flags);
         self.start_in(order, &restored.empty);
-        // Kafka's image has BusyBox. Debian's static build prefers its own awk, sed and tr.
+        // Kafka's image has BusyBox.
         let shell = match self.cluster.quorum {
             Quorum::Dynamic => "busybox sh",
             Quorum::Static => "sh",
@@ -134,7 +142,7 @@ impl Base {
         }
         let new = self.assert_new_records_arrive(&topics);
         let row = format!(
-            "served {}, named {}, new {new}, aborted {}, unsaved {}, offsets set back {}",
+            "served {}, named {}, new {new}, aborted {}, unsaved {}, offsets reset {}",
             kept.len(),
             named.len(),
             said.matches("Aborted").count(),
@@ -142,7 +150,7 @@ impl Base {
                 .run("find aside/kit -name '*.partial'")
                 .lines()
                 .count(),
-            said.matches("Set group").count()
+            said.matches("Reset group").count()
         );
         Audited {
             forecast: restored.forecast,
@@ -152,13 +160,10 @@ impl Base {
     }
 
     /// Lets the preferred replicas lead, and returns the topics.
-    fn rebalance(&mut self) -> BTreeSet<String> {
-        let servers = &self.cluster.client()["bootstrap.servers"];
-        let elect = format!(
-            "kafka-leader-election.sh --bootstrap-server {servers} --election-type preferred --all-topic-partitions"
-        );
+    pub(super) fn rebalance(&mut self) -> BTreeSet<String> {
         let partitions = until("the preferred leaders", || {
-            self.cluster.home.bash(&elect);
+            self.ledger
+                .call(&self.cluster, "electPreferred", &json!({}));
             let all = self.ledger.describe(&self.cluster);
             all.values()
                 .all(|row| {
@@ -177,7 +182,7 @@ impl Base {
             .collect()
     }
 
-    fn assert_new_records_arrive(&mut self, topics: &BTreeSet<String>) -> usize {
+    pub(super) fn assert_new_records_arrive(&mut self, topics: &BTreeSet<String>) -> usize {
         let (cluster, ledger) = (&self.cluster, &mut self.ledger);
         ledger.acknowledged();
         // So many that a stale offset lies among them, and is not merely out of range.

@@ -4,11 +4,14 @@
 //! no entry is excused: the ledger has only what was acknowledged while a surviving replica was in
 //! sync. `KRABKA_FORMAT_SEED=7` draws other disasters, and other orders of starts.
 
+mod absent;
 mod accidents;
 mod audit;
 mod backups;
 mod out_of_sync;
+mod production;
 mod recorded;
+mod released_kit;
 mod special;
 mod stale;
 mod starts;

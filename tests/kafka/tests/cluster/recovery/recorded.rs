@@ -2,6 +2,7 @@
 
 use std::fs;
 
+use base64::prelude::{BASE64_STANDARD, Engine as _};
 use krabka_format_kafka_tests::cluster::until;
 use krabka_format_kafka_tests::release::Release;
 use krabka_format_tests::golden::unpack;
@@ -14,7 +15,7 @@ use crate::cluster::{Cluster, Quorum, Roles};
 use crate::segments;
 
 /// The age of the archives must change nothing.
-const AGELESS: [(&str, &str); 3] = [
+pub(super) const AGELESS: [(&str, &str); 3] = [
     ("log.retention.ms", "-1"),
     ("offsets.retention.minutes", "50000000"),
     (
@@ -114,7 +115,7 @@ fn damage_does_not_lead() {
 #[test]
 #[ignore = "make test-nodes SUITE=recovery"]
 fn hanging_transactions_are_named_saved_and_aborted() {
-    // Producers choose the timestamps, and `find-hanging` takes them for the age of a transaction.
+    // Producers choose the timestamps, so they do not show the age of a transaction.
     let from_the_future = |cluster: &Cluster| {
         for folder in cluster.run("ls -d $PWD/n?/d1/stategone-0").lines() {
             segments::postdate(folder);
@@ -131,32 +132,24 @@ fn hanging_transactions_are_named_saved_and_aborted() {
             );
         }
         assert!(audited.row.contains("unsaved 0"), "{}", audited.said);
-        let saved = base
-            .cluster
-            .run("cat aside/kit/finish-*/{datastale,half}-0-6.txt");
-        assert_eq!(saved.matches("committed:").count(), 10, "{saved}");
+        let saved =
+            ["datastale-0-6", "half-0-6"].map(|name| steps::saved_records(&base.cluster, name));
+        let committed = saved.iter().flatten().filter(|record| {
+            let value = BASE64_STANDARD.decode(record["value"].as_str().unwrap());
+            String::from_utf8_lossy(&value.unwrap()).contains("committed:")
+        });
+        assert_eq!(committed.count(), 10, "{saved:?}");
     });
 }
 
 #[test]
 #[ignore = "make test-nodes SUITE=recovery"]
 fn groups_skip_no_new_record() {
-    trial("clients", 130, |base, audited| {
+    trial("clients", 130, |_, audited| {
         assert!(
             audited.said.contains("from offset 80 to 0 in gone-0"),
             "{}",
             audited.said
-        );
-        // Another copy of the kit does not know that the script has run.
-        let offset = json!({"group": "later", "partition": "gone-0", "offset": 100});
-        base.ledger.call(&base.cluster, "commit", &offset);
-        base.cluster.run("rm -r aside/kit/finish-*");
-        let again = steps::run_script(&base.cluster, "OWN_JVM=1 bash", "--abort");
-        assert!(
-            !again
-                .says(0, "may have skipped")
-                .stdout
-                .contains("Set group")
         );
     });
 }
@@ -165,7 +158,7 @@ fn groups_skip_no_new_record() {
 #[ignore = "make test-nodes SUITE=recovery"]
 fn old_settings_delete_nothing_until_they_are_released() {
     trial("settings", 200, |base, audited| {
-        assert!(audited.said.contains("Disks fill"), "{}", audited.said);
+        assert!(audited.said.contains("disks fill"), "{}", audited.said);
         let corrected = json!({"topic": "tocompact", "key": "retention.ms", "value": "-1"});
         base.ledger.call(&base.cluster, "configure", &corrected);
         until("the setting", || {

@@ -31,9 +31,13 @@ impl Base {
     fn with_unclean_elections(&mut self, survivor: u32) -> String {
         let restored = self.restore_from(survivor);
         self.cluster.start(&restored.empty);
-        let early = steps::run_script(&self.cluster, "sh", "--abort --release-all");
-        assert!([1, 4].contains(&early.exit), "{early:?}");
-        sleep(PAST_TIMEOUTS);
+        let flags = format!(
+            "--abort --release-all --timeout {}",
+            PAST_TIMEOUTS.as_secs()
+        );
+        let early = steps::run_script(&self.cluster, "sh", &flags);
+        assert_eq!(early.exit, 4, "{early:#?}");
+        assert!(!early.stdout.contains(steps::CLIENTS_MAY_RUN), "{early:#?}");
         self.start_and_finish(Order::Mixed, &restored);
         let topic = json!({"topic": "ledger", "key": UNCLEAN});
         until("the setting to be in force again", || {
@@ -148,7 +152,7 @@ impl Base {
             .run(&format!("rm -r n2/{LOG}; cp -a base/n2/{LOG} n2/d1"));
         self.restore_from(2);
         self.start_as_it_was();
-        steps::run_script(&self.cluster, "OWN_JVM=1 sh", "").says(3, "Group g has offset");
+        steps::run_script(&self.cluster, "sh", "").says(3, "Group g has offset");
         self.ledger.call(&self.cluster, "createTopic", &topic);
         self.ledger.wait_until_in_sync(&self.cluster, &|_| true);
         let said = steps::finish(&self.cluster, "--release-all");

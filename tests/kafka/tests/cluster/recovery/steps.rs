@@ -1,17 +1,16 @@
 //! Runs the four commands, with a kit for each machine, and then the script.
 
 use std::collections::BTreeSet;
-use std::mem;
-use std::thread::sleep;
-use std::time::Duration;
 
-use krabka_format_kafka_tests::cluster::until;
 use krabka_format_tests::schema::assert_valid;
 use krabka_format_tests::storage::Ran;
 use serde_json::Value;
 
 use super::Disaster;
 use crate::cluster::Cluster;
+
+pub(super) const CLIENTS_MAY_RUN: &str = "Clients may run";
+pub(super) const FINISHED: &str = "The restore is finished";
 
 /// The result of the commands.
 #[derive(Debug)]
@@ -49,7 +48,7 @@ pub(super) fn ask(cluster: &Cluster, arguments: &str) -> Value {
 }
 
 #[track_caller]
-fn succeed(cluster: &Cluster, arguments: &str) -> Value {
+pub(super) fn succeed(cluster: &Cluster, arguments: &str) -> Value {
     let answer = ask(cluster, arguments);
     assert_eq!(answer["exitCode"], 0, "{arguments}: {answer:#}");
     answer
@@ -58,6 +57,13 @@ fn succeed(cluster: &Cluster, arguments: &str) -> Value {
 /// Restores from the disks that are there, and accepts what the plan names. The backups are then in
 /// `aside/kept`, and the kit in `aside/kit`.
 pub(crate) fn restore(cluster: &Cluster, flags: &str) -> Restored {
+    let restored = plan(cluster, flags);
+    apply(cluster, &cluster.nodes());
+    succeed(cluster, "verify aside/kit");
+    restored
+}
+
+pub(super) fn plan(cluster: &Cluster, flags: &str) -> Restored {
     cluster.run("cd aside; rm -rf kept kit*; mkdir kept kit");
     let (mut empty, mut plan) = (Vec::new(), vec![format!("plan aside/kit {flags}")]);
     for id in cluster.nodes() {
@@ -86,8 +92,12 @@ pub(crate) fn restore(cluster: &Cluster, flags: &str) -> Restored {
             .map(|id| format!("--accept-loss {id}")),
     );
     let forecast = succeed(cluster, &plan.join(" "))["forecast"].take();
+    Restored { empty, forecast }
+}
+
+pub(super) fn apply(cluster: &Cluster, nodes: &[u32]) {
     let mut logs = BTreeSet::new();
-    for id in cluster.nodes() {
+    for id in nodes {
         assert_eq!(ask(cluster, "verify aside/kit")["exitCode"], 3);
         cluster.run(&format!("cp -r aside/kit/. aside/kit{id}"));
         succeed(
@@ -99,8 +109,6 @@ pub(crate) fn restore(cluster: &Cluster, flags: &str) -> Restored {
         )));
     }
     assert_eq!(logs.len(), 1, "{logs:#?}");
-    succeed(cluster, "verify aside/kit");
-    Restored { empty, forecast }
 }
 
 pub(super) fn run_script(cluster: &Cluster, shell: &str, flags: &str) -> Ran {
@@ -110,33 +118,45 @@ pub(super) fn run_script(cluster: &Cluster, shell: &str, flags: &str) -> Ran {
     ))
 }
 
-/// Runs the script until it exits with 0, and lets it abort what it has named. Returns all its lines.
+/// Runs the script, and agrees to the aborts that it asks for. The restore must then be finished, or
+/// wait only for topics that `flags` does not release. Returns the output as one line.
 pub(crate) fn finish(cluster: &Cluster, flags: &str) -> String {
     finish_in(cluster, "sh", flags)
 }
 
 pub(super) fn finish_in(cluster: &Cluster, shell: &str, flags: &str) -> String {
-    let (mut said, mut flags) = (String::new(), flags.to_owned());
-    let mut has_retried = false;
-    until("the script to finish", || {
+    let mut said = String::new();
+    let mut flags = flags.to_owned();
+    loop {
         let ran = run_script(cluster, shell, &flags);
-        said += &ran.stdout.replace('\n', " ").replace("  ", " ");
-        match ran.exit {
-            0 => return Some(()),
-            1 => println!("  (finish.sh: {})", ran.stderr.trim_end()),
-            // A busy machine can run into the consumer's timeout, and damage can take a record.
-            3 if ran.stderr.contains("not saved") => {
-                println!("  (finish.sh: {})", ran.stdout.trim_end());
-                if mem::replace(&mut has_retried, true) {
-                    flags += " --accept-unsaved";
-                }
-            }
-            3 => flags += " --abort",
-            4 => cluster.home.write("waiting", &ran.stderr),
-            _ => panic!("{ran:?}"),
+        for word in ran
+            .stdout
+            .split_whitespace()
+            .chain(ran.stderr.split_whitespace())
+        {
+            said.extend([word, " "]);
         }
-        sleep(Duration::from_secs(1));
-        None
-    });
-    said
+        assert_eq!(ran.exit == 0, ran.stdout.contains(FINISHED), "{ran:#?}");
+        if ran.exit == 0 {
+            return said;
+        }
+        // The script does its own waiting, so neither a failed call nor a timeout is retried.
+        assert_eq!(ran.exit, 3, "{ran:#?}");
+        let asks_for = |flag: &&str| ran.stderr.contains(flag) && !flags.contains(flag);
+        if ran.stdout.contains(CLIENTS_MAY_RUN) && asks_for(&"--release-all") {
+            return said;
+        }
+        // Damage can take a record of a transaction.
+        let decision = ["--accept-unsaved", "--abort"].into_iter().find(asks_for);
+        flags.extend([" ", decision.unwrap_or_else(|| panic!("{ran:#?}"))]);
+    }
+}
+
+/// Returns the records that the script has saved for the transaction `TOPIC-PARTITION-START`.
+pub(super) fn saved_records(cluster: &Cluster, transaction: &str) -> Vec<Value> {
+    let lines = cluster.run(&format!("cat aside/kit/finish-*/{transaction}.jsonl"));
+    lines
+        .lines()
+        .map(|line| serde_json::from_str(line).unwrap())
+        .collect()
 }

@@ -1,0 +1,88 @@
+//! Two of three machines are lost, and the cluster serves before the second is replaced.
+
+use krabka_format_kafka_tests::release::Release;
+use serde_json::json;
+
+use super::audit::consume_as;
+use super::{Disaster, steps};
+use crate::base::Base;
+use crate::cluster::{Cluster, Quorum, Roles};
+use crate::ledger::{History, Ledger};
+
+/// The group has an offset on each lost machine.
+const GROUP: &str = "readers";
+
+fn fill_unreplicated_topics(cluster: &mut Cluster, ledger: &mut Ledger) {
+    for id in [2, 3] {
+        let topic = format!("solo{id}");
+        ledger.call(
+            cluster,
+            "createTopic",
+            &json!({"topic": topic, "assignment": [[id]]}),
+        );
+        ledger.write(cluster, &topic, 10);
+        commit(cluster, ledger, &topic, 10);
+    }
+}
+
+fn commit(cluster: &Cluster, ledger: &mut Ledger, topic: &str, offset: i64) {
+    let offset = json!({"group": GROUP, "partition": format!("{topic}-0"), "offset": offset});
+    ledger.call(cluster, "commit", &offset);
+}
+
+impl Base {
+    fn assert_group_gets_new_records(&mut self, topic: &str) {
+        self.ledger.forget(&format!("{topic}-0"));
+        self.ledger.write(&self.cluster, topic, 30);
+        assert_eq!(
+            consume_as(&self.cluster, GROUP, topic),
+            Vec::from_iter(0..30)
+        );
+    }
+
+    fn with_an_absent_node(&mut self) -> String {
+        steps::lose(&self.cluster, Disaster::OnlySurvivor(1));
+        steps::plan(&self.cluster, "");
+        steps::apply(&self.cluster, &[1, 2]);
+        steps::succeed(&self.cluster, "verify aside/kit --absent-nodes 3");
+        self.cluster.start(&[1, 2]);
+        steps::run_script(&self.cluster, "sh", "--absent-nodes 3 --release-all")
+            .says(3, steps::CLIENTS_MAY_RUN)
+            .says(3, "solo3-0");
+        self.assert_group_gets_new_records("solo2");
+        commit(&self.cluster, &mut self.ledger, "solo2", 25);
+        self.ledger.acknowledged();
+        self.ledger.write(&self.cluster, "ledger", 30);
+        self.ledger.add(&self.cluster, [].into());
+
+        steps::apply(&self.cluster, &[3]);
+        steps::succeed(&self.cluster, "verify aside/kit");
+        self.cluster.start(&[3]);
+        steps::run_script(&self.cluster, "sh", "--release-all").says(0, steps::FINISHED);
+        self.assert_group_gets_new_records("solo3");
+        assert_eq!(
+            consume_as(&self.cluster, GROUP, "solo2"),
+            Vec::from_iter(25..30)
+        );
+        self.assert_recovered(None)
+    }
+}
+
+fn run(release: Release, quorum: Quorum) {
+    let cluster = Cluster::new(release, Roles::Combined, quorum);
+    let mut base = Base::filling(cluster, History::Killed, fill_unreplicated_topics);
+    base.trial("AbsentNode", Base::with_an_absent_node);
+    base.assert_passed();
+}
+
+#[test]
+#[ignore = "make test-nodes SUITE=recovery"]
+fn on_3_5_2() {
+    run(Release::V3_5_2, Quorum::Static);
+}
+
+#[test]
+#[ignore = "make test-nodes SUITE=recovery"]
+fn on_4_4_0() {
+    run(Release::V4_4_0, Quorum::Dynamic);
+}

@@ -1,0 +1,7 @@
+//! `finish.sh` under the conditions of a production cluster. One node suffices for these.
+
+mod groups;
+mod security;
+mod settings;
+mod single_node;
+mod transactions;

@@ -1,0 +1,69 @@
+//! A transaction whose commit marker is lost is saved byte for byte before it is aborted.
+
+use std::time::UNIX_EPOCH;
+
+use base64::prelude::{BASE64_STANDARD, Engine as _};
+use krabka_format_kafka_tests::release::Release;
+use serde_json::{Value, json};
+
+use super::single_node::{SingleNode, assert_stopped};
+use crate::recovery::steps::{self, FINISHED};
+
+/// Returns records that a text format would change or confuse, in the form of docs/RESTORE.md.
+fn records() -> Vec<Value> {
+    let now = UNIX_EPOCH.elapsed().unwrap().as_secs() * 1000;
+    let all_bytes = BASE64_STANDARD.encode(Vec::from_iter(0..=u8::MAX));
+    let headers = json!([
+        {"key": "\"\\\n\0é🦀", "value": all_bytes},
+        {"key": "twice", "value": null},
+        {"key": "twice", "value": ""},
+    ]);
+    vec![
+        json!({"offset": 5, "timestamp": now, "key": all_bytes, "value": all_bytes, "headers": headers}),
+        json!({"offset": 6, "timestamp": now - 7, "key": null, "value": "", "headers": []}),
+        json!({"offset": 7, "timestamp": now + 7, "key": "", "value": null, "headers": []}),
+    ]
+}
+
+fn save_and_abort(release: Release) {
+    let records = records();
+    let mut node = SingleNode::start(release, |_| ());
+    node.create("payments");
+    node.write("payments", 0..5);
+    node.commit("billing", "payments", 5);
+    node.call(
+        "beginTransaction",
+        json!({"topic": "payments", "records": records}),
+    );
+    node.back_up("payments");
+    node.call("commitTransaction", json!({}));
+    // The next transaction can begin only once the coordinator has completed this one.
+    node.call(
+        "beginTransaction",
+        json!({"topic": "payments", "records": []}),
+    );
+    node.kill_applications();
+    node.restore("");
+    node.write("payments", 8..18);
+
+    // The flag covers only transactions that an earlier run has named.
+    assert_stopped(&node.finish("--abort"), 3, "--abort");
+    assert_eq!(steps::saved_records(&node.cluster, "payments-0-5"), records);
+    node.assert_group_gets("billing", "payments", 5..5);
+    node.finish("--abort").says(0, FINISHED);
+    node.assert_group_gets("billing", "payments", 8..18);
+    node.finish_from_a_copy("").says(0, FINISHED);
+    assert_eq!(steps::saved_records(&node.cluster, "payments-0-5"), records);
+}
+
+#[test]
+#[ignore = "make test-nodes SUITE=recovery"]
+fn on_3_5_2() {
+    save_and_abort(Release::V3_5_2);
+}
+
+#[test]
+#[ignore = "make test-nodes SUITE=recovery"]
+fn on_4_4_0() {
+    save_and_abort(Release::V4_4_0);
+}

@@ -1,0 +1,67 @@
+//! A kit that 0.4.0 has planned is applied and verified by this version, and finished by its own script.
+
+use krabka_format_kafka_tests::cluster::ports;
+use krabka_format_kafka_tests::release::Release;
+use krabka_format_tests::golden::unpack;
+
+use super::recorded::AGELESS;
+use super::{audit, steps};
+use crate::base::Base;
+use crate::cluster::{Cluster, Quorum, Roles};
+use crate::tools;
+
+const NODES: [u32; 3] = [0, 1, 2];
+
+fn recorded_cluster() -> Cluster {
+    let mut cluster =
+        Cluster::unformatted(Release::V4_3_1, Roles::Combined, Quorum::Dynamic, &NODES);
+    unpack("released/e69b76dc.tar.gz", cluster.home.path());
+    tools::install_command_line_tools(&cluster.home);
+    let voters: Vec<_> = ports::RECORDED
+        .map(|port| format!("127.0.0.1:{port}"))
+        .collect();
+    for (id, voter) in NODES.into_iter().zip(&voters) {
+        cluster.run(&format!(
+            "mkdir n{id}; mv e69b76dc-kit/planned/n{id} n{id}/d1"
+        ));
+        let directory = format!("{}/d1", cluster.directory(id));
+        let settings = cluster.settings(id);
+        let listeners = format!(
+            "CONTROLLER://{voter},PLAINTEXT://{}",
+            settings.client_address()
+        );
+        settings
+            .set("listeners", &listeners)
+            .bootstrap(&voters)
+            .log_directories(&[&directory]);
+    }
+    for (key, value) in AGELESS {
+        cluster.set_all(key, value);
+    }
+    cluster
+}
+
+#[test]
+#[ignore = "make test-nodes SUITE=recovery"]
+fn a_kit_of_e69b76dc_is_applied_verified_and_finished() {
+    let mut base = Base::of_disks(recorded_cluster());
+    base.trial("ReleasedKit", |base| {
+        let had = audit::on_disks(&base.cluster, "");
+        assert!(had.len() >= 120, "{}", had.len());
+        base.cluster.run("mv e69b76dc-kit/planned/kit aside");
+        steps::apply(&base.cluster, &NODES);
+        steps::succeed(&base.cluster, "verify aside/kit");
+        // That script does not wait for the replicas.
+        base.start_as_it_was();
+        let topics = base.rebalance();
+        steps::run_script(&base.cluster, "sh", "").says(0, steps::FINISHED);
+        let served = audit::consume(&base.cluster, &topics, "-o beginning");
+        audit::assert_has(&served, &had, "the cluster");
+        format!(
+            "served {}, new {}",
+            had.len(),
+            base.assert_new_records_arrive(&topics)
+        )
+    });
+    base.assert_passed();
+}
