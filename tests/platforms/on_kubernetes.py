@@ -122,14 +122,23 @@ def leaders_without_node_1(cluster: Cluster) -> set[str]:
     return leaders
 
 
-def restore_from(cluster: Cluster, survivors: str) -> str:
-    """Follows the page, and returns what the script says."""
+def restore_from(cluster: Cluster, survivors: str, while_stopped: str = "") -> None:
+    """Follows the page up to the script."""
     run("rm -rf kit")
-    *steps, script = pages.blocks("RESTORE.md", "On Kubernetes")
+    stop, *steps, _ = pages.blocks("RESTORE.md", "On Kubernetes")
+    follow(stop + while_stopped)
     for step in steps:
         follow(f"SURVIVORS='{survivors}'\n{step}")
     cluster.wait_in_sync(NODES)
-    return follow(script)
+
+
+def finish(exit_code: int, flags: str = "") -> str:
+    """Runs the script as the page says, and returns its output."""
+    script = pages.blocks("RESTORE.md", "On Kubernetes")[-1]
+    ended = control_plane.attempt(f"{script.rstrip()} {flags}")
+    print(ended.output)
+    expect(ended.code == exit_code, f"finish.sh has exited with {ended.code}")
+    return ended.output
 
 
 def image_names() -> None:
@@ -194,7 +203,8 @@ def lost_while_down() -> None:
     wait_ready(NODES - {1})
     leaders = leaders_without_node_1(cluster)
     expect(leaders == {"none"}, f"the leaders are {leaders}")
-    expect_in("The restore is finished", restore_from(cluster, "0 2"))
+    restore_from(cluster, "0 2")
+    expect_in("The restore is finished", finish(0))
     cluster.wait_for_new_voter(1, voters)
     cluster.check()
 
@@ -205,9 +215,16 @@ def restore() -> None:
     lose_volumes(0, 1)
     expect_waiting(0)
     expect_waiting(1)
-    expect_in(f"Topic {TOPIC} is held", restore_from(cluster, "2"))
-    script = pages.blocks("RESTORE.md", "On Kubernetes")[-1]
-    expect_in(f"Released {TOPIC}", follow(f"{script.rstrip()} --release-all"))
+    restore_from(cluster, "2", "kubectl set env sts/kafka -c kafka JMX_PORT=9999")
+    inside = "kubectl exec kafka-0 -c kafka --"
+    modules = run(f"{inside} /opt/java/bin/java --list-modules")
+    expect("jdk.compiler" not in modules, "the image has a Java compiler")
+    other_tool = control_plane.attempt(f"{inside} /opt/kafka/bin/kafka-topics.sh")
+    expect_in("Port already in use: 9999", other_tool.output)
+    suspended = finish(3)
+    for text in ["Clients may run", TOPIC, "--release-all"]:
+        expect_in(text, suspended)
+    expect_in("The restore is finished", finish(0, "--release-all"))
     cluster.check()
     expect(cluster.voters().keys() == NODES, "not all nodes are voters")
 
@@ -283,7 +300,8 @@ SCENARIOS: dict[str, Callable[[], None]] = {
     "deleted-pod": deleted_pod,
     "lost-volume": lost_volume,
     "lost-while-down": lost_while_down,
-    "restore": restore,
     "fourth-node": fourth_node,
+    # From here on, Kafka's tools fail in the pods, since they inherit JMX_PORT.
+    "restore": restore,
     "repair": repair,
 }
