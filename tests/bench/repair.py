@@ -60,7 +60,7 @@ def repair(binary: str, node: str, *flags: str) -> str:
 def scaling(binary: str, kind: str, few: str, many: str) -> Bound:
     names = [f"nameless segments of {kind}", "ten times as many"]
     commands = {}
-    for name, node in zip(names, [few, many]):
+    for name, node in zip(names, [few, many], strict=True):
         # Giving up on the segments would be fast too.
         steps = json.loads(repair(binary, node, "--dry-run", "--json"))["steps"]
         lost = {str(path) for path in Path(node, "lost+found").iterdir()}

@@ -131,14 +131,19 @@ pub(super) fn run(
     kit.copy(JAR, &mut { PROGRAM })?;
     kit.copy(FACTS, &mut draft.facts.as_bytes())?;
     kit.write(PLAN, &plan)?;
-    let all_nodes = format_nodes(plan.node_plans.into_keys());
+    add_apply_step(path, &id, &plan, answer);
+    answer.plan_id = Some(id);
+    Ok(())
+}
+
+/// Tells the operator where to apply a stored plan.
+fn add_apply_step(path: &str, id: &str, plan: &Plan, answer: &mut Answer) {
+    let all_nodes = format_nodes(plan.node_plans.keys().copied());
     let text = format!(
         "Plan {id} is stored. For a way back, back up the survivors. Copy the kit to {all_nodes}, and \
          apply it on each, with all its log directories:"
     );
     answer.add_next_step(text, restore_command("apply", path));
-    answer.plan_id = Some(id);
-    Ok(())
 }
 
 /// A topic counts as deleted if a broker's metadata log has it and the source does not. That only

@@ -18,6 +18,10 @@ use crate::remedy::{ByteRange, LogFile};
 /// What `collect` has seen on one survivor.
 #[derive(Debug, Default, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
+#[expect(
+    clippy::struct_excessive_bools,
+    reason = "independent facts in a stored format"
+)]
 pub(super) struct NodeReport {
     pub(super) node_id: i32,
     pub(super) cluster_id: String,

@@ -36,7 +36,7 @@ impl Base {
         self.ledger.write(&self.cluster, topic, 30);
         assert_eq!(
             consume_as(&self.cluster, GROUP, topic),
-            Vec::from_iter(0..30)
+            (0..30).collect::<Vec<_>>()
         );
     }
 
@@ -62,7 +62,7 @@ impl Base {
         self.assert_group_gets_new_records("solo3");
         assert_eq!(
             consume_as(&self.cluster, GROUP, "solo2"),
-            Vec::from_iter(25..30)
+            (25..30).collect::<Vec<_>>()
         );
         self.assert_recovered(None)
     }

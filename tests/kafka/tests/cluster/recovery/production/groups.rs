@@ -15,7 +15,7 @@ impl SingleNode {
         let member = json!({"group": group, "topic": "orders", "end": expected.end});
         assert_eq!(
             self.call(call, member),
-            Value::from_iter(expected),
+            expected.collect::<Value>(),
             "group {group}"
         );
     }
@@ -29,7 +29,7 @@ impl SingleNode {
             self.cluster.client()["bootstrap.servers"],
             expected.end
         ));
-        assert_eq!(ran.json(), Value::from_iter(expected), "{}", ran.stderr);
+        assert_eq!(ran.json(), expected.collect::<Value>(), "{}", ran.stderr);
     }
 
     fn fill_share_group(&mut self, group: &str) {

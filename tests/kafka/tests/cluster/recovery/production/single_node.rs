@@ -144,7 +144,7 @@ impl SingleNode {
     #[track_caller]
     pub(super) fn assert_group_gets(&self, group: &str, topic: &str, expected: Range<i64>) {
         let offsets = audit::consume_as(&self.cluster, group, topic);
-        assert_eq!(offsets, Vec::from_iter(expected), "group {group}");
+        assert_eq!(offsets, expected.collect::<Vec<_>>(), "group {group}");
     }
 }
 

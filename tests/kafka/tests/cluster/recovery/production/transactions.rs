@@ -12,7 +12,7 @@ use crate::recovery::steps::{self, FINISHED};
 /// Returns records that a text format would change or confuse, in the form of docs/RESTORE.md.
 fn records() -> Vec<Value> {
     let now = UNIX_EPOCH.elapsed().unwrap().as_secs() * 1000;
-    let all_bytes = BASE64_STANDARD.encode(Vec::from_iter(0..=u8::MAX));
+    let all_bytes = BASE64_STANDARD.encode((0..=u8::MAX).collect::<Vec<_>>());
     let headers = json!([
         {"key": "\"\\\n\0é🦀", "value": all_bytes},
         {"key": "twice", "value": null},
