@@ -1,6 +1,6 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <!DOCTYPE module PUBLIC "-//Checkstyle//DTD Checkstyle Configuration 1.3//EN"
-  "https://checkstyle.org/dtds/configuration_1_3.dtd">
+  "configuration_1_3.dtd">
 <module name="Checker">
   <module name="FileLength"><property name="max" value="250"/></module>
   <module name="LineLength"><property name="max" value="120"/></module>

@@ -1,6 +1,6 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <!-- Pins the tools that scripts/finish-jar fetches. None of them goes into finish.jar. -->
-<project xmlns="http://maven.apache.org/POM/4.0.0">
+<project>
   <modelVersion>4.0.0</modelVersion>
   <groupId>krabka</groupId>
   <artifactId>finish-tools</artifactId>

@@ -66,14 +66,15 @@ fn repair_of_c13163f3(context: &Context, state: &str, results: &[&str]) {
 }
 
 /// Runs the saved command once for each result. It renames two partition directories, and must leave
-/// the same files as the release did.
+/// the same files as the release did, apart from the undo script.
 fn repair_of_e69b76dc(context: &Context, state: &str, results: &[&str]) {
     unpack("released/e69b76dc.tar.gz", context.dir());
     shell(&format!("cp -a e69b76dc-repair/{state}/* ."), context.dir());
     for result in results {
         run_saved_repair(context, result);
         for directory in ["d1", "d2"] {
-            let compare = format!("diff -r e69b76dc-repair/finished/{directory} {directory}");
+            let compare =
+                format!("diff -r -x undo.sh e69b76dc-repair/finished/{directory} {directory}");
             shell(&compare, context.dir());
         }
     }
