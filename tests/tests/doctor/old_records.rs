@@ -14,6 +14,10 @@ pub(crate) fn cases(suite: Suite) -> Suite {
         .case("records_with_evidence_need_no_consent", need_no_consent)
         .case("a_folder_with_another_node_cannot_go", other_node_aside)
         .case(
+            "a_backup_does_not_hide_a_newer_copy_without_topic_id",
+            newer_without_id,
+        )
+        .case(
             "a_foreign_partition_is_not_adopted_beside_the_original",
             swapped,
         )
@@ -43,6 +47,7 @@ fn need_consent(context: &Context) {
         "rm -r d1/idle-0; cp -a staging/d2/idle-0 d1; rm d1/idle-0/partition.metadata",
         "rm d1/idle-0/*10.*; for f in staging/d2/idle-0/*10.log; do cp $f d1/idle-0/${f##*/}.1; done",
         "cp -a d2/orders-3 d1/x/orders-1; rm -r d2/orders-1",
+        "rm -r d1/purged-0; cp -a monday/d1/purged-0 d1; gzip d1/purged-0/*.log",
         "echo x > d1/log-start-offset-checkpoint",
     ] {
         let context = &Context::new(context.form());
@@ -122,4 +127,18 @@ fn swapped(context: &Context) {
         json(context, &["d1", "d2"])["command"].as_str().unwrap()
     ));
     shell("diff -r was/d2/orders-1 d2/orders-1", context.dir());
+}
+
+fn newer_without_id(context: &Context) {
+    let accident = "cp -a monday/d1/users-0 d1/users-0.bak; mv d1/users-0 d1/users-0.new; rm d1/*.new/partition.metadata";
+    let answer = after(context, accident);
+    let found = findings(&answer)
+        .iter()
+        .find(|finding| finding["code"] == "records-elsewhere")
+        .unwrap();
+    assert_eq!(
+        found["paths"],
+        serde_json::json!(["d1/users-0.bak", "d1/users-0.new"])
+    );
+    assert!(found["oldRecordsCommand"].is_null(), "{answer:#}");
 }

@@ -70,6 +70,22 @@ impl<'a> Evidence<'a, '_> {
         require(knows_start, Doubt::Deleted)
     }
 
+    /// Checks a live directory that gets files back. `end` is its log end offset afterwards.
+    pub(super) fn for_extended_directory(self, live_dir: &FoundDirectory, end: i64) -> Proof {
+        // The indexes and epochs of a restored backup are no evidence of what the log should have.
+        require(
+            self.has_latest_epoch(live_dir) != Some(false),
+            Doubt::OlderCopy,
+        )?;
+        if end >= self.logs.checkpointed_end(self.log) {
+            return Ok(());
+        }
+        // Without the metadata, a short log cannot be told from such a backup.
+        require(self.logs.topics().is_some(), Doubt::OlderCopy)?;
+        // The lost end may have had the tombstones for the returned keys.
+        require(!self.logs.start.compacts(self.log.topic), Doubt::Compacted)
+    }
+
     /// Returns whether something other than a name ties a file to the log.
     pub(super) fn belongs(self, file: &Target, live_dir: &FoundDirectory) -> Result<bool, NotRead> {
         let source = self.logs.directory(&file.parent())?;

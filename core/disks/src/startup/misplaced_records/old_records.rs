@@ -30,7 +30,8 @@ pub(super) fn check(logs: &LiveLogs<'_>, actions: &[Action]) -> Proof {
         }
     }
     if let Some(live_dir) = extended_dir {
-        check_tombstones(logs, &live_dir, returned_end)?;
+        let end = returned_end.max(logs.end_offset(&live_dir)?);
+        evidence_for(logs, &live_dir.target)?.for_extended_directory(&live_dir, end)?;
     }
     let is_rewritten = |file: &Target| {
         actions
@@ -84,16 +85,6 @@ fn evidence_for<'a, 'b>(logs: &'b LiveLogs<'a>, entry: &Target) -> Result<Eviden
         .or_else(|| logs.served_by(&Target::new(&entry.directory, entry.top())))
         .ok_or(Doubt::Origin)?;
     Ok(Evidence { logs, log })
-}
-
-/// If the end of a compacted log stays lost, so may the tombstones for the returned keys.
-fn check_tombstones(logs: &LiveLogs<'_>, live_dir: &FoundDirectory, returned_end: i64) -> Proof {
-    let log = evidence_for(logs, &live_dir.target)?.log;
-    if !logs.start.compacts(log.topic) {
-        return Ok(());
-    }
-    let end = returned_end.max(logs.end_offset(live_dir)?);
-    require(end >= logs.checkpointed_end(log), Doubt::Compacted)
 }
 
 /// Without the checkpoint, each log on its disk starts at its first segment. That is safe if the

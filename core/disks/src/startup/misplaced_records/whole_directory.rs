@@ -214,14 +214,19 @@ fn current_copy<'a>(
     logs: &LiveLogs<'_>,
     mut copies: Vec<&'a FoundDirectory>,
 ) -> Result<&'a FoundDirectory, PlanError> {
-    // The epochs of a copy without the topic id may be those of another topic.
-    if copies.iter().any(|copy| copy.topic_id.is_some()) {
-        copies.retain(|copy| copy.topic_id.is_some());
-    }
-    let all = copies.clone();
-    copies.retain(|copy| all.iter().all(|other| compare_recency(copy, other).is_ge()));
+    // The epochs of a copy without the topic id may be those of another topic. So that copy never
+    // beats one with the id, although it can leave the choice open.
+    let has_id = copies.iter().any(|copy| copy.topic_id.is_some());
+    let is_eligible = |copy: &FoundDirectory| copy.topic_id.is_some() == has_id;
+    let mut eligible = copies.clone();
+    eligible.retain(|copy| is_eligible(copy));
+    copies.retain(|copy| {
+        eligible
+            .iter()
+            .all(|other| compare_recency(copy, other).is_ge())
+    });
     copies.sort_by_key(|copy| core::cmp::Reverse(copy.files.len()));
-    for copy in &copies {
+    for copy in copies.iter().filter(|copy| is_eligible(copy)) {
         let mut covers_others = true;
         for other in copies.iter().filter(|other| other.target != copy.target) {
             covers_others = covers_others && has_all_records(logs.search, copy, other)?;
