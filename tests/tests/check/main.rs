@@ -22,6 +22,7 @@ mod properties;
 mod real_compose;
 mod released;
 mod repository;
+mod repository_cases;
 mod rules;
 mod secrets;
 mod shells;
