@@ -3,13 +3,14 @@
 use clap::error::ErrorKind;
 use clap::parser::ValueSource;
 use clap::{ArgMatches, Command, FromArgMatches as _, Subcommand};
+use krabka_format_check::registry::RuleExplanation;
 use krabka_format_formatter::Code;
 
 use crate::commands::check::CheckInvocation;
 use crate::commands::configured::{ConfiguredInvocation, Task};
 use crate::commands::doctor::{DoctorArguments, DoctorInvocation};
 use crate::commands::dump::{DumpArguments, DumpInvocation};
-use crate::commands::explain::ExplainArguments;
+use crate::commands::explain::{ExplainArguments, Subject};
 use crate::commands::features::{
     FeatureDependenciesArguments, FeatureQuestion, VersionMappingArguments,
 };
@@ -90,6 +91,9 @@ pub enum Invocation {
     Restore(KitInvocation),
     /// Explain a code.
     Explain(Code),
+    /// Explain a rule of `check`.
+    #[doc(hidden)]
+    ExplainRule(RuleExplanation),
 }
 
 /// The parsed command line: the command, and whether the sandbox executes it.
@@ -123,7 +127,11 @@ impl Invocation {
             Self::Check(invocation) => invocation.json,
             Self::Delegated(invocation) => invocation.is_json(),
             Self::Configured(invocation) => invocation.json,
-            Self::Dump(_) | Self::RandomUuid(_) | Self::Features(_) | Self::Explain(_) => false,
+            Self::Dump(_)
+            | Self::RandomUuid(_)
+            | Self::Features(_)
+            | Self::Explain(_)
+            | Self::ExplainRule(_) => false,
         }
     }
 }
@@ -218,7 +226,10 @@ fn invocation(matches: &ArgMatches, inputs: &Inputs) -> Result<Invocation, Usage
         }
         Other::Quorum(quorum) => Invocation::Quorum(quorum.checked()?),
         Other::Check(check) => Invocation::Check(check.typed_to(inputs)),
-        Other::Explain(arguments) => Invocation::Explain(arguments.code),
+        Other::Explain(arguments) => match arguments.subject {
+            Subject::Code(code) => Invocation::Explain(code),
+            Subject::Rule(rule) => Invocation::ExplainRule(rule),
+        },
         Other::RandomUuid(arguments) => Invocation::RandomUuid(arguments.count),
         Other::VersionMapping(arguments) => {
             let release = arguments.release_version;

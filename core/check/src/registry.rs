@@ -12,8 +12,8 @@ use crate::discovery::selector::Selector;
 use crate::report::result::Finding;
 use crate::rule::Row;
 
-/// Collects the rules of each module. Only [`rule_list`] may read `ROWS`: a program that links them
-/// contains each text twice.
+/// Collects the rules of each module. Only [`rule_list`] and [`rule_explanation`] may read `ROWS`:
+/// a program that links them contains each text twice.
 macro_rules! register {
     ($($($module:ident)::+,)+) => {
         const RULES: &[&[Rule]] = &[$($($module)::+::DECLARED_RULES),+];
@@ -181,13 +181,52 @@ pub fn code_named(name: &str) -> Result<Code, Option<&'static str>> {
     code.ok_or_else(|| names.find(|known| is_within(name.as_bytes(), known.as_bytes(), 2)))
 }
 
+/// The answer of `explain` for one rule.
+#[derive(Debug, Clone)]
+#[non_exhaustive]
+pub struct RuleExplanation {
+    /// The name, the code and the severity.
+    pub rule: Rule,
+    /// The problem that the rule reports.
+    pub meaning: String,
+    /// The way to fix the problem.
+    pub advice: String,
+}
+
+/// Returns the explanation of the rule with this name.
+pub fn rule_explanation(name: &str) -> Option<RuleExplanation> {
+    let mut rows = ROWS.iter().copied().flatten();
+    let row = rows.find(|row| row.rule.name == name)?;
+    Some(RuleExplanation {
+        rule: row.rule,
+        meaning: with_readable_placeholders(row.meaning),
+        advice: with_readable_placeholders(row.advice),
+    })
+}
+
+/// Turns `{host}` in a format string into `<host>`, and a doubled brace into a single one.
+fn with_readable_placeholders(template: &str) -> String {
+    let mut text = String::new();
+    let mut characters = template.chars().peekable();
+    while let Some(character) = characters.next() {
+        text.push(match character {
+            '{' | '}' if characters.next_if_eq(&character).is_some() => character,
+            '{' => '<',
+            '}' => '>',
+            _ => character,
+        });
+    }
+    text
+}
+
 /// Returns the page that lists every rule.
 #[doc(hidden)]
 pub fn rule_list() -> String {
     let rows = ROWS.iter().copied().flatten();
     let sorted: BTreeMap<&str, &Row> = rows.map(|row| (row.rule.name, row)).collect();
     let line = |(name, row): (&str, &Row)| {
-        let text = row.text.replace("{{", "{").replace("}}", "}");
+        let text = [row.message, row.help].join(" ");
+        let text = text.trim_end().replace("{{", "{").replace("}}", "}");
         let text = text.replace('|', "\\|").replace('`', "'");
         let is_strict = row.rule.severity == Severity::StrictNote;
         let mark = if is_strict { ", strict" } else { "" };

@@ -21,6 +21,8 @@ use krabka_format_formatter::shown::Shown;
 /// | `severity` | a [`Severity`](krabka_format_formatter::diagnostics::Severity) |
 /// | `message` | what is wrong. If Kafka refuses the same input, begin with Kafka's message |
 /// | `help` | optional: what to do. It is printed after the message and a space |
+/// | `meaning` | optional: what `explain` prints instead of a `message` that is unclear without its values |
+/// | `advice` | what `explain` prints instead of `help`. A rule without a `help` needs it |
 ///
 /// `message` and `help` are format strings, which get each parameter as its [`Filling`]. No
 /// parameter may hold a part of a JAAS login entry.
@@ -33,6 +35,8 @@ macro_rules! declare_rules {
             severity: $severity:ident,
             message: $message:literal,
             $(help: $help:literal,)?
+            $(meaning: $meaning:literal,)?
+            $(advice: $advice:literal,)?
         }
     )+) => {
         $(
@@ -52,9 +56,14 @@ macro_rules! declare_rules {
 
         pub(crate) const DECLARED_ROWS: &[$crate::rule::Row] = &[$($crate::rule::Row {
             rule: $crate::rule::declare_rules!(@rule $name, $code, $severity),
-            text: concat!($message $(, " ", $help)?),
+            message: $message,
+            help: concat!($($help)?),
+            meaning: $crate::rule::declare_rules!(@first $($meaning)? $message),
+            advice: $crate::rule::declare_rules!(@first $($advice)? $($help)?),
         }),+];
     };
+    (@first $first:literal $($fallback:literal)?) => { $first };
+    (@first) => { compile_error!("a rule needs `help` or `advice`") };
     (@rule $name:literal, $code:ident, $severity:ident) => {
         krabka_format_formatter::diagnostics::Rule::new(
             $name,
@@ -66,11 +75,13 @@ macro_rules! declare_rules {
 
 pub(crate) use declare_rules;
 
-/// A row of `docs/RULES.md`.
+/// The texts of a rule, with their placeholders, for `docs/RULES.md` and `explain`.
 pub(crate) struct Row {
     pub(crate) rule: Rule,
-    /// The message and the help, with their placeholders.
-    pub(crate) text: &'static str,
+    pub(crate) message: &'static str,
+    pub(crate) help: &'static str,
+    pub(crate) meaning: &'static str,
+    pub(crate) advice: &'static str,
 }
 
 /// Words of this program or of Kafka. They are constant, so they have nothing of a file.

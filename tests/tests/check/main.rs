@@ -16,6 +16,7 @@ mod deployments;
 mod images;
 mod keys;
 mod manifests;
+mod output;
 mod own_container;
 mod passwords;
 mod properties;

@@ -141,7 +141,7 @@ fn finds_each_kind_of_file_and_gives_each_cluster_a_verdict() {
             "roles/server.properties.j2 incomplete 0",
         ]
     );
-    home.bash("krabka-format check .")
+    home.bash("krabka-format check --verbose .")
         .says(2, "Cluster config/server.properties: 1 fault.\n")
         .says(
             2,
@@ -412,7 +412,7 @@ fn a_file_name_is_no_command_for_the_runner() {
     let ran = home.bash("krabka-format check --github . 2>&1");
     let is_ours = |line: &&str| line.starts_with("::error file=");
     let (ours, others): (Vec<&str>, Vec<&str>) = ran.stdout.lines().partition(is_ours);
-    assert_eq!((ours.len(), others.len()), (3, 6), "{ran:?}");
+    assert_eq!((ours.len(), others.len()), (3, 7), "{ran:?}");
     for line in others {
         assert!(
             !line.trim_start().starts_with("::") && !line.contains("##["),

@@ -16,7 +16,7 @@ use std::panic::catch_unwind;
 use std::path::{Path, PathBuf};
 
 use krabka_format_check::discovery::Selector;
-use krabka_format_check::registry::{code_named, rule_list};
+use krabka_format_check::registry::{code_named, rule_explanation, rule_list};
 use krabka_format_core::Code;
 use krabka_format_tests::golden;
 use krabka_format_tests::schema::assert_valid;
@@ -159,6 +159,20 @@ fn each_rule_has_an_input_or_a_reason() {
     );
     let gone: Vec<&String> = covered.difference(&rules).collect();
     assert!(gone.is_empty(), "no rule has these names: {gone:#?}");
+}
+
+#[test]
+fn each_rule_is_explained_in_words_and_not_only_in_placeholders() {
+    let has_words = |text: &str| text.split(' ').filter(|word| !word.contains('<')).count() >= 2;
+    let mut unexplained = registered_names();
+    unexplained.retain(|name| {
+        let explanation = rule_explanation(name).unwrap();
+        !has_words(&explanation.meaning) || !has_words(&explanation.advice)
+    });
+    assert!(
+        unexplained.is_empty(),
+        "add `meaning` or `advice` to {unexplained:#?}"
+    );
 }
 
 /// Users write these names into `--ignore` and comments. The table is from `docs/RULES.md` of 0.4.0.

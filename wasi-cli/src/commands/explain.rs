@@ -1,7 +1,7 @@
-//! `krabka-format explain`: what a code means, and what helps.
+//! `krabka-format explain`: what a code or a rule means, and what helps.
 
 use clap::Parser;
-use krabka_format_check::registry::code_named;
+use krabka_format_check::registry::{RuleExplanation, code_named, rule_explanation};
 use krabka_format_disks::explain::explanation;
 use krabka_format_formatter::{Code, ExitCode};
 
@@ -10,7 +10,7 @@ use crate::ending::close;
 use crate::render;
 
 /// The arguments of `explain`.
-#[derive(Debug, Clone, Copy, Parser)]
+#[derive(Debug, Clone, Parser)]
 #[command(
     name = "explain",
     bin_name = "krabka-format explain",
@@ -21,23 +21,42 @@ use crate::render;
 )]
 pub(crate) struct ExplainArguments {
     /// A code, or the name of a rule of check
-    #[arg(value_name = "CODE", value_parser = code)]
-    pub(crate) code: Code,
+    #[arg(value_name = "CODE", value_parser = subject)]
+    pub(crate) subject: Subject,
 }
 
-fn code(typed: &str) -> Result<Code, String> {
+/// The code or the rule to explain.
+#[derive(Debug, Clone)]
+pub(crate) enum Subject {
+    Code(Code),
+    Rule(RuleExplanation),
+}
+
+fn subject(typed: &str) -> Result<Subject, String> {
     // A code is copied with its brackets.
     let name = typed
         .trim_matches(['[', ']', ' '])
         .to_ascii_lowercase()
         .replace('_', "-");
-    code_named(&name).map_err(|nearest| match nearest {
-        Some(nearest) => format!("there is no such code. Did you mean {nearest}?"),
-        None => "there is no such code: --codes shows that of each message".into(),
-    })
+    if let Some(explanation) = rule_explanation(&name) {
+        return Ok(Subject::Rule(explanation));
+    }
+    code_named(&name)
+        .map(Subject::Code)
+        .map_err(|nearest| match nearest {
+            Some(nearest) => format!("there is no such code. Did you mean {nearest}?"),
+            None => "there is no such code: --codes shows that of each message".into(),
+        })
 }
 
-/// Prints the explanation, and returns the exit code.
+/// Prints the explanation of a rule, and returns the exit code.
+pub(crate) fn run_rule(explanation: &RuleExplanation, console: &mut dyn Console) -> ExitCode {
+    let lines = render::explained_rule(explanation, console.screen());
+    console.print_all(&lines);
+    close(ExitCode::Success, console)
+}
+
+/// Prints the explanation of a code, and returns the exit code.
 pub(crate) fn run(code: Code, console: &mut dyn Console) -> ExitCode {
     if let Some(explanation) = explanation(code) {
         let lines = render::explained(code, &explanation, console.screen());

@@ -53,6 +53,7 @@ pub(super) enum Flag {
     OutsideName,
     Strict,
     GitHub,
+    Verbose,
     KafkaVersion,
     Codes,
     Version,
@@ -160,6 +161,7 @@ impl Command {
                     Flag::OutsideName,
                     Flag::Exclude,
                     Flag::GitHub,
+                    Flag::Verbose,
                     Json,
                     KafkaVersion,
                 ],
@@ -196,6 +198,7 @@ impl Flag {
             Self::Exclude => ("--exclude", "", "PATTERN"),
             Self::Each => ("--each", "", ""),
             Self::Strict => ("--strict", "", ""),
+            Self::Verbose => ("--verbose", "", ""),
             Self::GitHub => ("--github", "", ""),
             Self::Ignore => ("--ignore", "", "CODE"),
             Self::KafkaVersion => ("--kafka-version", "", "VERSION"),
@@ -308,9 +311,8 @@ impl Parser<'_> {
         if self.command != Some(Command::Format) {
             required.clone()?;
         }
-        let is_whole = |command: &Command| *command != Command::Check || !self.named.is_empty();
         let arguments = Arguments {
-            command: self.command.filter(is_whole).ok_or("too few arguments")?,
+            command: self.command.ok_or("too few arguments")?,
             given: std::mem::take(&mut self.given),
             files: std::mem::take(&mut self.named),
         };

@@ -66,6 +66,7 @@ const fn effect(command: Option<Command>, flag: Flag) -> &'static str {
         Flag::OutsideName => {
             "Trust that this host, or *.DOMAIN, leads to a node, although no file gives it; repeatable"
         }
+        Flag::Verbose => "Print each note and each cluster, instead of grouping them",
         Flag::GitHub => "Also print the findings as annotations of GitHub Actions",
         Flag::KafkaVersion => {
             "The Kafka to stand in for; by default that of the jars, or KAFKA_VERSION"
@@ -89,7 +90,7 @@ pub(super) fn usage(command: Option<Command>) -> String {
         line.extend([" ", &spelled(*flag)]);
     }
     line + if command == Some(Command::Check) {
-        " [OPTIONS] FILE..."
+        " [OPTIONS] [FILE]..."
     } else {
         " [OPTIONS]"
     }

@@ -52,6 +52,9 @@ pub(super) fn check(arguments: &Arguments) -> Result<Request, Refusal> {
     }
     let mut request = Request::default();
     request.paths.clone_from(&arguments.files);
+    if request.paths.is_empty() {
+        request.paths.push(".".into());
+    }
     request.is_each_alone = arguments.has(Flag::Each);
     request.is_strict = arguments.has(Flag::Strict);
     let outside = |name: &str| {

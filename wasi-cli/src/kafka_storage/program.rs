@@ -140,8 +140,11 @@ fn execute(arguments: &Arguments, call: &mut Call<'_>) -> Result<ExitCode, Refus
         }
         Command::Properties => properties::run(arguments, call),
         Command::Check => {
-            let annotates = arguments.has(Flag::GitHub);
-            check::answer(&options::check(arguments)?, annotates, call)
+            let output = check::OutputFlags {
+                annotates: arguments.has(Flag::GitHub),
+                is_verbose: arguments.has(Flag::Verbose),
+            };
+            check::answer(&options::check(arguments)?, output, call)
         }
     }
 }

@@ -1,6 +1,6 @@
 //! The result of `check`.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use krabka_format_check::report::{Checked, ClusterVerdict, Finding, Verdict};
 use krabka_format_formatter::shown::{Shown, counted};
@@ -8,43 +8,103 @@ use krabka_format_formatter::{Code, ExitCode};
 
 use super::Line;
 use super::annotations::without_workflow_command;
-use super::explained::pointer;
+use super::explained::rule_pointer;
+use super::note_groups::{NoteGroup, note_groups, short_list};
 use super::screen::{Detail, Diagnostic, SourceFiles, Spot, Weight, wrapped};
 use crate::console::Screen;
 
-/// Returns a line for each finding that the user does not accept. If none is a fault, the last line
-/// has the verdict. Scripts compare these lines, so they name the rules only if `names_rules` is true.
-pub(crate) fn checked(checked: &Checked, names_rules: bool) -> Vec<Line> {
-    let shown = checked.findings.iter().filter(|finding| !finding.ignored);
-    let mut lines: Vec<Line> = shown.map(|found| finding(found, names_rules)).collect();
-    let ignored = checked.findings.len().saturating_sub(lines.len());
-    lines.extend(clusters(checked));
-    if !checked.findings.iter().any(Finding::counts) {
-        lines.push(Line::stdout(verdict(checked, ignored)));
-    }
+/// With more clusters than this, the clusters with the same verdict share a line.
+const MAX_CLUSTER_LINES: usize = 3;
+
+/// The options that decide how much of a result is printed.
+#[derive(Clone, Copy)]
+pub(crate) struct CheckLayout {
+    /// True for `--verbose`: each note and each cluster gets its own line.
+    pub(crate) is_verbose: bool,
+    /// True for `--codes`. Scripts compare the lines, so by default a line names no rule.
+    pub(crate) names_rules: bool,
+    /// True if a terminal shows notes with their source lines. Errors always have them.
+    pub(crate) quotes_notes: bool,
+}
+
+/// Returns the errors, the notes, the clusters and one line of totals.
+pub(crate) fn checked(checked: &Checked, layout: CheckLayout) -> Vec<Line> {
+    let errors = errors(checked).map(|error| finding(error, None, layout));
+    let mut lines: Vec<Line> = errors.collect();
+    let groups = printed_notes(checked, layout);
+    lines.extend(
+        groups
+            .iter()
+            .map(|group| finding(group.first, group.repeats(), layout)),
+    );
+    lines.extend(verbose_hint(checked, &groups));
+    lines.extend(clusters(checked, layout));
+    lines.push(Line::stdout(totals(checked)));
     lines.into_iter().map(without_workflow_command).collect()
 }
 
-/// Returns a line for each cluster, if there are several.
-fn clusters(checked: &Checked) -> Vec<Line> {
-    let line = |cluster: &ClusterVerdict| {
-        let findings = cluster.findings.iter();
-        let findings = findings.filter_map(|position| checked.findings.get(*position));
-        let faults = findings.filter(|finding| finding.counts()).count();
-        let nodes = checked_nodes(cluster.nodes, cluster.nodes_in_part);
+fn errors(checked: &Checked) -> impl Iterator<Item = &Finding> {
+    checked.findings.iter().filter(|finding| finding.counts())
+}
+
+fn notes(checked: &Checked) -> impl Iterator<Item = &Finding> {
+    let findings = checked.findings.iter();
+    findings.filter(|finding| !finding.ignored && finding.code.is_note())
+}
+
+fn printed_notes(checked: &Checked, layout: CheckLayout) -> Vec<NoteGroup<'_>> {
+    if layout.is_verbose {
+        return notes(checked).map(NoteGroup::new).collect();
+    }
+    note_groups(&notes(checked).collect::<Vec<_>>())
+}
+
+fn verbose_hint(checked: &Checked, groups: &[NoteGroup<'_>]) -> Option<Line> {
+    let hidden = notes(checked).count().saturating_sub(groups.len());
+    let more = counted(hidden, "more note", "more notes");
+    (hidden > 0).then(|| Line::stderr(format!("--verbose shows {more}.")))
+}
+
+/// Returns the verdicts on the clusters, if there are several.
+fn clusters(checked: &Checked, layout: CheckLayout) -> Vec<Line> {
+    if checked.clusters.len() <= 1 {
+        return Vec::new();
+    }
+    if layout.is_verbose || checked.clusters.len() <= MAX_CLUSTER_LINES {
+        let clusters = checked.clusters.iter();
+        return clusters
+            .map(|cluster| cluster_line(checked, cluster))
+            .collect();
+    }
+    let mut by_verdict = BTreeMap::<&str, Vec<&str>>::new();
+    for cluster in &checked.clusters {
         let verdict = match cluster.verdict {
-            Verdict::Sound => format!("{nodes}, no fault found"),
-            Verdict::Faulty => counted(faults, "fault", "faults"),
-            _ if cluster.nodes == 0 && cluster.nodes_in_part == 0 => "not checked".into(),
-            _ => format!("{nodes}, but with gaps"),
+            Verdict::Sound => "with no fault found",
+            Verdict::Faulty => "with faults",
+            _ if cluster.nodes == 0 && cluster.nodes_in_part == 0 => "not checked",
+            _ => "with gaps",
         };
-        Line::stdout(format!("Cluster {}: {verdict}.", Shown(&cluster.name)))
+        by_verdict.entry(verdict).or_default().push(&cluster.name);
+    }
+    let lines = by_verdict.iter().map(|(verdict, names)| {
+        let count = counted(names.len(), "cluster", "clusters");
+        Line::stdout(format!("{count} {verdict}: {}.", Shown(&short_list(names))))
+    });
+    lines.collect()
+}
+
+fn cluster_line(checked: &Checked, cluster: &ClusterVerdict) -> Line {
+    let findings = cluster.findings.iter();
+    let findings = findings.filter_map(|position| checked.findings.get(*position));
+    let faults = findings.filter(|finding| finding.counts()).count();
+    let nodes = checked_nodes(cluster.nodes, cluster.nodes_in_part);
+    let verdict = match cluster.verdict {
+        Verdict::Sound => format!("{nodes}, no fault found"),
+        Verdict::Faulty => counted(faults, "fault", "faults"),
+        _ if cluster.nodes == 0 && cluster.nodes_in_part == 0 => "not checked".into(),
+        _ => format!("{nodes}, but with gaps"),
     };
-    let several = checked
-        .clusters
-        .iter()
-        .filter(|_| checked.clusters.len() > 1);
-    several.map(line).collect()
+    Line::stdout(format!("Cluster {}: {verdict}.", Shown(&cluster.name)))
 }
 
 fn checked_nodes(whole: usize, in_part: usize) -> String {
@@ -56,89 +116,130 @@ fn checked_nodes(whole: usize, in_part: usize) -> String {
     }
 }
 
-/// Returns the findings as a terminal shows them, and a summary. The faults come last, since the end
-/// of a long answer is what stays on the screen.
+/// Returns the same parts as [`checked`], laid out for a terminal.
 pub(crate) fn checked_on_screen(
     checked: &Checked,
+    layout: CheckLayout,
     files: &SourceFiles,
     screen: Screen,
 ) -> Vec<Line> {
-    let shown = checked.findings.iter().filter(|finding| !finding.ignored);
-    let (faults, notes): (Vec<&Finding>, Vec<&Finding>) = shown.partition(|found| found.counts());
-    let mut lines = Vec::new();
-    for finding in notes.iter().chain(&faults) {
-        let path = finding.file.as_deref().or(files.first_path());
-        let line = finding.line;
-        let mut diagnostic = Diagnostic {
-            weight: if finding.counts() {
-                Weight::Fault
-            } else {
-                Weight::Note
-            },
-            label: if finding.counts() { "error" } else { "note" },
-            code: finding.code,
-            title: &finding.message,
-            spot: path.map(|path| Spot { path, line }),
-            key: finding.key.as_deref(),
-            other: finding.other.as_ref().and_then(|other| {
-                let (path, line) = (other.file.as_deref().or(path)?, other.line);
-                Some(Spot { path, line })
-            }),
-            details: Vec::new(),
-        };
-        diagnostic.split_off_advice();
-        let rule = finding.rule.clone();
-        (diagnostic.details).extend(rule.map(|text| Detail {
-            label: "rule",
+    let excerpt = |finding: &Finding, repeats: Option<String>| {
+        let mut diagnostic = diagnostic(finding, files);
+        diagnostic.details.extend(repeats.map(|text| Detail {
+            label: "also",
             text,
         }));
-        lines.push(Line::stderr(diagnostic.render(files, screen) + "\n"));
+        Line::stderr(diagnostic.render(files, screen) + "\n")
+    };
+    let mut quoted: Vec<&Finding> = errors(checked).collect();
+    let mut lines: Vec<Line> = quoted.iter().map(|error| excerpt(error, None)).collect();
+    let groups = printed_notes(checked, layout);
+    for group in &groups {
+        if layout.quotes_notes {
+            quoted.push(group.first);
+            lines.push(excerpt(group.first, group.repeats()));
+        } else {
+            let layout = CheckLayout {
+                names_rules: true,
+                ..layout
+            };
+            lines.push(finding(group.first, group.repeats(), layout));
+        }
     }
-    let codes = notes.iter().chain(&faults).map(|finding| finding.code);
-    lines.extend(pointer(codes).map(Line::stderr));
-    lines.extend(clusters(checked));
+    lines.extend(verbose_hint(checked, &groups));
+    lines.extend(rule_pointer(&quoted).map(Line::stderr));
+    lines.extend(clusters(checked, layout));
     let releases: Vec<&str> = checked.releases.iter().map(String::as_str).collect();
     let rules = match &*releases.join(" and ") {
         "" => String::new(),
         releases => format!(" Judged for {releases}."),
     };
-    lines.push(Line::stdout(if faults.is_empty() {
-        let ignored = checked.findings.len().saturating_sub(notes.len());
-        wrapped(&(verdict(checked, ignored) + &rules), screen.width)
-    } else {
-        let faults = counted(faults.len(), "fault", "faults");
-        let notes = counted(notes.len(), "note", "notes");
-        let summary = wrapped(&format!("{faults} and {notes}.{rules}"), screen.width);
-        Weight::Fault.paint(&summary, screen)
-    }));
+    let mut summary = wrapped(&(totals(checked) + &rules), screen.width);
+    if errors(checked).next().is_some() {
+        summary = Weight::Fault.paint(&summary, screen);
+    }
+    lines.push(Line::stdout(summary));
     lines
 }
 
-fn verdict(checked: &Checked, ignored: usize) -> String {
-    if !checked.has_looked() {
-        return "No node was checked.".into();
-    }
+fn diagnostic<'a>(finding: &'a Finding, files: &'a SourceFiles) -> Diagnostic<'a> {
+    let path = finding.file.as_deref().or(files.first_path());
+    let line = finding.line;
+    let mut diagnostic = Diagnostic {
+        weight: if finding.counts() {
+            Weight::Fault
+        } else {
+            Weight::Note
+        },
+        label: if finding.counts() { "error" } else { "note" },
+        code: finding.code,
+        title: &finding.message,
+        spot: path.map(|path| Spot { path, line }),
+        key: finding.key.as_deref(),
+        other: finding.other.as_ref().and_then(|other| {
+            let path = other.file.as_deref().or(path)?;
+            let line = other.line;
+            Some(Spot { path, line })
+        }),
+        details: Vec::new(),
+    };
+    diagnostic.split_off_advice();
+    let rule = finding.rule.clone();
+    diagnostic.details.extend(rule.map(|text| Detail {
+        label: "rule",
+        text,
+    }));
+    diagnostic
+}
+
+/// Returns the last line of a run.
+fn totals(checked: &Checked) -> String {
     let nodes = checked_nodes(checked.nodes, checked.nodes_in_part);
+    let error_count = errors(checked).count();
+    let note_count = notes(checked).count();
+    let notes = counted(note_count, "note", "notes");
+    let ignored = checked
+        .findings
+        .len()
+        .saturating_sub(error_count + note_count);
     let is_all = checked.not_checked.is_empty();
     let is_refused = checked.exit_code != ExitCode::Success;
-    let mut sentences = vec![match ignored {
-        _ if is_refused && checked.has_gaps() => {
-            format!("{nodes}, but --strict needs each node fully checked.")
-        }
-        _ if is_refused => format!("{nodes}, but --strict does not pass {}.", defects(checked)),
-        0 if is_all => format!("{nodes}: nothing is wrong."),
-        0 => format!("{nodes}: no fault found."),
-        _ => {
-            let findings = counted(ignored, "finding is", "findings are");
-            format!("{nodes}: no other fault found. {findings} ignored.")
-        }
+    let mut sentences = vec![if error_count > 0 {
+        format!(
+            "{nodes}: {} and {notes}.",
+            counted(error_count, "fault", "faults")
+        )
+    } else if !checked.has_looked() {
+        "No node was checked.".into()
+    } else if is_refused && checked.has_gaps() {
+        format!("{nodes}, but --strict needs each node fully checked.")
+    } else if is_refused {
+        format!("{nodes}, but --strict does not pass {}.", defects(checked))
+    } else if ignored > 0 {
+        format!("{nodes}: no other fault found.")
+    } else if is_all {
+        format!("{nodes}: nothing is wrong.")
+    } else {
+        format!("{nodes}: no fault found.")
     }];
-    if checked.unread_files > 0 {
-        sentences.push("No file of credentials was read.".into());
+    if ignored > 0 {
+        sentences.push(format!(
+            "{} ignored.",
+            counted(ignored, "finding is", "findings are")
+        ));
     }
-    if !is_all {
-        let left_out = checked.not_checked.join("; ");
-        sentences.push(format!("Not checked: {}.", Shown(&left_out)));
+    if error_count == 0 && checked.has_looked() {
+        // A single file of flags has no cluster verdict, and scripts compare its last line.
+        if note_count > 0 && !checked.clusters.is_empty() {
+            sentences.push(format!("{notes}."));
+        }
+        if checked.unread_files > 0 {
+            sentences.push("No file of credentials was read.".into());
+        }
+        if !is_all {
+            let left_out = checked.not_checked.join("; ");
+            sentences.push(format!("Not checked: {}.", Shown(&left_out)));
+        }
     }
     sentences.join(" ")
 }
@@ -150,16 +251,17 @@ fn defects(checked: &Checked) -> String {
     Vec::from_iter(rules).join(", ")
 }
 
-fn finding(finding: &Finding, names_rule: bool) -> Line {
+fn finding(finding: &Finding, repeats: Option<String>, layout: CheckLayout) -> Line {
     let Finding {
         line,
         code,
         message,
         ..
     } = finding;
+    let repeats = repeats.map(|text| format!(" ({text})")).unwrap_or_default();
     let message = &match &finding.rule {
-        Some(rule) if names_rule => format!("{message} [{rule}]"),
-        _ => message.clone(),
+        Some(rule) if layout.names_rules => format!("{message}{repeats} [{rule}]"),
+        _ => format!("{message}{repeats}"),
     };
     if let Some(path) = &finding.file {
         return located(path, *line, *code, message);

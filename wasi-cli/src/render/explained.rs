@@ -1,9 +1,12 @@
-//! The explanation of a code, and the line that points to it.
+//! The explanation of a code or a rule, and the line that points to it.
 
 use std::collections::BTreeSet;
 
+use krabka_format_check::registry::RuleExplanation;
+use krabka_format_check::report::Finding;
 use krabka_format_disks::explain::Explanation;
 use krabka_format_formatter::Code;
+use krabka_format_formatter::diagnostics::Severity;
 
 use super::Line;
 use super::screen::wrapped;
@@ -29,6 +32,32 @@ pub(crate) fn explained(
         explanation.title
     );
     paragraphs.push([&section, explanation.introduction].join(" "));
+    page(&paragraphs, screen)
+}
+
+/// Returns the meaning, the advice and the severity of one rule.
+pub(crate) fn explained_rule(explanation: &RuleExplanation, screen: Option<Screen>) -> Vec<Line> {
+    let name = explanation.rule.name;
+    let code = explanation.rule.code;
+    let severity = match explanation.rule.severity {
+        Severity::Error | Severity::ErrorAtFirstStart => "an error",
+        Severity::StrictNote => "a note that fails --strict",
+        Severity::Note if code == Code::NotChecked => {
+            "a note, which fails --strict if it leaves a node not fully checked"
+        }
+        Severity::Note => "a note that passes --strict",
+    };
+    let paragraphs = [
+        format!("{name}: {}", explanation.meaning),
+        format!("What helps: {}", explanation.advice),
+        format!(
+            "For check, this is {severity}. Its code is {code}. To accept it, pass --ignore {name}."
+        ),
+    ];
+    page(&paragraphs, screen)
+}
+
+fn page(paragraphs: &[String], screen: Option<Screen>) -> Vec<Line> {
     let laid_out = |paragraph: &String| {
         let text = without_links(paragraph.replace('\n', " ").trim_end());
         screen.map_or(text.clone(), |screen| wrapped(&text, screen.width))
@@ -56,6 +85,20 @@ fn without_links(mut markdown: &str) -> String {
         markdown = target;
     }
     text + markdown
+}
+
+/// Returns the line that points to the rules of these findings, or to their codes if one has no rule.
+pub(super) fn rule_pointer(findings: &[&Finding]) -> Option<String> {
+    let rules = findings.iter().map(|finding| finding.rule.as_deref());
+    let Some(rules) = rules.collect::<Option<BTreeSet<&str>>>() else {
+        return pointer(findings.iter().map(|finding| finding.code));
+    };
+    let name = if rules.len() > 1 {
+        "RULE"
+    } else {
+        rules.first()?
+    };
+    Some(format!("More: krabka-format explain {name}"))
 }
 
 /// Returns the line that ends findings on a terminal.

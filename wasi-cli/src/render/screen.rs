@@ -64,7 +64,7 @@ impl SourceFiles {
         }
     }
 
-    pub(super) fn first_path(&self) -> Option<&str> {
+    pub(crate) fn first_path(&self) -> Option<&str> {
         self.0.keys().next().map(String::as_str)
     }
 

@@ -47,6 +47,7 @@ declare_rules! {
         severity: StrictNote,
         message: "the listener {name} advertises {host}:{port}, as {other} does. A client of this \
             listener reaches only one of the brokers.",
+        advice: "Advertise a different host or port on each broker.",
     }
 }
 

@@ -25,6 +25,7 @@ declare_rules! {
         code: ListenerNamesDiffer,
         severity: Error,
         message: "the listener between brokers is {name}, which {other} lacks.",
+        advice: "Give all brokers a listener with the name in inter.broker.listener.name.",
     }
 
     fn protocols_of_nodes(name: &str, own: Words, other: Detail<'_>, others: Words) {
@@ -42,6 +43,8 @@ declare_rules! {
         severity: StrictNote,
         message: "the listener {name} has the protocol {own}, but {other} has {others}. A client \
             of this listener reaches only some of the brokers.",
+        advice: "Map this listener to the same protocol on all brokers, in \
+                 listener.security.protocol.map.",
     }
 }
 

@@ -27,6 +27,10 @@ declare_rules! {
         code: TooFewBrokers,
         severity: Note,
         message: "{fault}",
+        meaning: "an internal topic, such as the transaction log, needs more brokers than these files \
+                  define.",
+        advice: "If clients use the feature that the finding names, lower the named setting or add \
+                 brokers.",
     }
 }
 

@@ -117,7 +117,22 @@ impl ClusterReport {
         });
     }
 
+    /// Drops the note that a field is not checked, if another finding says that Compose refuses it.
+    fn drop_notes_on_refused_keys(&mut self) {
+        let place = |row: &FileFinding| (row.file, row.finding.line, row.finding.key.clone());
+        let has_rule = |row: &FileFinding, name| row.finding.rule.as_deref() == Some(name);
+        let refused = self
+            .rows
+            .iter()
+            .filter(|row| has_rule(row, "compose/key-unknown"));
+        let refused: BTreeSet<_> = refused.map(place).collect();
+        self.rows.retain(|row| {
+            !has_rule(row, "container/field-not-judged") || !refused.contains(&place(row))
+        });
+    }
+
     pub(super) fn finish(mut self) -> Checked {
+        self.drop_notes_on_refused_keys();
         self.rows.sort_by_key(|row| (row.file, row.finding.line));
         let clusters = if self.groups.len() > 1 {
             self.several_clusters()

@@ -27,6 +27,8 @@ declare_rules! {
         severity: Error,
         message: "this controller has a dynamic quorum, but {other} has a static one. These nodes \
             would not form one quorum.",
+        advice: "Set controller.quorum.voters on all controllers or on none. If the cluster has run, \
+                 keep the mode that it was formatted with.",
     }
 
     fn voter_address_repeated(id: i32, host: &str, port: u16) {
@@ -34,6 +36,7 @@ declare_rules! {
         code: VoterAddressRepeated,
         severity: Error,
         message: "voter {id} has the address {host}:{port} of another voter.",
+        advice: "Give each voter its own host and port in controller.quorum.voters.",
     }
 
     fn voter_has_no_node(id: i32) {
@@ -42,6 +45,8 @@ declare_rules! {
         severity: Error,
         message: "controller.quorum.voters names node {id}, but no file or service is this \
             controller.",
+        advice: "Check node.id and process.roles of each controller, and pass the files of all \
+                 controllers.",
     }
 
     /// If the disks show other voters, they may reach this voter through a forwarded port.
@@ -51,6 +56,7 @@ declare_rules! {
         severity: ErrorAtFirstStart,
         message: "the listener {listener} has port {port}, but {other} has port {listed} for node \
             {id}.",
+        advice: "Use the same port in the controller's listeners and in controller.quorum.voters.",
     }
 }
 

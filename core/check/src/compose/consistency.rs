@@ -28,6 +28,7 @@ declare_rules! {
         severity: Note,
         message: "not checked: the file does not define the {what} {name}, so Compose takes it \
             only together with another file.",
+        advice: "Add the definition, or pass all files of the project with -f.",
     }
 
     fn profile_may_be_inactive(name: &str) {

@@ -22,6 +22,7 @@ declare_rules! {
         code: NotChecked,
         severity: Note,
         message: "not checked: what this {name} does to the image.",
+        advice: "Verify that a node starts from the built image, then accept the note.",
     }
 }
 

@@ -33,6 +33,7 @@ declare_rules! {
         code: ComposeFile,
         severity: Error,
         message: "the value has no closing quotation mark.",
+        advice: "Add the closing quotation mark.",
     }
 
     fn carriage_return() {

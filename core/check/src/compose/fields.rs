@@ -99,6 +99,9 @@ pub(super) fn gaps(service: &Service, volumes: &[&Yaml]) -> Vec<ConfigFinding> {
     let own = left_over
         .iter()
         .filter(|field| !field.name.starts_with("x-"));
-    own.map(|field| ConfigFinding::new(&field.value.place, field_not_judged(field.name)))
-        .collect()
+    own.map(|field| {
+        let place = field.value.place.clone().of_key(field.name);
+        ConfigFinding::new(&place, field_not_judged(field.name))
+    })
+    .collect()
 }

@@ -43,6 +43,7 @@ declare_rules! {
         severity: Note,
         message: "not checked: whether the hosts of the first voters lead to the brokers of \
             krabka.",
+        advice: "Verify that each host in --initial-controllers resolves to its broker.",
     }
 }
 

@@ -24,6 +24,7 @@ declare_rules! {
         code: NotChecked,
         severity: Note,
         message: "not checked: it extends {name}, which was not found.",
+        advice: "Correct the service and the file under extends.",
     }
 }
 

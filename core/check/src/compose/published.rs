@@ -22,6 +22,7 @@ declare_rules! {
         message: "the listener {name} advertises port {advertised} of the machine, which leads to \
             port {target} of the container.",
         help: "Publish {advertised}:{bound}.",
+        advice: "Map the advertised port of the host to this listener's port in the container.",
     }
 
     fn published_as_other(name: &str, advertised: i32, published: i32) {
@@ -40,6 +41,7 @@ declare_rules! {
         message: "the listener {name} advertises port {advertised} of the machine, which is not \
             published.",
         help: "Publish {advertised}:{bound}.",
+        advice: "Add a ports entry that maps the advertised port to the listener's port.",
     }
 
     fn published_to_loopback(name: &str, host: &str) {

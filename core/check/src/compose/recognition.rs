@@ -37,6 +37,7 @@ declare_rules! {
         code: NotChecked,
         severity: Note,
         message: "not checked: it seems to be a part, to which another file or service adds keys.",
+        advice: "Pass all files of the project with -f, in the order that you give Compose.",
     }
 
     fn no_image() {
@@ -52,6 +53,7 @@ declare_rules! {
         code: NotChecked,
         severity: Note,
         message: "not checked: its image needs the variable {variable}.",
+        advice: "Set the variable in the environment or in .env, or give it a default.",
     }
 }
 

@@ -46,6 +46,7 @@ declare_rules! {
         severity: Note,
         message: "not checked: the file has no service that runs a node with a known image of \
             Kafka.",
+        advice: "Pass the compose file that defines the Kafka service.",
     }
 }
 

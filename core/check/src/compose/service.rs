@@ -21,6 +21,7 @@ declare_rules! {
         code: NotChecked,
         severity: Note,
         message: "not checked: a file whose path needs the variable {variable}.",
+        advice: "Set the variable in the environment or in .env, or give it a default.",
     }
 }
 

@@ -47,6 +47,7 @@ declare_rules! {
         code: ComposeFile,
         severity: Error,
         message: "Compose refuses {subject} without {key}.",
+        advice: "Add the missing key, or correct its indentation.",
     }
 
     fn type_wrong(found: Words, subject: &str, advice: Words) {
@@ -55,6 +56,7 @@ declare_rules! {
         severity: Error,
         message: "Compose refuses {found} as {subject}.",
         help: "{advice}.",
+        advice: "Write the value with the type that the finding names, and check its indentation.",
     }
 
     fn word_unknown(subject: &str, words: Words) {
@@ -187,7 +189,9 @@ impl SchemaWalk {
             Some(meant) => Err(refusal(value, key_misspelt(name, Words(meant)))),
             None if is_misplaced => Err(refusal(value, key_misplaced(name))),
             None => {
-                self.notes.push(refusal(value, key_unknown(name)));
+                let place = value.place.clone().of_key(name);
+                self.notes
+                    .push(ConfigFinding::new(&place, key_unknown(name)));
                 Ok(())
             }
         }

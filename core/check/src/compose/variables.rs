@@ -30,6 +30,7 @@ declare_rules! {
         code: ComposeFile,
         severity: Error,
         message: "Compose refuses a blank before the =.",
+        advice: "Write NAME=VALUE without a space in or after the name.",
     }
 }
 

@@ -24,6 +24,8 @@ declare_rules! {
         code: ComposeFile,
         severity: Error,
         message: "{fault}",
+        meaning: "the file's text encoding cannot be read.",
+        advice: "Save the file as UTF-8.",
     }
 
     fn too_many_files(most: usize) {
@@ -39,6 +41,8 @@ declare_rules! {
         code: NotChecked,
         severity: Note,
         message: "not checked: {path} cannot be read: {why}.",
+        advice: "Correct the path or its permissions. If the file is generated, create it before the \
+                 check.",
     }
 
     fn implied_unreadable(path: &str, why: Detail<'_>) {

@@ -16,6 +16,7 @@ declare_rules! {
         code: NotChecked,
         severity: Note,
         message: "not checked: a host in {name}, which needs {variable}.",
+        advice: "Set the variable for the check, or give it a default.",
     }
 }
 

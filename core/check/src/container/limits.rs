@@ -13,6 +13,7 @@ declare_rules! {
         code: ComposeFile,
         severity: Error,
         message: "{what} is nested more than {most} levels deep, or names itself.",
+        advice: "Remove the circular reference, or reduce the nesting.",
     }
 
     fn too_large(mebibytes: usize) {

@@ -23,6 +23,8 @@ declare_rules! {
         code: ServerProperties,
         severity: Error,
         message: "{error}",
+        meaning: "a mounted configuration is not a valid Java properties file.",
+        advice: "Correct the mounted file. Write a literal backslash as two backslashes.",
     }
 }
 

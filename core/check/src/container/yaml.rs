@@ -22,6 +22,7 @@ declare_rules! {
         code: ComposeFile,
         severity: Error,
         message: "this is not YAML: {why}.",
+        advice: "Correct the indentation or the quoting in or above this line.",
     }
 
     fn yaml_cut() {
@@ -29,6 +30,7 @@ declare_rules! {
         code: ComposeFile,
         severity: Error,
         message: "the YAML ends too early.",
+        advice: "Close each bracket and quotation mark, and check that the file is complete.",
     }
 
     fn value_missing() {
@@ -36,6 +38,7 @@ declare_rules! {
         code: ComposeFile,
         severity: Error,
         message: "this is not YAML: a value is missing.",
+        advice: "Add the value, or remove the incomplete entry.",
     }
 
     fn alias_in_anchor() {
@@ -43,6 +46,7 @@ declare_rules! {
         code: ComposeFile,
         severity: Error,
         message: "the alias is inside its anchor.",
+        advice: "Move the alias out of the value that its anchor names.",
     }
 
     fn key_not_text() {
@@ -50,6 +54,7 @@ declare_rules! {
         code: ComposeFile,
         severity: Error,
         message: "a key has to be a text, not a list or a map.",
+        advice: "Quote the key. If the file is a template, check the rendered file.",
     }
 
     fn key_repeated(key: &str) {
@@ -73,6 +78,7 @@ declare_rules! {
         code: NotChecked,
         severity: Note,
         message: "not checked: too many lines, such as this one, are YAML only for Go's library.",
+        advice: "Run: docker compose config | krabka-format check -",
     }
 
     fn alias_across_documents() {
@@ -80,6 +86,7 @@ declare_rules! {
         code: NotChecked,
         severity: Note,
         message: "not checked: the anchor of this alias is in an earlier document.",
+        advice: "Define the anchor in the YAML document that uses it.",
     }
 
     pub(crate) fn template() {

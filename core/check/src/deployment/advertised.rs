@@ -18,6 +18,7 @@ declare_rules! {
         severity: Note,
         message: "{key} has the host {host}, which is no name of a service. That works only if it \
             is a name of the machine that publishes the port.",
+        advice: "Use the service's name, or declare the host with --outside-name.",
     }
 
     pub(crate) fn clients_may_fail(cause: &Problem) {
@@ -25,6 +26,7 @@ declare_rules! {
         code: NotChecked,
         severity: Note,
         message: "not checked: whether clients reach the broker, since {cause}",
+        advice: "Advertise a host and a port that the clients of this listener can reach.",
     }
 
     pub(crate) fn advertised_port_differs(name: &str, advertised: i32, bound: i32) {

@@ -22,6 +22,8 @@ declare_rules! {
         code: NotChecked,
         severity: Note,
         message: "not checked: its command replaces the start script.",
+        advice: "Use the image's own command, or check the server.properties that your command \
+                 starts.",
     }
 
     pub(super) fn command_not_followed(what: Words) {
@@ -30,6 +32,7 @@ declare_rules! {
         severity: Note,
         message: "not checked: its command replaces the start script, and has {what}, which is \
             not followed.",
+        advice: "Check the server.properties that the command generates.",
     }
 
     fn command_before_script(what: Words) {
@@ -38,6 +41,7 @@ declare_rules! {
         severity: Note,
         message: "not checked: its command has {what}, which is not followed and may set more \
             keys.",
+        advice: "Move the step out of the command, or verify that it changes no Kafka setting.",
     }
 
     fn command_ends() {

@@ -31,6 +31,7 @@ declare_rules! {
         code: NotChecked,
         severity: Note,
         message: "not checked: the file of --add-scram-file, which is not among these files.",
+        advice: "Pass the Secret or the mounted file too, or accept the note.",
     }
 
     fn credentials_refused(cause: Detail<'_>) {
@@ -38,6 +39,7 @@ declare_rules! {
         code: FormatMismatch,
         severity: Error,
         message: "the format refuses the file of --add-scram-file: {cause}",
+        advice: "Correct the named line of the credentials file.",
     }
 }
 

@@ -17,6 +17,7 @@ declare_rules! {
         code: NotChecked,
         severity: Note,
         message: "not checked: this init container, which needs {what}.",
+        advice: "Pass the whole output of helm template, with its ConfigMaps and Secrets.",
     }
 
     fn chart_ignores(name: &str) {

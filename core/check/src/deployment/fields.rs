@@ -12,6 +12,8 @@ declare_rules! {
         code: NotChecked,
         severity: Note,
         message: "not checked: what the field {name} does to the node.",
+        advice: "No rule covers this field. Verify that the node starts with it, then accept the \
+                 note.",
     }
 
     pub(crate) fn field_needs(name: Words, variable: &str) {
@@ -19,6 +21,7 @@ declare_rules! {
         code: NotChecked,
         severity: Note,
         message: "not checked: the field {name}, which needs {variable}.",
+        advice: "Set the variable for the check, or give it a default.",
     }
 }
 
@@ -38,6 +41,8 @@ pub(crate) struct Fields {
 pub(crate) enum Inner {
     /// A map with these fields, or a list of such maps.
     Has(&'static str, &'static Fields),
+    /// A list of maps with these fields. The reader reports any other value as an error.
+    ListOf(&'static str, &'static Fields),
     /// A value that is harmless if the function accepts it.
     HarmlessIf(&'static str, fn(&Yaml) -> bool),
 }
@@ -53,7 +58,7 @@ pub(crate) struct LeftOver<'a> {
 impl Inner {
     const fn name(&self) -> &'static str {
         match self {
-            Self::Has(name, _) | Self::HarmlessIf(name, _) => name,
+            Self::Has(name, _) | Self::ListOf(name, _) | Self::HarmlessIf(name, _) => name,
         }
     }
 }
@@ -82,6 +87,11 @@ impl Fields {
             }
             match self.inner.iter().find(|inner| inner.name() == name) {
                 Some(Inner::Has(_, fields)) => fields.left_over(value, into),
+                Some(Inner::ListOf(_, fields)) => {
+                    for item in value.items() {
+                        fields.left_over(item, into);
+                    }
+                }
                 Some(Inner::HarmlessIf(_, accepts)) if accepts(value) => {}
                 _ => into.push(LeftOver {
                     name,

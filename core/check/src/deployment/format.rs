@@ -36,6 +36,7 @@ declare_rules! {
         code: NotChecked,
         severity: Note,
         message: "not checked: the format, which needs {variable}.",
+        advice: "Supply the named variable or object to the check.",
     }
 
     pub(crate) fn unrecognised_run() {
@@ -44,6 +45,7 @@ declare_rules! {
         severity: Note,
         message: "not checked: this run of krabka-format, which is neither the only format nor \
             doctor.",
+        advice: "Use one format command for each node, or review this command and accept the note.",
     }
 
     fn user_not_known() {

@@ -46,6 +46,7 @@ declare_rules! {
         code: NotChecked,
         severity: Note,
         message: "not checked: the start script of its image {image} is not known.",
+        advice: "Copy the generated server.properties out of the container, and check that file.",
     }
 
     fn release_unknown() {
@@ -53,6 +54,8 @@ declare_rules! {
         code: NotChecked,
         severity: Note,
         message: "not checked: the release of its image is older or newer than the known ones.",
+        advice: "For a newer image, upgrade krabka-format. For an older one, test it by starting a \
+                 node.",
     }
 
     pub(crate) fn needs_zookeeper() {
@@ -60,6 +63,7 @@ declare_rules! {
         code: NotChecked,
         severity: Note,
         message: "not checked: it needs ZooKeeper, which Kafka has only before 4.0.",
+        advice: "Only KRaft nodes are checked. Leave the file out with --exclude, or accept the note.",
     }
 
     fn may_have_more_keys() {
@@ -67,6 +71,7 @@ declare_rules! {
         code: NotChecked,
         severity: Note,
         message: "not checked: a mounted file, or this build of the image, may set more keys.",
+        advice: "Check the final server.properties of the running container.",
     }
 
     fn zookeeper_removed() {
@@ -84,6 +89,7 @@ declare_rules! {
         severity: Note,
         message: "not checked: the server.properties that its command starts is not among the \
             files.",
+        advice: "Mount the file from the repository or from a ConfigMap, or check it separately.",
     }
 
     fn nothing_formats() {
@@ -92,6 +98,7 @@ declare_rules! {
         severity: Note,
         message: "not checked: what formats the log directories, since kafka-server-start does \
             not.",
+        advice: "Run kafka-storage format --ignore-formatted before kafka-server-start.",
     }
 
     fn service_variable(name: &str) {

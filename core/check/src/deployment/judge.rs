@@ -36,6 +36,8 @@ declare_rules! {
         severity: Note,
         message: "not checked: the nodes of a cluster beyond its first {most} profiles or \
             variants.",
+        advice: "Check each profile separately: docker compose --profile NAME config | krabka-format \
+                 check -",
     }
 
     fn cluster_id_generated() {

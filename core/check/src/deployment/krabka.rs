@@ -23,6 +23,7 @@ declare_rules! {
         code: NotChecked,
         severity: Note,
         message: "not checked: what {name} does to krabka.",
+        advice: "Compare the option with krabka's documentation, then accept the note.",
     }
 
     fn krabka_value(name: &str) {
@@ -30,6 +31,7 @@ declare_rules! {
         code: NotChecked,
         severity: Note,
         message: "not checked: the value of {name} for krabka.",
+        advice: "Write the value literally, or verify it by starting the broker.",
     }
 
     fn krabka_word() {
@@ -37,6 +39,7 @@ declare_rules! {
         code: NotChecked,
         severity: Note,
         message: "not checked: the command of krabka, which has more than flags.",
+        advice: "Pass only flags to krabka, or verify the command by starting the broker.",
     }
 
     fn krabka_doubt(cause: Words) {
@@ -44,6 +47,7 @@ declare_rules! {
         code: NotChecked,
         severity: Note,
         message: "not checked: whether this broker of krabka is reached, since {cause}.",
+        advice: "Compare the broker's advertised address with its listener and its service.",
     }
 
     fn layout_of_kafka() {

@@ -29,6 +29,7 @@ declare_rules! {
         severity: Error,
         message: "kafka-storage format ends on a flag that it does not know.",
         help: "Write {meant}.",
+        advice: "Correct the flag's spelling, as the finding suggests.",
     }
 
     fn formats_only_once() {
@@ -54,6 +55,8 @@ declare_rules! {
         code: NotChecked,
         severity: Note,
         message: "not checked: this kafka-storage, which has {what}.",
+        advice: "Write the arguments of kafka-storage literally, or test the command on an empty \
+                 directory.",
     }
 
     fn tests_other_directory() {
@@ -62,6 +65,7 @@ declare_rules! {
         severity: Note,
         message: "not checked: a later start, since its command looks for meta.properties outside \
             the log directories.",
+        advice: "Test for meta.properties in a log directory, or format with --ignore-formatted.",
     }
 
     fn creates_in_log_directory() {
@@ -70,6 +74,7 @@ declare_rules! {
         severity: Note,
         message: "not checked: the folder that its command creates in a log directory, on which a \
             broker may stop.",
+        advice: "Create the folder outside the log directories.",
     }
 
     pub(super) fn founding_unguarded() {

@@ -20,6 +20,8 @@ declare_rules! {
         code: ProbeFails,
         severity: Error,
         message: "asks the host {host}, which is no name of a service",
+        meaning: "a health check connects to a host that is not the name of a service.",
+        advice: "Probe localhost or the service's own name.",
     }
 
     fn probed_port_closed(port: i32) {
@@ -27,6 +29,8 @@ declare_rules! {
         code: ProbeFails,
         severity: Error,
         message: "asks port {port}, which no listener has",
+        meaning: "a health check connects to a port that no listener has.",
+        advice: "Probe one of the ports in listeners.",
     }
 
     fn probed_other_interface(name: &str, host: &str) {
@@ -34,6 +38,8 @@ declare_rules! {
         code: ProbeFails,
         severity: Error,
         message: "asks another address than {host}, on which the listener {name} listens",
+        meaning: "a health check connects to an address that the listener is not bound to.",
+        advice: "Probe the listener's host, or bind the listener to all interfaces.",
     }
 
     fn probed_with_http(name: &str) {
@@ -41,6 +47,8 @@ declare_rules! {
         code: ProbeFails,
         severity: Error,
         message: "speaks HTTP to the listener {name}",
+        meaning: "a health check sends HTTP to a Kafka listener.",
+        advice: "Use a TCP probe or one of Kafka's command-line tools.",
     }
 
     fn probed_controller(name: &str) {
@@ -48,6 +56,8 @@ declare_rules! {
         code: ProbeFails,
         severity: Error,
         message: "asks the controller listener {name} for what only a broker answers",
+        meaning: "a health check sends a broker request to a controller listener.",
+        advice: "Probe a broker listener, or only open a TCP connection.",
     }
 
     fn probed_for_outside(name: &str, port: i32) {
@@ -56,6 +66,8 @@ declare_rules! {
         severity: Error,
         message: "asks the listener {name}, whose advertised port {port} is closed inside the \
             container",
+        meaning: "a health check uses a listener whose advertised port is closed inside the container.",
+        advice: "Probe a listener whose advertised address works inside the container.",
     }
 }
 

@@ -67,6 +67,7 @@ declare_rules! {
         severity: Error,
         message: "{key} has the host {host}, which is no name of a service.",
         help: "Write {meant}.",
+        advice: "Use the name of the node's service as the host.",
     }
 
     fn host_of_other(key: &str, host: &str, other: &str, meant: &str) {
@@ -118,6 +119,7 @@ declare_rules! {
         code: ListenerMismatch,
         severity: Error,
         message: "no voter reaches another one: {first}",
+        advice: "Use the port of each controller's listener in --initial-controllers.",
     }
 }
 

@@ -25,6 +25,7 @@ declare_rules! {
         severity: Note,
         message: "not checked: {variable} keeps $({name}) as it is, since no earlier variable has \
             that name.",
+        advice: "Define the referenced variable earlier in env.",
     }
 }
 

@@ -39,6 +39,7 @@ declare_rules! {
         code: NotChecked,
         severity: Note,
         message: "not checked: the file is longer than 64 MiB.",
+        advice: "Split the file, or leave it out with --exclude.",
     }
 
     fn log() {

@@ -30,6 +30,8 @@ declare_rules! {
         severity: Note,
         message: "not checked: no file here describes a node of Kafka, apart from those that \
             .gitignore or --exclude leaves out.",
+        advice: "Check the path and the --exclude patterns. Name a file directly if .gitignore \
+                 excludes it.",
     }
 
     fn too_deep(most: usize) {

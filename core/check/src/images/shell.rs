@@ -25,6 +25,7 @@ declare_rules! {
         code: StartScript,
         severity: Error,
         message: "the image's start script ends: it needs {name}{reason}.",
+        advice: "Set the named variable in the container's environment.",
     }
 
     pub(crate) fn some_builds_need(name: &str) {
@@ -40,6 +41,7 @@ declare_rules! {
         code: NotFound,
         severity: Error,
         message: "{name} needs the file {path}, which is missing",
+        advice: "Mount the file at that path, or correct the variable.",
     }
 
     fn malformed_escape(error: Detail<'_>, source: &str) {
@@ -48,6 +50,8 @@ declare_rules! {
         severity: Error,
         message: "{error}",
         help: "In {source}, write each \\ as \\\\.",
+        meaning: "a variable puts an invalid Unicode escape into the generated server.properties.",
+        advice: "Write a literal backslash as two backslashes.",
     }
 
     fn several_lines(name: &str) {

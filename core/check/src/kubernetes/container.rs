@@ -28,6 +28,7 @@ declare_rules! {
         code: NotChecked,
         severity: Note,
         message: "not checked: what this init container does before the node starts.",
+        advice: "Review what the init container writes to the node's volumes, then accept the note.",
     }
 }
 

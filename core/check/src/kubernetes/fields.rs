@@ -9,7 +9,7 @@ use krabka_format_formatter::definitions::near::is_within;
 
 use super::workload::Workload;
 use crate::container::yaml::Yaml;
-use crate::deployment::fields::Inner::{HarmlessIf, Has};
+use crate::deployment::fields::Inner::{HarmlessIf, Has, ListOf};
 use crate::deployment::fields::{Fields, LeftOver, field_not_judged};
 use crate::rule::{Words, declare_rules};
 
@@ -142,7 +142,7 @@ const CONTAINER: Fields = Fields {
                terminationMessagePolicy tty workingDir",
     others: "restartPolicy restartPolicyRules volumeDevices",
     inner: &[
-        Has("env", &VARIABLE),
+        ListOf("env", &VARIABLE),
         Has("envFrom", &VARIABLES),
         Has("lifecycle", &LIFECYCLE),
         Has("livenessProbe", &PROBE),

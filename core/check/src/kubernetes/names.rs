@@ -41,6 +41,7 @@ declare_rules! {
         severity: Error,
         message: "{key} has the host {host}, which no Service in these files gives. That pod is \
             {name}.",
+        advice: "Use the pod's name under its headless Service, as the finding shows it.",
     }
 
     fn service_missing(name: &str) {

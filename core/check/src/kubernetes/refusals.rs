@@ -22,6 +22,7 @@ declare_rules! {
         severity: Error,
         message: "Kubernetes has this kind in no such apiVersion.",
         help: "Write {expected}.",
+        advice: "Use the apiVersion that the finding names.",
     }
 
     fn selector_missing() {
@@ -111,6 +112,8 @@ declare_rules! {
         severity: Note,
         message: "not checked: whether the cluster allows the nodePort {port}. By default, they \
             are 30000 to 32767.",
+        advice: "Choose a port in that range, unless the API server has another \
+                 --service-node-port-range.",
     }
 }
 

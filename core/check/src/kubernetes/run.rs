@@ -36,6 +36,7 @@ declare_rules! {
         severity: Note,
         message: "not checked: the node that starts after the format, since its image is not \
             known.",
+        advice: "Verify that the node uses the same node id and log directories as the format.",
     }
 
     fn beside_the_node() {
@@ -52,6 +53,7 @@ declare_rules! {
         code: ManifestFile,
         severity: Error,
         message: "the workload has more than {most} replicas, which is the limit of this check.",
+        advice: "Check a copy of the manifest with fewer replicas.",
     }
 
     fn no_node() {
@@ -60,6 +62,7 @@ declare_rules! {
         severity: Note,
         message: "not checked: the manifests have no StatefulSet, Deployment or Pod with a node \
             of Kafka.",
+        advice: "Pass the manifest of the Kafka workload too.",
     }
 
     fn of_operator(kind: &str, name: &str) {
@@ -67,6 +70,7 @@ declare_rules! {
         code: NotChecked,
         severity: Note,
         message: "not checked: an operator makes the nodes of the {kind} {name}.",
+        advice: "Validate the resource with the operator's tools, and accept the note.",
     }
 
     fn of_chart(kind: &str, name: &str) {
@@ -91,6 +95,8 @@ declare_rules! {
         severity: Note,
         message: "not checked: the nodes of {name}, whose kind {kind} is not known. The known \
             ones are StatefulSet, Deployment, ReplicaSet, DaemonSet and Pod.",
+        advice: "Check the resulting pods: kubectl get pods,services,configmaps -o yaml | \
+                 krabka-format check -",
     }
 }
 

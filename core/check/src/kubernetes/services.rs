@@ -68,6 +68,8 @@ declare_rules! {
         code: ServiceMismatch,
         severity: Error,
         message: "asks for the port {name}, which is the name of no port of the pod",
+        meaning: "a port is referred to by a name that the pod does not define.",
+        advice: "Use the port's number, or add the name to the container's ports.",
     }
 
     pub(super) fn target_not_known(name: &str, cause: &Problem) {

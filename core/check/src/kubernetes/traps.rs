@@ -31,6 +31,8 @@ declare_rules! {
         code: NotChecked,
         severity: Note,
         message: "not checked: whether the node finds the controllers, since {cause}",
+        advice: "Use names and ports of the controllers' Service in \
+                 controller.quorum.bootstrap.servers.",
     }
 
     fn port_not_given(name: &str, port: u16) {

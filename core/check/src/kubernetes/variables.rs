@@ -73,6 +73,7 @@ declare_rules! {
         severity: Note,
         message: "not checked: the {kind} {name} lacks the key {key} in these files. Without it, \
             the container does not start.",
+        advice: "Add the key to the object, or correct the reference.",
     }
 
     fn object_missing(kind: Words, name: &str) {

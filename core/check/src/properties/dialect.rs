@@ -15,6 +15,7 @@ declare_rules! {
         code: ValueRefused,
         severity: Note,
         message: "Apache Kafka {releases} would refuse this value: {fault}",
+        advice: "Pass --kafka-version, or choose a value that all versions accept.",
     }
 }
 

@@ -13,6 +13,7 @@ declare_rules! {
         code: ServerProperties,
         severity: Error,
         message: "Duplicate role names found in `process.roles`",
+        advice: "List each role once in process.roles.",
     }
 
     fn id_not_a_number(value: &str) {
@@ -21,6 +22,8 @@ declare_rules! {
         severity: Error,
         message: "Invalid value {value} for configuration broker.id: Not a number of type INT. It \
             is the value of node.id.",
+        advice: "Set node.id to a whole number. In a StatefulSet, use the pod's index instead of its \
+                 name.",
     }
 
     fn id_negative(id: i32) {
@@ -28,6 +31,7 @@ declare_rules! {
         code: ServerProperties,
         severity: Error,
         message: "Invalid value {id} for configuration node.id: Value must be at least 0",
+        advice: "Set node.id to 0 or more.",
     }
 
     fn ids_differ() {
@@ -35,6 +39,7 @@ declare_rules! {
         code: ServerProperties,
         severity: Error,
         message: "You must set `node.id` to the same value as `broker.id`.",
+        advice: "Remove broker.id, and keep the node's id in node.id.",
     }
 
     fn ids_differ_since_4_4() {
@@ -43,6 +48,7 @@ declare_rules! {
         severity: Error,
         message: "`node.id` and `broker.id` must be set to the same value. `broker.id` is \
             deprecated, please use `node.id` instead.",
+        advice: "Remove broker.id, and keep the node's id in node.id.",
     }
 }
 

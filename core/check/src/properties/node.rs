@@ -27,6 +27,8 @@ declare_rules! {
         severity: Error,
         message: "The kafka configuration file appears to be for a legacy cluster. Formatting is \
             only supported for clusters in KRaft mode.",
+        advice: "For a new KRaft node, set process.roles. Do not format a broker that still uses \
+                 ZooKeeper.",
     }
 }
 

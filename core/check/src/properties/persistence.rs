@@ -77,6 +77,7 @@ declare_rules! {
         code: NotChecked,
         severity: Note,
         message: "not checked: whether something gives that volume to the image's user.",
+        advice: "Verify that the image's user owns the volume before the node starts.",
     }
 
     fn no_persistent_volume(path: &str, source: Words, target: &str) {

@@ -17,6 +17,7 @@ declare_rules! {
         code: ServerProperties,
         severity: Error,
         message: "Path is not supported for EnvVarConfigProvider, invalid value '{path}'",
+        advice: "Write the reference as ${{env:NAME}}, without a path.",
     }
 
     fn provided_properties_unreadable(path: &str) {
@@ -24,6 +25,7 @@ declare_rules! {
         code: ServerProperties,
         severity: Error,
         message: "Could not read properties from file {path}",
+        advice: "Check that the file exists, is readable, and is a Java properties file.",
     }
 
     fn provided_file_unreadable(error: Detail<'_>) {
@@ -31,6 +33,8 @@ declare_rules! {
         code: ServerProperties,
         severity: Error,
         message: "{error}",
+        meaning: "a file that a config provider needs cannot be read.",
+        advice: "Correct the path in the reference, or the file's permissions.",
     }
 }
 

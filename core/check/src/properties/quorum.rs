@@ -21,6 +21,7 @@ declare_rules! {
         severity: Error,
         message: "If using process.roles, controller.quorum.voters must contain a parseable set \
             of voters.",
+        advice: "List all controllers in controller.quorum.voters, as ID@HOST:PORT.",
     }
 
     fn no_controllers() {
@@ -30,6 +31,8 @@ declare_rules! {
         message: "If using process.roles, either controller.quorum.bootstrap.servers must contain \
             the set of bootstrap controllers or controller.quorum.voters must contain a parseable \
             set of controllers.",
+        advice: "Set controller.quorum.bootstrap.servers for a dynamic quorum, or \
+                 controller.quorum.voters for a static one.",
     }
 
     fn controller_no_voter(id: i32, class: Words, voters: &str) {
@@ -39,6 +42,8 @@ declare_rules! {
         message: "requirement failed: If process.roles contains the 'controller' role, the node \
             id {id} must be included in the set of voters \
             controller.quorum.voters={class}({voters})",
+        advice: "Make node.id and this controller's entry in controller.quorum.voters agree. A node \
+                 that has run must keep its id.",
     }
 
     fn broker_is_voter(id: i32, class: Words, voters: &str) {
@@ -48,6 +53,8 @@ declare_rules! {
         message: "requirement failed: If process.roles contains just the 'broker' role, the node \
             id {id} must not be included in the set of voters \
             controller.quorum.voters={class}({voters})",
+        advice: "List only controllers in controller.quorum.voters. Give a new broker an id that no \
+                 controller has.",
     }
 
     fn broker_joins() {
@@ -56,6 +63,7 @@ declare_rules! {
         severity: Error,
         message: "requirement failed: controller.quorum.auto.join.enable is only supported when \
             process.roles contains the 'controller' role.",
+        advice: "Remove controller.quorum.auto.join.enable from this broker.",
     }
 
     fn voter_malformed() {
@@ -64,6 +72,7 @@ declare_rules! {
         severity: Error,
         message: "Invalid configuration value for controller.quorum.voters. Each entry should be \
             in the form `{{id}}@{{host}}:{{port}}`.",
+        advice: "Write each voter as ID@HOST:PORT, with commas between them.",
     }
 
     fn voter_id_malformed(id: &str) {
@@ -71,6 +80,7 @@ declare_rules! {
         code: ServerProperties,
         severity: Error,
         message: "Failed to parse voter ID as an integer from {id}",
+        advice: "Write the controller's numeric node.id before the @.",
     }
 
     fn voter_address_malformed(entry: &str) {
@@ -79,6 +89,7 @@ declare_rules! {
         severity: Error,
         message: "Failed to parse host name from entry {entry} for the configuration \
             controller.quorum.voters. Each entry should be in the form `{{id}}@{{host}}:{{port}}`.",
+        advice: "Write HOST:PORT after the @, with an IPv6 address in brackets.",
     }
 
     fn bootstrap_server_malformed(entry: &str) {
@@ -88,6 +99,7 @@ declare_rules! {
         message: "Failed to parse host name from {entry} for the configuration \
             controller.quorum.bootstrap.servers. Each entry should be in the form \
             \"{{host}}:{{port}}\"",
+        advice: "Write each server as HOST:PORT, without a node id.",
     }
 }
 

@@ -20,6 +20,7 @@ declare_rules! {
         message: "{source} has the version '{version}', but this program knows Kafka 3.3 to \
             {latest}.",
         help: "{advice}",
+        advice: "Correct the version. For a newer Kafka, upgrade krabka-format.",
     }
 }
 

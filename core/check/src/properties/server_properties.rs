@@ -27,6 +27,7 @@ declare_rules! {
         code: ServerProperties,
         severity: Error,
         message: "{path} is in UTF-16 or UTF-32, which Kafka cannot read: save it as ASCII",
+        advice: "Convert the file to ASCII, for example with iconv.",
     }
 
     fn malformed_escape(error: Detail<'_>, line: usize) {
@@ -35,6 +36,8 @@ declare_rules! {
         severity: Error,
         message: "{error}",
         help: "In line {line}, write each \\ of a path as / or \\\\.",
+        meaning: "the properties file has an invalid Unicode escape.",
+        advice: "Write a literal backslash as two backslashes, or use forward slashes in paths.",
     }
 
     fn byte_order_mark() {
@@ -51,6 +54,7 @@ declare_rules! {
         code: ServerProperties,
         severity: Error,
         message: "Missing required configuration \"{key}\" which has no default value.",
+        advice: "Add the named key to the node's configuration.",
     }
 
     fn not_a_number(key: &str, value: &str) {
@@ -58,6 +62,7 @@ declare_rules! {
         code: ServerProperties,
         severity: Error,
         message: "Invalid value {value} for configuration {key}: Not a number of type INT",
+        advice: "Write a whole number, without a unit or quotation marks.",
     }
 
     fn not_a_boolean(key: &str, value: &str) {
@@ -66,6 +71,7 @@ declare_rules! {
         severity: Error,
         message: "Invalid value {value} for configuration {key}: Expected value to be either true \
             or false",
+        advice: "Write true or false, without quotation marks.",
     }
 
     pub(super) fn not_one_of(key: &str, value: &str, allowed: Words) {
@@ -73,6 +79,7 @@ declare_rules! {
         code: ServerProperties,
         severity: Error,
         message: "Invalid value {value} for configuration {key}: String must be one of: {allowed}",
+        advice: "Use one of the listed values.",
     }
 
     pub(super) fn empty_list(key: &str, allowed: Words) {
@@ -80,6 +87,7 @@ declare_rules! {
         code: ServerProperties,
         severity: Error,
         message: "Configuration '{key}' must not be empty. Valid values include: {allowed}",
+        advice: "Set at least one of the valid values.",
     }
 
     pub(super) fn empty_item(key: &str) {
@@ -87,6 +95,7 @@ declare_rules! {
         code: ServerProperties,
         severity: Error,
         message: "Configuration '{key}' values must not be empty.",
+        advice: "Remove the extra comma from the list.",
     }
 
     fn not_known_yet(key: &str) {
@@ -94,6 +103,7 @@ declare_rules! {
         code: NotChecked,
         severity: Note,
         message: "the value of {key} is not known before the node runs.",
+        advice: "Supply the variable or the file that the value comes from, or accept the note.",
     }
 
     fn quotation_marks(key: &str) {
@@ -101,6 +111,7 @@ declare_rules! {
         code: ValueAsTyped,
         severity: Note,
         message: "{key} has quotation marks, which Kafka takes for a part of the value.",
+        advice: "Remove the quotation marks.",
     }
 
     fn trailing_comment(key: &str) {
@@ -108,6 +119,7 @@ declare_rules! {
         code: ValueAsTyped,
         severity: Note,
         message: "{key} has a comment behind its value, which Kafka takes for a part of the value.",
+        advice: "Move the comment to a line of its own.",
     }
 
     fn windows_path(key: &str) {
@@ -131,6 +143,7 @@ declare_rules! {
         code: ServerProperties,
         severity: Error,
         message: "{key} is longer than {mebibytes} MiB",
+        advice: "Shorten the value, and check what its references expand to.",
     }
 
     fn allow_list_ignored(key: &str) {
@@ -139,6 +152,8 @@ declare_rules! {
         severity: Note,
         message: "{key} is resolved without the allow list of its provider, which the broker \
             applies.",
+        advice: "Verify that the provider's allowlist.pattern or allowed.paths permits this \
+                 reference.",
     }
 
     fn provider_needs_java(key: &str, class: &str) {
@@ -147,6 +162,7 @@ declare_rules! {
         severity: Error,
         message: "{key} needs the config provider {class}, but only Kafka's providers for the \
             environment, files and directories work without a JVM.",
+        advice: "Write this value literally, or use Kafka's environment, file or directory provider.",
     }
 }
 

@@ -24,6 +24,7 @@ declare_rules! {
         severity: Error,
         message: "requirement failed: At least one log directory must be defined via log.dirs or \
             log.dir.",
+        advice: "Set log.dirs to a directory on persistent storage.",
     }
 
     fn cordoned_beside_all() {
@@ -32,6 +33,7 @@ declare_rules! {
         severity: Error,
         message: "requirement failed: When cordoned.log.dirs is set to *, it must not contain \
             other values",
+        advice: "Write either * or a list of directories.",
     }
 
     fn cordoned_not_own(paths: &str) {
@@ -40,6 +42,7 @@ declare_rules! {
         severity: Error,
         message: "requirement failed: All entries in cordoned.log.dirs must be present in \
             log.dirs or log.dir. Missing entries : {paths}",
+        advice: "Write each cordoned directory exactly as in log.dirs.",
     }
 
     fn metadata_directory_empty() {

@@ -22,6 +22,7 @@ declare_rules! {
         code: NotChecked,
         severity: Note,
         message: "not checked: the ignored fault in this line keeps the other rules from a node.",
+        advice: "Fix the ignored error, so that the rest of the node can be checked.",
     }
 }
 
@@ -176,6 +177,16 @@ impl Finding {
             let services = self.message.strip_suffix(&whole).unwrap_or_default();
             self.message = format!("{services}{}. {WHY}", hidden.trim_end_matches('.'));
         }
+    }
+
+    /// Returns the message without the names of services before it.
+    #[doc(hidden)]
+    pub fn reason(&self) -> &str {
+        let own_text = self.quoting.as_ref().map(Quoting::text);
+        let start = own_text.and_then(|text| self.message.find(&text));
+        start
+            .and_then(|start| self.message.get(start..))
+            .unwrap_or(&self.message)
     }
 
     /// Names the line of the same file that contradicts this one.

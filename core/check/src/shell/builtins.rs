@@ -27,6 +27,7 @@ declare_rules! {
         severity: Error,
         message: "sh ends with a syntax error in the command that begins here. It is not bash in \
             this image: run bash if the script needs that, and close each quote, if and brace.",
+        advice: "Test the script with sh -n, or run it with bash.",
     }
 }
 

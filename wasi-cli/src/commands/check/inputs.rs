@@ -37,6 +37,11 @@ impl<'a, 'c> CheckInputs<'a, 'c> {
         }
     }
 
+    /// Returns whether the user of a terminal has named a file, and not only directories.
+    pub(super) fn has_named_sources(&self) -> bool {
+        self.sources.borrow().first_path().is_some()
+    }
+
     /// Returns the files whose lines a terminal shows.
     pub(super) fn into_sources(self, checked: &Checked) -> SourceFiles {
         let mut sources = self.sources.take();

@@ -29,7 +29,7 @@ use inputs::CheckInputs;
 #[command(
     name = "check",
     bin_name = "krabka-format check",
-    override_usage = "krabka-format check [OPTIONS] <FILE>...",
+    override_usage = "krabka-format check [OPTIONS] [FILE]...",
     about = "Checks the configurations or flags of a cluster's nodes before they start",
     after_long_help = LONG_END,
     disable_version_flag = true,
@@ -38,7 +38,7 @@ use inputs::CheckInputs;
 pub struct CheckInvocation {
     /// A directory, a server.properties, a compose file, Kubernetes manifests, a file with the flags
     /// of one node per line, or - for standard input
-    #[arg(value_name = "FILE")]
+    #[arg(value_name = "FILE", default_value = ".")]
     pub file: String,
 
     #[arg(value_name = "FILE", hide = true)]
@@ -73,6 +73,10 @@ pub struct CheckInvocation {
     /// Also print the findings as annotations of GitHub Actions
     #[arg(long, conflicts_with = "json")]
     github: bool,
+
+    /// Print each note and each cluster, instead of grouping them
+    #[arg(long)]
+    verbose: bool,
 
     /// Print one JSON object
     #[arg(long)]
@@ -160,7 +164,11 @@ pub(crate) fn run(
     };
     let (inputs, json) = (&invocation.program, invocation.json);
     Call::of_krabka_format(inputs, node, json, form, console, |call| {
-        answer(&request, invocation.github, call)
+        let output = OutputFlags {
+            annotates: invocation.github,
+            is_verbose: invocation.verbose,
+        };
+        answer(&request, output, call)
     })
 }
 
@@ -194,10 +202,18 @@ pub fn verdict(
     answer.map(|answer| answer.checked).map_err(refusal)
 }
 
-/// Checks, and prints the answer. `annotates` is true for `--github`.
+/// The flags that change only the output.
+#[derive(Clone, Copy)]
+pub(crate) struct OutputFlags {
+    /// True for `--github`.
+    pub(crate) annotates: bool,
+    pub(crate) is_verbose: bool,
+}
+
+/// Checks, and prints the answer.
 pub(crate) fn answer(
     request: &Request,
-    annotates: bool,
+    output: OutputFlags,
     call: &mut Call<'_>,
 ) -> Result<ExitCode, Refusal> {
     let kafka = release::find(call)?;
@@ -208,22 +224,27 @@ pub(crate) fn answer(
         Err(fault) => return Ok(refuse_unread(first_path, fault, call.is_json, call.console)),
     };
     let mut checked = answer.checked;
-    if annotates {
+    if output.annotates {
         name_file(&mut checked, first_path);
     }
+    let layout = render::CheckLayout {
+        is_verbose: output.is_verbose,
+        names_rules: call.inputs.has("--codes"),
+        quotes_notes: output.is_verbose || inputs.has_named_sources(),
+    };
     let sources = inputs.into_sources(&checked);
-    if annotates {
+    if output.annotates {
         call.console.print_all(&render::annotations(&checked));
     }
     if call.is_json {
         call.say(checked.to_json());
-    } else if let Some(screen) = call.console.screen().filter(|_| !annotates) {
-        let lines = render::checked_on_screen(&checked, &sources, screen);
+    } else if let Some(screen) = call.console.screen().filter(|_| !output.annotates) {
+        let lines = render::checked_on_screen(&checked, layout, &sources, screen);
         call.console.print_all(&lines);
     } else {
         // `--ignore` takes the codes. A file of flags has them only with `--codes`, as a format does.
         let shows_codes = answer.has_configuration || request.program == Program::KafkaStorage;
-        let lines = render::checked(&checked, call.inputs.has("--codes"));
+        let lines = render::checked(&checked, layout);
         Styled::new(call.console, shows_codes).print_all(&lines);
     }
     Ok(close(checked.exit_code, call.console))

@@ -37,6 +37,8 @@ declare_rules! {
         severity: Note,
         message: "not checked: the file has keys of a node, but no known workload in these files \
             runs it.",
+        advice: "Pass the workload that uses this file. If the file is input to a template, check the \
+                 rendered output.",
     }
 }
 

@@ -46,6 +46,7 @@ declare_rules! {
         severity: Note,
         message: "not checked: {what} that this line names cannot be read in the mounted \
             directory. Without it, the node does not start.",
+        advice: "Correct the path. If the file is generated, create it before the check.",
     }
 
     fn file_not_known(what: Words) {
@@ -53,6 +54,7 @@ declare_rules! {
         code: NotChecked,
         severity: Note,
         message: "not checked: whether the container has {what} that this line names.",
+        advice: "Verify that the image or a mount provides the file, then accept the note.",
     }
 
     fn certificates_not_mounted() {
@@ -61,6 +63,7 @@ declare_rules! {
         severity: Note,
         message: "not checked: where the stores for TLS come from. Nothing is mounted at \
             /opt/bitnami/kafka/config/certs.",
+        advice: "Mount the keystore and the truststore in that directory.",
     }
 }
 

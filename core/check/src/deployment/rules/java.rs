@@ -54,6 +54,7 @@ declare_rules! {
         code: NotChecked,
         severity: Note,
         message: "not checked: whether Java takes word {number} of {name}.",
+        advice: "Try the option with java -version in the image, then accept the note.",
     }
 
     fn two_collectors(first: Words, second: Words) {

@@ -47,6 +47,7 @@ declare_rules! {
         code: NotChecked,
         severity: Note,
         message: "not checked: whether the node runs under so small a limit of memory.",
+        advice: "Raise the memory limit to 1 GiB or more, or test the node under load.",
     }
 
     fn heap_above_limit() {

@@ -18,6 +18,7 @@ declare_rules! {
         code: NotChecked,
         severity: Note,
         message: "not checked: what the files that are mounted at {target} do to the start.",
+        advice: "Verify that the mount hides no file that the image needs, then accept the note.",
     }
 
     fn image_hidden(target: &str, hidden: Words) {

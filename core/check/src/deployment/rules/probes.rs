@@ -14,6 +14,7 @@ declare_rules! {
         severity: Error,
         message: "the image lacks {program}, so this probe never succeeds.",
         help: "Write {right}.",
+        advice: "Use a program that the image has, with its full path. The finding suggests one.",
     }
 
     fn healthcheck_lacks_program(program: &str, right: &str) {
@@ -22,6 +23,7 @@ declare_rules! {
         severity: StrictNote,
         message: "the image lacks {program}, so the container never becomes healthy.",
         help: "Write {right}.",
+        advice: "Use a program that the image has, with its full path. The finding suggests one.",
     }
 }
 

@@ -21,6 +21,7 @@ declare_rules! {
         code: NotChecked,
         severity: Note,
         message: "not checked: the value of {name}, which needs {variable}.",
+        advice: "Supply the named variable or object to the check.",
     }
 
     fn variable_not_known(name: &str) {
@@ -28,6 +29,7 @@ declare_rules! {
         code: NotChecked,
         severity: Note,
         message: "not checked: what the variable {name} does to the node.",
+        advice: "Compare the name with the image's documentation. If it is right, accept the note.",
     }
 
     fn variable_of_no_key(name: &str) {

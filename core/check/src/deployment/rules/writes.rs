@@ -86,6 +86,7 @@ declare_rules! {
         code: NotChecked,
         severity: Note,
         message: "not checked: {purpose} in {path}, which may be closed to the container's user.",
+        advice: "Verify that the container's user can write to this path.",
     }
 
     fn path_relative(purpose: Words) {

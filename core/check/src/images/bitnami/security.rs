@@ -23,6 +23,7 @@ declare_rules! {
         severity: Error,
         message: "the image's start script ends: KAFKA_CLIENT_USERS and KAFKA_CLIENT_PASSWORDS \
             differ in length.",
+        advice: "Give one password for each user.",
     }
 
     fn not_one_of(name: &str, allowed: Words) {
@@ -30,6 +31,7 @@ declare_rules! {
         code: StartScript,
         severity: Error,
         message: "the image's start script ends: {name} must be one of: {allowed}.",
+        advice: "Set the variable to one of the listed values.",
     }
 }
 

@@ -29,6 +29,7 @@ declare_rules! {
         severity: Note,
         message: "not checked: this init container, whose script is not that of Bitnami's chart \
             26 to 32, or has further steps.",
+        advice: "Copy the generated server.properties out of a pod, and check that file.",
     }
 }
 

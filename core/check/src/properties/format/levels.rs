@@ -22,6 +22,7 @@ declare_rules! {
         message: "Invalid configuration for metadata version: requirement failed: Multiple log \
             directories (aka JBOD) are not supported in the current MetadataVersion {version}. \
             Need {first} or higher",
+        advice: "Choose a newer --release-version, or give the new node one log directory.",
     }
 
     fn feature_unsupported(name: Detail<'_>, supported: &str) {
@@ -29,6 +30,7 @@ declare_rules! {
         code: UnknownFeature,
         severity: Error,
         message: "Unsupported feature: {name}. Supported features are: {supported}",
+        advice: "Pass one of the supported names to --feature.",
     }
 
     fn level_0_with_flag() {

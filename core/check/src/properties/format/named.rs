@@ -20,6 +20,7 @@ declare_rules! {
         severity: Error,
         message: "--kafka-version names a release whose levels this program does not know.",
         help: "{advice}",
+        advice: "Upgrade krabka-format, or format with Kafka's own tool.",
     }
 
     fn only_static_quorum(release: Words) {

@@ -18,6 +18,7 @@ declare_rules! {
         severity: Error,
         message: "{path} has other ids than this command: it belongs to node {node_id} of cluster \
             {cluster_id}.",
+        advice: "Check that the right disk is mounted. If it is, use the ids in its meta.properties.",
     }
 }
 

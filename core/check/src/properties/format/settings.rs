@@ -28,6 +28,8 @@ declare_rules! {
         code: UnknownRelease,
         severity: Error,
         message: "{error}",
+        meaning: "this Kafka cannot format the requested metadata.version.",
+        advice: "Pass a supported version to --release-version.",
     }
 
     fn release_of_key_refused(error: Detail<'_>) {
@@ -35,6 +37,8 @@ declare_rules! {
         code: UnknownRelease,
         severity: Error,
         message: "{error}. It is the value of inter.broker.protocol.version.",
+        meaning: "inter.broker.protocol.version is not a metadata.version that this Kafka can format.",
+        advice: "Remove inter.broker.protocol.version, or pass --release-version.",
     }
 
     fn release_later(error: Detail<'_>, advice: Detail<'_>) {
@@ -43,6 +47,8 @@ declare_rules! {
         severity: Error,
         message: "{error}.",
         help: "{advice}",
+        meaning: "the requested metadata.version is newer than this program knows.",
+        advice: "Upgrade krabka-format, or format with Kafka's own tool.",
     }
 
     fn flag_too_new(flag: Words, release: &str) {
@@ -50,6 +56,7 @@ declare_rules! {
         code: Usage,
         severity: Error,
         message: "unrecognized arguments: '{flag}'. Kafka {release} does not have this flag.",
+        advice: "Remove the flag, or use a Kafka version that has it.",
     }
 
     fn release_and_feature() {
@@ -58,6 +65,7 @@ declare_rules! {
         severity: Error,
         message: "Both --release-version and --feature were set. Only one of the two flags can be \
             set.",
+        advice: "Remove either --release-version or --feature.",
     }
 
     fn cluster_id_malformed(id: Detail<'_>, why: Detail<'_>) {
@@ -65,6 +73,8 @@ declare_rules! {
         code: Usage,
         severity: Error,
         message: "Cluster ID string {id} does not appear to be a valid UUID: {why}",
+        advice: "Use the id in the cluster's meta.properties. For a new cluster, run krabka-format \
+                 random-uuid.",
     }
 
     fn quorum_flag_missing() {
@@ -74,6 +84,8 @@ declare_rules! {
         message: "Because controller.quorum.voters is not set on this controller, you must \
             specify one of the following: --standalone, --initial-controllers, or \
             --no-initial-controllers.",
+        advice: "Use --standalone or --initial-controllers for a new cluster, and \
+                 --no-initial-controllers to join an existing one.",
     }
 
     fn two_voter_sets() {
@@ -91,6 +103,7 @@ declare_rules! {
         code: Usage,
         severity: Error,
         message: "You can only use --standalone on a controller.",
+        advice: "Format a broker without --standalone.",
     }
 }
 

@@ -26,6 +26,7 @@ declare_rules! {
         code: ServerProperties,
         severity: Error,
         message: "{key} has the port {port} for {name}, but ports end at 65535.",
+        advice: "Choose a port up to 65535.",
     }
 
     fn inter_broker_twice() {
@@ -34,6 +35,7 @@ declare_rules! {
         severity: Error,
         message: "Only one of inter.broker.listener.name and security.inter.broker.protocol \
             should be set.",
+        advice: "Keep inter.broker.listener.name, and remove security.inter.broker.protocol.",
     }
 
     fn inter_broker_without_protocol(name: &str) {
@@ -42,6 +44,7 @@ declare_rules! {
         severity: Error,
         message: "Listener with name {name} defined in inter.broker.listener.name not found in \
             listener.security.protocol.map.",
+        advice: "Correct inter.broker.listener.name, or add it to listener.security.protocol.map.",
     }
 
     fn inter_broker_of_controller() {
@@ -50,6 +53,8 @@ declare_rules! {
         severity: Error,
         message: "requirement failed: controller.listener.names must not contain an explicitly \
             set inter.broker.listener.name configuration value when process.roles=controller'",
+        advice: "Remove inter.broker.listener.name from this controller, or name the brokers' \
+                 listener.",
     }
 
     fn inter_broker_not_advertised(advertised: &str) {
@@ -59,6 +64,7 @@ declare_rules! {
         message: "requirement failed: inter.broker.listener.name must be a listener name defined \
             in advertised.listeners. The valid options based on currently configured listeners \
             are {advertised}",
+        advice: "Set inter.broker.listener.name to one of the advertised listeners.",
     }
 
     fn controller_has_others() {
@@ -67,6 +73,7 @@ declare_rules! {
         severity: Error,
         message: "requirement failed: The listeners config must only contain KRaft controller \
             listeners from controller.listener.names when process.roles=controller",
+        advice: "Remove the broker listeners from this controller's listeners.",
     }
 
     fn controller_has_none() {
@@ -75,6 +82,7 @@ declare_rules! {
         severity: Error,
         message: "requirement failed: controller.listener.names must contain at least one value \
             appearing in the 'listeners' configuration when running the KRaft controller role",
+        advice: "Add the listener that controller.listener.names names to listeners.",
     }
 
     fn controller_lacks_one() {
@@ -83,6 +91,7 @@ declare_rules! {
         severity: Error,
         message: "requirement failed: controller.listener.names must only contain values \
             appearing in the 'listeners' configuration when running the KRaft controller role",
+        advice: "Define each name of controller.listener.names in listeners.",
     }
 
     fn broker_has_controllers() {
@@ -92,6 +101,8 @@ declare_rules! {
         message: "requirement failed: controller.listener.names must not contain a value \
             appearing in the 'listeners' configuration when running KRaft with just the broker \
             role",
+        advice: "Remove the controller listener from this broker's listeners. Keep \
+                 controller.listener.names.",
     }
 
     fn controller_without_protocol(name: &str) {
@@ -102,6 +113,7 @@ declare_rules! {
             found in listener.security.protocol.map  (an explicit security mapping for each \
             controller listener is required if listener.security.protocol.map is non-empty, or if \
             there are security protocols other than PLAINTEXT in use)",
+        advice: "Add the controller listener to listener.security.protocol.map, as NAME:PROTOCOL.",
     }
 
     fn not_routable() {
@@ -119,6 +131,8 @@ declare_rules! {
         severity: Error,
         message: "requirement failed: There must be at least one broker advertised listener. \
             Perhaps all listeners appear in controller.listener.names?",
+        advice: "Give the broker a listener that is not in controller.listener.names, and advertise \
+                 it.",
     }
 
     fn advertised_not_bound(advertised: &str, bound: &str) {
@@ -128,6 +142,7 @@ declare_rules! {
         message: "requirement failed: advertised.listeners listener names must be equal to or a \
             subset of the ones defined in listeners. Found {advertised}. The valid options based \
             on the current configuration are {bound}",
+        advice: "Add the listener to listeners, or remove it from advertised.listeners.",
     }
 
     fn early_not_bound(name: &str) {
@@ -136,6 +151,7 @@ declare_rules! {
         severity: Error,
         message: "early.start.listeners contains listener {name}, but this is not contained in \
             listeners or controller.listener.names",
+        advice: "Correct the name in early.start.listeners, or remove it.",
     }
 }
 

@@ -21,6 +21,7 @@ declare_rules! {
         severity: Error,
         message: "Error parsing configuration property 'listener.security.protocol.map': '{pair}' \
             is not NAME:PROTOCOL",
+        advice: "Write each entry as NAME:PROTOCOL, with commas between them.",
     }
 
     fn protocol_unknown(protocol: &str) {
@@ -28,6 +29,7 @@ declare_rules! {
         code: ServerProperties,
         severity: Error,
         message: "Invalid security protocol `{protocol}` defined in listener.security.protocol.map",
+        advice: "Use PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL.",
     }
 
     fn malformed(all: &str, entry: &str) {
@@ -36,6 +38,7 @@ declare_rules! {
         severity: Error,
         message: "Error creating broker listeners from '[{all}]': Unable to parse {entry} to a \
             broker endpoint",
+        advice: "Write each listener as NAME://HOST:PORT, with commas between them.",
     }
 
     fn without_protocol(all: &str, name: &str) {
@@ -44,6 +47,7 @@ declare_rules! {
         severity: Error,
         message: "Error creating broker listeners from '[{all}]': No security protocol defined \
             for listener {name}",
+        advice: "Add the listener to listener.security.protocol.map, as NAME:PROTOCOL.",
     }
 
     fn name_repeated(all: &str) {
@@ -52,6 +56,7 @@ declare_rules! {
         severity: Error,
         message: "Error creating broker listeners from '[{all}]': Each listener must have a \
             different name, listeners: [{all}]",
+        advice: "Rename one listener, and add the new name to listener.security.protocol.map.",
     }
 
     fn port_repeated(all: &str) {
@@ -60,6 +65,7 @@ declare_rules! {
         severity: Error,
         message: "Error creating broker listeners from '[{all}]': Each listener must have a \
             different port, listeners: [{all}]",
+        advice: "Give each listener its own port.",
     }
 
     fn port_of_two_addresses(all: &str, port: i32) {
@@ -69,6 +75,7 @@ declare_rules! {
         message: "Error creating broker listeners from '[{all}]': If you have two listeners on \
             the same port then one needs to be IPv4 and the other IPv6, listeners: [{all}], port: \
             {port}",
+        advice: "Give each listener its own port, or bind one to IPv4 and the other to IPv6.",
     }
 
     fn port_of_more_hosts(all: &str, port: i32) {
@@ -78,6 +85,7 @@ declare_rules! {
         message: "Error creating broker listeners from '[{all}]': Each listener must have a \
             different port unless exactly one listener has an IPv4 address and the other IPv6 \
             address, listeners: [{all}], port: {port}",
+        advice: "Give each listener its own port.",
     }
 }
 

@@ -18,6 +18,8 @@ declare_rules! {
         severity: Error,
         message: "{refusal} Kafka 3.9.0 advertises {name} as it is bound: leave its host empty in \
             listeners, or add it to advertised.listeners.",
+        meaning: "Kafka 3.9.0 refuses a controller listener on 0.0.0.0 that has no advertised address.",
+        advice: "Leave the listener's host empty in listeners, or add it to advertised.listeners.",
     }
 
     fn controller_advertised() {

@@ -47,6 +47,8 @@ declare_rules! {
         code: SystemPropertyNotSeen,
         severity: Note,
         message: "{refusal}",
+        meaning: "Kafka refuses a security setting, unless a Java system property allows it.",
+        advice: "Verify that the node's Java options set the system property that the finding names.",
     }
 }
 

@@ -39,6 +39,9 @@ declare_rules! {
         code: NodeLockedOut,
         severity: ErrorAtFirstStart,
         message: "{no_super_user}",
+        meaning: "the authorizer denies the requests between nodes, since their principal is not a \
+                  super user.",
+        advice: "Add the principals of all nodes to super.users, separated by semicolons.",
     }
 }
 

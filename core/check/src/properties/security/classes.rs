@@ -19,6 +19,7 @@ declare_rules! {
         severity: Error,
         message: "{key} names {class}, which Kafka {release} has removed.",
         help: "Use {successor}.",
+        advice: "Use the replacement class that the finding names.",
     }
 
     fn class_needs_zookeeper(key: &str, class: &str, successor: Words) {
@@ -27,6 +28,7 @@ declare_rules! {
         severity: Error,
         message: "{key} names {class}, which needs ZooKeeper.",
         help: "Use {successor}.",
+        advice: "Use the KRaft class that the finding names.",
     }
 
     fn class_may_be_removed(key: &str, class: &str, release: Words, successor: Words) {
@@ -35,6 +37,7 @@ declare_rules! {
         severity: Note,
         message: "{key} names {class}, which Apache Kafka lacks from {release} on.",
         help: "Use {successor}.",
+        advice: "Use the replacement class that the finding names.",
     }
 
     fn class_may_not_be_loaded(unusable: &Problem) {
@@ -42,6 +45,8 @@ declare_rules! {
         code: ClassNotKnown,
         severity: Note,
         message: "{unusable}",
+        meaning: "a setting names an unusable class, which stops the node if Kafka loads it.",
+        advice: "Correct the class name, or remove the setting.",
     }
 
     fn class_unknown(key: &str, class: &str) {

@@ -39,6 +39,7 @@ declare_rules! {
         message: "requirement failed: sasl.mechanism.inter.broker.protocol must be included in \
             sasl.enabled.mechanisms when SASL is used for inter-broker communication. The default \
             of both is GSSAPI.",
+        advice: "Set sasl.mechanism.inter.broker.protocol to one of sasl.enabled.mechanisms.",
     }
 
     /// Turns a refusal of the node's own login into an error, if the node cannot start without it.
@@ -47,6 +48,8 @@ declare_rules! {
         code: LoginRefused,
         severity: Error,
         message: "{refusal}",
+        meaning: "the broker's SASL login to the controllers fails, so the broker cannot start.",
+        advice: "Give the broker a mechanism and credentials that the controller listener accepts.",
     }
 
     fn listener_lacks_own_mechanism(listener: &str, own: &str, enabled: &str) {
@@ -103,6 +106,7 @@ declare_rules! {
         code: ListenerUnusable,
         severity: Note,
         message: "this quorum works only while it has one voter. With more, {fault}",
+        advice: "Correct the controller listener's security settings before you add a voter.",
     }
 
     fn login_malformed(key: &str, why: Detail<'_>) {
@@ -110,6 +114,9 @@ declare_rules! {
         code: LoginMalformed,
         severity: Error,
         message: "{key}: {why}",
+        meaning: "a sasl.jaas.config value is not a valid login entry.",
+        advice: "Write the login module, a flag such as required, the NAME=VALUE options, and a final \
+                 semicolon.",
     }
 
     fn no_service_name(listener: &str) {
@@ -127,6 +134,8 @@ declare_rules! {
         code: LoginNotSeen,
         severity: Note,
         message: "{missing}",
+        meaning: "the Kerberos service name is missing, unless a JAAS file supplies it.",
+        advice: "Set sasl.kerberos.service.name, or verify that the JAAS file has a serviceName.",
     }
 
     fn jaas_file_not_known(listener: &str, mechanism: &str, key: &str) {
@@ -135,6 +144,7 @@ declare_rules! {
         severity: Note,
         message: "the listener {listener} has no key with a login entry for {mechanism}. The node \
             starts only if its Java options name a JAAS file with one. The key would be {key}.",
+        advice: "Set the named key, or verify that the node's Java options name a JAAS file.",
     }
 
     fn jaas_file_not_named(listener: &str, mechanism: &str, key: &str) {
@@ -144,6 +154,7 @@ declare_rules! {
         message: "the listener {listener} has no key with a login entry for {mechanism}. Neither \
             KAFKA_OPTS nor other Java options here have -Djava.security.auth.login.config=FILE. \
             The key would be {key}.",
+        advice: "Set the named key, or add -Djava.security.auth.login.config=FILE to KAFKA_OPTS.",
     }
 
     fn jaas_file_unreadable(listener: &str, mechanism: &str, key: &str, why: Detail<'_>) {
@@ -152,6 +163,7 @@ declare_rules! {
         severity: Error,
         message: "the listener {listener} has no key with a login entry for {mechanism}. The JAAS \
             file is unreadable: {why}. The key would be {key}.",
+        advice: "Correct the path or the permissions of the JAAS file, or set the named key.",
     }
 
     fn jaas_section_missing(listener: &str, mechanism: &str, key: &str, path: &str, section: &str) {
@@ -160,6 +172,7 @@ declare_rules! {
         severity: Error,
         message: "the listener {listener} has no key with a login entry for {mechanism}. {path} \
             has no section KafkaServer or {section}. The key would be {key}.",
+        advice: "Add a KafkaServer section to the JAAS file, or set the named key.",
     }
 }
 

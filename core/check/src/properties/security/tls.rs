@@ -17,6 +17,7 @@ declare_rules! {
         code: TlsStore,
         severity: Error,
         message: "the listener {listener} cannot use {key}: {why}.",
+        advice: "Configure the store either as a file or as PEM values, with the matching store type.",
     }
 
     fn store_without_path(listener: &str, key: &str) {
@@ -33,6 +34,8 @@ declare_rules! {
         severity: Note,
         message: "not checked: the file of {key}, which the sandbox or the WASI runtime does not \
             grant.",
+        advice: "Grant the file's directory to the runtime, or run the native program without \
+                 --sandbox.",
     }
 
     fn store_unreadable(listener: &str, key: &str, error: Detail<'_>) {
@@ -40,6 +43,7 @@ declare_rules! {
         code: NamedFileUnreadable,
         severity: Error,
         message: "the listener {listener} needs the file of {key}: {error}",
+        advice: "Correct the path of the store, and let the node's user read it.",
     }
 
     fn no_key_for_nodes(listener: &str) {

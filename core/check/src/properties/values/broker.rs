@@ -16,6 +16,7 @@ declare_rules! {
         code: ServerProperties,
         severity: Error,
         message: "requirement failed: {key} must be greater than or equal to {least}",
+        advice: "Raise the value to at least the stated minimum.",
     }
 
     fn no_retention(time: Detail<'_>) {
@@ -24,6 +25,7 @@ declare_rules! {
         severity: Error,
         message: "requirement failed: log.retention.ms must be unlimited (-1) or, greater than or \
             equal to 1. Here, {time}.",
+        advice: "Set the retention time that you need, or -1 to keep all records.",
     }
 
     fn no_cleaner_thread() {
@@ -31,6 +33,7 @@ declare_rules! {
         code: ServerProperties,
         severity: Error,
         message: "/ by zero: log.cleaner.threads must be at least 1.",
+        advice: "Set log.cleaner.threads to 1 or more.",
     }
 
     fn no_connection() {
@@ -39,6 +42,8 @@ declare_rules! {
         severity: Error,
         message: "requirement failed: max.connections.per.ip can be set to zero only if \
             max.connections.per.ip.overrides property is set.",
+        advice: "Raise max.connections.per.ip, or list the allowed hosts in \
+                 max.connections.per.ip.overrides.",
     }
 
     fn override_malformed(entry: &str) {
@@ -47,6 +52,7 @@ declare_rules! {
         severity: Error,
         message: "Error parsing configuration property 'max.connections.per.ip.overrides': \
             '{entry}' is not of the form ADDRESS:COUNT",
+        advice: "Write each entry as ADDRESS:COUNT, with commas between them.",
     }
 
     fn override_address_malformed(address: &str) {
@@ -54,6 +60,7 @@ declare_rules! {
         code: ServerProperties,
         severity: Error,
         message: "max.connections.per.ip.overrides contains invalid addresses : {address}",
+        advice: "Use a host name or an IP address in each entry.",
     }
 
     fn migration_without_zookeeper() {
@@ -62,6 +69,8 @@ declare_rules! {
         severity: Error,
         message: "If using `zookeeper.metadata.migration.enable` in KRaft mode, \
             `zookeeper.connect` must also be set.",
+        advice: "Set zookeeper.connect during a migration. After the migration, remove \
+                 zookeeper.metadata.migration.enable.",
     }
 
     fn control_plane() {
@@ -69,6 +78,7 @@ declare_rules! {
         code: ServerProperties,
         severity: Error,
         message: "requirement failed: control.plane.listener.name is not supported in KRaft mode.",
+        advice: "Remove control.plane.listener.name from the configuration.",
     }
 
     fn version_before_kraft(version: &str) {
@@ -77,6 +87,7 @@ declare_rules! {
         severity: Error,
         message: "A non-KRaft version {version} given for inter.broker.protocol.version. The \
             minimum version is 3.0-IV1",
+        advice: "Remove inter.broker.protocol.version: KRaft uses metadata.version instead.",
     }
 
     fn cleaner_buffer_small() {
@@ -85,6 +96,7 @@ declare_rules! {
         severity: Error,
         message: "requirement failed: log.cleaner.dedupe.buffer.size must be at least 1MB per \
             cleaner thread",
+        advice: "Raise log.cleaner.dedupe.buffer.size, or lower log.cleaner.threads.",
     }
 
     fn fetch_outlasts_socket() {
@@ -93,6 +105,7 @@ declare_rules! {
         severity: Error,
         message: "requirement failed: replica.socket.timeout.ms should always be at least \
             replica.fetch.wait.max.ms to prevent unnecessary socket timeouts",
+        advice: "Lower replica.fetch.wait.max.ms, or raise replica.socket.timeout.ms.",
     }
 
     fn fetch_outlasts_lag() {
@@ -101,6 +114,7 @@ declare_rules! {
         severity: Error,
         message: "requirement failed: replica.fetch.wait.max.ms should always be less than or \
             equal to replica.lag.time.max.ms to prevent frequent changes in ISR",
+        advice: "Lower replica.fetch.wait.max.ms, or raise replica.lag.time.max.ms.",
     }
 
     fn queue_below_request() {
@@ -109,6 +123,7 @@ declare_rules! {
         severity: Error,
         message: "requirement failed: queued.max.request.bytes must be larger or equal to \
             socket.request.max.bytes",
+        advice: "Raise queued.max.request.bytes, or remove it.",
     }
 
     fn delay_outlasts_idle(delay: i64, idle: i64) {
@@ -118,6 +133,7 @@ declare_rules! {
         message: "requirement failed: connection.failed.authentication.delay.ms={delay} should \
             always be less than connections.max.idle.ms={idle} to prevent failed authentication \
             responses from timing out",
+        advice: "Lower connection.failed.authentication.delay.ms, or raise connections.max.idle.ms.",
     }
 }
 

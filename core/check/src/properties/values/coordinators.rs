@@ -13,6 +13,7 @@ declare_rules! {
         code: ServerProperties,
         severity: Error,
         message: "Unknown compression type id: {codec}. {key} must be from 0 to 4.",
+        advice: "Use 0 for none, 1 for gzip, 2 for snappy, 3 for lz4 or 4 for zstd.",
     }
 
     fn classic_disabled() {
@@ -28,6 +29,7 @@ declare_rules! {
         code: ServerProperties,
         severity: Error,
         message: "group.share.assignors must contain exactly one assignor, but found {count}",
+        advice: "List exactly one assignor, or remove the key.",
     }
 
     fn too_many_updates(key: &str) {
@@ -35,6 +37,7 @@ declare_rules! {
         code: ServerProperties,
         severity: Error,
         message: "{key} must be between [0, 500]",
+        advice: "Choose a value from 0 to 500.",
     }
 
     fn tag_repeated(key: &str) {
@@ -42,6 +45,7 @@ declare_rules! {
         code: ServerProperties,
         severity: Error,
         message: "{key} must not contain duplicate tag keys.",
+        advice: "List each tag key once.",
     }
 
     fn out_of_order(key: &str, order: Words, other: &str) {
@@ -49,6 +53,8 @@ declare_rules! {
         code: ServerProperties,
         severity: Error,
         message: "{key} must be {order} {other}",
+        meaning: "two related settings, such as a minimum and a maximum, contradict each other.",
+        advice: "Change one of the two settings. A setting that is absent counts with its default.",
     }
 
     fn acks_out_of_range() {
@@ -57,6 +63,7 @@ declare_rules! {
         severity: Error,
         message: "offsets.commit.required.acks must be greater or equal to -1 and less or equal \
             to offsets.topic.replication.factor",
+        advice: "Remove offsets.commit.required.acks, or set it to -1.",
     }
 }
 

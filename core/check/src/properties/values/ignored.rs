@@ -19,6 +19,7 @@ declare_rules! {
         code: RemovedKey,
         severity: Note,
         message: "{key} was removed in Kafka {release}, and has no effect.",
+        advice: "Remove the key, and look for its replacement in Kafka's upgrade notes.",
     }
 
     fn removed_for_advertised(key: &str) {
@@ -34,6 +35,7 @@ declare_rules! {
         code: UnknownKey,
         severity: Note,
         message: "Kafka {release} ignores {key}, which comes with Kafka {first}.",
+        advice: "Remove the key, or upgrade Kafka.",
     }
 
     fn of_topics(key: &str) {
@@ -41,6 +43,7 @@ declare_rules! {
         code: UnknownKey,
         severity: Note,
         message: "{key} is a key of topics, which a node ignores.",
+        advice: "Set the key on a topic, or use the corresponding broker setting.",
     }
 
     fn of_topics_with_default(key: &str, meant: &str) {

@@ -34,6 +34,7 @@ declare_rules! {
         code: ValueRefused,
         severity: StrictNote,
         message: "Kafka refuses this value, so the node will not start: {fault}",
+        advice: "Correct the value before you start the node.",
     }
 
     fn refused_later(release: Words, fault: &Problem) {
@@ -42,6 +43,7 @@ declare_rules! {
         severity: Note,
         message: "not checked: whether this early release takes the value. Kafka {release} does \
             not: {fault}",
+        advice: "Choose a value that the later version accepts too.",
     }
 }
 

@@ -19,6 +19,8 @@ declare_rules! {
         code: ServerProperties,
         severity: Error,
         message: "{why}",
+        meaning: "a value has the wrong type, or is not among those that Kafka allows for its key.",
+        advice: "Use a value of the type and in the range that the finding states.",
     }
 
     /// Adds the two compared numbers, which Kafka's messages lack.
@@ -27,6 +29,8 @@ declare_rules! {
         code: ServerProperties,
         severity: Error,
         message: "{fault}. Here, {first}, and {second}.",
+        meaning: "the values of two related settings contradict each other.",
+        advice: "Change one of the two settings that the finding shows.",
     }
 }
 

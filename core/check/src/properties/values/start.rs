@@ -16,6 +16,8 @@ declare_rules! {
         code: ServerProperties,
         severity: Error,
         message: "{why}. It is the value of {key}.",
+        meaning: "a broker setting is the default of a topic setting, for which its value is invalid.",
+        advice: "Choose a value that the corresponding topic setting allows.",
     }
 
     fn recording_level_unknown(level: &str) {
@@ -24,6 +26,7 @@ declare_rules! {
         severity: Error,
         message: "No enum constant org.apache.kafka.common.metrics.Sensor.RecordingLevel.{level}. \
             metrics.recording.level must be INFO, DEBUG or TRACE.",
+        advice: "Set metrics.recording.level to INFO, DEBUG or TRACE.",
     }
 
     fn no_remote_storage_manager() {
@@ -32,6 +35,7 @@ declare_rules! {
         severity: Error,
         message: "remote.log.storage.system.enable is true, so \
             remote.log.storage.manager.class.name must be set.",
+        advice: "Set the class name of your tiered storage plugin.",
     }
 
     fn metadata_segment_small(size: i64, least: i64) {
@@ -39,6 +43,7 @@ declare_rules! {
         code: ServerProperties,
         severity: Error,
         message: "Cannot set metadata.log.segment.bytes below {least}: {size}",
+        advice: "Raise metadata.log.segment.bytes, or remove it.",
     }
 
     fn compaction_lags_conflict(least: i64, most: i64) {
@@ -47,6 +52,8 @@ declare_rules! {
         severity: Error,
         message: "conflict topic config setting min.compaction.lag.ms ({least}) > \
             max.compaction.lag.ms ({most})",
+        advice: "Raise log.cleaner.max.compaction.lag.ms to at least \
+                 log.cleaner.min.compaction.lag.ms.",
     }
 
     fn local_retention_unlimited(unit: Words, limit: i64) {
@@ -55,6 +62,7 @@ declare_rules! {
         severity: Error,
         message: "Invalid value -1 for configuration local.retention.{unit}: Value must not be -1 \
             as retention.{unit} value is set as {limit}",
+        advice: "Make the total retention unlimited too, or set the local retention to -2.",
     }
 
     fn local_retention_longer(unit: Words, local: i64, limit: i64) {
@@ -63,6 +71,8 @@ declare_rules! {
         severity: Error,
         message: "Invalid value {local} for configuration local.retention.{unit}: Value must not \
             be more than retention.{unit} property value: {limit}",
+        advice: "Raise the total retention, or set the local retention to -2, which means the same as \
+                 the total.",
     }
 }
 

@@ -1,0 +1,103 @@
+//! The order and the length of the output of `check`, and `explain` for its rules.
+
+use std::fmt::Write as _;
+
+use krabka_format_tests::golden;
+use krabka_format_tests::storage::Home;
+
+/// Writes compose files whose only service has an image that needs an unset variable.
+fn unchecked_services(count: usize, variable: fn(usize) -> String) -> Home {
+    let home = Home::bare();
+    for number in 0..count {
+        let service = format!(
+            "image: '${{{}}}', environment: [KAFKA_PROCESS_ROLES=broker]",
+            variable(number)
+        );
+        home.write(
+            &format!("app{number}/compose.yaml"),
+            format!("services:\n  kafka{number}: {{{service}}}\n"),
+        );
+    }
+    home
+}
+
+#[test]
+fn equal_reasons_share_a_line_unless_verbose() {
+    let home = unchecked_services(3, |_| "IMAGE".into());
+    for program in ["krabka-format", "kafka-storage"] {
+        let check = |flags: &str| home.bash(&format!("{program} check --strict {flags}"));
+        let short = check(".");
+        short.says(4, "(2 more in app1/compose.yaml, app2/compose.yaml)");
+        short.says(4, "--verbose shows 2 more notes.");
+        assert_eq!(short.stderr.matches("IMAGE").count(), 1);
+        assert_eq!(check("--verbose .").stderr.matches("IMAGE").count(), 3);
+        assert_eq!(check("--json .").stdout.matches("IMAGE").count(), 3);
+    }
+}
+
+#[test]
+fn different_reasons_share_a_line_only_if_there_are_many() {
+    let check = |count| {
+        unchecked_services(count, |number| format!("IMAGE{number}")).bash("krabka-format check .")
+    };
+    assert_eq!(check(10).stderr.matches("IMAGE").count(), 10);
+    check(11)
+        .says(4, "(10 similar in ")
+        .says(4, "11 clusters not checked: app0/");
+}
+
+#[test]
+fn without_a_path_checks_the_working_directory() {
+    let home = unchecked_services(1, |_| "IMAGE".into());
+    for program in ["krabka-format", "kafka-storage"] {
+        home.bash(&format!("{program} check --strict"))
+            .says(4, "app0/compose.yaml:2");
+    }
+}
+
+#[test]
+fn prints_every_error_first_and_at_most_15_other_lines() {
+    let home = Home::bare();
+    let folder = golden::path("deployments");
+    let check = |flags: &str| {
+        home.bash(&format!(
+            "cd '{}'; krabka-format check {flags} 2>&1",
+            folder.display()
+        ))
+    };
+    let checked = check("--json").json();
+    let mut errors = String::new();
+    for finding in checked["findings"].as_array().unwrap() {
+        let [file, code, message] =
+            ["file", "code", "message"].map(|key| finding[key].as_str().unwrap());
+        if !krabka_format_core::Code::from_name(code).unwrap().is_note() {
+            writeln!(errors, "{file}:{}: {message} [{code}]", finding["line"]).unwrap();
+        }
+    }
+    let output = check("").stdout;
+    let rest = output.strip_prefix(&errors).expect(&output);
+    let others = rest
+        .lines()
+        .filter(|line| !line.contains("clusters with faults"));
+    assert!(others.count() <= 15, "{rest}");
+    let total = format!(": {} faults and ", errors.lines().count());
+    assert!(rest.lines().last().unwrap().contains(&total), "{rest}");
+}
+
+#[test]
+fn explains_a_rule_with_its_own_advice() {
+    let home = Home::bare();
+    let explain = |name: &str| home.bash(&format!("krabka-format explain {name}"));
+    let claim = explain("container/claim-of-root");
+    assert!(
+        !claim
+            .says(0, "What helps: Set fsGroup: <uid>")
+            .stdout
+            .contains("Docker")
+    );
+    let directory = explain("container/directory-of-root");
+    assert!(!directory.says(0, "Docker").stdout.contains("fsGroup"));
+    explain("node/role-repeated").says(0, "What helps: List each role once");
+    explain("compose/interpolation-malformed").says(0, "${NAME:-default}");
+    explain("cluster/too-few-brokers").says(0, "a note that fails --strict");
+}
