@@ -141,7 +141,7 @@ fn does_not_take_a_template_or_a_part_for_a_node() {
 #[test]
 fn reads_the_mounted_file_that_a_node_starts_with() {
     for service in [
-        "image: bitnami/kafka:3.9, volumes: [./c:/bitnami/kafka/config]",
+        "image: bitnamilegacy/kafka:3.9, volumes: [./c:/bitnami/kafka/config]",
         "image: apache/kafka, volumes: [./c:/c], command: /opt/kafka/bin/kafka-server-start.sh /c/server.properties",
     ] {
         let change = format!(

@@ -260,6 +260,37 @@ fn is_template(service: &Service, environment: &Environment) -> bool {
         && !has(&environment.variables, "KAFKA_CFG_NODE_ID")
 }
 
+/// Variables with which the images of other vendors configure a broker.
+const BROKER_VARIABLES: [&str; 4] = [
+    "KAFKA_ADVERTISED_HOST_NAME",
+    "KAFKA_BROKER_ID",
+    "KAFKA_CFG_LISTENERS",
+    "KAFKA_LISTENERS",
+];
+
+/// The words that the name of a broker's image has beside `kafka`. Tools have others, as in `kafka-ui`.
+const BROKER_IMAGE_WORDS: [&str; 7] = [
+    "apache", "broker", "docker", "kafka", "kraft", "native", "server",
+];
+
+/// Returns whether the image is named like Kafka itself, and the service is no client of it.
+fn runs_kafka_image(service: &Service, files: &FileCache<'_>) -> bool {
+    let Some(image) = service
+        .last("image")
+        .and_then(|image| image.text(files).ok())
+    else {
+        return false;
+    };
+    let name = image.text.rsplit('/').next().unwrap_or_default();
+    let name = name.split([':', '@']).next().unwrap_or_default();
+    let has_key = |key| service.last(key).is_some();
+    name.contains("kafka")
+        && name
+            .split(['-', '_'])
+            .all(|word| BROKER_IMAGE_WORDS.contains(&word))
+        && (has_key("ports") || !(has_key("command") || has_key("entrypoint")))
+}
+
 /// Returns the note on a service that may run a node, although its image is not known.
 fn of_other_image(service: &Service, files: &mut FileCache<'_>) -> Option<ConfigFinding> {
     let has_image = service.last("image").or(service.last("build")).is_some();
@@ -274,8 +305,12 @@ fn of_other_image(service: &Service, files: &mut FileCache<'_>) -> Option<Config
     };
     let mut mounts = Mounts::default();
     let has_mounts = mounts::add_all(service, files, &mut mounts, &mut Vec::new()).is_ok();
-    let is_node = Environment::of(service, files)
-        .is_ok_and(|found| are_of_a_node(&found.variables))
+    let is_node = Environment::of(service, files).is_ok_and(|found| {
+        are_of_a_node(&found.variables)
+            || BROKER_VARIABLES
+                .iter()
+                .any(|name| has(&found.variables, name))
+    }) || runs_kafka_image(service, files)
         || (has_mounts && mounts.has_server_properties());
     is_node.then(|| ConfigFinding::new(&service.place, why))
 }

@@ -1,5 +1,9 @@
 //! The family and the release of Kafka that the name of an image stands for.
 
+use alloc::format;
+
+use krabka_format_formatter::features::KafkaRelease;
+
 use super::text::UNKNOWN;
 use crate::image_table::Image;
 use crate::image_table::traits::ImageTraits;
@@ -25,8 +29,10 @@ const REPOSITORIES: [(&str, Image); 9] = [
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Release {
     Known(Dialect),
-    /// A version that is older or newer than the known ones.
-    Other,
+    /// A version that is older than the known ones.
+    Older,
+    /// A version that is newer than the known ones.
+    Newer,
     /// `latest`, or no tag.
     Latest,
     /// A digest, a major version alone, or a variable without a value.
@@ -40,6 +46,8 @@ pub(crate) struct Reference {
     pub(crate) release: Release,
     /// True for `apache/kafka-native`, which has the same script but other directories.
     pub(crate) is_native: bool,
+    /// True for a version of `bitnami/kafka` on Docker Hub. A mirror may still have the tag.
+    pub(crate) is_withdrawn: bool,
 }
 
 impl Reference {
@@ -57,14 +65,21 @@ impl Reference {
             registry.is_some_and(|before| before.is_empty() || before.ends_with(['/', UNKNOWN]))
         })?;
         let mut numbers = tag.split(['.', '-']).map(str::parse::<u16>);
-        let has_version = matches!((numbers.next(), numbers.next()), (Some(Ok(_)), Some(Ok(_))));
+        let major = numbers.next().and_then(Result::ok);
+        let version = major.zip(numbers.next().and_then(Result::ok));
         // Confluent's 3.x and 4.x are much older than Kafka's.
         let is_of_confluent = !matches!(image, Image::Apache | Image::Bitnami);
+        let is_newer = |(major, minor): (u16, u16)| {
+            // Confluent's 8.x is Kafka 4.x.
+            let major = major.saturating_sub(if is_of_confluent { 4 } else { 0 });
+            KafkaRelease::is_later(&format!("{major}.{minor}"))
+        };
         let release = match parse_version(tag, "") {
             Ok(dialect) if is_of_confluent == tag.starts_with(['7', '8']) => {
                 Release::Known(dialect)
             }
-            _ if has_version => Release::Other,
+            _ if version.is_some_and(is_newer) => Release::Newer,
+            _ if version.is_some() => Release::Older,
             _ if matches!(tag, "" | "latest") && name == text => Release::Latest,
             _ => Release::NotNamed,
         };
@@ -72,6 +87,8 @@ impl Reference {
             image,
             release,
             is_native: known == NATIVE,
+            is_withdrawn: major.is_some()
+                && matches!(repository, "bitnami/kafka" | "docker.io/bitnami/kafka"),
         })
     }
 }

@@ -49,13 +49,21 @@ declare_rules! {
         advice: "Copy the generated server.properties out of the container, and check that file.",
     }
 
-    fn release_unknown() {
+    fn release_unknown(relation: Words) {
         name: "compose/release-unknown",
         code: NotChecked,
         severity: Note,
-        message: "not checked: the release of its image is older or newer than the known ones.",
+        message: "not checked: the release of its image is {relation}.",
         advice: "For a newer image, upgrade krabka-format. For an older one, test it by starting a \
                  node.",
+    }
+
+    fn image_withdrawn() {
+        name: "container/image-withdrawn",
+        code: ImageWithdrawn,
+        severity: Note,
+        message: "Docker Hub reportedly no longer has this tag of bitnami/kafka.",
+        help: "If the pull fails, use bitnamilegacy/kafka, which gets no updates.",
     }
 
     pub(crate) fn needs_zookeeper() {
@@ -231,10 +239,23 @@ impl Instance {
         let dialect = match self.reference.map(|reference| reference.release) {
             Some(Release::Known(dialect)) => dialect,
             Some(Release::Latest | Release::NotNamed) | None => dialect,
-            Some(Release::Other) => {
-                return Err(ConfigFinding::new(&self.place, release_unknown()));
+            Some(Release::Newer) => {
+                let relation = Words(
+                    "newer than the known ones, so only the rules that need no version apply",
+                );
+                self.findings
+                    .push(ConfigFinding::new(&self.place, release_unknown(relation)));
+                Dialect::NOT_KNOWN
+            }
+            Some(Release::Older) => {
+                let relation = Words("older than the known ones");
+                return Err(ConfigFinding::new(&self.place, release_unknown(relation)));
             }
         };
+        if self.reference.is_some_and(|image| image.is_withdrawn) {
+            self.findings
+                .push(ConfigFinding::new(&self.place, image_withdrawn()));
+        }
         let preparation = Preparation::of(&launch, &self.variables)?;
         let keys = self.keys(&launch, &preparation, dialect, files)?;
         let place = self.command_place.clone();
@@ -364,7 +385,8 @@ impl Instance {
 
     /// Returns the finding about a node for `ZooKeeper`. The tag `latest` has lost that mode.
     fn without_kraft(&self, file: &ServerProperties<'_>, is_complete: bool) -> ConfigFinding {
-        let is_latest = (self.reference).is_some_and(|image| image.release == Release::Latest);
+        let is_latest = (self.reference)
+            .is_some_and(|image| matches!(image.release, Release::Latest | Release::Newer));
         if is_latest && !file.dialect.is_known && is_complete {
             return file.finding(ZOOKEEPER, zookeeper_removed());
         }
@@ -380,7 +402,10 @@ impl Instance {
         review
             .not_checked
             .extend(unset.map(|name| format!("values that need {name}")));
-        if !review.dialect.is_known {
+        let is_newer = self
+            .reference
+            .is_some_and(|image| image.release == Release::Newer);
+        if !review.dialect.is_known && !is_newer {
             let what = "the release of an image without a version (give --kafka-version)";
             review.not_checked.insert(what.into());
         }

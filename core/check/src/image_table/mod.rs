@@ -2,5 +2,6 @@
 
 pub(crate) mod image;
 pub(crate) mod traits;
+pub(crate) mod utilities;
 
 pub use image::Image;

@@ -89,6 +89,11 @@ pub(super) const CONTAINERS: Section = Section {
             help: "Give the heap at most half of the limit.",
         },
         ExplainedCodes {
+            codes: &[Code::ImageWithdrawn],
+            meaning: "A note: users report that the registry no longer has this tag. No registry was asked.",
+            help: "If the pull fails, use `bitnamilegacy/kafka` or a mirror.",
+        },
+        ExplainedCodes {
             codes: &[Code::PortTaken],
             meaning: "JMX, an agent, another node or another service has the port.",
             help: "Give each its own port.",

@@ -489,6 +489,8 @@ codes! {
     NewerFormat "newer-format" Note;
     // The warning of `--restore-from`
     CleanupNotSuspended "cleanup-not-suspended" Note;
+    // The registry of an image
+    ImageWithdrawn "image-withdrawn" Note;
 }
 
 impl Code {

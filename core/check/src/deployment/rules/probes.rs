@@ -1,10 +1,13 @@
-//! Whether the image has the tools of Kafka that the container's probes run.
+//! Whether the image has the programs that the container's probes run.
 
+use alloc::format;
 use alloc::vec::Vec;
 
 use krabka_format_disks::config_finding::ConfigFinding;
 
 use super::subject::Subject;
+use crate::container::reference::Release;
+use crate::image_table::utilities::{Presence, presence};
 use crate::rule::declare_rules;
 
 declare_rules! {
@@ -25,7 +28,18 @@ declare_rules! {
         help: "Write {right}.",
         advice: "Use a program that the image has, with its full path. The finding suggests one.",
     }
+
+    fn probe_program_unknown(program: &str, right: &str) {
+        name: "container/probe-program-unknown",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: whether this build of the image has {program}, which the probe runs.",
+        help: "Write {right}.",
+    }
 }
+
+/// A probe that works in every known image, since their start scripts need bash.
+const PORTABLE_PROBE: &str = "bash -c 'echo >/dev/tcp/localhost/PORT'";
 
 pub(super) fn review(subject: &Subject<'_>, into: &mut Vec<ConfigFinding>) {
     let Some(traits) = subject.traits() else {
@@ -35,33 +49,65 @@ pub(super) fn review(subject: &Subject<'_>, into: &mut Vec<ConfigFinding>) {
         return;
     }
     for probe in &subject.runtime.probes {
-        let command = probe.command.value.trim_end().trim_end_matches("|| exit 1");
-        // Only a first program that has no alternative decides the answer.
-        if command.contains(['|', ';', '\n']) {
-            continue;
-        }
-        let is_before = |word: &&str| {
-            word.starts_with('-')
-                || word.contains('=')
-                || matches!(name(word), "sh" | "bash" | "exec")
-        };
-        let mut words = command.split_ascii_whitespace().skip_while(is_before);
-        let Some(program) = words.next() else {
+        let Some(program) = deciding_program(&probe.command.value) else {
             continue;
         };
-        if traits.has_program(program) != Some(false) || subject.mounts.find(program).is_some() {
+        let utility = utility_presence(subject, program);
+        let is_absent =
+            traits.has_program(program) == Some(false) || utility == Some(Presence::Absent);
+        if (!is_absent && utility != Some(Presence::Unknown)) || is_mounted(subject, program) {
             continue;
         }
-        let right = traits
-            .tool(name(program))
-            .unwrap_or_else(|| "nc -z localhost PORT".into());
-        let problem = if probe.is_vital {
+        let tool = traits.tool(name(program)).filter(|_| utility.is_none());
+        let right = tool.unwrap_or_else(|| PORTABLE_PROBE.into());
+        let problem = if !is_absent {
+            probe_program_unknown(program, &right)
+        } else if probe.is_vital {
             probe_lacks_program(program, &right)
         } else {
             healthcheck_lacks_program(program, &right)
         };
         into.push(ConfigFinding::new(&probe.command.place, problem));
     }
+}
+
+/// Returns the first program of a command, if the command fails without it.
+fn deciding_program(command: &str) -> Option<&str> {
+    let is_failure = |code: &str| {
+        code.trim_matches([' ', '\n', ';', '\'', '"'])
+            .parse::<i8>()
+            .is_ok_and(|code| code != 0)
+    };
+    let command = match command.rsplit_once("|| exit") {
+        Some((before, code)) if is_failure(code) => before,
+        _ => command.trim_end(),
+    };
+    if command.contains(['|', ';', '\n']) {
+        return None;
+    }
+    let is_prefix = |word: &str| {
+        word.starts_with(|first: char| first == '-' || first.is_ascii_digit())
+            || word.contains('=')
+            || matches!(name(word), "sh" | "bash" | "exec" | "timeout")
+    };
+    let words = command.split_ascii_whitespace();
+    words
+        .map(|word| word.trim_matches(['\'', '"']))
+        .find(|word| !is_prefix(word))
+}
+
+fn utility_presence(subject: &Subject<'_>, program: &str) -> Option<Presence> {
+    let reference = subject.reference?;
+    let is_minimal = match reference.release {
+        Release::Known(dialect) => Some(dialect.is_since("4.1")),
+        _ => None,
+    };
+    presence(program, reference.image, is_minimal)
+}
+
+fn is_mounted(subject: &Subject<'_>, program: &str) -> bool {
+    let mut prefixes = ["", "/bin/", "/usr/bin/", "/usr/local/bin/"].into_iter();
+    prefixes.any(|prefix| subject.mounts.find(&format!("{prefix}{program}")).is_some())
 }
 
 fn name(path: &str) -> &str {

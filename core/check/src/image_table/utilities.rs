@@ -1,0 +1,35 @@
+//! The network utilities that health checks use, and the images that have them.
+
+use super::image::Image;
+
+/// Whether an image has a utility.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Presence {
+    Present,
+    Absent,
+    /// The builds differ, or their packages are not known.
+    Unknown,
+}
+
+const UTILITIES: [&str; 9] = [
+    "cub", "curl", "kafkacat", "kcat", "nc", "ncat", "netcat", "telnet", "wget",
+];
+
+/// Returns `None` for a program that is no such utility. `is_minimal` says whether the tag is
+/// Confluent's 8.1 or later, whose base image has fewer packages, and is `None` without a version.
+pub(crate) fn presence(program: &str, image: Image, is_minimal: Option<bool>) -> Option<Presence> {
+    let name = program.strip_prefix("/usr/bin/").unwrap_or(program);
+    let is_confluent = !matches!(image, Image::Apache | Image::Bitnami);
+    UTILITIES.contains(&name).then_some(match (image, name) {
+        // Alpine's BusyBox has these two, and the Dockerfile keeps no package with another.
+        (Image::Apache, "nc" | "wget") => Presence::Present,
+        (Image::Apache, _) | (_, "kafkacat" | "kcat") => Presence::Absent,
+        (Image::Confluent, "nc" | "ncat") if is_minimal == Some(true) => Presence::Absent,
+        (_, "cub" | "curl" | "nc" | "ncat" | "wget")
+            if is_confluent && is_minimal == Some(false) =>
+        {
+            Presence::Present
+        }
+        _ => Presence::Unknown,
+    })
+}
