@@ -31,6 +31,8 @@ register! {
     crate::cluster::servers,
     crate::cluster::voters,
     crate::command::manifests,
+    crate::command::compose::overlays,
+    crate::command::compose::project,
     crate::compose::clients,
     crate::compose::consistency,
     crate::compose::dockerfile,

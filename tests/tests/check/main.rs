@@ -12,6 +12,7 @@ mod chart;
 mod closed_world;
 mod commands;
 mod compose;
+mod compose_projects;
 mod deployments;
 mod images;
 mod keys;

@@ -2,7 +2,7 @@
 //! `compose-file`, and `check` says the same to a file and to what Compose makes of it.
 
 use std::os::unix::fs::symlink;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use krabka_format_tests::random::Random;
 use krabka_format_tests::storage::Home;
@@ -171,15 +171,22 @@ fn difference(compose: &Path, text: &str, format: &str) -> Option<String> {
     (of_printed != of_file).then(|| format!("{text}file: {of_file:?}\n{format}: {of_printed:?}"))
 }
 
-/// Compares each case, in turn through YAML and JSON.
-fn compare(cases: &[String]) {
+fn real_compose() -> Option<PathBuf> {
     let version = include_str!("../../data/compose/version").trim();
     let program = format!("../target/runtimes/compose-{version}/bin/docker-compose");
     let compose = Path::new(env!("CARGO_MANIFEST_DIR")).join(program);
     if !compose.exists() {
         report_missing("docker-compose");
-        return;
+        return None;
     }
+    Some(compose)
+}
+
+/// Compares each case, in turn through YAML and JSON.
+fn compare(cases: &[String]) {
+    let Some(compose) = real_compose() else {
+        return;
+    };
     assert!(!cases.is_empty());
     let cases = cases.iter().zip(["yaml", "json"].into_iter().cycle());
     let differences = cases.filter_map(|(text, format)| difference(&compose, text, format));
@@ -231,6 +238,73 @@ fn drawn(random: &mut Random) -> String {
 fn slow_agrees_on_drawn_files() {
     let mut random = Random::new(54);
     compare(&(0..20).map(|_| drawn(&mut random)).collect::<Vec<_>>());
+}
+
+/// Changes to the second node. Some undo others, so the order of the files decides the verdict.
+const CHANGES: [&str; 7] = [
+    "environment: {KAFKA_NODE_ID: 1}",
+    "environment: {KAFKA_NODE_ID: 2, KAFKA_NUM_PARTITIONS: 1}",
+    "environment: [KAFKA_NUM_PARTITIONS=many]",
+    "environment: {KAFKA_NODE_ID: '${ID:-2}'}",
+    "environment: {KAFKA_NUM_PARTITIONS: !reset null}",
+    "image: apache/kafka:4.1.1",
+    "networks: [undefined]",
+];
+
+#[test]
+fn agrees_on_drawn_combinations() {
+    let Some(compose) = real_compose() else {
+        return;
+    };
+    let mut random = Random::new(85);
+    for round in 0..30 {
+        let home = Home::bare();
+        symlink(&compose, home.path().join("bin/docker-compose")).unwrap();
+        let base = random.pick(&["base.yaml", "sub/base.yaml"]);
+        let paths = match round % 6 {
+            0 => vec!["compose.yaml", "compose.override.yaml"],
+            _ if random.below(2) == 0 => vec![base, "a.yaml", "sub/b.yaml"],
+            _ => vec![base, "z.yaml", "a.yaml"],
+        };
+        home.write(paths[0], NODES);
+        home.write("sub/.env", "ID=3\n");
+        let mut changes = Vec::new();
+        for path in &paths[1..] {
+            let change = random.pick(&CHANGES);
+            home.write(path, format!("services:\n  two:\n    {change}\n"));
+            changes.push(change);
+        }
+        let mut flags = String::new();
+        match round % 6 {
+            0 => {}
+            1 => {
+                home.write(".env", format!("COMPOSE_FILE={}\n", paths.join(":")));
+            }
+            2 => {
+                home.write(
+                    ".env",
+                    format!(
+                        "ID=1\nCOMPOSE_PATH_SEPARATOR=,\nCOMPOSE_FILE={}\n",
+                        paths.join(",")
+                    ),
+                );
+            }
+            3 => {
+                home.write("compose.yaml", format!("include:\n  - path: {paths:?}\n"));
+            }
+            _ => flags = format!("-f {}", paths.join(" -f ")),
+        }
+        let of_files = verdict(&home, if flags.is_empty() { "." } else { &flags });
+        let real = home.bash(&format!(
+            "HOME=$PWD docker-compose {flags} config > printed"
+        ));
+        let case = format!("round {round}: {paths:?} {changes:?} {real:?}");
+        if real.exit == 0 {
+            assert_eq!(of_files, verdict(&home, "- < printed"), "{case}");
+        } else {
+            assert!(of_files.1.contains(&"compose-file".into()), "{case}");
+        }
+    }
 }
 
 #[test]

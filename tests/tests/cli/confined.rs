@@ -137,7 +137,13 @@ fn only_named(context: &Context) {
 fn variables(context: &Context) {
     write_compose(context);
     let check = context.invocation(&["check", "--strict", "r"]);
-    check.variable("SECOND", "no-number").run().assert_code(0);
+    let checked = check.variable("SECOND", "no-number").run();
+    checked
+        .assert_code(4)
+        .assert_stderr_contains("SECOND is set in the environment");
+    assert!(!checked.stderr.contains("no-number"));
+    let check = context.invocation(&["check", "--strict", "r"]);
+    check.variable("UNUSED", "no-number").run().assert_code(0);
 }
 
 fn key_store(context: &Context) {

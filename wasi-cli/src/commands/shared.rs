@@ -15,6 +15,9 @@ use super::configuration::{HOST_VERSION, NodeOptions, release, variable};
 use crate::form::MOST_INPUT_BYTES;
 use crate::form::{Form, Inputs};
 
+/// The variable that lists the names, and only the names, of the variables that the guest lacks.
+pub(super) const WITHHELD_VARIABLES: &str = "KRABKA_FORMAT_HOST_VARIABLES";
+
 /// The files, directories and variables of a guest.
 #[derive(Clone, Default, derive_more::Debug)]
 #[debug("Shared {{ .. }}")]
@@ -44,6 +47,16 @@ impl Shared {
         form: &dyn Form,
     ) -> Result<Self, Fault> {
         let mut shared = Self::with_variables(&[], inputs, form);
+        let names = form
+            .variables()
+            .into_iter()
+            .filter_map(|(name, _)| name.into_string().ok());
+        let withheld: Vec<String> = names
+            .filter(|name| !shared.variables.contains_key(name.as_str()))
+            .collect();
+        shared
+            .variables
+            .insert(WITHHELD_VARIABLES, withheld.join(" ").into());
         for path in paths {
             if shared.files.contains_key(path) || (path == "-" && shared.stdin.is_some()) {
                 continue;

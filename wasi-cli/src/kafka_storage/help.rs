@@ -61,6 +61,7 @@ const fn effect(command: Option<Command>, flag: Flag) -> &'static str {
             "Accept the findings with this code; repeatable. For doctor, a node that fails still counts"
         }
         Flag::Exclude => "Leave out the paths that fit this line of a .gitignore; repeatable",
+        Flag::ComposeFile => "Merge these compose files as docker compose -f does; repeatable",
         Flag::Each => "Check each server.properties by itself, not as a node of one cluster",
         Flag::Strict => "Exit with 4 if there is no node, or if one was not fully checked",
         Flag::OutsideName => {

@@ -52,9 +52,10 @@ pub(super) fn check(arguments: &Arguments) -> Result<Request, Refusal> {
     }
     let mut request = Request::default();
     request.paths.clone_from(&arguments.files);
-    if request.paths.is_empty() {
+    if request.paths.is_empty() && !arguments.has(Flag::ComposeFile) {
         request.paths.push(".".into());
     }
+    request.compose_files = arguments.all(Flag::ComposeFile).map(String::from).collect();
     request.is_each_alone = arguments.has(Flag::Each);
     request.is_strict = arguments.has(Flag::Strict);
     let outside = |name: &str| {

@@ -7,7 +7,7 @@
 //! ```
 
 mod collection;
-mod compose;
+pub(crate) mod compose;
 pub(crate) mod manifests;
 mod partition;
 mod properties;

@@ -44,8 +44,14 @@ pub fn run(request: &Request, kafka: &Kafka, inputs: &dyn Inputs) -> Result<Answ
         dialect,
         outside,
         formatter: Some(inputs),
+        needs_outline: files
+            .compose
+            .len()
+            .saturating_add(request.compose_files.len())
+            > 1,
     };
-    let projects = compose::check(&files.compose, options, inputs);
+    let projects = compose::check(&files.compose, request, options, inputs);
+    files.has_configuration |= !request.compose_files.is_empty();
     // A mounted file has been checked with the variables of its container.
     let is_mounted = |input: &Input| projects.read.contains(&clean(&input.path));
     (files.properties).retain(|file| file.input.is_named || !is_mounted(&file.input));

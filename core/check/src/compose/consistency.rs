@@ -108,6 +108,15 @@ const RESTART_POLICIES: [&str; 7] = [
     "unless-stopped",
 ];
 
+/// What a service can name, and the top-level section that defines it.
+pub(super) const SECTIONS: [(&str, &str); 5] = [
+    ("volume", "volumes"),
+    ("network", "networks"),
+    ("config", "configs"),
+    ("secret", "secrets"),
+    ("service", "services"),
+];
+
 /// Names, each with a line that has it.
 type Names = BTreeMap<String, Place>;
 
@@ -121,13 +130,7 @@ pub(super) fn check(
     services.retain(|service| service.items("profiles").is_empty());
     services.sort_by_key(|service| &service.place);
     let mut found = Vec::new();
-    for (what, section) in [
-        ("volume", "volumes"),
-        ("network", "networks"),
-        ("config", "configs"),
-        ("secret", "secrets"),
-        ("service", "services"),
-    ] {
+    for (what, section) in SECTIONS {
         let mut seen: BTreeSet<String> = project
             .section(section)
             .into_keys()
@@ -193,7 +196,7 @@ fn refused_by_docker(service: &Service, files: &FileCache<'_>) -> Vec<ConfigFind
 }
 
 /// Returns the entries of a top-level section that a service names.
-fn used(service: &Service, section: &str, files: &FileCache<'_>) -> Names {
+pub(super) fn used(service: &Service, section: &str, files: &FileCache<'_>) -> Names {
     let named = |item: &ScopedValue, name: Option<String>| Some((name?, item.yaml.place.clone()));
     match section {
         "networks" => service.names(section, files),

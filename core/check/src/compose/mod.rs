@@ -29,7 +29,8 @@ pub(crate) mod structure;
 mod tests;
 pub(crate) mod variables;
 
-pub(crate) use outline::FileOutline;
+pub(crate) use outline::Outline;
 pub use project::implied_files;
-pub(crate) use run::{ComposeOptions, Overlay, check_compose};
+pub(crate) use project::{Layer, Selection, is_default_name, listed_files};
+pub(crate) use run::{ComposeOptions, check_compose};
 pub use run::{check_compose_file, is_compose_file};

@@ -1,46 +1,121 @@
-//! What shows whether a compose file stands by itself, or changes another.
+//! What a project defines and what it lacks, which decides whether Compose accepts its files alone.
 
-use alloc::collections::BTreeSet;
+use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::String;
 
-use super::project::is_default_name;
-use crate::container::files::{FileCache, split_path};
-use crate::container::yaml::Yaml;
-use crate::deployment::instance::NotRunning;
+use krabka_format_disks::config_finding::Place;
+use krabka_format_formatter::filesystem::clean;
 
-/// The keys of which a service needs one, unless another file has it.
-const TO_RUN: [&str; 4] = ["image", "build", "provider", "extends"];
+use super::consistency::{SECTIONS, used};
+use super::project::Project;
+use crate::container::files::FileCache;
 
-/// The outline of one file, without the files that it names. It is empty if the file does not parse.
-#[derive(Default)]
-pub(crate) struct FileOutline {
-    pub(crate) services: BTreeSet<String>,
-    /// True if Compose takes the file only together with another.
-    pub(crate) is_fragment: bool,
-    /// True if the file gives roles to a node, or may get them from a file that it names.
-    pub(crate) has_own_keys: bool,
-    pub(crate) has_default_name: bool,
+/// An entry of a top-level section, such as a volume.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct EntryName {
+    section: &'static str,
+    name: String,
 }
 
-impl FileOutline {
-    pub(crate) fn of(path: &str, bytes: &[u8]) -> Self {
-        let mut files = FileCache::new(&NotRunning);
-        let Ok(file) = files.add(path, bytes) else {
-            return Self::default();
-        };
-        let mut outline = Self {
-            has_own_keys: file.text.contains("_PROCESS_ROLES"),
-            has_default_name: is_default_name(split_path(path).1),
-            ..Self::default()
-        };
-        for document in files.documents(&file).unwrap_or_default().iter() {
-            for (name, service) in document.get("services").into_iter().flat_map(Yaml::pairs) {
-                let has = |key: &str| service.at(&[key]).is_some();
-                outline.services.insert(name.into());
-                outline.is_fragment |= !TO_RUN.into_iter().any(has);
-                outline.has_own_keys |= has("env_file") || has("extends");
+/// The line at which the definition of a service begins.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct Definition {
+    path: String,
+    line: usize,
+}
+
+impl Definition {
+    fn at(place: &Place) -> Option<Self> {
+        let line = place.in_file()?;
+        Some(Self {
+            path: clean(&line.path),
+            line: line.number,
+        })
+    }
+}
+
+/// The outline of merged files. It is empty for a pipeline, and for files that do not parse.
+#[derive(Default)]
+pub(crate) struct Outline {
+    /// The cleaned paths of the merged and included files.
+    pub(crate) files: BTreeSet<String>,
+    pub(crate) services: BTreeSet<String>,
+    /// The services that may run a node.
+    pub(crate) nodes: BTreeMap<String, Definition>,
+    /// The definitions in other files that the services extend.
+    pub(crate) extended: BTreeSet<Definition>,
+    without_image: BTreeSet<String>,
+    defined: BTreeSet<EntryName>,
+    undefined: BTreeSet<EntryName>,
+}
+
+impl Outline {
+    pub(super) fn of(project: &Project, nodes: &BTreeSet<String>, files: &FileCache<'_>) -> Self {
+        let mut outline = Self::default();
+        for document in &project.documents {
+            let start = Definition::at(&document.yaml.place);
+            outline.files.extend(start.map(|start| start.path));
+        }
+        for (name, service) in &project.services {
+            outline.services.insert(name.clone());
+            if !service.can_run() {
+                outline.without_image.insert(name.clone());
+            }
+            if nodes.contains(name)
+                && let Some(definition) = Definition::at(&service.place)
+            {
+                outline.nodes.insert(name.clone(), definition);
+            }
+            let definitions = service.definitions.iter();
+            let definitions = definitions.filter_map(|own| Definition::at(&own.yaml.place));
+            outline
+                .extended
+                .extend(definitions.filter(|own| !outline.files.contains(&own.path)));
+        }
+        for (_, section) in SECTIONS {
+            let entry = |name: String| EntryName { section, name };
+            let implied = (section == "networks").then_some("default");
+            let defined = project.section(section).into_keys().chain(implied);
+            outline.defined.extend(defined.map(String::from).map(entry));
+            for service in project.services.values() {
+                let names = used(service, section, files).into_keys().map(entry);
+                outline
+                    .undefined
+                    .extend(names.filter(|name| !outline.defined.contains(name)));
             }
         }
         outline
+    }
+
+    /// Returns whether Compose needs no further file.
+    pub(crate) fn is_complete(&self) -> bool {
+        !self.lacks_images() && self.undefined.is_empty()
+    }
+
+    pub(crate) fn lacks_images(&self) -> bool {
+        !self.without_image.is_empty()
+    }
+
+    fn has_image(&self, service: &str) -> bool {
+        self.services.contains(service) && !self.without_image.contains(service)
+    }
+
+    pub(crate) fn supplies_images_of(&self, other: &Self) -> bool {
+        other.without_image.iter().all(|name| self.has_image(name))
+    }
+
+    /// Returns whether this project has everything that `other` lacks.
+    pub(crate) fn completes(&self, other: &Self) -> bool {
+        self.supplies_images_of(other) && other.undefined.is_subset(&self.defined)
+    }
+
+    /// Returns whether this project has anything that `other` lacks.
+    pub(crate) fn contributes_to(&self, other: &Self) -> bool {
+        other.without_image.iter().any(|name| self.has_image(name))
+            || !other.undefined.is_disjoint(&self.defined)
+    }
+
+    pub(crate) fn changes_node_of(&self, other: &Self) -> bool {
+        other.nodes.keys().any(|name| self.services.contains(name))
     }
 }

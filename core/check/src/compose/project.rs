@@ -6,16 +6,17 @@ use alloc::rc::Rc;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_disks::config_finding::ConfigFinding;
+use krabka_format_disks::config_finding::{ConfigFinding, Place};
 use krabka_format_formatter::Code;
 
 use super::env_file::EnvFile;
-use super::service::{ComposeScope, ScopedValue, Service};
+use super::service::{ComposeScope, ScopedValue, Service, path_needs};
 use crate::container::file::File;
 use crate::container::files::{FileCache, resolve, split_path};
 use crate::container::limits::{VALUE_BYTES, check_depth};
 use crate::container::text::{Text, Variables};
 use crate::container::yaml::Yaml;
+use crate::properties::providers::Sources;
 use crate::rule::{Words, declare_rules};
 
 declare_rules! {
@@ -44,6 +45,50 @@ const OVERRIDE_NAMES: [&str; 4] = [
     "docker-compose.override.yaml",
 ];
 
+/// One file of a project. Each changes the files before it.
+#[derive(Clone)]
+pub(crate) struct Layer<'a> {
+    pub(crate) path: String,
+    /// The content, if the file has been read.
+    pub(crate) bytes: Option<&'a [u8]>,
+}
+
+impl<'a> Layer<'a> {
+    pub(crate) fn new(path: &str, bytes: &'a [u8]) -> Self {
+        Self {
+            path: path.into(),
+            bytes: Some(bytes),
+        }
+    }
+
+    pub(super) fn file(&self, files: &mut FileCache<'_>) -> Result<Rc<File>, ConfigFinding> {
+        match self.bytes {
+            Some(bytes) => files.add(&self.path, bytes),
+            None => files.read(&self.path, &Place::file(&*self.path)),
+        }
+    }
+}
+
+/// How the files of a project were selected.
+#[derive(Clone)]
+pub(crate) enum Selection {
+    /// They were found in a directory.
+    Discovered,
+    /// They are paths on the command line.
+    Named,
+    /// `-f` lists them.
+    Flags,
+    /// `COMPOSE_FILE` lists them, for a Compose that runs in `folder`.
+    Variable { folder: String },
+}
+
+impl Selection {
+    /// Returns whether Compose adds no other file.
+    pub(crate) const fn is_exact(&self) -> bool {
+        matches!(self, Self::Flags | Self::Variable { .. })
+    }
+}
+
 /// What Compose would run.
 #[derive(Default)]
 pub(super) struct Project {
@@ -53,28 +98,43 @@ pub(super) struct Project {
     pub(super) has_external_network: bool,
     /// The notes on included files that cannot be read.
     pub(super) notes: Vec<ConfigFinding>,
-    /// True if Compose takes the file if none is named, and `COMPOSE_FILE` names no others.
-    pub(super) is_default: bool,
+    /// True if Compose is known to run these files without any other.
+    pub(super) has_all_files: bool,
     /// The documents of all files but those that are only extended, in the order of their merging.
     pub(super) documents: Vec<ScopedValue>,
 }
 
 impl Project {
-    /// Merges the files as `-f` does. Without overlays, Compose looks for an override file.
+    /// Merges the files as `-f` does. A default file by itself gets its override file.
     pub(super) fn load(
         file: &File,
-        overlays: &[Rc<File>],
+        overlays: &[Layer<'_>],
+        selection: &Selection,
         files: &mut FileCache<'_>,
     ) -> Result<Self, ConfigFinding> {
         let (folder, name) = split_path(&file.path);
-        let dotenv = files.read_implied(&resolve(folder, ".env"), &file.whole())?;
-        let scope = scope_of(folder, dotenv.as_slice(), &ComposeScope::default(), files)?;
+        let mut outer = ComposeScope::default();
+        // The `.env` of the working directory takes precedence over that of the project directory.
+        if let Selection::Variable { folder } = selection {
+            outer = scope_in(folder, &outer, &file.whole(), files)?;
+        }
+        let scope = scope_in(folder, &outer, &file.whole(), files)?;
         let mut project = Self::default();
         project.add(file, &scope, files, 0)?;
         for overlay in overlays {
-            project.add(overlay, &scope, files, 0)?;
+            match overlay.file(files) {
+                Err(note) if note.code() == Code::NotChecked => {
+                    // The missing file may change any service.
+                    for service in project.services.values_mut() {
+                        service.unread_base = Some(note.clone());
+                    }
+                    project.notes.push(note);
+                }
+                file => project.add(&*file?, &scope, files, 0)?,
+            }
         }
-        let has_default_name = is_default_name(name) && overlays.is_empty();
+        let has_default_name =
+            is_default_name(name) && overlays.is_empty() && !selection.is_exact();
         for name in OVERRIDE_NAMES.iter().filter(|_| has_default_name) {
             if let Some(file) = files.read_implied(&resolve(folder, name), &file.whole())? {
                 project.add(&file, &scope, files, 0)?;
@@ -82,7 +142,22 @@ impl Project {
             }
         }
         project.has_external_network = project.shares_a_network(files);
-        project.is_default = has_default_name && scope.variable("COMPOSE_FILE", files).is_none();
+        let list = if selection.is_exact() {
+            None
+        } else {
+            scope.variable("COMPOSE_FILE", files)
+        };
+        if let Some(name) = list
+            .as_ref()
+            .and_then(|list| list.needed_variable("COMPOSE_FILE"))
+        {
+            project
+                .notes
+                .push(ConfigFinding::new(&file.whole(), path_needs(&name)));
+        }
+        // A discovered file that the list has is selected by the variable instead.
+        let is_unlisted = list.is_none() || matches!(selection, Selection::Discovered);
+        project.has_all_files = selection.is_exact() || (is_unlisted && has_default_name);
         Ok(project)
     }
 
@@ -222,7 +297,7 @@ impl Project {
 }
 
 /// Returns whether Compose takes a file of this name if none is named.
-pub(super) fn is_default_name(name: &str) -> bool {
+pub(crate) fn is_default_name(name: &str) -> bool {
     DEFAULT_NAMES.contains(&name)
 }
 
@@ -232,6 +307,51 @@ pub fn implied_files(path: &str) -> Vec<String> {
     let overrides = OVERRIDE_NAMES.into_iter().filter(|_| is_default_name(name));
     let names = overrides.chain([".env"]);
     names.map(|name| resolve(folder, name)).collect()
+}
+
+/// Returns the files that `COMPOSE_FILE` lists for a folder. The variable of the process applies
+/// only to a folder that the user has named, and that of a `.env` to its own folder.
+pub(crate) fn listed_files(
+    folder: &str,
+    is_named: bool,
+    sources: &dyn Sources,
+) -> Option<Vec<String>> {
+    let files = &mut FileCache::new(sources);
+    // The projects of the folder report a `.env` that cannot be read.
+    let scope = scope_in(
+        folder,
+        &ComposeScope::default(),
+        &Place::file(folder),
+        files,
+    )
+    .ok()?;
+    let list = if is_named {
+        scope.variable("COMPOSE_FILE", files)?
+    } else {
+        scope.dotenv_variable("COMPOSE_FILE")?
+    };
+    let separator = scope
+        .variable("COMPOSE_PATH_SEPARATOR", files)
+        .unwrap_or_default();
+    let separator = Some(separator.known()?)
+        .filter(|text| !text.is_empty())
+        .unwrap_or(":");
+    let paths = list
+        .known()?
+        .split(separator)
+        .filter(|path| !path.is_empty());
+    Some(paths.map(|path| resolve(folder, path)).collect())
+}
+
+/// Returns the scope with the `.env` of a folder.
+fn scope_in(
+    folder: &str,
+    outer: &ComposeScope,
+    implied_by: &Place,
+    files: &mut FileCache<'_>,
+) -> Result<ComposeScope, ConfigFinding> {
+    let dotenv = files.read_implied(&resolve(folder, ".env"), implied_by)?;
+    scope_of(folder, dotenv.as_slice(), outer, files)
 }
 
 /// Returns the scope of a project. The variables of an including project count before its own.

@@ -7,6 +7,7 @@ use krabka_format_formatter::diagnostics::Problem;
 use krabka_format_formatter::voters::reach::{is_loopback, is_own_machine};
 
 use super::placement::{Networks, Published};
+use crate::container::files::FileCache;
 use crate::deployment::advertised::{clients_may_fail, not_advertised};
 use crate::deployment::member::Member;
 use crate::deployment::network::{HostTarget, Network as _};
@@ -78,6 +79,7 @@ pub(super) fn judge(
     member: &Member,
     members: &[Member],
     networks: &Networks,
+    files: &FileCache<'_>,
 ) -> Option<ConfigFinding> {
     let attached = networks.service(member.placement.number)?;
     let published = attached.published.as_deref()?;
@@ -85,10 +87,23 @@ pub(super) fn judge(
         return None;
     }
     let listeners = member.config().listeners.of_broker();
-    let problems = listeners
-        .filter_map(|listener| leads_astray(member, members, listener, published, networks));
-    if let Some(gravest) = problems.min_by_key(|problem| problem.severity().is_note()) {
-        return Some(member.node.finding(ADVERTISED, gravest));
+    let findings = listeners.filter_map(|listener| {
+        let problem = leads_astray(member, members, listener, published, networks)?;
+        let found = member.node.finding(ADVERTISED, problem.clone());
+        // If an overlay publishes the port, the line of the overlay is the one to correct.
+        let of_overlay = published.iter().find(|port| {
+            let is_involved = port.on_host == Some(listener.port)
+                || Some(port.target) == member.bound_port(&listener.name);
+            is_involved && files.position(&port.place) > files.position(found.place())
+        });
+        let Some(port) = of_overlay else {
+            return Some(found);
+        };
+        let place = port.place.clone().in_service(member.node.service.as_ref());
+        Some(ConfigFinding::new(&place, problem).against(found.place().clone()))
+    });
+    if let Some(gravest) = findings.min_by_key(|found| found.severity().is_note()) {
+        return Some(gravest);
     }
     if let Some(problem) = serves_no_client_of_the_machine(member, published, networks) {
         return Some(member.node.finding(ADVERTISED, problem));

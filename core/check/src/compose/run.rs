@@ -10,9 +10,10 @@ use krabka_format_disks::config_finding::ConfigFinding;
 use super::clients::Clients;
 use super::health::{self, Waiting};
 use super::init::Formats;
+use super::outline::Outline;
 use super::pipelines::{self, Job};
 use super::placement::Networks;
-use super::project::Project;
+use super::project::{Layer, Project, Selection};
 use super::recognition::{self, InProject};
 use super::service::{ScopedValue, Service};
 use super::{consistency, host_ports, mounts, published, structure};
@@ -67,17 +68,19 @@ pub fn check_compose_file(
     sources: &dyn Sources,
 ) -> Checked {
     let outside = &OutsideNames::default();
+    let options = ComposeOptions {
+        dialect,
+        outside,
+        formatter: None,
+        needs_outline: false,
+    };
     check_compose(
-        path,
-        bytes,
-        &[],
-        ComposeOptions {
-            dialect,
-            outside,
-            formatter: None,
-        },
+        &[Layer::new(path, bytes)],
+        &Selection::Named,
+        options,
         sources,
     )
+    .checked
 }
 
 /// What the user has given beside the file.
@@ -88,51 +91,67 @@ pub(crate) struct ComposeOptions<'a> {
     pub(crate) outside: &'a OutsideNames,
     /// Without it, a service that runs this program is a gap.
     pub(crate) formatter: Option<&'a dyn Formatter>,
+    /// False if there is no other file to combine a project with.
+    pub(crate) needs_outline: bool,
 }
 
-/// A file that changes those before it, as a further `-f` does.
-pub(crate) struct Overlay<'a> {
-    pub(crate) path: &'a str,
-    pub(crate) bytes: &'a [u8],
+pub(crate) struct ComposeResult {
+    pub(crate) checked: Checked,
+    pub(crate) outline: Outline,
 }
 
 pub(crate) fn check_compose(
-    path: &str,
-    bytes: &[u8],
-    overlays: &[Overlay<'_>],
+    layers: &[Layer<'_>],
+    selection: &Selection,
     options: ComposeOptions<'_>,
     sources: &dyn Sources,
-) -> Checked {
-    check(path, bytes, overlays, options, &mut FileCache::new(sources)).unwrap_or_else(|found| {
+) -> ComposeResult {
+    let mut outline = Outline::default();
+    let files = &mut FileCache::new(sources);
+    let checked = check(layers, selection, options, files, &mut outline).unwrap_or_else(|found| {
         let mut cluster = Cluster::default();
         cluster.add_found(&found);
         finish(cluster)
-    })
+    });
+    ComposeResult { checked, outline }
 }
 
+/// Sets `outline` if the files can be merged, even if Compose refuses the result.
 fn check(
-    path: &str,
-    bytes: &[u8],
-    overlays: &[Overlay<'_>],
+    layers: &[Layer<'_>],
+    selection: &Selection,
     options: ComposeOptions<'_>,
     files: &mut FileCache<'_>,
+    outline: &mut Outline,
 ) -> Result<Checked, ConfigFinding> {
-    let file = files.add(path, bytes)?;
+    let [base, overlays @ ..] = layers else {
+        return Ok(Checked::with(0, Vec::new()));
+    };
+    let name = split_path(&base.path).1;
+    let file = base.file(files)?;
     let documents = files.documents(&file)?;
-    let jobs = (documents.first()).and_then(|first| pipelines::jobs(first, split_path(path).1));
-    if let Some(jobs) = jobs {
+    if let Some(jobs) = documents
+        .first()
+        .and_then(|first| pipelines::jobs(first, name))
+    {
         return check_jobs(&jobs, &file, options, files);
     }
-    let overlays = overlays
-        .iter()
-        .map(|overlay| files.add(overlay.path, overlay.bytes));
-    let overlays = overlays.collect::<Result<Vec<_>, _>>()?;
-    let project = Project::load(&file, &overlays, files)?;
-    let refusals = refusals(&project, split_path(path).1, files)?;
-    if split_path(path).1.contains(".override.") {
+    let project = Project::load(&file, overlays, selection, files)?;
+    let reader = refusals(&project, name, files)
+        .and_then(|refusals| read(&project, &refusals, options, files));
+    if options.needs_outline {
+        let none = BTreeSet::new();
+        *outline = Outline::of(
+            &project,
+            reader.as_ref().map_or(&none, |reader| &reader.nodes),
+            files,
+        );
+    }
+    let mut reader = reader?;
+    // A hook passes a changed override file without its base.
+    if matches!(selection, Selection::Named) && overlays.is_empty() && name.contains(".override.") {
         return Err(ConfigFinding::new(&file.whole(), override_file()).without_node());
     }
-    let mut reader = read(&project, &refusals, options, files)?;
     if reader.nodes.is_empty() {
         reader.deployment.add_unread(&no_node(&file));
     }
@@ -232,7 +251,7 @@ fn of_ports(
 ) -> Vec<ConfigFinding> {
     let mut found = Vec::new();
     for member in members {
-        let of_machine = published::judge(member, members, networks);
+        let of_machine = published::judge(member, members, networks, files);
         let both = of_machine
             .into_iter()
             .chain(clients.judge(member, networks));
@@ -261,7 +280,7 @@ fn refusals(
     if !is_part {
         // A file of another name is often one of several behind `-f`.
         let mut services = project.services.values();
-        let is_whole = project.is_default && services.all(|own| own.unread_base.is_none());
+        let is_whole = project.has_all_files && services.all(|own| own.unread_base.is_none());
         found.append(&mut consistency::check(project, is_whole, files));
     }
     Ok(found)

@@ -16,7 +16,7 @@ use crate::container::yaml::Yaml;
 use crate::rule::declare_rules;
 
 declare_rules! {
-    fn path_needs(variable: &str) {
+    pub(super) fn path_needs(variable: &str) {
         name: "compose/path-needs",
         code: NotChecked,
         severity: Note,
@@ -59,9 +59,17 @@ impl ComposeScope {
 
     /// Returns a variable of the environment, or else of a `.env`.
     pub(super) fn variable(&self, name: &str, files: &FileCache<'_>) -> Option<Text> {
-        let of_dotenv = || self.dotenvs.iter().find_map(|dotenv| dotenv.get(name));
+        // The hidden value would take precedence over `.env` and over a default.
+        if files.sources.is_withheld(name) {
+            return Some(Text::unset(name));
+        }
         let of_process = files.sources.variable(name).map(Text::of);
-        of_process.or_else(|| Some(of_dotenv()?.value.clone()))
+        of_process.or_else(|| self.dotenv_variable(name))
+    }
+
+    pub(super) fn dotenv_variable(&self, name: &str) -> Option<Text> {
+        let assigned = self.dotenvs.iter().find_map(|dotenv| dotenv.get(name))?;
+        Some(assigned.value.clone())
     }
 
     pub(super) fn resolve(&self, path: &str) -> String {

@@ -21,6 +21,8 @@ pub const MOST_FILE_BYTES: usize = 64 << 20;
 pub struct Request {
     /// The files and directories. `-` is standard input.
     pub paths: Vec<String>,
+    /// The compose files of one project, in the order of Compose's `-f`.
+    pub compose_files: Vec<String>,
     /// True if each `server.properties` is checked by itself.
     pub is_each_alone: bool,
     /// True if a gap is no success, nor a note that something does not work.
@@ -49,7 +51,9 @@ pub enum Program {
 impl Request {
     /// Returns whether `krabka-format` was given one path. If its file has flags, no finding names it.
     pub(crate) fn has_one_path(&self) -> bool {
-        self.program == Program::KrabkaFormat && self.paths.len() == 1
+        self.program == Program::KrabkaFormat
+            && self.paths.len() == 1
+            && self.compose_files.is_empty()
     }
 
     /// Returns the kind of a named file that shows none.

@@ -45,6 +45,12 @@ pub trait Sources {
     /// Returns the value of an environment variable.
     fn variable(&self, name: &str) -> Option<String>;
 
+    /// Returns whether a variable is set although its value is hidden, as in the sandbox.
+    #[doc(hidden)]
+    fn is_withheld(&self, _name: &str) -> bool {
+        false
+    }
+
     /// Returns the bytes of a file, or the reason why they cannot be read.
     fn file(&self, path: &str) -> Result<Vec<u8>, Fault>;
 }

@@ -1,6 +1,7 @@
 //! What the core's check gets from a form.
 
 use std::cell::RefCell;
+use std::collections::BTreeSet;
 
 use krabka_format_check::cluster::CheckedNode;
 use krabka_format_check::deployment::format::Formatter;
@@ -13,6 +14,7 @@ use zeroize::Zeroizing;
 
 use super::flags;
 use crate::commands::configuration::Call;
+use crate::commands::shared::WITHHELD_VARIABLES;
 use crate::form::MOST_INPUT_BYTES;
 use crate::render::SourceFiles;
 
@@ -20,12 +22,20 @@ pub(super) struct CheckInputs<'a, 'c> {
     call: &'a Call<'c>,
     /// The named files, for a terminal. A pipe cannot be read again.
     sources: RefCell<SourceFiles>,
+    /// The variables that the host of the sandbox has, but does not share.
+    withheld: BTreeSet<String>,
 }
 
 impl<'a, 'c> CheckInputs<'a, 'c> {
     pub(super) fn new(call: &'a Call<'c>) -> Self {
         let sources = RefCell::default();
-        Self { call, sources }
+        let names = call.variable(WITHHELD_VARIABLES).unwrap_or_default();
+        let withheld = names.split_whitespace().map(String::from).collect();
+        Self {
+            call,
+            sources,
+            withheld,
+        }
     }
 
     /// Reads a file that the user has not named. A pipe or a device might never end.
@@ -82,6 +92,10 @@ impl Inputs for CheckInputs<'_, '_> {
 impl Sources for CheckInputs<'_, '_> {
     fn variable(&self, name: &str) -> Option<String> {
         self.call.variable(name)
+    }
+
+    fn is_withheld(&self, name: &str) -> bool {
+        self.withheld.contains(name)
     }
 
     fn file(&self, path: &str) -> Result<Vec<u8>, Fault> {

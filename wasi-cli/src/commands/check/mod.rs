@@ -4,6 +4,7 @@ mod flags;
 mod inputs;
 
 use clap::Parser;
+use clap::builder::ArgPredicate;
 use krabka_format_check::cluster::OutsideName;
 use krabka_format_check::command;
 use krabka_format_check::discovery::{MOST_FILE_BYTES, Program, Request, Selector};
@@ -39,10 +40,15 @@ pub struct CheckInvocation {
     /// A directory, a server.properties, a compose file, Kubernetes manifests, a file with the flags
     /// of one node per line, or - for standard input
     #[arg(value_name = "FILE", default_value = ".")]
+    #[arg(default_value_if("compose_files", ArgPredicate::IsPresent, ""))]
     pub file: String,
 
     #[arg(value_name = "FILE", hide = true)]
     more_files: Vec<String>,
+
+    /// Merge these compose files in this order, as docker compose -f does; repeatable
+    #[arg(short = 'f', long = "file", value_name = "FILE")]
+    compose_files: Vec<String>,
 
     /// The version of Apache Kafka whose rules apply, unless an image names one [default: that of
     /// `KAFKA_HOME` or `KAFKA_VERSION`, otherwise the latest]
@@ -101,7 +107,7 @@ continues on the next line. Files of credentials are not read.
 Examples:
   krabka-format check --strict .
   krabka-format check --kafka-version 4.3.1 node-*.properties
-  krabka-format check compose.yaml
+  krabka-format check -f compose.yaml -f compose.prod.yaml
   helm template CHART | krabka-format check --strict -
 
 A file of flags, for two nodes:
@@ -125,7 +131,11 @@ impl CheckInvocation {
 
     fn paths(&self) -> Vec<String> {
         let paths = [&self.file].into_iter().chain(&self.more_files);
-        paths.cloned().collect()
+        // With `-f`, the default path is empty.
+        paths
+            .filter(|path| !path.is_empty() || self.compose_files.is_empty())
+            .cloned()
+            .collect()
     }
 
     /// Reads what the guest of the sandbox gets, or prints why standard input cannot be read.
@@ -134,7 +144,8 @@ impl CheckInvocation {
     /// The exit code of the run.
     #[doc(hidden)]
     pub fn shared(&self, form: &dyn Form, console: &mut dyn Console) -> Result<Shared, ExitCode> {
-        let shared = Shared::for_check(&self.paths(), &self.program, form);
+        let paths = [self.paths(), self.compose_files.clone()].concat();
+        let shared = Shared::for_check(&paths, &self.program, form);
         shared.map_err(|fault| refuse_unread("-", fault, self.json, console))
     }
 }
@@ -153,6 +164,7 @@ pub(crate) fn run(
 ) -> ExitCode {
     let mut request = Request::default();
     request.paths = invocation.paths();
+    request.compose_files.clone_from(&invocation.compose_files);
     request.is_each_alone = invocation.each;
     request.is_strict = invocation.strict;
     request.ignored.clone_from(&invocation.ignore);

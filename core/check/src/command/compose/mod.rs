@@ -1,0 +1,8 @@
+//! Combines compose files into projects, as Compose does.
+
+pub(crate) mod overlays;
+pub(crate) mod project;
+mod run;
+mod selected;
+
+pub(super) use run::check;

@@ -1,0 +1,165 @@
+//! Finds the base of a file that Compose does not accept alone.
+
+use alloc::collections::BTreeSet;
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use krabka_format_disks::config_finding::{ConfigFinding, Place};
+use krabka_format_formatter::diagnostics::Detail;
+use krabka_format_formatter::shown::Shown;
+
+use super::project::{CheckedProject, Checker, add_finding};
+use crate::compose::{Layer, Selection};
+use crate::discovery::unread::alone;
+use crate::report::result::Finding;
+use crate::rule::declare_rules;
+
+declare_rules! {
+    fn base_ambiguous(arguments: Detail<'_>) {
+        name: "compose/base-ambiguous",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: Compose does not accept this file alone, and it has several \
+            possible bases.",
+        help: "Run check with {arguments}.",
+    }
+}
+
+/// The maximum number of bases that are tried and listed for one overlay.
+const MAX_BASES: usize = 8;
+
+/// Returns the projects that supply the most of what `overlay` lacks: everything, or else each
+/// image, or else the image of a node.
+pub(super) fn possible_bases<'p, 'a>(
+    overlay: &CheckedProject<'a>,
+    candidates: &[&'p CheckedProject<'a>],
+) -> Vec<&'p CheckedProject<'a>> {
+    let own = &overlay.outline;
+    let mut complete = Vec::new();
+    let mut with_images = Vec::new();
+    let mut partial = Vec::new();
+    for &base in candidates {
+        let other = &base.outline;
+        // Two files that complete each other have no order, unless their names give one.
+        if !other.contributes_to(own) || !(other.is_complete() || base.precedes(overlay)) {
+            continue;
+        }
+        if other.completes(own) && own.completes(other) {
+            complete.push(base);
+        } else if own.lacks_images() && other.supplies_images_of(own) {
+            with_images.push(base);
+        } else if own.lacks_images() && own.changes_node_of(other) {
+            partial.push(base);
+        }
+    }
+    let mut ranked = [complete, with_images, partial].into_iter();
+    ranked.find(|bases| !bases.is_empty()).unwrap_or_default()
+}
+
+/// Checks an overlay with its bases. Returns `None` if the overlay changes nothing for any node.
+pub(super) fn check<'a>(
+    overlay: &CheckedProject<'a>,
+    bases: &[&CheckedProject<'a>],
+    checker: &Checker<'_>,
+) -> Option<CheckedProject<'a>> {
+    let mut is_relevant = matches!(overlay.selection, Selection::Named)
+        || bases
+            .iter()
+            .any(|base| overlay.outline.changes_node_of(&base.outline));
+    let mut combinations = Vec::new();
+    for base in bases.iter().take(MAX_BASES) {
+        let mut combined = combine(base, overlay, checker);
+        is_relevant |= overlay.outline.changes_node_of(&combined.outline);
+        let of_base: BTreeSet<_> = base.checked.findings.iter().map(FindingKey::of).collect();
+        for finding in &mut combined.checked.findings {
+            if of_base.contains(&FindingKey::of(finding)) {
+                continue;
+            }
+            is_relevant = true;
+            // The line is sound without the overlay, so the reader needs the name of the overlay.
+            if finding.counts() && finding.file.as_deref() != Some(overlay.path()) {
+                finding.message = format!("{} (With {}.)", finding.message, Shown(overlay.path()));
+            }
+        }
+        combinations.push(combined);
+    }
+    if !is_relevant || !combinations.iter().any(CheckedProject::is_reported) {
+        return None;
+    }
+    if bases.len() == 1 {
+        return combinations.pop();
+    }
+    ambiguous(overlay, combinations, bases.len() <= MAX_BASES)
+}
+
+fn combine<'a>(
+    base: &CheckedProject<'a>,
+    overlay: &CheckedProject<'a>,
+    checker: &Checker<'_>,
+) -> CheckedProject<'a> {
+    // A main file may leave its images to the files that follow it.
+    let is_reversed = overlay.precedes(base) && overlay.folder() == base.folder();
+    let order = if is_reversed {
+        [overlay, base]
+    } else {
+        [base, overlay]
+    };
+    let layers = order.into_iter().flat_map(|project| project.layers.clone());
+    checker.check(
+        layers.collect(),
+        overlay.selection.clone(),
+        overlay.position,
+    )
+}
+
+/// Returns the gap, and those errors of the overlay that no choice of a base avoids.
+fn ambiguous<'a>(
+    overlay: &CheckedProject<'a>,
+    mut combinations: Vec<CheckedProject<'a>>,
+    has_tried_all: bool,
+) -> Option<CheckedProject<'a>> {
+    let choices: Vec<String> = combinations.iter().map(|own| flags(&own.layers)).collect();
+    let problem = base_ambiguous(&choices.join(" or "));
+    let mut checked = alone(&ConfigFinding::new(&Place::file(overlay.path()), problem));
+    let mut project = combinations.pop()?;
+    let mut errors = project.checked.findings;
+    errors.retain(|found| {
+        has_tried_all && found.counts() && found.file.as_deref() == Some(overlay.path())
+    });
+    for other in combinations {
+        let keys: BTreeSet<_> = other.checked.findings.iter().map(FindingKey::of).collect();
+        errors.retain(|found| keys.contains(&FindingKey::of(found)));
+        project.read.extend(other.read);
+    }
+    for error in errors {
+        add_finding(&mut checked, error);
+    }
+    project.checked = checked;
+    project.layers.clone_from(&overlay.layers);
+    Some(project)
+}
+
+fn flags(layers: &[Layer<'_>]) -> String {
+    let words = layers.iter().flat_map(|layer| ["-f", &layer.path]);
+    // Only a zero byte cannot be quoted, and no path has one.
+    shlex::try_join(words).unwrap_or_default()
+}
+
+/// What identifies a finding across combinations.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct FindingKey {
+    file: Option<String>,
+    line: usize,
+    rule: Option<String>,
+}
+
+impl FindingKey {
+    fn of(finding: &Finding) -> Self {
+        Self {
+            file: finding.file.clone(),
+            line: finding.line,
+            rule: finding.rule.clone(),
+        }
+    }
+}

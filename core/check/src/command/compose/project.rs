@@ -1,0 +1,170 @@
+//! The check of one combination of compose files, with a record of what the check has read.
+
+use alloc::collections::BTreeSet;
+use alloc::string::String;
+use alloc::vec::Vec;
+use core::cell::{Cell, RefCell};
+
+use krabka_format_disks::config_finding::{ConfigFinding, Place};
+use krabka_format_formatter::filesystem::{Fault, clean};
+
+use crate::compose::{ComposeOptions, Layer, Outline, Selection, check_compose, is_default_name};
+use crate::container::files::split_path;
+use crate::discovery::input::InputResult;
+use crate::discovery::marks::{mentions_kafka, searchable};
+use crate::properties::providers::Sources;
+use crate::report::result::{Checked, Finding};
+use crate::rule::declare_rules;
+
+declare_rules! {
+    fn variable_withheld(name: &str) {
+        name: "compose/variable-withheld",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: {name} is set in the environment, but the sandbox hides its value.",
+        help: "Unset the variable and put its value into .env, or leave out --sandbox.",
+    }
+}
+
+/// What all projects of a run share.
+pub(super) struct Checker<'a> {
+    pub(super) options: ComposeOptions<'a>,
+    pub(super) sources: &'a dyn Sources,
+}
+
+pub(super) struct CheckedProject<'a> {
+    pub(super) layers: Vec<Layer<'a>>,
+    pub(super) selection: Selection,
+    /// The position of the result in the output.
+    pub(super) position: usize,
+    pub(super) checked: Checked,
+    pub(super) outline: Outline,
+    /// The further files that the layers name.
+    pub(super) read: BTreeSet<String>,
+    has_read_of_kafka: bool,
+}
+
+impl Checker<'_> {
+    pub(super) fn check<'a>(
+        &self,
+        layers: Vec<Layer<'a>>,
+        selection: Selection,
+        position: usize,
+    ) -> CheckedProject<'a> {
+        let recorder = Recorder {
+            sources: self.sources,
+            read: RefCell::default(),
+            withheld: RefCell::default(),
+            has_read_of_kafka: Cell::new(false),
+        };
+        let result = check_compose(&layers, &selection, self.options, &recorder);
+        let mut project = CheckedProject {
+            layers,
+            selection,
+            position,
+            checked: result.checked,
+            outline: result.outline,
+            read: recorder.read.into_inner(),
+            has_read_of_kafka: recorder.has_read_of_kafka.get(),
+        };
+        if !project.checked.is_without_node() {
+            for name in recorder.withheld.into_inner() {
+                let gap =
+                    ConfigFinding::new(&Place::file(project.path()), variable_withheld(&name));
+                add_finding(&mut project.checked, Finding::of_configuration(&gap));
+            }
+        }
+        project
+    }
+}
+
+/// Adds a finding that concerns each cluster of a result.
+pub(super) fn add_finding(checked: &mut Checked, finding: Finding) {
+    for cluster in &mut checked.clusters {
+        cluster.findings.push(checked.findings.len());
+    }
+    checked.findings.push(finding);
+    checked.judge();
+}
+
+impl CheckedProject<'_> {
+    /// Returns the path of the first file, whose directory is the project directory.
+    pub(super) fn path(&self) -> &str {
+        self.layers.first().map_or("-", |layer| &layer.path)
+    }
+
+    pub(super) fn folder(&self) -> String {
+        clean(split_path(self.path()).0)
+    }
+
+    pub(super) fn has_default_name(&self) -> bool {
+        is_default_name(split_path(self.path()).1)
+    }
+
+    /// Returns whether the names put this file first, as `kafka.yaml` before `kafka.prod.yaml`.
+    pub(super) fn precedes(&self, other: &Self) -> bool {
+        let stem = self
+            .path()
+            .rsplit_once('.')
+            .map_or(self.path(), |(stem, _)| stem);
+        let suffix = other
+            .path()
+            .rsplit_once('.')
+            .and_then(|(other, _)| other.strip_prefix(stem));
+        suffix.is_some_and(|suffix| suffix.starts_with(['.', '-', '_']))
+            || (self.has_default_name() && !other.has_default_name())
+    }
+
+    /// Returns false for discovered files that have nothing to do with Kafka.
+    pub(super) fn is_reported(&self) -> bool {
+        if matches!(self.selection, Selection::Named | Selection::Flags) {
+            return true;
+        }
+        let mut contents = self.layers.iter().filter_map(|layer| layer.bytes);
+        !self.checked.is_without_node()
+            && (self.checked.has_looked()
+                || self.has_read_of_kafka
+                || contents.any(|bytes| mentions_kafka(&searchable(bytes))))
+    }
+
+    pub(super) fn result(&self) -> InputResult {
+        let paths: Vec<&str> = self.layers.iter().map(|layer| &*layer.path).collect();
+        let mut checked = self.checked.clone();
+        checked.name_clusters(&paths.join(" + "));
+        InputResult {
+            position: self.position,
+            checked,
+        }
+    }
+}
+
+/// Records the files that a project reads, and the variables that it cannot see.
+struct Recorder<'a> {
+    sources: &'a dyn Sources,
+    read: RefCell<BTreeSet<String>>,
+    withheld: RefCell<BTreeSet<String>>,
+    has_read_of_kafka: Cell<bool>,
+}
+
+impl Sources for Recorder<'_> {
+    fn variable(&self, name: &str) -> Option<String> {
+        self.sources.variable(name)
+    }
+
+    fn is_withheld(&self, name: &str) -> bool {
+        let is_withheld = self.sources.is_withheld(name);
+        if is_withheld {
+            self.withheld.borrow_mut().insert(name.into());
+        }
+        is_withheld
+    }
+
+    fn file(&self, path: &str) -> Result<Vec<u8>, Fault> {
+        let bytes = self.sources.file(path)?;
+        self.read.borrow_mut().insert(clean(path));
+        if mentions_kafka(&searchable(&bytes)) {
+            self.has_read_of_kafka.set(true);
+        }
+        Ok(bytes)
+    }
+}

@@ -1,0 +1,182 @@
+//! Checks each compose file of a run, alone or as a part of a project.
+
+use alloc::collections::{BTreeMap, BTreeSet};
+use alloc::string::{String, ToString as _};
+use alloc::vec::Vec;
+
+use krabka_format_disks::config_finding::ConfigFinding;
+use krabka_format_formatter::filesystem::{Fault, clean};
+use zeroize::Zeroizing;
+
+use super::project::{CheckedProject, Checker};
+use super::{overlays, selected};
+use crate::compose::{ComposeOptions, Layer, Selection};
+use crate::discovery::input::{Input, InputResult};
+use crate::discovery::request::{Inputs, Request};
+use crate::discovery::unread::alone;
+
+/// The results of all projects.
+#[derive(Default)]
+pub(crate) struct Projects {
+    pub(crate) parts: Vec<InputResult>,
+    /// The files that a project with nodes has read, such as a mounted `server.properties`.
+    pub(crate) read: BTreeSet<String>,
+}
+
+impl Projects {
+    fn add(&mut self, project: &CheckedProject<'_>) {
+        self.parts.push(project.result());
+        if !project.checked.is_without_node() {
+            self.read.extend(project.read.iter().cloned());
+        }
+    }
+}
+
+pub(crate) fn check(
+    files: &[Input],
+    request: &Request,
+    options: ComposeOptions<'_>,
+    inputs: &dyn Inputs,
+) -> Projects {
+    let checker = Checker {
+        options,
+        sources: inputs,
+    };
+    let mut results = Projects::default();
+    let contents = read_all(&request.compose_files, inputs).unwrap_or_else(|unreadable| {
+        results.parts.push(InputResult {
+            position: 0,
+            checked: alone(&unreadable),
+        });
+        Vec::new()
+    });
+    let mut projects = selected::by_variable(files, &request.paths, &checker);
+    if !contents.is_empty() {
+        let layers = request.compose_files.iter().zip(&contents);
+        let layers = layers.map(|(path, bytes)| Layer::new(path, bytes));
+        projects.push(checker.check(layers.collect(), Selection::Flags, 0));
+    }
+    let layers = projects.iter().flat_map(|project| &project.layers);
+    let listed: BTreeSet<String> = layers.map(|layer| clean(&layer.path)).collect();
+    let check_alone = |file| check_alone(file, &checker);
+    let others = files
+        .iter()
+        .filter(|file| !listed.contains(&clean(&file.path)));
+    projects.extend(selected::by_order(
+        others.map(check_alone).collect(),
+        &checker,
+    ));
+    add_with_bases(&top_level(&projects), &checker, &mut results);
+    results
+}
+
+fn read_all(
+    paths: &[String],
+    inputs: &dyn Inputs,
+) -> Result<Vec<Zeroizing<Vec<u8>>>, ConfigFinding> {
+    let read = |path: &String| {
+        let unreadable = |fault: Fault| {
+            ConfigFinding::unreadable(path, fault.code(), &fault.at(path).to_string())
+        };
+        inputs
+            .named_file(path)
+            .map(Zeroizing::new)
+            .map_err(unreadable)
+    };
+    paths.iter().map(read).collect()
+}
+
+fn check_alone<'a>(file: &'a Input, checker: &Checker<'_>) -> CheckedProject<'a> {
+    let selection = if file.is_named {
+        Selection::Named
+    } else {
+        Selection::Discovered
+    };
+    checker.check(
+        Vec::from([Layer::new(&file.path, &file.bytes)]),
+        selection,
+        file.position,
+    )
+}
+
+/// Leaves out the files that Compose reads as a part of another project: an override file, an
+/// included file, and a file whose nodes are all templates for `extends`.
+fn top_level<'p, 'a>(projects: &'p [CheckedProject<'a>]) -> Vec<&'p CheckedProject<'a>> {
+    let mut readers = BTreeMap::<&str, Vec<&CheckedProject<'_>>>::new();
+    for project in projects.iter().filter(|own| !own.checked.is_without_node()) {
+        for path in &project.read {
+            readers.entry(path).or_default().push(project);
+        }
+    }
+    let is_part = |project: &CheckedProject<'_>| {
+        let own = &project.outline;
+        // Of files that read each other, none is the part.
+        let readers = readers.get(&*clean(project.path())).into_iter().flatten();
+        let readers = readers.filter(|reader| !project.read.contains(&clean(reader.path())));
+        // A reader without an outline was refused, so nothing shows how it completes the file.
+        let is_merged = readers.clone().any(|reader| {
+            own.files.is_subset(&reader.outline.files)
+                || (reader.outline.files.is_empty() && !project.has_default_name())
+        });
+        let is_extended = |node| {
+            readers
+                .clone()
+                .any(|reader| reader.outline.extended.contains(node))
+        };
+        let is_template = readers.clone().next().is_some()
+            && !project.has_default_name()
+            && own.nodes.values().all(is_extended);
+        !project.selection.is_exact() && (is_merged || is_template)
+    };
+    projects
+        .iter()
+        .filter(|project| !is_part(project))
+        .collect()
+}
+
+/// Adds the result of each project, with a base if Compose does not accept the project alone.
+fn add_with_bases(projects: &[&CheckedProject<'_>], checker: &Checker<'_>, results: &mut Projects) {
+    let mut by_folder = BTreeMap::<String, Vec<&CheckedProject<'_>>>::new();
+    for project in projects {
+        by_folder.entry(project.folder()).or_default().push(project);
+    }
+    let mut standalone = Vec::new();
+    let mut completed = BTreeSet::new();
+    for project in projects {
+        let folders = selected::ancestors(project.path()).take(folders_to_search(project));
+        let bases = folders
+            .filter_map(|folder| by_folder.get(&folder))
+            .map(|candidates| overlays::possible_bases(project, candidates))
+            .find(|bases| !bases.is_empty());
+        let Some(bases) = bases else {
+            standalone.push(project);
+            continue;
+        };
+        if let Some(combined) = overlays::check(project, &bases, checker) {
+            if let [base] = *bases
+                && base.outline.lacks_images()
+                && combined.outline.is_complete()
+            {
+                completed.insert(base.path());
+            }
+            results.add(&combined);
+        }
+    }
+    for project in standalone {
+        if project.is_reported() && !completed.contains(project.path()) {
+            results.add(project);
+        }
+    }
+}
+
+/// Returns in how many folders, from its own upwards, a project may have a base.
+fn folders_to_search(project: &CheckedProject<'_>) -> usize {
+    if project.selection.is_exact() || project.outline.is_complete() {
+        0
+    } else if project.outline.lacks_images() {
+        usize::MAX
+    } else {
+        // Compose runs a default file alone, so an undefined name is an error whatever lies beside it.
+        usize::from(!project.has_default_name())
+    }
+}
