@@ -23,6 +23,7 @@ use core::mem;
 use krabka_format_disks::config_finding::{ConfigFinding, History};
 
 use crate::cluster::outside::OutsideNames;
+use crate::properties::fragment;
 use crate::properties::review::Review;
 use crate::properties::server_properties::ServerProperties;
 use crate::properties::surroundings::Surroundings;
@@ -56,6 +57,14 @@ impl Cluster {
             }
             Err(refused) => self.report.add(&refused),
         }
+    }
+
+    /// Adds a file that was found in a directory, and so may have only some keys of its node.
+    pub(crate) fn add_discovered_file(&mut self, path: &str, mut file: ServerProperties<'_>) {
+        self.files = self.files.saturating_add(1);
+        self.report.name_file(path);
+        let node = self.add_review(None, fragment::review(&mut file), Surroundings::default());
+        self.nodes.extend(node);
     }
 
     /// Compares the files. The findings are in the order of the files and their lines.

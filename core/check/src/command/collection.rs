@@ -15,9 +15,10 @@ use super::manifests::ManifestFiles;
 use crate::container::files::split_path;
 use crate::discovery::NameIndex;
 use crate::discovery::comments::Comments;
+use crate::discovery::evidence::{configures_node, has_server_image, runs_client_tool};
 use crate::discovery::file_kind::{FileKind, is_named_compose, is_named_yaml};
 use crate::discovery::input::{Input, InputResult};
-use crate::discovery::marks::{ShortHash, has, has_marks_of_a_node, searchable};
+use crate::discovery::marks::{ShortHash, has, searchable};
 use crate::discovery::patterns::Patterns;
 use crate::discovery::request::{Inputs, MOST_FILE_BYTES, Request};
 use crate::discovery::unread::{Unread, alone};
@@ -44,6 +45,8 @@ pub(super) struct Collection {
     pub(super) comments: BTreeMap<String, Comments>,
     /// False if all files have flags.
     pub(super) has_configuration: bool,
+    /// The number of paths that a `.gitignore` excluded.
+    pub(super) gitignored_paths: usize,
 }
 
 impl Collection {
@@ -145,13 +148,15 @@ impl Collector<'_> {
             charts,
             gaps,
             has_any,
+            gitignored_paths,
         } = found;
-        if !has_any && gaps.is_empty() {
+        self.all.gitignored_paths = self.all.gitignored_paths.saturating_add(gitignored_paths);
+        if !has_any && gaps.is_empty() && gitignored_paths == 0 {
             return Err(fault);
         }
         self.all.has_configuration = true;
         for chart in charts {
-            if chart.path == path || self.may_install_kafka(&chart) {
+            if (chart.path == path && files.is_empty()) || self.may_install_kafka(&chart) {
                 self.add_gap(&Unread::Chart.gap(&chart.path));
             }
         }
@@ -171,11 +176,20 @@ impl Collector<'_> {
 
     /// The chart of a client mentions Kafka too.
     fn may_install_kafka(&self, chart: &Chart) -> bool {
-        chart.files.iter().any(|path| {
-            let bytes = self.inputs.found_file(path).map(Zeroizing::new);
-            let is_of_node = |bytes: Zeroizing<Vec<u8>>| has_marks_of_a_node(&searchable(&bytes));
-            split_path(path).1 == "Chart.yaml" || bytes.map_or(true, is_of_node)
-        })
+        let mut has_image = false;
+        let mut is_client = false;
+        for path in &chart.files {
+            let Ok(bytes) = self.inputs.found_file(path).map(Zeroizing::new) else {
+                return true;
+            };
+            let text = searchable(&bytes);
+            if configures_node(path, &text) {
+                return true;
+            }
+            has_image |= has_server_image(&text);
+            is_client |= runs_client_tool(&text);
+        }
+        has_image && !is_client
     }
 
     /// Adds those that may change a file with Kafka beside them, or have Kafka from another file.

@@ -256,7 +256,12 @@ impl First<'_> {
     fn may_belong_to(&self, other: &Self) -> bool {
         let (own, others) = (self.membership, other.membership);
         // A file that cannot be read may be that of a missing voter.
-        if own.links.is_empty() && !other.is_complete && !others.links.is_empty() {
+        let has_other_id = own
+            .id
+            .as_ref()
+            .is_some_and(|id| id.parse::<i32>().is_ok() && !others.voters.contains(id));
+        let may_be_voter = own.is_named || others.voters.is_empty() || !has_other_id;
+        if may_be_voter && own.links.is_empty() && !other.is_complete && !others.links.is_empty() {
             return true;
         }
         // Who names the files of one folder most often means one cluster.

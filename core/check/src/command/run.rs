@@ -67,6 +67,7 @@ pub fn run(request: &Request, kafka: &Kafka, inputs: &dyn Inputs) -> Result<Answ
         files.has_configuration = true;
     }
     let mut checked = Checked::joined(parts);
+    checked.gitignored_paths = files.gitignored_paths;
     if files.has_configuration && kafka.unknown_version().is_some() {
         let what = "the rules of the named Kafka, whose release this program does not know";
         checked.not_checked.push(what.into());
@@ -103,7 +104,10 @@ fn check_properties(
             };
             let bytes = mem::take(&mut *input.bytes);
             let read = || ServerProperties::of_file(&input.path, bytes, dialect, inputs);
-            cluster.add_file(&input.path, unreadable.take().map_or_else(read, Err));
+            match unreadable.take().map_or_else(read, Err) {
+                Ok(file) if !input.is_named => cluster.add_discovered_file(&input.path, file),
+                file => cluster.add_file(&input.path, file),
+            }
             position = position.min(input.position);
         }
         let checked = if request.is_each_alone {

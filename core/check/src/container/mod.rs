@@ -12,5 +12,6 @@ pub(crate) mod programs;
 pub(crate) mod reference;
 pub(crate) mod runtime;
 mod scalar;
+pub(crate) mod server_name;
 pub(crate) mod text;
 pub(crate) mod yaml;

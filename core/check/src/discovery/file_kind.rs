@@ -6,6 +6,7 @@ use alloc::vec::Vec;
 use krabka_format_disks::doctor::{HEAD_BYTES, is_server_log};
 use krabka_format_formatter::text_file::TextFile;
 
+use super::evidence::{defines_node, has_server_image, is_playbook};
 use super::marks::{has, has_marks_of_a_node, searchable};
 use super::unread::Unread;
 use crate::kubernetes::is_manifest;
@@ -60,6 +61,10 @@ pub(crate) fn is_named_compose(path: &str) -> bool {
     is_named_yaml(path) && name_of(path).contains("compose")
 }
 
+pub(super) fn is_named_values(path: &str) -> bool {
+    is_named_yaml(path) && name_of(path).contains("values")
+}
+
 pub(super) fn is_named_kustomization(path: &str) -> bool {
     matches!(&*name_of(path), "kustomization.yaml" | "kustomization.yml")
 }
@@ -82,13 +87,26 @@ impl FileKind {
         if has_ending(path, &["nodes"]) {
             return Some(Self::Flags);
         }
+        let other_yaml = Self::Unread(Unread::OtherYaml);
+        // A task that searches or edits a key defines no node. A task that runs a container does.
+        if is_named_yaml(path) && !is_named_compose(path) && is_playbook(text) {
+            return (has_server_image(text) && defines_node(path, text)).then_some(other_yaml);
+        }
         match kind? {
+            // Values may embed objects, as in `extraDeploy`.
+            Self::Manifest
+                if is_named_values(path)
+                    && !text.starts_with(b"kind:")
+                    && !has(text, "\nkind:") =>
+            {
+                defines_node(path, text).then_some(other_yaml)
+            }
             Self::Compose if name_of(path).starts_with(".gitlab-ci") => {
                 has_marks_of_a_node(text).then_some(Self::Compose)
             }
             Self::Compose if is_named_yaml(path) => kind,
             Self::Manifest => kind,
-            Self::Compose | Self::Unread(_) => kind.filter(|_| has_marks_of_a_node(text)),
+            Self::Compose | Self::Unread(_) => kind.filter(|_| defines_node(path, text)),
             Self::Flags | Self::Properties => None,
         }
     }
@@ -100,8 +118,15 @@ impl FileKind {
             lines.any(|line| line.trim_ascii_start().starts_with(key.as_bytes()))
         };
         if !KRAFT_KEYS.into_iter().any(sets) {
-            let is_legacy = sets("zookeeper.connect") && sets("broker.id");
-            return is_legacy.then_some(Self::Unread(Unread::ZooKeeper));
+            let has_id = sets("node.id") || sets("broker.id");
+            let has_server_key = sets("log.dir") || sets("advertised.listeners");
+            if sets("zookeeper.connect") && (has_id || has_server_key) {
+                return Some(Self::Unread(Unread::ZooKeeper));
+            }
+            // With both, this is the file of a node whose roles are set elsewhere.
+            if !has_id || !has_server_key {
+                return None;
+            }
         }
         // Without a provider, a script replaces `${…}` before Kafka reads the file.
         let mut lines = text.split(|byte| matches!(byte, b'\r' | b'\n'));

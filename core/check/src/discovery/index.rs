@@ -4,6 +4,7 @@ use alloc::collections::BTreeSet;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use crate::container::files::resolve;
 use crate::discovery::marks::ShortHash;
 
 #[derive(Default)]
@@ -29,6 +30,17 @@ impl NameIndex {
 
     pub(crate) const fn is_empty(&self) -> bool {
         self.names.is_empty()
+    }
+
+    /// Returns the paths of the indexed files that are among these resolved paths.
+    pub(crate) fn paths_among(&self, wanted: &BTreeSet<String>) -> Vec<&str> {
+        if wanted.is_empty() {
+            return Vec::new();
+        }
+        let paths = self.paths.split_terminator('\0');
+        paths
+            .filter(|path| wanted.contains(&resolve(".", path)))
+            .collect()
     }
 
     /// Removes the files that have one of these names, and returns their paths.

@@ -1,6 +1,7 @@
 //! Finds the files that may define a node, and determines the kind of each.
 
 pub(crate) mod comments;
+pub(crate) mod evidence;
 pub(crate) mod file_kind;
 mod glance;
 pub(crate) mod index;

@@ -14,7 +14,8 @@ use krabka_format_formatter::text_file::TextFile;
 use zeroize::Zeroizing;
 
 use super::file_kind::{
-    has_ending, is_named_compose, is_named_kustomization, is_named_yaml, without_template_ending,
+    has_ending, is_named_compose, is_named_kustomization, is_named_values, is_named_yaml,
+    without_template_ending,
 };
 use super::glance::{Glance, Scanner};
 use super::index::NameIndex;
@@ -32,6 +33,14 @@ declare_rules! {
             .gitignore or --exclude leaves out.",
         advice: "Check the path and the --exclude patterns. Name a file directly if .gitignore \
                  excludes it.",
+    }
+
+    fn link_not_followed() {
+        name: "inputs/link-not-followed",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: this symbolic link is broken, or leads out of the searched directory.",
+        help: "Name its target, or leave it out with --exclude.",
     }
 
     fn too_deep(most: usize) {
@@ -74,6 +83,8 @@ pub(crate) struct DiscoveredFiles {
     pub(crate) gaps: Vec<ConfigFinding>,
     /// True if a file has the name of a configuration, whatever is in it.
     pub(crate) has_any: bool,
+    /// The number of directories and configuration files that a `.gitignore` excluded.
+    pub(crate) gitignored_paths: usize,
 }
 
 /// A chart of Helm, whose files are templates.
@@ -83,8 +94,19 @@ pub(crate) struct Chart {
     pub(crate) files: Vec<String>,
 }
 
+impl Chart {
+    /// Returns whether Helm reads a file below the chart. Other files there are checked as usual.
+    fn owns(&self, path: &str) -> bool {
+        let below = path.strip_prefix(&join(&self.path, "")).unwrap_or(path);
+        let is_of_helm = |name| matches!(name, "Chart.yaml" | "requirements.yaml" | "templates");
+        is_named_values(path) || below.split('/').any(is_of_helm)
+    }
+}
+
 pub(crate) struct DirectoryWalk<'a> {
     inputs: &'a dyn Inputs,
+    /// The named directory.
+    root: &'a str,
     excluded: &'a Patterns,
     /// Gets the manifests that do not mention Kafka.
     index: &'a mut NameIndex,
@@ -106,13 +128,14 @@ struct Ignored {
 impl<'a> DirectoryWalk<'a> {
     /// Searches a directory. Follows a link to a file, but none to a directory.
     pub(crate) fn search(
-        path: &str,
+        path: &'a str,
         excluded: &'a Patterns,
         index: &'a mut NameIndex,
         inputs: &'a dyn Inputs,
     ) -> Result<DiscoveredFiles, Fault> {
         let mut walk = Self {
             inputs,
+            root: path,
             excluded,
             index,
             ignored: Vec::new(),
@@ -170,9 +193,14 @@ impl<'a> DirectoryWalk<'a> {
     fn add_entry(&mut self, directory: &dyn Directory, entry: &Entry, folder: &str, depth: usize) {
         let name = entry.name.as_str();
         let is_directory = entry.kind == EntryKind::Directory;
+        let is_other_link = entry.kind == EntryKind::SymbolicLink && !may_be_configuration(name);
+        let is_searched = || !OF_TOOLS.contains(&name) && !name.starts_with("..");
         let is_wanted = match entry.kind {
             // A mounted ConfigMap has its files a second time in a directory such as `..2026_01_01`.
-            EntryKind::Directory => !OF_TOOLS.contains(&name) && !name.starts_with(".."),
+            EntryKind::Directory => is_searched(),
+            EntryKind::SymbolicLink if is_other_link => {
+                is_searched() && self.may_be_outside_directory(&join(folder, name))
+            }
             EntryKind::File | EntryKind::SymbolicLink => may_be_configuration(name),
             EntryKind::Other => false,
         };
@@ -180,9 +208,12 @@ impl<'a> DirectoryWalk<'a> {
             return;
         }
         let path = join(folder, name);
-        self.found.has_any |= !is_directory;
-        if self.is_excluded(&path, is_directory) {
+        self.found.has_any |= !is_directory && !is_other_link;
+        if self.exclude(&path, is_directory) {
             return;
+        }
+        if is_other_link {
+            return self.add_unfollowed_link(&path);
         }
         let added = if !is_directory {
             self.add_file(directory, entry, &path)
@@ -193,22 +224,59 @@ impl<'a> DirectoryWalk<'a> {
             let gap = ConfigFinding::new(&Place::file(&*path), too_deep(MOST_DEPTH));
             return self.found.gaps.push(gap);
         };
-        if let Err(fault) = added {
-            self.found.gaps.extend(gap_for(&path, &fault));
+        match added {
+            Err(fault)
+                if entry.kind == EntryKind::SymbolicLink && fault.kind == ErrorKind::NotFound =>
+            {
+                self.add_unfollowed_link(&path)
+            }
+            Err(fault) => self.found.gaps.extend(gap_for(&path, &fault)),
+            Ok(()) => {}
         }
     }
 
-    fn is_excluded(&self, path: &str, is_directory: bool) -> bool {
+    fn add_unfollowed_link(&mut self, path: &str) {
+        let gap = ConfigFinding::new(&Place::file(path), link_not_followed());
+        self.found.gaps.push(gap);
+    }
+
+    /// Returns whether a link may lead to a directory that the search does not reach by itself.
+    fn may_be_outside_directory(&self, link: &str) -> bool {
+        let identity = |path: &str| self.inputs.filesystem().open(path)?.directory.identity();
+        let root = identity(self.root).ok();
+        let mut ancestor = String::from(link);
+        for _ in 0..=MOST_DEPTH {
+            match identity(&ancestor) {
+                Ok(found) if root.as_ref() == Some(&found) => return false,
+                Ok(_) => ancestor.push_str("/.."),
+                // A sandbox refuses the target without saying what it is.
+                Err(fault) => {
+                    return !matches!(
+                        fault.kind,
+                        ErrorKind::NotFound | ErrorKind::DanglingLink | ErrorKind::NotADirectory
+                    );
+                }
+            }
+        }
+        true
+    }
+
+    /// Returns whether a path is left out, and counts it if a `.gitignore` is the reason.
+    fn exclude(&mut self, path: &str, is_directory: bool) -> bool {
         let below = |bytes: usize| path.get(bytes..).unwrap_or(path);
         let by_git = |ignored: &Ignored| {
             let path = below(ignored.folder_bytes);
             ignored.patterns.excludes(path, is_directory)
         };
         let by_flag = |path| self.excluded.excludes(path, is_directory);
-        by_flag(path)
-            .or_else(|| by_flag(below(self.root_bytes)))
-            .or_else(|| self.ignored.iter().rev().find_map(by_git))
-            .unwrap_or(false)
+        if let Some(is_excluded) = by_flag(path).or_else(|| by_flag(below(self.root_bytes))) {
+            return is_excluded;
+        }
+        let is_ignored = self.ignored.iter().rev().find_map(by_git) == Some(true);
+        if is_ignored {
+            self.found.gitignored_paths = self.found.gitignored_paths.saturating_add(1);
+        }
+        is_ignored
     }
 
     fn add_file(
@@ -229,9 +297,12 @@ impl<'a> DirectoryWalk<'a> {
         };
         // Much JSON mentions Kafka, and some of it is large.
         let is_data = has_ending(name, &["json"]) && !glance.has_objects && !glance.has_services;
-        let is_about_kafka = glance.mentions_kafka && !is_data;
-        if self.is_in_chart {
-            if let Some(chart) = self.found.charts.last_mut().filter(|_| is_about_kafka) {
+        // The values of Kafka's chart need not mention Kafka.
+        let is_about_kafka = (glance.mentions_kafka && !is_data)
+            || (path.contains("kafka") && is_named_values(name));
+        let chart = self.found.charts.last_mut();
+        if let Some(chart) = chart.filter(|chart| self.is_in_chart && chart.owns(path)) {
+            if is_about_kafka {
                 chart.files.push(path.into());
             }
         } else if is_about_kafka || is_named_kustomization(name) {

@@ -13,6 +13,7 @@ use super::{fields, mounts, resources, security};
 use crate::container::mounts::Mounts;
 use crate::container::reference::Reference;
 use crate::container::runtime::{Probe, Runtime, Stated};
+use crate::container::server_name::is_server_name;
 use crate::container::text::{Assigned, Text, Variables};
 use crate::container::yaml::Yaml;
 use crate::deployment::command::Argument;
@@ -98,11 +99,12 @@ impl<'a> PodContainer<'a> {
 
     /// An image of its own needs no variable.
     fn may_have_all_keys(&self) -> bool {
-        let names = ["kafka", "kafka-kraft", "kraft-kafka", "kraft"];
-        names.contains(&image_name(self.yaml)) || self.mounts.has_server_properties()
+        is_server_name(image_name(self.yaml)) || self.mounts.has_server_properties()
     }
 
     pub(super) fn into_instance(self, pod: InPod<'_>) -> Result<Instance, ConfigFinding> {
+        // An image that is named like a server starts one, unless a command replaces that.
+        let runs_server_image = self.arguments.is_empty() && is_server_name(image_name(self.yaml));
         let has_ports = !self.yaml.items_at(&["ports"]).is_empty();
         let reference = reference(self.yaml);
         let (workload, draft) = (pod.pod.workload, draft(&self.mounts, pod)?);
@@ -134,7 +136,8 @@ impl<'a> PodContainer<'a> {
             place: self.yaml.place.clone(),
             image: self.yaml.text_at(&["image"]).unwrap_or_default().into(),
             reference,
-            seems_a_server: has_ports && (reference.is_some() || self.may_have_all_keys()),
+            seems_a_server: runs_server_image
+                || (has_ports && (reference.is_some() || self.may_have_all_keys())),
             command: self.arguments,
             command_place: self.command_place,
             variables: self.environment.variables,

@@ -25,6 +25,9 @@ declare_rules! {
 /// The keys that list files and folders.
 const LISTS: [&str; 3] = ["resources", "bases", "components"];
 
+/// The keys that list patches.
+pub(crate) const PATCH_LISTS: [&str; 3] = ["patches", "patchesJson6902", "patchesStrategicMerge"];
+
 /// The keys that change nothing that a node sees. Labels go into selectors and pods alike.
 const HARMLESS: [&str; 9] = [
     "apiVersion",
@@ -46,11 +49,13 @@ struct Kustomization {
 
 /// The kustomizations of one check.
 #[derive(Clone, Default)]
-pub(super) struct Kustomizations {
+pub(crate) struct Kustomizations {
     all: Vec<Kustomization>,
     /// The numbers of those that list each file or folder.
     listing: BTreeMap<String, Vec<usize>>,
     folders: BTreeSet<String>,
+    /// The names of the patched workloads, by the folder of a kustomization that patches nothing else.
+    patched_workloads: BTreeMap<String, BTreeSet<String>>,
 }
 
 /// Returns whether a document is a kustomization, which needs no `kind`.
@@ -62,7 +67,7 @@ pub(crate) fn is_kustomization(yaml: &Yaml) -> bool {
 }
 
 impl Kustomizations {
-    pub(super) fn add(&mut self, yaml: &Yaml, path: &str) {
+    pub(crate) fn add(&mut self, yaml: &Yaml, path: &str) {
         let (folder, number) = (resolve(split_path(path).0, "."), self.all.len());
         let listed = LISTS.iter().flat_map(|list| yaml.items_at(&[list]));
         let listed = listed.filter_map(Yaml::text);
@@ -98,6 +103,25 @@ impl Kustomizations {
         found
     }
 
+    /// Returns the folders of the kustomizations that apply a file.
+    pub(crate) fn folders_applying(&self, path: &str) -> BTreeSet<&str> {
+        // Of a folder with a kustomization, only the listed files are applied.
+        let is_left_out = !self.listing.contains_key(&resolve(".", path))
+            && self.folders.contains(&resolve(split_path(path).0, "."));
+        if is_left_out {
+            return BTreeSet::new();
+        }
+        self.above(path)
+            .into_iter()
+            .map(|above| &*above.folder)
+            .collect()
+    }
+
+    pub(super) fn limit_patches(&mut self, path: &str, workloads: BTreeSet<String>) {
+        self.patched_workloads
+            .insert(resolve(split_path(path).0, "."), workloads);
+    }
+
     fn namespaces(&self, path: &str) -> BTreeSet<&str> {
         let above = self.above(path).into_iter();
         (above.filter_map(|above| above.yaml.text_at(&["namespace"]))).collect()
@@ -109,8 +133,14 @@ impl Kustomizations {
         if above.is_empty() {
             return self.folders.contains(&resolve(split_path(path).0, "."));
         }
-        let mut keys = above.iter().flat_map(|above| above.yaml.pairs());
-        keys.any(|(key, _)| matches!(key, "labels" | "commonLabels") || key.starts_with("patches"))
+        above.iter().any(|above| {
+            let patched = self.patched_workloads.get(&above.folder);
+            let may_patch = patched.is_none_or(|names| !names.is_empty());
+            above.yaml.pairs().any(|(key, _)| {
+                matches!(key, "labels" | "commonLabels")
+                    || (may_patch && PATCH_LISTS.contains(&key))
+            })
+        })
     }
 
     /// Moves each object into the namespace of its kustomizations. If they differ, it may be in any.
@@ -136,6 +166,10 @@ impl Kustomizations {
             let mut keys = kustomization.yaml.pairs();
             let (key, value) = keys.find(|(key, value)| match *key {
                 "namespace" => !has_one_namespace,
+                _ if PATCH_LISTS.contains(key) => {
+                    let patched = self.patched_workloads.get(&kustomization.folder);
+                    patched.is_none_or(|names| names.contains(&*workload.object.name))
+                }
                 _ => !value.is_null() && changes(key, value, workload),
             })?;
             Some(ConfigFinding::new(

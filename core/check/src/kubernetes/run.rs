@@ -1,6 +1,8 @@
 //! The check of a set of manifests, from their bytes to the findings.
 
+use alloc::collections::BTreeSet;
 use alloc::format;
+use alloc::string::String;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
@@ -19,6 +21,7 @@ use super::{fields, refusals, secrets, traps};
 use crate::cluster::outside::OutsideNames;
 use crate::container::files::FileCache;
 use crate::container::limits::{MOST_REPLICAS, replicas_not_known};
+use crate::container::server_name::is_server_name;
 use crate::container::yaml::{self, RepeatedKeys, Yaml};
 use crate::deployment::format::{self, Format, Formatter, OWN_USER, unrecognised_run};
 use crate::deployment::instance::{NotRunning, are_of_a_node};
@@ -151,6 +154,8 @@ pub(crate) struct Manifests {
     objects: Vec<KubernetesObject>,
     deployment: Deployment,
     kustomizations: Kustomizations,
+    /// The gaps that count only if the manifests have a node.
+    gaps_of_nodes: Vec<ConfigFinding>,
     /// The first file, until something is said about a node.
     without_node: Option<Place>,
     is_empty: bool,
@@ -163,6 +168,7 @@ impl Default for Manifests {
             objects: Vec::new(),
             deployment: Deployment::default(),
             kustomizations: Kustomizations::default(),
+            gaps_of_nodes: Vec::new(),
             without_node: None,
             is_empty: true,
         }
@@ -185,6 +191,16 @@ impl Manifests {
             }
             Err(refused) => self.add_unread(refused),
         }
+    }
+
+    /// Adds a gap that is reported if the manifests have a node. It disables no rule.
+    pub(crate) fn add_gap_of_nodes(&mut self, gap: ConfigFinding) {
+        self.gaps_of_nodes.push(gap);
+    }
+
+    /// Declares that the kustomization at `path` patches only these workloads of the manifests.
+    pub(crate) fn limit_patches(&mut self, path: &str, workloads: BTreeSet<String>) {
+        self.kustomizations.limit_patches(path, workloads);
     }
 
     /// The readers that both platforms share refuse a file with the code for Compose.
@@ -218,10 +234,19 @@ impl Manifests {
             None if OF_OPERATORS.contains(&kind) => {
                 self.add_unread(&note(of_operator(kind, name)));
             }
-            None if OF_CHARTS.contains(&kind) && name.contains("kafka") => {
+            None if OF_CHARTS.contains(&kind) && installs_server(document, name) => {
                 self.add_unread(&note(of_chart(kind, name)));
             }
             None if is_kustomization(document) => {
+                for chart in document.items_at(&["helmCharts"]) {
+                    if let Some(name) = chart.text_at(&["name"]).filter(|name| is_server_name(name))
+                    {
+                        self.add_unread(&ConfigFinding::new(
+                            &chart.place,
+                            of_chart("helmCharts entry", name),
+                        ));
+                    }
+                }
                 self.kustomizations.add(document, path);
             }
             None if has_containers(document) => {
@@ -260,6 +285,7 @@ impl Manifests {
             files: FileCache::new(&NotRunning),
             deployment: self.deployment.with_same_findings(),
             kustomizations: self.kustomizations.clone(),
+            gaps_of_nodes: self.gaps_of_nodes.clone(),
             without_node: self.without_node.clone(),
             is_empty: self.is_empty,
         })
@@ -342,6 +368,9 @@ impl<'a> PodReader<'_, 'a> {
     /// Adds the gaps that all pods of a workload with nodes share.
     fn add_once(&mut self, workload: &'a Workload<'a>) {
         self.with_nodes.push(workload);
+        for gap in core::mem::take(&mut self.manifests.gaps_of_nodes) {
+            self.manifests.deployment.cluster.add_found(&gap);
+        }
         let (yaml, name) = (&workload.object.yaml, shown_name(&workload.object.name));
         let mut gaps = self.manifests.kustomizations.gaps(workload);
         if workload.replicas.is_none() {
@@ -522,4 +551,25 @@ impl<'a> PodReader<'_, 'a> {
 
 fn is_krabka(container: &Yaml) -> bool {
     krabka::is_krabka(image_name(container))
+}
+
+/// Returns whether a resource of Flux, Argo CD or K3s installs a Kafka server. If it names no chart,
+/// any mention of Kafka in its own name counts.
+fn installs_server(resource: &Yaml, name: &str) -> bool {
+    let single = [
+        resource.at(&["spec"]),
+        resource.at(&["spec", "chart", "spec"]),
+        resource.at(&["spec", "source"]),
+    ];
+    let sources = single
+        .into_iter()
+        .flatten()
+        .chain(resource.items_at(&["spec", "sources"]));
+    let mut charts = sources
+        .filter_map(|source| source.text_at(&["chart"]))
+        .peekable();
+    if charts.peek().is_none() {
+        return name.contains("kafka");
+    }
+    charts.any(is_server_name) || is_server_name(name)
 }

@@ -10,6 +10,14 @@ use krabka_format_formatter::features::{KafkaRelease, KafkaVersion, MetadataVers
 use crate::rule::declare_rules;
 
 declare_rules! {
+    pub(crate) fn refused_by_kafka_4(fault: &Problem) {
+        name: "values/refused-by-kafka-4",
+        code: ValueRefused,
+        severity: StrictNote,
+        message: "every Apache Kafka 4.x would refuse this value: {fault}",
+        help: "(For Kafka 3.x, pass --kafka-version.)",
+    }
+
     pub(crate) fn refused_by_some(releases: &str, fault: &Problem) {
         name: "values/refused-by-some",
         code: ValueRefused,

@@ -45,37 +45,45 @@ pub struct Review {
 impl Review {
     /// Applies every rule whose keys are known.
     pub fn of(mut file: ServerProperties<'_>, surroundings: &Surroundings) -> Self {
+        Self::of_borrowed(&mut file, surroundings)
+    }
+
+    /// Does the same, and takes the notes out of the file.
+    pub(super) fn of_borrowed(
+        file: &mut ServerProperties<'_>,
+        surroundings: &Surroundings,
+    ) -> Self {
         let (mut findings, dialect) = (NodeFindings::default(), file.dialect);
         findings.leave_out("the network");
         file.is_complete = surroundings.is_complete;
         let (mut config, mut parts) = (None, None);
-        match file.is_complete.then(|| NodeConfig::read(&file)) {
+        match file.is_complete.then(|| NodeConfig::read(file)) {
             Some(Ok(whole)) => config = Some(whole),
             Some(Err(fault)) if fault.code() != Code::NotChecked => {
                 findings.add(fault);
-                KnownParts::note_unknown(&file, &mut findings);
+                KnownParts::note_unknown(file, &mut findings);
             }
             Some(Err(note)) => {
                 findings.add(note);
-                parts = Some(KnownParts::read(&file, &mut findings));
+                parts = Some(KnownParts::read(file, &mut findings));
             }
             None => {
                 findings.leave_out("keys from places that were not read");
-                parts = Some(KnownParts::read(&file, &mut findings));
+                parts = Some(KnownParts::read(file, &mut findings));
             }
         }
         let outline = config.as_ref().map(NodeConfig::outline);
         let outline = outline.or_else(|| parts.as_ref().map(KnownParts::outline));
-        values::review(&file, outline, surroundings, &mut findings);
-        security::review(&file, outline, surroundings, &mut findings);
+        values::review(file, outline, surroundings, &mut findings);
+        security::review(file, outline, surroundings, &mut findings);
         let storage = outline.and_then(|node| node.storage).cloned();
         if let Some(node) = outline {
-            review_beyond_a_format(&file, node, surroundings, &mut findings);
+            review_beyond_a_format(file, node, surroundings, &mut findings);
         }
         for note in mem::take(&mut file.slips) {
             findings.add(note);
         }
-        for note in file.into_findings() {
+        for note in file.take_findings() {
             findings.add(note);
         }
         Self {

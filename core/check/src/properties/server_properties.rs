@@ -1,6 +1,5 @@
 //! The values in a `server.properties`, as Kafka's `ConfigDef` and `ConfigTransformer` make them.
 
-use alloc::borrow::Cow;
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::format;
 use alloc::string::String;
@@ -12,12 +11,14 @@ use krabka_format_disks::config_finding::{ConfigFinding, Place};
 use krabka_format_formatter::diagnostics::{Detail, Problem};
 use krabka_format_formatter::java::properties::{load_with_lines, store_ascii};
 use krabka_format_formatter::java::text::trim;
-use krabka_format_formatter::mask::{Secret, has_secret};
+use krabka_format_formatter::mask::known::Form;
+use krabka_format_formatter::mask::{HIDDEN, Secret, has_secret};
 use zeroize::Zeroizing;
 
 use super::dialect::Dialect;
 use super::entry::Entry;
 use super::providers::{Provider, Sources};
+use super::redaction::Redaction;
 use super::slips;
 use crate::rule::{Words, declare_rules};
 
@@ -206,6 +207,8 @@ pub struct ServerProperties<'a> {
     #[debug(skip)]
     pub(crate) sources: &'a dyn Sources,
     notes: RefCell<Vec<ConfigFinding>>,
+    #[debug(skip)]
+    redaction: RefCell<Redaction>,
     /// The notes on lines that an edit has left behind. A format does not print them.
     pub(crate) slips: Vec<ConfigFinding>,
     /// False if more keys may come from a place that was not read.
@@ -259,6 +262,7 @@ impl<'a> ServerProperties<'a> {
             bytes: Zeroizing::default(),
             sources,
             notes: RefCell::default(),
+            redaction: RefCell::default(),
             slips: Vec::new(),
             is_complete: true,
             places: Places {
@@ -307,6 +311,11 @@ impl<'a> ServerProperties<'a> {
         self.notes.into_inner()
     }
 
+    /// Removes and returns the same notes.
+    pub(super) fn take_findings(&self) -> Vec<ConfigFinding> {
+        self.notes.take()
+    }
+
     pub(crate) fn has(&self, key: &str) -> bool {
         self.values.contains_key(key)
     }
@@ -321,9 +330,23 @@ impl<'a> ServerProperties<'a> {
         matches!(self.values.get(key), Some(None))
     }
 
-    /// Returns a fault or a note in the place of a key.
+    /// Returns a fault or a note in the place of a key, without the secrets that it quotes.
     pub(crate) fn finding(&self, key: &str, problem: Problem) -> ConfigFinding {
-        ConfigFinding::new(&self.places.of(key), problem)
+        ConfigFinding::new(&self.places.of(key), self.redaction.borrow().apply(problem))
+    }
+
+    /// Masks a value, or a piece of one, for output that is not a [`Self::finding`].
+    pub(crate) fn printable(&self, text: &str) -> String {
+        self.redaction.borrow().mask(text)
+    }
+
+    /// Returns the real value for a rule. Passwords are available only through [`Self::secret`].
+    fn for_rule<'v>(&self, key: &str, value: &'v Secret) -> &'v str {
+        let Some(form) = Form::of_key(key) else {
+            return HIDDEN;
+        };
+        self.redaction.borrow_mut().record(value.reveal(), form);
+        trim(value.reveal())
     }
 
     /// Returns the refusal of a file that lacks a required key, or a value for it.
@@ -344,13 +367,13 @@ impl<'a> ServerProperties<'a> {
         Err(self.finding(key, problem()))
     }
 
-    /// Returns a value without blanks around it, with its variables replaced, and without secrets.
+    /// Returns a value without blanks around it, and with its variables replaced.
     pub(crate) fn text(&self, key: &str) -> Result<Option<String>, ConfigFinding> {
         let value = self.resolved(key)?;
-        Ok(value.map(|value| trim(&value.masked(key)).into()))
+        Ok(value.map(|value| self.for_rule(key, &value).into()))
     }
 
-    /// Returns whether [`Self::text`] lacks a part of the value.
+    /// Returns whether the value has swallowed another setting, which may be a secret.
     pub(crate) fn has_secret_in(&self, key: &str) -> bool {
         matches!(self.resolved(key), Ok(Some(value)) if has_secret(value.reveal()))
     }
@@ -469,11 +492,8 @@ impl<'a> ServerProperties<'a> {
     }
 
     /// Returns a value whose variables are not replaced, as in the keys of the providers themselves.
-    pub(crate) fn literal(&self, key: &str) -> Option<Cow<'_, str>> {
-        Some(match self.secret(key)?.masked(key) {
-            Cow::Borrowed(whole) => trim(whole).into(),
-            Cow::Owned(part) => String::from(trim(&part)).into(),
-        })
+    pub(crate) fn literal(&self, key: &str) -> Option<&str> {
+        Some(self.for_rule(key, self.secret(key)?))
     }
 
     /// Returns a value as it is written.
@@ -504,8 +524,8 @@ impl<'a> ServerProperties<'a> {
         if limits.iter().flatten().any(|limit| *limit != ".*") {
             self.note(key, allow_list_ignored);
         }
-        let Some(provider) = Provider::of_class(&class) else {
-            let problem = provider_needs_java(key, &class);
+        let Some(provider) = Provider::of_class(class) else {
+            let problem = provider_needs_java(key, class);
             return Err(self.finding(key, problem).only_ours());
         };
         let value = provider.get(reference, self.sources);

@@ -196,7 +196,7 @@ impl Storage {
     }
 }
 
-/// Returns the key of a path that is masked. No directory may get that name, or the whole one.
+/// Returns the key of a path that has swallowed a setting. No directory may get that name.
 fn key_with_secret(file: &ServerProperties<'_>) -> Option<&'static str> {
     let mut keys = [log_dirs_key(file), METADATA_LOG_DIR].into_iter();
     keys.find(|key| file.has_secret_in(key))

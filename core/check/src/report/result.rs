@@ -42,6 +42,10 @@ pub struct Checked {
     pub nodes_in_part: usize,
     /// The number of the lines that name a file of credentials. These files are not read.
     pub unread_files: usize,
+    /// The number of directories and configuration files that a `.gitignore` excluded. A directory
+    /// counts once, and is not searched.
+    #[serde(default, skip_serializing_if = "is_zero")]
+    pub gitignored_paths: usize,
     /// The faults and the notes, in the order of their lines.
     pub findings: Vec<Finding>,
     /// What may still stop a node, but was not looked at. Only configurations have this.
@@ -242,6 +246,7 @@ impl Checked {
             nodes,
             nodes_in_part: 0,
             unread_files: 0,
+            gitignored_paths: 0,
             findings,
             not_checked: Vec::new(),
             releases: BTreeSet::new(),

@@ -60,11 +60,10 @@ fn hidden(line: &str, end: &str) -> String {
 
 /// Returns a line up to where the value at its end is no longer that of a harmless key.
 fn with_value(line: &str, value: &str) -> String {
-    let comment = value.split_once('#').map(|(_, comment)| comment);
-    let ends = comment
-        .into_iter()
-        .chain(value::foreign_part(value, Form::Plain));
-    hidden(line, ends.max_by_key(|end| end.len()).unwrap_or_default())
+    hidden(
+        line,
+        value::hidden_part(value, Form::Plain).unwrap_or_default(),
+    )
 }
 
 /// A line, without what may stand before its name.
@@ -214,6 +213,10 @@ fn command(whole: &str, text: &str) -> String {
     let (mut command, mut is_quoted) = (Command::shown(), false);
     for piece in text.split_inclusive(' ') {
         let word = piece.trim_end_matches(' ');
+        if !is_quoted && word.starts_with('#') {
+            masked.extend(["#", HIDDEN]);
+            break;
+        }
         let was_quoted = is_quoted;
         is_quoted ^= word.matches(QUOTES).count() % 2 == 1;
         if word.is_empty() || word == "\\" {

@@ -128,7 +128,7 @@ pub enum Form {
 
 impl Form {
     /// Returns `None` unless a key is known, and no password in any release of Kafka.
-    pub(super) fn of_key(name: &str) -> Option<Self> {
+    pub fn of_key(name: &str) -> Option<Self> {
         let has_end = |ends: &[&str]| ends.iter().any(|end| name.ends_with(end));
         let is_harmless = match kafkas_key(name) {
             Some(key) => !key.is_secret(),

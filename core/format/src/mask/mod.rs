@@ -2,14 +2,14 @@
 //!
 //! | text | passes through | is shown |
 //! |---|---|---|
-//! | the value of a key | [`Secret`], which cannot be displayed, and [`Secret::masked`] | if `known` has the key, and up to the value of any other key in it |
+//! | the value of a key | [`Secret`], which cannot be displayed, and `Redaction` | if `known` has the key, and up to a comment or the value of any other key in it |
 //! | any other text in a message | [`Masked`] | up to the value of a key that `known` lacks |
 //! | the arguments in a file of flags | `masked_arguments` | if they are flags, or values of known ones |
 //! | the lines of a file | `masked_lines` | likewise |
 //! | a line of Kafka's log | `masked_log_line` | without what it quotes, and only its known names if it speaks of a secret |
 //! | a message that depends on a Secret of Kubernetes | [`Quoting`] | without what it quotes |
 //!
-//! A value is masked before a rule sees it, so it does not matter how the rule cuts or changes it.
+//! Rules read the real value. Only their messages are masked.
 
 pub mod known;
 mod quoting;
@@ -46,14 +46,6 @@ impl Secret {
     pub fn reveal(&self) -> &str {
         &self.0
     }
-
-    /// Returns what the rules may know of the value of this key.
-    pub fn masked(&self, key: &str) -> Cow<'_, str> {
-        match Form::of_key(key) {
-            Some(form) => value::shown(&self.0, form),
-            None => HIDDEN.into(),
-        }
-    }
 }
 
 /// Returns whether a text has the value of a key in it that is not known to be harmless.
@@ -61,7 +53,7 @@ pub fn has_secret(text: &str) -> bool {
     value::foreign_part(text, Form::Free).is_some()
 }
 
-/// Returns a text up to such a value. Nothing shows where that ends.
+/// Returns a text up to such a value, or up to a comment. Nothing shows where that ends.
 pub fn masked(text: &str) -> Cow<'_, str> {
     value::shown(text, Form::Free)
 }

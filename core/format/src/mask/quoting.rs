@@ -34,6 +34,22 @@ impl Quoting {
         self.0.replace(MARK, "")
     }
 
+    /// Returns the message with each quoted part replaced.
+    #[must_use]
+    pub fn map_values(&self, replace: impl Fn(&str) -> String) -> Self {
+        let mut marked = String::new();
+        let mut parts = self.0.split(MARK);
+        while let Some(words) = parts.next() {
+            marked.push_str(words);
+            if let Some(quoted) = parts.next() {
+                marked.push(MARK);
+                marked.push_str(&replace(quoted));
+                marked.push(MARK);
+            }
+        }
+        Self(marked)
+    }
+
     /// Returns the message without its quoted parts. The names of keys stay, and what `is_public`.
     pub fn without_values(&self, is_public: impl Fn(&str) -> bool) -> String {
         let (mut text, mut is_quoted) = (String::new(), false);

@@ -19,11 +19,39 @@ struct Named<'a> {
     rest: &'a str,
 }
 
-/// Returns a value up to its [`foreign_part`].
+/// Returns a value up to its [`hidden_part`].
 pub fn shown(text: &str, form: Form) -> Cow<'_, str> {
-    match foreign_part(text, form).and_then(|foreign| text.strip_suffix(foreign)) {
+    match hidden_part(text, form).and_then(|foreign| text.strip_suffix(foreign)) {
         Some(own) => [own, HIDDEN].concat().into(),
         None => text.into(),
+    }
+}
+
+/// Returns the end of a text that is never printed: a comment, or the [`foreign_part`].
+pub fn hidden_part(text: &str, form: Form) -> Option<&str> {
+    let parts = [comment(text, form), foreign_part(text, form)];
+    parts.into_iter().flatten().max_by_key(|part| part.len())
+}
+
+/// Finds what was meant as a comment. In a `.properties` file, it is a part of the value.
+fn comment(text: &str, form: Form) -> Option<&str> {
+    let mut rest = text.as_bytes();
+    loop {
+        rest = match rest {
+            [b' ' | b'\t', b'#', comment @ ..] => {
+                break text.get(text.len().checked_sub(comment.len())?..);
+            }
+            // A path or a principal may have these signs.
+            [b'#', comment @ ..]
+            | [b' ', b'!' | b';', comment @ ..]
+            | [b' ', b'/', b'/', comment @ ..]
+                if form == Form::Plain =>
+            {
+                break text.get(text.len().checked_sub(comment.len())?..);
+            }
+            [_, later @ ..] => later,
+            [] => break None,
+        };
     }
 }
 

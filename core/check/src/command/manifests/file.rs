@@ -8,6 +8,7 @@ use krabka_format_disks::config_finding::ConfigFinding;
 
 use super::stream;
 use crate::container::yaml::Yaml;
+use crate::discovery::evidence::defines_node;
 use crate::discovery::input::Input;
 use crate::discovery::marks::{ShortHash, has, names, searchable};
 use crate::kubernetes::parse_manifests;
@@ -41,7 +42,7 @@ impl ManifestFile {
         if documents.is_err() {
             let text = searchable(&input.bytes);
             unparsed_names.extend(names(&text).into_iter().map(ShortHash::of));
-            is_client_template = has(&text, "{{") && !has_marks_of_a_node;
+            is_client_template = has(&text, "{{") && !defines_node(&input.path, &text);
         }
         let reason = if input.is_named {
             Reason::Named

@@ -6,6 +6,7 @@
 
 mod catalog;
 mod file;
+pub(crate) mod kustomized;
 mod object;
 mod sets;
 mod stream;
@@ -27,7 +28,8 @@ use crate::report::result::Checked;
 use crate::rule::declare_rules;
 use catalog::Catalog;
 use file::ManifestFile;
-use object::{Role, without_ordinal};
+use kustomized::{KustomizedFiles, patch_paths};
+use object::{ManifestObject, Role, without_ordinal};
 use sets::{Set, sets};
 
 declare_rules! {
@@ -60,6 +62,12 @@ impl ManifestFiles {
         mut index: NameIndex,
         read: &mut dyn FnMut(&str) -> Option<Input>,
     ) {
+        // Only its content shows which object a patch changes.
+        for path in index.paths_among(&patch_paths(&self.0)) {
+            if let Some(input) = read(path) {
+                self.add(&input);
+            }
+        }
         for _ in 0..ROUNDS {
             if index.is_empty() {
                 return;
@@ -105,8 +113,13 @@ impl ManifestFiles {
         outside: &OutsideNames,
     ) -> Vec<Checked> {
         let (mut parts, mut without_node) = (Vec::new(), None);
+        let kustomized = KustomizedFiles::of(&self.0);
         for set in sets(&self.0) {
-            let checked = self.manifests_of(&set).check(dialect, formatter, outside);
+            let mut manifests = self.manifests_of(&set);
+            if let Some(kustomized) = &kustomized {
+                kustomized.describe(&self.objects_of(&set), &mut manifests);
+            }
+            let checked = manifests.check(dialect, formatter, outside);
             if !checked.is_without_node() {
                 parts.push(checked);
             } else if let Some(file) = self.with_marks_of_a_node(&set) {
@@ -125,6 +138,18 @@ impl ManifestFiles {
     fn with_marks_of_a_node(&self, set: &Set) -> Option<&ManifestFile> {
         let mut files = set.files.iter().filter_map(|at| self.0.get(*at));
         files.find(|file| file.has_marks_of_a_node)
+    }
+
+    fn objects_of<'a>(&'a self, set: &'a Set) -> Vec<ManifestObject<'a>> {
+        let mut objects = Vec::new();
+        for at in &set.files {
+            let documents = self.0.get(*at).into_iter().flat_map(ManifestFile::objects);
+            objects.extend(documents.map(|yaml| ManifestObject::of(*at, yaml)));
+        }
+        for (at, documents) in &set.borrowed {
+            objects.extend(documents.iter().map(|yaml| ManifestObject::of(*at, yaml)));
+        }
+        objects
     }
 
     fn manifests_of(&self, set: &Set) -> Manifests {

@@ -12,6 +12,7 @@ use super::sasl::own_user;
 use super::settings::{ListenerSettings, Unknown, text};
 use crate::properties::findings::NodeFindings;
 use crate::properties::known::Outline;
+use crate::properties::server_properties::ServerProperties;
 use crate::rule::{Words, declare_rules};
 
 declare_rules! {
@@ -68,6 +69,26 @@ enum Principal {
     NotKnown,
 }
 
+/// Checks the form of `super.users`, which no further key can correct.
+pub(super) fn review_given(
+    file: &ServerProperties<'_>,
+    into: &mut NodeFindings,
+) -> Result<(), Unknown> {
+    if text(file, AUTHORIZER)?.as_deref() == Some(STANDARD)
+        && text(file, SUPER_USERS)?.is_some_and(|list| is_malformed(&list))
+    {
+        into.add(file.finding(SUPER_USERS, super_user_malformed()));
+    }
+    Ok(())
+}
+
+fn is_malformed(super_users: &str) -> bool {
+    super_users
+        .split(';')
+        .map(trim)
+        .any(|user| !user.is_empty() && !user.contains(':'))
+}
+
 /// `listener` is the one with which the node connects to the controllers.
 pub(super) fn review(
     listener: &ListenerSettings<'_>,
@@ -82,8 +103,7 @@ pub(super) fn review(
     let list = text(file, SUPER_USERS)?.unwrap_or_default();
     let super_users = list.split(';').map(trim).filter(|user| !user.is_empty());
     let super_users: Vec<&str> = super_users.collect();
-    if super_users.iter().any(|user| !user.contains(':')) {
-        into.add(file.finding(SUPER_USERS, super_user_malformed()));
+    if is_malformed(&list) {
         return Ok(());
     }
     // The controllers decide, and a broker does not have their keys.

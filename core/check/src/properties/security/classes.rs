@@ -7,6 +7,7 @@ use krabka_format_formatter::diagnostics::Problem;
 use krabka_format_formatter::java::text::trim;
 
 use super::settings::{LISTENER_PREFIX, ListenerSettings, settle, text};
+use crate::properties::dialect::refused_by_kafka_4;
 use crate::properties::findings::NodeFindings;
 use crate::properties::keys::ZOOKEEPER;
 use crate::properties::server_properties::ServerProperties;
@@ -166,6 +167,8 @@ fn review_class(file: &ServerProperties<'_>, key: &str, name: &str, into: &mut N
         class_removed(key, name, removed, successor)
     } else if name == ZOOKEEPER_AUTHORIZER && !file.has(ZOOKEEPER) {
         class_needs_zookeeper(key, name, successor)
+    } else if !dialect.is_known && removed == Words("4.0") && is_loaded(key) {
+        refused_by_kafka_4(&class_removed(key, name, removed, successor))
     } else if may_be_gone {
         class_may_be_removed(key, name, removed, successor)
     } else {
@@ -196,7 +199,7 @@ fn review_other(file: &ServerProperties<'_>, key: &str, name: &str, into: &mut N
     if !is_class_name(name) {
         return into.leave_out(format!("the class of {key}"));
     }
-    into.leave_out(format!("the class {name}"));
+    into.leave_out(format!("the class {}", file.printable(name)));
     let is_among_plugins = is_loaded(key) || key.ends_with("reporters");
     if is_in_kafkas_package(name) && is_among_plugins && file.dialect.is_since(FIRST_COMPARED) {
         into.add(file.finding(key, class_unknown(key, name)));

@@ -43,6 +43,7 @@ pub(crate) fn review(
             settle(principals::review_certificates(listener, into), into);
         }
     }
+    settle(authorizer::review_given(file, into), into);
     if file.is_complete {
         return review_with_defaults(file, node, &listeners, surroundings, into);
     }

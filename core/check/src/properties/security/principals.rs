@@ -79,7 +79,7 @@ fn rules(
     let key = listener.key(general);
     // Kafka's own pattern skips parts of a text with several lines.
     let has_lines = rules.contains(['\n', '\r', '\u{85}', '\u{2028}', '\u{2029}']);
-    if has_lines || listener.file.has_secret_in(&key) {
+    if has_lines {
         return Err(Unknown(key));
     }
     if rules != DEFAULT {

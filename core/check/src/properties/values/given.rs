@@ -46,7 +46,7 @@ impl<'a> GivenSettings<'a> {
                 continue;
             };
             let value = match file.literal(name) {
-                Some(value) if !may_be_provided(&value, file, surroundings) => Some(value.into()),
+                Some(value) if !may_be_provided(value, file, surroundings) => Some(value.into()),
                 _ if key.accepts_any_text() => None,
                 Some(_) => provided(name, file, surroundings, into),
                 None => into.keep(file.text(name)).flatten(),

@@ -18,7 +18,7 @@ use krabka_format_disks::config_finding::{ConfigFinding, Place};
 use krabka_format_formatter::definitions::Definitions;
 use krabka_format_formatter::diagnostics::Problem;
 
-use super::dialect::refused_by_some;
+use super::dialect::{Dialect, refused_by_kafka_4, refused_by_some};
 use super::findings::NodeFindings;
 use super::known::Outline;
 use super::node::NodeConfig;
@@ -76,7 +76,7 @@ pub(crate) fn review(
     }
     for verdict in verdicts(&given, definitions) {
         if !refused_lines.contains(&file.places.of(&verdict.key).without_key()) {
-            into.add(file.finding(&verdict.key, verdict.fault_or_note()));
+            into.add(file.finding(&verdict.key, verdict.fault_or_note(file.dialect)));
         }
     }
     ignored::review(file, definitions, into);
@@ -111,9 +111,15 @@ struct KeyRefusal {
 }
 
 impl KeyRefusal {
-    fn fault_or_note(&self) -> Problem {
+    fn fault_or_note(&self, dialect: Dialect) -> Problem {
         if self.is_certain {
             return self.problem.clone();
+        }
+        // Without a version, `--strict` must not pass what only Kafka 3.x accepts.
+        let releases = Definitions::of_all_releases().map(Definitions::release);
+        let mut current = releases.filter(|release| release.is_since("4.0"));
+        if !dialect.is_known && current.all(|release| self.releases.contains(&release.name())) {
+            return refused_by_kafka_4(&self.problem);
         }
         self.note()
     }

@@ -1,0 +1,30 @@
+//! Tells the name of a Kafka server's image or chart from that of a client, such as `kafka-ui`.
+
+use super::reference::Reference;
+
+/// The words that may stand beside `kafka` or `kraft` in the name of a server.
+const SERVER_WORDS: [&str; 12] = [
+    "apache",
+    "broker",
+    "cluster",
+    "controller",
+    "cp",
+    "custom",
+    "docker",
+    "kafka",
+    "kraft",
+    "native",
+    "node",
+    "server",
+];
+
+/// Returns whether `[REGISTRY/]NAME[:TAG][@DIGEST]` names a Kafka server, from any publisher.
+pub(crate) fn is_server_name(reference: &str) -> bool {
+    let tagged = reference.rsplit('/').next().unwrap_or_default();
+    let name = tagged.split([':', '@']).next().unwrap_or_default();
+    let has_server_words = name
+        .split(['-', '_'])
+        .all(|word| SERVER_WORDS.contains(&word));
+    (has_server_words && (name.contains("kafka") || name.contains("kraft")))
+        || Reference::parse(reference).is_some()
+}

@@ -1,0 +1,118 @@
+//! Whether YAML that `check` cannot evaluate defines a node, and so has to be listed as not checked.
+//! Templates do not parse, so the text is read line by line.
+
+use alloc::vec::Vec;
+
+use super::marks::{has, has_marks_of_a_node};
+use crate::container::server_name::is_server_name;
+
+/// A server's image that runs one of these programs is a client.
+const CLIENT_TOOLS: [&str; 5] = [
+    "connect-distributed",
+    "kafka-acls",
+    "kafka-configs",
+    "kafka-console-",
+    "kafka-topics",
+];
+
+/// A line `KEY: VALUE`. The value of a map is empty.
+struct Field<'a> {
+    indentation: usize,
+    key: &'a str,
+    value: &'a str,
+}
+
+/// Returns the lines that are not empty, without comments.
+fn lines(text: &[u8]) -> impl Iterator<Item = &str> {
+    text.split(|byte| matches!(byte, b'\r' | b'\n'))
+        .filter_map(|line| {
+            line.utf8_chunks()
+                .map(|chunk| chunk.valid())
+                .find(|valid| !valid.is_empty())
+        })
+        .filter_map(|line| line.trim_start_matches('\u{feff}').split(" #").next())
+        .filter(|line| !line.trim().is_empty() && !line.starts_with('#'))
+}
+
+fn fields(text: &[u8]) -> impl Iterator<Item = Field<'_>> {
+    // A map in braces has several fields in one line.
+    let parts = lines(text).flat_map(|line| line.split(['{', ',']));
+    parts.filter_map(|part| {
+        let field = part.trim_start_matches([' ', '-']);
+        let (key, value) = field.split_once(':')?;
+        Some(Field {
+            indentation: part.len().saturating_sub(field.len()),
+            key: key.trim_matches(['"', '\'']),
+            value: value.trim_matches([' ', '"', '\'', '}', ']']),
+        })
+    })
+}
+
+/// Returns whether the document is a list, as Ansible's playbooks and task files are.
+pub(super) fn is_playbook(text: &[u8]) -> bool {
+    let first = lines(text).find(|line| !line.starts_with("---"));
+    first.is_some_and(|line| line.starts_with("- "))
+        && !fields(text).any(|field| field.key == "apiVersion" && field.indentation <= 2)
+}
+
+/// Returns whether a file configures a node, or runs the image of one.
+pub(crate) fn defines_node(path: &str, text: &[u8]) -> bool {
+    configures_node(path, text) || (has_server_image(text) && !runs_client_tool(text))
+}
+
+pub(crate) fn has_server_image(text: &[u8]) -> bool {
+    fields(text)
+        .any(|field| matches!(field.key, "image" | "repository") && is_server_name(field.value))
+}
+
+pub(crate) fn runs_client_tool(text: &[u8]) -> bool {
+    CLIENT_TOOLS.iter().any(|tool| has(text, tool))
+}
+
+/// Returns whether a file has a node's keys, an operator's cluster, or a server's chart or its values.
+pub(crate) fn configures_node(path: &str, text: &[u8]) -> bool {
+    let lists_charts = path.ends_with("Chart.yaml") || path.ends_with("requirements.yaml");
+    let installs_server = |field: Field<'_>| match field.key {
+        "chart" | "chart_ref" => is_server_name(field.value),
+        "name" => lists_charts && is_server_name(field.value),
+        "kind" => {
+            field.indentation == 0
+                && matches!(field.value, "Kafka" | "KafkaCluster" | "KafkaNodePool")
+        }
+        _ => false,
+    };
+    (has_marks_of_a_node(text) && lines(text).any(|line| has_marks_of_a_node(line.as_bytes())))
+        || fields(text).any(installs_server)
+        || has_server_values(path, text)
+}
+
+/// Values often leave the image to the chart. A client's values have no controllers or broker count.
+fn has_server_values(path: &str, text: &[u8]) -> bool {
+    let is_named_kafka = path.contains("kafka");
+    let mut parents: Vec<Field<'_>> = Vec::new();
+    fields(text).any(|field| {
+        while parents
+            .last()
+            .is_some_and(|parent| parent.indentation >= field.indentation)
+        {
+            parents.pop();
+        }
+        let is_count = matches!(field.key, "replicaCount" | "replicas");
+        let is_of_kafka = match &*parents {
+            [.., chart, _] => chart.key == "kafka",
+            _ => is_named_kafka,
+        };
+        let is_of_server = match parents.last().map(|parent| parent.key) {
+            Some("kraft") => matches!(field.key, "enabled" | "clusterId"),
+            Some("kafka") => field.key == "replicaCount",
+            Some("controller" | "broker") => is_of_kafka && is_count,
+            Some("listeners") => {
+                field.key == "interbroker"
+                    || (is_of_kafka && matches!(field.key, "client" | "controller"))
+            }
+            _ => false,
+        };
+        parents.push(field);
+        is_of_server
+    })
+}

@@ -1,0 +1,71 @@
+//! A `.properties` file that was found in a directory. A script, an image or `--override` may add keys
+//! before Kafka reads it, so an error that depends on a missing key would be a guess.
+
+use alloc::collections::BTreeSet;
+use alloc::vec::Vec;
+use core::mem;
+
+use krabka_format_disks::config_finding::{ConfigFinding, History, Place};
+use krabka_format_formatter::diagnostics::Detail;
+
+use super::review::Review;
+use super::server_properties::ServerProperties;
+use super::surroundings::Surroundings;
+use crate::rule::declare_rules;
+
+declare_rules! {
+    fn may_be_completed(error: Detail<'_>) {
+        name: "inputs/may-be-completed",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: a script or service may add keys to this file. Without them: {error}.",
+        help: "If the file is complete, name it on the command line.",
+    }
+}
+
+/// Applies all rules, and reports each error that further keys could resolve as not checked.
+pub(crate) fn review(file: &mut ServerProperties<'_>) -> Review {
+    let mut complete = at_first_start(file, true);
+    if !complete.findings.iter().any(is_error) {
+        return complete;
+    }
+    let partial = at_first_start(file, false);
+    let mut certain: Vec<ConfigFinding> = partial.findings.into_iter().filter(is_error).collect();
+    let certain_places: BTreeSet<Place> = certain.iter().map(place).collect();
+    let mut is_fragment = false;
+    for finding in &mut complete.findings {
+        if is_error(finding) && !certain_places.contains(finding.place()) {
+            let problem = may_be_completed(&finding.text().trim_end_matches('.'));
+            *finding = ConfigFinding::new(finding.place(), problem);
+            is_fragment = true;
+        }
+    }
+    // Kafka stops at a missing key, which must not hide the errors in the given keys.
+    if is_fragment {
+        let reported = complete.findings.iter().filter(|finding| is_error(finding));
+        let reported: BTreeSet<Place> = reported.map(place).collect();
+        certain.retain(|finding| !reported.contains(finding.place()));
+        complete.findings.append(&mut certain);
+    }
+    complete
+}
+
+fn at_first_start(file: &mut ServerProperties<'_>, is_complete: bool) -> Review {
+    let surroundings = Surroundings {
+        is_complete,
+        ..Surroundings::default()
+    };
+    let mut review = Review::of_borrowed(file, &surroundings);
+    for suspicion in mem::take(&mut review.suspicions) {
+        review.findings.extend(suspicion.judge(History::default()));
+    }
+    review
+}
+
+fn is_error(finding: &ConfigFinding) -> bool {
+    !finding.severity().is_note()
+}
+
+fn place(finding: &ConfigFinding) -> Place {
+    finding.place().clone()
+}

@@ -1,0 +1,87 @@
+//! Removes possible secrets from messages. A rule reads the real value, and may split it or change its
+//! case before quoting it. So the words of each unprintable part are recorded when the value is read.
+
+use alloc::collections::BTreeSet;
+use alloc::string::{String, ToString as _};
+
+use krabka_format_formatter::diagnostics::Problem;
+use krabka_format_formatter::mask::known::{Form, is_known};
+use krabka_format_formatter::mask::{HIDDEN, value};
+use krabka_format_formatter::shown::Shown;
+use zeroize::Zeroize as _;
+
+/// The words, in upper case, that no message about a node may quote.
+#[derive(Default)]
+pub(super) struct Redaction {
+    /// The words that a value has only in its unprintable part.
+    secret_words: BTreeSet<String>,
+    /// The words that a value has in both parts, such as `3` in `3 # 3 brokers`.
+    repeated_words: BTreeSet<String>,
+}
+
+impl Redaction {
+    /// Records the comment or the swallowed setting at the end of a value.
+    pub(super) fn record(&mut self, text: &str, form: Form) {
+        let Some(hidden) = value::hidden_part(text, form) else {
+            return;
+        };
+        let printable = text.strip_suffix(hidden).unwrap_or_default();
+        let printable: BTreeSet<String> = words(printable).collect();
+        // An escape such as `\n` joins a letter to the next word.
+        let escaped = Shown(hidden).to_string();
+        for word in words(hidden).chain(words(&escaped)) {
+            if printable.contains(&word) {
+                self.repeated_words.insert(word);
+            } else {
+                self.secret_words.insert(word);
+            }
+        }
+    }
+
+    /// Masks the values that a message quotes.
+    pub(super) fn apply(&self, problem: Problem) -> Problem {
+        if self.secret_words.is_empty() && self.repeated_words.is_empty() {
+            return problem;
+        }
+        let message = problem.quoting().map_values(|part| self.mask(part));
+        match problem.rule() {
+            Some(rule) => Problem::of_rule(rule, format_args!("{message}")),
+            None => Problem::of_error(problem.code(), &message.text()),
+        }
+    }
+
+    /// Returns a value, or a piece of one, up to its first unprintable word.
+    pub(super) fn mask(&self, text: &str) -> String {
+        let is_recorded =
+            |word: String| self.secret_words.contains(&word) || self.repeated_words.contains(&word);
+        if is_known(text) || !words(text).any(is_recorded) {
+            return text.into();
+        }
+        let mut masked = String::new();
+        for piece in value::shown(text, Form::Plain).split_inclusive(is_separator) {
+            if words(piece).any(|word| self.secret_words.contains(&word)) {
+                masked.push_str(HIDDEN);
+                break;
+            }
+            masked.push_str(piece);
+        }
+        masked
+    }
+}
+
+impl Drop for Redaction {
+    fn drop(&mut self) {
+        while let Some(mut word) = self.secret_words.pop_first() {
+            word.zeroize();
+        }
+    }
+}
+
+fn is_separator(character: char) -> bool {
+    !character.is_alphanumeric()
+}
+
+fn words(text: &str) -> impl Iterator<Item = String> {
+    let words = text.split(is_separator).filter(|word| !word.is_empty());
+    words.map(str::to_uppercase)
+}
