@@ -5,6 +5,7 @@
     reason = "the tests read and change real files themselves"
 )]
 
+mod accounting;
 mod adoption;
 mod advice;
 mod between_nodes;

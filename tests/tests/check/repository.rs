@@ -17,10 +17,10 @@ share.coordinator.state.topic.min.isr=1
 ";
 
 /// Kafka refuses it: `Not a number of type INT`.
-const WRONG: &str = "num.partitions=many\n";
+pub(crate) const WRONG: &str = "num.partitions=many\n";
 
 /// Returns the file of node `id` among the voters 1 to `voters`, at `HOST1` and so on.
-fn properties(id: usize, voters: usize, host: &str) -> String {
+pub(crate) fn properties(id: usize, voters: usize, host: &str) -> String {
     let voters: Vec<String> = (1..=voters)
         .map(|id| format!("{id}@{host}{id}:9093"))
         .collect();
@@ -41,7 +41,7 @@ fn variables(properties: &str, indent: &str) -> String {
     lines
 }
 
-fn compose(more_keys: &str) -> String {
+pub(crate) fn compose(more_keys: &str) -> String {
     format!(
         "services:\n  k1:\n    image: apache/kafka:4.1.1\n    \
          volumes: [\"data:/var/lib/kafka/data\"]\n    environment:\n{}volumes: {{data: {{}}}}\n",
@@ -50,7 +50,7 @@ fn compose(more_keys: &str) -> String {
 }
 
 /// Returns a Service and a `ConfigMap` that do not mention Kafka, and a `StatefulSet` that needs both.
-fn manifests(name: &str, replicas: usize, more_keys: &str) -> [String; 3] {
+pub(crate) fn manifests(name: &str, replicas: usize, more_keys: &str) -> [String; 3] {
     let keys = format!(
         "process.roles=broker,controller\nlisteners=PLAINTEXT://:9092,CONTROLLER://:9093\n\
          controller.listener.names=CONTROLLER\nlog.dirs=/var/lib/kafka/data/node\n\
@@ -97,7 +97,7 @@ fn manifests(name: &str, replicas: usize, more_keys: &str) -> [String; 3] {
     ]
 }
 
-fn check(home: &Home, arguments: &str) -> Value {
+pub(crate) fn check(home: &Home, arguments: &str) -> Value {
     let command = format!("timeout 100 krabka-format check --json {arguments}");
     let checked = home.bash(&command).json();
     assert_valid("check", &checked);

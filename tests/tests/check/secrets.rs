@@ -509,3 +509,38 @@ fn the_report_of_a_format_has_only_the_user_of_a_credential() {
         assert!(!report.contains(record["data"][name].as_str().unwrap()));
     }
 }
+
+#[test]
+fn prints_no_comment_and_no_piece_of_a_swallowed_line() {
+    let keys = crate::repository::properties(1, 1, "k")
+        + "metric.reporters=a.B\nlog.cleanup.policy=delete\nmax.connections.per.ip.overrides=h:1\n";
+    for line in keys.lines() {
+        for end in [
+            " # login qzxA,qzx.B:qzxC",
+            "\\\nvendor.login=qzxA,qzx.B,/tmp/qzxC",
+        ] {
+            let text = keys.replace(line, &format!("# qzxD\n! qzxE\n{line}{end}"));
+            let disk = MemoryFilesystem::new();
+            let mut platform = MemoryPlatform::new(&disk).input("a.properties", text.as_str());
+            platform.run(&["check", "--json", "a.properties"]);
+            platform.run_on_screen(&["check", "a.properties"]);
+            assert_no_secret(&[platform.stdout, platform.stderr].concat(), &text);
+        }
+    }
+}
+
+#[test]
+fn rules_read_what_is_masked_in_messages() {
+    let home = Home::bare();
+    let keys = crate::repository::properties(1, 1, "k")
+        + "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer\n";
+    for first in ["CN=a,O=\"Acme, Inc.\"", "OID.x=a", "CN=a #1"] {
+        for (second, exit) in [("User:ANONYMOUS", 0), ("ANONYMOUS", 2)] {
+            home.write(
+                "a.properties",
+                format!("{keys}super.users=User:{first};{second}"),
+            );
+            home.bash("krabka-format check a.properties").says(exit, "");
+        }
+    }
+}
