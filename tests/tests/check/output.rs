@@ -56,6 +56,14 @@ fn without_a_path_checks_the_working_directory() {
 }
 
 #[test]
+fn the_totals_count_the_paths_that_gitignore_excludes() {
+    let home = unchecked_services(3, |_| "IMAGE".into());
+    home.write(".gitignore", "app1/\napp2/\n");
+    home.bash("krabka-format check")
+        .says(4, "No node was checked. 2 paths excluded by .gitignore.\n");
+}
+
+#[test]
 fn prints_every_error_first_and_at_most_15_other_lines() {
     let home = Home::bare();
     let folder = golden::path("deployments");

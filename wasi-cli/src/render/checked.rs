@@ -228,6 +228,10 @@ fn totals(checked: &Checked) -> String {
             counted(ignored, "finding is", "findings are")
         ));
     }
+    if checked.gitignored_paths > 0 {
+        let paths = counted(checked.gitignored_paths, "path", "paths");
+        sentences.push(format!("{paths} excluded by .gitignore."));
+    }
     if error_count == 0 && checked.has_looked() {
         // A single file of flags has no cluster verdict, and scripts compare its last line.
         if note_count > 0 && !checked.clusters.is_empty() {

@@ -35,6 +35,7 @@ declare_rules! {
         severity: Note,
         message: "not checked: whether this build of the image has {program}, which the probe runs.",
         help: "Write {right}.",
+        advice: "Verify that the image has the program, or use the probe that the finding suggests.",
     }
 }
 
