@@ -1,14 +1,13 @@
 //! What is hidden, and what stays. `tests/tests/check/secrets.rs` looks for secrets in every output.
 
-use krabka_format_formatter::mask::Secret;
-use zeroize::Zeroizing;
+use krabka_format_formatter::mask::known::Form;
+use krabka_format_formatter::mask::value::shown;
 
 use super::lines::{masked_lines, without_value};
 
 #[track_caller]
 fn assert_shown(key: &str, value: &str, expected: &str) {
-    let secret = Secret::new(Zeroizing::new(value.into()));
-    assert_eq!(secret.masked(key), expected);
+    assert_eq!(shown(value, Form::of_key(key).unwrap()), expected);
 }
 
 #[test]
@@ -19,7 +18,7 @@ fn hides_the_value_of_each_key_that_is_not_known_to_be_harmless() {
         "vendor.login",
         "config.providers.a.param.login",
     ] {
-        assert_shown(key, "a", "***");
+        assert_eq!(Form::of_key(key), None, "{key}");
     }
 }
 
