@@ -74,7 +74,7 @@ fn without_a_release_only_what_every_release_refuses_is_a_fault() {
     file.dialect = Dialect::NOT_KNOWN;
     let found = lines(&reviewed(&file, &Surroundings::default()));
     assert_eq!(found.len(), 2);
-    assert!(found[0].starts_with("10 value-refused: Apache Kafka 4.0, 4.1, 4.2, 4.3, 4.4"));
+    assert!(found[0].starts_with("10 value-refused: every Apache Kafka 4.x"));
     assert!(found[1].starts_with("11 server-properties: Invalid value 0"));
 }
 
