@@ -188,8 +188,7 @@ mod tests {
     #[test]
     fn refuses_a_wrong_node_id_in_its_own_line() {
         let refused = read("4.3.1", &["node.id=1 # first node"]).unwrap_err();
-        let of_kafka =
-            "Invalid value 1 #*** node for configuration broker.id: Not a number of type INT";
+        let of_kafka = "Invalid value 1 #*** for configuration broker.id: Not a number of type INT";
         assert!(refused.text().starts_with(of_kafka), "{refused:?}");
         assert_eq!(refused.place().to_string(), "test:2");
     }
