@@ -221,6 +221,8 @@ fn starts(value: &str) -> Course {
     }
     // Kafka trims each value.
     let value = value.trim();
+    // `check` masks what follows a `#`. The sign itself shows that the shell saw no comment there.
+    let value = value.split_inclusive('#').next().unwrap_or_default();
     let is_plain = |next: char| next.is_ascii_alphanumeric() || "#-".contains(next);
     Course::Starts((value.starts_with('x') && value.chars().all(is_plain)).then(|| value.into()))
 }
