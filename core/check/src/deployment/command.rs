@@ -44,6 +44,15 @@ declare_rules! {
         advice: "Move the step out of the command, or verify that it changes no Kafka setting.",
     }
 
+    fn needs_earlier_format() {
+        name: "deployment/needs-earlier-format",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: what formats the log directory. Without meta.properties, the \
+            command exits here.",
+        help: "Verify that an init container or another service formats the volume first.",
+    }
+
     fn command_ends() {
         name: "deployment/command-ends",
         code: CommandFails,
@@ -83,6 +92,8 @@ pub(super) struct Launch {
     pub(super) trace: Trace,
     /// True if it ends before the node once its log directories are formatted.
     pub(super) starts_only_once: bool,
+    /// The gap for a command that starts the node only on a formatted volume.
+    pub(super) unformatted: Option<ConfigFinding>,
 }
 
 impl Launch {
@@ -93,6 +104,7 @@ impl Launch {
             gap: None,
             trace: Trace::default(),
             starts_only_once: false,
+            unformatted: None,
         }
     }
 }
@@ -108,6 +120,23 @@ pub(super) fn launch(
         return Ok(Launch::of(StartMethod::Script));
     }
     let mut first = follow(command, setting, files);
+    let formatted = ShellContext {
+        is_formatted: true,
+        ..setting
+    };
+    let mut unformatted = None;
+    // Another container may have written the `meta.properties` that this command requires.
+    if matches!(first.stop, Stop::Exited(_)) && !first.trace.tested_directories.is_empty() {
+        let later = follow(command, formatted, files);
+        if !matches!(later.stop, Stop::Exited(_))
+            && later.trace.storage_calls.is_empty()
+            && first.trace.storage_calls.is_empty()
+        {
+            let place = first.trace.last_place.as_ref().unwrap_or(setting.place);
+            unformatted = Some(ConfigFinding::new(place, needs_earlier_format()));
+            first = later;
+        }
+    }
     // What an error has left out is not known.
     if let (Stop::Script(_) | Stop::Server(_), Some(failure)) = (&first.stop, &first.trace.failure)
     {
@@ -118,14 +147,7 @@ pub(super) fn launch(
     let depends_on_disk =
         !first.trace.storage_calls.is_empty() || !first.trace.tested_directories.is_empty();
     if depends_on_disk && let Some(texts) = started_with(&first.stop) {
-        let later = follow(
-            command,
-            ShellContext {
-                is_formatted: true,
-                ..setting
-            },
-            files,
-        );
+        let later = follow(command, formatted, files);
         let formats = !first.trace.storage_calls.is_empty();
         starts_only_once = formats && matches!(later.stop, Stop::Exited(_));
         if !starts_only_once && started_with(&later.stop) != Some(texts) {
@@ -148,6 +170,7 @@ pub(super) fn launch(
         gap: None,
         trace: first.trace,
         starts_only_once,
+        unformatted,
     })
 }
 

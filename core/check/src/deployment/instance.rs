@@ -168,6 +168,8 @@ impl Reviewed {
         if preparation.format.is_some() {
             self.first_voters = preparation.first_voters();
             self.review.not_checked.remove(FIRST_VOTERS);
+        } else if launch.unformatted.is_some() {
+            self.unformatted.clone_from(&launch.unformatted);
         } else if let StartMethod::Server(server) = &launch.start {
             let gap = ConfigFinding::new(&server.place, nothing_formats());
             self.unformatted = Some(gap);
