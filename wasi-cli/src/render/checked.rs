@@ -197,7 +197,7 @@ fn totals(checked: &Checked) -> String {
     let nodes = checked_nodes(checked.nodes, checked.nodes_in_part);
     let error_count = errors(checked).count();
     let note_count = notes(checked).count();
-    let notes = counted(note_count, "note", "notes");
+    let note_total = counted(note_count, "note", "notes");
     let ignored = checked
         .findings
         .len()
@@ -206,7 +206,7 @@ fn totals(checked: &Checked) -> String {
     let is_refused = checked.exit_code != ExitCode::Success;
     let mut sentences = vec![if error_count > 0 {
         format!(
-            "{nodes}: {} and {notes}.",
+            "{nodes}: {} and {note_total}.",
             counted(error_count, "fault", "faults")
         )
     } else if !checked.has_looked() {
@@ -235,7 +235,7 @@ fn totals(checked: &Checked) -> String {
     if error_count == 0 && checked.has_looked() {
         // A single file of flags has no cluster verdict, and scripts compare its last line.
         if note_count > 0 && !checked.clusters.is_empty() {
-            sentences.push(format!("{notes}."));
+            sentences.push(format!("{note_total}."));
         }
         if checked.unread_files > 0 {
             sentences.push("No file of credentials was read.".into());

@@ -8,6 +8,7 @@ use alloc::vec::Vec;
 use krabka_format_formatter::filesystem::{ErrorKind, Fault, Operation};
 
 use super::project::Project;
+use super::project::Selection;
 use super::variables::Environment;
 use crate::container::files::FileCache;
 use crate::properties::providers::Sources;
@@ -38,7 +39,7 @@ fn value(environment: &str, env_file: &str) -> Option<String> {
     let folder = EnvFolder(env_file);
     let mut files = FileCache::new(&folder);
     let file = files.add("c.yaml", text.as_bytes()).unwrap();
-    let project = Project::load(&file, &[], &mut files).unwrap();
+    let project = Project::load(&file, &[], &Selection::Named, &mut files).unwrap();
     let environment = Environment::of(&project.services["k"], &mut files).unwrap();
     environment.variables["V"].value.known().map(Into::into)
 }

@@ -228,7 +228,7 @@ impl<'a> DirectoryWalk<'a> {
             Err(fault)
                 if entry.kind == EntryKind::SymbolicLink && fault.kind == ErrorKind::NotFound =>
             {
-                self.add_unfollowed_link(&path)
+                self.add_unfollowed_link(&path);
             }
             Err(fault) => self.found.gaps.extend(gap_for(&path, &fault)),
             Ok(()) => {}

@@ -63,8 +63,8 @@ fn patches(kustomization: &Yaml) -> impl Iterator<Item = &Yaml> {
         .flat_map(|list| kustomization.items_at(&[list]))
 }
 
-fn patch_path(patch: &Yaml, kustomization_path: &str) -> Option<String> {
-    let path = patch.text_at(&["path"]).or(patch.text())?;
+fn patch_path(entry: &Yaml, kustomization_path: &str) -> Option<String> {
+    let path = entry.text_at(&["path"]).or(entry.text())?;
     (!path.contains('\n')).then(|| resolve(split_path(kustomization_path).0, path))
 }
 
