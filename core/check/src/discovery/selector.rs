@@ -18,7 +18,30 @@ impl Selector {
     pub(crate) fn selects(&self, code: Code, rule: Option<&str>) -> bool {
         match self {
             Self::Code(own) => *own == code,
-            Self::Rule(own) => rule == Some(own),
+            Self::Rule(own) => {
+                rule.is_some_and(|rule| rule == own || former_names(rule).contains(&own.as_str()))
+            }
         }
+    }
+}
+
+/// Lists the rules that reported these findings in an earlier release. Ignoring them keeps working.
+fn former_names(rule: &str) -> &'static [&'static str] {
+    match rule {
+        "values/refused-by-kafka-4" => &["values/refused-by-some", "security/class-may-be-removed"],
+        _ => &[],
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_released_name_selects_the_rule_that_was_split_off() {
+        let released = Selector::Rule("values/refused-by-some".into());
+        assert!(released.selects(Code::ValueRefused, Some("values/refused-by-kafka-4")));
+        let narrower = Selector::Rule("values/refused-by-kafka-4".into());
+        assert!(!narrower.selects(Code::ValueRefused, Some("values/refused-by-some")));
     }
 }
