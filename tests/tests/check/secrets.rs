@@ -517,6 +517,7 @@ fn prints_no_comment_and_no_piece_of_a_swallowed_line() {
     for line in keys.lines() {
         for end in [
             " # login qzxA,qzx.B:qzxC",
+            " # login qzxA,qzxB://a:1",
             "\\\nvendor.login=qzxA,qzx.B,/tmp/qzxC",
         ] {
             let text = keys.replace(line, &format!("# qzxD\n! qzxE\n{line}{end}"));

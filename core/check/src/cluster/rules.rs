@@ -77,6 +77,10 @@ fn request(node: &ClusterNode) -> Option<Request> {
 /// Returns what a format would say about the paths. A broker takes each directory in a log directory
 /// for a partition, and stops on another name (`LogManager.loadLogs`).
 fn directories(node: &ClusterNode) -> Vec<ConfigFinding> {
+    // These messages quote whole paths, and a comment may hold a secret. It has a note of its own.
+    if node.config.storage.has_comment() {
+        return Vec::new();
+    }
     let Some(request) = request(node) else {
         return Vec::new();
     };

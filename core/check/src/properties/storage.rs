@@ -9,6 +9,8 @@ use krabka_format_formatter::format::Settings;
 use krabka_format_formatter::ids::NodeId;
 use krabka_format_formatter::java::order::sorted;
 use krabka_format_formatter::layout::Layout;
+use krabka_format_formatter::mask::known::Form;
+use krabka_format_formatter::mask::value::hidden_part;
 
 use super::identity::{self, BROKER};
 use super::keys::{
@@ -146,6 +148,15 @@ impl Storage {
         paths
             .map(move |path| NamedPath { key, path })
             .chain([metadata])
+    }
+
+    /// Returns whether the paths include the text of a trailing comment.
+    pub(crate) fn has_comment(&self) -> bool {
+        self.named_paths().any(|named| {
+            Form::of_key(named.key)
+                .and_then(|form| hidden_part(named.path, form))
+                .is_some()
+        })
     }
 
     /// Returns the settings of a format that these directories have by themselves.
