@@ -14,6 +14,7 @@ from timing import Bound, Refused, in_turn, ratio
 
 # The checkpoints of `write_broker` end at this offset.
 OFFSETS_PER_SEGMENT = 30
+SEGMENTS = 4_000
 FIRST_TIME_MS = 1_700_000_000_000
 
 
@@ -82,9 +83,9 @@ def printed_lines(binary: str, node: str) -> list[Bound]:
     ]
 
 
-def run(binary: str, folder: Path, count: int = 4_000) -> list[Bound]:
+def run(binary: str, folder: Path) -> list[Bound]:
     big_log = BigLog(folder)
-    sizes = [count // 10, count]
+    sizes = [SEGMENTS // 10, SEGMENTS]
     with tempfile.TemporaryDirectory(dir="/dev/shm") as name:
         memory = Path(name)
         wide = [after_fsck(memory, big_log, size, 1) for size in sizes]
@@ -92,5 +93,5 @@ def run(binary: str, folder: Path, count: int = 4_000) -> list[Bound]:
         return [
             scaling(binary, "many partitions", *wide),
             scaling(binary, "one partition", *long),
-            *printed_lines(binary, broker(memory / "rotated", big_log, count)),
+            *printed_lines(binary, broker(memory / "rotated", big_log, SEGMENTS)),
         ]
