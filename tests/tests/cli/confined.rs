@@ -124,7 +124,15 @@ fn only_named(context: &Context) {
         assert!(!checked.stderr.contains("Invalid value"), "{path}");
     }
     write_compose(context);
-    run(context, "check --strict r").assert_code(0);
+    // The sandbox cannot tell whether the links lead to nodes.
+    run(context, "check --strict r")
+        .assert_code(4)
+        .assert_stderr_contains("this symbolic link");
+    run(
+        context,
+        "check --strict --ignore inputs/link-not-followed r",
+    )
+    .assert_code(0);
     run(context, "check --strict r/c/compose.yaml")
         .assert_code(4)
         .assert_stderr_contains("r/c/kafka.env cannot be read");
