@@ -11,7 +11,7 @@ use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
 
 use krabka_format_formatter::Code;
-use krabka_format_formatter::diagnostics::Consequence::Note;
+use krabka_format_formatter::diagnostics::Consequence::{Note, Unknown};
 use krabka_format_formatter::diagnostics::{Action, Condition, Finding, Remedy, Target, Transfer};
 use krabka_format_formatter::layout::LOST_AND_FOUND;
 
@@ -44,6 +44,8 @@ struct Guard<'a, 'b> {
     needed: BTreeSet<Target>,
     /// The entries around records that `--accept-old-records` would copy back.
     offered: BTreeSet<Target>,
+    /// True if a file in service was not read. It may be a symbolic link into any folder.
+    has_unread_files: bool,
 }
 
 /// Checks every remedy. Remedies that put records back are checked first, because `repair` applies
@@ -70,6 +72,9 @@ impl<'a, 'b> Guard<'a, 'b> {
             simulation: Simulation::new(logs),
             needed: BTreeSet::new(),
             offered: BTreeSet::new(),
+            has_unread_files: findings
+                .iter()
+                .any(|finding| finding.consequence() == Unknown && finding.remedy().is_none()),
         };
         for finding in findings {
             if finding.code() == Code::RecordsElsewhere
@@ -200,7 +205,7 @@ impl<'a, 'b> Guard<'a, 'b> {
             Code::DuplicatePartition => losses.iter().all(|loss| loss.is_outdated),
             _ => false,
         };
-        if is_backup && !self.simulation.has_seen_links {
+        if is_backup && !self.simulation.has_seen_links && !self.has_unread_files {
             return remedy::move_backup_out();
         }
         // Nobody should be asked to accept a loss while records are still to come back.
