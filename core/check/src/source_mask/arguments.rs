@@ -162,7 +162,7 @@ impl Command {
             matches!(word, "" | "--") || COMMANDS.contains(&word) || as_flag != Operand::NotKnown
         };
         match (operand, word.split_once('=')) {
-            (Operand::Assignment, Some((name, rest))) => {
+            (Operand::Assignment, Some((name, rest))) if is_feature_or_acl(name, rest) => {
                 [name, "=", &value::shown(rest, Form::Free)].concat().into()
             }
             (Operand::Harmless | Operand::Assignment, _) => value::shown(word, Form::Free),
@@ -171,6 +171,14 @@ impl Command {
             (Operand::Credential | Operand::NotKnown, _) => HIDDEN.into(),
         }
     }
+}
+
+/// Tells a feature level or an ACL field from a setting that follows the flag by accident.
+fn is_feature_or_acl(name: &str, value: &str) -> bool {
+    let is_feature = name.rsplit('.').next() == Some("version") || value.parse::<i16>().is_ok();
+    let is_setting =
+        name.contains('.') || name.contains('_') && name.starts_with(char::is_uppercase);
+    is_feature || !is_setting
 }
 
 /// Masks the words of a command before it is parsed, since a refusal repeats them.
