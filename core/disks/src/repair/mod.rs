@@ -19,7 +19,7 @@
 //! | `record` | the folder of a repair, and the file by which a second run finishes it |
 //! | `previous_run`, `progress` | the record of an earlier run, and which of its changes are done |
 //! | `plan` | whether to start, resume or refuse |
-//! | `legacy`, `other_nodes` | which recorded steps are still safe |
+//! | `lossless`, `other_nodes` | which recorded steps are still safe |
 //! | `preflight`, `blocker` | whether every remaining step can work |
 //! | `undo_script` | the file that undoes the steps |
 //! | `apply` | the renames, in an order that survives a crash |
@@ -35,7 +35,7 @@ mod diagnose;
 mod disks;
 mod error;
 mod folder;
-mod legacy;
+mod lossless;
 mod node_restore;
 mod other_nodes;
 mod plan;

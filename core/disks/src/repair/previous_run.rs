@@ -12,10 +12,10 @@ use krabka_format_formatter::layout::{ASIDE, OLD_ASIDE};
 use super::RepairError;
 use super::disks::Disks;
 use super::folder::Folder;
-use super::legacy::lossless_changes;
+use super::lossless::lossless_changes;
 use super::progress::Progress;
 use super::record::{Attempt, BEGUN, COPIED, DONE, MOVED, REPLACED, REVERTED, Record, STAGED};
-use crate::remedy::{Change, FindingId};
+use crate::remedy::{Change, Edit, FindingId};
 
 const MAX_FOLDERS: usize = 1_000_000;
 
@@ -32,7 +32,7 @@ pub(super) struct RecordedAttempt {
     pub(super) attempt: Attempt,
     pub(super) record: Record,
     pub(super) progress: Progress,
-    /// The pending changes of a legacy record that are safe even if no rule offers them today.
+    /// The pending changes that are safe even if no rule offers them today.
     pub(super) lossless: BTreeSet<Change>,
 }
 
@@ -104,11 +104,13 @@ fn read_attempt(
         )));
     }
     let progress = Progress::observe(disks, &attempt, &record.work)?;
-    let lossless = if record.is_legacy() && name == BEGUN {
+    let mut lossless = if name == BEGUN {
         lossless_changes(disks, &progress.pending(&record.work))?
     } else {
         BTreeSet::new()
     };
+    // Today's rules still offer every step of their own, except a replacement whose indexes are gone.
+    lossless.retain(|change| record.is_legacy() || change.edit == Edit::Replace);
     Ok(RecordedAttempt {
         attempt,
         record,

@@ -1,8 +1,8 @@
-//! Checks the remaining steps of a repair that 0.4.0 or an earlier release began.
+//! Checks the remaining steps of an interrupted repair that the rules may no longer offer: an
+//! earlier release planned them, or the first steps have set their evidence aside.
 //!
-//! Today's rules may not offer those steps, so they cannot confirm them. The earlier release has
-//! compared the records, and the node has not run since. What remains to check is that each segment
-//! which leaves service still has its replacement (INV-11).
+//! The first run has compared the records, and the node has not run since. What remains to check is
+//! that each segment which leaves service still has its replacement (INV-11).
 
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec::Vec;
