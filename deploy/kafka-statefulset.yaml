@@ -86,8 +86,8 @@ spec:
           # `kubectl describe pod` then shows why a format was refused.
           terminationMessagePolicy: FallbackToLogsOnError
           args:
-            - --kafka-layout
-            - --release-version=4.3
+            # Raise this together with the tag of the Kafka image.
+            - --kafka-version=4.3.1
             - --ignore-formatted
             # Refuses likely mistakes, such as an unexpanded variable. It never blocks a restart.
             - --strict
@@ -98,7 +98,7 @@ spec:
             - --initial-controllers=0@kafka-0.kafka:9093:4znU-ou9Taa06bmEJxsjnw,1@kafka-1.kafka:9093:MvDxzVmcRsaTz33bUuRU6A,2@kafka-2.kafka:9093:07R5amHmR32VDA6jHkGbTA
             # Later, an empty volume only joins. Two lost volumes would otherwise start a new cluster.
             - --found-until=$(FOUND_UNTIL)
-            # It also waits until you name its node: see "Lost volumes" in docs/KUBERNETES.md.
+            # The pod waits until its node is listed here: see "Lost volumes" in docs/KUBERNETES.md.
             - --replaced-nodes=$(REPLACED)
             - --add-scram-file=/run/secrets/first-users/scram
           env:

@@ -68,7 +68,7 @@ spec:
             - --initial-controllers=0@controller-0.controller:9093:4znU-ou9Taa06bmEJxsjnw,1@controller-1.controller:9093:MvDxzVmcRsaTz33bUuRU6A,2@controller-2.controller:9093:07R5amHmR32VDA6jHkGbTA
             # Later, an empty volume only joins. Two lost volumes would otherwise start a new cluster.
             - --found-until=$(FOUND_UNTIL)
-            # It also waits until you name its node: see "Lost volumes" in docs/KUBERNETES.md.
+            # The pod waits until its node is listed here: see "Lost volumes" in docs/KUBERNETES.md.
             - --replaced-nodes=$(REPLACED)
             - --add-scram-file=/run/secrets/first-users/scram
           env:

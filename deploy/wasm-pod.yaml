@@ -96,8 +96,8 @@ spec:
           # `kubectl describe pod` then shows why a format was refused.
           terminationMessagePolicy: FallbackToLogsOnError
           args:
-            - --kafka-layout
-            - --release-version=4.3
+            # Raise this together with the tag of the Kafka image.
+            - --kafka-version=4.3.1
             - --ignore-formatted
             # Refuses likely mistakes, such as an unexpanded variable. It never blocks a restart.
             - --strict
@@ -109,7 +109,7 @@ spec:
             - --initial-controllers=0@kafka-0.kafka:9093:4znU-ou9Taa06bmEJxsjnw
             # Later, an empty volume does not start. It would otherwise serve clients an empty cluster.
             - --found-until=$(FOUND_UNTIL)
-            # It also waits until you name its node: see "Lost volumes" in docs/KUBERNETES.md.
+            # The pod waits until its node is listed here: see "Lost volumes" in docs/KUBERNETES.md.
             - --replaced-nodes=$(REPLACED)
             - --add-scram-file=/run/secrets/first-users/scram
           env:
