@@ -81,7 +81,7 @@ def lost_volume() -> None:
     cluster.wait_in_sync(NODES - {2})
     cluster.check()
 
-    name, forget = pages.blocks("KUBERNETES.md", "Docker Compose")
+    name, forget = pages.blocks("compose-systemd.md", "Replace a lost volume")
     run(name)
     cluster.wait_in_sync(NODES)
     cluster.wait_for_new_voter(2, voters)

@@ -116,7 +116,7 @@ def expect_waiting(node: int) -> None:
 def leaders_without_node_1(cluster: Cluster) -> set[str]:
     """Asks as the page says, once the controller has fenced node 1."""
     cluster.wait_for_partitions("node 1 to lead nothing", lambda one: one.leader != 1)
-    count = pages.blocks("KUBERNETES.md", "Lost volumes")[0]
+    count = pages.blocks("kubernetes.md", "Lost volumes")[0]
     leaders = set(re.findall(r"Leader: (\w+)", follow(count)))
     print(run("cat topics"))
     return leaders
@@ -125,7 +125,7 @@ def leaders_without_node_1(cluster: Cluster) -> set[str]:
 def restore_from(cluster: Cluster, survivors: str, while_stopped: str = "") -> None:
     """Follows the page up to the script."""
     run("rm -rf kit")
-    stop, *steps, _ = pages.blocks("RESTORE.md", "On Kubernetes")
+    stop, *steps, _ = pages.blocks("restore.md", "On Kubernetes")
     follow(stop + while_stopped)
     for step in steps:
         follow(f"SURVIVORS='{survivors}'\n{step}")
@@ -134,7 +134,7 @@ def restore_from(cluster: Cluster, survivors: str, while_stopped: str = "") -> N
 
 def finish(exit_code: int, flags: str = "") -> str:
     """Runs the script as the page says, and returns its output."""
-    script = pages.blocks("RESTORE.md", "On Kubernetes")[-1]
+    script = pages.blocks("restore.md", "On Kubernetes")[-1]
     ended = control_plane.attempt(f"{script.rstrip()} {flags}")
     print(ended.output)
     expect(ended.code == exit_code, f"finish.sh has exited with {ended.code}")
@@ -174,7 +174,7 @@ def lost_volume() -> None:
     cluster.check()
     leaders = leaders_without_node_1(cluster)
     expect(leaders and leaders <= {"0", "2"}, f"the leaders are {leaders}")
-    _, name, forget = pages.blocks("KUBERNETES.md", "Lost volumes")
+    _, name, forget = pages.blocks("kubernetes.md", "Lost volumes")
     follow(name)
     cluster.wait_in_sync(NODES)
     cluster.wait_for_new_voter(1, voters)
@@ -247,7 +247,7 @@ def move_replicas(cluster: Cluster, nodes: list[int]) -> None:
 def fourth_node() -> None:
     cluster = running()
     voters = cluster.voters()
-    add, remove = pages.blocks("KUBERNETES.md", "Add or remove a node")
+    add, remove = pages.blocks("kubernetes.md", "Add or remove a node")
     follow(add)
     cluster.wait_for_new_voter(3, voters)
     move_replicas(cluster, [3, 0, 1])
@@ -263,7 +263,7 @@ def repair() -> None:
     on_volume(1, "rm node/meta.properties")
     run("kubectl delete pod kafka-1")
     expect_refusal(1, "/data/node")
-    start, end = pages.blocks("KUBERNETES.md", "A pod that is stuck in Init")
+    start, end = pages.blocks("kubernetes.md", "Repair a volume")
     follow(start)
     shell = "kubectl exec -i repair-kafka-1 -- env PATH=/tmp /bin/sh"
     doctor = f"krabka-format doctor --node-id 1 --cluster-id {CLUSTER_ID} /data/node"

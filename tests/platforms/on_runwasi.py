@@ -46,7 +46,7 @@ def platform() -> Iterator[None]:
         installed = "/usr/local/bin/containerd-shim-wasmtime-v1"
         guest.put(Path(SHIM), installed)
         say(guest.run(f"chmod +x {installed}; {installed} -v"))
-        (convert_manifest,) = pages.blocks("KUBERNETES.md", "runwasi")
+        (convert_manifest,) = pages.blocks("kubernetes.md", "runwasi")
         on_kubernetes.follow(convert_manifest)
         yield
 

@@ -9,7 +9,7 @@ from cluster import Cluster
 from guest import REPOSITORY, expect, expect_in, wait
 
 ARGUMENTS = (
-    "--kafka-layout -r 4.3 --log-dir /var/lib/krabka/data --node-id 1"
+    "--kafka-version 4.3.1 --log-dir /var/lib/krabka/data --node-id 1"
     " --cluster-id 5L6g3nShT-eMCtK--X86sw --standalone --controller-listener localhost:9093"
     " --add-scram SCRAM-SHA-512=[name=admin,password=secret]"
 )
@@ -71,8 +71,8 @@ def expect_refusal(arguments: str, reason: str) -> None:
 def package() -> None:
     guest.put(guest.released("*_amd64.deb"), "/tmp/krabka-format_X_amd64.deb")
     guest.put(REPOSITORY / "deploy/krabka-format.service", "/tmp/krabka-format.service")
-    set_arguments(ARGUMENTS)
-    (install,) = pages.blocks("KUBERNETES.md", "systemd")
+    guest.run("cat >/tmp/format.args", f'ARGS="{ARGUMENTS}"\n'.encode())
+    (install,) = pages.blocks("compose-systemd.md", "systemd")
     # The second time is an upgrade, which finds the user.
     guest.run(f"cd /tmp\n{install}{install}systemctl start krabka")
     wait(

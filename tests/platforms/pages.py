@@ -8,7 +8,7 @@ from guest import REPOSITORY, expect
 
 def blocks(page: str, heading: str) -> list[str]:
     """Returns the blocks of shell commands between a heading and the next."""
-    text = (REPOSITORY / "docs" / page).read_text()
+    text = (REPOSITORY / "docs/guide" / page).read_text()
     section = re.split(r"\n##+ ", text.split(f"# {heading}\n")[1])[0]
     found = re.findall(r"```sh\n(.*?) *```", section, re.DOTALL)
     expect(found, f"{page} has no commands below {heading}")

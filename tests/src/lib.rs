@@ -23,6 +23,7 @@
 //! - [`random`] draws reproducible random values.
 //! - [`schema`] checks JSON against the schemas in docs/schema.
 //! - [`accidents`] counts the records of a disk, before and after the remedies of `doctor`.
+//! - [`guide`] runs the commands of the manual's guides.
 //! - [`golden`] reads `tests/data`.
 #![allow(
     clippy::disallowed_methods,
@@ -48,6 +49,7 @@ pub mod formatter;
 pub mod forms;
 pub mod fuzz;
 pub mod golden;
+pub mod guide;
 pub mod interruptions;
 pub mod kept_logs;
 pub mod memory;

@@ -8,9 +8,8 @@ use std::process::Command;
 use krabka_format_tests::command_line::CLUSTER;
 use krabka_format_tests::forms::{Form, binary};
 use krabka_format_tests::golden;
+use krabka_format_tests::guide::has_prompt;
 use krabka_format_tests::suite::{Context, Suite};
-
-use crate::tasks::prompted;
 
 pub(crate) fn cases(suite: Suite) -> Suite {
     suite
@@ -71,7 +70,7 @@ fn documents(context: &Context) {
         if READERS.contains(&document.as_str()) {
             use_for_a_while(context, &format!("{folder}/data"));
         }
-        if ["docs/CHECK.md", "docs/CONFIGURATION.md"].contains(&document.as_str()) {
+        if document == "docs/reference/check.md" {
             for name in ["compose.yaml", "kafka.env"] {
                 let bytes = golden::bytes(&format!("compose/{name}"));
                 context.write(&format!("{folder}/{name}"), bytes);
@@ -88,9 +87,13 @@ fn documents(context: &Context) {
 
 /// Returns the paths of the documents, relative to the repository.
 fn all(repository: &Path) -> Vec<String> {
-    let documents = fs::read_dir(repository.join("docs")).expect("it is there");
-    let names = documents.map(|entry| entry.expect("an entry").file_name());
-    let paths = names.map(|name| PathBuf::from("docs").join(name));
+    let paths = ["docs/guide", "docs/reference", "docs/internals"]
+        .into_iter()
+        .flat_map(|folder| {
+            let entries = fs::read_dir(repository.join(folder)).expect(folder);
+            entries
+                .map(move |entry| PathBuf::from(folder).join(entry.expect("an entry").file_name()))
+        });
     let mut paths: Vec<String> = paths
         .filter(|path| path.extension().is_some_and(|extension| extension == "md"))
         .map(|path| path.to_str().expect("UTF-8").to_owned())
@@ -119,13 +122,13 @@ fn blocks(text: &str) -> Vec<String> {
 }
 
 /// Returns the indented blocks that run the program. Leaves out a block that begins with a prompt
-/// or a dash, because it shows output or a configuration. `tasks.rs` runs those of the task pages.
+/// or a dash, because it shows output or a configuration. `guides.rs` runs those of the guides.
 fn examples(text: &str) -> Vec<String> {
     let mut blocks = blocks(text);
     blocks.retain(|block| {
         let runs =
             |line: &str| line.starts_with("krabka-format ") || line.contains("$(krabka-format ");
-        !block.starts_with('-') && prompted(block).is_none() && block.lines().any(runs)
+        !block.starts_with('-') && !has_prompt(block) && block.lines().any(runs)
     });
     blocks
 }

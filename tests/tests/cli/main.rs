@@ -9,10 +9,10 @@ mod confined;
 mod examples;
 mod features;
 mod front_door;
+mod guides;
 mod same_in_all_forms;
 mod scripts;
 mod smoke;
-mod tasks;
 mod terminal;
 mod wasi;
 
@@ -30,7 +30,7 @@ fn main() -> ExitCode {
         .group("same_in_all_forms", &[], same_in_all_forms::cases)
         .group("scripts", &Form::FOREIGN, scripts::cases)
         .group("smoke", &[], smoke::cases)
-        .group("tasks", &Form::FOREIGN, tasks::cases)
+        .group("guides", &Form::FOREIGN, guides::cases)
         .group("terminal", &Form::FOREIGN, terminal::cases)
         .group("wasi", &[], wasi::cases)
         .run()

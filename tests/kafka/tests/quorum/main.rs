@@ -5,6 +5,7 @@ mod data_directories;
 mod dead;
 mod dump;
 mod examples;
+mod format_guide;
 mod history;
 mod kafka_layout;
 mod layouts;
