@@ -14,7 +14,7 @@ use clap_complete::{Generator as _, Shell, generate};
 const NAME: &str = "krabka-format";
 
 fn main() -> Result<(), Box<dyn Error>> {
-    let folder = std::env::args_os().nth(1).ok_or("no folder is given")?;
+    let folder = std::env::args_os().nth(1).ok_or("no directory is given")?;
     let folder = PathBuf::from(folder);
     fs::create_dir_all(&folder)?;
     let mut command = krabka_format_cli::command();

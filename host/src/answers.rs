@@ -80,11 +80,12 @@ pub fn check<P: Into<String>>(
         code: Code::Usage,
         message: format!("'{}' is {what}", Shown(name)),
     };
-    let selector =
-        |name: &String| Selector::parse(name).ok_or_else(|| refused(name, "no code or rule"));
+    let selector = |name: &String| {
+        Selector::parse(name).ok_or_else(|| refused(name, "not a code or a rule name"))
+    };
     let host = |name: &String| {
         name.parse::<OutsideName>()
-            .map_err(|_| refused(name, "no host"))
+            .map_err(|_| refused(name, "not a valid host"))
     };
     let mut request = Request::default();
     request.paths = paths.into_iter().map(Into::into).collect();

@@ -108,8 +108,9 @@ mod with_guest {
 
     /// These commands need all variables, or may change the directories that a file names.
     fn refuse_configuration(invocation: &Invocation, console: &mut dyn Console) -> Ended {
-        let text = "the sandbox runs neither kafka-storage nor --from-environment: leave out --sandbox. \
-                    With it, check, doctor -c and info -c read configurations";
+        let text = "the sandbox runs neither kafka-storage nor --from-environment: omit \
+                    --sandbox. In the sandbox, check, doctor -c and info -c can read \
+                    configurations";
         let usage = Usage {
             json: invocation.refuses_in_json(),
             ..Usage::new(text)

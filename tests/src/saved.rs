@@ -36,7 +36,7 @@ pub fn undecodable(line: &str) -> [(Vec<u8>, &'static str); 4] {
         ([utf16(&line), vec![0, 0xd8]].concat(), half),
         (
             [line.as_bytes(), &utf16(&line)].concat(),
-            "line 2: the line has zero bytes, as text in UTF-16 has. Save the whole file as UTF-8.",
+            "line 2: the line has NUL bytes, like UTF-16. Save the whole file as UTF-8.",
         ),
     ]
 }

@@ -45,7 +45,7 @@ pub enum EncodingFault {
     #[error("the file begins as UTF-16, but this line is not valid UTF-16. Save it as UTF-8.")]
     MalformedUtf16,
     /// A line has zero bytes, as after PowerShell's `>>` has appended to a UTF-8 file.
-    #[error("the line has zero bytes, as text in UTF-16 has. Save the whole file as UTF-8.")]
+    #[error("the line has NUL bytes, like UTF-16. Save the whole file as UTF-8.")]
     ZeroBytes,
 }
 

@@ -90,7 +90,7 @@ fn cargo_home() -> Result<PathBuf> {
     if let Some(home) = env::var_os("CARGO_HOME") {
         return Ok(PathBuf::from(home));
     }
-    let home = env::home_dir().ok_or("neither CARGO_HOME nor a home folder is known")?;
+    let home = env::home_dir().ok_or("neither CARGO_HOME nor a home directory is known")?;
     Ok(home.join(".cargo"))
 }
 

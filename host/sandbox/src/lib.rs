@@ -80,7 +80,7 @@ pub enum SandboxError {
     #[error("stopped in the sandbox: {0}")]
     Trapped(wasmtime::Error),
     /// The guest ended with a number that is not an exit code of the formatter.
-    #[error("stopped in the sandbox: it ended with the exit code {0}")]
+    #[error("stopped in the sandbox: unexpected exit code {0}")]
     ExitCode(i32),
     /// The host panicked. wasmtime does so if certain system calls fail.
     #[error("stopped in the sandbox: {}", Shown(.0))]

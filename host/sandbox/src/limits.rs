@@ -140,7 +140,7 @@ pub enum Limit {
     #[error("it writes more than {} MiB", .0 >> 20)]
     Written(u64),
     /// The guest passed too many buffers or events in one call.
-    #[error("it hands over more than {BUFFER_LIMIT} buffers at once")]
+    #[error("it passes more than {BUFFER_LIMIT} buffers at once")]
     Buffers,
     /// The guest has too many files and directories open.
     #[error("it opens too many files")]

@@ -97,7 +97,7 @@ pub enum BatchError {
     #[error("Incorrect declared batch size, records still remaining in file")]
     RemainingRecords,
     /// A part of a record does not read.
-    #[error("record {index} of the batch does not read: {source}")]
+    #[error("record {index} of the batch cannot be decoded: {source}")]
     Record {
         /// The place of the record in the batch, from 0.
         index: i32,
@@ -105,7 +105,7 @@ pub enum BatchError {
         source: FieldError,
     },
     /// A record has a length that is not that of its parts.
-    #[error("record {index} of the batch has {left} byte(s) more than its parts")]
+    #[error("record {index} of the batch has {left} trailing byte(s)")]
     RecordLength {
         /// The place of the record in the batch, from 0.
         index: i32,

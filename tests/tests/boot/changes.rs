@@ -209,7 +209,7 @@ fn boots_without_unreadable_data_directories() {
     let [(a, version_0), (b, denied)] = &broker::unusable(&node)[..] else {
         panic!("{node:?}");
     };
-    assert!(version_0.starts_with("cannot read /a/meta.properties: the file is of version 0"));
+    assert!(version_0.starts_with("cannot read /a/meta.properties: the file is version 0"));
     assert_eq!((*a, *b), ("/a", "/b"));
     assert_eq!(denied, "cannot read /b/meta.properties: permission denied");
     assert_eq!(disk.snapshot(), before);

@@ -15,21 +15,20 @@ const RESERVED: &str = "AAAAAAAAAAAAAAAAAAAAAg";
 
 const FOREIGN_A: &str = "Log directory /a is not empty, and has no meta.properties: it holds x, \
                          which krabka-format did not write. Check the path. A new node needs an empty directory.";
-const LOST_A: &str = "Log directory /a is not empty, and has no meta.properties: it holds topic-0, \
-                      which krabka-format did not write. It looks like a broker's log directory with \
-                      1 partition of topic. Check the path. If only meta.properties was lost, \
-                      restore it and keep the rest: copy the meta.properties of another log \
-                      directory of the same node, and give it the directory.id that this directory \
-                      had. krabka-format dump of the metadata log directory shows the id: in the \
-                      broker's registration, or in the voter set.";
+const LOST_A: &str = "Log directory /a is not empty, and has no meta.properties: it holds \
+                      topic-0, which krabka-format did not write. It looks like a broker's log \
+                      directory with 1 partition of topic. Check the path. If only \
+                      meta.properties was lost, restore it and keep the rest: copy it from \
+                      another log directory of the same node, and set directory.id to this \
+                      directory's old id. krabka-format dump of the metadata log directory shows \
+                      that id in the broker's registration or the voter set.";
 const LOST_M: &str = "Log directory /m is not empty, and has no meta.properties: it holds \
                       __cluster_metadata-0/00000000000000000000.log, which krabka-format did not \
                       write. It looks like a broker's log directory with the metadata log. Check \
                       the path. If only meta.properties was lost, restore it and keep the rest: \
-                      copy the meta.properties of another log directory of the same node, and give \
-                      it the directory.id that this directory had. krabka-format dump of the \
-                      metadata log directory shows the id: in the broker's registration, or in the \
-                      voter set.";
+                      copy it from another log directory of the same node, and set directory.id \
+                      to this directory's old id. krabka-format dump of the metadata log \
+                      directory shows that id in the broker's registration or the voter set.";
 const NOT_FORMATTED: &str = "No `meta.properties` found in /m (have you run `kafka-storage.sh` to \
                              format the directory?)";
 const MISPLACED: &str = "Found unexpected metadata location in data directory \
@@ -132,8 +131,8 @@ fn refuses_directories_with_unexpected_content() {
             formatted_data()
                 .file("/m.properties", meta(CLUSTER, ID_M, 1))
                 .link("/m/meta.properties", "/m.properties"),
-            "Log directory /m has a meta.properties that is a symbolic link, which is not \
-             followed. Put the file itself in its place.",
+            "Log directory /m has a meta.properties that is a symlink, which is not followed. \
+             Replace it with the file itself.",
         ),
         (
             "a metadata log directory that lost its marker",
@@ -244,8 +243,8 @@ fn merges_two_spellings_of_a_directory_and_refuses_a_nested_directory() {
     settings.log_directories = vec!["/m/data".to_owned()];
     assert_eq!(
         boot::observe(&disk, &settings).unwrap_err().to_string(),
-        "Log directory /m/data lies inside log directory /m. No broker starts with both: \
-         use directories that do not contain each other."
+        "Log directory /m/data is inside log directory /m. No broker starts with both: do not \
+         nest log directories."
     );
 }
 

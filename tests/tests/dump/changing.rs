@@ -98,7 +98,7 @@ fn growing() {
     bytes.extend([0; 100]);
     let mut file = MemoryFile::new(bytes).with_size(size);
     let told = Dumped::of_file(&mut file, SEGMENT, Form::Verdict);
-    let expected = format!(": sound up to byte {size} of a file that grows, ");
+    let expected = format!(": sound up to byte {size} of a growing file, ");
     assert_eq!(told.code, 0);
     assert_eq!(
         told.lines,
@@ -122,7 +122,8 @@ fn bounded() {
         format!("{SEGMENT}: sound up to byte 174 of {size}, 3 records in 1 batch, offsets 0 to 2");
     assert_eq!(within(174), (0, sound.clone()));
     assert_eq!(within(175), (0, sound));
-    let none = |most| format!("{SEGMENT}: not read: its first {most} bytes hold no whole batch");
+    let none =
+        |most| format!("{SEGMENT}: not read: its first {most} bytes contain no complete batch");
     assert_eq!(within(173), (3, none(173)));
     assert_eq!(within(0), (3, none(0)));
     let (code, whole) = within(size);
@@ -163,8 +164,10 @@ fn partly_read() {
     ];
     assert_eq!(within(&disk, 150), (0, sound.to_vec()));
     let none = [
-        format!("{log}/{SEGMENT}: not read: its first 71 bytes hold no whole batch"),
-        format!("{log}/00000000000000000003.log: not read: its first 71 bytes hold no whole batch"),
+        format!("{log}/{SEGMENT}: not read: its first 71 bytes contain no complete batch"),
+        format!(
+            "{log}/00000000000000000003.log: not read: its first 71 bytes contain no complete batch"
+        ),
         format!("{log}: not read: 2 of 2 files"),
         "/d: not read: 2 of 3 files".to_owned(),
     ];

@@ -59,7 +59,7 @@ fn named(context: &Context) {
         ),
         (
             "magic-3/00000000000000000000.log",
-            "offset 0, position 0: the batch has the magic 3, but a metadata log requires 2\n",
+            "offset 0, position 0: the batch has magic 3, but a metadata log requires 2\n",
         ),
         (
             "control/00000000000000000000.log",
@@ -77,8 +77,8 @@ fn named(context: &Context) {
 fn later_type() {
     for (api_key, flip, expected) in [
         (30, 0, "not read: metadata record type 30 is not known"),
-        (30, 1, "damaged, 2 faults"),
-        (13, 0, "damaged, 1 fault"),
+        (30, 1, "damaged, 2 errors"),
+        (13, 0, "damaged, 1 error"),
     ] {
         let mut bytes = batch_of(&[payload(api_key, 0, &[])]);
         bytes[17] ^= flip; // the checksum
@@ -97,8 +97,8 @@ fn later_version() {
     for (version, fields, flip, expected) in [
         (1, &[0][..], 0, not_known),
         (1, &[7, 7, 0], 0, not_known),
-        (1, &[0], 1, "damaged, 2 faults"),
-        (0, &[7, 7, 0], 0, "damaged, 1 fault"),
+        (1, &[0], 1, "damaged, 2 errors"),
+        (0, &[7, 7, 0], 0, "damaged, 1 error"),
     ] {
         let mut bytes = batch_of(&[[&[1, 20, version], fields].concat()]);
         bytes[17] ^= flip; // the checksum
@@ -169,7 +169,7 @@ fn last_offsets(context: &Context) {
                 format!("{name}: sound, ")
             } else {
                 format!(
-                    "{name}: damaged, 1 fault, the first at offset {last}, position {position}: the \
+                    "{name}: damaged, 1 error, the first at offset {last}, position {position}: the \
                      last record has offset {last}, but the batch header says {}\n",
                     last + difference
                 )

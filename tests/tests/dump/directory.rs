@@ -149,7 +149,7 @@ fn foreign(context: &Context) {
     let run = context.run(&["dump", "d"]);
     run.assert_code(3)
         .assert_stdout("")
-        .assert_stderr_contains("d holds no file of a log directory");
+        .assert_stderr_contains("d contains no log directory files");
 }
 
 fn damaged(context: &Context) {

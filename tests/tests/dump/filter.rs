@@ -71,7 +71,7 @@ fn times(context: &Context) {
 fn seconds(context: &Context) {
     put(context, EVERY_TYPE);
     let dump = |flags: &[&str]| context.run(&[&["dump", "--codes", EVERY_TYPE], flags].concat());
-    let advice = "For 2026-11-30T00:53:20.000Z, give 1796000000000.";
+    let advice = "For 2026-11-30T00:53:20.000Z, pass 1796000000000.";
     let run = dump(&["--until=1796000000"]);
     run.assert_code(0).assert_stderr_contains(advice);
     assert!(records(&run.stdout).is_empty(), "{run}");

@@ -80,7 +80,7 @@ fn segments(context: &Context) {
     let run = context.run(&["dump", "--verify", partition]);
     run.assert_code(3).assert_stdout_contains(
         ": damaged: the records at offsets 1 to 2 are missing: a segment before \
-         00000000000000000003.\\u{1b}[2J\\n.log is lost or cut off\n",
+         00000000000000000003.\\u{1b}[2J\\n.log is lost or truncated\n",
     );
     assert!(!run.stdout.contains('\u{1b}'), "{run}");
 }

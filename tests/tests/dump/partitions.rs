@@ -99,8 +99,7 @@ fn copy(context: &Context, partition: &str, to: &str) {
 }
 
 /// The last line about a directory that a broker has used.
-const ASK_DOCTOR: &str =
-    "Note: Sound files do not show that the node starts: krabka-format doctor checks that.\n";
+const ASK_DOCTOR: &str = "Note: Valid files do not prove that the node starts: run krabka-format doctor to check that.\n";
 
 fn verify(context: &Context, paths: &[&str], code: i32) -> Vec<String> {
     let run = context.run(&[&["dump", "--verify"], paths].concat());
@@ -234,7 +233,7 @@ fn damaged(context: &Context) {
     context.write(&name, &bytes);
     let lines = verify(context, &["d"], 3);
     let is_named = |expected: &str| lines.iter().any(|line| line.starts_with(expected));
-    let record = "damaged, 1 fault, the first at offset 0, position 0: Record is corrupt (";
+    let record = "damaged, 1 error, the first at offset 0, position 0: Record is corrupt (";
     assert!(is_named(&format!("{name}: {record}")), "{lines:#?}");
     assert!(is_named("d/tx-0: damaged: 1 of 1 file;"), "{lines:#?}");
     assert!(is_named("d/compact-0: sound, 2 files;"), "{lines:#?}");
@@ -253,7 +252,7 @@ fn missing_segment(context: &Context) {
     let expected = |first: u64| {
         format!(
             "p/__cluster_metadata-0: damaged: the records at offsets {first} to 2 are missing: a \
-             segment before 00000000000000000003.log is lost or cut off"
+             segment before 00000000000000000003.log is lost or truncated"
         )
     };
     assert_eq!(lines[3], expected(2));
@@ -276,8 +275,8 @@ fn missing_log(context: &Context) {
     broker(context, &["tx-0"]);
     fs::remove_file(context.path(&format!("d/tx-0/{SEGMENT}"))).expect("it is there");
     let lines = verify(context, &["d"], 3);
-    let expected = "d/tx-0: damaged: it is the directory of a partition, but has no log; left out: \
-                    5 files without records";
+    let expected = "d/tx-0: damaged: it is a partition directory, but has no log; left out: 5 \
+                    files without records";
     assert!(lines.iter().any(|line| line == expected), "{lines:#?}");
     let last = lines.last().expect("a line");
     assert!(last.starts_with("d: damaged: 1 partition;"), "{last}");
@@ -287,12 +286,12 @@ fn missing_log(context: &Context) {
     // An empty partition is damaged too.
     context.create("d/empty-0");
     let lines = verify(context, &["d"], 3);
-    let expected = "d/empty-0: damaged: it is the directory of a partition, but has no log";
+    let expected = "d/empty-0: damaged: it is a partition directory, but has no log";
     assert!(lines.iter().any(|line| line == expected), "{lines:#?}");
     // If the command line names this directory, it may also be a log directory that is not
     // formatted. So the line reports no damage.
     let lines = verify(context, &["d/meta.properties", "d/empty-0"], 3);
-    let expected = "d/empty-0: not read: it holds no file of a log directory";
+    let expected = "d/empty-0: not read: it contains no log directory files";
     assert_eq!(lines[1], expected);
     fs::remove_dir(context.path("d/empty-0")).expect("it is empty");
     // A partition that is being deleted may lack any file.
@@ -302,7 +301,7 @@ fn missing_log(context: &Context) {
     );
     fs::rename(from, to).expect("it is renamed");
     let expected = format!(
-        "d/{DELETED}: not read: it holds no file of a log directory; left out: 5 files without \
+        "d/{DELETED}: not read: it contains no log directory files; left out: 5 files without \
          records"
     );
     let lines = verify(context, &["d"], 0);
@@ -357,7 +356,7 @@ fn only_snapshots(context: &Context) {
         let expected = if is_sound {
             "sound, "
         } else {
-            "damaged: it is the directory of a partition, but has no log"
+            "damaged: it is a partition directory, but has no log"
         };
         let last = lines.last().expect("a line");
         assert!(last.starts_with(&format!("{log}: {expected}")), "{last}");
@@ -375,7 +374,7 @@ fn observer(context: &Context) {
     context.write(&format!("{log}/observer/{name}"), snapshot);
     let lines = verify(context, &["d"], 0);
     let expected =
-        format!("{log}: not read: it holds no file of a log directory; left out: observer");
+        format!("{log}: not read: it contains no log directory files; left out: observer");
     assert!(lines.contains(&expected), "{lines:#?}");
     verify(context, &["d/meta.properties", log], 0);
     let lines = verify(context, &[&format!("{log}/observer")], 0);
@@ -383,8 +382,8 @@ fn observer(context: &Context) {
     context.write(&format!("{log}/quorum-state"), "{}");
     let lines = verify(context, &["d"], 3);
     let expected = format!(
-        "{log}: damaged: it is the directory of a partition, but has no log; left out: 1 file \
-         without records, observer"
+        "{log}: damaged: it is a partition directory, but has no log; left out: 1 file without \
+         records, observer"
     );
     assert!(lines.contains(&expected), "{lines:#?}");
 }
@@ -397,15 +396,15 @@ fn advice(context: &Context) {
     run.assert_code(0)
         .assert_stdout_contains(" payload: Error at 0, skipping. ")
         .assert_stderr(&format!(
-            "Note: {name} is the log of a partition of a topic, and its records are not metadata. \
-             Add --deep-iteration to read them as records of a topic.\n"
+            "Note: {name} is the log of a topic partition, and its records are not metadata. Add \
+             --deep-iteration to read them as records of a topic.\n"
         ));
     let run = context.run(&["dump", "--deep-iteration", &name]);
     run.assert_code(0).assert_stderr("");
     // `--deep-iteration` cannot be used with `--topic`, so the note does not suggest it.
     let run = context.run(&["dump", "--topic", "orders", &name]);
     run.assert_code(0).assert_stderr_contains(&format!(
-        "Note: {name} is the log of a partition of a topic, and its records are not metadata.\n"
+        "Note: {name} is the log of a topic partition, and its records are not metadata.\n"
     ));
 }
 
@@ -441,7 +440,7 @@ fn links(context: &Context) {
             .assert_stdout_contains(&format!("{path}: cannot be read\n"))
             .assert_stdout_contains("d: not read: 1 of ")
             .assert_stderr(&format!(
-                "cannot open {path}: it is a symbolic link, which is not followed\n{ASK_DOCTOR}"
+                "cannot open {path}: it is a symlink, which is not followed\n{ASK_DOCTOR}"
             ));
         fs::remove_file(context.path(&path)).expect("it is there");
     }

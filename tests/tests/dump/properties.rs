@@ -95,7 +95,7 @@ fn rules(context: &Context) {
         assert!(line.starts_with(&expected), "{line}\n{expected}");
     }
     // If Kafka accepts a file that krabka refuses, the verdict says so.
-    let krabka = "; krabka refuses it: the file is of version 0";
+    let krabka = "; krabka refuses it: the file is version 0";
     assert!(!lines[0].contains("krabka"), "{}", lines[0]);
     assert!(lines[1].ends_with(krabka), "{}", lines[1]);
     for (path, code) in [(&paths[0], 0), (&paths[1], 0), (&paths[3], 3)] {

@@ -41,8 +41,8 @@ fn listed(context: &Context) {
     fs::remove_file(context.path(&segment)).expect("it was written");
     let run = context.run(&["dump", "--verify", "link"]);
     run.assert_code(3).assert_stdout(
-        "link: damaged: it is the directory of a partition, but has no log; left out: 2 files \
-         without records\n",
+        "link: damaged: it is a partition directory, but has no log; left out: 2 files without \
+         records\n",
     );
 }
 

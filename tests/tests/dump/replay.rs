@@ -81,7 +81,7 @@ fn rejected(context: &Context) {
     run.assert_code(3).assert_stdout_contains("topic gone: k=v");
     assert_eq!(run.stderr.lines().count(), 6, "{}", run.stderr);
     for text in [
-        "2: the topic a\\n exists already",
+        "2: the topic a\\n already exists",
         "3: there is no topic with the id AwMDAwMDAwMDAwMDAwMDAw",
         "4: broker 0 is not registered with epoch 5",
         "5: broker 0 is not registered with epoch 5",

@@ -122,7 +122,7 @@ fn beyond_the_end() {
         };
         let offset = i64::from_be_bytes(bytes[begin..begin + 8].try_into().expect("8 bytes"));
         let expected = format!(
-            "{SEGMENT}: damaged, 1 fault, the first at offset {offset}, position {begin}: {fault}"
+            "{SEGMENT}: damaged, 1 error, the first at offset {offset}, position {begin}: {fault}"
         );
         let told = Dumped::of(&damaged, SEGMENT, Form::Verdict);
         assert_eq!(told.lines, [expected]);
@@ -219,7 +219,7 @@ fn verdict_on_zeros() {
     bytes.resize(end + 4096, 0);
     let told = Dumped::of(&bytes, SEGMENT, Form::Verdict);
     let expected = format!(
-        "{SEGMENT}: damaged, 2 faults, the first at offset 45, position {end}: the last 4096 bytes \
+        "{SEGMENT}: damaged, 2 errors, the first at offset 45, position {end}: the last 4096 bytes \
          are zeros: the file was preallocated, or a crash lost the last writes"
     );
     assert_eq!(told.lines, [expected]);

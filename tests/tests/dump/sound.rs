@@ -24,9 +24,9 @@ fn verdicts(context: &Context) {
     run.assert_code(3).assert_stderr("");
     let expected = format!(
         "{EVERY_TYPE}: sound, 45 records in 5 batches, offsets 0 to 44
-{crc}: damaged, 2 faults, the first at offset 3, position 174: Record is corrupt (stored crc = \
+{crc}: damaged, 2 errors, the first at offset 3, position 174: Record is corrupt (stored crc = \
          989418870, computed crc = 3854994564)
-{gap}: damaged, 1 fault, the first at offset 5, position 72: the batch begins at offset 5 \
+{gap}: damaged, 1 error, the first at offset 5, position 72: the batch begins at offset 5 \
          instead of 1
 {short}: sound, 0 records in 0 batches
 "
@@ -79,12 +79,12 @@ fn not_read(context: &Context) {
         context.write(file, "x");
     }
     context.write("0.log", "");
-    let nothing = "it holds no file of a log directory";
+    let nothing = "it contains no log directory files";
     for (name, expected, code) in [
         ("x.index", "it holds no records", 0),
         (".lock", "it holds no records", 0),
         ("leader-epoch-checkpoint", "it holds no records", 0),
-        ("notes.txt", "it is not a file of a log directory", 0),
+        ("notes.txt", "it is not a log directory file", 0),
         ("empty", nothing, 3),
         ("foreign", &format!("{nothing}; left out: x"), 3),
         ("lost+found", nothing, 0),

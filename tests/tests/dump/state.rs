@@ -324,8 +324,8 @@ fn topics(context: &Context) {
         let bytes = golden::bytes(&format!("kafka-4.4.0/partitions/compact-0/{name}"));
         context.write(&format!("{topic}/{name}"), bytes);
         format!(
-            "Note: {topic}/{name}: not read: it is the log of a partition of a topic, and its \
-             records are not metadata"
+            "Note: {topic}/{name}: not read: it is the log of a topic partition, and its records \
+             are not metadata"
         )
     });
     let of_log = context.run(&["dump", "--state", metadata]);

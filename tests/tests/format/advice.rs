@@ -40,7 +40,8 @@ fn with_partitions(context: &Context) {
 fn unused(context: &Context) {
     typed(context, &format!("{RERUN} {ALONE}")).assert_code(0);
     let other = format!("{RERUN} --node-id=1 -s --controller-listener=h:1");
-    typed(context, &other).assert_stderr_contains("empty it to format it again. [voters-differ]");
+    typed(context, &other)
+        .assert_stderr_contains("empty the directory to reformat it. [voters-differ]");
     for file in ["d1/keystore.p12", "d2/.lock"] {
         context.write(file, "");
         let run = typed(context, &other);

@@ -114,7 +114,7 @@ fn other_spelling(context: &Context) {
 fn release(context: &Context) {
     let run = run(context, &["-t", CLUSTER]);
     run.assert_code(2).assert_stdout("");
-    run.assert_stderr_contains("--kafka-layout needs --release-version");
+    run.assert_stderr_contains("--kafka-layout needs a version");
     assert_files(context, &[]);
 }
 
@@ -140,8 +140,8 @@ fn foreign(context: &Context) {
     context.create("link");
     std::os::unix::fs::symlink("nowhere", context.dir().join("link/bootstrap.checkpoint"))
         .expect("a link is made");
-    let may_help = "If an interrupted run with --kafka-layout left this file, add --kafka-layout to \
-                    finish that run. Otherwise, check the path, or move the file away.";
+    let may_help = "If an interrupted format for Kafka left this file, pass --kafka-version to \
+                    finish it. Otherwise, check the path, or move the file aside.";
     let cannot_help = "it holds bootstrap.checkpoint, which krabka-format did not write.";
     for (name, flags, advice) in [
         ("file", &[][..], may_help),
@@ -163,8 +163,8 @@ fn other_layout(context: &Context) {
     let run = context.run(&["--node-id=1", &directory, "--ignore-formatted", "--codes"]);
     run.assert_code(0);
     run.assert_stderr_contains(
-        "was formatted for Apache Kafka, but this run is for krabka: add --kafka-layout as in the \
-         first run. [layout-differs]\n",
+        "was formatted for Apache Kafka, but this run is for krabka: pass --kafka-version. \
+         [layout-differs]\n",
     );
     context.assert_unchanged(&before);
 }

@@ -107,8 +107,8 @@ fn refusals(context: &Context) {
         ("5.0.0", 2, "--release-version 4.4"),
         ("5.0.0 -g", 5, "[unknown-release]"),
         ("3.8.1 -N", 2, "no dynamic quorum"),
-        ("3.8.1 -f group.version=1", 5, "names Kafka 3.8"),
-        ("4.1.1 -r 4.3", 5, "names Kafka 4.1"),
+        ("3.8.1 -f group.version=1", 5, "Kafka 3.8 (--kafka-version)"),
+        ("4.1.1 -r 4.3", 5, "Kafka 4.1 (--kafka-version)"),
         ("4.1.1 -r 4.2-IV1", 5, "--unstable-feature-versions-enable"),
     ] {
         format(context, &format!("--kafka-version {flags}"))
@@ -140,6 +140,6 @@ fn suggestions(context: &Context) {
         run.assert_code(2);
         assert!(!run.stderr.contains("--krabka-version"), "{run}");
     }
-    format(context, "-r 4.4").assert_stderr_contains("for Apache Kafka, give --kafka-version");
+    format(context, "-r 4.4").assert_stderr_contains("for Apache Kafka, pass --kafka-version");
     format(context, "--krabka-verison 1.1.6").assert_stderr_contains("--krabka-version");
 }

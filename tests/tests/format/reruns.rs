@@ -39,7 +39,7 @@ fn other_ids(context: &Context) {
     typed(context, &format!("{FORMAT} --log-dir @/d")).assert_code(0);
     typed(context, &format!("{FORMAT} --log-dir @/d -t other"))
         .assert_code(3)
-        .assert_stderr_contains("give the stored id");
+        .assert_stderr_contains("pass the stored id");
     typed(
         context,
         "--kafka-version 4.3.1 -g --node-id 2 --log-dir @/d",

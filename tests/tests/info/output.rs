@@ -269,7 +269,7 @@ fn not_reading(context: &Context) {
         let answer = answer(&run);
         assert_eq!(answer["problems"][0]["code"], "bootstrap-records", "{name}");
         let expected = format!(
-            "{} is damaged: krabka-format dump says where.",
+            "{} is corrupt: krabka-format dump shows where.",
             context.path(name)
         );
         let message = answer["problems"][0]["message"].as_str().expect("a text");
@@ -346,7 +346,7 @@ fn too_large(context: &Context) {
     let many = records.repeat((32 << 20) / records.len() + 1);
     context.write("a/bootstrap.records.bin", [version, &many].concat());
     let not_read = format!(
-        "Note: {} was not read, since it is too large: krabka-format dump shows its records",
+        "Note: {} is too large to check: krabka-format dump shows its records",
         context.path("a/bootstrap.records.bin")
     );
     let run = info(context, &["a"], &["--json"]);
@@ -385,12 +385,12 @@ fn two_logs(context: &Context) {
     assert_advice(&["b", "a"], &remove("a"));
     context.write("a/__cluster_metadata-0/quorum-state", "{}");
     assert_advice(&["a", "b"], &remove("b"));
-    let name_the_other = format!("give --metadata-log-dir {}, and ", context.path("a"));
+    let name_the_other = format!("pass --metadata-log-dir {}, and ", context.path("a"));
     assert_advice(&["b", "a"], &(name_the_other + &remove("b")));
     context.write("b/__cluster_metadata-0/quorum-state", "{}");
     assert_advice(
         &["a", "b"],
-        "keep the log of this node, and move the other one away.",
+        "keep this node's log, and move the other aside.",
     );
 }
 
@@ -406,8 +406,8 @@ fn data_first(context: &Context) {
         let run = info(context, &[data, metadata], &["--codes"]);
         let [metadata, data] = [metadata, data].map(|name| context.path(name));
         run.assert_code(3).assert_stdout_contains(&format!(
-            "\n  {data} was formatted like a data directory, but {metadata} has the first records \
-             of the metadata log: give --metadata-log-dir {metadata}. [data-directory]\n"
+            "\n  {data} was formatted as a data directory, but {metadata} has the bootstrap \
+             records: pass --metadata-log-dir {metadata}. [data-directory]\n"
         ));
     }
     // Kafka 4.3.1 writes the first records into each log directory.

@@ -38,7 +38,7 @@ fn a_survivor_or_an_unknown_node_may_not_be_absent() {
     site.refuses(
         "verify kit --absent-nodes 1",
         "step-missing",
-        "receipt of node 2.",
+        "receipt from node 2.",
     );
     site.shell("apply 1");
     site.refuses("verify kit --absent-nodes 2", "step-missing", "survivor");

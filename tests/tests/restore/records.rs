@@ -101,7 +101,7 @@ fn each_damaged_replica_beside_a_sound_one_is_set_aside() {
     let site = Site::of("damage-4.3.1");
     site.shell("restore collect --quick quick n3; restore collect quick n4");
     let quick = site.0.bash("krabka-format restore plan quick");
-    quick.says(3, "--quick has skipped the older batches of node 3");
+    quick.says(3, "--quick skipped the older batches of node 3");
     assert!(
         quick
             .stdout
@@ -150,7 +150,7 @@ fn a_damaged_metadata_log_needs_consent_unless_a_majority_is_sound() {
     site.refuses(
         "plan kit",
         "no-plan",
-        "No survivor has a sound metadata log",
+        "No survivor has a valid metadata log",
     );
 }
 

@@ -35,7 +35,7 @@ fn a_skipped_step_is_named() {
 fn an_overlooked_survivor_keeps_its_disk_and_gets_a_new_plan() {
     let site = Site::of(ONE_LOST);
     site.shell("cp -a n2 old; collect 2; restore plan kit; apply 1 2");
-    site.refuses("apply kit --node-id 0 n0", "node-unfit", "Keep it");
+    site.refuses("apply kit --node-id 0 n0", "node-unfit", "Keep the disk");
     site.shell("cp -r kit first; collect 0");
     site.refuses("verify kit", "step-missing", "plan again");
     site.refuses("collect kit n2", "restore-pending", "--undo");
@@ -82,7 +82,7 @@ fn a_command_on_the_wrong_node_is_refused() {
         ("1 n1 n2", "belongs to node 2"),
         ("0 n1", "not the log directories"),
         ("0 n0 n1", "not the log directories"),
-        ("7 n1", "no part"),
+        ("7 n1", "does not cover"),
         ("1 n1 ./n1", "twice"),
         ("1 n1 n1/below", "twice"),
     ] {
@@ -95,8 +95,12 @@ fn a_command_on_the_wrong_node_is_refused() {
     site.refuses("apply kit n0", "usage", "--node-id");
     site.refuses("collect kit n1", "node-unfit", "no records");
     site.refuses("collect kit n0 n2", "node-unfit", "belongs to node 2");
-    site.refuses("collect n0 kit", "kit-unusable", "no kit");
-    site.refuses("collect n0/kit n0", "kit-unusable", "in a log directory");
+    site.refuses("collect n0 kit", "kit-unusable", "not a restore kit");
+    site.refuses(
+        "collect n0/kit n0",
+        "kit-unusable",
+        "inside a log directory",
+    );
     site.shell("apply 0 2; restore apply kit --node-id 1 n9");
     site.refuses("apply kit --node-id 1 n1", "node-changed", "--undo there");
     site.refuses("verify kit", "step-missing", "node 1");
@@ -185,7 +189,11 @@ fn a_broker_or_a_directory_that_is_left_out_is_asked_for() {
     }
     site.shell("rm -r n? kit");
     krabka_format_tests::used_disks::killed_cluster(site.0.path());
-    site.refuses("collect kit n1/d1", "node-unfit", "not given");
+    site.refuses(
+        "collect kit n1/d1",
+        "node-unfit",
+        "missing from this command",
+    );
     site.shell("restore collect kit n1/d2 n1/d1; restore plan kit; restore apply kit --node-id 1 n1/d1 n1/d2");
 }
 

@@ -39,8 +39,8 @@ impl Given {
             return None;
         }
         let text = format!(
-            "{} has no metadata log, so it does not show the cluster. Give the log directory that \
-             has {METADATA_PARTITION}: that of metadata.log.dir, or the first of log.dirs.",
+            "{} has no metadata log, so it does not show the cluster. Pass the log directory \
+             that contains {METADATA_PARTITION}: metadata.log.dir, or the first of log.dirs.",
             Shown(self.first_data_disk.as_ref()?)
         );
         Some(Diagnosis::new(Code::NothingInIt, text))

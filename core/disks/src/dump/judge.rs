@@ -91,8 +91,8 @@ pub(super) fn together(mut directories: Vec<DirectoryFacts>, output: &mut dyn Ou
         .iter()
         .any(|facts| facts.broker_data.is_some())
     {
-        let text =
-            "Sound files do not show that the node starts: krabka-format doctor checks that.";
+        let text = "Valid files do not prove that the node starts: run krabka-format doctor to check \
+             that.";
         output.diagnosis(&Diagnosis::new(Code::StartNotChecked, text));
     }
     is_wrong

@@ -172,7 +172,7 @@ fn may_be_empty(path: &str, entries: &Entries) -> bool {
 
 fn check_log(path: &str, entries: &Entries, findings: &mut Tally) {
     if lacks_log(path, entries) {
-        let text = "it is the directory of a partition, but has no log";
+        let text = "it is a partition directory, but has no log";
         findings.damage(None, &Damage::Files(text.into()));
     }
 }

@@ -56,7 +56,7 @@ fn read_records(
         return Ok(());
     }
     if version != VERSION {
-        let text = format!("the file does not begin with the version 0, but with {version:?}");
+        let text = format!("the file begins with version {version:?} instead of 0");
         report.damage_at(0, 0, &Damage::Krabka(text));
         return Ok(());
     }

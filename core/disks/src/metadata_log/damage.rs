@@ -33,7 +33,7 @@ pub(crate) enum Damage {
     #[error("the snapshot does not begin with its header")]
     NoHeader,
     /// A snapshot does not end with its footer, so it is incomplete.
-    #[error("the snapshot does not end with its footer: it was not finished, or is cut off")]
+    #[error("the snapshot does not end with its footer: it is unfinished or truncated")]
     NoFooter,
     /// No node starts with this `meta.properties`.
     #[error("{0}")]
@@ -52,7 +52,8 @@ pub(crate) enum Damage {
     )]
     Overlap { name: String, begin: i64 },
     /// A metadata log lacks records before a segment.
-    #[error("the records at offsets {} to {} are missing: a segment before {} is lost or cut off",
+    #[error("the records at offsets {} to {} are missing: a segment before {} is lost or \
+             truncated",
         missing.start, missing.end.saturating_sub(1), Shown(name))]
     Gap { name: String, missing: Range<i64> },
     /// A metadata log begins at this offset, after its latest snapshot.

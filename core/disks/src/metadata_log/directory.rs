@@ -43,8 +43,8 @@ impl Scan<'_> {
         if count == 0 {
             self.totals.found_damage = true;
             let note = format!(
-                "{} holds no file of a log directory: no meta.properties, no bootstrap records, \
-                 no snapshot and no segment of the metadata log",
+                "{} contains no log directory files: no meta.properties, bootstrap records, \
+                 snapshot or metadata log segment",
                 Shown(path)
             );
             self.output
@@ -68,8 +68,8 @@ impl Scan<'_> {
         };
         if read.iter().any(is_of_log) {
             let text = format!(
-                "{} is left out: the state is that of the log beside it. Name the directory alone \
-                 for its own state",
+                "{} is left out: the state comes from the metadata log next to it. To see its \
+                 own state, pass only that directory",
                 Shown(&path)
             );
             self.output

@@ -56,7 +56,7 @@ pub(crate) fn metadata_log(directory: &dyn Directory) -> Result<Option<Partition
 pub(crate) fn no_directory(kind: EntryKind) -> Fault {
     let kind = match kind {
         EntryKind::SymbolicLink => {
-            ErrorKind::Other("it is a symbolic link, which is not followed".into())
+            ErrorKind::Other("it is a symlink, which is not followed".into())
         }
         _ => ErrorKind::NotADirectory,
     };

@@ -48,7 +48,7 @@ fn contents(bytes: &[u8]) -> Result<Contents, String> {
         node_id,
         cluster_id: cluster_id.to_string(),
         refused_by_krabka: refused.map(|error| match error {
-            MetaPropertiesError::Version0 => "the file is of version 0".to_string(),
+            MetaPropertiesError::Version0 => "the file is version 0".to_string(),
             other => other.to_string(),
         }),
     })

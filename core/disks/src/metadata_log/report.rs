@@ -47,7 +47,7 @@ impl<'a> Report<'a> {
     pub(crate) fn finish(mut self, contents: Option<Contents>, end: End) -> State {
         let more = self.tally.faults().saturating_sub(MOST_NAMED);
         if more > 0 {
-            let text = format!("{}: and {more} more faults", Shown(self.path));
+            let text = format!("{}: and {more} more errors", Shown(self.path));
             self.diagnosis(Code::MoreFaults, text);
         }
         let state = core::mem::take(&mut self.tally).state(contents, end);

@@ -109,7 +109,7 @@ pub enum Extent {
     },
     /// The log was read to the end that the file had when it was opened. The file has grown since
     /// then.
-    #[display(" up to byte {size} of a file that grows")]
+    #[display(" up to byte {size} of a growing file")]
     Growing {
         /// The size that the file had when it was opened.
         size: u64,
@@ -138,13 +138,13 @@ pub enum NotRead {
     #[error("it holds no records")]
     NoRecords,
     /// No file of a log directory has this name.
-    #[error("it is not a file of a log directory")]
+    #[error("it is not a log directory file")]
     Unknown,
     /// The directory holds no file that the dump reads.
-    #[error("it holds no file of a log directory")]
+    #[error("it contains no log directory files")]
     NothingInIt,
     /// The file is the log of a topic, which is not part of the state that `--state` prints.
-    #[error("it is the log of a partition of a topic, and its records are not metadata")]
+    #[error("it is the log of a topic partition, and its records are not metadata")]
     PartitionLog,
     /// The entry was listed, but no longer existed when it was opened.
     #[error("it was removed after the directory was listed")]
@@ -153,7 +153,7 @@ pub enum NotRead {
     #[error("it changed while it was read")]
     Changed,
     /// The first batch is longer than `--max-bytes`.
-    #[error("its first {0} bytes hold no whole batch")]
+    #[error("its first {0} bytes contain no complete batch")]
     NoWholeBatch(u64),
     /// The file is too large to be read into memory. With `--state`, a snapshot is also too large
     /// if it exceeds `--max-bytes`.
@@ -283,14 +283,14 @@ impl fmt::Display for Findings {
         } = self;
         match place {
             Some((offset, position)) => {
-                let count = counted(*count, "fault", "faults");
+                let count = counted(*count, "error", "errors");
                 write!(
                     f,
                     "damaged, {count}, the first at offset {offset}, position {position}: {text}"
                 )
             }
             None if *count == 1 => write!(f, "damaged: {text}"),
-            None => write!(f, "damaged, {count} faults, the first: {text}"),
+            None => write!(f, "damaged, {count} errors, the first: {text}"),
         }
     }
 }

@@ -72,7 +72,7 @@ pub(super) fn run(
             ..latest
         })?;
         answer.add_summary(format!(
-            "The receipt of node {} no longer counts.",
+            "The receipt of node {} is no longer valid.",
             target.node_id
         ));
     }
@@ -146,7 +146,12 @@ impl TargetNode<'_> {
         self.kit.add_receipt(&receipt)?;
         answer.awaited_nodes = self.kit.nodes_without_receipt(&plan)?;
         if node_plan.fingerprint.is_none() && node.is_owned_by_root() {
-            answer.add_note(Code::OwnedByRoot, "the new files belong to root. If Kafka runs as another user, give it the log directories with chown -R.");
+            answer.add_note(
+                Code::OwnedByRoot,
+                "the new files belong to root. If Kafka runs as \
+                                                another user, chown -R the log directories to \
+                                                that user.",
+            );
         }
         self.report_success(&receipt, node_plan, answer);
         // The kit does not show whether the other nodes have started.
@@ -181,7 +186,7 @@ impl TargetNode<'_> {
                 ),
             };
             answer.add_summary(format!(
-                "{subject} in {ASIDE}. Until the node starts, --undo puts all back."
+                "{subject} in {ASIDE}. Until the node starts, --undo reverts every change."
             ));
         }
         // Empty disks do not show which directory the configuration names.
@@ -198,12 +203,12 @@ impl TargetNode<'_> {
         if !answer.awaited_nodes.is_empty() {
             let awaited = format_nodes(answer.awaited_nodes.iter().copied());
             answer.add_next_step(
-                format!("This kit has no receipt of {awaited}. Apply it there:"),
+                format!("This kit has no receipt from {awaited}. Apply the plan there:"),
                 restore_command("apply", kit),
             );
         }
         answer.add_next_step(
-            "Start no node yet. Merge all copies of the kit, and verify:",
+            "Do not start any node yet. Merge all copies of the kit, then verify:",
             restore_command("verify", kit),
         );
     }
@@ -223,8 +228,14 @@ impl TargetNode<'_> {
             state: ReceiptState::Undone,
         })?;
         node.undo(&pending)?;
-        answer.add_summary(format!("Node {node_id} is as it was before the plan."));
-        answer.add_next_step("Start no node while another has applied that plan. Undo it on all, or apply a plan here:", restore_command("apply", &self.kit.folder.path));
+        answer.add_summary(format!(
+            "Node {node_id} is back in its state from before the plan."
+        ));
+        answer.add_next_step(
+            "Do not start any node while that plan is still applied on another. \
+                              Undo it on all nodes, or apply a plan here:",
+            restore_command("apply", &self.kit.folder.path),
+        );
         Ok(())
     }
 

@@ -68,11 +68,11 @@ pub(super) fn run(
     answer.add_summary(summary(&report));
     answer.notes = report.notes;
     answer.add_summary(format!(
-        "The kit has {}. Keep it private: a metadata log holds keys.",
+        "The kit has {}. Keep it private: a metadata log contains credentials.",
         format_nodes(kit.survivors()?.into_keys())
     ));
-    let text = "Keep all nodes stopped. Collect each node that has a disk left, into this kit or \
-                one that you copy over it. Then plan:";
+    let text = "Keep all nodes stopped. Collect every node that still has a disk, into this kit \
+                or into one that you then copy over it. Then plan:";
     answer.add_next_step(text, restore_command("plan", path));
     Ok(())
 }
@@ -153,12 +153,13 @@ fn summary(report: &NodeReport) -> String {
         .filter(|details| details.damage.is_some())
         .count();
     let coverage = if report.is_quick {
-        "Only their ends were read"
+        "Only the end of each log was read"
     } else {
         "Every batch was read"
     };
     format!(
-        "Collected node {}, with {replicas}. {coverage}, and {damaged} showed damage or a loss.",
+        "Collected node {}, with {replicas}. {coverage}. Replicas with corrupt or missing \
+         records: {damaged}.",
         report.node_id
     )
 }

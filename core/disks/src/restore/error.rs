@@ -14,24 +14,27 @@ use crate::restore::new_log::error::RestoreRefusal;
 #[derive(Debug, thiserror::Error)]
 pub(super) enum KitError {
     // The kit
-    #[error("{} is no kit. The first restore collect makes one of a new or empty folder.", Shown(.0))]
+    #[error("{} is not a restore kit. To create one, run restore collect with a new or empty \
+             directory.", Shown(.0))]
     NoKit(String),
-    #[error("The kit {} lies in a log directory, where it would stop the node. Put it elsewhere.", Shown(.0))]
+    #[error("The kit {} is inside a log directory, where it would stop the node. Move the kit \
+             elsewhere.", Shown(.0))]
     InLogDirectory(String),
-    #[error("{} is a kit inside the kit. Move its entries one level up.", Shown(.0))]
+    #[error("{} is a kit inside the kit. Move its contents one level up.", Shown(.0))]
     Nested(String),
-    #[error("{} is missing, cut short or changed. Copy the kit again.", Shown(.0))]
+    #[error("{} is missing, truncated or modified. Copy the kit again.", Shown(.0))]
     Damaged(String),
     #[error(
-        "{} has version {version}, which this release does not read. Use one release for all steps.",
+        "{} has version {version}, which this release cannot read. Use the same krabka-format \
+         release for all steps.",
         Shown(path)
     )]
     Version { path: String, version: u32 },
-    #[error("{} would have more than 1 GiB, which is the limit of a kit's reports and plans.", Shown(.0))]
+    #[error("{} would exceed 1 GiB, the limit for a kit's reports and plans.", Shown(.0))]
     TooLarge(String),
     #[error(
-        "{} has {mebibytes} MiB, and does not fit in memory. Copy the kit again or, if the \
-         original is as large, raise the memory limit.",
+        "{} is {mebibytes} MiB and does not fit in memory. Copy the kit again or, if the \
+         original is just as large, raise the memory limit.",
         Shown(path)
     )]
     OutOfMemory { path: String, mebibytes: usize },
@@ -42,32 +45,33 @@ pub(super) enum KitError {
     )]
     Reused { restarted: i32, outdated: String },
     // The order of the steps
-    #[error("The kit has no survivor. Run restore collect on each.")]
+    #[error("The kit has no survivor. Run restore collect on each surviving node.")]
     NothingCollected,
-    #[error("The kit has no plan. Run restore plan, and copy the kit from there.")]
+    #[error("The kit has no plan. Run restore plan, and use a copy of the kit that it writes to.")]
     NotPlanned,
     #[error(
-        "The kit has other reports than its plan was made from. Merge all copies of it, and run \
-             restore plan again."
+        "The kit's reports differ from those that its plan was made from. Merge all copies of \
+         the kit, and run restore plan again."
     )]
     PlanOutdated,
-    #[error("Start no node: the kit has no current receipt of {0}.")]
+    #[error("Do not start any node: the kit has no current receipt from {0}.")]
     ReceiptsMissing(String),
     #[error(
-        "These directories have applied plan {} as node {node_id}, and it has not started. Go on \
-             with that plan, or first run restore apply with --undo and that node's id.",
+        "These directories have applied plan {} as node {node_id}, which has not started since. \
+         Continue with that plan, or first run restore apply with --undo and that node's id.",
         Shown(plan)
     )]
     Pending { plan: String, node_id: i32 },
     #[error(
-        "Node {0} has run since its disks were collected, or they have changed. If the restored \
-             cluster runs, leave it so. Otherwise, collect all survivors again, and plan again."
+        "Node {0} has run since its disks were collected, or the disks have changed. If the \
+         restored cluster is running, leave it running. Otherwise, collect all survivors again, \
+         and plan again."
     )]
     Changed(i32),
     #[error(
         "Node {0} has applied this plan before, but not on these directories. If that was on the \
-             wrong machine, run restore apply --undo there. If the cluster has run since, begin anew \
-             with restore collect and a new kit."
+         wrong machine, run restore apply --undo there. If the cluster has run since, start over \
+         with restore collect and a new kit."
     )]
     AppliedBefore(i32),
     #[error(
@@ -75,16 +79,17 @@ pub(super) enum KitError {
     )]
     NothingToUndo,
     // Absent nodes
-    #[error("--absent-nodes names node {given}, but the plan covers only {planned}.")]
+    #[error("--absent-nodes lists node {given}, but the plan covers only {planned}.")]
     AbsentNodeUnknown { given: i32, planned: String },
     #[error(
-        "Start no node: node {0} is a survivor, and only nodes that lost all their disks can be \
-         absent. Run restore apply on node {0}, and remove it from --absent-nodes."
+        "Do not start any node: node {0} is a survivor, and only nodes that lost all their disks \
+         can be absent. Run restore apply on node {0}, and remove it from --absent-nodes."
     )]
     AbsentSurvivor(i32),
     #[error(
-        "Start no node: only {present} of the voters ({voters}) would run, and a majority is \
-         {majority}. Run restore apply on more voters, and remove them from --absent-nodes."
+        "Do not start any node: only {present} of the voters ({voters}) would run, and a \
+         majority is {majority}. Run restore apply on more voters, and remove them from \
+         --absent-nodes."
     )]
     NoMajority {
         voters: String,
@@ -92,18 +97,19 @@ pub(super) enum KitError {
         majority: usize,
     },
     #[error(
-        "Start no node: this plan is from 0.4.0, whose finish.sh needs every node. Apply the plan \
-         on all nodes. Or, to use --absent-nodes, run restore apply --undo wherever the plan was \
-         applied, and repeat restore plan and restore apply with this release."
+        "Do not start any node: this plan is from 0.4.0, whose finish.sh needs every node. Apply \
+         the plan on all nodes. Or, to use --absent-nodes, run restore apply --undo wherever the \
+         plan was applied, and repeat restore plan and restore apply with this release."
     )]
     AbsenceUnsupported,
     // A node
     #[error("The node is running on {}. Stop all nodes, and keep them from restarting.", Shown(.0))]
     Running(String),
-    #[error("{} is given twice, or lies in another log directory.", Shown(.0))]
+    #[error("{} is given twice, or is inside another log directory.", Shown(.0))]
     Overlapping(String),
     #[error(
-        "{} belongs to node {found}, and not to node {given}. Check the machine, and keep it as it is.",
+        "{} belongs to node {found}, not node {given}. Check that this is the right machine, and \
+         do not change the directory.",
         Shown(path)
     )]
     OtherNode {
@@ -112,18 +118,19 @@ pub(super) enum KitError {
         given: i32,
     },
     #[error(
-        "These directories have no records. Check the paths and the mounts. A node that has lost all \
-             its disks is not collected: it only applies the plan."
+        "These directories have no records. Check the paths and the mounts. If the node has lost \
+         all its disks, skip restore collect: it only needs restore apply."
     )]
     NothingToCollect,
     #[error(
-        "The broker has a log directory with the id {0}, which is not given. Give all of them. If \
-             that disk is lost, give the empty directory that replaces it."
+        "The broker has a log directory with the id {0}, which is missing from this command. \
+         Pass all its log directories. If that disk is lost, pass the empty directory that \
+         replaces it."
     )]
     DirectoryLeftOut(Uuid),
     #[error(
-        "None of these directories has a metadata log. If the node sets metadata.log.dir, give \
-         that directory first, or its empty replacement. If the log was in {} and is lost, name \
+        "None of these directories has a metadata log. If the node sets metadata.log.dir, pass \
+         that directory first, or its empty replacement. If the log was in {} and is lost, pass \
          that directory with --metadata-log-dir.",
         Shown(.0)
     )]
@@ -135,24 +142,25 @@ pub(super) enum KitError {
     )]
     WrongOwner(String),
     #[error(
-        "{0}. A restore does not mend that. Ask krabka-format doctor about this node, and collect it \
-             afterwards."
+        "{0}. A restore does not fix that. Run krabka-format doctor on this node, and collect it \
+         afterwards."
     )]
     Unfit(String),
     #[error("{} has records, but no topic id. Copy partition.metadata from another replica of the topic, \
              and collect again.", Shown(.0))]
     NoTopicId(String),
     #[error(
-        "The plan has no part for node {given}. It is for {planned}. If this node has records, \
-             collect it, and plan again."
+        "The plan does not cover node {given}, only {planned}. If this node has records, collect \
+         it, and plan again."
     )]
     NodeNotInPlan { given: i32, planned: String },
-    #[error("The plan takes this disk for lost, but it has {}. Keep it. If the node has survived or has \
-             run, collect it, and plan again. Otherwise, give it an empty directory.", Shown(.0))]
+    #[error("The plan treats this disk as lost, but it contains {}. Keep the disk. If the node \
+             has survived or has run, collect it, and plan again. Otherwise, give the node an \
+             empty directory.", Shown(.0))]
     NotEmpty(String),
     #[error(
-        "These are not the log directories that node {0} had in the earlier steps. Give the same \
-             ones, in the same order."
+        "These are not the log directories that node {0} had in the earlier steps. Pass the same \
+         ones, in the same order."
     )]
     OtherDirectories(i32),
     #[error("apply needs --node-id, or a configuration with -c.")]
@@ -161,23 +169,24 @@ pub(super) enum KitError {
     #[error(transparent)]
     Plan(#[from] PlanRefusal),
     #[error(
-        "The kit has no report of {0}, which the cluster knows as a broker. Run restore collect there. \
-             Name a broker in --lost-brokers only if all its disks are lost."
+        "The kit has no report of {0}, which the cluster knows as a broker. Run restore collect \
+         there. List a broker in --lost-brokers only if all its disks are lost."
     )]
     BrokersNotCollected(String),
     #[error(
-        "--retired-brokers has node {0}, which is a voter. Restore it, and remove it afterwards."
+        "--retired-brokers lists node {0}, which is a voter. Restore the node, and remove it \
+         from the cluster afterwards."
     )]
     RetiredVoter(i32),
-    #[error("{0}. Keep all disks. Collect into a new kit, and only the nodes of your cluster.")]
+    #[error("{0}. Keep all disks. Collect only the nodes of your cluster, into a new kit.")]
     NotOneCluster(String),
     #[error(
-        "No survivor has a sound metadata log. {0}. Keep all disks, and ask krabka-format doctor."
+        "No survivor has a valid metadata log. {0}. Keep all disks, and run krabka-format doctor."
     )]
     NoValidLog(String),
     #[error(
         "The plan was not stored, since it takes readable records out of service. To accept the \
-             losses in the kit's forecast.txt, run it again with --accept-loss={0}"
+         losses in the kit's forecast.txt, rerun restore plan with --accept-loss={0}"
     )]
     LossNotAccepted(String),
     #[error(transparent)]

@@ -150,7 +150,7 @@ fn describe_log(log: &SetAsideLog) -> String {
         "The source has all committed records."
     };
     format!(
-        "the metadata log of node {} is damaged, and is set aside. {loss}",
+        "the metadata log of node {} is corrupt and will be moved aside. {loss}",
         log.node_id
     )
 }
@@ -166,16 +166,18 @@ fn describe_set_aside(replica: &SetAsideReplica) -> String {
     let out_of_order_batches = (replica.out_of_order_batches > 0).then(|| {
         let batches = counted(replica.out_of_order_batches, "batch", "batches");
         format!(
-            "{name} has {batches} with a wrong offset or epoch, which will be only in {ASIDE}. "
+            "{name} has {batches} with a wrong offset or epoch, which will remain only in \
+             {ASIDE}. "
         )
     });
     let outcome = if only_here.is_empty() && !replica.is_whole_replica {
-        "The rest stays.".into()
+        "The other batches are kept.".into()
     } else if only_here.is_empty() {
-        format!("{name} is set aside, and fetched again.")
+        format!("{name} will be moved aside and fetched again.")
     } else if replica.is_whole_replica {
         format!(
-            "{name} is set aside, and fetched again. The leader lacks its {only_here}, which will be only in {ASIDE}."
+            "{name} will be moved aside and fetched again. The leader lacks its {only_here}, \
+             which will remain only in {ASIDE}."
         )
     } else {
         let commit_status = if replica.is_loss {

@@ -47,18 +47,19 @@ impl Forecast {
         ));
         if !self.lost_nodes.is_empty() {
             answer.add_summary(format!(
-                "Lost with all disks: {}. If such a disk is left, collect it, and plan again. \
-                 Later, never start a node on it.",
+                "Lost with all disks: {}. If one of those disks still exists, collect it, and \
+                 plan again. After the restore, never start a node on it.",
                 format_nodes(self.lost_nodes.iter().copied())
             ));
         }
         answer.add_summary(format!(
-            "The metadata is that of node {}, up to {}.",
+            "The metadata comes from node {}, up to {}.",
             self.source, self.source_ends_at
         ));
         if !self.cleanup_suspended {
             answer.add_summary(
-                "If the cluster ran on after that, as after a backup, add --from-backups.",
+                "If the cluster kept running after that, as it does after a backup, add \
+                 --from-backups.",
             );
         }
     }
@@ -84,7 +85,7 @@ impl Forecast {
         };
         let replicas = self.set_aside.iter().map(|replica| replica.is_loss);
         let set_aside = replicas.chain(self.damaged_logs.iter().map(|log| log.is_loss));
-        add("Logs or tails set aside", set_aside.clone().count());
+        add("Logs or tails to move aside", set_aside.clone().count());
         add(
             "Losses that need --accept-loss",
             set_aside.filter(|is_loss| *is_loss).count(),
@@ -139,17 +140,18 @@ impl Forecast {
         }
         if !self.quick_nodes.is_empty() {
             let text = format!(
-                "--quick has skipped the older batches of {}. A replica with damage there may \
-                 become the leader.",
+                "--quick skipped the older batches of {}. A replica with corruption in those \
+                 batches may become the leader.",
                 format_nodes(self.quick_nodes.iter().copied())
             );
             warnings.push(Remark::new(Code::ReplicasNotCompared, text));
         }
         if self.cleanup_suspended {
-            let text = "the metadata may be out of date, and no survivor can name later records, \
-                        topics or settings. Retention and compaction are suspended, so disks fill \
-                        until you release them with finish.sh. Pause topic operators, which would \
-                        revert that. Review users and ACLs: revoked ones may be back.";
+            let text = "the metadata may be out of date, and no survivor shows which records, \
+                        topics or settings came later. Retention and compaction are suspended, \
+                        so disks fill until you run finish.sh --release. Pause topic operators, \
+                        which would revert the suspension. Review users and ACLs: revoked ones \
+                        may be back.";
             warnings.push(Remark::new(Code::CleanupHeld, text.into()));
         }
         warnings

@@ -113,7 +113,7 @@ impl MetadataLogs {
         let Some(source) = replayed.next() else {
             let reason = self.damaged.first().map(|log| log.reason.clone());
             return Err(KitError::NoValidLog(
-                reason.unwrap_or_else(|| "None has records".into()),
+                reason.unwrap_or_else(|| "No metadata log has records".into()),
             ));
         };
         judge_source(quorum, source).map_err(PlanRefusal::from)?;
@@ -125,7 +125,7 @@ impl MetadataLogs {
             let cluster = Shown(&other.cluster_id);
             let first = source.node_id();
             return Err(KitError::NotOneCluster(format!(
-                "Node {id} has the cluster id {cluster}, and node {first} has another"
+                "Node {id} has the cluster id {cluster}, but node {first} has a different one"
             )));
         }
         let is_conflict = |finding: &Finding| {

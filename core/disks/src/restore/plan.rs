@@ -140,8 +140,8 @@ pub(super) fn run(
 fn add_apply_step(path: &str, id: &str, plan: &Plan, answer: &mut Answer) {
     let all_nodes = format_nodes(plan.node_plans.keys().copied());
     let text = format!(
-        "Plan {id} is stored. For a way back, back up the survivors. Copy the kit to {all_nodes}, and \
-         apply it on each, with all its log directories:"
+        "Plan {id} is stored. Back up the survivors so that you can roll back. Copy the kit to \
+         {all_nodes}, and apply it on each node, with all its log directories:"
     );
     answer.add_next_step(text, restore_command("apply", path));
 }

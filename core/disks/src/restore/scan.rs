@@ -115,7 +115,7 @@ pub(super) fn scan_replicas(
     report.holdings = census.finish();
     if !report.holdings.is_complete {
         return Err(KitError::Unfit(
-            "A partition cannot be read, or has only a directory with -future".into(),
+            "A partition cannot be read, or has only a -future directory".into(),
         ));
     }
     report.is_clean = start
@@ -207,7 +207,7 @@ fn replica_details(
         .iter()
         .find(|code| !damage::SALVAGEABLE.contains(code))
     {
-        return Err(unfit(format!("has the fault {}", code.name())));
+        return Err(unfit(format!("has the error {}", code.name())));
     }
     let damage = damage::assess(search, partition, facts, reach);
     let open = || facts.open_transactions.iter();
@@ -218,7 +218,7 @@ fn replica_details(
             .collect(),
         open_until: open().map(|(id, offsets)| (*id, *offsets.end())).collect(),
         damage: damage
-            .map_err(|reason| unfit(format!("is damaged, and was not read, since {reason}")))?,
+            .map_err(|reason| unfit(format!("is corrupt and was not read, since {reason}")))?,
     })
 }
 

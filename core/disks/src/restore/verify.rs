@@ -45,11 +45,11 @@ pub(super) fn run(
     require_receipts(path, &plan, absent, answer)?;
     if absent.is_empty() {
         answer.add_summary(format!(
-            "Every node has a receipt of plan {id}. It holds for their next start, and no later one."
+            "Every node has a receipt for plan {id}, valid for its next start only."
         ));
     } else {
         answer.add_summary(format!(
-            "Every node except {} has a receipt of plan {id}, valid for its next start only.",
+            "Every node except {} has a receipt for plan {id}, valid for its next start only.",
             format_nodes(absent.iter().copied())
         ));
         answer.absent_nodes.extend(absent);
@@ -122,8 +122,9 @@ fn add_start_steps(path: &str, plan: Plan, absent: &BTreeSet<i32>, answer: &mut 
         answer.add_next_step(text, None);
     }
     if plan.clients_wait {
-        let text = "Stop all clients, or keep them from the brokers, until the script says that they may \
-                    run. Partitions may have lost records, and consumers would skip new ones.";
+        let text = "Stop all clients, or block their access to the brokers, until the script \
+                    says that they may run. Partitions may have lost records, and consumers \
+                    would skip new ones.";
         answer.add_next_step(text, None);
     }
     let starting = format_nodes(

@@ -36,7 +36,7 @@ const FEATURE: Meaning = Usage(ExitCode::Feature);
 const VOTERS: Meaning = Usage(ExitCode::Write);
 
 const PATH: Meaning = never("until the path is corrected");
-const OTHER_PROCESS: Meaning = helps("when the other process has ended");
+const OTHER_PROCESS: Meaning = helps("when the other process has exited");
 
 const fn helps(when: &'static str) -> Meaning {
     Meaning::Failure(Retry::Helps(when))
@@ -186,27 +186,27 @@ codes! {
     // The operating system
     Interrupted "interrupted" helps("at once");
     StaleHandle "stale-handle" helps("at once");
-    InputOutput "input-output" helps("if the device recovers: the system's log says what failed");
-    TimedOut "timed-out" helps("when the file system can be reached again");
-    NotConnected "not-connected" helps("when the file system can be reached again");
-    NoDevice "no-device" helps("when the file system can be reached again");
+    InputOutput "input-output" helps("if the device recovers: check the system log");
+    TimedOut "timed-out" helps("when the file system is reachable");
+    NotConnected "not-connected" helps("when the file system is reachable");
+    NoDevice "no-device" helps("when the file system is reachable");
     NoSpace "no-space" helps("when there are free blocks (df) and free inodes (df -i)");
     QuotaExceeded "quota-exceeded" helps("when the quota has room");
     OutOfMemory "out-of-memory" helps("when there is free memory");
-    TooManyOpenFiles "too-many-open-files" helps("when more files may be open (ulimit -n)");
+    TooManyOpenFiles "too-many-open-files" helps("when more files can be opened (ulimit -n)");
     Busy "busy" helps("when nothing else uses it");
     MountPoint "mount-point" never("until nothing is mounted on it");
     PermissionDenied "permission-denied" never("until this user may read and write it");
     DirectoryNotWritable "directory-not-writable" never(
-        "until this user may change the directory above: see its mode, its owner and its \
-         attributes (lsattr -d)",
+        "until the parent directory is writable: check its mode, owner and attributes (lsattr -d)",
     );
-    ReadOnly "read-only" never("until the file system is mounted for writing. In a systemd unit, add it to ReadWritePaths=");
+    ReadOnly "read-only" never("until the file system is mounted read-write. In a systemd unit, \
+                                add it to ReadWritePaths=");
     FileSystemDamaged "file-system-damaged" never("until the file system is repaired");
     FileTooLarge "file-too-large" never("until larger files are allowed (ulimit -f)");
-    TooManyDirectories "too-many-directories" never("until there are fewer directories beside it");
+    TooManyDirectories "too-many-directories" never("until the parent has fewer subdirectories");
     Unsupported "unsupported" never("until another file system or platform is used");
-    NotPreopened "not-preopened" never("until the runtime is given the directory");
+    NotPreopened "not-preopened" never("until the runtime preopens the directory");
     NotFound "not-found" PATH;
     AlreadyExists "already-exists" PATH;
     DirectoryNotEmpty "directory-not-empty" PATH;
@@ -217,18 +217,18 @@ codes! {
     InvalidName "invalid-name" PATH;
     TooManyLinks "too-many-links" PATH;
     DanglingLink "dangling-link" PATH;
-    OtherFault "other-fault" helps("if the cause does not last");
-    NoEntropy "no-entropy" never("until the system's source of random bytes works");
+    OtherFault "other-fault" helps("if the cause is temporary");
+    NoEntropy "no-entropy" never("until the system's random source works");
     Injected "injected" never("until KRABKA_FORMAT_FAIL_AFTER is unset");
 
     // The sandbox
-    NoSandbox "no-sandbox" never("until another build is used, or --sandbox is left out");
+    NoSandbox "no-sandbox" never("until you use another build or omit --sandbox");
     SandboxArguments "sandbox-arguments" VOTERS;
-    SandboxSetup "sandbox-setup" helps("if the cause does not last");
-    SandboxTime "sandbox-time" helps("when the machine has less to do");
+    SandboxSetup "sandbox-setup" helps("if the cause is temporary");
+    SandboxTime "sandbox-time" helps("when the machine is less busy");
     SandboxLimit "sandbox-limit"
-        never("until fewer paths or credentials are given, or --sandbox is left out");
-    SandboxDefect "sandbox-defect" never("until this defect is fixed: please report it");
+        never("until you pass fewer paths or credentials, or omit --sandbox");
+    SandboxDefect "sandbox-defect" never("until this bug is fixed: please report it");
 
     // What dump finds
     BatchLength "batch-length" Finding;
@@ -286,7 +286,7 @@ codes! {
     TimeWithoutZone "time-without-zone" Note;
     TimeNotMilliseconds "time-not-milliseconds" Note;
     RecordConflict "record-conflict" Finding;
-    StateTooLarge "state-too-large" never("until --topic is added, or there is more memory");
+    StateTooLarge "state-too-large" never("until you add --topic or more memory");
     // What doctor finds
     StartNotChecked "start-not-checked" Note;
     NodeRunning "node-running" Note;
@@ -358,7 +358,7 @@ codes! {
     SourceBehind "source-behind" Directory;
     NodesUnaccounted "nodes-unaccounted" Directory;
     SurvivorsCanElect "survivors-can-elect" Directory;
-    RestoreUnsound "restore-unsound" helps("if the source stays as it is");
+    RestoreUnsound "restore-unsound" helps("if the source does not change");
     ReplicasLost "replicas-lost" Note;
     UncleanElectionOff "unclean-election-off" Note;
     NotRestored "not-restored" Note;

@@ -37,8 +37,8 @@ const FAULTS: [(Operation, &str, ErrorKind, &str, &str); 12] = [
         Operation::Create,
         "/proc/d",
         ErrorKind::NotFound,
-        "cannot create /proc/d: no such file or directory. Either another process removed \
-             the directory above it, or no entry can be created there.",
+        "cannot create /proc/d: no such file or directory. Either another process removed its \
+             parent, or nothing can be created there.",
         "A retry can help if another process removed the directory.",
     ),
     (
@@ -46,15 +46,15 @@ const FAULTS: [(Operation, &str, ErrorKind, &str, &str); 12] = [
         "/a/d",
         ErrorKind::PermissionDenied,
         "cannot create /a/d: permission denied",
-        "A retry cannot help until this user may change the directory above: see its \
-             mode, its owner and its attributes (lsattr -d).",
+        "A retry cannot help until the parent directory is writable: check its mode, owner and \
+             attributes (lsattr -d).",
     ),
     (
         Operation::Create,
         "/a/d",
         ErrorKind::ReadOnly,
         "cannot create /a/d: the file system is read-only",
-        "A retry cannot help until the file system is mounted for writing. In a systemd unit, add it to ReadWritePaths=.",
+        "A retry cannot help until the file system is mounted read-write. In a systemd unit, add it to ReadWritePaths=.",
     ),
     (
         Operation::Create,
@@ -82,7 +82,7 @@ const FAULTS: [(Operation, &str, ErrorKind, &str, &str); 12] = [
         "/a/d/bootstrap.json",
         ErrorKind::InputOutput,
         "cannot sync /a/d/bootstrap.json: input/output error",
-        "A retry can help if the device recovers: the system's log says what failed.",
+        "A retry can help if the device recovers: check the system log.",
     ),
     (
         Operation::Sync,
@@ -110,7 +110,7 @@ const FAULTS: [(Operation, &str, ErrorKind, &str, &str); 12] = [
         "/a/d",
         ErrorKind::TooManyOpenFiles,
         "cannot open /a/d: too many open files",
-        "A retry can help when more files may be open (ulimit -n).",
+        "A retry can help when more files can be opened (ulimit -n).",
     ),
     (
         Operation::Remove,
@@ -157,8 +157,8 @@ fn distinguishes_a_concurrent_change_from_a_fault() {
         assert_eq!(
             lines(operation, "/a/d", kind),
             format!(
-                "{cause}. Another process changed the log directories during this run.\n\
-                 A retry can help when the other process has ended."
+                "{cause}. Another process changed the log directories during this run.\nA retry \
+                 can help when the other process has exited."
             )
         );
     }
@@ -175,15 +175,15 @@ fn gives_advice_on_causes_other_than_the_disk() {
     for (error, retry) in [
         (
             FormatError::from(in_use),
-            "A retry can help when the other process has ended.",
+            "A retry can help when the other process has exited.",
         ),
         (
             SurveyError::Unreachable(too_many).into(),
-            "A retry can help when more files may be open (ulimit -n).",
+            "A retry can help when more files can be opened (ulimit -n).",
         ),
         (
             StepError::Formatted { path: path() }.into(),
-            "A retry can help when the other process has ended.",
+            "A retry can help when the other process has exited.",
         ),
         (
             StepError::Injected { path: path() }.into(),
@@ -191,7 +191,7 @@ fn gives_advice_on_causes_other_than_the_disk() {
         ),
         (
             EntropyError::Unfit.into(),
-            "A retry cannot help until the system's source of random bytes works.",
+            "A retry cannot help until the system's random source works.",
         ),
         (
             crate::records::krabka::EncodeError::NegativeNodeId(-1).into(),

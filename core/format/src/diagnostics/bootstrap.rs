@@ -23,13 +23,13 @@ problems! {
         "meta.properties has {found}, but {checkpoint} has {expected} for voter {node_id}: this node \
          cannot vote";
     bootstrap_too_large() => TooLarge,
-        "was not read, since it is too large: krabka-format dump shows its records";
+        "is too large to check: krabka-format dump shows its records";
     bootstrap_unusual() => BootstrapRecords,
         "was not written by a formatter: krabka-format dump shows its records.";
-    bootstrap_damaged() => BootstrapRecords, "is damaged: krabka-format dump says where";
+    bootstrap_damaged() => BootstrapRecords, "is corrupt: krabka-format dump shows where";
     voters_record_missing() => VotersRecordMissing,
-        "has no VotersRecord, so a krabka controller does not start from it. A node that is only a \
-         broker is fine";
+        "has no VotersRecord, so a krabka controller cannot start from it. A broker-only node is \
+         fine";
     zero_checkpoint_missing(log: &str, checkpoint: &str) => FilesDisagree,
         "{log} has neither a log nor {checkpoint}, so the node does not know its voters";
     log_emptied(log: &str) => MetadataLogMissing,
@@ -37,9 +37,9 @@ problems! {
     only_the_manifest(records: &str, manifest: &str) => FilesDisagree,
         "{records} is missing, and no node reads the copy in {manifest}";
     first_records_missing(file: &str) => FilesDisagree,
-        "{file} is missing, so the cluster would begin without its users, and with default features";
+        "{file} is missing, so the cluster would start with no users and default features";
     needs_later_kafka(release: &str, feature: Detail<'_>, level: i16) => NeedsLaterKafka,
-        "a node of Kafka {release} does not start with {feature}={level}. All nodes need a later Kafka.";
+        "Kafka {release} does not start with {feature}={level}. All nodes need a later Kafka.";
 }
 
 /// Judges the files that were looked at, for a node whose roles are not known.
@@ -157,12 +157,12 @@ pub(crate) fn later_levels(features: &FinalizedFeatures) -> Option<Finding> {
 /// This is safe whether or not a node has run.
 pub fn replace_bootstrap_files() -> Remedy {
     Remedy::say(
-        "To replace the bootstrap files, format a new directory with the same flags, --cluster-id and \
-         --directory-id. Stop the node, and copy all new files except meta.properties over, after \
-         saving those that they replace.",
+        "To replace the bootstrap files, format a new directory with the same flags, \
+         --cluster-id and --directory-id. Stop the node, back up the old files, and copy in all \
+         new files except meta.properties.",
     )
 }
 
 pub fn ask_doctor() -> Remedy {
-    Remedy::say("krabka-format doctor says more about this node.")
+    Remedy::say("Run krabka-format doctor for details.")
 }

@@ -67,8 +67,8 @@ impl Problem {
     pub fn taking_offline(mut self, directory: &str, offline: Offline) -> Self {
         let then = match offline {
             Offline::MetadataLog => "and stops, since it has the metadata log",
-            Offline::OnlyDirectory => "and stops, since it has no other one for partitions",
-            Offline::OneOfSeveral => "and serves none of the partitions in it",
+            Offline::OnlyDirectory => "and stops, since no other can hold partitions",
+            Offline::OneOfSeveral => "and serves none of its partitions",
         };
         let directory = Shown(directory);
         self.log_line.get_or_insert_with(|| STOPS_SERVING.into());
@@ -85,8 +85,8 @@ impl Problem {
     #[must_use]
     pub fn with_replicas_in_sync(self) -> Self {
         self.followed_by(
-            ". The disks of the other replicas were not seen. If this one becomes the leader, they \
-             drop the records that it lacks",
+            ". The other replicas were not inspected. If this one becomes the leader, they drop \
+             the records that it lacks",
         )
     }
 
@@ -104,7 +104,7 @@ impl Problem {
 
     #[must_use]
     pub fn going_on_without_them(self) -> Self {
-        self.followed_by(". The node goes on without them")
+        self.followed_by(". The node continues without them")
     }
 
     #[must_use]

@@ -26,7 +26,7 @@ problems! {
     empty() => NotFormatted, "is not formatted.";
     interrupted() => NotFormatted, "is not formatted: it holds the files of an interrupted run";
     restore_unfinished() => RestoreUnfinished,
-        "holds the files of an interrupted restore, which may be only a part of the metadata log";
+        "holds the files of an interrupted restore, so the metadata log may be incomplete";
     no_directory() => NotADirectory, "is not a directory", logs "Not a directory";
     marker_not_loaded(path: Shown<'_>, cause: Detail<'_>) => MetaProperties,
         "Error loading {path}: {cause}";
@@ -203,7 +203,7 @@ pub fn finish_the_run() -> Remedy {
 }
 
 fn restore_again() -> Remedy {
-    Remedy::say("Run the same command with --restore-from again. Do not start the node before.")
+    Remedy::say("Rerun the same --restore-from command before you start the node.")
 }
 
 #[cfg(test)]

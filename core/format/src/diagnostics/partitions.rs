@@ -19,11 +19,11 @@ problems! {
         "is {partitions}, but {metadata} starts an empty cluster with this node as its only voter. The \
          node will not serve these partitions: Kafka renames them to -stray";
     not_migrated(partitions: Detail<'_>) => NotMigrated,
-        "is {partitions}, but it has the meta.properties of a ZooKeeper broker, and none of these \
-         directories holds a metadata log. Unless the controllers have taken over the metadata from \
+        "is {partitions}, but it has the meta.properties of a ZooKeeper broker, and none of \
+         these directories holds a metadata log. Unless the metadata was migrated from \
          ZooKeeper, a KRaft node renames every partition to -stray";
     log_missing(partitions: Detail<'_>, metadata: Shown<'_>) => MetadataLogMissing,
-        "is {partitions}, but {metadata} has no metadata log that knows them";
+        "is {partitions}, but {metadata} has no metadata log that lists them";
 }
 
 /// The source from which a metadata log that no node has written to gets its topics.
@@ -142,8 +142,8 @@ fn keep_the_directories() -> Remedy {
 
 fn undo_new_cluster(metadata: &str) -> Remedy {
     Remedy::say(format!(
-        "Do not start it yet. Bring back the disk with the metadata log. If the cluster has other \
-         controllers, move {} away, and run doctor.",
+        "Do not start it yet. Bring back the disk with the metadata log. If the cluster has \
+         other controllers, move {} aside and run doctor.",
         Shown(metadata)
     ))
 }

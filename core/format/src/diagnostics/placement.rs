@@ -11,21 +11,21 @@ use crate::shown::Shown;
 
 problems! {
     marker_not_read() => NotLookedAt,
-        "has a meta.properties that is a symbolic link, so its ids are not checked.";
+        "has a meta.properties that is a symlink, so its ids are not checked.";
     log_elsewhere(misplaced: Detail<'_>) => MetadataLogElsewhere, "{misplaced}",
         logs "Found unexpected metadata location";
     records_elsewhere(data: Shown<'_>) => DataDirectory,
-        "was formatted like a data directory, but {data} has the first records of the metadata log: \
-         give --metadata-log-dir {data}.";
+        "was formatted as a data directory, but {data} has the bootstrap records: pass \
+         --metadata-log-dir {data}.";
     like_a_data_directory() => DataDirectory,
-        "was formatted like a data directory, so a controller would found its cluster with defaults, \
-         and without users.";
-    entries_kept() => ForeignKept, "has other entries, which stay as they are.";
+        "was formatted as a data directory, so a controller would bootstrap the cluster with \
+         defaults and no users.";
+    entries_kept() => ForeignKept, "has other entries, which are kept.";
     log_kept() => ForeignKept,
-        "has a metadata log, which stays as it is. It gets no features, voters or users.";
+        "has a metadata log, which is kept. No features, voters or users are added.";
     inside_log_directory() => InsideLogDirectory,
-        "lies inside another log directory. A Kafka broker does not start if the outer one is among \
-         its log.dirs.";
+        "is inside another log directory. A Kafka broker does not start if the outer one is in \
+         log.dirs.";
 }
 
 /// Returns the first data directory that holds a metadata log, with the remedy.

@@ -14,8 +14,8 @@ pub const OTHERS_FIRST: &str = "Keep this node down. If the other nodes run, wai
     run, or such a partition gets no leader, stop all nodes, and use krabka-format restore instead.";
 
 /// Empty voters elect each other, and their logs then look as sound as the true one.
-pub const SAME_CLUSTER: &str = "Go on only if the cluster has every topic that it had: other voters \
-    may have started a new one.";
+pub const SAME_CLUSTER: &str = "Continue only if the cluster still has all its topics: other \
+                                voters may have started a new cluster.";
 
 /// A broker without a log may begin with the controllers' last snapshot, and publish that.
 pub const COPY_LOG: &str = "Unless another node leads each partition of this node, give it a copy of \
@@ -31,7 +31,7 @@ pub fn steps(sentences: &[&str]) -> Remedy {
 /// For a node with partitions, but without a metadata log.
 pub(crate) fn fetch_metadata_log(broker: Layout, may_be_only_a_broker: bool) -> Remedy {
     let keep = &format!("Keep the directories, and bring back {METADATA_PARTITION}.");
-    let lost = "If it is lost, and the cluster has other controllers, go on as follows.";
+    let lost = "If it is lost and the cluster has other controllers, follow these steps.";
     let mut remedy = match broker {
         Layout::Kafka => steps(&[keep, lost, OTHERS_FIRST, SAME_CLUSTER, COPY_LOG, LAST]),
         // No cluster of krabka has tried another way.
@@ -40,7 +40,7 @@ pub(crate) fn fetch_metadata_log(broker: Layout, may_be_only_a_broker: bool) -> 
     if may_be_only_a_broker {
         remedy
             .advice
-            .push_str(" If the node is only a broker, give --roles broker.");
+            .push_str(" If the node is only a broker, pass --roles broker.");
     }
     remedy
 }

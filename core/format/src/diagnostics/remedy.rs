@@ -146,7 +146,7 @@ impl Remedy {
     #[must_use]
     pub fn after_returns(mut self, relies_on_them: bool) -> Self {
         if relies_on_them && !self.puts_back() {
-            self.advice = "Once its records are back, move the rest away.".into();
+            self.advice = "Once its records are back, move the rest aside.".into();
             self.condition = Condition::AfterReturns;
         }
         self

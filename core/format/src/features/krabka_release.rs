@@ -16,7 +16,7 @@ pub struct KrabkaRelease {
 
 /// A text that is no version of krabka.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
-#[error("it must be a version of krabka, such as 1.1.6")]
+#[error("expected a krabka version, such as 1.1.6")]
 #[non_exhaustive]
 pub struct InvalidKrabkaRelease;
 

@@ -46,7 +46,7 @@ pub enum ErrorKind {
     #[display("its parent directory cannot hold more directories")]
     TooManyDirectories,
     /// The path has a dangling symbolic link.
-    #[display("its path has a dangling symbolic link")]
+    #[display("its path has a dangling symlink")]
     DanglingLink,
     /// The file system is full.
     #[display("no space left on the device")]

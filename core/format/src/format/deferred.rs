@@ -77,7 +77,7 @@ impl Deferred {
     /// sandbox's guest sees neither.
     pub(super) fn scram_file(&mut self) {
         self.lacks_scram_file = true;
-        self.note("the file of --add-scram-file is missing, unreadable or empty".into());
+        self.note("--add-scram-file is missing, unreadable or empty".into());
     }
 
     fn replace_version(&mut self, settings: &mut FeatureSettings) {
@@ -88,8 +88,8 @@ impl Deferred {
 
     fn note(&mut self, mut message: String) {
         message.push_str(
-            ". The command continues, since the metadata log directory is formatted already. It \
-             would refuse an empty one.",
+            ". Continuing, since the metadata log directory is already formatted. An empty one \
+             would be refused.",
         );
         self.notes.push(Remark::new(Code::RefusalWaived, message));
     }

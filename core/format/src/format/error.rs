@@ -32,7 +32,7 @@ pub enum FormatError {
     #[error(transparent)]
     Voters(#[from] VoterError),
     /// There is no log directory.
-    #[error("There is no log directory. Give at least one path that is not empty.")]
+    #[error("There is no log directory. Pass at least one non-empty path.")]
     NoLogDirectory,
     /// The requested directory id cannot be used.
     #[error(transparent)]
@@ -40,8 +40,8 @@ pub enum FormatError {
     /// `--directory-id` and `--initial-controllers` name different directory
     /// ids for this node.
     #[error(
-        "--directory-id {given} is not the directory id {listed} that --initial-controllers has \
-         for node {node_id}. Give the same id in both."
+        "--directory-id is {given}, but --initial-controllers has {listed} for node {node_id}. \
+         Use the same id in both."
     )]
     VoterDirectoryId {
         /// The value of `--directory-id`.
@@ -56,8 +56,8 @@ pub enum FormatError {
     ScramUnsupported,
     /// `--kafka-layout` is given without a release.
     #[error(
-        "--kafka-layout needs --release-version or --kafka-version: a broker of Apache Kafka does not \
-         start with a release that it does not know. Give the lowest release that the brokers run."
+        "--kafka-layout needs a version: Kafka does not start with an unknown metadata.version. \
+         Pass --kafka-version with the oldest version that the brokers run."
     )]
     ReleaseRequired,
     /// A SCRAM credential is malformed.
@@ -92,8 +92,8 @@ pub enum FormatError {
     },
     /// The caller's records have another level of a feature than the request.
     #[error(
-        "The given records set {} to {level}, but this run sets it to {asked}. Format with the \
-         release of the records, or leave out their feature levels.",
+        "The given records set {} to {level}, but this run sets it to {asked}. Format with their \
+         release version, or omit their feature levels.",
         Shown(name)
     )]
     OtherFeatureLevel {
@@ -153,7 +153,7 @@ pub enum FormatError {
     },
     /// The id for the metadata log directory is the id of another directory.
     #[error(
-        "Directory ID {id} is the ID of {} already. Give the metadata log directory another ID.",
+        "Directory ID {id} is already used by {}. Give the metadata log directory another ID.",
         Shown(path)
     )]
     DirectoryIdTaken {
@@ -174,8 +174,8 @@ pub enum FormatError {
     },
     /// A directory is empty after the time for founding, and the operator has not named the node.
     #[error(
-        "Log directory {} is empty, the time of --found-until has passed, and --replaced-nodes lacks \
-         node {node_id}. If the node is new, or other running nodes lead all its partitions, add \
+        "Log directory {} is empty, --found-until has passed, and --replaced-nodes lacks node \
+         {node_id}. If the node is new, or other running nodes lead all its partitions, add \
          {node_id} to that list until it is in sync. Otherwise keep it down, since it can erase \
          the other replicas: see \"Lost volumes\" in docs/KUBERNETES.md.",
         Shown(path)
@@ -209,12 +209,12 @@ pub enum FormatError {
     InvalidClusterId(InvalidClusterId),
     /// The feature levels among the caller's records are unknown or unstable, or do not fit each
     /// other or the layout.
-    #[error("Correct the feature levels of the given records, or leave them out: {0}")]
+    #[error("Correct the feature levels of the given records, or omit them: {0}")]
     RestoredFeatures(#[source] FeatureError),
     /// The caller's records have the configuration of a topic, and no earlier record has the topic.
     #[error(
         "The given records have a configuration of topic {}, but no earlier record of this \
-         topic. Put the topic first, or leave out its configuration.",
+         topic. Put the topic first, or omit its configuration.",
         Shown(topic)
     )]
     #[non_exhaustive]

@@ -195,13 +195,13 @@ mod tests {
         for (record, message) in [
             (
                 level("kraft.version", 1),
-                "The given records set kraft.version to 1, but this run sets it to 0. Format \
-                 with the release of the records, or leave out their feature levels.",
+                "The given records set kraft.version to 1, but this run sets it to 0. Format with \
+                 their release version, or omit their feature levels.",
             ),
             (
                 level("later.version", 1),
                 "The given records set later.version to 1, but this run sets it to 0. Format with \
-                 the release of the records, or leave out their feature levels.",
+                 their release version, or omit their feature levels.",
             ),
             (
                 partition("orders", 0, 3),

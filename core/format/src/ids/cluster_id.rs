@@ -181,9 +181,9 @@ mod tests {
     fn a_refusal_names_the_text_and_the_cause_and_both_forms() {
         assert_eq!(
             ClusterId::parse_given("foo").unwrap_err().to_string(),
-            "invalid cluster id: `foo` is neither an id of 22 characters in base64url \
-             (Input string `foo` decoded as 2 bytes, which is not equal to the expected \
-             16 bytes of a base64-encoded UUID), nor a hyphenated UUID of 36 characters"
+            "invalid cluster id: `foo` is neither a 22-character base64url id (Input string `foo` \
+             decoded as 2 bytes, which is not equal to the expected 16 bytes of a base64-encoded \
+             UUID) nor a hyphenated UUID"
         );
     }
 

@@ -30,8 +30,8 @@ pub enum InvalidDirectoryId {
     NotAnId(#[from] NotAnId),
     /// The id is reserved by Kafka.
     #[error(
-        "directory id {0} is reserved: no broker starts on a log directory with this id; \
-         give another id, or leave out the option to have an id generated"
+        "directory id {0} is reserved: no broker starts with it. Pass another id, or omit the \
+         flag to generate one"
     )]
     Reserved(DirectoryId),
 }
@@ -103,9 +103,8 @@ mod tests {
         ] {
             assert_eq!(
                 DirectoryId::parse_given(text).unwrap_err().to_string(),
-                "directory id AAAAAAAAAAAAAAAAAAAAYw is reserved: no broker starts on a log \
-                 directory with this id; give another id, or leave out the option to have an \
-                 id generated"
+                "directory id AAAAAAAAAAAAAAAAAAAAYw is reserved: no broker starts with it. Pass \
+                 another id, or omit the flag to generate one"
             );
         }
     }
@@ -114,8 +113,8 @@ mod tests {
     fn a_refusal_names_the_text_and_the_cause_and_both_forms() {
         assert_eq!(
             DirectoryId::parse_given("a:b").unwrap_err().to_string(),
-            "invalid directory id: `a:b` is neither an id of 22 characters in base64url \
-             (Illegal base64 character 3a), nor a hyphenated UUID of 36 characters"
+            "invalid directory id: `a:b` is neither a 22-character base64url id (Illegal base64 \
+             character 3a) nor a hyphenated UUID"
         );
     }
 }

@@ -24,9 +24,6 @@ pub enum EntropyError {
     #[error("no random bytes: {}", Shown(.0))]
     Unavailable(String),
     /// Every draw gave an unusable id. A sound source never does this.
-    #[error(
-        "the source of random bytes gave only unusable ids: \
-         it seems to return the same bytes each time"
-    )]
+    #[error("the random source gave only unusable ids: it seems to repeat the same bytes")]
     Unfit,
 }

@@ -1,6 +1,7 @@
 //! Ids as they are given on the command line.
 
 use alloc::string::String;
+use core::fmt;
 
 use thiserror::Error;
 
@@ -10,18 +11,29 @@ use crate::shown::Shown;
 
 /// A text that is neither an id in Kafka's form nor a hyphenated UUID.
 #[derive(Debug, Clone, PartialEq, Eq, Error)]
-#[error(
-    "`{}` is neither an id of 22 characters in base64url ({cause}), \
-     nor a hyphenated UUID of 36 characters{}",
-    Shown(text),
-    Slip::of(text).map_or(String::new(), |slip| alloc::format!(": {slip}"))
-)]
 pub struct NotAnId {
     /// The text.
     pub text: String,
     /// The reason why the text is not an id in Kafka's form.
     #[source]
     pub cause: UuidError,
+}
+
+impl fmt::Display for NotAnId {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let slip = Slip::of(&self.text);
+        // The syntax of an id is no help if the value is missing.
+        if let Some(unset @ Slip::Unset) = &slip {
+            return unset.fmt(f);
+        }
+        write!(
+            f,
+            "`{}` is neither a 22-character base64url id ({}) nor a hyphenated UUID",
+            Shown(&self.text),
+            self.cause
+        )?;
+        slip.map_or(Ok(()), |slip| write!(f, ": {slip}"))
+    }
 }
 
 /// Parses an id in Kafka's form or in the hyphenated form, which earlier releases of krabka

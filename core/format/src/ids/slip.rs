@@ -19,16 +19,19 @@ const WORD: usize = 6;
 #[derive(Debug, Clone, PartialEq, Eq, Display)]
 pub(super) enum Slip {
     /// The text is empty.
-    #[display("it is empty, like a variable that is not set")]
+    #[display(
+        "the value is empty. Is the variable set? Generate a new id with krabka-format \
+               random-uuid"
+    )]
     Unset,
     /// The text is a variable or a command that no shell has expanded.
     #[display(
-        "no shell has expanded this text: leave out single quotes, or if no shell reads the \
-         command, write the id itself"
+        "it was not expanded. Remove single quotes or, if no shell runs the command, pass the id \
+         itself"
     )]
     NotExpanded,
     /// The text is an id in another form, or contains an id and other characters around it.
-    #[display("give {_0}")]
+    #[display("use {_0}")]
     OtherForm(Uuid),
     /// The text looks like an id, but this many characters are missing.
     #[display(
@@ -96,22 +99,19 @@ mod tests {
     fn gives_advice_for_each_mistake() {
         let hyphenated = "01020304-0506-0708-090a-0b0c0d0e0f10";
         for (text, advice) in [
-            ("", "it is empty"),
-            ("$CLUSTER_ID", "no shell has expanded this text"),
-            ("${CLUSTER_ID}", "no shell has expanded this text"),
-            (
-                "$(kafka-storage random-uuid)",
-                "no shell has expanded this text",
-            ),
-            ("`uuidgen`", "no shell has expanded this text"),
-            (&format!("Some({ID})"), &format!("give {ID}")),
-            (&format!("Optional[{ID}]"), &format!("give {ID}")),
-            (&format!("\"{ID}\""), &format!("give {ID}")),
-            (&format!("{ID}\r"), &format!("give {ID}")),
+            ("", "the value is empty"),
+            ("$CLUSTER_ID", "it was not expanded"),
+            ("${CLUSTER_ID}", "it was not expanded"),
+            ("$(kafka-storage random-uuid)", "it was not expanded"),
+            ("`uuidgen`", "it was not expanded"),
+            (&format!("Some({ID})"), &format!("use {ID}")),
+            (&format!("Optional[{ID}]"), &format!("use {ID}")),
+            (&format!("\"{ID}\""), &format!("use {ID}")),
+            (&format!("{ID}\r"), &format!("use {ID}")),
             // This is how `openssl rand -base64 16` prints an id.
-            ("4L6g3nShT+eMCtK++X86sw==", &format!("give {ID}")),
-            (&hyphenated.replace('-', ""), "give AQIDBAUGBwgJCgsMDQ4PEA"),
-            (&format!("{{{hyphenated}}}"), "give AQIDBAUGBwgJCgsMDQ4PEA"),
+            ("4L6g3nShT+eMCtK++X86sw==", &format!("use {ID}")),
+            (&hyphenated.replace('-', ""), "use AQIDBAUGBwgJCgsMDQ4PEA"),
+            (&format!("{{{hyphenated}}}"), "use AQIDBAUGBwgJCgsMDQ4PEA"),
             ("L6g3nShT-eMCtK--X86sw", "1 character is missing"),
             ("4L6g3nShT-eMCtK--X86", "2 characters are missing"),
         ] {

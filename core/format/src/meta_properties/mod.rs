@@ -59,15 +59,14 @@ pub enum MetaPropertiesError {
     Kafka(#[from] KafkaMetaPropertiesError),
     /// The file is of version 0.
     #[error(
-        "the file is of version 0, which only ZooKeeper brokers write, or it is empty or cut off \
-         before its version: restore the file, or give --kafka-layout for a node of Apache Kafka"
+        "the file is version 0, which only ZooKeeper brokers write, or is empty or truncated: \
+         restore the file, or pass --kafka-version for a Kafka node"
     )]
     Version0,
     /// The cluster id is not an id of 16 bytes. Kafka accepts any text, but krabka does
     /// not.
     #[error(
-        "cluster.id `{}` is not an id of 16 bytes in 22 characters of base64url, as krabka \
-         requires: {cause}",
+        "cluster.id `{}` is not a 22-character base64url id, as krabka requires: {cause}",
         Shown(text)
     )]
     ClusterId {

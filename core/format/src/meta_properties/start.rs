@@ -20,11 +20,12 @@ pub enum StartError {
     ReservedDirectoryId(Uuid),
     /// A file of version 0 has no `broker.id`.
     #[error(
-        "node ID not found: the file has neither version=1 nor broker.id, as if it was empty, cut off or overwritten"
+        "node ID not found: the file has neither version=1 nor broker.id, so it may be empty, \
+         truncated or overwritten"
     )]
     NoNodeId,
     /// A file of version 0 has no `cluster.id`.
-    #[error("cluster ID not found: the file is of version 0, and has no cluster.id")]
+    #[error("cluster ID not found: the file is version 0 and has no cluster.id")]
     NoClusterId,
 }
 

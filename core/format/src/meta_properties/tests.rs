@@ -187,7 +187,7 @@ fn reads_numbers_as_java_does() {
 /// refusal.
 #[test]
 fn krabka_refuses_version_0_and_a_cluster_id_that_is_not_16_bytes() {
-    const VERSION_0: &str = "the file is of version 0, ";
+    const VERSION_0: &str = "the file is version 0, ";
     let expected = [
         ("made-30-zero-bytes", VERSION_0),
         ("made-31-comments-only", VERSION_0),
@@ -197,12 +197,12 @@ fn krabka_refuses_version_0_and_a_cluster_id_that_is_not_16_bytes() {
         ),
         (
             "made-35-trailing-space-cluster",
-            "cluster.id `gTBb85_WRXu6oQgq-brTQw ` is not an id",
+            "cluster.id `gTBb85_WRXu6oQgq-brTQw ` is not a 22-character base64url id",
         ),
         ("made-37-spaces-around-equals", "gTBb85_WRXu6oQgq-brTQw"),
         (
             "made-38-escaped-padding",
-            "cluster.id `nZ0J7Qx3+kq/0sYt8m2l1A==` is not an id",
+            "cluster.id `nZ0J7Qx3+kq/0sYt8m2l1A==` is not a 22-character base64url id",
         ),
         ("made-40-cr-only", "gTBb85_WRXu6oQgq-brTQw"),
         ("made-41-duplicate-key", "JYMDBaA1Q3St4WsjB7OfvQ"),
@@ -216,15 +216,15 @@ fn krabka_refuses_version_0_and_a_cluster_id_that_is_not_16_bytes() {
         ("real-05-v0-no-cluster-id", VERSION_0),
         (
             "real-08-v1-crlf-24char-cluster",
-            "cluster.id `Mk3OEYBSD34fcwNTJENDM2Qk` is not an id",
+            "cluster.id `Mk3OEYBSD34fcwNTJENDM2Qk` is not a 22-character base64url id",
         ),
         (
             "real-10-v1-cluster-Some-wrapper",
-            "cluster.id `Some(5L6g3nShT-eMCtK--X86sw)` is not an id",
+            "cluster.id `Some(5L6g3nShT-eMCtK--X86sw)` is not a 22-character base64url id",
         ),
         (
             "real-12-v1-cluster-hyphenated-uuid-36",
-            "cluster.id `a0b4a9d1-f9c8-4d1d-b895-2ff236b4f942` is not an id",
+            "cluster.id `a0b4a9d1-f9c8-4d1d-b895-2ff236b4f942` is not a 22-character base64url id",
         ),
         ("real-16-v1-noncanonical-Qk", "MkU3OEVBNTcwNTJENDM2Qg"),
         ("real-17-v1-canonicalised-Qg", "MkU3OEVBNTcwNTJENDM2Qg"),
@@ -265,8 +265,8 @@ fn a_refused_cluster_id_is_shown_with_its_cause_and_without_control_characters()
     let error = MetaProperties::parse(&version_1("a\\u001b", "AQIDBAUGBwgJCgsMDQ4PEA"));
     assert_eq!(
         error.unwrap_err().to_string(),
-        "cluster.id `a\\u{1b}` is not an id of 16 bytes in 22 characters of base64url, as krabka \
-         requires: Illegal base64 character 1b"
+        "cluster.id `a\\u{1b}` is not a 22-character base64url id, as krabka requires: Illegal \
+         base64 character 1b"
     );
 }
 

@@ -226,7 +226,7 @@ impl MetadataRecord {
                 Shown(&credential.user)
             ),
             Self::AccessControlEntry(entry) => format!(
-                "an access control entry of {} for {:?} {}",
+                "an ACL of {} for {:?} {}",
                 Shown(&entry.principal),
                 entry.resource_type,
                 Shown(&entry.resource_name)

@@ -14,10 +14,7 @@ use crate::text_file::{EncodingError, EncodingFault, TextFile};
 #[non_exhaustive]
 pub enum ScramFileError {
     /// There is no specification, so nobody could log in.
-    #[error(
-        "the file holds no credential. If the file is a secret of the container, check that \
-         it is mounted."
-    )]
+    #[error("the file holds no credential. If it is a container secret, check that it is mounted.")]
     Empty,
     /// A line is malformed.
     #[error("line {line}: {fault}")]

@@ -357,8 +357,8 @@ mod tests {
             ),
             (
                 format!("3@a:1:{reserved}"),
-                "Voter 3 has the reserved directory ID AAAAAAAAAAAAAAAAAAAAAQ, with which no node can \
-                 start. Generate another ID, for example with krabka-format random-uuid.",
+                "Voter 3 has the reserved directory ID AAAAAAAAAAAAAAAAAAAAAQ, with which no node \
+                 can start. Generate one with krabka-format random-uuid.",
             ),
         ] {
             assert_eq!(

@@ -25,14 +25,14 @@ pub struct ControllerListener {
 #[non_exhaustive]
 pub enum ControllerListenerError {
     /// There is no colon before the port.
-    #[error("Controller listener '{}' has no port: give HOST:PORT or [IPv6]:PORT.", Shown(.text))]
+    #[error("Controller listener '{}' has no port: use HOST:PORT or [IPv6]:PORT.", Shown(.text))]
     NoPort {
         /// The whole text.
         text: String,
     },
     /// A listener name comes before the host, as in Kafka's `listeners`.
     #[error(
-        "Controller listener '{}' begins with a listener name: leave out the name and '://'.",
+        "Controller listener '{}' begins with a listener name: omit the name and '://'.",
         Shown(.text)
     )]
     ListenerName {
@@ -41,7 +41,7 @@ pub enum ControllerListenerError {
     },
     /// There is more than one colon, and there are no brackets.
     #[error(
-        "Controller listener '{}' holds more than one colon: put an IPv6 address in brackets, as \
+        "Controller listener '{}' has more than one colon: put an IPv6 address in brackets, as \
          in [::1]:9093.",
         Shown(.text)
     )]
@@ -51,8 +51,7 @@ pub enum ControllerListenerError {
     },
     /// There is a left bracket, but no right bracket with a colon directly after it.
     #[error(
-        "Controller listener '{}' is not [IPv6]:PORT: a right bracket and a colon come before the \
-         port.",
+        "Controller listener '{}' is not [IPv6]:PORT: expected ']:' before the port.",
         Shown(.text)
     )]
     BracketNotClosed {
@@ -70,7 +69,7 @@ pub enum ControllerListenerError {
     },
     /// The host contains a character that is not allowed.
     #[error(
-        "Invalid host '{}' in the controller listener: a host has only letters, digits and -._%.",
+        "Invalid host '{}' in the controller listener: use only letters, digits and -._%.",
         Shown(.host)
     )]
     InvalidHost {
@@ -79,7 +78,7 @@ pub enum ControllerListenerError {
     },
     /// The port is not a number from 1 to 65535.
     #[error(
-        "Invalid port '{}' in the controller listener: a port is a number from 1 to 65535.",
+        "Invalid port '{}' in the controller listener: use a number from 1 to 65535.",
         Shown(.port)
     )]
     InvalidPort {
@@ -227,31 +226,31 @@ mod tests {
         for (text, message) in [
             (
                 "",
-                "Controller listener '' has no port: give HOST:PORT or [IPv6]:PORT.",
+                "Controller listener '' has no port: use HOST:PORT or [IPv6]:PORT.",
             ),
             (
                 "c1",
-                "Controller listener 'c1' has no port: give HOST:PORT or [IPv6]:PORT.",
+                "Controller listener 'c1' has no port: use HOST:PORT or [IPv6]:PORT.",
             ),
             (
                 "CONTROLLER://c1:9093",
-                "Controller listener 'CONTROLLER://c1:9093' begins with a listener name: leave out \
-                 the name and '://'.",
+                "Controller listener 'CONTROLLER://c1:9093' begins with a listener name: omit the \
+                 name and '://'.",
             ),
             (
                 "::1:9093",
-                "Controller listener '::1:9093' holds more than one colon: put an IPv6 address in \
+                "Controller listener '::1:9093' has more than one colon: put an IPv6 address in \
                  brackets, as in [::1]:9093.",
             ),
             (
                 "[::1:9093",
-                "Controller listener '[::1:9093' is not [IPv6]:PORT: a right bracket and a colon come \
-                 before the port.",
+                "Controller listener '[::1:9093' is not [IPv6]:PORT: expected ']:' before the \
+                 port.",
             ),
             (
                 "[::1]9093",
-                "Controller listener '[::1]9093' is not [IPv6]:PORT: a right bracket and a colon come \
-                 before the port.",
+                "Controller listener '[::1]9093' is not [IPv6]:PORT: expected ']:' before the \
+                 port.",
             ),
             (
                 "[c1]:9093",
@@ -259,12 +258,12 @@ mod tests {
             ),
             (
                 "c\n1:9093",
-                "Invalid host 'c\\n1' in the controller listener: a host has only letters, digits \
-                 and -._%.",
+                "Invalid host 'c\\n1' in the controller listener: use only letters, digits and \
+                 -._%.",
             ),
             (
                 "c1:0",
-                "Invalid port '0' in the controller listener: a port is a number from 1 to 65535.",
+                "Invalid port '0' in the controller listener: use a number from 1 to 65535.",
             ),
         ] {
             assert_eq!(

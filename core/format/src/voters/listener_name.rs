@@ -22,8 +22,8 @@ pub enum ListenerNameError {
     Empty,
     /// There is a blank, a control character or a comma, as in a list of names.
     #[error(
-        "Listener name '{}' is not one name: it holds a blank, a control character or a comma. \
-         Give only the first entry of controller.listener.names.",
+        "Listener name '{}' contains a space, control character or comma. Pass only the first \
+         entry of controller.listener.names.",
         Shown(.name)
     )]
     NotOneName {

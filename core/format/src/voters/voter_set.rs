@@ -179,7 +179,7 @@ pub enum VoterSetError {
     /// but then the node does not start.
     #[error(
         "Voter {node_id} has the reserved directory ID {directory_id}, with which no node can \
-         start. Generate another ID, for example with krabka-format random-uuid."
+         start. Generate one with krabka-format random-uuid."
     )]
     ReservedDirectoryId {
         /// The node id.
@@ -254,7 +254,7 @@ mod tests {
             (
                 Vec::from([voter(5, 200), voter(4, 99)]),
                 "Voter 4 has the reserved directory ID AAAAAAAAAAAAAAAAAAAAYw, with which no node \
-                 can start. Generate another ID, for example with krabka-format random-uuid.",
+                 can start. Generate one with krabka-format random-uuid.",
             ),
         ] {
             assert_eq!(VoterSet::new(voters).unwrap_err().to_string(), message);

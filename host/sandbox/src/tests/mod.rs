@@ -87,7 +87,7 @@ fn a_guest_whose_exit_code_the_formatter_does_not_have_is_reported() {
     let error = ended
         .and_then(of_the_formatter)
         .expect_err("it ends with 7");
-    let expected = "stopped in the sandbox: it ended with the exit code 7";
+    let expected = "stopped in the sandbox: unexpected exit code 7";
     assert_eq!(error.to_string(), expected);
     assert_eq!(error.code(), Code::SandboxDefect);
 }

@@ -51,7 +51,7 @@ fn buffers_of_one_call_are_bounded() {
     for call in ["w", "r", "p", "P", "o", "s", "S"] {
         let (line, printed) = stopped(&["scatterer", call], RunningTime::default());
         assert_eq!(
-            line, "stopped in the sandbox: it hands over more than 1024 buffers at once",
+            line, "stopped in the sandbox: it passes more than 1024 buffers at once",
             "{call}"
         );
         assert_eq!(printed, 0, "{call}");

@@ -40,8 +40,8 @@ const SENTENCES: [(&str, Step); 23] = [
         Step::Nothing,
     ),
     (
-        "Go on only if the cluster has every topic that it had: other voters may have started a \
-         new one",
+        "Continue only if the cluster still has all its topics: other voters may have started a \
+         new cluster",
         Step::CheckTopics,
     ),
     (
@@ -101,11 +101,11 @@ const SENTENCES: [(&str, Step); 23] = [
         Step::Nothing,
     ),
     (
-        "If it is lost, and the cluster has other controllers, go on as follows",
+        "If it is lost and the cluster has other controllers, follow these steps",
         Step::Nothing,
     ),
     (
-        "If the node is only a broker, give --roles broker",
+        "If the node is only a broker, pass --roles broker",
         Step::Nothing,
     ),
     (

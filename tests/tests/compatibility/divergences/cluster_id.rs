@@ -67,24 +67,23 @@ pub(crate) const REFUSED: [(&str, &str); 13] = [
 ];
 
 /// Advice for those invalid ids that show a typical mistake.
-const ADVICE: [(&str, &str); 9] = [
-    ("", "it is empty, like a variable that is not set"),
+const ADVICE: [(&str, &str); 8] = [
     (
         "AQIDBAUGBwgJCgsMDQ4PE",
         "1 character is missing: copy the whole id, and put it in single quotes",
     ),
-    ("AQIDBAUGBwgJCgsMDQ4PEA=", "give AQIDBAUGBwgJCgsMDQ4PEA"),
-    ("AQIDBAUGBwgJCgsMDQ4PEA===", "give AQIDBAUGBwgJCgsMDQ4PEA"),
-    ("AQIDBAUGBwgJCgsMDQ4P+A", "give AQIDBAUGBwgJCgsMDQ4P-A"),
-    ("AQIDBAUGBwgJCgsMDQ4PE/", "give AQIDBAUGBwgJCgsMDQ4PEw"),
-    (" AQIDBAUGBwgJCgsMDQ4PEA", "give AQIDBAUGBwgJCgsMDQ4PEA"),
+    ("AQIDBAUGBwgJCgsMDQ4PEA=", "use AQIDBAUGBwgJCgsMDQ4PEA"),
+    ("AQIDBAUGBwgJCgsMDQ4PEA===", "use AQIDBAUGBwgJCgsMDQ4PEA"),
+    ("AQIDBAUGBwgJCgsMDQ4P+A", "use AQIDBAUGBwgJCgsMDQ4P-A"),
+    ("AQIDBAUGBwgJCgsMDQ4PE/", "use AQIDBAUGBwgJCgsMDQ4PEw"),
+    (" AQIDBAUGBwgJCgsMDQ4PEA", "use AQIDBAUGBwgJCgsMDQ4PEA"),
     (
         "0102030405060708090a0b0c0d0e0f10",
-        "give AQIDBAUGBwgJCgsMDQ4PEA",
+        "use AQIDBAUGBwgJCgsMDQ4PEA",
     ),
     (
         "{01020304-0506-0708-090a-0b0c0d0e0f10}",
-        "give AQIDBAUGBwgJCgsMDQ4PEA",
+        "use AQIDBAUGBwgJCgsMDQ4PEA",
     ),
 ];
 
@@ -124,9 +123,9 @@ pub(crate) fn cases(suite: Suite) -> Suite {
                 let text = format!("node.id=1\nversion=1\ncluster.id={ID_HYPHENATED}\n");
                 context.write("d/meta.properties", text);
                 let cause = "cannot read d/meta.properties: cluster.id \
-                `01020304-0506-0708-090a-0b0c0d0e0f10` is not an id of 16 bytes in 22 \
-                characters of base64url, as krabka requires: Input string with prefix \
-                `01020304-0506-0708-090a-` is too long to be decoded as a base64 UUID";
+                `01020304-0506-0708-090a-0b0c0d0e0f10` is not a 22-character base64url id, as \
+                krabka requires: Input string with prefix `01020304-0506-0708-090a-` is too long \
+                to be decoded as a base64 UUID";
                 let end = "Encountered I/O error in metadata log directory d. Cannot continue.";
                 refused(
                     context,
@@ -180,12 +179,18 @@ pub(crate) fn cases(suite: Suite) -> Suite {
 
 /// Returns the message about a text that is not a `kind` id.
 pub(crate) fn refusal(kind: &str, text: &str, cause: &str) -> String {
+    if text.is_empty() {
+        return format!(
+            "invalid value '' for '--{kind}-id <ID>': invalid {kind} id: the value is empty. Is the \
+             variable set? Generate a new id with krabka-format random-uuid"
+        );
+    }
     let mut advice = ADVICE.iter();
     let advice = advice.find(|(slip, _)| *slip == text);
     let advice = advice.map_or(String::new(), |(_, advice)| format!(": {advice}"));
     format!(
-        "invalid value '{text}' for '--{kind}-id <ID>': invalid {kind} id: `{text}` is neither an \
-         id of 22 characters in base64url ({cause}), nor a hyphenated UUID of 36 characters{advice}"
+        "invalid value '{text}' for '--{kind}-id <ID>': invalid {kind} id: `{text}` is neither a \
+         22-character base64url id ({cause}) nor a hyphenated UUID{advice}"
     )
 }
 
@@ -203,9 +208,9 @@ fn format_one(context: &Context, name: &str, given: &str, written: &str) {
 
 fn note(given: &str) -> String {
     format!(
-        "Note: cluster id {given} is written as {ID}. Kafka nodes compare cluster ids as text: \
-         format the Kafka nodes of this cluster with {ID} too. This node will not join nodes that \
-         kafka-storage formatted with the given text."
+        "Note: cluster id {given} is written as {ID}. Kafka compares cluster ids as text: format \
+         all Kafka nodes with {ID}. This node will not join nodes that kafka-storage formatted \
+         with the given text."
     )
 }
 

@@ -84,8 +84,8 @@ pub(crate) fn cases(suite: Suite) -> Suite {
                 let arguments = ["--log-dir", "d", "--node-id", "1", "--directory-id", given];
                 let message = format!(
                     "invalid value '{given}' for '--directory-id <ID>': directory id {id} is \
-                     reserved: no broker starts on a log directory with this id; give another id, \
-                     or leave out the option to have an id generated"
+                     reserved: no broker starts with it. Pass another id, or omit the flag to \
+                     generate one"
                 );
                 misused(context, &arguments, &message);
             }
@@ -114,7 +114,7 @@ pub(crate) fn cases(suite: Suite) -> Suite {
                     ID,
                 ];
                 let message = format!(
-                    "Directory ID {ID} is the ID of d2 already. Give the metadata log directory \
+                    "Directory ID {ID} is already used by d2. Give the metadata log directory \
                  another ID."
                 );
                 refused(context, &arguments, 3, &[message]);
@@ -126,8 +126,7 @@ pub(crate) fn cases(suite: Suite) -> Suite {
                 let voters = "1@h:9093:AAAAAAAAAAAAAAAAAAAAYw";
                 let arguments = ["--log-dir", "d", "--node-id", "1", "-I", voters];
                 let message = "Voter 1 has the reserved directory ID AAAAAAAAAAAAAAAAAAAAYw, with \
-                which no node can start. Generate another ID, for example with krabka-format \
-                random-uuid.";
+                which no node can start. Generate one with krabka-format random-uuid.";
                 refused(context, &arguments, 4, &[message]);
             },
         )
@@ -194,8 +193,8 @@ fn of_another_voter(context: &Context) {
             formatted(1, CLUSTER),
         ],
         &[
-            "Note: node 1 is not one of the voters of --initial-controllers. Add it to them, or \
-             give --no-initial-controllers if it is a broker or joins the voters later.",
+            "Note: node 1 is not in --initial-controllers. Add it, or pass \
+             --no-initial-controllers if it is a broker or joins the quorum later.",
         ],
     );
     let id = read(context, "d");
@@ -240,8 +239,8 @@ fn mismatch(context: &Context) {
         OTHER_ID,
     ];
     let message = format!(
-        "--directory-id {OTHER_ID} is not the directory id {ID} that --initial-controllers has for \
-         node 1. Give the same id in both."
+        "--directory-id is {OTHER_ID}, but --initial-controllers has {ID} for node 1. Use the \
+         same id in both."
     );
     refused(context, &arguments, 4, &[message]);
 

@@ -74,8 +74,8 @@ pub(crate) fn cases(suite: Suite) -> Suite {
                 ("a/b/c,a/b,a", "a/b", "a/b/c"),
             ] {
                 let message = format!(
-                    "Log directory {inner} lies inside log directory {outer}. No broker starts \
-                     with both: use directories that do not contain each other."
+                    "Log directory {inner} is inside log directory {outer}. No broker starts with \
+                     both: do not nest log directories."
                 );
                 refused(
                     context,

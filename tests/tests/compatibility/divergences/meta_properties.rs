@@ -208,16 +208,15 @@ fn refused_by_kafka(context: &Context) {
     );
 }
 
-const VERSION_0: &str = "the file is of version 0, which only ZooKeeper brokers write, or it is \
-    empty or cut off before its version: restore the file, or give --kafka-layout for a node of Apache Kafka";
+const VERSION_0: &str = "the file is version 0, which only ZooKeeper brokers write, or is empty \
+    or truncated: restore the file, or pass --kafka-version for a Kafka node";
 
 /// Checks files that Kafka reads, but krabka refuses: version 0, and cluster ids that are not 16
 /// bytes in base64url.
 fn refused_by_krabka(context: &Context) {
     let no_id = |text: &str, cause: &str| {
         format!(
-            "cluster.id `{text}` is not an id of 16 bytes in 22 characters of base64url, as \
-             krabka requires: {cause}"
+            "cluster.id `{text}` is not a 22-character base64url id, as krabka requires: {cause}"
         )
     };
     let golden = |name: &str| golden::text(&format!("meta-properties/{name}.properties"));

@@ -75,8 +75,8 @@ pub(crate) fn cases(suite: Suite) -> Suite {
             let listener = ["--log-dir", "d", "--node-id", "1", "-s", "--controller-listener", "h"];
             misused(
                 context, &listener,
-                "invalid value 'h' for '--controller-listener <HOST:PORT>': Controller listener 'h' \
-                 has no port: give HOST:PORT or [IPv6]:PORT.",
+                "invalid value 'h' for '--controller-listener <HOST:PORT>': Controller listener \
+                 'h' has no port: use HOST:PORT or [IPv6]:PORT.",
             );
             for text in ["", "x", "-1", "1.5", "253402300800", "99999999999999999999"] {
                 let before = context.tree();
@@ -128,11 +128,11 @@ pub(crate) fn cases(suite: Suite) -> Suite {
                 &["--log-dir", "d", "--node-id", "3", "-t", CLUSTER, "-I", voters],
                 &[formatting("dynamic metadata voter directory", "d"), formatted(1, CLUSTER)],
                 &[
-                    "Note: --initial-controllers has voter 3 at localhost. By such an address, \
-                     each machine reaches only itself. Unless all nodes run on one machine, give \
-                     hosts that every node can resolve.",
-                    "Warning: voter 4 of --initial-controllers has port 0, on which nothing listens. Give \
-                     the port of its controller.",
+                    "Note: --initial-controllers has voter 3 at localhost. Other machines cannot \
+                     reach such an address. Unless all nodes run on one machine, use hosts that \
+                     every node can resolve.",
+                    "Warning: voter 4 of --initial-controllers has port 0. Use the port that its \
+                     controller listens on.",
                 ],
             );
             assert_eq!(context.meta_properties("d")["directory.id"], ID);

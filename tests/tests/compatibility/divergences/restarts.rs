@@ -40,7 +40,7 @@ pub(crate) fn cases(suite: Suite) -> Suite {
                 ] {
                     let run = for_kafka(context, &format!("-g -r 4.1 {flags}"));
                     run.assert_code(3)
-                        .assert_stderr_contains("lies inside log directory");
+                        .assert_stderr_contains("is inside log directory");
                     context.assert_unchanged(&before);
                 }
             },

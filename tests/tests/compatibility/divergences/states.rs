@@ -72,7 +72,7 @@ pub(crate) fn cases(suite: Suite) -> Suite {
             context.write("d/bootstrap.checkpoint", "");
             let run = context.run(&["--log-dir", "d", "--node-id", "1"]);
             run.assert_code(3).assert_stderr_contains(
-                "it holds bootstrap.checkpoint. If an interrupted run with",
+                "it holds bootstrap.checkpoint. If an interrupted format for Kafka",
             );
         })
         .case("foreign_files_are_refused_and_named", |context| {
@@ -144,8 +144,8 @@ pub(crate) fn cases(suite: Suite) -> Suite {
                 let arguments = ["--log-dir", &directory, "--node-id", "1"];
                 let message = match name {
                     "meta.properties" => format!(
-                        "Log directory {directory} has a meta.properties that is a symbolic link, \
-                         which is not followed. Put the file itself in its place."
+                        "Log directory {directory} has a meta.properties that is a symlink, which \
+                         is not followed. Replace it with the file itself."
                     ),
                     _ => foreign(&directory, name),
                 };

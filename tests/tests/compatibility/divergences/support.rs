@@ -35,7 +35,7 @@ pub(crate) const NO_RETRY_AFTER_THE_SEAM: &str =
     "A retry cannot help until KRABKA_FORMAT_FAIL_AFTER is unset.";
 
 const CANNOT_SYNC: &str = "Note: directories cannot be synced here. The files are synced, but a \
-                           power failure can undo the last changes of their names.";
+                           power failure can undo recent renames.";
 
 /// Returns the notes at the end of standard error after a run that syncs directories. Only wasmtime
 /// has a note, because it can't sync them.

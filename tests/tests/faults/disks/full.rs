@@ -113,7 +113,7 @@ fn short_of_addresses(context: &Context) {
     let run = node.clone().under(limit).run();
     run.assert_code(4).assert_stdout("").assert_stderr_lines(&[
         "the sandbox can't be set up: it needs 4 GiB of address space. Raise ulimit -v, or run without --sandbox",
-        "A retry can help if the cause does not last.",
+        "A retry can help if the cause is temporary.",
     ]);
     node.run().assert_code(0);
     assert_whole(context, "node");

@@ -98,8 +98,8 @@ fn links(context: &Context) {
             symlink(target, &link).expect("a link is made");
             let stderr = refused(context);
             let cause = match name {
-                "meta.properties" => "has a meta.properties that is a symbolic link, which is not \
-                     followed. Put the file itself in its place."
+                "meta.properties" => "has a meta.properties that is a symlink, which is not \
+                     followed. Replace it with the file itself."
                     .to_owned(),
                 _ => format!("it holds {name}, which krabka-format did not write"),
             };

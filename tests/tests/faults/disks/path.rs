@@ -93,8 +93,8 @@ fn assert_not_created(context: &Context, log_directory: &str, entry: &str) {
     let run = dry_then_real(context, &format(context, log_directory).as_nobody());
     run.assert_code(4).assert_stderr_lines(&[
         format!("cannot create {}: permission denied", context.path(entry)),
-        "A retry cannot help until this user may change the directory above: see its mode, its \
-         owner and its attributes (lsattr -d)."
+        "A retry cannot help until the parent directory is writable: check its mode, owner and \
+         attributes (lsattr -d)."
             .to_owned(),
     ]);
     context.assert_unchanged(&before);
@@ -150,8 +150,8 @@ fn kernel_trees(context: &Context) {
     for (path, cause) in [
         (
             "/proc/krabka-format",
-            "no such file or directory. Either another process removed the directory above it, or \
-             no entry can be created there.",
+            "no such file or directory. Either another process removed its parent, or nothing can \
+             be created there.",
         ),
         ("/sys/krabka-format", "permission denied"),
     ] {
@@ -171,8 +171,8 @@ fn removed(context: &Context) {
             .run()
             .assert_code(4)
             .assert_stderr_lines(&[
-                "cannot create d: no such file or directory. Either another process removed the \
-                 directory above it, or no entry can be created there.",
+                "cannot create d: no such file or directory. Either another process removed its \
+                 parent, or nothing can be created there.",
                 "A retry can help if another process removed the directory.",
             ]);
     }

@@ -59,11 +59,11 @@ fn assert_refused(context: &Context, operation: &str, name: &str) {
     let (cause, retry) = match context.form() {
         Form::Wasmtime => (
             "input/output error",
-            "A retry can help if the device recovers: the system's log says what failed.",
+            "A retry can help if the device recovers: check the system log.",
         ),
         _ => (
             "the file system is read-only",
-            "A retry cannot help until the file system is mounted for writing. In a systemd unit, add it to ReadWritePaths=.",
+            "A retry cannot help until the file system is mounted read-write. In a systemd unit, add it to ReadWritePaths=.",
         ),
     };
     let run = dry_then_real(context, &format(context, "disk/d"));

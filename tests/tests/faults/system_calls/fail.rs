@@ -63,8 +63,8 @@ fn cause(errno: &str) -> &'static str {
         "EDQUOT" => "the disk quota is exceeded",
         "EIO" | "EREMOTEIO" => "input/output error",
         "ENOENT" => {
-            "no such file or directory. Either another process removed the directory above it, \
-             or no entry can be created there."
+            "no such file or directory. Either another process removed its parent, or nothing can \
+             be created there."
         }
         "EACCES" | "EPERM" => "permission denied",
         "EROFS" => "the file system is read-only",

@@ -98,7 +98,7 @@ fn in_use(path: &str) -> [String; 2] {
             "Log directory {path} is locked by {}.",
             process(std::process::id())
         ),
-        "A retry can help when the other process has ended.".to_owned(),
+        "A retry can help when the other process has exited.".to_owned(),
     ]
 }
 
@@ -225,11 +225,10 @@ fn broker(context: &Context) {
 
 fn foreign(path: &str, entry: &str) -> String {
     let advice = if entry == ".lock" {
-        "It looks like a broker's log directory. Check the path. If only meta.properties was lost, \
-         restore it and keep the rest: copy the meta.properties of another log directory of the \
-         same node, and give it the directory.id that this directory had. krabka-format dump of \
-         the metadata log directory shows the id: in the broker's registration, or in the voter \
-         set."
+        "It looks like a broker's log directory. Check the path. If only meta.properties was \
+         lost, restore it and keep the rest: copy it from another log directory of the same node, \
+         and set directory.id to this directory's old id. krabka-format dump of the metadata log \
+         directory shows that id in the broker's registration or the voter set."
     } else {
         "Check the path. A new node needs an empty directory."
     };

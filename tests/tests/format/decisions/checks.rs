@@ -87,7 +87,7 @@ const FAULTS: [Fault; 16] = [
             "nonsense".clone_into(&mut attempt.voters);
         },
     ),
-    fault("nesting", 3, " lies inside log directory ", |_, attempt| {
+    fault("nesting", 3, " is inside log directory ", |_, attempt| {
         attempt.data.extend(["nested", "nested/inner"]);
     }),
     fault("foreign_directory", 3, "holiday.jpg", |context, attempt| {

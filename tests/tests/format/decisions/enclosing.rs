@@ -98,16 +98,14 @@ fn run(context: &Context, log_directories: &[&str], more: &[&str]) -> Run {
 
 fn notes(run: &Run) -> Vec<&str> {
     let lines = run.stderr.lines();
-    lines
-        .filter(|line| line.contains(" lies inside "))
-        .collect()
+    lines.filter(|line| line.contains(" is inside ")).collect()
 }
 
 fn note(context: &Context, above: &str, node: &str) -> String {
     let path = context.path(above);
     format!(
-        "Warning: a directory to be formatted lies inside {path}, {node}. A Kafka broker on {path} \
+        "Warning: a directory to be formatted is inside {path}, {node}. A Kafka broker on {path} \
          does not start if a subdirectory is not a partition. A node on the new directory starts \
-         empty: to keep that node's data, use {path} itself."
+         empty: to keep the existing data, use {path} itself."
     )
 }

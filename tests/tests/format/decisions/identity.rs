@@ -291,7 +291,7 @@ fn links(suite: Suite) -> Suite {
                     for directories in [&[at.as_str()][..], &["data", &at]] {
                         let run = refused(context, directories, &["--ignore-formatted"], 3);
                         if name == "meta.properties" {
-                            run.assert_stderr_contains("a meta.properties that is a symbolic link");
+                            run.assert_stderr_contains("a meta.properties that is a symlink");
                         } else {
                             assert_foreign(&run, &context.path(&at), name);
                         }
@@ -405,7 +405,7 @@ fn is_about_a_directory(line: &str) -> bool {
 
 #[track_caller]
 fn assert_nested(run: &Run, outer: &str, inner: &str) {
-    let expected = format!("Log directory {inner} lies inside log directory {outer}.");
+    let expected = format!("Log directory {inner} is inside log directory {outer}.");
     assert!(
         matches!(causes(run)[..], [line] if line.starts_with(&expected)),
         "{expected}\n{run}"

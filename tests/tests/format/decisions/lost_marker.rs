@@ -31,11 +31,11 @@ pub(crate) fn cases(suite: Suite) -> Suite {
                 "Log directory {} is not empty, and has no meta.properties: it holds \
                  .kafka_cleanshutdown, __consumer_offsets-7, cleaner-offset-checkpoint, orders-0, \
                  orders-1 and more, which krabka-format did not write. It looks like a broker's \
-                 log directory with 4 partitions of __consumer_offsets, orders. Check the path. If \
-                 only meta.properties was lost, restore it and keep the rest: copy the \
-                 meta.properties of another log directory of the same node, and give it the \
-                 directory.id that this directory had. krabka-format dump of the metadata log \
-                 directory shows the id: in the broker's registration, or in the voter set.",
+                 log directory with 4 partitions of __consumer_offsets, orders. Check the path. \
+                 If only meta.properties was lost, restore it and keep the rest: copy it from \
+                 another log directory of the same node, and set directory.id to this directory's \
+                 old id. krabka-format dump of the metadata log directory shows that id in the \
+                 broker's registration or the voter set.",
                 context.path("d")
             );
             assert_eq!(causes(&run), [expected]);

@@ -334,7 +334,7 @@ fn never_publishes_a_data_directory_with_the_metadata_log_of_another_run() {
         platform.stderr,
         [
             "Log directory /d2 was formatted or changed by another process during this run.",
-            "A retry can help when the other process has ended."
+            "A retry can help when the other process has exited."
         ]
     );
     assert_eq!(markers(&disk.contents()).len(), 0);

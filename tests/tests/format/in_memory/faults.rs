@@ -31,8 +31,7 @@ fn fails_if_a_formatted_directory_cannot_be_synced() {
             let mut platform = MemoryPlatform::new(&disk);
             assert_eq!(platform.run(&arguments), 4, "{operation}");
             let message = format!("cannot sync {path}: input/output error");
-            let retry =
-                "A retry can help if the device recovers: the system's log says what failed.";
+            let retry = "A retry can help if the device recovers: check the system log.";
             assert_eq!(platform.stderr, [message.as_str(), retry]);
             assert_eq!(platform.stdout, [""; 0]);
             assert_eq!(disk.steps().last().unwrap(), operation);

@@ -89,7 +89,7 @@ fn refuses_a_symbolic_link_with_a_name_of_the_formatter() {
                 panic!("there is not one line")
             };
             let cause = match name {
-                "meta.properties" => "a meta.properties that is a symbolic link".to_owned(),
+                "meta.properties" => "a meta.properties that is a symlink".to_owned(),
                 _ => format!("it holds {name}, which krabka-format did not write"),
             };
             assert!(line.contains(&cause), "{line}");
@@ -198,11 +198,7 @@ fn fails_if_entropy_fails_or_repeats_itself() {
         {
             let disk = two();
             let platform = MemoryPlatform::new(&disk).repeating([7; 16]);
-            (
-                platform,
-                disk,
-                "the source of random bytes gave only unusable ids",
-            )
+            (platform, disk, "the random source gave only unusable ids")
         },
     ] {
         let mut platform = platform;

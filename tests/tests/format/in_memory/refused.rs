@@ -47,7 +47,7 @@ const REFUSALS: &[Refusal] = &[
         disk,
         &["--log-dir=/d1,/d1/new"],
         3,
-        "lies inside log directory /d1",
+        "is inside log directory /d1",
     ),
     (
         "a foreign directory",
@@ -108,7 +108,7 @@ const REFUSALS: &[Refusal] = &[
             "-g",
         ],
         3,
-        "No node starts with these directories: give --metadata-log-dir /d2.",
+        "No node starts with these directories: pass --metadata-log-dir /d2.",
     ),
     (
         // The metadata log directory is published last, so no interrupted run
@@ -332,7 +332,7 @@ fn refuses_a_metadata_log_that_appears_after_the_survey() {
             platform.stderr,
             [
                 "/d1 holds a metadata log, but the metadata log directory is /d2. No node starts \
-                 with these directories: give --metadata-log-dir /d1."
+                 with these directories: pass --metadata-log-dir /d1."
             ],
             "{is_raced}"
         );
@@ -365,7 +365,7 @@ fn reports_the_lock_if_the_metadata_log_is_removed_meanwhile() {
         platform.stderr,
         [
             "Log directory /d2 is locked by process 7.",
-            "A retry can help when the other process has ended."
+            "A retry can help when the other process has exited."
         ]
     );
 }

@@ -203,8 +203,8 @@ fn standard_input(context: &Context) {
 fn nothing(context: &Context) {
     let path = context.path("users");
     let message = format!(
-        "--add-scram-file {path}: the file holds no credential. If the file is a secret of \
-         the container, check that it is mounted."
+        "--add-scram-file {path}: the file holds no credential. If it is a container secret, \
+         check that it is mounted."
     );
     for text in ["", "\n\n", "# nobody\n"] {
         context.write("users", text);

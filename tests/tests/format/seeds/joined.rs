@@ -90,8 +90,11 @@ fn repeated(context: &Context) {
     ];
     let notes = notes(context, &arguments, "[key-repeated]");
     assert_eq!(notes.len(), 2, "{notes:?}");
-    assert!(notes[0].contains("of b has 'name' more"), "{notes:?}");
-    assert!(notes[1].contains("number 2 has 'operation'"), "{notes:?}");
+    assert!(notes[0].contains("of b repeats 'name'"), "{notes:?}");
+    assert!(
+        notes[1].contains("number 2 repeats 'operation'"),
+        "{notes:?}"
+    );
 }
 
 fn names(context: &Context) {

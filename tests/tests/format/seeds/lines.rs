@@ -95,7 +95,7 @@ fn no_effect(context: &Context) {
         run.assert_code(0);
         for note in [
             "without the requested credentials of a (SCRAM-SHA-256). They are not added",
-            "without the requested access control entries of User:admin. They are not added",
+            "without the requested ACLs of User:admin. They are not added",
         ] {
             let note = format!("Note: {} was formatted {note}", context.path("d"));
             run.assert_stderr_contains(&note);

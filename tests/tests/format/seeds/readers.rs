@@ -130,8 +130,8 @@ fn exposed(context: &Context) {
     context.write("folder/users", salted("a"));
     let users = context.path("folder/users");
     let note = format!(
-        "Note: every user of this machine can read the credentials in {users}. Allow only \
-         its owner to read it: chmod 600."
+        "Note: every user of this machine can read the credentials in {users}. Run chmod 600 on \
+         it."
     );
     let arguments = node(context, &["--dry-run", "--add-scram-file", &users]);
     let with_json = node(

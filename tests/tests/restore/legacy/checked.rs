@@ -73,7 +73,10 @@ fn refuses_other_records_with_right_checksums() {
         bytes[no_op.unwrap() + 2] = 21;
         mend(bytes);
     });
-    assert!(text.contains("other records than the source"), "{text}");
+    assert!(
+        text.contains("differ from those first read from the source"),
+        "{text}"
+    );
 }
 
 #[test]

@@ -108,7 +108,10 @@ fn no_other_run_touches_half_a_log() {
                 assert_eq!(platform.execute(other), 3, "{}", state.id);
                 assert_eq!(disk.steps(), [""; 0], "{}", state.id);
                 let refusal = platform.stderr.join("\n");
-                assert!(!refusal.contains("copy the meta.properties"), "{refusal}");
+                assert!(
+                    !refusal.contains("If only meta.properties was lost"),
+                    "{refusal}"
+                );
                 // A zero checkpoint alone is no log: a format leaves one too.
                 if log_of(&disk).keys().any(|path| path != ZERO_CHECKPOINT) {
                     assert!(refusal.ends_with("run its command again."), "{refusal}");
@@ -143,7 +146,11 @@ fn doctor_and_info_only_say_to_restore_again() {
                 };
                 assert_eq!(only["code"], "restore-unfinished");
                 assert_eq!(only["command"], Value::Null);
-                assert!(only.to_string().contains("--restore-from again"), "{only}");
+                assert!(
+                    only.to_string()
+                        .contains("Rerun the same --restore-from command"),
+                    "{only}"
+                );
             }
             asked += 1;
         }
@@ -166,7 +173,7 @@ fn publishes_no_log_that_was_written_wrongly() {
             let mut platform = MemoryPlatform::new(&disk);
             assert_eq!(platform.execute(&expected.invocation), 4, "{line}");
             let printed = platform.stderr.join("\n");
-            assert!(printed.contains("does not pass the check"), "{printed}");
+            assert!(printed.contains("failed verification"), "{printed}");
             assert!(!disk.steps().iter().any(|step| step.starts_with("rename")));
             disk.revive();
             assert_eq!(expected.check(&disk, 2), Ok(()), "{line}");

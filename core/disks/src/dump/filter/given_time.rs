@@ -64,7 +64,7 @@ impl GivenTime {
                 Code::TimeNotMilliseconds,
                 format!(
                     "{flag} {ms} looks like seconds, but is taken as milliseconds: {time}. For \
-                     {}, give {ms}000.",
+                     {}, pass {ms}000.",
                     IsoTime(ms.saturating_mul(1000)),
                 ),
             ),

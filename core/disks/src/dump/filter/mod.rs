@@ -89,7 +89,7 @@ pub(super) fn topic_not_found(topic: &str) -> Diagnosis {
     let advice = if topic.contains(',') || topic.contains(is_mistaken_for_comma) {
         "--topic takes one name: run one dump for each topic."
     } else {
-        "Name the file with this record first."
+        "Pass the file that contains the TOPIC_RECORD first."
     };
     let text = format!(
         "no TOPIC_RECORD of topic {} was read, so records that have only the topic's id are not \

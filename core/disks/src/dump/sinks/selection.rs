@@ -50,7 +50,7 @@ impl Selection {
             Some(_) => "",
         };
         let text = format!(
-            "{} is the log of a partition of a topic, and its records are not metadata.{advice}",
+            "{} is the log of a topic partition, and its records are not metadata.{advice}",
             Shown(report.path)
         );
         report.diagnosis(Code::PartitionLog, text);

@@ -111,7 +111,10 @@ impl Sink for StateSink {
             Ok(image) => image,
             Err(cause) => {
                 totals.found_unreadable = true;
-                let text = format!("{cause}. With --topic, it holds the partitions of one topic.");
+                let text = format!(
+                    "{cause}. Pass --topic to load only the partitions of one \
+                                    topic."
+                );
                 return output.diagnosis(&Diagnosis::new(Code::StateTooLarge, text));
             }
         };

@@ -27,7 +27,7 @@ pub(crate) struct Rejected {
 pub(crate) enum Conflict {
     #[error("there is no {} {}", .0, Shown(.1))]
     Absent(&'static str, String),
-    #[error("the topic {} exists already", Shown(.0))]
+    #[error("the topic {} already exists", Shown(.0))]
     TopicExists(String),
     #[error("the topic with the id {0} has no partition {1}")]
     NoPartition(Uuid, i32),
@@ -61,6 +61,6 @@ pub(crate) struct Missing(pub(crate) i64, pub(crate) i64);
 pub(crate) enum TooLarge {
     #[error("the state has more than {MOST_PARTITIONS} partitions, which is the limit")]
     Partitions,
-    #[error("the state needs more memory than this process gets, after {0} partitions")]
+    #[error("the state needs more memory than is available, after {0} partitions")]
     Memory(usize),
 }

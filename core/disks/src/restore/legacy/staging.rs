@@ -248,7 +248,7 @@ impl Restoration for Staging<'_> {
                 "it does not end as planned".into()
             }
             None if log.is_some_and(|log| log.records.scope != Scope::All) => {
-                "it has other records than the source had at first".into()
+                "its records differ from those first read from the source".into()
             }
             None => return Ok(()),
         };

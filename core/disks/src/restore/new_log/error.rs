@@ -16,24 +16,24 @@ use crate::cluster::restore::Unsafe;
 pub(crate) enum RestoreRefusal {
     #[error(transparent)]
     Unsafe(#[from] Unsafe),
-    #[error("A restore needs the layout of Apache Kafka, and takes no first records.")]
+    #[error("A restore needs the layout of Apache Kafka, and takes no bootstrap records.")]
     Request,
     #[error(
-        "Log directory {} lies inside the source, which a restore does not change. Choose a \
-         directory outside of it.",
+        "Log directory {} is inside the source, which a restore does not change. Choose a \
+         directory outside the source.",
         Shown(.0)
     )]
     InsideSource(String),
     #[error("--restore-from: {0}")]
     Unread(#[from] FsError),
     #[error(
-        "{} has no meta.properties that can be read. Give --restore-from the metadata log directory \
-         of a survivor, or a copy of it.",
+        "{} has no readable meta.properties. Point --restore-from at the metadata log directory \
+         of a survivor, or at a copy of it.",
         Shown(.0)
     )]
     NoSource(String),
     #[error(
-        "The source is of the cluster {}, but --cluster-id is {}.",
+        "The source belongs to cluster {}, but --cluster-id is {}.",
         Shown(found),
         Shown(given)
     )]
@@ -44,14 +44,17 @@ pub(crate) enum RestoreRefusal {
     Version,
     #[error("The source has more than {MOST_FILES} segments after its snapshot.")]
     TooManyFiles,
-    #[error("The epochs or the producer ids of the cluster leave no room for a jump.")]
+    #[error(
+        "The cluster's epochs or producer ids are too close to their maximum for a restore \
+             to raise them."
+    )]
     NoEpoch,
-    #[error("The new segment would have more than 2 GiB, which Kafka cannot read.")]
+    #[error("The new segment would exceed 2 GiB, which Kafka cannot read.")]
     SegmentTooLarge,
     #[error("--reports: {0}")]
     ReportsUnread(FsError),
     #[error(
-        "{} cannot be used as the report of a node: {why}. Copy it again, or move it away.",
+        "{} cannot be used as the report of a node: {why}. Copy it again, or move it aside.",
         Shown(path)
     )]
     AnswerUnusable { path: String, why: String },
@@ -62,29 +65,31 @@ pub(crate) enum RestoreRefusal {
     )]
     AnswersDiffer { node_id: i32, path: String },
     #[error(
-        "This run would write another log than that of its plan. It has the source of node {node_id}, \
-         and the reports of {answered}. Give it the source, the reports and the flags of the plan, \
-         and use the version that printed the plan."
+        "This run would write a different log than planned. It has the source of node {node_id} \
+         and the reports of {answered}. Pass the plan's source, reports and flags, and use the \
+         krabka-format release that printed the plan."
     )]
     OtherPlan { node_id: i32, answered: String },
     #[error(
-        "This run has no report of a surviving broker, so it would write another log than that of its \
-         plan. Set REPORTS to a directory with the output of krabka-format quorum --json for each. \
-         Without REPORTS, FROM has to be the whole log directory of the only survivor."
+        "This run has no report of a surviving broker, so it would write a different log than \
+         planned. Set REPORTS to a directory with the output of krabka-format quorum --json for \
+         each survivor. Without REPORTS, FROM must be the whole log directory of the only \
+         survivor."
     )]
     NoReports,
     #[error(
-        "{} is formatted, but not by this restore, so it would get no log. An init container may have \
-         formatted it. Keep both stopped, and keep these directories. Give the node new, empty ones. \
-         If this node is a survivor, the command is another node's.",
+        "{} is formatted, but not by this restore, so it would get no log. An init container may \
+         have formatted it. Keep the node and its init container stopped, and keep these \
+         directories. Give the node new, empty ones. If this node is a survivor, this command is \
+         meant for another node.",
         Shown(.0)
     )]
     FormattedOtherwise(String),
-    #[error("The quorum of the source is dynamic. Give its new voters with --initial-controllers.")]
+    #[error("The source has a dynamic quorum. Pass its new voters with --initial-controllers.")]
     VotersMissing,
     #[error(
-        "The quorum of the source is static. Leave out --initial-controllers: \
-         controller.quorum.voters names its voters."
+        "The source has a static quorum. Omit --initial-controllers: controller.quorum.voters \
+         lists its voters."
     )]
     VotersOfStatic,
     #[error(
@@ -93,19 +98,20 @@ pub(crate) enum RestoreRefusal {
     )]
     SurvivorRenamed { node_id: i32, kept: Uuid },
     #[error(
-        "Node {0} is a survivor, but this run gives it a new log. If its disks are lost, name it in \
-         --lost-nodes. If it keeps its partitions, name it in --replaced-logs."
+        "Node {0} is a survivor, but this run gives it a new log. If its disks are lost, list it \
+         in --lost-nodes. If it keeps its partitions, list it in --replaced-logs."
     )]
     OwnFate(i32),
     #[error(
-        "Node {0} is a broker that is not declared lost, but not all its log directories are given. \
-         Without its partitions, it could lead, and the other replicas would drop their records. \
-         Give them too, with --ignore-formatted."
+        "Node {0} is a broker that is not declared lost, but some of its log directories are \
+         missing from this command. It could become leader without its partitions, and the other \
+         replicas would drop their records. Pass all its log directories, with \
+         --ignore-formatted."
     )]
     EmptyBroker(i32),
     #[error(
-        "This node is declared lost, but {} has partitions. The node would cut them to what other \
-         replicas have. Keep that disk as it is, and give the node an empty one.",
+        "This node is declared lost, but {} has partitions. The node would truncate them to \
+         match the other replicas. Keep that disk unchanged, and give the node an empty one.",
         Shown(.0)
     )]
     LostWithData(String),
@@ -114,7 +120,7 @@ pub(crate) enum RestoreRefusal {
     #[error("Another process changed the metadata log directory during this run.")]
     Overtaken,
     #[error(
-        "The restored log does not pass the check, so no directory was published: {0}. See whether \
+        "The restored log failed verification, so no directory was formatted: {0}. Check whether \
          the source has changed, and run the same command again."
     )]
     Unsound(String),

@@ -37,9 +37,9 @@ const SAMPLES: [&str; 10] = [
 pub enum ClusterIdNote {
     /// The id is not written in the spelling in which it was given.
     #[display(
-        "cluster id {} is written as {id}. Kafka nodes compare cluster ids as text: format the \
-         Kafka nodes of this cluster with {id} too. This node will not join nodes that \
-         kafka-storage formatted with the given text.",
+        "cluster id {} is written as {id}. Kafka compares cluster ids as text: format all Kafka \
+         nodes with {id}. This node will not join nodes that kafka-storage formatted with the \
+         given text.",
         Shown(&given.text),
         id = given.id
     )]
@@ -50,8 +50,8 @@ pub enum ClusterIdNote {
     /// The formatted directories have another spelling of the id than the new ones.
     #[display(
         "the cluster id is {found} in the formatted directories, but {written} in the new ones. \
-         A Kafka node does not start with two spellings: for Kafka, set cluster.id={found} in the \
-         meta.properties of the new directories."
+         Kafka does not start with two spellings: for Kafka, set cluster.id={found} in the new \
+         meta.properties files."
     )]
     SpelledTwice {
         /// The text in the formatted directories.
@@ -70,8 +70,8 @@ pub enum ClusterIdNote {
     },
     /// A new cluster gets an id that many other clusters have.
     #[display(
-        "cluster id {id} is a sample from documentation, so many clusters have it. Give a new \
-         cluster an id of its own: krabka-format random-uuid prints a new one."
+        "cluster id {id} is a sample from documentation, so many clusters have it. For a new \
+         cluster, generate one with krabka-format random-uuid."
     )]
     Sample {
         /// The id.
@@ -80,8 +80,8 @@ pub enum ClusterIdNote {
     /// A new node gets a text that spells no id.
     #[non_exhaustive]
     #[display(
-        "the cluster id is written as it was given, and every node of the cluster needs the same \
-         text. If an id was meant: {cause}."
+        "the cluster id is written as given, and every node needs the same text. If you meant a \
+         UUID: {cause}."
     )]
     Text {
         /// The reason why the text is no id.

@@ -18,8 +18,7 @@ pub enum ListNote {
     /// The path of a log directory looks like several paths.
     #[non_exhaustive]
     #[display(
-        "'{}' is taken as one log directory. To name several, separate them with commas in \
-         --log-dir.",
+        "'{}' is treated as one log directory. Separate multiple --log-dir paths with commas.",
         Shown(path)
     )]
     Paths {
@@ -29,8 +28,8 @@ pub enum ListNote {
     /// The principal or the resource of an access control entry looks like more than a name.
     #[non_exhaustive]
     #[display(
-        "'{}' of --add-acl number {number} is taken as one name, exactly as it is spelled. Give \
-         one --add-acl for each name, without blanks around the name.",
+        "'{}' of --add-acl number {number} is treated as one literal name. Pass one --add-acl \
+         per name, without surrounding spaces.",
         Refused(name)
     )]
     Names {
@@ -42,8 +41,8 @@ pub enum ListNote {
     /// A credential has different values for one key.
     #[non_exhaustive]
     #[display(
-        "the SCRAM credential of {} has '{key}' more than once, and only the last value counts. \
-         Give each credential its own --add-scram, or its own line in the file.",
+        "the SCRAM credential of {} repeats '{key}', and only the last value counts. Give each \
+         credential its own --add-scram, or its own line in the file.",
         Refused(user)
     )]
     CredentialKey {
@@ -55,8 +54,8 @@ pub enum ListNote {
     /// An access control entry has different values for one key.
     #[non_exhaustive]
     #[display(
-        "--add-acl number {number} has '{key}' more than once, and only the last value counts. \
-         Give one --add-acl for each value."
+        "--add-acl number {number} repeats '{key}', and only the last value counts. Pass one \
+         --add-acl per value."
     )]
     EntryKey {
         /// The position of the entry on the command line, from 1.

@@ -54,7 +54,7 @@ pub(super) use on_survey::{note_on_other_ids, notes_on_newer_versions};
 pub use seed::SeedNote;
 pub use voters::VoterNote;
 
-const EMPTY_IT: &str = " Before the first start of the node, empty it to format it again.";
+const EMPTY_IT: &str = " If the node has never started, empty the directory to reformat it.";
 
 /// A note, with one variant for each cause. Its text is one line, without "Note: ".
 #[derive(Debug, Clone, PartialEq, Eq, Display)]
@@ -68,8 +68,8 @@ pub enum Note {
     Seed(SeedNote),
     /// The quorum mode does not record the address of the controller listener.
     #[display(
-        "--controller-listener {endpoint} has no effect, since only --standalone records it. \
-         Leave it out, or give --standalone if this node is the only voter."
+        "--controller-listener {endpoint} has no effect without --standalone. Omit it, or pass \
+         --standalone if this node is the only voter."
     )]
     ControllerListenerUnused {
         /// The address.
@@ -77,8 +77,8 @@ pub enum Note {
     },
     /// The quorum mode does not record the name of the controller listener.
     #[display(
-        "--controller-listener-name {} has no effect, since no voter is recorded. Leave it out, \
-         or give --standalone or --initial-controllers.",
+        "--controller-listener-name {} has no effect, since no voter is recorded. Omit it, or \
+         pass --standalone or --initial-controllers.",
         Shown(name.as_str())
     )]
     ControllerListenerNameUnused {
@@ -125,15 +125,15 @@ pub enum Note {
     /// The request has records to seed, but the metadata log directory is formatted
     /// already. Its first records are not known.
     #[display(
-        "the metadata log directory is formatted already, so the credentials, access control \
-         entries and records that were given have no effect."
+        "the metadata log directory is already formatted, so the given credentials, ACLs and \
+         records have no effect."
     )]
     SeedWithoutEffect,
     /// A directory to be formatted is inside a log directory.
     #[display(
-        "a directory to be formatted lies inside {path}, {}. A Kafka broker on {path} does not \
-         start if a subdirectory is not a partition. A node on the new directory starts empty: to \
-         keep that node's data, use {path} itself.",
+        "a directory to be formatted is inside {path}, {}. A Kafka broker on {path} does not \
+         start if a subdirectory is not a partition. A node on the new directory starts empty: \
+         to keep the existing data, use {path} itself.",
         outer.node_id
             .map_or("a node's log directory".into(), |id| format!("a log directory of node {id}")),
         path = Shown(&outer.path)
@@ -146,13 +146,12 @@ pub enum Note {
     /// not open the directory.
     #[display(
         "directories cannot be synced here. The files are synced, but a power failure can undo \
-         the last changes of their names."
+         recent renames."
     )]
     DirectoriesNotSynced,
     /// Every user of the machine can read the file of credentials.
     #[display(
-        "every user of this machine can read the credentials in {}. Allow only its owner to read \
-         it: chmod 600.",
+        "every user of this machine can read the credentials in {}. Run chmod 600 on it.",
         Shown(path)
     )]
     ScramFileExposed {
@@ -180,9 +179,9 @@ pub enum Note {
     List(ListNote),
     /// The run formats a node that joins, since the time for founding has passed.
     #[display(
-        "the time of --found-until has passed, so this node joins the quorum with a new directory \
-         id, and has no vote yet. If it replaces a lost disk and the other nodes are down, give \
-         their disks to krabka-format quorum before it starts."
+        "--found-until has passed, so this node joins the quorum with a new directory id and \
+         cannot vote yet. If it replaces a lost disk and the other nodes are down, run \
+         krabka-format quorum on their disks before it starts."
     )]
     FoundingOver,
     /// The run writes credentials, and the platform cannot set the mode of a file.
@@ -200,8 +199,8 @@ pub enum Note {
     FormattedFor(Layout),
     /// A later krabka accepts the refused release or feature level.
     #[display(
-        "this format is for krabka: for Apache Kafka, give --kafka-version. krabka {} and later have \
-         release 4.4 as stable. If all nodes run such a krabka, name it with --krabka-version or \
+        "this format is for krabka: for Apache Kafka, pass --kafka-version. 4.4 is stable in \
+         krabka {} and later. If all nodes run such a version, set --krabka-version or \
          KRABKA_VERSION.",
         KrabkaRelease::FIRST_WITH_4_4
     )]
@@ -268,8 +267,8 @@ const fn formatted_for(layout: Layout) -> &'static str {
              users, ACLs and feature levels. For krabka, --krabka-version silences this warning."
         }
         Layout::Kafka => {
-            "this format is for Apache Kafka. For krabka, leave out --kafka-layout and \
-             --kafka-version."
+            "this format is for Apache Kafka. For krabka, omit --kafka-version and \
+             --kafka-layout."
         }
     }
 }

@@ -61,7 +61,7 @@ pub enum RefusedValue {
     },
     /// A value that the Kafka of `--kafka-version` does not have.
     #[display(
-        "--kafka-version names Kafka {release}, which does not run with {flag} {}.",
+        "Kafka {release} (--kafka-version) does not support {flag} {}.",
         Refused(value)
     )]
     #[non_exhaustive]

@@ -21,8 +21,8 @@ pub(crate) fn notes_on_newer_versions(request: &Request, survey: &Survey) -> Vec
                 "Its ids cannot be read: keep the file, and use a newer krabka-format."
             }
             _ => {
-                "Keep the file. If a newer Kafka wrote it, name that version with --kafka-version, \
-                 and use --ignore-formatted."
+                "Keep the file. If a newer Kafka wrote it, pass that --kafka-version and \
+                 --ignore-formatted."
             }
         };
         let message = format!(
@@ -43,8 +43,8 @@ pub(crate) fn notes_on_newer_versions(request: &Request, survey: &Survey) -> Vec
 pub(crate) fn note_on_other_ids(error: &EnsembleError, survey: &Survey) -> Option<Note> {
     let message = match error {
         EnsembleError::ClusterId { .. } => {
-            "check the mounts and --cluster-id. If this is the node's disk, give the stored id. Do \
-             not edit or delete meta.properties."
+            "check the mounts and --cluster-id. If this is the node's disk, pass the stored id. \
+             Do not edit or delete meta.properties."
         }
         EnsembleError::NodeId { .. } => {
             if let Some(finding) = removal(&NodeFacts::observe(survey, Depth::Names)) {

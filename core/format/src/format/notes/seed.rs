@@ -23,22 +23,19 @@ const CLUSTER: &str = "kafka-cluster";
 /// addresses.
 const FIRST_WITH_RANGES: i16 = 32;
 
-const ANY_ADDRESS: &str = "the IP address of a client, or * for all clients";
+const ANY_ADDRESS: &str = "a client's IP address, or * for all clients";
 
 /// A note about a credential or an access control entry.
 #[derive(Debug, Clone, PartialEq, Eq, Display)]
 #[non_exhaustive]
 pub enum SeedNote {
     /// A credential is for a user without a name.
-    #[display(
-        "a SCRAM credential has an empty user name. No client can log in with it: give \
-         name=USER."
-    )]
+    #[display("a SCRAM credential has an empty user name, so no client can use it. Set name=USER.")]
     NoUser,
     /// The principal of an entry has no type.
     #[display(
         "the principal '{}' of --add-acl number {number} has no type, and Kafka's authorizer \
-         fails on it. Give TYPE:NAME, such as User:alice.",
+         fails on it. Use TYPE:NAME, such as User:alice.",
         Shown(principal)
     )]
     NoPrincipalType {
@@ -49,7 +46,7 @@ pub enum SeedNote {
     },
     /// The host of an entry is neither `*` nor an IP address as Java spells it.
     #[display(
-        "the host '{}' of --add-acl number {number} matches no client. Give {}.",
+        "the host '{}' of --add-acl number {number} matches no client. Use {}.",
         Shown(host),
         spelled.as_ref().map_or(ANY_ADDRESS.into(), |one| format!("{one}, as Kafka spells it"))
     )]
@@ -64,8 +61,8 @@ pub enum SeedNote {
     /// The host of an entry is a range of addresses, and the `metadata.version` allows brokers that
     /// do not support ranges (KIP-1276).
     #[display(
-        "the host '{}' of --add-acl number {number} is a range of addresses. Brokers before \
-         Kafka 4.4 match no client with it. Give single addresses, or * for all clients.",
+        "the host '{}' of --add-acl number {number} is an address range, which matches no client \
+         before Kafka 4.4. Use single addresses, or * for all clients.",
         Shown(host)
     )]
     AddressRange {
@@ -76,8 +73,8 @@ pub enum SeedNote {
     },
     /// The resource of an entry has an empty name. Kafka's own tools refuse such an entry.
     #[display(
-        "the resource of --add-acl number {number} has no name, so it matches {}. Give the name \
-         of the resource, or * for all resources of the type.",
+        "the resource of --add-acl number {number} has no name, so it matches {}. Use a name, or \
+         * for all resources of the type.",
         if *pattern_type == PatternType::Literal { "nothing" } else { "every resource of the type" }
     )]
     NoResource {
@@ -88,8 +85,8 @@ pub enum SeedNote {
     },
     /// An entry is about a cluster that Kafka does not know.
     #[display(
-        "the resource 'Cluster:{}' of --add-acl number {number} has no effect. Give \
-         Cluster:{CLUSTER}, whatever the id of the cluster is.",
+        "the resource 'Cluster:{}' of --add-acl number {number} has no effect. Use \
+         Cluster:{CLUSTER}, whatever the cluster id.",
         Shown(name)
     )]
     OtherCluster {

@@ -22,8 +22,8 @@ use crate::voters::{Endpoint, Voter, VoterSet, is_host, is_own_machine};
 pub enum VoterNote {
     /// Several voters have the same directory id.
     #[display(
-        "voters {} of --initial-controllers have the same directory id {directory_id}. Give each \
-         the id of its own directory.",
+        "voters {} of --initial-controllers have the same directory id {directory_id}. Use each \
+         voter's own id.",
         Listed(voters)
     )]
     SameDirectoryId {
@@ -34,8 +34,8 @@ pub enum VoterNote {
     },
     /// Several voters have the same address.
     #[display(
-        "voters {} of --initial-controllers have the same address {endpoint}. Give each the \
-         address that its controller listens on.",
+        "voters {} of --initial-controllers have the same address {endpoint}. Use each \
+         controller's own address.",
         Listed(voters)
     )]
     SameAddress {
@@ -46,8 +46,8 @@ pub enum VoterNote {
     },
     /// This node is not one of the voters.
     #[display(
-        "node {node_id} is not one of the voters of --initial-controllers. Add it to them, or \
-         give --no-initial-controllers if it is a broker or joins the voters later."
+        "node {node_id} is not in --initial-controllers. Add it, or pass \
+         --no-initial-controllers if it is a broker or joins the quorum later."
     )]
     NotAVoter {
         /// The id of this node.
@@ -56,8 +56,8 @@ pub enum VoterNote {
     /// A voter has an address by which each machine reaches only itself. This node is not the only
     /// voter.
     #[display(
-        "--initial-controllers has {}. By such an address, each machine reaches only itself. \
-         Unless all nodes run on one machine, give hosts that every node can resolve.",
+        "--initial-controllers has {}. Other machines cannot reach such an address. Unless all \
+         nodes run on one machine, use hosts that every node can resolve.",
         Listed(voters)
     )]
     OwnMachine {
@@ -67,7 +67,7 @@ pub enum VoterNote {
     /// The host of a voter is neither a host name nor an IP address.
     #[display(
         "voter {node_id} of {flag} has the host '{}', which is neither a host name nor an IP \
-         address. No node finds the voter: correct the host.",
+         address. No node can reach it: correct the host.",
         Shown(host)
     )]
     NoHost {
@@ -80,8 +80,8 @@ pub enum VoterNote {
     },
     /// The port of a voter is 0.
     #[display(
-        "voter {node_id} of --initial-controllers has port 0, on which nothing listens. Give the \
-         port of its controller."
+        "voter {node_id} of --initial-controllers has port 0. Use the port that its controller \
+         listens on."
     )]
     NoPort {
         /// The node id of the voter.

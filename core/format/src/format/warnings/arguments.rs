@@ -66,9 +66,9 @@ pub(super) fn bootstrap(
         }
     }
     if (has_scram_file || request.seed.has_users()) && !may_bootstrap(request, options) {
-        let message = "the SCRAM credentials and ACLs of this format have no effect: a cluster takes \
-                       them only from its initial controllers. Give them to those nodes, or use \
-                       kafka-configs and kafka-acls once the cluster runs.";
+        let message = "the SCRAM credentials and ACLs of this format have no effect: a cluster \
+                       takes them only from its initial controllers. Pass them on those nodes, \
+                       or use kafka-configs and kafka-acls once the cluster runs.";
         warnings.push(warning(Code::CredentialsIgnored, message.into()));
     }
     warnings

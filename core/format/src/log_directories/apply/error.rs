@@ -21,10 +21,7 @@ pub enum StepError {
     Overtaken(FsError),
     /// An entry cannot be created, since its directory does not exist. Below `/proc`, the
     /// system returns the same error.
-    #[error(
-        "{0}. Either another process removed the directory above it, or no entry can be created \
-         there."
-    )]
+    #[error("{0}. Either another process removed its parent, or nothing can be created there.")]
     Vanished(FsError),
     /// A file no longer has the content that this run wrote.
     #[error(

@@ -18,10 +18,10 @@ const MOST_NAMED: usize = 5;
 /// The advice for the directory of a broker. Such a directory must not be emptied, since its data
 /// would be lost.
 const RESTORE: &str = "Check the path. If only meta.properties was lost, restore it and keep the \
-                       rest: copy the meta.properties of another log directory of the same node, \
-                       and give it the directory.id that this directory had. krabka-format dump \
-                       of the metadata log directory shows the id: in the broker's registration, \
-                       or in the voter set.";
+                       rest: copy it from another log directory of the same node, and set \
+                       directory.id to this directory's old id. krabka-format dump of the \
+                       metadata log directory shows that id in the broker's registration or the \
+                       voter set.";
 
 /// The reason why a set of log directories cannot be surveyed.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -43,8 +43,8 @@ pub enum SurveyError {
     },
     /// One log directory is inside another.
     #[error(
-        "Log directory {} lies inside log directory {}. No broker starts with both: use \
-         directories that do not contain each other.",
+        "Log directory {} is inside log directory {}. No broker starts with both: do not nest \
+         log directories.",
         Shown(inner),
         Shown(outer)
     )]
@@ -168,8 +168,8 @@ impl fmt::Display for ForeignDirectory {
         if self.has_linked_marker() {
             return write!(
                 f,
-                "Log directory {} has a meta.properties that is a symbolic link, which is not \
-                 followed. Put the file itself in its place.",
+                "Log directory {} has a meta.properties that is a symlink, which is not \
+                 followed. Replace it with the file itself.",
                 Shown(&self.path)
             );
         }
@@ -197,8 +197,8 @@ impl fmt::Display for ForeignDirectory {
         }
         if self.may_be_unfinished {
             return f.write_str(
-                ". If an interrupted run with --kafka-layout left this file, add --kafka-layout to \
-                 finish that run. Otherwise, check the path, or move the file away.",
+                ". If an interrupted format for Kafka left this file, pass --kafka-version to \
+                 finish it. Otherwise, check the path, or move the file aside.",
             );
         }
         if self.may_be_restore {

@@ -76,17 +76,15 @@ impl fmt::Display for MisplacedLog {
         }
         f.write_str(". No node starts with these directories: ")?;
         match &self.remedy {
-            LogRemedy::NameIt => write!(f, "give --metadata-log-dir {path}."),
+            LogRemedy::NameIt => write!(f, "pass --metadata-log-dir {path}."),
             LogRemedy::Remove(unused) => {
                 if *unused == self.metadata {
-                    write!(f, "give --metadata-log-dir {path}, and ")?;
+                    write!(f, "pass --metadata-log-dir {path}, and ")?;
                 }
                 let log = join(unused, METADATA_PARTITION);
                 write!(f, "remove {}, to which no node has written.", Shown(&log))
             }
-            LogRemedy::KeepOne => {
-                f.write_str("keep the log of this node, and move the other one away.")
-            }
+            LogRemedy::KeepOne => f.write_str("keep this node's log, and move the other aside."),
         }
     }
 }

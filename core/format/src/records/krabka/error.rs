@@ -52,7 +52,7 @@ pub enum DecodeError {
     #[error("Invalid tag encoding: {0}")]
     InvalidTag(u8),
     /// The model does not have this type of record.
-    #[error("a formatter does not seed metadata records of variant {0}")]
+    #[error("metadata record variant {0} is not a bootstrap record")]
     UnsupportedRecord(u32),
     /// A node id exceeds 2³¹ − 1.
     #[error("the node id {0} exceeds 2147483647")]

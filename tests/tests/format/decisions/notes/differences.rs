@@ -173,7 +173,7 @@ fn different(context: &Context) {
 /// directory is given up. A node would start with the default feature levels.
 fn data(context: &Context) {
     run(context, &["m", "d"], &["-r3.9", "-s", LISTENER, ALICE]).assert_code(0);
-    let expected: &[&str] = &["like a data directory", "--metadata-log-dir"];
+    let expected: &[&str] = &["as a data directory", "--metadata-log-dir"];
     for flags in [
         &["-r3.9"][..],
         &["-N"],
@@ -276,8 +276,8 @@ fn unreadable(context: &Context) {
     let other = ["-s", "--controller-listener=h2:9093", "-r4.3", "-g", ALICE];
     let notes: [&[&str]; 3] = [
         &["no effect"],
-        &[".checkpoint is damaged"],
-        &[".bin is damaged"],
+        &[".checkpoint is corrupt"],
+        &[".bin is corrupt"],
     ];
     assert_notes(&run(context, &["d"], &other), &notes);
 }

@@ -31,7 +31,7 @@ fn noted(context: &Context) {
         ),
         (
             entry("User:a", "10.0.0.0/8", "Topic:t"),
-            &["'10.0.0.0/8'", "is a range of addresses"],
+            &["'10.0.0.0/8'", "is an address range"],
         ),
         (
             entry("User:a", "10.0.0.0/33", "Topic:t"),
@@ -51,7 +51,7 @@ fn noted(context: &Context) {
         ),
         (
             entry("User:a", "fe80::1%eth0", "Topic:t"),
-            &["'fe80::1%eth0'", "Give fe80:0:0:0:0:0:0:1%eth0,"],
+            &["'fe80::1%eth0'", "Use fe80:0:0:0:0:0:0:1%eth0,"],
         ),
         (
             entry("User:a", "10.0.0.1%eth0", "Topic:t"),

@@ -29,7 +29,7 @@ fn noted(context: &Context) {
             &["1 and 2", "directory id", DIRECTORY][..],
         ),
         ("1@h:9093:A,2@H:9093:B", &["1 and 2", "address", "h:9093"]),
-        ("2@h2:9093:A", &["node 1 is not one of the voters"]),
+        ("2@h2:9093:A", &["node 1 is not in --initial-controllers"]),
         ("1@localhost:9093:A,2@h2:9093:B", &["voter 1 at localhost"]),
         ("1@h1:9093:A,2@:9093:B", &["voter 2 at localhost"]),
         (

@@ -42,8 +42,12 @@ const LOST: &str = "--lost-nodes 2,3";
 
 /// The source has a snapshot at offset 341, and segments at 308, 345 and 375. It ends at 383.
 const SOURCES: [Row; 10] = [
-    disk("rm -r n1", UNFIT, "n1/d1 has no meta.properties"),
-    disk("rm n1/d1/meta.properties", UNFIT, "has no meta.properties"),
+    disk("rm -r n1", UNFIT, "n1/d1 has no readable meta.properties"),
+    disk(
+        "rm n1/d1/meta.properties",
+        UNFIT,
+        "has no readable meta.properties",
+    ),
     disk("rm -r $L", UNFIT, "Take another survivor"),
     disk("spoil $L/*345.log 100", UNFIT, "345.log"),
     disk("spoil $L/*375.log 70", UNFIT, "375.log"),
@@ -54,7 +58,7 @@ const SOURCES: [Row; 10] = [
     flags(
         [LOST, "--lost-nodes 2,3 --cluster-id AQIDBAUGBwgJCgsMDQ4PEA"],
         "cluster-id-mismatch",
-        "is of the cluster 4L6g3nShT-eMCtK--X86sw",
+        "belongs to cluster 4L6g3nShT-eMCtK--X86sw",
     ),
 ];
 
@@ -85,7 +89,7 @@ const FATES: [Row; 9] = [
     flags(
         ["--node-id 2", "--node-id 1 --replaced-logs 1"],
         UNACCOUNTED,
-        "not all its log directories are given",
+        "some of its log directories are missing",
     ),
     flags(["new/d2", "n2/d2 -g"], UNACCOUNTED, "n2/d2 has partitions"),
     flags(
@@ -96,7 +100,7 @@ const FATES: [Row; 9] = [
     flags(
         ["new/d2", "n1/d1/new"],
         "nested-log-directories",
-        "n1/d1/new lies inside the source",
+        "n1/d1/new is inside the source",
     ),
 ];
 

@@ -29,13 +29,7 @@ pub(super) use compare::on_differences;
 #[non_exhaustive]
 pub enum Difference {
     /// The layout differs.
-    #[display(
-        "for {}, but this run is for {}: {} --kafka-layout as in the first run.{}",
-        found.owner(),
-        asked.owner(),
-        if *found == Layout::Kafka { "add" } else { "leave out --kafka-version and" },
-        if *found == Layout::Kafka { "" } else { MAY_LOSE }
-    )]
+    #[display("{}", other_layout(*found))]
     Layout {
         /// The layout that the directory has.
         found: Layout,
@@ -59,8 +53,8 @@ pub enum Difference {
     /// The directory has neither a file with bootstrap records nor a metadata log. A directory that
     /// was formatted as a data directory looks like this.
     #[display(
-        "like a data directory, without feature levels, voters and credentials. If the metadata \
-         log directory of this node is another one, give it with --metadata-log-dir. {KEEPS}"
+        "as a data directory, without feature levels, voters or credentials. If the metadata log \
+         is elsewhere, pass --metadata-log-dir. {KEEPS}"
     )]
     DataDirectory,
     /// The voters differ. No node has started on the directory yet.
@@ -132,8 +126,8 @@ pub enum Difference {
     },
     /// Access control entries are missing.
     #[display(
-        "without the requested access control entries of {}. They are not added: use kafka-acls \
-         once the cluster runs.",
+        "without the requested ACLs of {}. They are not added: use kafka-acls once the cluster \
+         runs.",
         Listed(principals)
     )]
     NoAccessControlEntries {
@@ -179,5 +173,12 @@ impl Difference {
 
 const KEEPS: &str = "The directory is not changed.";
 
-const MAY_LOSE: &str = " But if the node runs Apache Kafka, the cluster may lack its users and \
-                        features: ask krabka-format doctor --broker kafka.";
+const fn other_layout(found: Layout) -> &'static str {
+    match found {
+        Layout::Kafka => "for Apache Kafka, but this run is for krabka: pass --kafka-version.",
+        Layout::Krabka => {
+            "for krabka, so Kafka may ignore its users and feature levels. Run krabka-format doctor \
+             --broker kafka on it. For a krabka node, omit --kafka-version and --kafka-layout."
+        }
+    }
+}

@@ -39,10 +39,10 @@ pub enum LogDamage {
     #[error("gave up looking for a valid batch: skipped the last {0} bytes")]
     GaveUp(u64),
     /// The magic is not 2.
-    #[error("the batch has the magic {0}, but a metadata log requires 2")]
+    #[error("the batch has magic {0}, but a metadata log requires 2")]
     Magic(i8),
     /// Kafka has no batches with this magic.
-    #[error("the batch has the magic {0}, which Kafka does not use")]
+    #[error("the batch has magic {0}, which Kafka does not use")]
     UnknownMagic(i8),
     /// The batch is shorter than its header.
     #[error("the batch has {0} bytes, but a header alone has 61")]

@@ -59,7 +59,7 @@ pub enum PayloadError {
         api_key: i16,
     },
     /// The record is none of the model's.
-    #[error("metadata record type {0} is not one that a formatter seeds")]
+    #[error("metadata record type {0} is not a bootstrap record")]
     #[deprecated(note = "only the deprecated `metadata::decode` returns it")]
     UnsupportedType(i16),
     /// The version of the record's schema is not known.

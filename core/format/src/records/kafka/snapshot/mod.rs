@@ -64,7 +64,7 @@ pub enum SnapshotRecords {
 #[non_exhaustive]
 pub enum SnapshotError {
     /// A batch is damaged.
-    #[error("the snapshot cannot be read from position {position} on: {damage}")]
+    #[error("the snapshot is unreadable from position {position}: {damage}")]
     Log {
         /// The position in the file.
         position: u64,
@@ -72,9 +72,7 @@ pub enum SnapshotError {
         damage: LogDamage,
     },
     /// A batch is valid, but Kafka writes it differently in a snapshot.
-    #[error(
-        "the batch at position {0} is valid, but Kafka writes the batches of a snapshot differently"
-    )]
+    #[error("the batch at position {0} is valid, but Kafka writes snapshot batches differently")]
     UnusualBatch(u64),
     /// A control record cannot be decoded.
     #[error("the control record at offset {offset} cannot be decoded: {source}")]
@@ -93,7 +91,7 @@ pub enum SnapshotError {
         source: PayloadError,
     },
     /// A formatter never seeds a record like the record at this offset.
-    #[error("a formatter never seeds a record like the one at offset {0}")]
+    #[error("the record at offset {0} is not a bootstrap record")]
     OtherRecord(i64),
     /// The first record is not the header.
     #[error("the snapshot does not begin with its header")]
