@@ -132,7 +132,7 @@ fn new_records(context: &Context) {
         with_code(&answer, "records-elsewhere")["path"],
         "d2/users-0.x-stray"
     );
-    assert_remedy(&answer, "records-elsewhere", "has taken other records");
+    assert_remedy(&answer, "records-elsewhere", "now has other records");
     assert_no_command(&answer);
 }
 
@@ -145,7 +145,7 @@ fn other_replicas(context: &Context) {
     shell(&restarted, context.dir());
     let answer = json(context, &NODE);
     assert_eq!(answer["verdict"], "unknown");
-    assert_remedy(&answer, "records-elsewhere", "the other replicas decide");
+    assert_remedy(&answer, "records-elsewhere", "the other replicas determine");
     assert_no_command(&answer);
 }
 
@@ -226,9 +226,13 @@ fn accepted(context: &Context) {
 
 fn can_go(context: &Context) {
     assert_cured(context, &damaged(context, "cp -a d1/orders-0 d2"));
-    assert_remedy(&json(context, &NODE), "set-aside", "the folder can go");
+    assert_remedy(
+        &json(context, &NODE),
+        "set-aside",
+        "you can delete the repair folder",
+    );
     context.write(&format!("d2/{ASIDE}/notes.zip"), "PK\x03\x04");
-    assert_remedy(&json(context, &NODE), "set-aside", "Keep the folder");
+    assert_remedy(&json(context, &NODE), "set-aside", "Keep the repair folder");
     shell(
         &format!("rm d2/{ASIDE}/notes.zip d1/orders-0/*13.*"),
         context.dir(),
@@ -237,7 +241,7 @@ fn can_go(context: &Context) {
         !doctor(context, &NODE)
             .assert_code(3)
             .stdout
-            .contains("can go")
+            .contains("can delete")
     );
 }
 

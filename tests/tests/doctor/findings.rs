@@ -19,6 +19,7 @@ pub(crate) fn cases(suite: Suite) -> Suite {
         .case("doctor_names_the_stray_directories", strays)
         .case("doctor_keeps_the_log_cleaner_alive", cleaner)
         .case("doctor_expects_no_lone_founder_to_start", founder)
+        .case("doctor_advises_a_format_with_kafka_version", version_flag)
         .case("doctor_reads_quorum_state_as_krabka_does", krabka)
         .case(
             "doctor_takes_retention_before_a_kill_for_no_loss",
@@ -88,6 +89,22 @@ fn founder(context: &Context) {
     typed(context, &format!("{flags} -t {CLUSTER}")).assert_code(0);
     shell("rm a/__cluster_metadata-0/*.checkpoint", context.dir());
     assert_eq!(json(context, &["a"])["verdict"], "fails");
+}
+
+fn version_flag(context: &Context) {
+    let flags = "-r4.1 -s --controller-listener=h:1 --node-id=1 --log-dir=@/a";
+    typed(context, &format!("{flags} -t {CLUSTER}")).assert_code(0);
+    for (flag, expected) in [
+        ("--kafka-version=4.3.1", "add --kafka-version 4.3.1."),
+        (
+            "--broker=kafka",
+            "(4.1 or later to keep metadata.version 4.1-IV1)",
+        ),
+    ] {
+        let answer = json(context, &[flag, "a"]);
+        let advice = findings(&answer)[0]["remedy"].to_string();
+        assert!(advice.contains(expected), "{advice}");
+    }
 }
 
 /// The fields are those that krabka's `save_quorum_state` writes.

@@ -368,7 +368,7 @@ fn told_apart(context: &Context) {
     context
         .run(&["doctor", "output"])
         .assert_code(4)
-        .assert_stdout_contains("came up");
+        .assert_stdout_contains("succeeded");
     let checked = context.run(&["check", "output"]);
     checked
         .assert_code(4)
@@ -391,7 +391,7 @@ fn told_apart(context: &Context) {
     let run = several.under(["bash", "-c", &script, "bash"]).run();
     for text in [
         "[node-id-mismatch]",
-        "output: The last start came up",
+        "output: The last start succeeded",
         "absent",
     ] {
         run.assert_code(3).assert_stdout_contains(text);

@@ -107,7 +107,7 @@ fn other_node_aside(context: &Context) {
         answer.contains("is the log directory of node 7"),
         "{answer}"
     );
-    assert!(!answer.contains("can go"), "{answer}");
+    assert!(!answer.contains("can delete"), "{answer}");
 }
 
 fn swapped(context: &Context) {

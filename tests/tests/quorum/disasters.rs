@@ -218,8 +218,8 @@ fn backups(context: &Context) {
 
     // Without a snapshot, nothing shows a commit. Node 2 was the leader.
     shell("rm n[456]/*/*.checkpoint", context.dir());
-    assert_behind(context, &all, "has from one of them");
-    assert_behind(context, &all[1..], "has from one of them");
+    assert_behind(context, &all, "fetched from one of them");
+    assert_behind(context, &all[1..], "fetched from one of them");
 }
 
 fn old_disks(context: &Context) {

@@ -54,7 +54,7 @@ fn other_inputs(context: &Context) {
             "another log than that of its plan",
         ),
         ("cp short.json reports", "another report of node 5"),
-        ("truncate -s 900 reports/5.json", "ends in the middle"),
+        ("truncate -s 900 reports/5.json", "empty or truncated"),
         ("sed -i s/,20,/,21,/ reports/5.json", "it was changed"),
     ] {
         shell(
@@ -196,7 +196,11 @@ fn released(context: &Context) {
     assert_eq!(followed.restored, [1, 2]);
     assert!(!followed.commands.contains("REPORTS"));
     let notes: Vec<&Value> = followed.plan["notes"].as_array().unwrap().iter().collect();
-    assert!(notes[0].to_string().contains("this plan names no losses"));
+    assert!(
+        notes[0]
+            .to_string()
+            .contains("this plan cannot list the losses")
+    );
     assert!(notes[1].to_string().contains("of broker 3 were read."));
 }
 

@@ -144,7 +144,10 @@ impl Followed {
         );
         self.report = serde_json::from_str(&run.assert_code(0).stdout).unwrap();
         assert_valid("report", &self.report);
-        if self.plan["notes"].to_string().contains("names no losses") {
+        if self.plan["notes"]
+            .to_string()
+            .contains("cannot list the losses")
+        {
             return;
         }
         for member in ["losses", "keptTopics", "strayTopics", "unseenBrokers"] {

@@ -64,8 +64,7 @@ fn out_of_sync(context: &Context) {
     );
     shell("truncate -s -1 n5/t-0/*.log", context.dir());
     let followed = follow(context, &["n1", "n5", "n6", "--lost-brokers=4"]);
-    let expected =
-        "topic t, partition 0: no whole replica is left that was in sync. That on node 6";
+    let expected = "topic t, partition 0: no intact in-sync replica is left. The replica on node 6";
     assert_notes(&followed, "replicas-lost", &[expected]);
     assert_eq!(partitions(&state(context, "new2"), "t")[0]["leader"], 6);
 
@@ -93,8 +92,11 @@ fn kept(context: &Context) {
             .find(|note| note.starts_with(beginning))
             .unwrap()
     };
-    assert!(note("topic late, partition 0: only the disks").contains("Retention is turned off"));
-    assert!(!note("topic t, partitions 3, 4: only the disks").contains("Retention"));
+    assert!(
+        note("topic late, partition 0: found only on the disks")
+            .contains("Retention is turned off")
+    );
+    assert!(!note("topic t, partitions 3, 4: found only on the disks").contains("Retention"));
     assert_notes(
         &followed,
         "replicas-lost",
@@ -128,7 +130,7 @@ fn not_kept(context: &Context) {
     let followed = from_the_backup(context, &format!("{huge}; {}", with_id("n4/t-0", OTHER_ID)));
     let notes = followed.notes("topic-not-kept");
     assert_eq!(notes.len(), 2, "{notes:#?}");
-    assert!(notes[0].starts_with("topic late ") && notes[0].contains("creates no such"));
+    assert!(notes[0].starts_with("topic late ") && notes[0].contains("not one that Kafka creates"));
     assert!(notes[1].starts_with(&format!("topic t with the id {OTHER_ID}")));
     assert!(notes[1].contains("another topic has its name"));
     assert_eq!(state(context, "new2")["topics"]["late"], Value::Null);

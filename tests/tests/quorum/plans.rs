@@ -175,17 +175,22 @@ fn refusals(context: &Context) {
         ("n4 --new-addresses=1@a:1,2@b:1,4@c:1", "which is a broker"),
         (
             "n1 n4 --controller-listener-name=other",
-            "no address of node 1",
+            "no usable address for node 1",
         ),
     ] {
         assert_refused(context, &arguments.split(' ').collect::<Vec<_>>(), 0, why);
     }
-    assert_refused(context, &["n1", "n4", "misspelt"], 3, "Settle the findings");
+    assert_refused(
+        context,
+        &["n1", "n4", "misspelt"],
+        3,
+        "Resolve the findings",
+    );
     shell(
         "sed -i s/id=2QID/id=2RID/ n2/meta.properties",
         context.dir(),
     );
-    assert_refused(context, &["n1", "n2", "n4"], 3, "another directory id");
+    assert_refused(context, &["n1", "n2", "n4"], 3, "a different directory id");
     quorum(context, &["n1", "--new-addresses=1@a"]).assert_code(2);
 }
 
@@ -198,7 +203,7 @@ fn unfit(context: &Context) {
     ] {
         let [killed, _, follower] = roles(&disks(context, "three-leader-killed"));
         shell(&format!("cd {follower} && {change}"), context.dir());
-        assert_refused(context, &[follower, "n4"], 3, "Settle the findings");
+        assert_refused(context, &[follower, "n4"], 3, "Resolve the findings");
         assert_refused(context, &[follower, killed], 3, "The source cannot be used");
     }
 }

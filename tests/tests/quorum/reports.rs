@@ -117,11 +117,11 @@ fn unusable(context: &Context) {
     earlier.as_object_mut().unwrap().remove("report");
     for (contents, why) in [
         (String::new(), "it is empty"),
-        (text[..text.len() / 2].into(), "ends in the middle"),
+        (text[..text.len() / 2].into(), "empty or truncated"),
         (format!("Welcome\n{text}"), "other text around it"),
         (text.repeat(2), "other text around it"),
         ("{}".into(), "not the output of"),
-        (earlier.to_string(), "An earlier release"),
+        (earlier.to_string(), "an earlier krabka-format release"),
         (
             quorum(context, &["--json", "n1", "n2"]).stdout,
             "exactly one node",

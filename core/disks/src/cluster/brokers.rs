@@ -13,8 +13,8 @@ use crate::remedy::peers;
 
 problems! {
     brokers_without_disk(brokers: &str) => BrokerWithoutDisk,
-        "the log registers {brokers}, whose disks were not given, or have no metadata. \
-         A broker that starts on an empty disk can become a leader, and the other replicas then drop \
+        "the log registers {brokers}, whose disks were not passed or have no metadata. A broker \
+         that starts on an empty disk can become a leader, and the other replicas then drop \
          their records";
 }
 

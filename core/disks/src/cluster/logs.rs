@@ -25,32 +25,35 @@ problems! {
     same_directory_id(first: Detail<'_>, second: Detail<'_>, id: Uuid) => DuplicateDirectoryId,
         "{first} and {second} have the same directory id {id}: one is a copy of the other";
     same_node_id(first: Detail<'_>, second: Detail<'_>) => NodeIdRepeated,
-        "{first} and {second} have the same node id. Give one metadata log directory for each node";
+        "{first} and {second} have the same node id. Pass one metadata log directory for each \
+         node";
     other_founders(first: Detail<'_>, second: Detail<'_>) => FoundedSeparately,
-        "{first} and {second} began with different voters: they began as separate clusters, as after two \
-         runs with --standalone";
+        "{first} and {second} have different initial controllers: they were bootstrapped as \
+         separate clusters, for example by two runs with --standalone";
     no_common_voter(first: Detail<'_>, second: Detail<'_>) => FoundedSeparately,
-        "{first} and {second} have no voter in common: they began as separate clusters, or one is older \
-         than every present voter";
+        "{first} and {second} have no voter in common: they were bootstrapped as separate \
+         clusters, or one is older than every current voter";
     logs_conflict(first: Detail<'_>, second: Detail<'_>, offset: i64, epoch: i32) => LogsConflict,
         "{first} and {second} have different records at offset {offset} in epoch {epoch}. Raft does \
          not notice that, so their metadata stays different";
     unconfirmed_tail(node: Detail<'_>, offset: i64, best: Detail<'_>) => UncommittedTail,
-        "{node} has a tail from offset {offset} on, and nothing shows that it was committed. A leader \
-         with the log of {best} cuts it";
+        "{node} has extra records from offset {offset} on, and nothing shows that they were \
+         committed. A leader with the log of {best} truncates them";
     committed_log_replaced(node: Detail<'_>, best: Detail<'_>) => FoundedSeparately,
-        "{node} has committed records from offset 0 on, which {best} lacks: voters without them have \
-         started another cluster. If these nodes meet, those records and their topics are lost";
+        "{node} has committed records from offset 0 on, which {best} lacks: voters without them \
+         have started another cluster. If these nodes connect, those records and their topics \
+         are lost";
     committed_tail_replaced(node: Detail<'_>, offset: i64, best: Detail<'_>) => LogsConflict,
-        "{node} has committed records from offset {offset} on, which {best} lacks: voters without \
-         them have elected a leader. If these nodes meet, those records and their topics are lost";
+        "{node} has committed records from offset {offset} on, which {best} lacks: voters \
+         without them have elected a leader. If these nodes connect, those records and their \
+         topics are lost";
     observer_ahead_of_voters(observer: Detail<'_>, voter: Detail<'_>, offset: i64) => ObserverAhead,
-        "the observer {observer} is ahead of {voter}, the best voter that was given. No given voter \
-         has its records from offset {offset} on. The disks do not show whether all of them were \
-         committed";
+        "the observer {observer} is ahead of {voter}, the most up-to-date of the inspected \
+         voters. No inspected voter has its records from offset {offset} on. The disks do not \
+         show whether all of them were committed";
     restores_differ(first: Detail<'_>, second: Detail<'_>) => RestoresDiffer,
-        "{first} and {second} have different restored logs, by two plans or two versions of this \
-         program. One would erase what the cluster acknowledges with the other";
+        "{first} and {second} have different restored logs, from two plans or two krabka-format \
+         releases. One would erase what the cluster acknowledges with the other";
     majority_without_records(voters: &str, best: Detail<'_>) => EmptyMajority,
         "voters {voters} have no records, and are a majority. They can elect one of themselves, which \
          erases or contradicts the log of {best}";

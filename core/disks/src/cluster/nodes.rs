@@ -21,7 +21,7 @@ use crate::startup::{Given, Start};
 problems! {
     running(node: Detail<'_>) => NodeRunning, "{node} is running, so its row is out of date";
     row_incomplete(path: Shown<'_>, end: i64) => DamagedFiles,
-        "{path} is damaged, unreadable or incomplete. The row counts up to offset {end}";
+        "{path} is damaged, unreadable or incomplete. Its row covers the log up to offset {end}";
 }
 
 /// Takes the node for the one that its `meta.properties` names. `logs` compares that with the others.

@@ -15,11 +15,13 @@ use crate::remedy::restore::start_no_node;
 
 problems! {
     behind_commits(voters: &str, witness: Detail<'_>, offset: i64) => VotersBehind,
-        "voters {voters} are a majority, and lack committed records that {witness} has before offset \
-         {offset}. They are backups, or old disks. Their leader would cut the logs of the other nodes";
+        "voters {voters} are a majority, and lack committed records that {witness} has before \
+         offset {offset}. They are backups or old disks. Their leader would truncate the logs of \
+         the other nodes";
     behind_own_records(voters: &str, witness: Detail<'_>) => VotersBehind,
-        "voters {voters} are a majority, and lack records that {witness} has from one of them. They \
-         may be backups, or old disks. Their leader would cut the logs of the other nodes";
+        "voters {voters} are a majority, and lack records that {witness} fetched from one of \
+         them. They may be backups or old disks. Their leader would truncate the logs of the \
+         other nodes";
     behind_a_restore(voters: &str, witness: Detail<'_>) => VotersBehind,
         "voters {voters} are a majority, and lack the restored log of {witness}. That log would erase \
          what they commit";

@@ -23,14 +23,15 @@ problems! {
         "node {node} has lost records of {partitions}, or has damaged ones. It could lead, and the \
          other replicas would then drop theirs";
     shorter_leader(node: i32, partitions: &str) => ReplicasDiffer,
-        "node {node} could lead {partitions}, where another replica is longer and would be cut. After \
-         a kill, those last records may never have been acknowledged. After a power cut, they may have been";
+        "node {node} could lead {partitions}, where another replica is longer and would be \
+         truncated. After a kill, those last records may never have been acknowledged. After a \
+         power cut, they may have been";
     unseen_leader(node: i32, partitions: &str) => ReplicasDiffer,
-        "node {node} could lead {partitions}, but its replicas were not seen. If they are gone, the \
-         others would drop all records";
+        "node {node} could lead {partitions}, but its replicas were not inspected. If they are \
+         gone, the others would drop all records";
     unclean_leader(node: i32, partitions: &str) => ReplicasDiffer,
-        "node {node} is behind on {partitions}. If unclean elections are enabled, it could lead, and \
-         the other replicas would be cut";
+        "node {node} is behind on {partitions}. If unclean elections are enabled, it could lead, \
+         and the other replicas would be truncated";
 }
 
 /// The number of partitions that a message names.

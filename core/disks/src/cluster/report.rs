@@ -18,7 +18,7 @@ use crate::remedy::peers::Peers;
 
 problems! {
     report_unusable(why: Detail<'_>) => ReportUnusable,
-        "is no directory, and cannot be used as the report of a node: {why}";
+        "is not a directory, and cannot be used as the report of a node: {why}";
 }
 
 /// All that `quorum` knows of one node.

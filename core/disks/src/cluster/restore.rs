@@ -32,30 +32,30 @@ pub(crate) struct Members<'a> {
 /// The reason why a restore could lose data.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub(crate) enum Unsafe {
-    #[error("The source cannot be used: {0}. Take another survivor, or a new copy.")]
+    #[error("The source cannot be used: {0}. Use another survivor, or a new copy.")]
     Unfit(String),
-    #[error("{0} has no metadata records. Take another survivor.")]
+    #[error("{0} has no metadata records. Use another survivor.")]
     Empty(String),
     #[error("{0} is running. Stop it first.")]
     Running(String),
-    #[error("{0} has krabka's layout. Only clusters of Apache Kafka have tried a restore.")]
+    #[error("{0} has krabka's layout. Restores are tested only with Apache Kafka.")]
     Krabka(String),
     #[error(
-        "{0} has a metadata transaction that begins where its snapshot ends, and a controller of \
-         Kafka dies on that. Take another survivor."
+        "{0} has a metadata transaction that begins where its snapshot ends, which crashes a \
+         Kafka controller. Use another survivor."
     )]
     TransactionAtSnapshot(String),
     #[error(
-        "{0} ends in a metadata transaction that is open since offset {1}, as in an unfinished \
-         migration from ZooKeeper. Brokers could apply its records even after an abort. Keep all \
-         disks as they are."
+        "{0} ends in a metadata transaction that has been open since offset {1}, as in an \
+         unfinished migration from ZooKeeper. Brokers could apply its records even after an \
+         abort. Keep all disks as they are."
     )]
     OpenTransaction(String, i64),
-    #[error("The source does not show its voters. Take a controller's log, with its quorum-state.")]
+    #[error("The source does not show its voters. Use a controller's log, with its quorum-state.")]
     VotersNotKnown,
     #[error(
-        "Node {node_id} has later records than the source. On the shorter log, a broker dies and \
-         renames its later topics to -stray. Take the log of node {node_id} as the source."
+        "Node {node_id} has later records than the source. On the shorter log, a broker crashes \
+         and renames its later topics to -stray. Use the log of node {node_id} as the source."
     )]
     Behind { node_id: i32 },
     #[error(
@@ -67,7 +67,7 @@ pub(crate) enum Unsafe {
     BothFates(String),
     #[error("These nodes are declared lost, but the source does not know them: {0}.")]
     UnknownLost(String),
-    #[error("These nodes are to get a new log, but are no survivors: {0}.")]
+    #[error("These nodes would get a new log, but are not survivors: {0}.")]
     ReplacedUnseen(String),
     #[error(
         "The surviving voters {0} can still elect a leader among themselves, and a restored log \

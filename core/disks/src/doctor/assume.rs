@@ -69,7 +69,7 @@ pub(super) fn not_read(question: &Question, start: &Start<'_>) -> Vec<String> {
         (configuration.is_some(), "the other nodes"),
         (
             !is_krabka && question.kafka.is_none(),
-            "whether the release of Kafka accepts these disks (--kafka-version names it)",
+            "whether your Kafka version accepts these disks (pass --kafka-version)",
         ),
         (
             (question.kafka).is_some_and(|kafka| Definitions::of(kafka.release).is_none()),
@@ -77,15 +77,16 @@ pub(super) fn not_read(question: &Question, start: &Start<'_>) -> Vec<String> {
         ),
         (
             has_partitions && question.kafka.is_some(),
-            "whether that release knows the stored groups and transactions",
+            "whether that Kafka version can read the stored groups and transactions",
         ),
         (
             has_partitions && !start.is_broker,
-            "the partitions, since the node is no broker",
+            "the partitions, since the node is not a broker",
         ),
         (
             has_partitions && is_krabka,
-            "the small files and indexes of partitions, and which are missing",
+            "the checkpoints, indexes and other auxiliary files of partitions, and which are \
+             missing",
         ),
         (
             has_partitions && is_krabka,
@@ -93,11 +94,11 @@ pub(super) fn not_read(question: &Question, start: &Start<'_>) -> Vec<String> {
         ),
         (
             has_partitions && !question.is_deep,
-            "segments and indexes before their tails (--deep reads them)",
+            "all but the tails of segments and indexes (--deep reads them in full)",
         ),
         (
             has_partitions,
-            "the records within batches, and the snapshots of producers",
+            "the records within batches, and producer snapshots",
         ),
         (
             start.log.is_some_and(|log| log.snapshots.len() > 1),
@@ -105,11 +106,13 @@ pub(super) fn not_read(question: &Question, start: &Start<'_>) -> Vec<String> {
         ),
         (
             start.is_running,
-            "whether the partitions are whole and agree with the metadata, since the node runs",
+            "whether the partitions are intact and agree with the metadata, since the node is \
+             running",
         ),
         (
             !shows_access,
-            "permissions, free space, and whether the node runs: this platform does not show them",
+            "permissions, free space, and whether the node is running: this platform does not \
+             show them",
         ),
     ]
     .into_iter()

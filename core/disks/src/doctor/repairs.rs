@@ -17,8 +17,8 @@ use crate::remedy::{Consent, Identified, LastSegment, Offer, Offers, OwnerLine, 
 use crate::startup::Start;
 
 /// The command does not have the flag, since only the operator can say it.
-const STOP_FIRST: &str = "krabka may run here, and takes no lock: make sure that the node is \
-                          stopped, and add --stopped=yes.";
+const STOP_FIRST: &str = "krabka may be running here, and takes no lock: make sure that the node \
+                          is stopped, and add --stopped=yes.";
 
 const COVERED: &str = "The command of another finding covers this too.";
 

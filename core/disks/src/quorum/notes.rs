@@ -53,8 +53,8 @@ pub(crate) fn of_settings(settings: &[UncleanElection]) -> Vec<Remark> {
 
 pub(crate) fn without_partitions(source: i32) -> Remark {
     let text = format!(
-        "the report of node {source} does not list the partitions of its log, so this plan names no \
-         losses. Add --dry-run to a command to see them."
+        "the report of node {source} does not list the partitions of its log, so this plan \
+         cannot list the losses. Add --dry-run to a command to see them."
     );
     Remark::new(Code::ReplicasNotCompared, text)
 }
@@ -83,9 +83,9 @@ pub(crate) fn unseen(brokers: &BTreeSet<i32>) -> Option<Remark> {
         return None;
     }
     let text = format!(
-        "not all partitions of {} were read. If an unread replica has lost records, it may lead, and \
-         the others then drop theirs. Unread topics may become -stray. Run this release's \
-         krabka-format quorum --json --log-dir on all log directories there, and plan again.",
+        "not all partitions of {} were read. If an unread replica has lost records, it may lead, \
+         and the others then drop theirs. Unread topics may become -stray. Run quorum --json \
+         --log-dir on all log directories there, with this krabka-format release, and plan again.",
         with_noun("broker", &listed(brokers.iter().copied()))
     );
     Some(Remark::new(Code::ReplicasNotCompared, text))
@@ -97,16 +97,17 @@ pub(crate) fn loss(group: &Group<'_>) -> String {
             "no replica is left. The records are lost, and new ones begin at offset 0.".into()
         }
         Loss::OutOfSync(id) => format!(
-            "no whole replica is left that was in sync. That on node {id} leads, and may lack the \
+            "no intact in-sync replica is left. The replica on node {id} leads, and may lack the \
              latest records."
         ),
         Loss::Damaged(id) => format!(
-            "the replica on node {id} leads, although it has lost records, since no whole one is as \
-             late."
+            "the replica on node {id} leads, although it has lost records, since no intact \
+             replica is as recent."
         ),
         Loss::Undecided(ids) => format!(
-            "the replicas on nodes {} are left, and none was in sync. There is no leader, since not \
-             all were read, and the wrong one would cut the others. Plan again with their reports.",
+            "the replicas on nodes {} are left, and none was in sync. There is no leader, since \
+             not all were read, and the wrong leader would truncate the others. Plan again with \
+             their reports.",
             listed(ids.iter().copied())
         ),
     };
@@ -124,14 +125,14 @@ pub(crate) fn loss(group: &Group<'_>) -> String {
 pub(crate) fn kept(kept: &KeptPartitions) -> String {
     let (topic, partitions) = (Shown(&kept.topic), partitions(&kept.partitions));
     let settings = if kept.is_new {
-        " Its settings and ACLs are lost, and so is any higher partition. Retention is turned off \
-         until you set it again."
+        " Its settings and ACLs are lost, and so is any higher-numbered partition. Retention is \
+         turned off until you set it again."
     } else {
         ""
     };
     format!(
-        "topic {topic}, {partitions}: only the disks have this, and the restore keeps it. The brokers \
-         that have a partition become its replicas.{settings}"
+        "topic {topic}, {partitions}: found only on the disks, and kept by the restore. The \
+         brokers that have a partition become its replicas.{settings}"
     )
 }
 
@@ -139,7 +140,10 @@ pub(crate) fn stray(stray: &Stray) -> String {
     let cause = match stray.cause {
         StrayCause::Deleted => "the source has deleted it",
         StrayCause::Taken => "another topic has its name or its id",
-        StrayCause::Implausible => "Kafka creates no such name, id or number of a partition",
+        StrayCause::Implausible => {
+            "its name, id or partition number is not one that Kafka \
+                                    creates"
+        }
     };
     format!(
         "topic {} with the id {}: a disk has partitions that the restore does not keep, since \
@@ -162,8 +166,8 @@ fn unclean_election(setting: &UncleanElection) -> String {
         "If server.properties enables it, delete this setting"
     };
     format!(
-        "unclean.leader.election.enable is set to false for {owner}, so that no replica is elected \
-         that lacks records. {then} once all replicas are in sync."
+        "unclean.leader.election.enable is set to false for {owner}, so that a replica that \
+         lacks records cannot be elected. {then} once all replicas are in sync."
     )
 }
 

@@ -63,18 +63,18 @@ pub(crate) enum Unusable {
     TooLarge(u64),
     #[error("{}", .0.to_string().trim_end_matches('.'))]
     Encoding(#[from] EncodingError),
-    #[error("it is empty, or ends in the middle")]
+    #[error("it is empty or truncated")]
     CutOff,
     #[error("it is not one JSON object, or has other text around it")]
     NotJson,
     #[error("it is not the output of krabka-format quorum --json")]
     OtherAnswer,
     #[error(
-        "it lacks the facts for a plan. An earlier release wrote it, or a run that was not given \
-         exactly one node"
+        "it lacks the data for a plan. It comes from an earlier krabka-format release, or from a \
+         run that did not inspect exactly one node"
     )]
     NoFacts,
-    #[error("it has version {0}, and this release reads versions up to {VERSION}")]
+    #[error("it has version {0}, and this krabka-format release reads versions up to {VERSION}")]
     Version(u32),
     #[error("it is damaged: {}", Shown(.0))]
     Damaged(String),

@@ -4,6 +4,7 @@ use alloc::format;
 use alloc::vec::Vec;
 
 use krabka_format_formatter::diagnostics::{Action, Remedy, Target};
+use krabka_format_formatter::features::{KafkaVersion, MetadataVersion};
 use krabka_format_formatter::ids::Uuid;
 use krabka_format_formatter::layout::{
     CLEANER_OFFSETS, HIGH_WATERMARKS, LOG_START_OFFSETS, LOST_AND_FOUND,
@@ -30,9 +31,9 @@ pub(crate) fn write_marker(marker: &Marker<'_>) -> Remedy {
     let advice = if marker.directory_id.is_some() {
         "Write meta.properties with the directory id that the metadata has for this disk."
     } else {
-        "If this disk belongs to this node, write meta.properties. Its former directory id is not \
-         known: the node draws a new one, is no voter of a dynamic quorum with it, and may need a \
-         second start to lead its partitions."
+        "If this disk belongs to this node, write meta.properties. Its former directory id is \
+         not known: the node generates a new id, cannot vote in a dynamic quorum with that id, \
+         and may need a second start to lead its partitions."
     };
     let target = Target::new(marker.directory, FILE_NAME);
     Remedy::say(advice).by_writing(target, marker.exists, lines)
@@ -40,22 +41,23 @@ pub(crate) fn write_marker(marker: &Marker<'_>) -> Remedy {
 
 pub(crate) fn give_the_ids() -> Remedy {
     Remedy::say(
-        "Keep the directory. To get the command that writes its meta.properties, give --node-id, and \
-         --cluster-id as any other node of the cluster has it.",
+        "Keep the directory. To get the command that writes its meta.properties, pass --node-id \
+         and --cluster-id. Any other node of the cluster has the cluster id.",
     )
 }
 
 pub(crate) fn give_the_metadata_directory() -> Remedy {
     Remedy::say(
-        "Give doctor all log directories, the metadata log directory first: only that log has the former \
-         directory id. If it is lost, add --roles.",
+        "Pass all log directories to doctor, the metadata log directory first: only that log has \
+         the former directory id. If that log is lost, add --roles.",
     )
 }
 
 pub(crate) fn undo_the_clone() -> Remedy {
     Remedy::say(
-        "If this is that broker, give it its node.id back, in meta.properties too. If it is a new one, \
-         give it new, empty directories, and keep these.",
+        "If this node is that broker, restore its node.id in the configuration and in \
+         meta.properties. If it is a new broker, use new, empty directories, and keep the old \
+         ones.",
     )
 }
 
@@ -71,20 +73,20 @@ pub(crate) fn check_the_path() -> Remedy {
 }
 
 pub(crate) fn start_twice() -> Remedy {
-    Remedy::say("Start the node, and then start it again.")
+    Remedy::say("Start the node, and then restart it.")
 }
 
 pub(crate) fn stop_the_node() -> Remedy {
     Remedy::say(
-        "For a repair of its disks, stop it, and run doctor again. Run the commands of Kafka's tools \
-         while it runs.",
+        "To repair its disks, stop the node and run doctor again. Commands that use Kafka's \
+         tools need the node running.",
     )
 }
 
 pub(crate) fn format_it() -> Remedy {
     Remedy::say(
-        "Check the mount, then format it with --ignore-formatted. If it replaces a lost disk, first \
-         give the disks of the other nodes to krabka-format quorum.",
+        "Check the mount, then format the directory with --ignore-formatted. If it replaces a \
+         lost disk, first pass the disks of the other nodes to krabka-format quorum.",
     )
 }
 
@@ -92,18 +94,19 @@ pub(crate) fn format_it() -> Remedy {
 /// another volume.
 pub(crate) fn empty_it() -> Remedy {
     Remedy::say(
-        "Check the mount. Then use a directory below it, or move its entries away and keep them, and run \
-         doctor again.",
+        "Check the mount. Then use a subdirectory, or move the entries elsewhere and keep them, \
+         and run doctor again.",
     )
 }
 
 pub(crate) fn add_directory(directory: &str, may_be_unmounted: bool) -> Remedy {
     let advice = if may_be_unmounted {
-        "If its disk is merely not mounted, mount it. If the disk is lost, mount a new one, and set \
-         MOUNTED=yes. Then add it to the node as an empty log directory, and run doctor again."
+        "If its disk is just not mounted, mount it. If the disk is lost, mount a new one, and \
+         set MOUNTED=yes. Then add the directory to the node as an empty log directory, and run \
+         doctor again."
     } else {
-        "If its disk is merely not mounted, mount it. Otherwise, add it to the node as a new, empty \
-         log directory, and run doctor again."
+        "If its disk is just not mounted, mount it. Otherwise, add the directory to the node as \
+         a new, empty log directory, and run doctor again."
     };
     Remedy::say(advice).by([Action::AddDirectory {
         directory: directory.into(),
@@ -111,42 +114,59 @@ pub(crate) fn add_directory(directory: &str, may_be_unmounted: bool) -> Remedy {
     }])
 }
 
-pub(crate) fn format_for_kafka() -> Remedy {
-    Remedy::say(
-        "Before the cluster's first start, format new directories with --kafka-layout and \
-         --release-version, on every node.",
-    )
+/// The `--kafka-version` flag for a new format, as far as the node's Kafka version is known.
+#[derive(Debug, Clone, Copy, derive_more::Display)]
+pub(crate) enum VersionFlag {
+    /// The user has passed the version.
+    #[display("--kafka-version {}", _0.name())]
+    Passed(KafkaVersion),
+    /// The bootstrap records show only a lower bound.
+    #[display(
+        "--kafka-version set to your Kafka version ({} or later to keep metadata.version {})",
+        _0.release(),
+        _0.name()
+    )]
+    AtLeast(MetadataVersion),
+    #[display("--kafka-version set to your Kafka version")]
+    Unknown,
+}
+
+pub(crate) fn format_for_kafka(flag: VersionFlag) -> Remedy {
+    Remedy::say(format!(
+        "Before the cluster's first start, format new directories on every node, and add {flag}."
+    ))
 }
 
 pub(crate) fn add_seed_by_hand() -> Remedy {
     Remedy::say(
-        "Add what is missing with kafka-configs, kafka-acls and kafka-features. A new format would \
-         lose the cluster's data.",
+        "Add what is missing with kafka-configs, kafka-acls and kafka-features. Reformatting \
+         would lose the cluster's data.",
     )
 }
 
-pub(crate) fn keep_the_only_seed() -> Remedy {
-    Remedy::say(
-        "If the cluster has no data yet, format new directories with --kafka-layout. Otherwise, keep \
-         those of the first voters: only their zero checkpoints have these records.",
-    )
+pub(crate) fn keep_the_only_seed(flag: VersionFlag) -> Remedy {
+    Remedy::say(format!(
+        "If the cluster has no data yet, format new directories, and add {flag}. Otherwise, keep the \
+         directories of the initial controllers: only their zero checkpoints have these records."
+    ))
 }
 
 pub(crate) fn drop_bootstrap_file(file: Target) -> Remedy {
-    Remedy::say("Move it away. Only the first leader of a new cluster needs its records.")
+    Remedy::say("Move the file aside. Only the first leader of a new cluster needs its records.")
         .by_moving(file)
 }
 
 pub(crate) fn move_it(entry: Target) -> Remedy {
-    Remedy::say("Move it away.").by_moving(entry)
+    Remedy::say("Move it aside.").by_moving(entry)
 }
 
 pub(crate) fn move_foreign(entry: Target) -> Remedy {
     Remedy::say(if entry.entry == LOST_AND_FOUND {
-        "Move it away. A check of the file system creates it again: a log directory below the mount \
-         point avoids that."
+        "Move it aside. fsck will recreate it, so on new nodes point log.dirs at a subdirectory \
+         of the mount."
     } else {
-        "Move it out of the log directory, or let repair set it aside. It has no record that the node lacks."
+        "Move it out of the log directory, or let repair move it aside. It has no record that \
+         the node lacks."
     })
     .by_moving(entry)
 }
@@ -155,29 +175,35 @@ pub(crate) fn drop_checkpoint(checkpoint: Target) -> Remedy {
     let cost = match &*checkpoint.entry {
         LOG_START_OFFSETS => "Each partition then starts at its first segment.",
         HIGH_WATERMARKS => "Consumers wait until the replicas have caught up.",
-        CLEANER_OFFSETS => "Compaction begins again at the first segment.",
-        _ => "After an unclean shutdown, it then checks every segment, which takes longer.",
+        CLEANER_OFFSETS => "Compaction restarts at the first segment.",
+        _ => {
+            "After an unclean shutdown, the broker then checks every segment, which takes \
+              longer."
+        }
     };
-    Remedy::say(format!("Move it away: the broker writes a new one. {cost}")).by_moving(checkpoint)
+    Remedy::say(format!(
+        "Move the file aside: the broker writes a new one. {cost}"
+    ))
+    .by_moving(checkpoint)
 }
 
 pub(crate) fn reset_the_cleaner(directory: &str) -> Remedy {
     let checkpoint = Target::new(directory, CLEANER_OFFSETS);
-    Remedy::say("Move it away. Compaction begins again at the first segment.")
+    Remedy::say("Move the file aside. Compaction restarts at the first segment.")
         .by([Action::MoveAsideIfThere(checkpoint)])
 }
 
 pub(crate) fn see_the_system_log() -> Remedy {
     Remedy::say(
-        "If you did not mount it so, see the system's log: the kernel does that after errors of the \
-         disk.",
+        "If you did not mount it read-only, check the system log: the kernel remounts a file \
+         system read-only after disk errors.",
     )
 }
 
 pub(crate) fn make_room() -> Remedy {
     Remedy::say(
-        "See df and df -i. Enlarge the volume, or move other files off it. Remove no segment by hand: \
-         lower the retention when the node runs.",
+        "Check df and df -i. Enlarge the volume, or move other files off it. Do not delete \
+         segments by hand: lower the retention once the node is running.",
     )
 }
 
@@ -188,15 +214,16 @@ pub(crate) fn give_access(user: Option<u32>, within: &str) -> Remedy {
         path: within.into(),
     };
     Remedy::say(
-        "If the node runs as another user, run doctor as that user. Otherwise, as root, give the files \
-         to this user.",
+        "If the node runs as another user, run doctor as that user. Otherwise, chown the files \
+         to this user, as root.",
     )
     .by(user.map(action))
 }
 
 pub(crate) fn give_back(owner: u32, within: &str) -> Remedy {
     Remedy::say(
-        "Give the files to that user. If the node runs as a third user, run doctor as that one.",
+        "Make that user the owner of the files. If the node runs as a different user, run doctor \
+         as the node's user.",
     )
     .by([Action::GiveTo {
         user: owner,

@@ -5,74 +5,76 @@ use alloc::string::String;
 use krabka_format_formatter::diagnostics::{Action, Remedy, Target};
 
 pub(crate) fn from_backup() -> Remedy {
-    Remedy::say("Keep the log, and bring its files back from a backup.")
+    Remedy::say("Keep the log, and restore its files from a backup.")
 }
 
 pub(crate) fn mount_the_target() -> Remedy {
-    Remedy::say("Mount the disk that it leads to.")
+    Remedy::say("Mount the disk that the symlink points to.")
 }
 
 pub(crate) fn bring_it_back() -> Remedy {
-    Remedy::say("Bring the directory back.")
+    Remedy::say("Put the directory back.")
 }
 
 pub(crate) fn verify() -> Remedy {
-    Remedy::say("krabka-format dump --verify names the files.")
+    Remedy::say("krabka-format dump --verify lists the files.")
 }
 
 pub(crate) fn report_again() -> Remedy {
     Remedy::say(
-        "On that node, run this release's krabka-format quorum --json --log-dir with all its \
-         log directories, and keep standard output.",
+        "On that node, run quorum --json --log-dir with all its log directories, using this \
+         krabka-format release, and save standard output.",
     )
 }
 
 pub(crate) fn drop_transaction_index(index: Target) -> Remedy {
-    Remedy::say("Move it away. A metadata log needs no such file.").by_moving(index)
+    Remedy::say("Move it aside. A metadata log needs no such file.").by_moving(index)
 }
 
 pub(crate) fn drop_election(file: Target) -> Remedy {
     Remedy::say(
-        "Move it away. It has the last election, in which no other voter relied on this node.",
+        "Move the file aside. It records the last election, in which no other voter relied on \
+         this node.",
     )
     .by_moving(file)
 }
 
 pub(crate) fn drop_latest_snapshot(snapshot: Target) -> Remedy {
-    Remedy::say("Move the latest snapshot away. The log still has all its records.")
+    Remedy::say("Move the latest snapshot aside. The log still has all its records.")
         .by_moving(snapshot)
 }
 
 pub(crate) fn drop_empty_segment(segment: Target) -> Remedy {
-    Remedy::say("Move it away. Nothing is lost.").by_moving(segment)
+    Remedy::say("Move it aside. Nothing is lost.").by_moving(segment)
 }
 
 pub(crate) fn close_the_gap(empty_segments: impl Iterator<Item = Target>) -> Remedy {
     Remedy::say(
-        "If segments before it were lost, bring them back. Otherwise move it away: the log then goes \
-         on from that offset.",
+        "If earlier segments were lost, restore them. Otherwise move this segment aside: the log \
+         then continues from that offset.",
     )
     .by(empty_segments.map(Action::MoveAside))
 }
 
 pub(crate) fn drop_covered_segments(segments: impl Iterator<Item = Target>) -> Remedy {
     Remedy::say(
-        "Move the segments up to this one away. The latest snapshot has their records, so nothing is \
-         lost.",
+        "Move this segment and all earlier ones aside. The latest snapshot has their records, so \
+         nothing is lost.",
     )
     .by(segments.map(Action::MoveAside))
 }
 
 pub(crate) fn save_the_log(log: Target) -> Remedy {
     Remedy::say(
-        "Copy the log before the start, since Kafka removes the rest. krabka-format dump shows the \
-         records, so that you can repeat the changes.",
+        "Copy the log before starting the node, since Kafka removes the rest. krabka-format dump \
+         shows the records, so that you can repeat the changes.",
     )
     .by([Action::CopyAside(log)])
 }
 
 pub(crate) fn look_at_the_records(log: String, from: i64) -> Remedy {
-    Remedy::say("Look at the records before a leader cuts them.").by([Action::Show { log, from }])
+    Remedy::say("Inspect the records before a leader truncates them.")
+        .by([Action::Show { log, from }])
 }
 
 pub(crate) fn format_with_voters() -> Remedy {
@@ -83,9 +85,9 @@ pub(crate) fn format_with_voters() -> Remedy {
 }
 
 pub(crate) fn list_the_voters() -> Remedy {
-    Remedy::say("Set controller.quorum.voters again, as it was.")
+    Remedy::say("Set controller.quorum.voters back to its previous value.")
 }
 
 pub(crate) fn restore_the_addresses() -> Remedy {
-    Remedy::say("Start the controllers at the addresses of the log again.")
+    Remedy::say("Start the controllers at the addresses that are stored in the log.")
 }

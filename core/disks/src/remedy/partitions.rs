@@ -38,25 +38,24 @@ pub(crate) fn find_the_topic() -> Remedy {
 }
 
 pub(crate) fn drop_unassigned(partition: Target) -> Remedy {
-    Remedy::say("Move the directory away: the metadata has no such replica on this node.")
+    Remedy::say("Move the directory aside: the metadata has no such replica on this node.")
         .by_moving(partition)
 }
 
 pub(crate) fn drop_epochs(file: Target) -> Remedy {
-    Remedy::say("Move it away. Kafka then knows only the leader epochs that it finds again.")
-        .by_moving(file)
+    Remedy::say(
+        "Move the file aside. Kafka then knows only the leader epochs that it \
+                 rediscovers.",
+    )
+    .by_moving(file)
 }
 
 pub(crate) fn make_way(entry: Target) -> Remedy {
-    Remedy::say("Move it away, so that Kafka can create the file.").by_moving(entry)
+    Remedy::say("Move it aside, so that Kafka can create the file.").by_moving(entry)
 }
 
 pub(crate) fn unlink_segment(segment: Target) -> Remedy {
-    Remedy::say("Give the partition an empty segment of its own.").by_writing(
-        segment,
-        true,
-        Vec::new(),
-    )
+    Remedy::say("Give the partition its own empty segment.").by_writing(segment, true, Vec::new())
 }
 
 /// What else goes with the second copy of a partition.
@@ -69,78 +68,82 @@ pub(crate) struct Dropped {
 
 pub(crate) fn drop_copy(copy: Target, dropped: Dropped) -> Remedy {
     let advice = if dropped.is_misnamed {
-        "Move this directory away. It has the id of another topic."
+        "Move this directory aside. It has the id of another topic."
     } else {
-        "Move this copy away. The other has all its records."
+        "Move this copy aside. The other copy has all its records."
     };
     if !dropped.has_cleaner_entry {
         return Remedy::say(advice).by_moving(copy);
     }
     let checkpoint = Target::new(&copy.directory, CLEANER_OFFSETS);
     Remedy::say(format!(
-        "{advice} Move the log cleaner's checkpoint away too: the cleaner dies on the entry that is \
-         left. Compaction begins again at the first segment."
+        "{advice} Move the log cleaner's checkpoint aside too: the cleaner crashes on the \
+         leftover entry. Compaction restarts at the first segment."
     ))
     .by_moving(copy)
     .by([Action::MoveAsideIfThere(checkpoint)])
 }
 
 pub(crate) fn drop_future(future: Target) -> Remedy {
-    Remedy::say("Move the future log away. It is only a copy of the live one.").by_moving(future)
+    Remedy::say("Move the future log aside. It is only a copy of the live one.").by_moving(future)
 }
 
 pub(crate) fn give_all_disks() -> Remedy {
     Remedy::say(
-        "Give doctor all log directories of the node. If a disk is not mounted, mount it before the \
-         start.",
+        "Pass all log directories of the node to doctor. If a disk is not mounted, mount it \
+         before starting the node.",
     )
 }
 
 pub(crate) fn bring_it_back() -> Remedy {
-    Remedy::say("Before the start, bring the directory back, from another disk or a backup.")
+    Remedy::say("Before starting the node, restore the directory from another disk or a backup.")
 }
 
 pub(crate) fn restore_or_make_way(is_link: bool) -> Remedy {
     let first = if is_link {
-        "Mount the disk that it leads to."
+        "Mount the disk that the symlink points to."
     } else {
-        "Bring the directory back."
+        "Put the directory back."
     };
     Remedy::say(format!(
-        "{first} Or move the entry away, and run doctor again: the partition then has no records."
+        "{first} Or move the entry aside, and run doctor again: the partition then has no \
+         records."
     ))
 }
 
 pub(crate) fn keep_the_stray() -> Remedy {
     Remedy::say(
-        "If topics are missing, keep it: it may have their only records. krabka-format dump \
-         --deep-iteration lists them.",
+        "If topics are missing, keep the directory: it may have their only records. \
+         krabka-format dump --deep-iteration lists them.",
     )
 }
 
 pub(crate) fn wait_for_the_latest_log() -> Remedy {
     Remedy::say(
-        "The metadata log may be older than the partitions. Do not start the node before the latest \
-         log is back.",
+        "The metadata log may be older than the partitions. Do not start the node until the \
+         latest log is back.",
     )
 }
 
 pub(crate) fn segments_from_backup() -> Remedy {
-    Remedy::say("Before the start, bring the segments back from a backup.")
+    Remedy::say("Before starting the node, restore the segments from a backup.")
 }
 
 pub(crate) fn skip_the_batch() -> Remedy {
-    Remedy::say("Bring the segment back from a backup, or let consumers seek past the batch.")
+    Remedy::say("Restore the segment from a backup, or let consumers seek past the batch.")
 }
 
 pub(crate) fn save_the_partition(partition: Target) -> Remedy {
-    Remedy::say("Copy the partition before the start, since Kafka removes the rest.")
+    Remedy::say("Copy the partition before starting the node, since Kafka removes the rest.")
         .by([Action::CopyAside(partition)])
 }
 
 pub(crate) fn cut_the_segment(segment: Target, index: Target) -> Remedy {
-    Remedy::say("Copy the segment, and move its index away. Kafka then cuts it at the damage.")
-        .by([Action::CopyAside(segment), Action::MoveAside(index)])
+    Remedy::say(
+        "Copy the segment, and move its index aside. Kafka then truncates the segment at \
+                 the damage.",
+    )
+    .by([Action::CopyAside(segment), Action::MoveAside(index)])
 }
 
 pub(crate) fn recover_the_logs(segment: Target) -> Remedy {
@@ -159,14 +162,14 @@ pub(crate) fn rebuild_indexes(segments: impl Iterator<Item = Rebuilt>) -> Remedy
         [Action::CopyAside(segment)].into_iter().chain(moves)
     });
     Remedy::say(
-        "Move the index away, and Kafka builds it again. It would cut the segment at a damaged batch, \
-         so keep a copy.",
+        "Move the index aside, and Kafka rebuilds it. The rebuild truncates the segment at any \
+         corrupt batch, so keep a copy.",
     )
     .by(actions)
 }
 
 pub(crate) fn drop_empty_segment() -> Remedy {
-    Remedy::say("It has no records: move the file with this offset away.")
+    Remedy::say("It has no records: move the file with this offset aside.")
 }
 
 pub(crate) fn find_the_copy() -> Remedy {
@@ -177,6 +180,6 @@ pub(crate) fn find_the_copy() -> Remedy {
 
 pub(crate) fn drop_start_offsets(directory: &str) -> Remedy {
     let checkpoint = Target::new(directory, LOG_START_OFFSETS);
-    Remedy::say("Move the checkpoint away. Each partition then starts at its first segment.")
+    Remedy::say("Move the checkpoint aside. Each partition then starts at its first segment.")
         .by([Action::MoveAsideIfThere(checkpoint)])
 }

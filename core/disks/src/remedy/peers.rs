@@ -51,35 +51,36 @@ impl Peers {
 
 const DROP_LOG: &str = "Then move __cluster_metadata-0 out of the log directory.";
 
-const FORMAT: &str = "Format the new disk with --ignore-formatted, in a dynamic quorum also with \
-    --no-initial-controllers, and never with --standalone or --initial-controllers.";
+const FORMAT: &str = "Format the new disk with --ignore-formatted (plus --no-initial-controllers in a \
+    dynamic quorum), and never with --standalone or --initial-controllers.";
 
-const REPLACE_VOTER: &str = "If it is a new disk, wait until the node runs and the other voters have \
-    a leader. Then replace the voter with kafka-metadata-quorum: remove-controller, then \
-    add-controller.";
+const REPLACE_VOTER: &str = "If it is a new disk, wait until the node is running and the other \
+                             voters have a leader. Then replace the voter with \
+                             kafka-metadata-quorum: remove-controller, then add-controller.";
 
 /// For a replica with damage that Kafka does not mend.
 pub(crate) fn refetch() -> Remedy {
-    let drop = "Go on only if another node leads it, and krabka-format dump --verify finds that \
-                replica sound. Then move the partition out of this node's log directory.";
+    let drop = "Continue only if another node leads the partition, and krabka-format dump \
+                --verify finds no errors in that replica. Then move the partition out of this \
+                node's log directory.";
     steps(&[OTHERS_FIRST, drop, LAST])
 }
 
 /// For a partition whose topic this node's metadata does not have.
 pub(crate) fn copy_topic_id() -> Remedy {
-    Remedy::say("Before the start, copy the file from another replica of the topic.")
+    Remedy::say("Before starting the node, copy the file from another replica of the topic.")
 }
 
 /// For brokers that have lost all their disks.
 pub(crate) fn replace_brokers() -> Remedy {
-    let lost = "For each such node that has lost its disks, go on as follows.";
+    let lost = "For each such node that has lost its disks, proceed as follows.";
     steps(&[lost, OTHERS_FIRST, SAME_CLUSTER, FORMAT, LAST])
 }
 
 /// For a node that has lost the disk with its metadata log.
 pub(crate) fn replace_metadata_disk() -> Remedy {
-    let lost = "It should have __cluster_metadata-0, since the other directories have partitions. \
-                Check the mount. If the disk is lost, go on as follows.";
+    let lost = "It should have __cluster_metadata-0, since the other directories have \
+                partitions. Check the mount. If the disk is lost, proceed as follows.";
     steps(&[lost, OTHERS_FIRST, SAME_CLUSTER, FORMAT, COPY_LOG, LAST])
 }
 
@@ -92,7 +93,7 @@ pub(crate) fn replace_metadata_log() -> Remedy {
 /// the lost vote.
 pub(crate) fn forget_vote() -> Remedy {
     let why = "Without the file, the node could vote twice in one epoch.";
-    steps(&[why, OTHERS_FIRST, "Then move the file away.", LAST])
+    steps(&[why, OTHERS_FIRST, "Then move the file aside.", LAST])
 }
 
 /// For a replica that lacks records, and a voter that must not take part in the next election.
@@ -102,8 +103,8 @@ pub(crate) fn start_last() -> Remedy {
 
 /// For a voter of a dynamic quorum that has another directory id.
 pub(crate) fn replace_voter() -> Remedy {
-    let own = "If this is the voter's own disk, and only meta.properties was written anew, set \
-               directory.id in that file to the id of the voter set.";
+    let own = "If this is the voter's own disk, and only meta.properties was rewritten, set \
+               directory.id in that file to the id in the voter set.";
     steps(&[own, REPLACE_VOTER])
 }
 
@@ -127,7 +128,7 @@ pub(crate) fn keep_apart() -> Remedy {
 }
 
 pub(crate) fn keep_the_empty_voters_down() -> Remedy {
-    Remedy::say("Do not start them, and keep all directories.")
+    Remedy::say("Do not start these nodes, and keep all directories.")
 }
 
 pub(crate) fn keep_the_empty_brokers_down() -> Remedy {

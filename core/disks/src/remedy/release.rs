@@ -8,8 +8,8 @@ use alloc::string::String;
 use krabka_format_formatter::diagnostics::{Action, Remedy};
 use krabka_format_formatter::features::MetadataVersion;
 
-const THEN: &str = "Then keep the present release running until each node has written a snapshot, \
-                    which takes up to an hour by default, and ask doctor again.";
+const THEN: &str = "Then keep the current Kafka version running until each node has written a \
+                    snapshot, which takes up to an hour by default, and run doctor again.";
 
 fn ask(words: &[&str]) -> [Action; 1] {
     let words = words.iter().copied().map(String::from).collect();
@@ -23,26 +23,26 @@ fn set_version(verb: &str, version: MetadataVersion) -> [Action; 1] {
 
 pub(crate) fn raise_version() -> Remedy {
     Remedy::say(format!(
-        "Before the upgrade, raise the level. This cannot be undone. {THEN}"
+        "Before the upgrade, raise the feature level. This cannot be undone. {THEN}"
     ))
     .by(set_version("upgrade", MetadataVersion::MINIMUM))
 }
 
 pub(crate) fn lower_version(to: MetadataVersion) -> Remedy {
     Remedy::say(format!(
-        "Before going back, lower the level. Both levels have the same records. {THEN}"
+        "Before the downgrade, lower the feature level. Both levels have the same records. {THEN}"
     ))
     .by(set_version("downgrade", to))
 }
 
 pub(crate) fn stay() -> Remedy {
-    Remedy::say("Keep a release that supports it. No way back is known that keeps all data.")
+    Remedy::say("Stay on a Kafka version that supports it. No known downgrade keeps all data.")
 }
 
 pub(crate) fn wait_for_snapshot() -> Remedy {
     Remedy::say(
-        "Keep the present release running until this node has written a snapshot, which takes up to \
-         an hour by default, and ask doctor again.",
+        "Keep the current Kafka version running until this node has written a snapshot, which \
+         takes up to an hour by default, and run doctor again.",
     )
 }
 
@@ -60,13 +60,13 @@ pub(crate) fn enlarge_segments(topic: &str, least: i32) -> Remedy {
 
 pub(crate) fn change_topic_setting() -> Remedy {
     Remedy::say(
-        "While the present release runs, give it a value that both releases accept, with \
-         kafka-configs. Do not delete it: the default may keep fewer records.",
+        "While the current Kafka version is running, use kafka-configs to set a value that both \
+         versions accept. Do not delete the setting: the default may keep fewer records.",
     )
 }
 
 pub(crate) fn change_broker_setting() -> Remedy {
-    Remedy::say("Give it a value that both releases accept, with kafka-configs.")
+    Remedy::say("Use kafka-configs to set a value that both Kafka versions accept.")
 }
 
 pub(crate) fn keep_the_newer_file() -> Remedy {
@@ -75,7 +75,7 @@ pub(crate) fn keep_the_newer_file() -> Remedy {
 
 pub(crate) fn accept_the_newer_format() -> Remedy {
     Remedy::say(
-        "Keep the file. If the node runs a newer Kafka, add --ignore newer-format, or use a newer \
-         krabka-format. Otherwise, name its version with --kafka-version.",
+        "Keep the file. If the node runs a newer Kafka, add --ignore newer-format, or use a \
+         newer krabka-format. Otherwise, pass the node's version with --kafka-version.",
     )
 }

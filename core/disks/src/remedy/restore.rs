@@ -21,13 +21,15 @@ pub(crate) enum Disks {
 
 pub(crate) fn restore_the_cluster() -> Remedy {
     Remedy::say(
-        "If all nodes are stopped, start none: krabka-format restore lets the best replicas lead.",
+        "If all nodes are stopped, do not start any: krabka-format restore lets the best \
+         replicas lead.",
     )
 }
 
 pub(crate) fn compare_the_replicas() -> Remedy {
     Remedy::say(
-        "If all nodes are stopped, give krabka-format quorum their disks before any starts.",
+        "If all nodes are stopped, run krabka-format quorum on their disks before starting any \
+         node.",
     )
 }
 
@@ -44,14 +46,18 @@ pub(crate) fn release_cleanup() -> Remedy {
 
 pub(crate) fn stop_all() -> Remedy {
     Remedy::say(
-        "Stop all nodes, brokers too, and keep them from restarting. If one has run since its disk \
-         was read, ask again. If the cluster has run on an earlier restore of which these disks \
-         have no trace, as after going back to a backup, ask again with --earlier-restores.",
+        "Stop all nodes, including brokers, and keep them from restarting. If a node has run \
+         since its disk was read, run quorum again. If the cluster has run on an earlier restore \
+         that left no trace on these disks, for example because they come from a backup, run \
+         quorum again with --earlier-restores.",
     )
 }
 
 pub(crate) fn stop_without_restore() -> Remedy {
-    Remedy::say("A static quorum needs no restore for new addresses. Stop all nodes, brokers too.")
+    Remedy::say(
+        "A static quorum needs no restore for new addresses. Stop all nodes, including \
+                 brokers.",
+    )
 }
 
 pub(crate) fn keep_lost_disks_away(nodes: &str) -> Remedy {
@@ -64,7 +70,8 @@ pub(crate) fn keep_lost_disks_away(nodes: &str) -> Remedy {
 pub(crate) fn keep_a_way_back(survivors: &str) -> Remedy {
     let nodes = with_noun("node", survivors);
     Remedy::say(format!(
-        "For a way back, back up all log directories of {nodes}. The first start changes them."
+        "Back up all log directories of {nodes}, so that you can roll back. The first start \
+         changes them."
     ))
 }
 
@@ -80,17 +87,17 @@ pub(crate) fn copy_the_source(source: i32, nodes: &str) -> Remedy {
 pub(crate) fn copy_the_reports(brokers: &str) -> Remedy {
     let brokers = with_noun("broker", brokers);
     Remedy::say(format!(
-        "Beside that copy, put a directory with this plan's reports of {brokers}, and set REPORTS to \
-         its path. A report is the output of krabka-format quorum --json for one node, in a file \
-         *.json."
+        "Beside that copy, put a directory with this plan's reports of {brokers}, and set \
+         REPORTS to its path. A report is the output of krabka-format quorum --json for one \
+         node, in a *.json file."
     ))
 }
 
 pub(crate) fn set_log_aside(node_id: i32) -> Remedy {
     Remedy::say(format!(
-        "On node {node_id}, as the user that runs Kafka, set KEPT to all its present log \
-         directories, separated by commas, the metadata log directory first. Move its old metadata \
-         log aside."
+        "On node {node_id}, as the user that runs Kafka, set KEPT to all its current log \
+         directories, separated by commas, the metadata log directory first. Move its old \
+         metadata log aside."
     ))
 }
 
@@ -123,30 +130,34 @@ pub(crate) fn restore(node_id: i32, disks: Disks, needs_answers: bool, flags: &[
 pub(crate) fn compare_the_logs(nodes: &str) -> Remedy {
     let nodes = with_noun("node", nodes);
     Remedy::say(format!(
-        "Run quorum --json on the new directories of {nodes}. Then give quorum the reports of all \
-         nodes. Go on only if it exits with 0, and says that they can elect a leader."
+        "Run quorum --json on the new directories of {nodes}. Then run quorum on the reports of \
+         all nodes. Continue only if it exits with 0, and says that they can elect a leader."
     ))
 }
 
 pub(crate) fn restart_clients() -> Remedy {
     Remedy::say(
-        "Running clients go on by themselves. Restart a client only if it stops with an error, as a \
-         transactional producer does whose id the restored cluster has lost, or if none of its \
-         bootstrap.servers is left.",
+        "Running clients recover by themselves. Restart a client only if none of its \
+         bootstrap.servers is left, or if it stops with an error. A transactional producer stops \
+         if the restored cluster has lost its id.",
     )
 }
 
 pub(crate) fn start_no_node() -> Remedy {
-    Remedy::say("Start no node, and keep all directories. Restore the quorum from the latest log.")
+    Remedy::say(
+        "Do not start any node, and keep all directories. Restore the quorum from the \
+                 latest log.",
+    )
 }
 
 pub(crate) fn begin_again() -> Remedy {
     Remedy::say(
-        "Start no node. Plan again from the survivors alone, and run each command of that plan on new, \
-         empty directories.",
+        "Do not start any node. Plan again from the survivors alone, and run each command of \
+         that plan on new, empty directories.",
     )
 }
 
+/// A kit's plan stores this text, so the wording is part of the plan's id.
 pub(crate) fn set_static_voters(voters: &str) -> Remedy {
     Remedy::say(format!(
         "In the configuration of every node, set controller.quorum.voters={voters}. Give each \
@@ -154,6 +165,7 @@ pub(crate) fn set_static_voters(voters: &str) -> Remedy {
     ))
 }
 
+/// A kit's plan stores this text, so the wording is part of the plan's id.
 pub(crate) fn set_bootstrap_servers(voters: &str) -> Remedy {
     Remedy::say(format!(
         "The voters are {voters}. Give each its id, and its address in listeners and \
@@ -165,19 +177,24 @@ pub(crate) fn set_bootstrap_servers(voters: &str) -> Remedy {
 pub(crate) fn start(nodes: &str) -> Remedy {
     let nodes = with_noun("node", nodes);
     Remedy::say(format!(
-        "Once the steps above have succeeded on every node, start {nodes}, in any order. Wait until \
-         kafka-metadata-quorum describe --replication shows a leader, and each of them."
+        "Once the steps above have succeeded on every node, start {nodes}, in any order. Wait \
+         until kafka-metadata-quorum describe --replication shows a leader and all of these \
+         nodes."
     ))
 }
 
 pub(crate) fn allow_unclean_elections_again() -> Remedy {
     Remedy::say(
-        "The restore sets unclean.leader.election.enable to false, so that no replica is \
-         elected that lacks records; its notes say where. If you had it enabled, wait until kafka-topics --describe \
-         --under-replicated-partitions lists nothing. Then undo that with kafka-configs.",
+        "The restore sets unclean.leader.election.enable to false, so that a replica that lacks \
+         records cannot be elected; its notes say where. If you had it enabled, wait until \
+         kafka-topics --describe --under-replicated-partitions lists nothing. Then revert the \
+         setting with kafka-configs.",
     )
 }
 
 pub(crate) fn remove_the_copies() -> Remedy {
-    Remedy::say("Once the cluster serves, remove the copies at FROM, since they hold keys.")
+    Remedy::say(
+        "Once the cluster is serving clients, remove the copies at FROM, since they \
+                 contain secrets.",
+    )
 }

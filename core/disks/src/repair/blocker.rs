@@ -4,13 +4,13 @@ use krabka_format_formatter::Code;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub(crate) enum Blocker {
-    #[error("is on a read-only file system. Mount it for writing, and run the command again")]
+    #[error("is on a read-only file system. Remount it read-write, and run the command again")]
     ReadOnly,
     #[error("is a mount point, which cannot be moved. Unmount it, and run doctor again")]
     MountPoint,
     #[error(
-        "is on another mount than the other end of a move. Copy its files to the log directory's \
-         own file system, unmount it, and run doctor again"
+        "would need a move across mounts. Copy its files to the log directory's own file system, \
+         unmount it, and run doctor again"
     )]
     OtherMount,
     #[error("is not writable by this user. Run the command as its owner or as root")]

@@ -12,7 +12,7 @@ use crate::remedy::FindingId;
 
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub(crate) enum RepairError {
-    #[error("this platform cannot lock a node, so it cannot repair one: use the native program")]
+    #[error("this platform cannot lock a node, so it cannot repair one: use the native binary")]
     NoLocks,
     #[error(
         "the node is running: {} is locked by {holder}. Stop it, and run doctor again",
@@ -23,7 +23,7 @@ pub(crate) enum RepairError {
     Blocked { path: String, blocker: Blocker },
     #[error(
         "{} is a log directory of node {node_id} of cluster {}, and the interrupted repair would \
-         move its files. The repair was not continued. Run doctor again",
+         move its files. The repair was not resumed. Run doctor again",
         Shown(path),
         Shown(cluster_id)
     )]
@@ -35,36 +35,36 @@ pub(crate) enum RepairError {
     #[error("{} is locked by {holder}", Shown(path))]
     InUse { path: String, holder: Holder },
     #[error(
-        "finding {0} is not on these disks: they are another node's, or it has run since, or the \
-         fault has changed. Nothing was repaired. Run doctor again, and use the command that it \
-         prints"
+        "finding {0} is not on these disks: they belong to another node, the node has run since, \
+         or the problem has changed. Nothing was repaired. Run doctor again, and use the command \
+         that it prints"
     )]
     FindingGone(FindingId),
     #[error(
-        "{} does not have the metadata log that the plan has seen: it is another node's, or the \
-         node has run since. Nothing was moved. Check KEPT, or ask quorum for a new plan",
+        "{} does not have the metadata log that the plan was made from: it is another node's, or \
+         the node has run since. Nothing was moved. Check KEPT, or run quorum for a new plan",
         Shown(.0)
     )]
     OtherLog(String),
     #[error(
-        "repair {0} was interrupted, and the disks have changed since. It was not continued. Run \
+        "repair {0} was interrupted, and the disks have changed since. It was not resumed. Run \
          doctor again, and use the command that it prints"
     )]
     ChangedSince(FindingId),
     #[error(
         "{} may be the mount point of a missing disk. Once the new disk is mounted, set \
-         MOUNTED=yes, or give --mounted=yes",
+         MOUNTED=yes, or pass --mounted=yes",
         Shown(.0)
     )]
     NotMounted(String),
     #[error(
-        "krabka may run on these directories, and it takes no lock. Nothing was repaired. Make \
-         sure that the node is stopped, and stays so, and add --stopped=yes"
+        "krabka may be running on these directories, and it takes no lock. Nothing was repaired. \
+         Make sure that the node is stopped and cannot restart, then add --stopped=yes"
     )]
     StopNotConfirmed,
     #[error(
-        "{} is no record of a repair of these log directories. Give them as doctor has printed \
-         them, or move the folder of this file away",
+        "{} is not a valid repair journal for these log directories. Pass the directories \
+         exactly as doctor printed them, or move the directory that contains this file elsewhere",
         Shown(.0)
     )]
     InvalidRecord(String),
@@ -80,11 +80,14 @@ pub(crate) enum RepairError {
         Shown(path)
     )]
     NoRoom { path: String, mebibytes: u64 },
-    #[error("repair {0} sets records aside that the node lacks. Only --accept-loss carries it out")]
+    #[error(
+        "repair {0} moves aside the node's only copy of some records. Read doctor's finding, \
+         and confirm with --accept-loss {0}"
+    )]
     LossNotAccepted(FindingId),
     #[error(
-        "repair {0} may bring back deleted records, or records of another topic or cluster. Read the \
-         finding of doctor, and confirm with --accept-old-records {0}"
+        "repair {0} may bring back deleted records, or records of another topic or cluster. Read \
+         doctor's finding, and confirm with --accept-old-records {0}"
     )]
     OldRecordsNotAccepted(FindingId),
     #[error(transparent)]

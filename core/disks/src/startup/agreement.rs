@@ -67,7 +67,7 @@ fn compare_manifest(manifest: &ManifestFile, records: &[&[u8]]) -> Option<Proble
         let payload = payloads.next().flatten().unwrap_or_default();
         if payload != *expected {
             let name = record::decode(expected).map(|record| record.description());
-            let name = name.unwrap_or_else(|_| "a record that a formatter does not seed".into());
+            let name = name.unwrap_or_else(|_| "a record that formatting does not write".into());
             return Some(record_differs(
                 BOOTSTRAP_MANIFEST,
                 BOOTSTRAP_RECORDS,

@@ -31,13 +31,13 @@ problems! {
          offline or stops",
         logs "DirectoryNotEmptyException";
     on_another_disk(directory_id: Uuid) => DiskMissing,
-        "is on the disk with directory id {directory_id}, which is none of these directories. The node \
-         does not serve its records";
-    missing() => PartitionMissing, "is missing. The node creates it again, without records";
+        "is on the disk with directory id {directory_id}, which is not one of these directories. \
+         The node does not serve its records";
+    missing() => PartitionMissing, "is missing. The node recreates it, without records";
     missing_after(end: i64) => PartitionMissing,
-        "is missing, although it reached offset {end}. The node creates it again, without records";
+        "is missing, although it reached offset {end}. The node recreates it, without records";
     no_directory() => NotADirectory, "is not a directory", logs "FileAlreadyExistsException";
-    dangling_link() => NotADirectory, "is a link that leads nowhere",
+    dangling_link() => NotADirectory, "is a dangling symlink",
         logs "FileAlreadyExistsException";
     shared_segment(other: Shown<'_>) => SharedSegment,
         "is a hard link to {other}. The two partitions would overwrite each other's new records";

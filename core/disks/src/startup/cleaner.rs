@@ -19,8 +19,8 @@ use crate::remedy::directories::reset_the_cleaner;
 
 problems! {
     cleaner_dies(partition: Shown<'_>, release: &str, when: &str) => CleanerDies,
-        "has an entry for {partition}, which is not in this log directory. {release} log cleaner dies \
-         {when}, and no topic is compacted any more",
+        "has an entry for {partition}, which is not in this log directory. {release} log cleaner \
+         crashes {when}, and compaction stops for all topics",
         logs "Duplicate key";
 }
 

@@ -26,10 +26,10 @@ problems! {
     bootstrap_is_a_directory() => BootstrapRecords, "is damaged, so the node stops",
         logs "Is a directory";
     bootstrap_misleads() => BootstrapRecords,
-        "is damaged, so the cluster may begin with wrong users or features";
+        "is damaged, so the cluster may bootstrap with the wrong users or features";
     bootstrap_tolerated() => BootstrapRecords, "is damaged, but Kafka can read it";
     log_is_no_directory() => NotADirectory, "is not a directory, so the node stops";
-    dangling_link() => NotADirectory, "is a link that leads nowhere, so the node stops";
+    dangling_link() => NotADirectory, "is a dangling symlink, so the node stops";
     without_records() => MetadataLogMissing,
         "has no records and no voters. Whether the node starts depends on other controllers";
 }

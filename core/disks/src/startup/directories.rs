@@ -25,24 +25,24 @@ problems! {
     shutdown_mark_stays() => IsADirectory, "cannot be removed";
     offsets_damaged() => OffsetCheckpoint, "is damaged";
     start_offsets_missing() => OffsetCheckpoint,
-        "is missing, so Kafka may serve records again that clients have deleted";
+        "is missing, so Kafka may serve records that clients have deleted";
     offsets_not_needed() => OffsetCheckpoint, "is damaged, but no partition needs it";
-    offsets_left_out() => OffsetCheckpoint, "is damaged, so Kafka leaves it out";
+    offsets_left_out() => OffsetCheckpoint, "is damaged, so Kafka ignores it";
     watermarks_damaged() => OffsetCheckpoint,
-        "is damaged, so the broker opens none of the partitions beside it";
+        "is damaged, so the broker opens none of the partitions in this log directory";
     cleaner_offsets_damaged() => OffsetCheckpoint, "is damaged, so no topic is compacted";
     read_only() => ReadOnly,
-        "is on a file system that is mounted read-only here. If it is so for the node too, Kafka \
-         cannot use the directory";
+        "is on a file system that is mounted read-only here. If it is read-only for the node \
+         too, Kafka cannot use the directory";
     read_only_alone() => ReadOnly, "is mounted read-only, unlike another log directory of the node",
         logs "Read-only file system";
     full() => NoSpace,
         "is on a full file system, so the node cannot write its metadata log, and stops",
         logs "No space left on device";
     nearly_full() => NoSpace,
-        "is on a file system with no or little room. Kafka takes the directory offline at the first \
-         write that does not fit";
-    access_denied() => NoAccess, "cannot be read or written by the user of the node";
+        "is on a file system with little or no free space. Kafka takes the directory offline at \
+         the first write that does not fit";
+    access_denied() => NoAccess, "cannot be read or written by the user that runs the node";
     denied_to_the_owner(owner: u32) => OwnedByRoot,
         "cannot be read or written by user {owner}, who owns the node's disk";
 }

@@ -19,10 +19,10 @@ use crate::remedy::peers::{self, Peers};
 
 problems! {
     name_without_offset() => ForeignName,
-        "has a suffix of Kafka's files, but no offset in its name, so the node stops",
+        "has a Kafka file extension, but no offset in its name, so the node stops",
         logs "NumberFormatException";
     snapshot_name_without_offset() => ForeignName,
-        "has a suffix of Kafka's files, but no offset in its name, so the node stops";
+        "has a Kafka file extension, but no offset in its name, so the node stops";
     directory_for_a_file() => IsADirectory, "is a directory", logs "Is a directory";
     epochs_damaged() => EpochCheckpoint, "is damaged";
     topic_id_damaged() => PartitionMetadata, "is damaged";

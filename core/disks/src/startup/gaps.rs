@@ -24,16 +24,18 @@ problems! {
     beginning_lost(first: i64, last: i64) => RecordsMissing,
         "lacks its first records, at offsets {first} to {last}";
     overlap(begin: i64, end: i64) => SegmentsOverlap,
-        "begins at offset {begin}, but the segment before it goes on to {end}. Kafka may hide the \
+        "begins at offset {begin}, but the previous segment extends to {end}. Kafka may hide the \
          records between them";
     start_beyond_end(end: i64, checkpoint: &str, start: i64) => StartBeyondEnd,
-        "ends at offset {end}, but {checkpoint} lets it begin at {start}. Kafka deletes all its \
-         segments",
+        "ends at offset {end}, but {checkpoint} sets its log start offset to {start}. Kafka \
+         deletes all its segments",
         logs "Deleting all segments";
     shorter_than_checkpoint(end: i64, reached: i64) => PartitionShort,
-        "ends at offset {end}, but its checkpoint has {reached}. The node goes on without the rest";
+        "ends at offset {end}, but its checkpoint has {reached}. The node continues without the \
+         missing records";
     shorter_than_its_files(end: i64, reached: i64) => PartitionShort,
-        "ends at offset {end}, but its other files have {reached}. The node goes on without the rest";
+        "ends at offset {end}, but its other files have {reached}. The node continues without \
+         the missing records";
 }
 
 /// Returns the offset below which gaps need no sign of compaction in the batches. The cleaner's

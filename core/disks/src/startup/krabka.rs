@@ -27,7 +27,7 @@ use crate::startup::agreement;
 problems! {
     adopted() => NotFormatted, "is not formatted: krabka adopts it";
     election_refused_by_krabka() => QuorumState, "is damaged, so a controller stops";
-    doubtful_for_krabka(fault: &str) => DamagedFiles, "{fault}. What krabka does then is not known";
+    doubtful_for_krabka(fault: &str) => DamagedFiles, "{fault}. The effect on krabka is not known";
     batch_damaged(offset: i64, fault: Detail<'_>) => DamagedBatch,
         "is damaged at offset {offset}: {fault}";
 }

@@ -28,7 +28,7 @@ problems! {
         logs "ID not found in";
     marker_is_no_file() => NotARegularFile, "is not a regular file",
         logs "Error while reading meta.properties file";
-    marker_dangles() => MetaPropertiesLinked, "is a dangling symbolic link, so the node stops",
+    marker_dangles() => MetaPropertiesLinked, "is a dangling symlink, so the node stops",
         logs "meta.properties";
     marker_lost() => BrokerDirectory,
         "is missing, although a node has used the directory. The node stops", logs "meta.properties";

@@ -9,7 +9,8 @@ use crate::remedy::release::{accept_the_newer_format, keep_the_newer_file};
 
 problems! {
     newer_file() => NewerFormat,
-        "has a newer format version than this program knows. Only a newer Kafka can read it";
+        "has a newer format version than this krabka-format release supports. Only a newer Kafka \
+         can read it";
     newer_records(why: Detail<'_>) => NewerFormat, "was not fully checked: {why}";
 }
 

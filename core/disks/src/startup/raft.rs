@@ -33,21 +33,21 @@ problems! {
         "is the latest snapshot, and is damaged: it is not a file. The node stops, or never serves",
         logs "Is a directory";
     snapshot_tolerated(fault: &str) => SnapshotDamaged,
-        "is the latest snapshot, and is damaged: {fault}. Kafka loads it all the same";
+        "is the latest snapshot, and is damaged: {fault}. Kafka loads it anyway";
     batch_before_its_segment(due: i64, found: i64, magic: i8) => RecordConflict,
-        "cannot be loaded: the batch at offset {due} has the offset {found} and the magic {magic}. \
+        "cannot be loaded: the batch at offset {due} has base offset {found} and magic {magic}. \
          The node stops",
         logs "Split operation is only permitted";
     batch_misfits(due: i64, found: i64, magic: i8) => RecordConflict,
-        "cannot be loaded: the batch at offset {due} has the offset {found} and the magic {magic}. \
+        "cannot be loaded: the batch at offset {due} has base offset {found} and magic {magic}. \
          The node stops";
     controller_cannot_replay(offset: i64, conflict: &str, gap: &str) => RecordConflict,
-        "cannot be replayed: the record at offset {offset} does not fit: {conflict}{gap}. A controller \
-         stops",
+        "cannot be replayed: the record at offset {offset} is inconsistent: {conflict}{gap}. A \
+         controller stops",
         logs "Encountered fatal fault";
     broker_cannot_replay(offset: i64, conflict: &str, gap: &str) => RecordConflict,
-        "cannot be replayed: the record at offset {offset} does not fit: {conflict}{gap}. The broker's \
-         metadata stays wrong",
+        "cannot be replayed: the record at offset {offset} is inconsistent: {conflict}{gap}. The \
+         broker's metadata stays wrong",
         logs "Encountered metadata loading fault";
     offsets_missing(first: i64, last: i64) => MetadataLogGap,
         "lacks the records at offsets {first} to {last}";
@@ -55,14 +55,14 @@ problems! {
         "has no records, and the log before it ends at offset {end}. The node hangs, without an error",
         logs "Reading KRaft snapshot and log as part of the initialization";
     end_hidden_and_fetched(end: i64) => SegmentsOverlap,
-        "has no records, but the log before it goes on to offset {end}. The node takes the name for \
-         the end of the log, and fetches the rest again";
+        "has no records, but the log before it extends to offset {end}. The node uses the file \
+         name as the log end offset, and fetches the rest again";
     end_hidden_and_dropped(end: i64) => SegmentsOverlap,
-        "has no records, but the log before it goes on to offset {end}. The node takes the name for \
-         the end of the log, and drops the records after the snapshot";
+        "has no records, but the log before it extends to offset {end}. The node uses the file \
+         name as the log end offset, and drops the records after the snapshot";
     end_hidden_for_good(end: i64) => SegmentsOverlap,
-        "has no records, but the log before it goes on to offset {end}. The node takes the name for \
-         the end of the log, and never serves";
+        "has no records, but the log before it extends to offset {end}. The node uses the file \
+         name as the log end offset, and never serves";
     end_lost(first: i64, last: i64) => MetadataLogCut,
         "has lost its records from offset {first} to {last}";
     segments_lost(first: i64) => MetadataLogCut,
@@ -71,12 +71,12 @@ problems! {
         "is damaged at offset {offset}. Kafka drops all later records of the log",
         logs "Corruption found in segment";
     cut_without_loss(offset: i64) => MetadataLogCut,
-        "is damaged at offset {offset}. Kafka drops all later records of the log. Of those that can be \
-         read, none has a lasting change",
+        "is damaged at offset {offset}. Kafka drops all later records of the log. None of the \
+         readable ones makes a lasting change",
         logs "Corruption found in segment";
     cut_with_loss(offset: i64, changes: u64) => MetadataLogCut,
-        "is damaged at offset {offset}. Kafka drops all later records of the log. The only voter loses \
-         {changes} changes of topics, settings or users",
+        "is damaged at offset {offset}. Kafka drops all later records of the log. The only voter \
+         loses {changes} changes to topics, settings or users",
         logs "Corruption found in segment";
 }
 

@@ -18,8 +18,8 @@ use crate::remedy::release as remedy;
 
 problems! {
     not_known(version: &str) => UnknownRelease,
-        "{version} So it cannot say whether that Kafka accepts the feature levels, records and \
-         settings of this node. Use a later krabka-format, or ask about a known release with \
+        "{version} doctor cannot check whether that Kafka accepts the feature levels, records \
+         and settings of this node. Use a newer krabka-format, or pass a known version to \
          --kafka-version.";
     level_too_new(level: &str, kafka: &str) => LevelNotSupported,
         "has {level}, which Kafka {kafka} does not support. The node stops, or never serves";
@@ -28,8 +28,8 @@ problems! {
     level_unstable(level: &str, kafka: &str) => LevelNotSupported,
         "has {level}, which Kafka {kafka} supports only with unstable.feature.versions.enable=true";
     earlier_level(level: &str, kafka: &str) => RecordNotSupported,
-        "still has a record with {level}. The level has changed since, but Kafka {kafka} meets that \
-         record first, and a controller stops on it";
+        "still has a record with {level}. The level has changed since, but Kafka {kafka} replays \
+         that record first, and a controller stops on it";
     later_record(api_key: i16, version: i16, since: &str, kafka: &str) => RecordNotSupported,
         "has a record of type {api_key} in version {version}. Kafka reads it from {since} on, so \
          Kafka {kafka} stops";

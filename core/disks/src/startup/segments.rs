@@ -18,35 +18,37 @@ problems! {
         "is damaged at offset {offset}: {fault}. Kafka fails to split the segment there, and stops",
         logs "Split operation is only permitted";
     batch_repeats(offset: i64, fault: Detail<'_>) => DamagedBatch,
-        "is damaged at offset {offset}: {fault}. Consumers skip the offsets that come again";
+        "is damaged at offset {offset}: {fault}. Consumers skip the repeated offsets";
     batch_hides_producers(offset: i64, fault: Detail<'_>) => DamagedBatch,
-        "is damaged at offset {offset}: {fault}. A broker stops when it looks for the producers there",
+        "is damaged at offset {offset}: {fault}. A broker stops when it rebuilds producer state \
+         there",
         logs "smaller than minimum record overhead";
     batch_blocks_consumers(offset: i64, fault: Detail<'_>) => DamagedBatch,
-        "is damaged at offset {offset}: {fault}. The node starts, but consumers cannot read on from \
-         there";
-    cut_beyond_checkpoints(offset: i64, fault: Detail<'_>) => CutAtStart,
-        "is damaged at offset {offset}: {fault}. Kafka cuts the log there. No checkpoint lies behind \
+        "is damaged at offset {offset}: {fault}. The node starts, but consumers cannot read past \
          that offset";
+    cut_beyond_checkpoints(offset: i64, fault: Detail<'_>) => CutAtStart,
+        "is damaged at offset {offset}: {fault}. Kafka truncates the log there. No checkpoint is \
+         beyond that offset";
     cut_at_torn_end(offset: i64, fault: Detail<'_>) => CutAtStart,
-        "is damaged at offset {offset}: {fault}. Kafka cuts the log there";
+        "is damaged at offset {offset}: {fault}. Kafka truncates the log there";
     cut_at_damage(offset: i64, fault: Detail<'_>) => CutAtStart,
-        "is damaged at offset {offset}: {fault}. Kafka cuts the log there",
+        "is damaged at offset {offset}: {fault}. Kafka truncates the log there",
         logs "Found invalid messages in log segment";
     torn_after_shutdown() => TornAfterCleanShutdown,
-        "ends inside a batch. After a clean shutdown, Kafka does not cut that batch off: it \
-         acknowledges writes behind it, and loses them";
+        "ends inside a batch. After a clean shutdown, Kafka does not truncate that batch: it \
+         acknowledges writes after the batch, and loses them";
     unreadable_after_shutdown(offset: i64, fault: Detail<'_>) => TornAfterCleanShutdown,
-        "is damaged at offset {offset}: {fault}. After a clean shutdown, a broker stops on that",
+        "is damaged at offset {offset}: {fault}. After a clean shutdown, this stops a broker",
         logs "smaller than minimum record overhead";
-    index_stops_the_broker() => WrongIndex, "does not fit its segment. A broker stops";
+    index_stops_the_broker() => WrongIndex, "does not match its segment. A broker stops";
     index_hides_records() => WrongIndex,
-        "does not fit its segment. Kafka takes the segment for empty, and gives its offsets to new \
-         records";
+        "does not match its segment. Kafka treats the segment as empty, and reuses its offsets \
+         for new records";
     index_misleads_consumers() => WrongIndex,
-        "does not fit its segment. Consumers that begin at some offsets get wrong records or errors";
+        "does not match its segment. Consumers that begin at some offsets get wrong records or \
+         errors";
     index_misleads_searches() => WrongIndex,
-        "does not fit its segment. Searches by time and retention may go wrong";
+        "does not match its segment. Timestamp lookups and retention may go wrong";
 }
 
 /// The log of a partition, and what its log directory says about it.

@@ -56,8 +56,8 @@ fn compare(start: &Start<'_>, on: Listed<'_>, newest: Listed<'_>) -> Option<Find
         assigned.describe_missing(),
     );
     let remedy = Remedy::say(
-        "Before the start, mount the current disk if it still exists. If only this copy is left, a \
-         start accepts its older state.",
+        "Before starting the node, mount the current disk if it still exists. If only this copy \
+         is left, the node starts with the older state.",
     );
     if on.number == 0 && start.is_only_voter() {
         return Some(Degraded.at(on.path, stale_metadata(evidence)).with(remedy));

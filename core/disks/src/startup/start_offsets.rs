@@ -138,7 +138,10 @@ fn judge(start: &Start<'_>, on: Listed<'_>, moved: &[MovedPartition<'_>]) -> Opt
     let added = moved.iter().filter_map(|it| line(it.name, it.log_start));
     let entries: Vec<String> = kept.chain(added).collect();
     let header = ["0".into(), format!("{}", entries.len())];
-    let remedy = Remedy::say("Add the missing entries before the start, which would discard them.");
+    let remedy = Remedy::say(
+        "Add the missing entries before starting the node, or Kafka \
+                              discards them.",
+    );
     let exists = on.disk.listing.has(LOG_START_OFFSETS);
     Some(finding.with(remedy.by_writing(
         checkpoint,

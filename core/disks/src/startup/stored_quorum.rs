@@ -15,23 +15,23 @@ use crate::remedy::metadata_log::{format_with_voters, list_the_voters, restore_t
 
 problems! {
     no_initial_voters() => NoFirstVoter,
-        "was formatted without voters, and controller.quorum.bootstrap.servers names only this node. \
-         No leader is elected, so the node never serves";
+        "was formatted without voters, and controller.quorum.bootstrap.servers lists only this \
+         node. No leader is elected, so the node never serves";
     only_joins() => NoFirstVoter,
-        "was formatted without voters, so this controller can only join a quorum. It starts only if \
-         controller.quorum.bootstrap.servers leads to another node that was formatted with \
+        "was formatted without voters, so this controller can only join a quorum. It starts only \
+         if controller.quorum.bootstrap.servers points to another node that was formatted with \
          --standalone or --initial-controllers, which was not checked";
     sole_voter_not_configured() => VotersNotConfigured,
-        "is the log of a static quorum, but controller.quorum.voters is not set. This node is then no \
-         voter, and the quorum has no other",
+        "is the log of a static quorum, but controller.quorum.voters is not set. This node is \
+         then not a voter, and the quorum has no other voter",
         logs "unable to register with the controller quorum";
     voters_not_configured() => VotersNotConfigured,
-        "is the log of a static quorum, but controller.quorum.voters is not set. This node is then no \
-         voter, and starts only if a majority of the voters still has that key";
+        "is the log of a static quorum, but controller.quorum.voters is not set. This node is \
+         then not a voter, and starts only if a majority of the voters still has that setting";
     voters_moved(stored: Detail<'_>, configured: Detail<'_>) => VoterAddressesChanged,
-        "has this voter at {stored}, but the configuration has {configured}, and none of its bootstrap \
-         servers is in the log. The voters elect a leader only if a majority answers at the addresses \
-         of the log";
+        "has this voter at {stored}, but the configuration has {configured}, and none of its \
+         bootstrap servers is in the log. The voters elect a leader only if a majority is \
+         reachable at the addresses in the log";
 }
 
 /// What a node's configuration says about the controllers.

@@ -16,8 +16,8 @@ use crate::remedy::{partitions as remedy, peers};
 
 problems! {
     copy_without_topic_id(other: Shown<'_>) => StrayPartition,
-        "lacks the id of its topic, and the partition also has {other}. Kafka renames this directory \
-         to -stray";
+        "lacks its topic id, and the partition also has {other}. Kafka renames this directory to \
+         -stray";
     of_a_deleted_topic() => StrayPartition,
         "belongs to a deleted topic. Kafka renames the directory to -stray, and does not serve its \
          records",
@@ -29,15 +29,15 @@ problems! {
         "has the topic id {found} instead of {expected}. Kafka renames the directory to -stray, and \
          does not serve its records";
     perhaps_no_replica() => StrayPartition,
-        "is no replica of this node in its copy of the metadata. If the controllers say the same, \
+        "is not a replica of this node in its copy of the metadata. If the controllers agree, \
          Kafka renames the directory to -stray, and does not serve its records";
     no_replica() => StrayPartition,
-        "is no replica of this node in the metadata. Kafka renames the directory to -stray, and does \
-         not serve its records",
+        "is not a replica of this node in the metadata. Kafka renames the directory to -stray, \
+         and does not serve its records",
         logs "marked stray and renamed";
     renamed_to_stray(content: &str, topic: Shown<'_>, reason: &str) => StrayDirectory,
-        "has {content} of the topic {topic}. Kafka has set it aside, and neither serves nor deletes \
-         it. {reason}";
+        "has {content} of the topic {topic}. Kafka has marked the directory as stray, and \
+         neither serves nor deletes it. {reason}";
 }
 
 /// Judges a directory with records that is no replica of this node. `checkpointed` is present if

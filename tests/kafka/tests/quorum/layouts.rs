@@ -115,7 +115,7 @@ fn doctor_reports_what_4_3_1_loses_until_it_is_added() {
     });
     assert!(
         case.loss(false)
-            .is_some_and(|text| text.ends_with("has begun without the user alice"))
+            .is_some_and(|text| text.ends_with("was bootstrapped without the user alice"))
     );
     case.ask(|client, config| {
         client.succeed(config, "upsertScram", alice());

@@ -83,7 +83,11 @@ fn refusals(context: &Context) {
         |limit: &str| format!("mv d2 x; mkdir d2; mount -t tmpfs -o {limit} x d2; cp -a x/. d2");
     for (step, setup, message) in [
         (rename, READ_ONLY, "d2/a is on a read-only"),
-        (rename, "mount --bind d2/a d2/a", "d2/a is on another mount"),
+        (
+            rename,
+            "mount --bind d2/a d2/a",
+            "d2/a would need a move across mounts",
+        ),
         (
             rename,
             "mount --bind d2/a/b d2/a/b",
@@ -103,7 +107,7 @@ fn refusals(context: &Context) {
         (
             copy_file,
             "mount --bind d2/users-0 d2/users-0",
-            "d2/users-0 is on another mount",
+            "d2/users-0 would need a move across mounts",
         ),
     ] {
         let context = &Context::new(context.form());

@@ -11,60 +11,67 @@ use crate::cluster::restore::Unsafe;
 pub(crate) enum PlanRefusal {
     #[error(transparent)]
     Unsafe(#[from] Unsafe),
-    #[error("No given node has metadata records.")]
+    #[error("None of these nodes has metadata records.")]
     NoSurvivor,
-    #[error("Settle the findings above first.")]
+    #[error("Resolve the findings above first.")]
     Findings,
-    #[error("{0} has records and a voter's node id, but another directory id. Settle that first.")]
+    #[error(
+        "{0} has records and a voter's node id, but a different directory id. Resolve that \
+             mismatch first."
+    )]
     PerhapsAVoter(String),
     #[error(
-        "{0} has partitions, but no metadata records. If it counted as lost, it would drop them. Use \
-         krabka-format restore, which keeps them."
+        "{0} has partitions, but no metadata records. Treating the node as lost would drop the \
+         partitions. Use krabka-format restore, which keeps them."
     )]
     OnlyPartitions(String),
     #[error("The log of {0} cannot be replayed.")]
     NotReplayed(String),
     #[error(
-        "The disks of {} may have records that no survivor has. Give their reports or their log \
-         directories too. Name a broker in --lost-brokers only if all its disks are lost.",
+        "The disks of {} may have records that no survivor has. Pass their reports or their log \
+         directories too. List a broker in --lost-brokers only if all its disks are lost.",
         with_noun("broker", .0)
     )]
     UnseenBrokers(String),
     #[error(
-        "No given log has the voters of this dynamic quorum, which a broker's snapshot can lack. \
-         Name them with --new-addresses."
+        "None of these logs has the voters of this dynamic quorum (a broker's snapshot can lack \
+         them). List the voters in --new-addresses."
     )]
     AddressesNotKnown,
     #[error(
-        "--new-addresses must name all voters, also those that keep their address. It lacks: {0}."
+        "--new-addresses must list all voters, including those that keep their address. It \
+         lacks: {0}."
     )]
     VotersLeftOut(String),
     #[error(
-        "--new-addresses has nodes that were no voters: {0}. New ids are safe only if all voters \
-         are lost. Add voters after the restore."
+        "--new-addresses lists nodes that were not voters: {0}. New ids are safe only if all \
+         voters are lost. Add voters after the restore."
     )]
     NewVoters(String),
-    #[error("--new-addresses has node {0}, which is a broker and was no voter. Choose another id.")]
+    #[error(
+        "--new-addresses lists node {0}, which is a broker and was not a voter. Choose \
+             another id."
+    )]
     BrokerAsVoter(i32),
     #[error(
-        "The log does not show which listener the voters use among themselves. Give the first \
+        "The log does not show which listener the voters use among themselves. Pass the first \
          entry of controller.listener.names with --controller-listener-name."
     )]
     ListenerNotKnown,
     #[error(
-        "The log has no address of node {0} on that listener that a command can take. Check \
-         --controller-listener-name, or give --new-addresses."
+        "The log has no usable address for node {0} on that listener. Check \
+         --controller-listener-name, or pass --new-addresses."
     )]
     NoAddress(i32),
     #[error(
-        "The surviving voters {0} can still elect a leader, and the quorum is static. Put the new \
-         addresses into controller.quorum.voters of every node, and ask again without \
-         --new-addresses."
+        "The surviving voters {0} can still elect a leader, and the quorum is static. Put the \
+         new addresses into controller.quorum.voters of every node, and run the command again \
+         without --new-addresses."
     )]
     StaticCanElect(String),
     #[error(transparent)]
     Voters(#[from] VoterSetError),
-    #[error("The cluster id or an address is not UTF-8, so no command can have it.")]
+    #[error("The cluster id or an address is not UTF-8, so it cannot be printed in a command.")]
     Unwritable,
 }
 

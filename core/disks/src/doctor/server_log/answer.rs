@@ -19,16 +19,19 @@ use crate::explain::causes::{Cause, CauseKind};
 
 const ASK_ELSEWHERE: &str = "Run krabka-format check on the configuration, and krabka-format doctor on \
     the disks of the stopped node. Delete nothing before that.";
-const READ_ON: &str = "Ask again with more of the log. kubectl logs --previous has the start before. A \
-    process that was killed logs nothing: kubectl describe pod, or dmesg, shows that.";
-const CUT_OFF: &str = "The log lacks the beginning of the start, and the rest shows no cause.";
-const ASK_FOR_MORE: &str = "Ask again with more of the log, from the beginning of the start: use \
-    kubectl logs --tail=-1, a longer time range, or the rotated file before this one. If there is no \
-    more, run krabka-format check on the configuration. Delete nothing.";
+const READ_ON: &str = "Run doctor again with more of the log. kubectl logs --previous shows the \
+                       previous start. A killed process logs nothing: check kubectl describe pod \
+                       or dmesg.";
+const CUT_OFF: &str = "The log does not include the beginning of startup, and the rest shows no \
+                       cause.";
+const ASK_FOR_MORE: &str = "Run doctor again with more of the log, from the beginning of \
+                            startup: use kubectl logs --tail=-1, a longer time range, or the \
+                            rotated file before this one. If there is no more, run krabka-format \
+                            check on the configuration. Delete nothing.";
 const NOT_UNDERSTOOD: &str = "No line was understood: the input is empty, or is not a Kafka log in a \
     known format.";
-const ASK_FOR_FORMAT: &str = "Give the node's output as text, as JSON lines or as a Loki JSON export. \
-    It may be compressed with gzip.";
+const ASK_FOR_FORMAT: &str = "Pass the node's output as text, as JSON lines or as a Loki JSON \
+                              export. It may be compressed with gzip.";
 
 pub(super) struct LogAnswer<'a> {
     signs: &'a Signs,
@@ -81,7 +84,9 @@ impl<'a> LogAnswer<'a> {
                 .iter()
                 .filter(|node| !node.name.is_empty() && !node.seems_kafka());
             if others.count() > 0 {
-                self.leave_out(Vec::from(["the services that seem to be no nodes".into()]));
+                self.leave_out(Vec::from([
+                    "the services that do not look like Kafka nodes".into(),
+                ]));
             }
             nodes.retain(Node::seems_kafka);
         }
@@ -169,7 +174,7 @@ impl<'a> LogAnswer<'a> {
             ) => self.of_hit(
                 &hit,
                 Effect::Unknown,
-                "The last start has not ended. The one before it failed. ",
+                "The last start has not finished. The one before it failed. ",
             ),
             (Outcome::Waiting(hit), _) => self.of_hit(
                 &hit,
@@ -208,7 +213,7 @@ impl<'a> LogAnswer<'a> {
             .is_some_and(|it| it.codes.contains(&Code::NotFormatted));
         let hit = of_script.filter(|_| lacks_format).unwrap_or(hit);
         let lead = if started.is_some() {
-            "The node came up, and ended later. "
+            "The node started, and stopped later. "
         } else {
             ""
         };
@@ -328,23 +333,23 @@ fn listed(nodes: &[String]) -> String {
 fn without_cause(started: Option<u64>, signalled: Option<u64>, error: Option<&Quote>) -> Ranked {
     let (message, remedy) = match (started, signalled, error) {
         (Some(_), _, None) => (
-            "The last start came up, and the log has no error after it.",
+            "The last start succeeded, and the log has no error after it.",
             None,
         ),
         (Some(_), _, Some(_)) => (
-            "The last start came up. This is the first error after it.",
+            "The last start succeeded. This is the first error after it.",
             None,
         ),
         (None, _, Some(_)) => (
-            "No known cause fits. This is the first error of the last start.",
+            "No known cause matches. This is the first error of the last start.",
             Some(ASK_ELSEWHERE),
         ),
         (None, Some(_), None) => (
-            "A signal has ended the last start, before any error.",
-            Some("If a probe or a timeout has sent it, give the node more time."),
+            "A signal stopped the node during its last start, before any error.",
+            Some("If a probe or a timeout sent the signal, give the node more time."),
         ),
         (None, None, None) => (
-            "The log has neither an error nor the end of a start.",
+            "The log shows neither an error nor a completed start.",
             Some(READ_ON),
         ),
     };

@@ -220,7 +220,7 @@ impl Log {
         }
         if self.long_lines > 0 {
             let most = MOST_LINE_BYTES >> 10;
-            left_out.push(format!("what lines have beyond {most} KiB"));
+            left_out.push(format!("the text after the first {most} KiB of a line"));
         }
         if self.has_more_sources {
             left_out.push(format!("the services after the first {MOST_SOURCES}"));

@@ -15,19 +15,22 @@ problems! {
         "lies beyond offset {end}, where the log ended at its last shutdown. It may be another \
          partition's, but Kafka serves it as this one's";
     log_directory_below() => LogDirectoryBelow,
-        "is a log directory with records, and the given one around it has none. Kafka does not look \
-         into it";
+        "is a log directory with records, nested in a log directory that has none. Kafka does \
+         not read nested log directories";
     other_log_directory(owner: Detail<'_>) => LogDirectoryBelow,
         "is the log directory of {owner}. This node does not serve its records";
     not_searched(why: Detail<'_>) => NotSearched, "was not searched for records: {why}";
     outdated_copy(log: Detail<'_>) => OutdatedCopy,
         "is an earlier copy of {log}, from before retention or compaction";
 
-    old_aside() => AsideName, "is the folder of an earlier repair. Kafka before 3.6.1 stops on its name",
+    old_aside() => AsideName, "is a repair folder with the old name. Kafka before 3.6.1 stops \
+                               because of that name",
         logs "is not in the form of topic-partition";
-    aside_removable() => SetAside, "has what repairs have set aside. The node has every record in it";
-    aside_with_records(loss: Detail<'_>) => SetAside, "has what repairs have set aside. {loss}";
+    aside_removable() => SetAside, "holds files that repairs moved aside. The node has every \
+                                    record in them";
+    aside_with_records(loss: Detail<'_>) => SetAside, "holds files that repairs moved aside. \
+                                                       {loss}";
     aside_with_other_node(path: Shown<'_>, owner: Detail<'_>) => SetAside,
-        "has what repairs have set aside. {path} is the log directory of {owner}";
+        "holds files that repairs moved aside. {path} is the log directory of {owner}";
     aside_unfinished(repair: Shown<'_>) => SetAside, "has the unfinished repair {repair}";
 }

@@ -183,14 +183,14 @@ pub(crate) fn inspect_first(entry: &Target, reason: &NotRead) -> Remedy {
 
 pub(crate) fn keep(obstacle: Obstacle) -> Remedy {
     let reason = match obstacle {
-        Obstacle::NewRecords => "the log has taken other records in their place",
-        Obstacle::OtherReplicas => "the other replicas decide what the log has",
+        Obstacle::NewRecords => "the log now has other records in their place",
+        Obstacle::OtherReplicas => "the other replicas determine the log's contents",
         Obstacle::CopiesDiffer => "no copy has all records of the others",
-        Obstacle::Damaged => "it is no sound segment, and Kafka would cut it",
+        Obstacle::Damaged => "the file is not a valid segment, and Kafka would truncate it",
         Obstacle::OpenTransaction => {
             "the end of a transaction is missing, so aborted records could be served"
         }
-        Obstacle::Link => "some are behind a symbolic link",
+        Obstacle::Link => "some are behind a symlink",
         Obstacle::NoDestination => "the log has no place for them on this disk",
         Obstacle::NameTaken => {
             return Remedy::say(
@@ -198,19 +198,20 @@ pub(crate) fn keep(obstacle: Obstacle) -> Remedy {
             );
         }
         Obstacle::OtherError => {
-            return Remedy::say("Keep it. Mend the other faults, and run doctor again.");
+            return Remedy::say("Keep it. Fix the other errors, and run doctor again.");
         }
     };
     Remedy::say(format!(
-        "Keep it. No command puts the records back, since {reason}. kafka-dump-log --print-data-log prints \
-         those of a segment."
+        "Keep it. No command puts the records back, since {reason}. kafka-dump-log \
+         --print-data-log prints a segment's records."
     ))
 }
 
 pub(crate) fn identify_owner() -> Remedy {
     Remedy::say(
-        "Keep it. Unpack an archive where it is. If you know the partition, move the files into a new \
-         folder TOPIC-PARTITION.found in the log directory. Then run doctor again.",
+        "Keep it. If it is an archive, extract it in place. If you know the partition, move the \
+         files into a new directory TOPIC-PARTITION.found in the log directory. Then run doctor \
+         again.",
     )
 }
 
@@ -221,7 +222,7 @@ pub(crate) fn move_out_of_partition() -> Remedy {
 }
 
 pub(crate) fn make_readable() -> Remedy {
-    Remedy::say("If records are missing, unpack it or make it readable, and run doctor again.")
+    Remedy::say("If records are missing, extract it or make it readable, and run doctor again.")
 }
 
 pub(crate) fn put_records_back_first() -> Remedy {
@@ -234,13 +235,13 @@ pub(crate) fn configure_nested_directory(inner: &Target) -> Remedy {
     let path = Shown(&path);
     Remedy::say(if is_aside(inner.top()) {
         format!(
-            "Do not remove it. Move {path} out of {outer}, and name its new path in log.dirs or \
+            "Do not remove it. Move {path} out of {outer}, and list its new path in log.dirs or \
              metadata.log.dir, in place of {outer}."
         )
     } else {
         format!(
-            "In log.dirs or metadata.log.dir, name {path} in place of {outer}, or mount the volume as \
-             before. Move and format nothing."
+            "In log.dirs or metadata.log.dir, list {path} in place of {outer}, or mount the \
+             volume as before. Do not move or format anything."
         )
     })
 }
@@ -252,13 +253,13 @@ pub(crate) fn refused(losses: &[Loss], acceptable: Option<Remedy>) -> Remedy {
         [] => String::new(),
         [only] => format!("{only}"),
         [first, more @ ..] => format!(
-            "{first}. Also at stake: {}",
+            "{first}. Also at risk: {}",
             counted(more.len(), "more file", "more files")
         ),
     };
     let Some(proposed) = acceptable else {
         return Remedy::say(format!(
-            "Keep it for now: {description}. Mend the other faults, and run doctor again."
+            "Keep it for now: {description}. Fix the other errors, and run doctor again."
         ));
     };
     // These strings feed the finding's id. Relative paths keep the id independent of the mount
@@ -274,31 +275,36 @@ pub(crate) fn refused(losses: &[Loss], acceptable: Option<Remedy>) -> Remedy {
 }
 
 pub(crate) fn rename_in_place(target: Target, name: String) -> Remedy {
-    Remedy::say("Give it a name that Kafka leaves alone. The user of the node cannot move it away.")
-        .by([Action::Rename { target, name }])
+    Remedy::say(
+        "Rename it so that Kafka ignores it. The user that runs the node cannot move it \
+                 aside.",
+    )
+    .by([Action::Rename { target, name }])
 }
 
 pub(crate) fn rename_old_aside(target: Target, name: String) -> Remedy {
-    Remedy::say("Give it a name that every release leaves alone.")
+    Remedy::say("Rename it so that every Kafka version ignores it.")
         .by([Action::RenameAside { target, name }])
 }
 
 pub(crate) fn remove_aside() -> Remedy {
     Remedy::say(
-        "Once the node has started, the folder can go. Look for files of your own in it first.",
+        "Once the node has started, you can delete the repair folder. Check it for your own \
+         files first.",
     )
 }
 
 pub(crate) fn keep_aside() -> Remedy {
-    Remedy::say("Keep the folder, unless you can do without those records.")
+    Remedy::say("Keep the repair folder, unless you can do without those records.")
 }
 
 pub(crate) fn return_to_other_node() -> Remedy {
     Remedy::say(
-        "Keep the folder. Move that directory to a path outside this log directory, and configure that path on its node.",
+        "Keep the repair folder. Move that directory to a path outside this log directory, and \
+         configure that path on its node.",
     )
 }
 
 pub(crate) fn resume_repair() -> Remedy {
-    Remedy::say("Keep the folder, and run the command of that repair again.")
+    Remedy::say("Keep the repair folder, and run the command of that repair again.")
 }

@@ -142,11 +142,7 @@ impl fmt::Display for Lost<'_> {
             parts.push(format!("{more} more {}", noun(more, "user", "users")));
         }
         for (count, one, several) in [
-            (
-                self.access_control_entries,
-                "access control entry",
-                "access control entries",
-            ),
+            (self.access_control_entries, "ACL", "ACLs"),
             (self.topics, "topic", "topics"),
             (self.quotas, "quota", "quotas"),
         ] {

@@ -11,7 +11,7 @@ mod lost;
 
 use krabka_format_formatter::diagnostics::Consequence::{Degraded, Unknown};
 use krabka_format_formatter::diagnostics::{Detail, DirectoryFacts, Finding, Unread, problems};
-use krabka_format_formatter::features::{Feature, KafkaVersion};
+use krabka_format_formatter::features::{Feature, KafkaVersion, MetadataVersion};
 use krabka_format_formatter::filesystem::join;
 use krabka_format_formatter::layout::{BOOTSTRAP_RECORDS, Layout};
 use krabka_format_formatter::records::{FeatureLevel, MetadataRecord};
@@ -19,24 +19,28 @@ use krabka_format_formatter::records::{FeatureLevel, MetadataRecord};
 use super::Start;
 use crate::metadata_log::image::{ClusterImage, key};
 use crate::node::LoadedLog;
-use crate::remedy::directories::{add_seed_by_hand, format_for_kafka, keep_the_only_seed};
+use crate::remedy::directories::{
+    VersionFlag, add_seed_by_hand, format_for_kafka, keep_the_only_seed,
+};
 use lost::Lost;
 
 problems! {
     seed_will_be_lost(lost: Detail<'_>) => SeedLost,
-        "is for krabka, since the format lacked --kafka-layout. If this node is Kafka's first leader, \
-         the cluster begins without {lost}";
+        "was formatted for krabka, because --kafka-version was not passed. If this node is \
+         Kafka's first leader, the cluster bootstraps without {lost}";
     seed_was_lost(lost: Detail<'_>) => SeedLost,
-        "is for krabka, since the format lacked --kafka-layout. The cluster has begun without {lost}";
+        "was formatted for krabka, because --kafka-version was not passed. The cluster was \
+         bootstrapped without {lost}";
     seed_not_logged() => SeedLost,
-        "is for krabka, since the format lacked --kafka-layout. Kafka before 4.3 does not write the \
-         seeded features and users to the metadata log, so the nodes that join lack them";
+        "was formatted for krabka, because --kafka-version was not passed. Kafka before 4.3 does \
+         not write its features and users to the metadata log, so the nodes that join lack them";
     seed_by_release(lost: Detail<'_>) => SeedLost,
-        "is for krabka, since the format lacked --kafka-layout. The release of Kafka decides whether \
-         the cluster begins without {lost}. --kafka-version names it";
+        "was formatted for krabka, because --kafka-version was not passed. Depending on the \
+         Kafka version, the cluster may bootstrap without {lost}. Run doctor with \
+         --kafka-version to find out";
     seed_not_read() => SeedLost,
-        "is for krabka, since the format lacked --kafka-layout. It could not be read, so it is not \
-         known which of its records Kafka loses";
+        "was formatted for krabka, because --kafka-version was not passed. The file could not be \
+         read, so it is not known which of its records Kafka loses";
 }
 
 /// The records that take away something that a format can seed.
@@ -72,7 +76,7 @@ pub(super) fn judge(start: &Start<'_>, facts: &DirectoryFacts) -> Option<Finding
             || start.image().is_some_and(|image| !image.voters.is_empty()),
     };
     match start.log.filter(|log| log.has_begun()) {
-        Some(log) => seed.after_first_start(log, log.image()?),
+        Some(log) => seed.after_first_start(log, log.image()?, start.kafka),
         None => seed.before_first_start(start.kafka),
     }
 }
@@ -101,17 +105,22 @@ impl Seed<'_> {
             }
             _ => Degraded.at(self.path, seed_will_be_lost(&lost)),
         };
-        Some(finding.with(format_for_kafka()))
+        Some(finding.with(format_for_kafka(self.version_flag(kafka))))
     }
 
-    fn after_first_start(&self, log: &LoadedLog, image: &ClusterImage) -> Option<Finding> {
+    fn after_first_start(
+        &self,
+        log: &LoadedLog,
+        image: &ClusterImage,
+        kafka: Option<KafkaVersion>,
+    ) -> Option<Finding> {
         // Other rules report a log that is not whole.
         if log.lacks_beginning() || log.obstacles.hide_something() {
             return None;
         }
         if self.is_dynamic && !log.records.has_metadata_version() {
             let finding = Degraded.at(self.path, seed_not_logged());
-            return Some(finding.with(keep_the_only_seed()));
+            return Some(finding.with(keep_the_only_seed(self.version_flag(kafka))));
         }
         let lost = Lost::compared_with(self.records, &image.metadata);
         if lost.is_empty() || self.may_have_been_removed(log, image) {
@@ -119,6 +128,16 @@ impl Seed<'_> {
         }
         let finding = Degraded.at(self.path, seed_was_lost(&lost));
         Some(finding.with(add_seed_by_hand()))
+    }
+
+    fn version_flag(&self, kafka: Option<KafkaVersion>) -> VersionFlag {
+        if let Some(kafka) = kafka {
+            return VersionFlag::Passed(kafka);
+        }
+        self.levels()
+            .find(|level| level.name == Feature::MetadataVersion.name())
+            .and_then(|level| MetadataVersion::from_feature_level(level.level))
+            .map_or(VersionFlag::Unknown, VersionFlag::AtLeast)
     }
 
     /// Returns whether Kafka 4.4 may have taken the records, and a user has removed some since.
