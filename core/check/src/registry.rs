@@ -141,14 +141,16 @@ register! {
 }
 
 const HEAD: &str = "\
-<!-- Generated from the declarations of the rules by `make troubleshooting`. -->
-# Names of rules
+<!-- Generated from the rule declarations by `make troubleshooting`. -->
+# Check rules
 
-[`check`](CHECK.md#accept-a-finding) accepts a finding by the name of its rule, or by its
-[code](TROUBLESHOOTING.md), which stands for a group of rules. Neither changes in a later release.
-\"strict\" marks the notes that [`--strict`](CHECK.md#make-sure-that-each-node-was-checked) does not pass.
+These are the rules of `krabka-format check`. To [ignore a finding](CHECK.md#accept-a-finding), pass
+`--ignore` its rule name, or its [code](TROUBLESHOOTING.md), which covers a group of rules. Names and codes
+are stable across releases. `krabka-format explain RULE` describes a rule and how to fix its finding.
 
-| rule | code | message |
+Notes marked \"strict\" make [`--strict`](CHECK.md#make-sure-that-each-node-was-checked) fail.
+
+| Rule | Code | Message |
 |---|---|---|
 ";
 

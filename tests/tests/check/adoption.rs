@@ -38,7 +38,7 @@ fn shows_the_code_that_ignore_takes() {
 #[test]
 fn compares_no_files_with_each() {
     let ran = twins().bash("kafka-storage check --each a b");
-    ran.says(0, "2 nodes checked: no fault found.");
+    ran.says(0, "2 nodes checked: no errors found.");
 }
 
 /// The escapes are those of `@actions/core`.

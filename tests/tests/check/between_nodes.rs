@@ -79,9 +79,15 @@ fn follows_the_search_path_of_a_pod() {
             (&voters("."), Gap("kafka-0.nodes.")),
             (&voters(".prod.svc.cluster"), Gap("no Service")),
             (&voters(".other"), Gap("no Service")),
-            (&voters(".other.svc"), Fault("That pod is")),
-            (&voters(".svc.cluster.local"), Fault("That pod is")),
-            (&voters(".prod.cluster.local"), Fault("That pod is")),
+            (&voters(".other.svc"), Fault("That pod's DNS name is")),
+            (
+                &voters(".svc.cluster.local"),
+                Fault("That pod's DNS name is"),
+            ),
+            (
+                &voters(".prod.cluster.local"),
+                Fault("That pod's DNS name is"),
+            ),
             (r"/VOTERS/s/\.nodes/.nodes.any.svc/g", Green),
             (
                 r"/VOTERS/s/\.nodes/&.a/; /VOTERS/s/2\.nodes/&.b/",
@@ -95,7 +101,7 @@ fn follows_the_search_path_of_a_pod() {
             ),
             (
                 "/^    spec:/a\\      dnsPolicy: Default",
-                Gap("DNS of the cluster"),
+                Gap("the cluster DNS"),
             ),
             ("/selector: .app/d", Gap("has no selector")),
             ("0,/^---/d", Gap("the Service nodes")),
@@ -152,8 +158,8 @@ fn a_file_that_names_other_controllers_is_no_whole_cluster() {
         home.write("p", format!("{keys}controller.quorum.{quorum}\n"));
         let check = |flags| home.bash(&format!("kafka-storage check --strict {flags} p"));
         check("").says(4, "--outside-name");
-        check("--each").says(0, "no fault found");
-        check("--outside-name b").says(0, "no fault found");
+        check("--each").says(0, "no errors found");
+        check("--outside-name b").says(0, "no errors found");
     }
 }
 
@@ -165,7 +171,7 @@ fn compares_the_ports_of_bootstrap_servers() {
     let controller = "process.roles=controller\nnode.id=1\nlisteners=C://a:9093";
     home.write("c", format!("{controller}\n{shared}=a:9093\n"));
     for (server, exit, text) in [
-        ("a:9093", 0, "no fault found"),
+        ("a:9093", 0, "no errors found"),
         ("a:9092", 3, "no controller listens on a:9092"),
         ("proxy:9092", 4, "the bootstrap server proxy:9092"),
     ] {
@@ -182,7 +188,10 @@ fn applies_only_the_namespace_of_a_kustomization() {
     let in_prod = r"/VOTERS/s/\.nodes/&.prod.svc/g";
     for (keys, answer) in [
         ("resources: [k.yaml]\nnamespace: prod", Green),
-        ("resources: [k.yaml]\nnamespace: dev", Fault("That pod is")),
+        (
+            "resources: [k.yaml]\nnamespace: dev",
+            Fault("That pod's DNS name is"),
+        ),
         ("resources: [k.yaml]\nnamePrefix: a-", Gap("namePrefix")),
         ("resources: [k.yaml]\npatches: [{path: p}]", Gap("patches")),
         ("resources: [k.yaml]\nimages: [{name: web}]", Green),
@@ -224,7 +233,7 @@ fn refuses_selectors_and_ports_as_kubernetes_does() {
             ),
             (
                 "/selector: .app/a\\  ports: [{port: 9092}, {port: 9093}]",
-                Fault("without a name"),
+                Fault("an unnamed port"),
             ),
             (
                 "/selector: .app/a\\  type: NodePort",
@@ -253,18 +262,18 @@ fn follows_a_service_to_the_advertised_listener() {
         MANIFEST,
         &[
             (&ports("{port: 9092}"), Green),
-            (&ports("{port: 9094}"), Fault("which lacks it")),
+            (&ports("{port: 9094}"), Fault("does not expose that port")),
             (
                 &ports("{port: 9092, targetPort: 9094}"),
-                Fault("leads to port 9094"),
+                Fault("targets port 9094"),
             ),
             (
                 &ports("{port: 9092, targetPort: client}"),
-                Gap("name of no port"),
+                Gap("which the pod does not define"),
             ),
             (
                 &front("selector: {app: other}, ports: [{port: 9092}]"),
-                Fault("does not fit"),
+                Fault("does not match"),
             ),
             (
                 "/value: PLAINTEXT/s/9092/9094/",
@@ -272,9 +281,9 @@ fn follows_a_service_to_the_advertised_listener() {
             ),
             (
                 "/readinessProbe/s/9092/9099/",
-                Fault("never takes the pod for ready"),
+                Fault("never marks the pod as ready"),
             ),
-            ("/readinessProbe/s/tcpSocket/httpGet/", Fault("speaks HTTP")),
+            ("/readinessProbe/s/tcpSocket/httpGet/", Fault("sends HTTP")),
             (
                 "/readinessProbe/s/9092/9099/; /LOG_DIRS/a\\  KAFKA_JMX_PORT: '9099'",
                 Green,
@@ -316,7 +325,7 @@ fn follows_published_ports_and_health_checks() {
             ),
             (
                 "/image: app$/a\\    environment: {BROKERS: 'kafka:9093'}",
-                Gap("bootstraps at port 9093"),
+                Gap("bootstraps from port 9093"),
             ),
             ("/ADVERTISED/s/localhost:9092/kafka.example.com:443/", Green),
             (
@@ -331,7 +340,7 @@ fn follows_published_ports_and_health_checks() {
             ),
             (
                 "/KAFKA_LISTENERS/s,//:29092,//kafka:29092,",
-                Fault("another address than kafka"),
+                Fault("an address other than kafka"),
             ),
             (
                 "/healthcheck/s/29092/9099/; /depends_on/d",
@@ -355,7 +364,7 @@ fn knows_the_names_that_a_compose_file_gives() {
                 "/VOTERS/s/kafka/k.example/; /image: apache/a\\    extra_hosts: ['k.example:127.0.0.1']",
                 Green,
             ),
-            ("/VOTERS/s/kafka/app/", Gap("no node of this cluster")),
+            ("/VOTERS/s/kafka/app/", Gap("not a node of this cluster")),
             (
                 "/image: apache/a\\    scale: ${N}",
                 Gap("number of replicas"),

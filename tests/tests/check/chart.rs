@@ -67,7 +67,10 @@ fn check(changes: &[[&str; 2]]) -> Ran {
 
 #[test]
 fn reports_a_gap_for_a_script_that_is_not_that_of_the_chart() {
-    check(&[]).says(4, "whose script is not that of Bitnami's chart");
+    check(&[]).says(
+        4,
+        "whose script is not from versions 26 to 32 of Bitnami's chart",
+    );
 }
 
 #[test]

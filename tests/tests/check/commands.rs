@@ -51,7 +51,7 @@ fn accepts_a_format_that_lets_the_second_start_pass() {
         format!("{FORMAT}; {SERVER}"),
         format!("rm -rf /var/lib/kafka/data/lost+found && {FORMAT} || true\n{SERVER}"),
     ] {
-        check(&home(), &script).says(0, "1 node checked: no fault");
+        check(&home(), &script).says(0, "1 node checked: no errors");
     }
 }
 
@@ -70,14 +70,14 @@ fn reports_a_gap_for_a_format_that_may_not_fit_the_node() {
     let format = format!("{FORMAT} -g");
     let random = "$(/opt/kafka/bin/kafka-storage.sh random-uuid)";
     for (before, gap) in [
-        ("true".into(), "what formats the log directories"),
+        ("true".into(), "how the log directories get formatted"),
         (format.replace("$ID", random), "the output of a program"),
         (
             format.replace("node.prop", "other.prop"),
-            "another command or file",
+            "a different subcommand or file",
         ),
-        (format!("{format} --standalone"), "a flag about the quorum"),
-        (format!("{format} --release-version 9.9"), "a further flag"),
+        (format!("{format} --standalone"), "a quorum flag"),
+        (format!("{format} --release-version 9.9"), "an extra flag"),
         (
             format!("[ -f /data/meta.properties ] || {FORMAT}"),
             "outside the log directories",
@@ -86,7 +86,7 @@ fn reports_a_gap_for_a_format_that_may_not_fit_the_node() {
             format!("{format}; mkdir -p /var/lib/kafka/data/logs"),
             "creates in a log directory",
         ),
-        (format!("{format} &\ntrue"), "in the background"),
+        (format!("{format} &\ntrue"), "a background job"),
         (format!("{format} | true"), "a pipeline"),
         (
             format!("{format}; echo node.id=2 >>/c/node.properties"),
@@ -104,11 +104,11 @@ fn follows_a_script_beside_a_compose_file() {
         format!("#!/bin/sh\n{FORMAT} -g\n{SERVER}\n").replace("$ID", ID),
     );
     home.write("c/start.sh", &script);
-    check(&home, "/c/start.sh").says(0, "1 node checked: no fault");
+    check(&home, "/c/start.sh").says(0, "1 node checked: no errors");
     home.write("c/start.sh", script.replace("exec", "exit 0\nexec"));
-    check(&home, "sh /c/start.sh").says(2, "c/start.sh:3: node: its command ends here");
+    check(&home, "sh /c/start.sh").says(2, "c/start.sh:3: node: the command exits here");
     home.write("c/start.sh", script.replace('\n', "\r\n"));
-    check(&home, "/c/start.sh").says(4, "which is not followed");
+    check(&home, "/c/start.sh").says(4, "which check cannot analyse");
 }
 
 #[test]
@@ -135,7 +135,7 @@ fn takes_a_container_for_a_client_only_if_its_words_show_one() {
     ] {
         let ran = check(&home(), &script);
         assert_eq!(
-            ran.stderr.contains("its command"),
+            ran.stderr.contains(": the command"),
             !is_client,
             "{script}: {ran:?}"
         );
@@ -182,11 +182,11 @@ fn runs_a_script_of_a_config_map_only_if_its_mode_allows_that() {
 #[test]
 fn needs_the_entrypoint_before_the_start_script_of_bitnami() {
     check_pod("command: [/run.sh]", "").says(4, "without its entrypoint");
-    check_pod("args: [bash, -c, 'export A=1; /run.sh']", "").says(4, "behind Bitnami's entrypoint");
+    check_pod("args: [bash, -c, 'export A=1; /run.sh']", "").says(4, "after Bitnami's entrypoint");
 }
 
 #[test]
 fn stops_at_a_depth_of_substitutions() {
     let script = format!("A={}\n/etc/kafka/docker/run", "$(".repeat(300_000));
-    check(&home(), &script).says(4, "has an expansion");
+    check(&home(), &script).says(4, "uses a shell expansion");
 }

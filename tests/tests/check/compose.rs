@@ -58,7 +58,7 @@ fn takes_the_release_from_the_tag() {
     for (tag, flag, exit, text) in [
         (":7.9.0", "--kafka-version 4.3.1", 0, "ZooKeeper"),
         (":8.0.0@sha256:00", "", 2, "KAFKA_PROCESS_ROLES"),
-        (":latest", "", 2, "no mode for ZooKeeper"),
+        (":latest", "", 2, "no ZooKeeper mode"),
         (":latest", "--kafka-version 4.3.1", 2, "KAFKA_PROCESS_ROLES"),
         ("@sha256:00", "--kafka-version 3.9.1", 0, "ZooKeeper"),
     ] {

@@ -16,7 +16,11 @@ const DESCRIBED: [(&str, i64, &str); 16] = [
         0,
         "only for a node that has never run",
     ),
-    ("advice-2-log-dirs", 0, "KAFKA_CFG_LOG_DIRS. Remove it."),
+    (
+        "advice-2-log-dirs",
+        0,
+        "KAFKA_CFG_LOG_DIRS. Remove the variable.",
+    ),
     ("advice-3-dollar", 0, "not set. Set that variable."),
     ("advice-4-deployment", 0, "mount a PersistentVolumeClaim"),
     ("cause-1-variable-order", 2, "Define OWN_IP earlier in env"),

@@ -210,7 +210,11 @@ fn names_the_cause_in_one_fault() {
         ("confluentinc/cp-kafka:7.5.0", "cfg", "read KAFKA_CFG_*"),
         ("confluentinc/cp-server:8.2.0", "cfg", "read KAFKA_CFG_*"),
         ("bitnami/kafka:3.9", "plain", "read KAFKA_CONTROLLER_LIS"),
-        ("confluentinc/cp-kafka:8.1.0", "plain-broker", "their names"),
+        (
+            "confluentinc/cp-kafka:8.1.0",
+            "plain-broker",
+            "listeners without names",
+        ),
         (
             "confluentinc/cp-kafka:7.9.0",
             "plain-service",

@@ -96,7 +96,7 @@ fn check_notes_what_an_edit_has_left_behind() {
     );
     let home = node(&[STATIC, &lines]);
     let ran = home.bash("kafka-storage check --json server.properties");
-    ran.says(0, "num.partitions has another value in line 8");
+    ran.says(0, "num.partitions has a different value in line 8");
     assert!(!format!("{ran:?}").contains(SECRET), "{ran:?}");
     let answer = ran.json();
     let lines_of = |code: &str| -> Vec<u64> {
@@ -180,7 +180,7 @@ const NEEDS: [(&str, &str, &str); 12] = [
     ("broker.id=2", "same value", "node.id"),
     ("process.roles=both", "must be one of", ""),
     ("controller.quorum.voters=a:1", "should be in the form", ""),
-    ("log.dirs=${DATA}", "no provider has replaced", ""),
+    ("log.dirs=${DATA}", "no config provider has expanded", ""),
     (
         "early.start.listeners=OTHER",
         "contains listener OTHER",
@@ -282,11 +282,11 @@ fn knows_the_keys_of_patch_releases() {
     for (version, line, exit, text) in [
         ("4.3.2", SIZE, 2, "Value must be at least 1"),
         ("4.3", SIZE, 2, "Value must be at least 1"),
-        ("4.3.1", SIZE, 0, "which comes with Kafka 4.3.2"),
+        ("4.3.1", SIZE, 0, "which was added in Kafka 4.3.2"),
         ("4.2.2", SIZE, 2, "Value must be at least 1"),
         ("4.2.0", SIZE, 0, "Kafka 4.2.0 ignores"),
         ("3.9.2", POLICY, 2, "either true or false"),
-        ("3.9.1", POLICY, 0, "which comes with Kafka 3.9.2"),
+        ("3.9.1", POLICY, 0, "which was added in Kafka 3.9.2"),
         ("4.0.2", POLICY, 0, "was removed in Kafka 4.0"),
     ] {
         let check = format!("kafka-storage check --kafka-version {version} server.properties");

@@ -63,8 +63,11 @@ fn compares_the_init_container_with_its_node() {
         "unexpected argument",
     );
     for (edit, text) in [
-        ("/--kafka-layout/d", "formats for krabka"),
-        ("s/version=4.3/version=4.4/", "Give --release-version 4.3"),
+        ("/- --kafka-version/d", "formats for krabka"),
+        (
+            "s/version=4.3.1/version=4.4.0/",
+            "Pass --kafka-version 4.3,",
+        ),
         (
             r"s/node\.id=$(/node.id=1$(/",
             "formats for node 1, but the node has the id 11",
@@ -83,7 +86,7 @@ fn compares_the_init_container_with_its_node() {
         ),
         (
             "s/1@kafka-1/1@kafka-2/; s/2@kafka-2/2@kafka-1/",
-            "but that is a name of kafka-2",
+            "but that host resolves to kafka-2",
         ),
         ("s/:9093:/:9099:/g", "records port 9099"),
         (

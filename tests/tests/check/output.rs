@@ -86,9 +86,9 @@ fn prints_every_error_first_and_at_most_15_other_lines() {
     let rest = output.strip_prefix(&errors).expect(&output);
     let others = rest
         .lines()
-        .filter(|line| !line.contains("clusters with faults"));
+        .filter(|line| !line.contains("clusters with errors"));
     assert!(others.count() <= 15, "{rest}");
-    let total = format!(": {} faults and ", errors.lines().count());
+    let total = format!(": {} errors and ", errors.lines().count());
     assert!(rest.lines().last().unwrap().contains(&total), "{rest}");
 }
 

@@ -75,7 +75,7 @@ fn knows_which_image_works_in_which_runtime() {
             ("s/format-init:/format:/", Green),
             (
                 "s/format-init:/format-wasm:/",
-                Fault("ends each refusal with 0"),
+                Fault("exits with 0 even if it refuses"),
             ),
             (
                 "s/format-init:/format-runwasi:/",
@@ -109,7 +109,7 @@ fn judges_each_flag_of_krabka() {
             ("/- --listen-addr/d", Gap("loopback")),
             (
                 "s/addr=0.0.0.0:9093/addr=0.0.0.0:9094/",
-                Gap("another port"),
+                Gap("controller port differs"),
             ),
             (
                 r"s/\.controller:9093/.example.com:9093/g",

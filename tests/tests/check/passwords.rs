@@ -26,7 +26,7 @@ fn notes_each_default_that_the_release_has() {
     let ran = properties(&Home::of("4.1.1"), "");
     ran.says(0, r#"user_user="bitnami""#);
     for name in VARIABLES {
-        ran.says(0, &format!("{name} is not set, so a login has"));
+        ran.says(0, &format!("{name} is not set, so a login uses"));
     }
     assert_eq!(ran.stderr.lines().count(), VARIABLES.len(), "{ran:#?}");
 }

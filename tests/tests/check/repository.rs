@@ -142,13 +142,13 @@ fn finds_each_kind_of_file_and_gives_each_cluster_a_verdict() {
         ]
     );
     home.bash("krabka-format check --verbose .")
-        .says(2, "Cluster config/server.properties: 1 fault.\n")
+        .says(2, "Cluster config/server.properties: 1 error.\n")
         .says(
             2,
-            "Cluster k8s/pods/a.yaml: 2 nodes checked, no fault found.\n",
+            "Cluster k8s/pods/a.yaml: 2 nodes checked, no errors found.\n",
         );
     home.bash("kafka-storage check --strict --exclude config/ --exclude '*.j2' .")
-        .says(0, "3 nodes checked: no fault found.");
+        .says(0, "3 nodes checked: no errors found.");
 }
 
 #[test]
@@ -385,7 +385,7 @@ fn an_ignored_fault_makes_no_unchecked_node_green() {
         home.bash(&format!(
             "krabka-format check --strict --ignore {code} sound {path}"
         ))
-        .says(4, "the ignored fault in this line keeps the other rules");
+        .says(4, "the ignored error in this line stops its check");
     }
 }
 

@@ -479,7 +479,8 @@ fn masks_no_command_that_follows_a_credential() {
 #[test]
 fn creates_no_directory_that_is_named_after_a_password() {
     let home = node(&[STATIC, "log.dirs=d2\\\nssl.key.password=hunter2"]);
-    home.bash(FORMAT).says(1, "taken in the next line");
+    home.bash(FORMAT)
+        .says(1, "the next line was probably joined");
     assert_eq!(home.bash("ls -d d2*").stdout, "");
 }
 

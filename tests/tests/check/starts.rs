@@ -48,7 +48,7 @@ fn contradiction(site: &Site<'_>, name: &str, outcome: Outcome) -> Option<String
         Outcome::Starts => !is_alarm,
         Outcome::StartsBut(_) => says_something,
         Outcome::Fails(_) => {
-            is_alarm || said.contains("the class ") || said.contains("super.users lacks")
+            is_alarm || said.contains("the class ") || said.contains("is not in super.users")
         }
     };
     (!agrees).then(|| format!("{name}: {outcome:?}: {check:?} {doctor:?}"))
@@ -60,7 +60,10 @@ const NOT_CHECKED: [(&str, &str); 7] = [
     ("class-principal-missing", "the class org.example.Missing"),
     ("class-provider-missing", "the class org.example.Missing"),
     ("class-reporter-missing", "the class io.confluent.metrics"),
-    ("dynamic-without-flag", "a dynamic quorum is formatted"),
+    (
+        "dynamic-without-flag",
+        "initial controllers of a dynamic quorum",
+    ),
     ("sasl-no-jaas", "the JAAS file"),
     ("ssl-keystore-missing", "whether the named files exist"),
 ];

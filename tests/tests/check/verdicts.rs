@@ -108,9 +108,9 @@ fn strict_needs_each_node_fully_checked() {
     home.write("db-compose.yaml", "services: {db: {image: postgres}}");
     for program in ["krabka-format", "kafka-storage"] {
         let check = |flags: &str| home.bash(&format!("{program} check {flags}"));
-        check("--strict compose.yaml db-compose.yaml").says(0, "2 nodes checked: no fault");
+        check("--strict compose.yaml db-compose.yaml").says(0, "2 nodes checked: no errors");
         home.bash("sed s/SECOND:-2/SECOND/ compose.yaml >part.yaml");
-        check("part.yaml").says(0, "1 node checked, and 1 in part: no fault");
+        check("part.yaml").says(0, "1 node checked, and 1 in part: no errors");
         check("--strict part.yaml").says(4, "--strict needs each node fully checked");
         check("--strict --ignore not-checked part.yaml").says(0, "1 finding is ignored");
     }

@@ -19,17 +19,17 @@ declare_rules! {
         name: "cluster/localhost-among-hosts",
         code: LocalhostAmongHosts,
         severity: Error,
-        message: "{key} has the host {host}, which is another machine on each node, but {other} \
-            has {other_host}.",
-        help: "Give a host that all nodes can resolve.",
+        message: "{key} has the host {host}, which is a different machine on each node, but \
+                  {other} has {other_host}.",
+        help: "Use a host name that all nodes can resolve.",
     }
 
     fn localhost_in_container(key: &str, host: &str) {
         name: "cluster/localhost-in-container",
         code: LocalhostAmongHosts,
         severity: Error,
-        message: "{key} has the host {host}, which is this container itself for each of the nodes.",
-        help: "Give the name of a service.",
+        message: "{key} has the host {host}, which each node resolves to its own container.",
+        help: "Use a service name.",
     }
 
     fn address_twice(name: &str, host: &str, port: i32, other: Detail<'_>) {
@@ -37,7 +37,7 @@ declare_rules! {
         code: AddressAdvertisedTwice,
         severity: Error,
         message: "the listener {name} advertises {host}:{port}, as {other} does, so only one of \
-            the nodes is reached.",
+                  the nodes is reachable.",
         help: "Give each node its own address.",
     }
 

@@ -69,8 +69,10 @@ impl CheckedNode {
     fn strict_refusal(&self, note: &Note) -> Option<Finding> {
         let code = note.code();
         self.options.as_ref()?.refuses(code).then(|| {
-            let message =
-                format!("the format has --strict, and refuses the warning {code}: {note}");
+            let message = format!(
+                "the format command uses --strict, and fails on the warning {code}: \
+                         {note}"
+            );
             self.finding(Code::StrictRefusal, message)
         })
     }
@@ -248,8 +250,8 @@ fn quorum(first: &CheckedNode, others: &[CheckedNode]) -> Vec<Finding> {
     let Some(founder) = all().find(|node| !node.joins()) else {
         return Vec::from([first.finding(
             Code::NoFirstVoter,
-            "every node joins a quorum, but no node starts one. Give one node --standalone, or the \
-             first controllers --initial-controllers.",
+            "every node joins a quorum, but no node bootstraps one. Pass --standalone on one \
+             node, or --initial-controllers on each initial controller.",
         )]);
     };
     let is_static = *founder.request.quorum() == Quorum::Static;
@@ -390,8 +392,8 @@ fn other_seeds(node: &CheckedNode, first: &CheckedNode) -> Option<Finding> {
     if node.joins() {
         return lacks_some.then(|| {
             let text = format!(
-                "some of the credentials or access control entries have no effect, since \
-                 {} does not have them. Give them to the first controllers.",
+                "some of the credentials or ACLs have no effect, since {} does not have them. \
+                 Pass them to the initial controllers.",
                 first.name()
             );
             node.finding(Code::SeedWithoutEffect, text)
@@ -400,9 +402,8 @@ fn other_seeds(node: &CheckedNode, first: &CheckedNode) -> Option<Finding> {
     }
     (lacks_some || !seeds_all_of(node, first)).then(|| {
         let text = format!(
-            "the credentials or access control entries differ from those of {}. Only \
-             those of the first elected controller take effect. Give all nodes the same \
-             credentials and entries.",
+            "the credentials or ACLs differ from those of {}. Only those of the first elected \
+             controller take effect. Give all nodes the same credentials and ACLs.",
             first.name()
         );
         node.finding(Code::SeedsMismatch, text).against(first.line)
@@ -439,15 +440,12 @@ fn first_records(nodes: &[CheckedNode]) -> Vec<Finding> {
     for node in nodes.iter().filter(|node| node.line != first.line) {
         if node.request.layout() != first.request.layout() {
             let (found, expected) = match node.request.layout() {
-                Layout::Kafka => (
-                    "--kafka-version or --kafka-layout is given",
-                    "does not have it",
-                ),
-                Layout::Krabka => ("there is no --kafka-layout or --kafka-version", "has it"),
+                Layout::Kafka => ("this node formats for Apache Kafka", "formats for krabka"),
+                Layout::Krabka => ("this node formats for krabka", "formats for Apache Kafka"),
             };
             let text = format!(
-                "{found}, but {} {expected}. Give the flag to all nodes if they run \
-                 Apache Kafka, and to none if they run krabka.",
+                "{found}, but {} {expected}. For Apache Kafka, pass --kafka-version on all \
+                 nodes. For krabka, remove --kafka-version and --kafka-layout.",
                 first.name()
             );
             findings.push(node.finding(Code::LayoutsMixed, text).against(first.line));

@@ -24,7 +24,7 @@ declare_rules! {
         name: "cluster/inter-broker-listener-missing",
         code: ListenerNamesDiffer,
         severity: Error,
-        message: "the listener between brokers is {name}, which {other} lacks.",
+        message: "the inter-broker listener is {name}, which {other} lacks.",
         advice: "Give all brokers a listener with the name in inter.broker.listener.name.",
     }
 

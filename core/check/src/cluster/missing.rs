@@ -15,8 +15,8 @@ declare_rules! {
         name: "cluster/voter-not-given",
         code: NotChecked,
         severity: Note,
-        message: "not checked: voter {id}, which is no node of these files.",
-        help: "Give its file too, or --outside-name {host}.",
+        message: "not checked: voter {id}, which is not defined in these files.",
+        help: "Pass its file too, or --outside-name {host}.",
     }
 
     fn more_servers_than_controllers(servers: usize, controllers: usize) {
@@ -24,8 +24,9 @@ declare_rules! {
         code: NotChecked,
         severity: Note,
         message: "not checked: whether the cluster has all its nodes. The number of bootstrap \
-            servers is {servers}, and that of the controllers in these files is {controllers}.",
-        help: "Give all files, or --outside-name for each other host.",
+                  servers ({servers}) exceeds the number of controllers in these files \
+                  ({controllers}).",
+        help: "Pass all files, or --outside-name for each other host.",
     }
 }
 

@@ -19,7 +19,7 @@ declare_rules! {
         severity: StrictNote,
         message: "{key} is {replicas}{source}, so {users} do not work with the {brokers} seen \
             here.",
-        help: "Lower it, unless the cluster has more.",
+        help: "Lower the value, unless the cluster has more brokers.",
     }
 
     fn too_few_for_transactions(fault: &Problem) {

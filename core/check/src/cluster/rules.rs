@@ -29,8 +29,8 @@ declare_rules! {
         code: NodeIdRepeated,
         severity: Error,
         message: "its replicas all have node id {id}.",
-        help: "Give each node a different id: with a service for each in Compose, and from the \
-            ordinal of a StatefulSet in Kubernetes.",
+        help: "Give each node a different id. In Compose, define one service per node. In \
+               Kubernetes, derive the id from the StatefulSet ordinal.",
     }
 }
 

@@ -20,16 +20,16 @@ declare_rules! {
         severity: Error,
         message: "no controller listens on {host}:{port} or on another bootstrap server, so the \
             broker cannot register.",
-        help: "Give the port of a controller listener.",
+        help: "Use the port of a controller listener.",
     }
 
     fn server_may_not_listen(host: &str, port: u16) {
         name: "cluster/server-may-not-listen",
         code: NotChecked,
         severity: Note,
-        message: "not checked: the bootstrap server {host}:{port}, whose port is that of no \
-            controller listener there.",
-        help: "Give the port of a controller listener.",
+        message: "not checked: the bootstrap server {host}:{port}, because that host has no \
+                  controller listener on this port.",
+        help: "Use the port of a controller listener.",
     }
 }
 

@@ -43,8 +43,8 @@ declare_rules! {
         name: "cluster/voter-without-node",
         code: VoterWithoutNode,
         severity: Error,
-        message: "controller.quorum.voters names node {id}, but no file or service is this \
-            controller.",
+        message: "controller.quorum.voters names node {id}, but no file or service defines this \
+                  controller.",
         advice: "Check node.id and process.roles of each controller, and pass the files of all \
                  controllers.",
     }

@@ -69,7 +69,8 @@ pub fn run(request: &Request, kafka: &Kafka, inputs: &dyn Inputs) -> Result<Answ
     let mut checked = Checked::joined(parts);
     checked.gitignored_paths = files.gitignored_paths;
     if files.has_configuration && kafka.unknown_version().is_some() {
-        let what = "the rules of the named Kafka, whose release this program does not know";
+        let what = "the rules of the requested Kafka version, which this krabka-format release \
+                    does not know";
         checked.not_checked.push(what.into());
     }
     accept(&mut checked, request, files.comments, inputs);

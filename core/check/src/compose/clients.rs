@@ -25,42 +25,42 @@ declare_rules! {
         name: "deployment/client-port-closed",
         code: ListenerMismatch,
         severity: Error,
-        message: "{client} bootstraps at port {port}, which no listener for clients has.",
-        help: "Give it the port of one.",
+        message: "{client} bootstraps from port {port}, which no client listener uses.",
+        help: "Use the port of a client listener.",
     }
 
     fn client_sent_to_itself(client: &str, name: &str, host: &str) {
         name: "deployment/client-sent-to-itself",
         code: LocalhostAmongHosts,
         severity: Error,
-        message: "{client} bootstraps at the listener {name}, which sends it to {host}, its own \
-            container.",
-        help: "Give it a listener that advertises the service.",
+        message: "{client} bootstraps from the listener {name}, which advertises {host}, the \
+                  client's own container.",
+        help: "Use a listener that advertises the broker's service name.",
     }
 
     fn client_asks_itself(client: &str) {
         name: "deployment/client-asks-itself",
         code: LocalhostAmongHosts,
         severity: Error,
-        message: "{client} bootstraps at localhost, which is its own container.",
-        help: "Give it the broker's service, with the port of a listener that advertises that \
-            name.",
+        message: "{client} bootstraps from localhost, which is its own container.",
+        help: "Use the broker's service name, with the port of a listener that advertises that \
+               name.",
     }
 
     fn client_host_unknown(client: &str) {
         name: "deployment/client-host-unknown",
         code: HostUnknown,
         severity: Error,
-        message: "{client} bootstraps at a host that is no name of a service.",
-        help: "Give it the broker's service.",
+        message: "{client} bootstraps from a host that is not a service name.",
+        help: "Use the broker's service name.",
     }
 
     fn client_in_other_network(client: &str) {
         name: "deployment/client-in-other-network",
         code: NoCommonNetwork,
         severity: Error,
-        message: "{client} bootstraps at a broker with which it has no common network.",
-        help: "Put both into one network.",
+        message: "{client} shares no network with its bootstrap broker.",
+        help: "Attach both services to the same network.",
     }
 }
 

@@ -26,8 +26,8 @@ declare_rules! {
         name: "compose/maybe-undefined",
         code: NotChecked,
         severity: Note,
-        message: "not checked: the file does not define the {what} {name}, so Compose takes it \
-            only together with another file.",
+        message: "not checked: the file does not define the {what} {name}, so Compose accepts it \
+                  only together with another file.",
         advice: "Add the definition, or pass all files of the project with -f.",
     }
 
@@ -44,7 +44,7 @@ declare_rules! {
         name: "compose/dependency-cycle",
         code: ComposeFile,
         severity: Error,
-        message: "Compose refuses services that wait for each other, and {name} is one.",
+        message: "Compose refuses the dependency cycle that includes {name}.",
         help: "Remove an item of depends_on.",
     }
 
@@ -53,14 +53,14 @@ declare_rules! {
         code: ComposeFile,
         severity: Error,
         message: "Compose refuses a second container with the name {name}.",
-        help: "Give each its own, or remove container_name.",
+        help: "Give each container its own name, or remove container_name.",
     }
 
     fn network_mode_conflict() {
         name: "compose/networks-beside-mode",
         code: ComposeFile,
         severity: Error,
-        message: "Compose refuses network_mode beside networks.",
+        message: "Compose refuses network_mode together with networks.",
         help: "Keep only one.",
     }
 
@@ -84,7 +84,7 @@ declare_rules! {
         name: "compose/restart-unknown",
         code: ComposeFile,
         severity: Error,
-        message: "Docker refuses this restart.",
+        message: "Docker refuses this restart policy.",
         help: "Write always, unless-stopped, on-failure or \"no\".",
     }
 

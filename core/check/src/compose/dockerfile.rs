@@ -21,7 +21,7 @@ declare_rules! {
         name: "container/instruction-not-judged",
         code: NotChecked,
         severity: Note,
-        message: "not checked: what this {name} does to the image.",
+        message: "not checked: the effect of this {name} on the image.",
         advice: "Verify that a node starts from the built image, then accept the note.",
     }
 }

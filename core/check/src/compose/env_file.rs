@@ -24,7 +24,7 @@ declare_rules! {
         name: "compose/variables-in-utf16",
         code: ComposeFile,
         severity: Error,
-        message: "Compose refuses a file of variables in UTF-16.",
+        message: "Compose refuses an env file in UTF-16.",
         help: "Save it as UTF-8.",
     }
 
@@ -40,8 +40,8 @@ declare_rules! {
         name: "compose/carriage-return",
         code: NotChecked,
         severity: Note,
-        message: "not checked: the line ends with CR alone, so Compose may take the next line for \
-            a part of it.",
+        message: "not checked: the line ends with CR alone, so Compose may join it with the next \
+                  line.",
         help: "Save the file with LF or CR LF.",
     }
 }

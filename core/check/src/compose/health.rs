@@ -21,7 +21,7 @@ declare_rules! {
         code: ProbeFails,
         severity: Error,
         message: "the healthcheck {cause}, so {waiting} never starts.",
-        help: "Give it the address of a broker's listener.",
+        help: "Point the healthcheck at a broker listener.",
     }
 
     fn no_healthcheck(waiting: &str) {
@@ -30,7 +30,7 @@ declare_rules! {
         severity: Error,
         message: "{waiting} waits for service_healthy, but the node has no healthcheck, so it \
             never starts.",
-        help: "Add one, or wait for service_started.",
+        help: "Add a healthcheck, or wait for service_started.",
     }
 
     fn may_be_unhealthy(cause: &Problem) {
@@ -38,7 +38,7 @@ declare_rules! {
         code: NotChecked,
         severity: Note,
         message: "not checked: whether the healthcheck passes. It {cause}.",
-        help: "Give it the address of a broker's listener.",
+        help: "Point the healthcheck at a broker listener.",
     }
 }
 

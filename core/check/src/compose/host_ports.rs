@@ -15,8 +15,8 @@ declare_rules! {
         name: "container/port-published-twice",
         code: PortTaken,
         severity: Error,
-        message: "{other} publishes port {port} of the host too, so only one of them starts.",
-        help: "Give each its own.",
+        message: "{other} publishes host port {port} too, so only one of the services starts.",
+        help: "Give each service its own host port.",
     }
 }
 

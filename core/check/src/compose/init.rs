@@ -25,24 +25,25 @@ declare_rules! {
         name: "formatter/not-awaited",
         code: NotChecked,
         severity: Note,
-        message: "not checked: whether the format ends before a node starts.",
-        help: "Let the node depend on {name}, with condition: service_completed_successfully.",
+        message: "not checked: whether formatting finishes before a node starts.",
+        help: "Add {name} to the node's depends_on, with condition: \
+               service_completed_successfully.",
     }
 
     fn restarted() {
         name: "formatter/restarted",
         code: NotChecked,
         severity: Note,
-        message: "not checked: a format that Docker starts again whenever it ends.",
-        help: "Remove restart.",
+        message: "not checked: this format service, which Docker restarts whenever it exits.",
+        help: "Remove its restart policy.",
     }
 
     fn krabka_names() {
         name: "formatter/krabka-names",
         code: NotChecked,
         severity: Note,
-        message: "not checked: whether the hosts of the first voters lead to the brokers of \
-            krabka.",
+        message: "not checked: whether the hosts of the initial controllers resolve to the \
+                  krabka brokers.",
         advice: "Verify that each host in --initial-controllers resolves to its broker.",
     }
 }

@@ -11,8 +11,8 @@ declare_rules! {
         name: "compose/interpolation-malformed",
         code: ComposeFile,
         severity: Error,
-        message: "Compose refuses a ${{…}} of this value.",
-        help: "Write ${{NAME}} or ${{NAME:-default}}, or $$ for a $ that the container gets.",
+        message: "Compose refuses a ${{…}} expression in this value.",
+        help: "Write ${{NAME}} or ${{NAME:-default}}, or $$ for a literal $.",
     }
 }
 

@@ -24,7 +24,7 @@ declare_rules! {
         name: "compose/base-not-found",
         code: NotChecked,
         severity: Note,
-        message: "not checked: it extends {name}, which was not found.",
+        message: "not checked: the service extends {name}, which was not found.",
         advice: "Correct the service and the file under extends.",
     }
 }

@@ -20,8 +20,8 @@ declare_rules! {
         name: "deployment/published-elsewhere",
         code: ListenerMismatch,
         severity: Error,
-        message: "the listener {name} advertises port {advertised} of the machine, which leads to \
-            port {target} of the container.",
+        message: "the listener {name} advertises host port {advertised}, which maps to container \
+                  port {target}.",
         help: "Publish {advertised}:{bound}.",
         advice: "Map the advertised port of the host to this listener's port in the container.",
     }
@@ -30,17 +30,16 @@ declare_rules! {
         name: "deployment/published-as-other",
         code: ListenerMismatch,
         severity: Error,
-        message: "the listener {name} advertises port {advertised} of the machine, but is \
-            published on port {published}.",
-        help: "Advertise that port.",
+        message: "the listener {name} advertises host port {advertised}, but is published on \
+                  port {published}.",
+        help: "Advertise the published port.",
     }
 
     fn not_published(name: &str, advertised: i32, bound: i32) {
         name: "deployment/not-published",
         code: ListenerMismatch,
         severity: Error,
-        message: "the listener {name} advertises port {advertised} of the machine, which is not \
-            published.",
+        message: "the listener {name} advertises host port {advertised}, which is not published.",
         help: "Publish {advertised}:{bound}.",
         advice: "Add a ports entry that maps the advertised port to the listener's port.",
     }
@@ -49,7 +48,7 @@ declare_rules! {
         name: "deployment/published-to-loopback",
         code: ListenerMismatch,
         severity: Error,
-        message: "the listener {name} has the host {host}, to which no published port leads.",
+        message: "the listener {name} binds to {host}, which published ports cannot reach.",
         help: "Leave the host out of listeners.",
     }
 
@@ -57,8 +56,8 @@ declare_rules! {
         name: "deployment/name-of-container",
         code: NotChecked,
         severity: Note,
-        message: "not checked: whether the machine resolves {host}, which the published listener \
-            {name} advertises.",
+        message: "not checked: whether the Docker host resolves {host}, which the published \
+                  listener {name} advertises.",
         help: "Advertise localhost there, or declare the name with --outside-name.",
     }
 
@@ -66,8 +65,8 @@ declare_rules! {
         name: "deployment/published-to-nothing",
         code: NotChecked,
         severity: Note,
-        message: "not checked: whether clients reach the broker, since no listener has port \
-            {port}, or another published one.",
+        message: "not checked: whether clients reach the broker, since no listener uses port \
+                  {port} or any other published port.",
         help: "Publish the port of a listener.",
     }
 }

@@ -28,24 +28,26 @@ declare_rules! {
         name: "compose/dollar-in-secret",
         code: ValueAsTyped,
         severity: Note,
-        message: "{name} has a $, so Compose takes what follows for a variable, which is not set.",
-        help: "Set that variable. If the $ is a part of the secret, write $$.",
+        message: "{name} contains a $, so Compose reads the text after it as a variable, which \
+                  is not set.",
+        help: "Set that variable. If the $ is part of the secret, write $$.",
     }
 
     fn only_a_part() {
         name: "compose/only-a-part",
         code: NotChecked,
         severity: Note,
-        message: "not checked: it seems to be a part, to which another file or service adds keys.",
-        advice: "Pass all files of the project with -f, in the order that you give Compose.",
+        message: "not checked: the service looks incomplete, as if another file or service adds \
+                  settings to it.",
+        advice: "Pass all files of the project with -f, in the same order as for Compose.",
     }
 
     fn no_image() {
         name: "compose/no-image",
         code: NotChecked,
         severity: Note,
-        message: "not checked: it has no image.",
-        help: "Check what `docker compose config` makes of all files.",
+        message: "not checked: the service has no image.",
+        help: "Check the output of `docker compose config` for all files of the project.",
     }
 
     fn image_needs(variable: &str) {

@@ -37,16 +37,15 @@ declare_rules! {
         name: "compose/override-file",
         code: NotChecked,
         severity: Note,
-        message: "not checked: an override file is only a part.",
-        help: "Check the file that it changes.",
+        message: "not checked: an override file is incomplete on its own.",
+        help: "Check its base file.",
     }
 
     fn no_node_in_file() {
         name: "compose/no-node",
         code: NotChecked,
         severity: Note,
-        message: "not checked: the file has no service that runs a node with a known image of \
-            Kafka.",
+        message: "not checked: the file has no service that runs a node with a known Kafka image.",
         advice: "Pass the compose file that defines the Kafka service.",
     }
 }

@@ -38,8 +38,9 @@ declare_rules! {
         name: "compose/key-unknown",
         code: NotChecked,
         severity: Note,
-        message: "not checked: Compose 5.5 refuses the key {key}, which a newer one may know.",
-        help: "Begin a key of your own with x-.",
+        message: "not checked: Compose 5.5 refuses the key {key}, but a newer version may accept \
+                  it.",
+        help: "Prefix custom keys with x-.",
     }
 
     fn key_missing(subject: &str, key: Words) {
@@ -71,7 +72,7 @@ declare_rules! {
         name: "compose/service-name-malformed",
         code: ComposeFile,
         severity: Error,
-        message: "Compose refuses this name of a service.",
+        message: "Compose refuses this service name.",
         help: "Use only letters, digits and ._-.",
     }
 
@@ -80,7 +81,7 @@ declare_rules! {
         code: ComposeFile,
         severity: Error,
         message: "Compose refuses this item.",
-        help: "Write NAME=VALUE, and quote an item with `: `.",
+        help: "Write NAME=VALUE, and quote an item that contains `: `.",
     }
 }
 
@@ -275,7 +276,7 @@ fn kind(value: &Yaml) -> Words {
     Words(match value.text() {
         Some("true" | "false") if value.is_typed => "a boolean",
         Some(_) if value.is_typed => "a number",
-        Some(_) => "a text",
+        Some(_) => "a string",
         None if value.is_map() => "a map",
         None if value.is_list() => "a list",
         None => "an empty value",
@@ -288,15 +289,15 @@ fn wrong_type(value: &Yaml, shape: Shape, subject: &str) -> Problem {
         Shape::List(_) if subject == "environment" => {
             "Write each variable as `- NAME=VALUE` or as `NAME: VALUE`"
         }
-        Shape::List(_) => "Write a list, each of whose lines begins with a dash and a blank",
+        Shape::List(_) => "Write a list, with a dash and a space before each item",
         Shape::Named(_) | Shape::Fields(_) => {
             "Write a map, whose lines are KEY: VALUE without a dash"
         }
         _ if value.is_map() && subject == "an item of environment" => {
             return item_is_map();
         }
-        _ if value.is_map() => "Write a text, and quote one that has a blank behind a colon",
-        _ if value.is_list() => "Write one text, and quote one that begins with [",
+        _ if value.is_map() => "Write a string, and quote it if it has a space after a colon",
+        _ if value.is_list() => "Write a single string, and quote it if it begins with [",
         _ => "Quote it",
     };
     type_wrong(kind(value), subject, Words(advice))

@@ -29,7 +29,7 @@ declare_rules! {
         name: "compose/blank-in-name",
         code: ComposeFile,
         severity: Error,
-        message: "Compose refuses a blank before the =.",
+        message: "Compose refuses a space before the =.",
         advice: "Write NAME=VALUE without a space in or after the name.",
     }
 }

@@ -32,8 +32,8 @@ declare_rules! {
         name: "compose/too-many-files",
         code: ComposeFile,
         severity: Error,
-        message: "the compose file names more than {most} files.",
-        help: "Split it.",
+        message: "the compose file refers to more than {most} files.",
+        help: "Split the compose file.",
     }
 
     pub(crate) fn unreadable(path: &str, why: Detail<'_>) {
@@ -50,7 +50,7 @@ declare_rules! {
         code: NotChecked,
         severity: Note,
         message: "not checked: Compose also reads {path}, which cannot be read: {why}.",
-        help: "With --sandbox, name its directory.",
+        help: "With --sandbox, pass the file's directory.",
     }
 }
 

@@ -12,7 +12,7 @@ declare_rules! {
         name: "compose/too-deep",
         code: ComposeFile,
         severity: Error,
-        message: "{what} is nested more than {most} levels deep, or names itself.",
+        message: "{what} is nested more than {most} levels deep, or refers to itself.",
         advice: "Remove the circular reference, or reduce the nesting.",
     }
 
@@ -20,17 +20,17 @@ declare_rules! {
         name: "compose/too-large",
         code: ComposeFile,
         severity: Error,
-        message: "with their aliases and variables, the files of this cluster have more than \
-            {mebibytes} MiB.",
-        help: "Give fewer files, or split this one.",
+        message: "with aliases and variables expanded, the files of this cluster have more than \
+                  {mebibytes} MiB.",
+        help: "Pass fewer files, or split this one.",
     }
 
     pub(crate) fn replicas_not_known() {
         name: "deployment/replicas-not-known",
         code: NotChecked,
         severity: Note,
-        message: "not checked: the further nodes, since the number of replicas is not known.",
-        help: "Give a number.",
+        message: "not checked: the other replicas, since the number of replicas is not known.",
+        help: "Set the replica count to a number.",
     }
 }
 

@@ -91,7 +91,7 @@ pub(crate) fn recognize<'a>(
             return Program::NotFollowed("Bitnami's start script without its entrypoint");
         }
         _ if START_SCRIPTS.contains(&path) && arguments.is_empty() => Program::StartScript,
-        _ if path == BITNAMIS_ENTRYPOINT => Program::NotFollowed("a program"),
+        _ if path == BITNAMIS_ENTRYPOINT => Program::NotFollowed("an external program"),
         _ => return other(in_path.unwrap_or(path), reference),
     };
     match reference.map(|reference| reference.traits().has_program(path)) {
@@ -121,7 +121,7 @@ fn behind_bitnamis_entrypoint(arguments: &[Text]) -> Program<'static> {
         [script] if names_script && START_SCRIPTS.contains(&script.text.as_str()) => {
             Program::StartScript
         }
-        _ if names_script => Program::NotFollowed("a step behind Bitnami's entrypoint"),
+        _ if names_script => Program::NotFollowed("a step after Bitnami's entrypoint"),
         _ => Program::Entrypoint {
             sets_variables: true,
         },

@@ -21,7 +21,7 @@ declare_rules! {
         name: "compose/not-yaml",
         code: ComposeFile,
         severity: Error,
-        message: "this is not YAML: {why}.",
+        message: "invalid YAML: {why}.",
         advice: "Correct the indentation or the quoting in or above this line.",
     }
 
@@ -37,7 +37,7 @@ declare_rules! {
         name: "compose/value-missing",
         code: ComposeFile,
         severity: Error,
-        message: "this is not YAML: a value is missing.",
+        message: "invalid YAML: a value is missing.",
         advice: "Add the value, or remove the incomplete entry.",
     }
 
@@ -53,7 +53,7 @@ declare_rules! {
         name: "compose/key-not-text",
         code: ComposeFile,
         severity: Error,
-        message: "a key has to be a text, not a list or a map.",
+        message: "a key must be a string, not a list or a map.",
         advice: "Quote the key. If the file is a template, check the rendered file.",
     }
 
@@ -69,7 +69,7 @@ declare_rules! {
         name: "compose/merge-not-map",
         code: ComposeFile,
         severity: Error,
-        message: "<< takes only maps.",
+        message: "the merge key << accepts only maps.",
         help: "Write <<: *ANCHOR or <<: [*ONE, *OTHER].",
     }
 
@@ -77,7 +77,8 @@ declare_rules! {
         name: "compose/often-not-yaml",
         code: NotChecked,
         severity: Note,
-        message: "not checked: too many lines, such as this one, are YAML only for Go's library.",
+        message: "not checked: too many lines, such as this one, use syntax that only Go's YAML \
+                  parser accepts.",
         advice: "Run: docker compose config | krabka-format check -",
     }
 

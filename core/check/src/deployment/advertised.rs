@@ -16,8 +16,8 @@ declare_rules! {
         name: "deployment/host-maybe-outside",
         code: HostUnlikely,
         severity: Note,
-        message: "{key} has the host {host}, which is no name of a service. That works only if it \
-            is a name of the machine that publishes the port.",
+        message: "{key} has the host {host}, which is not a service name. That works only if it \
+                  resolves to the machine that publishes the port.",
         advice: "Use the service's name, or declare the host with --outside-name.",
     }
 
@@ -35,15 +35,15 @@ declare_rules! {
         severity: Error,
         message: "the listener {name} advertises port {advertised} of its own container, but \
             listens on port {bound}.",
-        help: "Give both the same port.",
+        help: "Use the same port in listeners and advertised.listeners.",
     }
 
     pub(crate) fn not_advertised(name: &str) {
         name: "deployment/not-advertised",
         code: ListenerMismatch,
         severity: Error,
-        message: "the listener {name} is not advertised, so its clients get no address of the \
-            broker.",
+        message: "the listener {name} is not advertised, so its clients get no address for the \
+                  broker.",
         help: "Add it to advertised.listeners.",
     }
 }

@@ -21,7 +21,7 @@ declare_rules! {
         name: "compose/command-replaces-script",
         code: NotChecked,
         severity: Note,
-        message: "not checked: its command replaces the start script.",
+        message: "not checked: the command replaces the start script.",
         advice: "Use the image's own command, or check the server.properties that your command \
                  starts.",
     }
@@ -30,8 +30,8 @@ declare_rules! {
         name: "deployment/command-not-followed",
         code: NotChecked,
         severity: Note,
-        message: "not checked: its command replaces the start script, and has {what}, which is \
-            not followed.",
+        message: "not checked: the command replaces the start script and uses {what}, which \
+                  check cannot analyse.",
         advice: "Check the server.properties that the command generates.",
     }
 
@@ -39,8 +39,8 @@ declare_rules! {
         name: "deployment/command-before-script",
         code: NotChecked,
         severity: Note,
-        message: "not checked: its command has {what}, which is not followed and may set more \
-            keys.",
+        message: "not checked: the command uses {what}, which check cannot analyse and which may \
+                  change settings.",
         advice: "Move the step out of the command, or verify that it changes no Kafka setting.",
     }
 
@@ -48,8 +48,8 @@ declare_rules! {
         name: "deployment/needs-earlier-format",
         code: NotChecked,
         severity: Note,
-        message: "not checked: what formats the log directory. Without meta.properties, the \
-            command exits here.",
+        message: "not checked: how the log directory gets formatted. Without meta.properties, \
+                  the command exits here.",
         help: "Verify that an init container or another service formats the volume first.",
     }
 
@@ -57,7 +57,7 @@ declare_rules! {
         name: "deployment/command-ends",
         code: CommandFails,
         severity: Error,
-        message: "its command ends here, before it starts the node.",
+        message: "the command exits here, before it starts the node.",
         help: "Correct the exit, exec or && in this line, or the command that fails under set -e.",
     }
 }
@@ -152,7 +152,7 @@ pub(super) fn launch(
         starts_only_once = formats && matches!(later.stop, Stop::Exited(_));
         if !starts_only_once && started_with(&later.stop) != Some(texts) {
             first.place = later.place;
-            first.stop = Stop::NotFollowed("another course at a later start");
+            first.stop = Stop::NotFollowed("different steps after a restart");
         }
     }
     let (start, variables) = match first.stop {

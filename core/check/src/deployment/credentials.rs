@@ -13,7 +13,7 @@ declare_rules! {
         name: "formatter/credentials-not-mounted",
         code: FormatMismatch,
         severity: Error,
-        message: "nothing is mounted at the path of --add-scram-file, so the format ends.",
+        message: "nothing is mounted at the path of --add-scram-file, so formatting fails.",
         help: "Mount the file in this container.",
     }
 
@@ -21,16 +21,17 @@ declare_rules! {
         name: "formatter/credentials-not-among-keys",
         code: FormatMismatch,
         severity: Error,
-        message: "the mounted object has no key with the name in --add-scram-file, so the format \
-            ends.",
-        help: "Give both the same name.",
+        message: "the mounted object has no key with the file name in --add-scram-file, so \
+                  formatting fails.",
+        help: "Make the file name match the key.",
     }
 
     fn credentials_not_known() {
         name: "formatter/credentials-not-known",
         code: NotChecked,
         severity: Note,
-        message: "not checked: the file of --add-scram-file, which is not among these files.",
+        message: "not checked: the file passed to --add-scram-file, which is not among these \
+                  files.",
         advice: "Pass the Secret or the mounted file too, or accept the note.",
     }
 
@@ -38,7 +39,7 @@ declare_rules! {
         name: "formatter/credentials-refused",
         code: FormatMismatch,
         severity: Error,
-        message: "the format refuses the file of --add-scram-file: {cause}",
+        message: "krabka-format refuses the file passed to --add-scram-file: {cause}",
         advice: "Correct the named line of the credentials file.",
     }
 }

@@ -24,8 +24,9 @@ declare_rules! {
         name: "deployment/chart-ignores",
         code: NotChecked,
         severity: Note,
-        message: "not checked: {name}, which sets no key beside the file of Bitnami's chart.",
-        help: "Put the key into that file.",
+        message: "not checked: {name}, which sets no key because Bitnami's chart supplies a \
+                  configuration file.",
+        help: "Set the key in that file.",
     }
 }
 
@@ -78,11 +79,12 @@ impl ConfigDraft {
                 .voters_file
                 .is_some_and(|path| text("KAFKA_INITIAL_CONTROLLERS_FILE") == Some(path));
         let needed = if is_dynamic != dialect.is_since("4.0") {
-            "the image of its own version, since the images format differently from 4.0 on"
+            "an image that matches the chart's version, since the images format differently from \
+             4.0 on"
         } else if is_dynamic == config.quorum.is_static() {
-            "the kind of quorum that its version formats"
+            "the quorum mode that this chart version formats"
         } else if is_dynamic && is_controller != formats_as_voter {
-            "the chart's variables for the roles and the first voters"
+            "the chart's variables for the roles and the initial controllers"
         } else if is_controller && !self.first_voters.iter().all(is_listed) {
             "controllers whose ids are their ordinals"
         } else {

@@ -11,7 +11,7 @@ declare_rules! {
         name: "container/field-not-judged",
         code: NotChecked,
         severity: Note,
-        message: "not checked: what the field {name} does to the node.",
+        message: "not checked: the effect of the field {name} on the node.",
         advice: "No rule covers this field. Verify that the node starts with it, then accept the \
                  note.",
     }

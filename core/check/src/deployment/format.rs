@@ -35,7 +35,7 @@ declare_rules! {
         name: "formatter/format-needs",
         code: NotChecked,
         severity: Note,
-        message: "not checked: the format, which needs {variable}.",
+        message: "not checked: the format command, which needs {variable}.",
         advice: "Supply the named variable or object to the check.",
     }
 
@@ -43,8 +43,8 @@ declare_rules! {
         name: "formatter/other-command",
         code: NotChecked,
         severity: Note,
-        message: "not checked: this run of krabka-format, which is neither the only format nor \
-            doctor.",
+        message: "not checked: this krabka-format command, which is neither the node's only \
+                  format command nor doctor.",
         advice: "Use one format command for each node, or review this command and accept the note.",
     }
 
@@ -52,48 +52,48 @@ declare_rules! {
         name: "formatter/user-not-known",
         code: NotChecked,
         severity: Note,
-        message: "not checked: whether the node runs as the user of the format.",
-        help: "Give both the same number.",
+        message: "not checked: whether the node and the format command run as the same user.",
+        help: "Set the same numeric user id on both containers.",
     }
 
     fn owner_not_known() {
         name: "formatter/owner-not-known",
         code: NotChecked,
         severity: Note,
-        message: "not checked: whether the node may use the files of the format, whose user is \
-            another one.",
-        help: "Run both as one user.",
+        message: "not checked: whether the node can use the formatted files, which belong to a \
+                  different user.",
+        help: "Run both containers as the same user.",
     }
 
     fn format_not_writing() {
         name: "formatter/format-not-writing",
         code: NotChecked,
         severity: Note,
-        message: "not checked: whether the format may write to its log directories.",
-        help: "Mount them without read-only.",
+        message: "not checked: whether the format command can write to its log directories.",
+        help: "Mount them read-write.",
     }
 
     fn program_missing() {
         name: "formatter/program-missing",
         code: FormatMismatch,
         severity: Error,
-        message: "the image of krabka-format has neither this program nor a shell.",
-        help: "Give only its arguments.",
+        message: "the krabka-format image has neither this program nor a shell.",
+        help: "Keep the image's entrypoint, and pass only arguments.",
     }
 
     pub(crate) fn runtime_unknown() {
         name: "formatter/runtime-unknown",
         code: NotChecked,
         severity: Note,
-        message: "not checked: whether the runtime runs this image, and returns its exit code.",
-        help: "Name crun or wasmtime as the runtime, or take the image krabka-format.",
+        message: "not checked: whether the runtime can run this image and return its exit code.",
+        help: "Use crun or wasmtime as the runtime, or use the krabka-format image.",
     }
 
     fn writes_nothing() {
         name: "formatter/writes-nothing",
         code: FormatMismatch,
         severity: Error,
-        message: "with --dry-run, the format writes nothing, and the node does not start.",
+        message: "with --dry-run, the format command writes nothing, so the node does not start.",
         help: "Remove the flag.",
     }
 
@@ -101,8 +101,8 @@ declare_rules! {
         name: "formatter/second-run-refused",
         code: FormatMismatch,
         severity: Error,
-        message: "the format runs before each start, and refuses a directory that it has \
-            formatted, so the node starts only once.",
+        message: "the format command runs before each start and refuses a formatted directory, \
+                  so the node starts only once.",
         help: "Add --ignore-formatted.",
     }
 
@@ -110,9 +110,9 @@ declare_rules! {
         name: "formatter/files-of-other-user",
         code: FormatMismatch,
         severity: Error,
-        message: "the format runs as user {formatter}, so the node, as user {node}, cannot use \
-            its files.",
-        help: "Run both as user {node}.",
+        message: "the format command runs as user {formatter}, so the node, as user {node}, \
+                  cannot use the formatted files.",
+        help: "Run both containers as user {node}.",
     }
 
     fn layout_of_krabka() {
@@ -127,8 +127,8 @@ declare_rules! {
         name: "formatter/seed-for-krabka",
         code: FormatMismatch,
         severity: Error,
-        message: "the init container formats for krabka, so Apache Kafka starts without its \
-            release, features and users.",
+        message: "the init container formats for krabka, so Apache Kafka starts without the \
+                  requested metadata.version, features and users.",
         help: "Add --kafka-version.",
     }
 
@@ -136,9 +136,9 @@ declare_rules! {
         name: "formatter/release-too-late",
         code: FormatMismatch,
         severity: Error,
-        message: "the init container writes metadata.version {version}, on which the image's \
-            Kafka {release} stops.",
-        help: "Give --release-version {release}.",
+        message: "the init container writes metadata.version {version}, which the image's Kafka \
+                  {release} does not support.",
+        help: "Pass --kafka-version {release}, and do not request a newer metadata.version.",
     }
 
     fn other_node_id(formatted: i32, id: i32) {
@@ -146,7 +146,7 @@ declare_rules! {
         code: FormatMismatch,
         severity: Error,
         message: "the init container formats for node {formatted}, but the node has the id {id}.",
-        help: "Derive both from one variable.",
+        help: "Derive both ids from the same variable.",
     }
 
     pub(super) fn other_cluster_id(formatted: &str, id: &str) {
@@ -155,7 +155,7 @@ declare_rules! {
         severity: Error,
         message: "the init container formats for the cluster {formatted}, but the node starts \
             with {id}.",
-        help: "Give both the same id.",
+        help: "Use the same cluster id in both containers.",
     }
 
     fn directory_not_formatted(path: &str) {
@@ -163,7 +163,7 @@ declare_rules! {
         code: FormatMismatch,
         severity: Error,
         message: "the init container does not format the node's log directory {path}.",
-        help: "Give it that directory, on a volume that both containers mount.",
+        help: "Pass that directory to --log-dir, on a volume that both containers mount.",
     }
 
     fn other_metadata_directory(path: &str) {
@@ -172,24 +172,24 @@ declare_rules! {
         severity: Error,
         message: "the node has its metadata log in {path}, but the init container writes it \
             elsewhere.",
-        help: "Give that directory as --metadata-log-dir.",
+        help: "Pass that directory to --metadata-log-dir.",
     }
 
     fn no_first_voters() {
         name: "formatter/no-first-voters",
         code: FormatMismatch,
         severity: Error,
-        message: "the controller has no controller.quorum.voters, and the init container names no \
-            first voters, so no leader is elected.",
-        help: "Give --initial-controllers.",
+        message: "the controller has no controller.quorum.voters, and the init container sets no \
+                  initial controllers, so no leader is elected.",
+        help: "Pass --initial-controllers.",
     }
 
     fn voter_is_broker(id: i32) {
         name: "formatter/voter-is-broker",
         code: FormatMismatch,
         severity: Error,
-        message: "the init container makes node {id} a voter, but it is no controller.",
-        help: "Give it --no-initial-controllers.",
+        message: "the init container makes node {id} a voter, but the node is not a controller.",
+        help: "Format this node with --no-initial-controllers.",
     }
 
     fn other_listener_name(formatted: &str, name: &str) {
@@ -198,7 +198,7 @@ declare_rules! {
         severity: Error,
         message: "the init container records the listener {formatted} for the voters, but the \
             node has {name}.",
-        help: "Give --controller-listener-name {name}.",
+        help: "Pass --controller-listener-name {name}.",
     }
 }
 

@@ -53,7 +53,7 @@ declare_rules! {
         name: "compose/release-unknown",
         code: NotChecked,
         severity: Note,
-        message: "not checked: the release of its image is {relation}.",
+        message: "not checked: the image's Kafka version is {relation}.",
         advice: "For a newer image, upgrade krabka-format. For an older one, test it by starting a \
                  node.",
     }
@@ -70,7 +70,7 @@ declare_rules! {
         name: "compose/needs-zookeeper",
         code: NotChecked,
         severity: Note,
-        message: "not checked: it needs ZooKeeper, which Kafka has only before 4.0.",
+        message: "not checked: this node needs ZooKeeper, which Kafka supports only before 4.0.",
         advice: "Only KRaft nodes are checked. Leave the file out with --exclude, or accept the note.",
     }
 
@@ -86,17 +86,18 @@ declare_rules! {
         name: "container/zookeeper-removed",
         code: StartScript,
         severity: Error,
-        message: "the image's start script ends: the image has Kafka 4, which has no mode for \
-            ZooKeeper.",
-        help: "Name the tag with which the cluster has run, or configure KRaft for a new one.",
+        message: "the image's start script fails: the image has Kafka 4, which has no ZooKeeper \
+                  mode.",
+        help: "Pin the image tag that the cluster has run with, or configure KRaft for a new \
+               cluster.",
     }
 
     fn file_not_given() {
         name: "deployment/file-not-given",
         code: NotChecked,
         severity: Note,
-        message: "not checked: the server.properties that its command starts is not among the \
-            files.",
+        message: "not checked: the server.properties that the command passes to Kafka is not \
+                  among these files.",
         advice: "Mount the file from the repository or from a ConfigMap, or check it separately.",
     }
 
@@ -104,8 +105,8 @@ declare_rules! {
         name: "deployment/nothing-formats",
         code: NotChecked,
         severity: Note,
-        message: "not checked: what formats the log directories, since kafka-server-start does \
-            not.",
+        message: "not checked: how the log directories get formatted, since kafka-server-start \
+                  does not format them.",
         advice: "Run kafka-storage format --ignore-formatted before kafka-server-start.",
     }
 
@@ -113,8 +114,8 @@ declare_rules! {
         name: "kubernetes/service-variable",
         code: ServiceVariable,
         severity: Error,
-        message: "Kubernetes gives the pod {name} for this Service, and the image's start script \
-            ends on it.",
+        message: "Kubernetes sets {name} in the pod for this Service, which makes the image's \
+                  start script fail.",
         help: "Set enableServiceLinks: false in the pod.",
     }
 }
@@ -408,7 +409,8 @@ impl Instance {
             .reference
             .is_some_and(|image| image.release == Release::Newer);
         if !review.dialect.is_known && !is_newer {
-            let what = "the release of an image without a version (give --kafka-version)";
+            let what = "the Kafka version of an image without a version tag (pass \
+                        --kafka-version)";
             review.not_checked.insert(what.into());
         }
     }
@@ -510,7 +512,7 @@ impl Instance {
         let mut keys = match (&launch.start, image) {
             (StartMethod::Script, Some(image)) => self.translate(image, dialect, files)?,
             (StartMethod::Server(server), _) => {
-                let problem = command_not_followed(Words("an argument of the server"));
+                let problem = command_not_followed(Words("a server argument"));
                 let gap = ConfigFinding::new(&server.place, problem);
                 let (path, overrides) =
                     server.arguments.split_first().ok_or_else(|| gap.clone())?;

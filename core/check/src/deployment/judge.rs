@@ -44,9 +44,10 @@ declare_rules! {
         name: "deployment/cluster-id-generated",
         code: ClusterIdMissing,
         severity: Error,
-        message: "it has no cluster id, so the image generates one that the other nodes refuse.",
-        help: "Give all nodes the same KAFKA_KRAFT_CLUSTER_ID. If a node has run, take the id in \
-            its meta.properties.",
+        message: "the node has no cluster id, so the image generates one that the other nodes \
+                  refuse.",
+        help: "Give all nodes the same KAFKA_KRAFT_CLUSTER_ID. If a node has run, use the id in \
+               its meta.properties.",
     }
 }
 
@@ -184,7 +185,7 @@ fn compare(
         .flat_map(Member::controllers)
         .any(is_declared)
     {
-        cluster.leave_out("what the outside names lead to");
+        cluster.leave_out("the hosts declared with --outside-name");
     }
     let is_direct = members.iter().map(|one| reach.is_reached_directly(one));
     let is_direct: Vec<bool> = is_direct.collect();
@@ -202,7 +203,7 @@ pub(crate) fn finish(cluster: Cluster) -> Checked {
     if codes.any(|code| code == Code::NotChecked) {
         checked
             .not_checked
-            .push("the gaps listed in the notes".into());
+            .push("the items listed in the notes".into());
     }
     checked
 }

@@ -22,7 +22,7 @@ declare_rules! {
         name: "formatter/krabka-flag",
         code: NotChecked,
         severity: Note,
-        message: "not checked: what {name} does to krabka.",
+        message: "not checked: the effect of {name} on krabka.",
         advice: "Compare the option with krabka's documentation, then accept the note.",
     }
 
@@ -38,7 +38,7 @@ declare_rules! {
         name: "formatter/krabka-word",
         code: NotChecked,
         severity: Note,
-        message: "not checked: the command of krabka, which has more than flags.",
+        message: "not checked: the krabka command, which has arguments other than flags.",
         advice: "Pass only flags to krabka, or verify the command by starting the broker.",
     }
 
@@ -46,7 +46,7 @@ declare_rules! {
         name: "formatter/krabka-doubt",
         code: NotChecked,
         severity: Note,
-        message: "not checked: whether this broker of krabka is reached, since {cause}.",
+        message: "not checked: whether this krabka broker is reachable, since {cause}.",
         advice: "Compare the broker's advertised address with its listener and its service.",
     }
 
@@ -55,7 +55,7 @@ declare_rules! {
         code: FormatMismatch,
         severity: Error,
         message: "the init container formats for Apache Kafka, but the node is krabka.",
-        help: "Remove --kafka-layout and --kafka-version.",
+        help: "Remove --kafka-version and, if present, --kafka-layout.",
     }
 }
 
@@ -228,12 +228,12 @@ fn doubts(format: &Format, flags: &Flags) -> Vec<Words> {
     if let Some(own) = voters.get(&format.request().node_id().get()) {
         doubt(
             has_role("controller") == Some(false),
-            "a first voter lacks the role controller",
+            "it is an initial controller without the controller role",
         );
         if let Some(address) = flags.controller_address() {
             doubt(
                 address.port != own.port,
-                "its controller has another port than its first voter",
+                "its controller port differs from the voter port that it is formatted with",
             );
             let is_hidden = is_loopback(&address.host) && !is_loopback(&own.host);
             doubt(
@@ -263,7 +263,7 @@ fn doubts(format: &Format, flags: &Flags) -> Vec<Words> {
         (Some("") | None, _) | (_, Quorum::Static | Quorum::NoInitialControllers) => {}
         (Some(list), _) => doubt(
             !list.split(',').all(is_voter),
-            "a bootstrap server is no first voter",
+            "a bootstrap server is not an initial controller",
         ),
     }
     doubts

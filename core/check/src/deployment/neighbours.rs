@@ -14,7 +14,7 @@ declare_rules! {
         name: "container/port-of-neighbour",
         code: PortTaken,
         severity: Error,
-        message: "{other} listens on port {port} too, and both have the addresses of one machine.",
+        message: "{other} listens on port {port} too, and both nodes share a network namespace.",
         help: "Give each node its own ports.",
     }
 }

@@ -27,7 +27,7 @@ declare_rules! {
         name: "deployment/format-flag-misspelt",
         code: FormatMismatch,
         severity: Error,
-        message: "kafka-storage format ends on a flag that it does not know.",
+        message: "kafka-storage format fails on an unknown flag.",
         help: "Write {meant}.",
         advice: "Correct the flag's spelling, as the finding suggests.",
     }
@@ -36,8 +36,8 @@ declare_rules! {
         name: "deployment/formats-only-once",
         code: AlreadyFormatted,
         severity: Error,
-        message: "at the second start, this format refuses the formatted volume, and the command \
-            ends before the node.",
+        message: "at the second start, this format command refuses the formatted volume, and the \
+                  script exits before it starts the node.",
         help: "Add --ignore-formatted.",
     }
 
@@ -45,16 +45,16 @@ declare_rules! {
         name: "deployment/format-without-voters",
         code: FormatMismatch,
         severity: Error,
-        message: "the controller has no controller.quorum.voters, and this format names no first \
-            voters.",
-        help: "Give --standalone or --initial-controllers.",
+        message: "the controller has no controller.quorum.voters, and this format command sets \
+                  no initial controllers.",
+        help: "Pass --standalone or --initial-controllers.",
     }
 
     fn format_not_judged(what: Words) {
         name: "deployment/format-not-judged",
         code: NotChecked,
         severity: Note,
-        message: "not checked: this kafka-storage, which has {what}.",
+        message: "not checked: this kafka-storage command, which has {what}.",
         advice: "Write the arguments of kafka-storage literally, or test the command on an empty \
                  directory.",
     }
@@ -63,8 +63,8 @@ declare_rules! {
         name: "deployment/tests-other-directory",
         code: NotChecked,
         severity: Note,
-        message: "not checked: a later start, since its command looks for meta.properties outside \
-            the log directories.",
+        message: "not checked: restarts, since the command looks for meta.properties outside the \
+                  log directories.",
         advice: "Test for meta.properties in a log directory, or format with --ignore-formatted.",
     }
 
@@ -72,17 +72,17 @@ declare_rules! {
         name: "deployment/creates-in-log-directory",
         code: NotChecked,
         severity: Note,
-        message: "not checked: the folder that its command creates in a log directory, on which a \
-            broker may stop.",
-        advice: "Create the folder outside the log directories.",
+        message: "not checked: the subdirectory that the command creates in a log directory, \
+                  which may keep a broker from starting.",
+        advice: "Create the directory outside the log directories.",
     }
 
     pub(super) fn founding_unguarded() {
         name: "formatter/founding-unguarded",
         code: FoundingUnguarded,
         severity: Note,
-        message: "the format names first voters at each start, so lost volumes start a new, empty \
-            cluster.",
+        message: "the format command sets initial controllers at each start, so nodes that lose \
+                  their volumes bootstrap a new, empty cluster.",
         help: "Add --found-until and --replaced-nodes.",
     }
 
@@ -90,8 +90,8 @@ declare_rules! {
         name: "formatter/credentials-on-broker",
         code: StrictRefusal,
         severity: Error,
-        message: "the format has --strict, and refuses credentials on a node that is not a \
-            controller, where they have no effect.",
+        message: "the format command uses --strict, and refuses credentials on a node that is \
+                  not a controller, where they have no effect.",
         help: "Remove --add-scram-file from this node.",
     }
 }
@@ -220,14 +220,14 @@ impl Preparation {
             let (command, arguments) = call
                 .arguments
                 .split_first()
-                .ok_or_else(|| gap("no command"))?;
+                .ok_or_else(|| gap("no subcommand"))?;
             let mut flags = Flags::of(arguments);
             if let Some(meant) = flags.misspelt().filter(|_| *command.text == "format") {
                 return Err(ConfigFinding::new(&call.place, format_flag_misspelt(meant)));
             }
             let reads_variables = flags.switch(&["--from-environment"]);
             if reads_variables && !of_kafka(&call.variables).eq(of_kafka(variables)) {
-                return Err(gap("other variables than the node"));
+                return Err(gap("different variables from the node"));
             }
             let path = flags.value(if reads_variables {
                 &["--output"]
@@ -250,12 +250,13 @@ impl Preparation {
                 {
                     let format = Format::of(&mut flags, &call.place, reads_variables);
                     preparation.format = Some(format.map_err(gap)?);
-                    of_environment = reads_variables.then(|| gap("other keys than the node"));
+                    of_environment =
+                        reads_variables.then(|| gap("different settings from the node"));
                 }
-                _ => return Err(gap("another command or file than the node needs")),
+                _ => return Err(gap("a different subcommand or file than the node needs")),
             }
             if !flags.0.is_empty() {
-                return Err(gap("a further flag"));
+                return Err(gap("an extra flag"));
             }
         }
         match of_environment {
@@ -317,7 +318,7 @@ impl Preparation {
             };
             if matches!(&launch.start, StartMethod::Server(server) if server.arguments.iter().skip(1).any(is_of_format))
             {
-                problems.push(format_not_judged(Words("other keys than the node")));
+                problems.push(format_not_judged(Words("different settings from the node")));
             }
         }
         let place = self.format.as_ref().map_or(place, |format| &format.place);
@@ -331,7 +332,7 @@ impl Preparation {
 impl Format {
     /// Fails with the subject of a gap.
     fn of(flags: &mut Flags, place: &Place, reads_variables: bool) -> Result<Self, &'static str> {
-        const UNKNOWN_ID: &str = "a cluster id that the files do not give";
+        const UNKNOWN_ID: &str = "a cluster id that these files do not define";
         flags.switch(&["--ignore-formatted", "-g"]);
         let cluster_id = match flags.value(&["--cluster-id", "-t"]) {
             Some(id) => {
@@ -347,7 +348,7 @@ impl Format {
                 .known()
                 .and_then(|list| FirstVoters::parse(list, place));
             Some(VotersFlag::Listed(
-                voters.ok_or("first voters that cannot be read")?,
+                voters.ok_or("initial controllers that cannot be parsed")?,
             ))
         } else if flags.switch(&["--standalone", "-s"]) {
             Some(VotersFlag::Standalone)
@@ -370,7 +371,7 @@ impl Format {
                     let code = Code::of_format_note(name);
                     options
                         .ignored
-                        .push(code.ok_or("an --ignore that names no warning")?);
+                        .push(code.ok_or("an --ignore value that is not a warning code")?);
                 }
             }
         }
@@ -397,6 +398,11 @@ impl Format {
                 is_controller && first.voters.contains_key(&config.node_id.get())
             }
         };
-        (!fits).then(|| format_not_judged(Words("a flag about the quorum that may not fit")))
+        (!fits).then(|| {
+            format_not_judged(Words(
+                "a quorum flag that may not match the \
+                                                 configuration",
+            ))
+        })
     }
 }

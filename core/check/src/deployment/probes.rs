@@ -19,7 +19,7 @@ declare_rules! {
         name: "deployment/probed-host-unknown",
         code: ProbeFails,
         severity: Error,
-        message: "asks the host {host}, which is no name of a service",
+        message: "connects to the host {host}, which is not a service name",
         meaning: "a health check connects to a host that is not the name of a service.",
         advice: "Probe localhost or the service's own name.",
     }
@@ -28,7 +28,7 @@ declare_rules! {
         name: "deployment/probed-port-closed",
         code: ProbeFails,
         severity: Error,
-        message: "asks port {port}, which no listener has",
+        message: "connects to port {port}, which no listener uses",
         meaning: "a health check connects to a port that no listener has.",
         advice: "Probe one of the ports in listeners.",
     }
@@ -37,7 +37,7 @@ declare_rules! {
         name: "deployment/probed-other-interface",
         code: ProbeFails,
         severity: Error,
-        message: "asks another address than {host}, on which the listener {name} listens",
+        message: "connects to an address other than {host}, which the listener {name} binds to",
         meaning: "a health check connects to an address that the listener is not bound to.",
         advice: "Probe the listener's host, or bind the listener to all interfaces.",
     }
@@ -46,7 +46,7 @@ declare_rules! {
         name: "deployment/probed-with-http",
         code: ProbeFails,
         severity: Error,
-        message: "speaks HTTP to the listener {name}",
+        message: "sends HTTP to the listener {name}",
         meaning: "a health check sends HTTP to a Kafka listener.",
         advice: "Use a TCP probe or one of Kafka's command-line tools.",
     }
@@ -55,7 +55,7 @@ declare_rules! {
         name: "deployment/probed-controller",
         code: ProbeFails,
         severity: Error,
-        message: "asks the controller listener {name} for what only a broker answers",
+        message: "sends a broker request to the controller listener {name}",
         meaning: "a health check sends a broker request to a controller listener.",
         advice: "Probe a broker listener, or only open a TCP connection.",
     }
@@ -64,8 +64,8 @@ declare_rules! {
         name: "deployment/probed-for-outside",
         code: ProbeFails,
         severity: Error,
-        message: "asks the listener {name}, whose advertised port {port} is closed inside the \
-            container",
+        message: "connects to the listener {name}, whose advertised port {port} is closed inside \
+                  the container",
         meaning: "a health check uses a listener whose advertised port is closed inside the container.",
         advice: "Probe a listener whose advertised address works inside the container.",
     }

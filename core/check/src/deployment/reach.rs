@@ -22,50 +22,50 @@ declare_rules! {
         name: "deployment/host-not-given",
         code: NotChecked,
         severity: Note,
-        message: "not checked: the host {host} in {key}, which nothing in these files gives.",
-        help: "Correct it, or declare it with --outside-name.",
+        message: "not checked: the host {host} in {key}, which these files do not define.",
+        help: "Correct the host, or declare it with --outside-name.",
     }
 
     fn host_of_no_node(key: &str, host: &str) {
         name: "deployment/host-of-no-node",
         code: NotChecked,
         severity: Note,
-        message: "not checked: the host {host} in {key}, whose container is no node of this \
-            cluster.",
-        help: "Correct it, or declare a proxy with --outside-name.",
+        message: "not checked: the host {host} in {key}, whose container is not a node of this \
+                  cluster.",
+        help: "Correct the host, or declare a proxy with --outside-name.",
     }
 
     fn controller_not_given(host: &str) {
         name: "deployment/controller-not-given",
         code: NotChecked,
         severity: Note,
-        message: "not checked: the controllers, of which these files have none.",
-        help: "Give their files too, or --outside-name {host}.",
+        message: "not checked: the controllers, since these files define none.",
+        help: "Pass their files too, or --outside-name {host}.",
     }
 
     fn voter_among_containers(key: &str, host: &str) {
         name: "deployment/voter-among-containers",
         code: NotChecked,
         severity: Note,
-        message: "not checked: the host {host} in {key}, which stands for one voter, but leads to \
-            several containers.",
-        help: "Give a name of that voter alone, such as POD.SERVICE.",
+        message: "not checked: the host {host} in {key}, which stands for one voter, but \
+                  resolves to several containers.",
+        help: "Use a name that resolves only to that voter, such as POD.SERVICE.",
     }
 
     fn listener_host_not_given(name: &str, host: &str) {
         name: "deployment/listener-host-not-given",
         code: NotChecked,
         severity: Note,
-        message: "not checked: whether the node can open the listener {name}, whose host {host} \
-            nothing in these files gives to this container.",
-        help: "Leave the host out.",
+        message: "not checked: whether the node can bind the listener {name}, since these files \
+                  do not assign the host {host} to this container.",
+        help: "Leave the host out of listeners.",
     }
 
     fn host_unknown(key: &str, host: &str, meant: &str) {
         name: "deployment/host-unknown",
         code: HostUnknown,
         severity: Error,
-        message: "{key} has the host {host}, which is no name of a service.",
+        message: "{key} has the host {host}, which is not a service name.",
         help: "Write {meant}.",
         advice: "Use the name of the node's service as the host.",
     }
@@ -74,17 +74,17 @@ declare_rules! {
         name: "deployment/host-of-other",
         code: HostUnknown,
         severity: Error,
-        message: "{key} has the host {host} for {meant}, but that is a name of {other}.",
-        help: "Give a name of {meant}.",
+        message: "{key} has the host {host} for {meant}, but that host resolves to {other}.",
+        help: "Use a host that resolves to {meant}.",
     }
 
     fn listener_host_foreign(name: &str, host: &str) {
         name: "deployment/listener-host-foreign",
         code: HostUnknown,
         severity: Error,
-        message: "the listener {name} has the host {host}, which is no name of this container, so \
-            the node cannot open it.",
-        help: "Leave the host out.",
+        message: "the listener {name} has the host {host}, which is not a name of this \
+                  container, so the node cannot bind to it.",
+        help: "Leave the host out of listeners.",
     }
 
     pub(super) fn listener_on_loopback(name: &str, host: &str) {
@@ -93,16 +93,16 @@ declare_rules! {
         severity: Error,
         message: "the listener {name} has the host {host}, so nothing can connect to it by the \
             container's name.",
-        help: "Leave the host out.",
+        help: "Leave the host out of listeners.",
     }
 
     fn no_common_network(key: &str, host: &str) {
         name: "deployment/no-common-network",
         code: NoCommonNetwork,
         severity: Error,
-        message: "{key} has the host {host}, but the nodes have no common network with this name \
-            in it.",
-        help: "Put them into one network.",
+        message: "{key} has the host {host}, but the nodes share no network in which this name \
+                  resolves.",
+        help: "Attach the nodes to the same network.",
     }
 
     fn first_port_differs(listed: u16, name: &str, port: i32) {
@@ -111,14 +111,14 @@ declare_rules! {
         severity: StrictNote,
         message: "the init container records port {listed} for this voter, but its listener \
             {name} has port {port}.",
-        help: "Give both the same port.",
+        help: "Use the same port in the format command and in listeners.",
     }
 
     fn all_first_ports_differ(first: &Problem) {
         name: "deployment/all-first-ports-differ",
         code: ListenerMismatch,
         severity: Error,
-        message: "no voter reaches another one: {first}",
+        message: "the voters cannot reach each other: {first}",
         advice: "Use the port of each controller's listener in --initial-controllers.",
     }
 }

@@ -14,8 +14,8 @@ declare_rules! {
         name: "kubernetes/reference-too-early",
         code: ManifestFile,
         severity: Error,
-        message: "{variable} keeps $({name}) as it is, since Kubernetes replaces only earlier \
-            variables.",
+        message: "$({name}) in {variable} is not expanded, since Kubernetes expands only earlier \
+                  variables.",
         help: "Define {name} earlier in env.",
     }
 
@@ -23,8 +23,8 @@ declare_rules! {
         name: "kubernetes/reference-not-replaced",
         code: NotChecked,
         severity: Note,
-        message: "not checked: {variable} keeps $({name}) as it is, since no earlier variable has \
-            that name.",
+        message: "not checked: $({name}) in {variable} is not expanded, since no earlier \
+                  variable has that name.",
         advice: "Define the referenced variable earlier in env.",
     }
 }

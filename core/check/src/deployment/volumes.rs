@@ -15,18 +15,18 @@ declare_rules! {
         name: "deployment/directory-shared",
         code: DirectoryShared,
         severity: Error,
-        message: "{path} is the same directory on a volume as a log directory of {other}, so only \
-            one of the nodes starts.",
-        help: "Give each node a volume of its own.",
+        message: "{path} is also a log directory of {other} on a shared volume, so only one of \
+                  the nodes starts.",
+        help: "Give each node its own volume.",
     }
 
     fn replicas_share_directory(path: &str) {
         name: "deployment/replicas-share-directory",
         code: DirectoryShared,
         severity: Error,
-        message: "{path} is the same directory on a volume for all its replicas, so only one of \
-            them starts.",
-        help: "Give each node a volume of its own.",
+        message: "all replicas share the directory {path} on one volume, so only one of them \
+                  starts.",
+        help: "Give each node its own volume.",
     }
 }
 

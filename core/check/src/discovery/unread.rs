@@ -14,7 +14,7 @@ declare_rules! {
         name: "deployment/chart",
         code: NotChecked,
         severity: Note,
-        message: "not checked: this is a chart.",
+        message: "not checked: this is a Helm chart.",
         help: "Run: helm template CHART | krabka-format check -",
     }
 
@@ -23,7 +23,8 @@ declare_rules! {
         code: NotChecked,
         severity: Note,
         message: "not checked: this is a script.",
-        help: "Check the server.properties that it writes, or its container as a compose file.",
+        help: "Check the server.properties that it writes, or describe its container in a \
+               compose file and check that.",
     }
 
     fn other_yaml() {
@@ -31,7 +32,7 @@ declare_rules! {
         code: NotChecked,
         severity: Note,
         message: "not checked: this is neither a compose file nor a manifest.",
-        help: "For the values of a chart, run: helm template CHART -f FILE | krabka-format check -",
+        help: "For a Helm values file, run: helm template CHART -f FILE | krabka-format check -",
     }
 
     fn too_large() {
@@ -46,8 +47,8 @@ declare_rules! {
         name: "inputs/log",
         code: NotChecked,
         severity: Note,
-        message: "not checked: this is the log of a node.",
-        help: "krabka-format doctor reads it.",
+        message: "not checked: this is a server log.",
+        help: "Pass it to krabka-format doctor.",
     }
 }
 

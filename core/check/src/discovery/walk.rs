@@ -29,9 +29,9 @@ declare_rules! {
         name: "inputs/nothing-found",
         code: NotChecked,
         severity: Note,
-        message: "not checked: no file here describes a node of Kafka, apart from those that \
-            .gitignore or --exclude leaves out.",
-        advice: "Check the path and the --exclude patterns. Name a file directly if .gitignore \
+        message: "not checked: no file here describes a Kafka node. Files that match .gitignore \
+                  or --exclude were skipped.",
+        advice: "Check the path and the --exclude patterns. Pass a file directly if .gitignore \
                  excludes it.",
     }
 
@@ -39,16 +39,16 @@ declare_rules! {
         name: "inputs/link-not-followed",
         code: NotChecked,
         severity: Note,
-        message: "not checked: this symbolic link is broken, or leads out of the searched directory.",
-        help: "Name its target, or leave it out with --exclude.",
+        message: "not checked: this symlink is broken, or points outside the searched directory.",
+        help: "Pass its target, or skip it with --exclude.",
     }
 
     fn too_deep(most: usize) {
         name: "inputs/too-deep",
         code: NotChecked,
         severity: Note,
-        message: "not checked: the directory lies more than {most} levels deep.",
-        help: "Name it, or exclude it.",
+        message: "not checked: the directory is more than {most} levels deep.",
+        help: "Pass it directly, or skip it with --exclude.",
     }
 }
 

@@ -16,8 +16,8 @@ declare_rules! {
         name: "images/service-hides-defaults",
         code: StartScript,
         severity: Error,
-        message: "the image's start script ends: it drops its default configuration because of \
-            {name}, which Kubernetes sets for a Service.",
+        message: "the image's start script fails: it drops its default configuration because of \
+                  {name}, which Kubernetes sets for a Service.",
         help: "Set enableServiceLinks: false in the pod.",
     }
 }

@@ -15,17 +15,17 @@ declare_rules! {
         name: "images/controller-advertises",
         code: StartScript,
         severity: Error,
-        message: "the image's start script ends: KAFKA_ADVERTISED_LISTENERS is not supported on a \
-            KRaft controller.",
-        help: "Remove it.",
+        message: "the image's start script fails: KAFKA_ADVERTISED_LISTENERS is not supported on \
+                  a KRaft controller.",
+        help: "Remove the variable.",
     }
 
     fn dynamic_quorum() {
         name: "images/dynamic-quorum",
         code: StartScript,
         severity: Error,
-        message: "the image's start script ends: it cannot format a controller of a dynamic \
-            quorum.",
+        message: "the image's start script fails: it cannot format a controller of a dynamic \
+                  quorum.",
         help: "Set KAFKA_CONTROLLER_QUORUM_VOTERS, or replace the image's command.",
     }
 }

@@ -17,7 +17,7 @@ declare_rules! {
         name: "images/deprecated",
         code: StartScript,
         severity: Error,
-        message: "the image's start script ends: {name} is deprecated.",
+        message: "the image's start script fails: {name} is deprecated.",
         help: "Use KAFKA_ADVERTISED_LISTENERS.",
     }
 
@@ -25,7 +25,7 @@ declare_rules! {
         name: "images/proxy-port",
         code: StartScript,
         severity: Error,
-        message: "the image's start script ends: KAFKA_REST_PORT is deprecated.",
+        message: "the image's start script fails: KAFKA_REST_PORT is deprecated.",
         help: "Use KAFKA_REST_LISTENERS.",
     }
 
@@ -33,8 +33,8 @@ declare_rules! {
         name: "images/listeners-without-names",
         code: StartScript,
         severity: Error,
-        message: "the image's start script ends: without KAFKA_LISTENERS, it derives listeners \
-            that lack their names, which Kafka refuses.",
+        message: "the image's start script fails: without KAFKA_LISTENERS, it derives listeners \
+                  without names, which Kafka refuses.",
         help: "Set KAFKA_LISTENERS.",
     }
 }

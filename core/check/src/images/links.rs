@@ -11,8 +11,8 @@ declare_rules! {
         name: "images/address-of-service",
         code: StartScript,
         severity: Error,
-        message: "the image's start script ends: it misreads {name}, which Kubernetes sets to the \
-            address of a Service.",
+        message: "the image's start script fails: it misreads {name}, which Kubernetes sets to \
+                  the address of a Service.",
         help: "Set enableServiceLinks: false in the pod.",
     }
 }

@@ -16,8 +16,8 @@ declare_rules! {
         name: "images/prefix-not-read",
         code: StartScript,
         severity: Error,
-        message: "the image's start script ends: this image does not read KAFKA_CFG_*, which are \
-            Bitnami's names.",
+        message: "the image's start script fails: this image does not read KAFKA_CFG_*, which \
+                  are Bitnami's names.",
         help: "Rename {name} to {meant}, and the others likewise. A node that has run must keep \
             its ids and its log directories.",
     }
@@ -26,7 +26,7 @@ declare_rules! {
         name: "images/needed-not-read",
         code: StartScript,
         severity: Error,
-        message: "the image's start script ends: this image does not read {name}.",
+        message: "the image's start script fails: this image does not read {name}.",
         help: "Rename it to {meant}.",
     }
 
@@ -43,8 +43,8 @@ declare_rules! {
         code: VariableNotRead,
         severity: Note,
         message: "this image does not read {name}.",
-        help: "Remove it. Rename it to {meant} only for a node that has never run: one that has \
-            run {harm}.",
+        help: "Remove the variable. Rename it to {meant} only for a node that has never run: a \
+               node that has run {harm}.",
     }
 }
 

@@ -24,7 +24,7 @@ declare_rules! {
         name: "images/needs",
         code: StartScript,
         severity: Error,
-        message: "the image's start script ends: it needs {name}{reason}.",
+        message: "the image's start script fails: it needs {name}{reason}.",
         advice: "Set the named variable in the container's environment.",
     }
 
@@ -32,7 +32,7 @@ declare_rules! {
         name: "images/some-builds-need",
         code: StartScriptVaries,
         severity: Note,
-        message: "the start script of this image may end without {name}.",
+        message: "the image's start script may fail without {name}.",
         help: "Set the variable.",
     }
 
@@ -58,8 +58,8 @@ declare_rules! {
         name: "images/several-lines",
         code: ValueAsTyped,
         severity: Note,
-        message: "{name} has several lines, and Kafka takes each for a key.",
-        help: "Join them, or end each with \\.",
+        message: "{name} has several lines, and Kafka reads each line as a separate key.",
+        help: "Join the lines, or end each with \\.",
     }
 
     fn trailing_backslash(name: &str) {
@@ -74,7 +74,7 @@ declare_rules! {
         name: "images/beyond-ascii",
         code: ValueAsTyped,
         severity: Note,
-        message: "{name} has characters beyond ASCII, which Kafka reads as ISO-8859-1.",
+        message: "{name} has non-ASCII characters, which Kafka reads as ISO-8859-1.",
         help: "Write \\uXXXX.",
     }
 }

@@ -34,7 +34,7 @@ declare_rules! {
         name: "kubernetes/mount-repeated",
         code: ManifestFile,
         severity: Error,
-        message: "Kubernetes refuses a second mount at one mountPath.",
+        message: "Kubernetes refuses two mounts with the same mountPath.",
         help: "Keep only one.",
     }
 }

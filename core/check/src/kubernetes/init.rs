@@ -23,40 +23,42 @@ declare_rules! {
         name: "formatter/root-refused",
         code: NotChecked,
         severity: Note,
-        message: "not checked: a format as root under runAsNonRoot, which kubelet does not start.",
-        help: "Run it as the user of the node.",
+        message: "not checked: a format container that runs as root under runAsNonRoot, which \
+                  the kubelet does not start.",
+        help: "Run it as the node's user.",
     }
 
     fn no_volume_group() {
         name: "formatter/no-volume-group",
         code: NotChecked,
         severity: Note,
-        message: "not checked: whether the format may write to a new volume.",
-        help: "Give the pod an fsGroup.",
+        message: "not checked: whether the format command can write to a new volume.",
+        help: "Set fsGroup in the pod's securityContext.",
     }
 
     fn exit_codes_lost() {
         name: "formatter/exit-codes-lost",
         code: FormatMismatch,
         severity: Error,
-        message: "in crun, this image ends each refusal with 0, so the node starts on another \
-            node's disk.",
-        help: "Take the image krabka-format-init.",
+        message: "in crun, this image exits with 0 even if it refuses a disk, so the node starts \
+                  on another node's disk.",
+        help: "Use the krabka-format-init image.",
     }
 
     fn runwasi_in_crun() {
         name: "formatter/runwasi-in-crun",
         code: FormatMismatch,
         severity: Error,
-        message: "the image for runwasi does not start in crun.",
-        help: "Take the image krabka-format-init.",
+        message: "the runwasi image does not start in crun.",
+        help: "Use the krabka-format-init image.",
     }
 
     fn variant_missing() {
         name: "formatter/variant-missing",
         code: NotChecked,
         severity: Note,
-        message: "not checked: whether crun runs this image in WasmEdge, and the node in Linux.",
+        message: "not checked: whether crun runs this image in WasmEdge, and the node as a Linux \
+                  container.",
         help: "Annotate the pod with module.wasm.image/variant: compat-smart.",
     }
 
@@ -65,7 +67,7 @@ declare_rules! {
         code: NotChecked,
         severity: Note,
         message: "not checked: whether the voters find each other before their pods are ready.",
-        help: "Give the Service {name} publishNotReadyAddresses: true.",
+        help: "Set publishNotReadyAddresses: true on the Service {name}.",
     }
 }
 

@@ -17,7 +17,7 @@ declare_rules! {
         name: "kubernetes/kustomization",
         code: NotChecked,
         severity: Note,
-        message: "not checked: what {key} of this kustomization changes.",
+        message: "not checked: the effect of {key} in this kustomization.",
         help: "Run: kubectl kustomize DIR | krabka-format check -",
     }
 }

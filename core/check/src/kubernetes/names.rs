@@ -21,17 +21,17 @@ declare_rules! {
         name: "kubernetes/name-not-given",
         code: NotChecked,
         severity: Note,
-        message: "not checked: the host {host} in {key}, which no Service in these files gives. A \
-            pod of a StatefulSet is POD.SERVICE, where SERVICE is its serviceName.",
-        help: "Declare another host with --outside-name.",
+        message: "not checked: the host {host} in {key}, which no Service in these files \
+                  provides. A StatefulSet pod has the DNS name POD.SERVICE, where SERVICE is the \
+                  serviceName.",
+        help: "Declare an external host with --outside-name.",
     }
 
     pub(super) fn no_cluster_dns(host: &str) {
         name: "kubernetes/no-cluster-dns",
         code: NotChecked,
         severity: Note,
-        message: "not checked: the host {host}, since this pod does not ask the DNS of the \
-            cluster.",
+        message: "not checked: the host {host}, since this pod does not use the cluster DNS.",
         help: "Set dnsPolicy: ClusterFirstWithHostNet.",
     }
 
@@ -39,8 +39,8 @@ declare_rules! {
         name: "kubernetes/name-of-no-pod",
         code: ServiceMismatch,
         severity: Error,
-        message: "{key} has the host {host}, which no Service in these files gives. That pod is \
-            {name}.",
+        message: "{key} has the host {host}, which no Service in these files provides. That \
+                  pod's DNS name is {name}.",
         advice: "Use the pod's name under its headless Service, as the finding shows it.",
     }
 
@@ -48,35 +48,35 @@ declare_rules! {
         name: "kubernetes/service-missing",
         code: NotChecked,
         severity: Note,
-        message: "not checked: the names of the pods under the Service {name}, which these files \
-            lack in the pods' namespace.",
-        help: "Add it, with clusterIP: None.",
+        message: "not checked: the pods' DNS names under the Service {name}, which these files \
+                  do not define in the pods' namespace.",
+        help: "Add the Service, with clusterIP: None.",
     }
 
     fn service_of_other_name(name: &str, other: &str) {
         name: "kubernetes/service-of-other-name",
         code: ServiceMismatch,
         severity: Error,
-        message: "the nodes have names under the Service {name}, but their headless Service is \
-            {other}.",
-        help: "Give both the same name.",
+        message: "the nodes' host names use the Service {name}, but their headless Service is \
+                  {other}.",
+        help: "Use the same Service name in both places.",
     }
 
     pub(super) fn no_selector(name: &str) {
         name: "kubernetes/no-selector",
         code: NotChecked,
         severity: Note,
-        message: "not checked: where the Service {name} leads, since it has no selector.",
-        help: "Give it the labels of the node.",
+        message: "not checked: the endpoints of the Service {name}, since it has no selector.",
+        help: "Add a selector that matches the pod's labels.",
     }
 
     fn selects_nothing(name: &str) {
         name: "kubernetes/selects-nothing",
         code: ServiceMismatch,
         severity: Error,
-        message: "the selector of the Service {name} does not fit the labels of the node that is \
-            named under it.",
-        help: "Give both the same labels.",
+        message: "the selector of the Service {name} does not match the labels of the node that \
+                  is addressed through it.",
+        help: "Make the selector match the pod's labels.",
     }
 }
 

@@ -19,7 +19,7 @@ declare_rules! {
         code: ProbeFails,
         severity: Error,
         message: "the probe {cause}, so Kubernetes {effect}.",
-        help: "Give it the address of a broker's listener.",
+        help: "Point the probe at a broker listener.",
     }
 
     fn probe_may_fail(cause: &Problem) {
@@ -27,15 +27,15 @@ declare_rules! {
         code: NotChecked,
         severity: Note,
         message: "not checked: whether the probe passes. It {cause}.",
-        help: "Give it the address of a broker's listener.",
+        help: "Point the probe at a broker listener.",
     }
 }
 
 /// The probes, and what follows if one never passes.
 const PROBES: [(&str, Words); 3] = [
-    ("startupProbe", Words("restarts the node again and again")),
-    ("livenessProbe", Words("restarts the node again and again")),
-    ("readinessProbe", Words("never takes the pod for ready")),
+    ("startupProbe", Words("keeps restarting the node")),
+    ("livenessProbe", Words("keeps restarting the node")),
+    ("readinessProbe", Words("never marks the pod as ready")),
 ];
 
 pub(super) fn judge(member: &Member, pod: Pod<'_>, names: &Names<'_>) -> Vec<ConfigFinding> {

@@ -20,7 +20,7 @@ declare_rules! {
         name: "kubernetes/other-api-version",
         code: ManifestFile,
         severity: Error,
-        message: "Kubernetes has this kind in no such apiVersion.",
+        message: "Kubernetes does not serve this kind in this apiVersion.",
         help: "Write {expected}.",
         advice: "Use the apiVersion that the finding names.",
     }
@@ -30,7 +30,7 @@ declare_rules! {
         code: ManifestFile,
         severity: Error,
         message: "Kubernetes refuses a workload without selector.matchLabels.",
-        help: "Give it the labels of the template.",
+        help: "Set selector.matchLabels to the labels of the pod template.",
     }
 
     fn selector_misses_template(label: &str) {
@@ -39,7 +39,7 @@ declare_rules! {
         severity: Error,
         message: "Kubernetes refuses this selector, since the template lacks the label {label} \
             with this value.",
-        help: "Give both the same labels.",
+        help: "Make the selector match the template's labels.",
     }
 
     fn policy_unknown() {
@@ -55,31 +55,32 @@ declare_rules! {
         code: ManifestFile,
         severity: Error,
         message: "Kubernetes refuses the port name {name}.",
-        help: "Use at most {most} small letters, digits and hyphens.",
+        help: "Use at most {most} lowercase letters, digits and hyphens.",
     }
 
     fn port_repeated() {
         name: "kubernetes/port-repeated",
         code: ManifestFile,
         severity: Error,
-        message: "Kubernetes refuses this port, since an earlier one has its name or its number.",
-        help: "Change one.",
+        message: "Kubernetes refuses this port, since an earlier port has the same name or \
+                  number.",
+        help: "Change one of the two ports.",
     }
 
     fn port_name_missing() {
         name: "kubernetes/port-name-missing",
         code: ManifestFile,
         severity: Error,
-        message: "Kubernetes refuses a port without a name in a Service with several.",
-        help: "Name each.",
+        message: "Kubernetes refuses an unnamed port in a Service with several ports.",
+        help: "Give each port a name.",
     }
 
     fn ports_missing() {
         name: "kubernetes/ports-missing",
         code: ManifestFile,
         severity: Error,
-        message: "Kubernetes refuses a Service with an address and no ports.",
-        help: "Add them, or clusterIP: None.",
+        message: "Kubernetes refuses a Service with a cluster IP and no ports.",
+        help: "Add ports, or set clusterIP: None.",
     }
 
     fn headless_with_node_ports() {
@@ -87,7 +88,7 @@ declare_rules! {
         code: ManifestFile,
         severity: Error,
         message: "Kubernetes refuses clusterIP: None for a NodePort or a LoadBalancer.",
-        help: "Write two Services.",
+        help: "Define a separate headless Service.",
     }
 
     fn none_misspelt() {
@@ -102,7 +103,7 @@ declare_rules! {
         name: "kubernetes/node-port-without-type",
         code: ManifestFile,
         severity: Error,
-        message: "Kubernetes refuses a nodePort in a Service of the type ClusterIP.",
+        message: "Kubernetes refuses a nodePort in a ClusterIP Service.",
         help: "Set type: NodePort.",
     }
 
@@ -110,8 +111,8 @@ declare_rules! {
         name: "kubernetes/node-port-unusual",
         code: NotChecked,
         severity: Note,
-        message: "not checked: whether the cluster allows the nodePort {port}. By default, they \
-            are 30000 to 32767.",
+        message: "not checked: whether the cluster allows the nodePort {port}. The default range \
+                  is 30000 to 32767.",
         advice: "Choose a port in that range, unless the API server has another \
                  --service-node-port-range.",
     }

@@ -14,15 +14,15 @@ declare_rules! {
         name: "kubernetes/quantity-malformed",
         code: ManifestFile,
         severity: Error,
-        message: "Kubernetes refuses this amount of {name}.",
-        help: "Write as in 500m, 512Mi or 2Gi.",
+        message: "Kubernetes refuses this {name} quantity.",
+        help: "Write a quantity such as 500m, 512Mi or 2Gi.",
     }
 
     fn request_above_limit(name: &str) {
         name: "kubernetes/request-above-limit",
         code: ManifestFile,
         severity: Error,
-        message: "Kubernetes refuses a request of {name} above its limit.",
+        message: "Kubernetes refuses a request for {name} above its limit.",
         help: "Lower the request.",
     }
 }

@@ -37,17 +37,18 @@ declare_rules! {
         name: "formatter/node-after-format-unknown",
         code: NotChecked,
         severity: Note,
-        message: "not checked: the node that starts after the format, since its image is not \
-            known.",
-        advice: "Verify that the node uses the same node id and log directories as the format.",
+        message: "not checked: the node that starts after the format command, since its image is \
+                  not known.",
+        advice: "Verify that the node uses the same node id and log directories as the format \
+                 command.",
     }
 
     fn beside_the_node() {
         name: "formatter/beside-the-node",
         code: NotChecked,
         severity: Note,
-        message: "not checked: a format that runs beside the node, which then does not wait for \
-            it.",
+        message: "not checked: a format command that runs as a sidecar, so the node does not \
+                  wait for it.",
         help: "Make it an init container.",
     }
 
@@ -63,8 +64,8 @@ declare_rules! {
         name: "kubernetes/no-node",
         code: NotChecked,
         severity: Note,
-        message: "not checked: the manifests have no StatefulSet, Deployment or Pod with a node \
-            of Kafka.",
+        message: "not checked: the manifests have no StatefulSet, Deployment or Pod that runs a \
+                  Kafka node.",
         advice: "Pass the manifest of the Kafka workload too.",
     }
 
@@ -72,7 +73,7 @@ declare_rules! {
         name: "kubernetes/of-operator",
         code: NotChecked,
         severity: Note,
-        message: "not checked: an operator makes the nodes of the {kind} {name}.",
+        message: "not checked: an operator creates the nodes of the {kind} {name}.",
         advice: "Validate the resource with the operator's tools, and accept the note.",
     }
 
@@ -96,8 +97,8 @@ declare_rules! {
         name: "kubernetes/kind-unknown",
         code: NotChecked,
         severity: Note,
-        message: "not checked: the nodes of {name}, whose kind {kind} is not known. The known \
-            ones are StatefulSet, Deployment, ReplicaSet, DaemonSet and Pod.",
+        message: "not checked: the nodes of {name}, whose kind {kind} is not supported. The \
+                  supported kinds are StatefulSet, Deployment, ReplicaSet, DaemonSet and Pod.",
         advice: "Check the resulting pods: kubectl get pods,services,configmaps -o yaml | \
                  krabka-format check -",
     }

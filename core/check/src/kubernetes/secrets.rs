@@ -88,6 +88,6 @@ pub(super) fn hide(checked: &mut Checked, with_decoys: &Checked) {
     let (count, public) = (phrases.len(), BTreeSet::from_iter(public));
     phrases.retain(|phrase| public.contains(phrase));
     if phrases.len() < count {
-        phrases.push("what depends on a Secret".into());
+        phrases.push("values that depend on a Secret".into());
     }
 }

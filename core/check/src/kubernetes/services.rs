@@ -24,25 +24,24 @@ declare_rules! {
         name: "kubernetes/selects-no-given-pod",
         code: NotChecked,
         severity: Note,
-        message: "not checked: the Service {name}, whose selector fits no pod in these files.",
-        help: "Give it the labels of the node.",
+        message: "not checked: the Service {name}, whose selector matches no pod in these files.",
+        help: "Make the selector match the pod's labels.",
     }
 
     fn misses_advertiser(name: &str) {
         name: "kubernetes/misses-advertiser",
         code: ServiceMismatch,
         severity: Error,
-        message: "the broker advertises the Service {name}, whose selector does not fit the \
-            labels of its pod.",
-        help: "Give both the same labels.",
+        message: "the broker advertises the Service {name}, whose selector does not match the \
+                  labels of the broker's pod.",
+        help: "Make the selector match the pod's labels.",
     }
 
     fn broker_among_pods(host: &str) {
         name: "kubernetes/broker-among-pods",
         code: NotChecked,
         severity: Note,
-        message: "not checked: the host {host}, at which the other brokers fetch from this one, \
-            but which leads to several pods.",
+        message: "not checked: the inter-broker host {host}, which routes to several pods.",
         help: "Write POD.SERVICE.",
     }
 
@@ -50,24 +49,25 @@ declare_rules! {
         name: "kubernetes/advertised-port-not-given",
         code: ServiceMismatch,
         severity: Error,
-        message: "the broker advertises port {port} of the Service {name}, which lacks it.",
-        help: "Add it to its ports.",
+        message: "the broker advertises port {port} of the Service {name}, which does not expose \
+                  that port.",
+        help: "Add the port to the Service.",
     }
 
     fn advertised_leads_elsewhere(name: &str, target: i32, listener: &str, bound: i32) {
         name: "kubernetes/advertised-leads-elsewhere",
         code: ServiceMismatch,
         severity: Error,
-        message: "the advertised port of the Service {name} leads to port {target}, but the \
-            listener {listener} has port {bound}.",
-        help: "Change its targetPort.",
+        message: "the advertised port of the Service {name} targets port {target}, but the \
+                  listener {listener} has port {bound}.",
+        help: "Change the Service's targetPort.",
     }
 
     pub(super) fn port_name_unknown(name: &str) {
         name: "kubernetes/port-name-unknown",
         code: ServiceMismatch,
         severity: Error,
-        message: "asks for the port {name}, which is the name of no port of the pod",
+        message: "refers to the port name {name}, which the pod does not define",
         meaning: "a port is referred to by a name that the pod does not define.",
         advice: "Use the port's number, or add the name to the container's ports.",
     }
@@ -84,8 +84,8 @@ declare_rules! {
         name: "kubernetes/no-port-leads-to-node",
         code: NotChecked,
         severity: Note,
-        message: "not checked: the Service {name}, of whose ports none leads to a listener of the \
-            node.",
+        message: "not checked: the Service {name}, which has no port that targets a listener of \
+                  the node.",
         help: "Correct its targetPort.",
     }
 
@@ -94,8 +94,8 @@ declare_rules! {
         code: ServiceMismatch,
         severity: Error,
         message: "the listener {name} has the host {host}, which is the address of a Service, so \
-            the node cannot open it.",
-        help: "Leave the host out.",
+                  the node cannot bind to it.",
+        help: "Leave the host out of listeners.",
     }
 }
 

@@ -21,9 +21,9 @@ declare_rules! {
         name: "kubernetes/namespaces-differ",
         code: NotChecked,
         severity: Note,
-        message: "not checked: the controllers are named in the namespaces {first} and {second}, \
-            but their manifests name none.",
-        help: "Give all the same one, or set metadata.namespace.",
+        message: "not checked: the controllers' host names use the namespaces {first} and \
+                  {second}, but their manifests set no namespace.",
+        help: "Use the same namespace in all host names, or set metadata.namespace.",
     }
 
     fn server_may_be_missed(cause: &Problem) {
@@ -39,25 +39,25 @@ declare_rules! {
         name: "kubernetes/port-not-given",
         code: ServiceMismatch,
         severity: Error,
-        message: "the Service {name} lacks port {port} of the controller.",
-        help: "Add it to its ports.",
+        message: "the Service {name} does not expose the controller's port {port}.",
+        help: "Add the port to the Service.",
     }
 
     fn port_leads_elsewhere(name: &str, port: u16, target: i32) {
         name: "kubernetes/port-leads-elsewhere",
         code: ServiceMismatch,
         severity: Error,
-        message: "port {port} of the Service {name} leads to port {target}, which is no \
-            controller listener.",
-        help: "Change its targetPort.",
+        message: "port {port} of the Service {name} targets port {target}, which is not a \
+                  controller listener.",
+        help: "Change the Service's targetPort.",
     }
 
     fn name_needs_readiness(name: &str) {
         name: "kubernetes/name-needs-readiness",
         code: NameNeedsReadiness,
         severity: Error,
-        message: "the Service {name} leads to a controller only once its pod is ready, but the \
-            probe waits for a broker, which waits for the controller.",
+        message: "the Service {name} routes to a controller only once its pod is ready, but the \
+                  probe waits for a broker, which waits for the controller.",
         help: "Set publishNotReadyAddresses: true.",
     }
 
@@ -65,8 +65,8 @@ declare_rules! {
         name: "kubernetes/name-may-need-readiness",
         code: ServiceUnclear,
         severity: Note,
-        message: "the Service {name} leads to a controller only once its pod is ready, which may \
-            be too late for an election.",
+        message: "the Service {name} routes to a controller only once its pod is ready, which \
+                  may be too late for an election.",
         help: "Set publishNotReadyAddresses: true.",
     }
 

@@ -23,7 +23,7 @@ declare_rules! {
         name: "kubernetes/value-needs-quotes",
         code: ManifestFile,
         severity: Error,
-        message: "Kubernetes takes only text for {name}, and no number, boolean, list or map.",
+        message: "Kubernetes requires a string for {name}, not a number, boolean, list or map.",
         help: "Quote the value.",
     }
 
@@ -39,7 +39,7 @@ declare_rules! {
         name: "kubernetes/value-beside-source",
         code: ManifestFile,
         severity: Error,
-        message: "Kubernetes refuses both value and valueFrom for {name}.",
+        message: "Kubernetes refuses value together with valueFrom for {name}.",
         help: "Keep only one.",
     }
 
@@ -48,7 +48,7 @@ declare_rules! {
         code: ManifestFile,
         severity: Error,
         message: "Kubernetes refuses this fieldPath.",
-        help: "Write one such as metadata.name or status.podIP.",
+        help: "Use a supported field, such as metadata.name or status.podIP.",
     }
 
     fn not_base64(key: &str) {
@@ -64,7 +64,7 @@ declare_rules! {
         code: NotChecked,
         severity: Note,
         message: "not checked: the variables of the {kind} {name}.",
-        help: "Give exactly one file that has it.",
+        help: "Pass exactly one file that defines it.",
     }
 
     fn key_missing(kind: Words, name: &str, key: &str) {
@@ -81,7 +81,7 @@ declare_rules! {
         code: NotChecked,
         severity: Note,
         message: "not checked: the {kind} {name}, without which the pod does not start.",
-        help: "Give exactly one file that has it.",
+        help: "Pass exactly one file that defines it.",
     }
 }
 

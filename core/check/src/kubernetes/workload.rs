@@ -253,7 +253,7 @@ impl Pod<'_> {
             _ => self.name(),
         };
         if workload.is_on_host() {
-            name = Text::of_platform("the name of the pod's machine");
+            name = Text::of_platform("the name of the pod's Kubernetes node");
         }
         let mut full_name = name.clone();
         if let Some(subdomain) = workload.subdomain() {

@@ -19,7 +19,7 @@ declare_rules! {
         code: NotChecked,
         severity: Note,
         message: "not checked: a script or service may add keys to this file. Without them: {error}.",
-        help: "If the file is complete, name it on the command line.",
+        help: "If the file is complete, pass it directly on the command line.",
     }
 }
 

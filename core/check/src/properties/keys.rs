@@ -30,12 +30,12 @@ pub(crate) const INTER_BROKER_PROTOCOL: &str = "security.inter.broker.protocol";
 pub(crate) fn harm_of_a_change(key: &str) -> Option<&'static str> {
     match key {
         // The images have these two for the format.
-        "cluster.id" | "kraft.cluster.id" => Some("stops with another cluster id"),
-        NODE_ID | BROKER_ID => Some("stops with another node id"),
+        "cluster.id" | "kraft.cluster.id" => Some("fails to start with a different cluster id"),
+        NODE_ID | BROKER_ID => Some("fails to start with a different node id"),
         LOG_DIR | LOG_DIRS | METADATA_LOG_DIR => {
             Some("leaves its data behind in the old directory")
         }
-        VOTERS => Some("can lose its topics with other voters"),
+        VOTERS => Some("can lose its topics if the voters change"),
         _ => None,
     }
 }

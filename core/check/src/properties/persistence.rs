@@ -22,7 +22,7 @@ declare_rules! {
         name: "deployment/nothing-mounted",
         code: NoVolume,
         severity: Note,
-        message: "{path} is on no volume, so its data goes with the container.",
+        message: "{path} is not on a volume, so its data is lost with the container.",
         help: "For a new node, mount a volume at {data}.",
     }
 
@@ -30,7 +30,7 @@ declare_rules! {
         name: "deployment/no-volume",
         code: NoVolume,
         severity: Note,
-        message: "{path} is on no volume, so its data goes with the container.",
+        message: "{path} is not on a volume, so its data is lost with the container.",
         help: "For a new node, mount a volume at {data}, and set {setting}.",
     }
 
@@ -38,8 +38,8 @@ declare_rules! {
         name: "deployment/volume-unused",
         code: NoVolume,
         severity: StrictNote,
-        message: "the volume at {volume} stays empty: Kafka writes to {path}, whose data goes \
-            with the container.",
+        message: "the volume at {volume} stays empty: Kafka writes to {path}, whose data is lost \
+                  with the container.",
         help: "Set {setting}. If the node has data, stop it and copy {path} there first.",
     }
 
@@ -47,8 +47,8 @@ declare_rules! {
         name: "deployment/volume-elsewhere",
         code: NoVolume,
         severity: StrictNote,
-        message: "the volume at {volume} stays empty: Kafka writes to {path}, whose data goes \
-            with the container.",
+        message: "the volume at {volume} stays empty: Kafka writes to {path}, whose data is lost \
+                  with the container.",
         help: "Mount a new volume at {data}, and set {setting}. If the node has data, stop it and \
             copy {path} there first.",
     }
@@ -57,10 +57,10 @@ declare_rules! {
         name: "deployment/directory-unused",
         code: NoVolume,
         severity: StrictNote,
-        message: "the volume at {volume} stays empty: Kafka writes to {path}, whose data goes \
-            with the container.",
-        help: "Let the image's user write to the mounted directory, and set {setting}. If the \
-            node has data, stop it and copy {path} there first.",
+        message: "the volume at {volume} stays empty: Kafka writes to {path}, whose data is lost \
+                  with the container.",
+        help: "Make the mounted directory writable by the image's user, and set {setting}. If \
+               the node has data, stop it and copy {path} there first.",
     }
 
     fn volume_of_root(volume: &str, data: &str, setting: &str) {
@@ -76,7 +76,7 @@ declare_rules! {
         name: "deployment/owner-not-known",
         code: NotChecked,
         severity: Note,
-        message: "not checked: whether something gives that volume to the image's user.",
+        message: "not checked: whether anything makes the image's user the owner of that volume.",
         advice: "Verify that the image's user owns the volume before the node starts.",
     }
 
@@ -84,7 +84,7 @@ declare_rules! {
         name: "deployment/no-persistent-volume",
         code: NoVolume,
         severity: Note,
-        message: "{path} is on no persistent volume, so its data goes with the pod.",
+        message: "{path} is not on a persistent volume, so its data is lost with the pod.",
         help: "For a new node, mount {source} at {target} with a subPath. The pod needs an \
             fsGroup to write there.",
     }
@@ -93,8 +93,8 @@ declare_rules! {
         name: "deployment/persistent-volume-unused",
         code: NoVolume,
         severity: StrictNote,
-        message: "the volume at {volume} stays empty: Kafka writes to {path}, whose data goes \
-            with the pod.",
+        message: "the volume at {volume} stays empty: Kafka writes to {path}, whose data is lost \
+                  with the pod.",
         help: "For a new node, set {setting}. The pod needs an fsGroup to write there.",
     }
 
@@ -105,7 +105,7 @@ declare_rules! {
         code: VolumeHidden,
         severity: Error,
         message: "the image's VOLUME {inner} hides the volume at {volume}, so the data in {path} \
-            goes with the container.",
+                  is lost with the container.",
         help: "Mount a new volume at {inner}. If the node has data, stop it and copy the content \
             of {inner} there first.",
     }
@@ -115,17 +115,17 @@ declare_rules! {
         code: VolumeHidden,
         severity: Error,
         message: "the image's VOLUME {inner} hides the volume at {volume}, so the data in {path} \
-            goes with the container.",
+                  is lost with the container.",
         help: "Mount the volume at {inner}, with {below} at the end of its subPath. If the node \
-            has data, copy it out before the container ends.",
+               has data, copy it out before the container stops.",
     }
 
     fn unused_and_hidden(volume: &str, path: &str, data: &str, setting: &str) {
         name: "deployment/unused-and-hidden",
         code: VolumeHidden,
         severity: Error,
-        message: "Kafka writes to {path}, whose data goes with the container, and the image's \
-            VOLUME {data} hides that part of the volume at {volume}.",
+        message: "Kafka writes to {path}, whose data is lost with the container, and the image's \
+                  VOLUME {data} hides that part of the volume at {volume}.",
         help: "Mount a new volume at {data}, and set {setting}. If the node has data, stop it and \
             copy {path} there first.",
     }
@@ -134,19 +134,19 @@ declare_rules! {
         name: "deployment/image-volume-inside",
         code: VolumeHidden,
         severity: Error,
-        message: "the image's VOLUME {inner} is a folder in the log directory {path}, on which a \
-            broker stops.",
-        help: "Mount a new volume at {data}, and set {setting}. If the node has data, copy all \
-            but that folder there first.",
+        message: "the image's VOLUME {inner} is a subdirectory of the log directory {path}, \
+                  which keeps a broker from starting.",
+        help: "Mount a new volume at {data}, and set {setting}. If the node has data, first copy \
+               everything except that subdirectory there.",
     }
 
     fn temporary(key: &str, path: &str) {
         name: "node/temporary",
         code: TemporaryLogDirectory,
         severity: Note,
-        message: "{path} is in a directory that the system empties.",
-        help: "Set {key} to a path that lasts. If the node has data, stop it and move {path} \
-            there first.",
+        message: "{path} is in a temporary directory that the system empties.",
+        help: "Set {key} to a persistent path. If the node has data, stop it and move {path} \
+               there first.",
     }
 }
 
@@ -313,7 +313,7 @@ impl MountedContainer<'_> {
             let target = if is_below(path, DATA) { DATA } else { path };
             let in_pod = |source| no_persistent_volume(path, Words(source), target);
             return Some(match self.own.runner {
-                Runner::StatefulSet => in_pod("a volume of volumeClaimTemplates"),
+                Runner::StatefulSet => in_pod("a volume from volumeClaimTemplates"),
                 Runner::OtherWorkload => in_pod("a PersistentVolumeClaim"),
                 Runner::Compose if is_below(path, data) => nothing_mounted(path, data),
                 Runner::Compose => no_volume(path, data, &usual),

@@ -20,7 +20,7 @@ use super::surroundings::Surroundings;
 use super::{persistence, security, values};
 
 /// What the keys of a controller do not show.
-pub(crate) const FIRST_VOTERS: &str = "the voters with which a dynamic quorum is formatted";
+pub(crate) const FIRST_VOTERS: &str = "the initial controllers of a dynamic quorum";
 
 /// What the rules say about one node.
 #[derive(Debug)]
@@ -68,7 +68,7 @@ impl Review {
                 parts = Some(KnownParts::read(file, &mut findings));
             }
             None => {
-                findings.leave_out("keys from places that were not read");
+                findings.leave_out("settings from sources that were not read");
                 parts = Some(KnownParts::read(file, &mut findings));
             }
         }

@@ -47,7 +47,7 @@ declare_rules! {
         severity: Note,
         message: "the file begins with a byte order mark, so Kafka does not see a key in its \
             first line.",
-        help: "Save it without the mark.",
+        help: "Save the file without a byte order mark.",
     }
 
     fn missing(key: &str) {
@@ -111,7 +111,7 @@ declare_rules! {
         name: "reading/quotation-marks",
         code: ValueAsTyped,
         severity: Note,
-        message: "{key} has quotation marks, which Kafka takes for a part of the value.",
+        message: "{key} has quotation marks, which Kafka reads as part of the value.",
         advice: "Remove the quotation marks.",
     }
 
@@ -119,15 +119,15 @@ declare_rules! {
         name: "reading/trailing-comment",
         code: ValueAsTyped,
         severity: Note,
-        message: "{key} has a comment behind its value, which Kafka takes for a part of the value.",
-        advice: "Move the comment to a line of its own.",
+        message: "{key} has a trailing comment, which Kafka reads as part of the value.",
+        advice: "Move the comment to its own line.",
     }
 
     fn windows_path(key: &str) {
         name: "reading/windows-path",
         code: ValueAsTyped,
         severity: Note,
-        message: "{key} has a path of Windows, from which Kafka drops each \\.",
+        message: "{key} has a Windows path, from which Kafka drops each \\.",
         help: "Write / or \\\\.",
     }
 
@@ -135,7 +135,7 @@ declare_rules! {
         name: "reading/beyond-ascii",
         code: ValueAsTyped,
         severity: Note,
-        message: "{key} has bytes beyond ASCII, which Kafka reads as ISO-8859-1.",
+        message: "{key} has non-ASCII bytes, which Kafka reads as ISO-8859-1.",
         help: "Write \\uXXXX.",
     }
 

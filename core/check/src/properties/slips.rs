@@ -16,15 +16,15 @@ declare_rules! {
         name: "reading/key-repeated",
         code: RepeatedKey,
         severity: Note,
-        message: "{key} has another value in line {earlier}, which Kafka ignores.",
-        help: "Remove the line that is not meant.",
+        message: "{key} has a different value in line {earlier}, which Kafka ignores.",
+        help: "Remove the unwanted line.",
     }
 
     fn key_repeated_for_disks(key: &str, earlier: usize) {
         name: "reading/key-repeated-for-disks",
         code: RepeatedKey,
         severity: Note,
-        message: "{key} has another value in line {earlier}, which Kafka ignores.",
+        message: "{key} has a different value in line {earlier}, which Kafka ignores.",
         help: "Remove one of the lines. A node that has run must keep the value with which it has \
             run.",
     }
@@ -33,9 +33,8 @@ declare_rules! {
         name: "reading/conflict-markers",
         code: ConflictMarkers,
         severity: StrictNote,
-        message: "the file has the markers of a merge conflict, and Kafka reads the lines of both \
-            sides.",
-        help: "Finish the merge.",
+        message: "the file has merge conflict markers, and Kafka reads the lines of both sides.",
+        help: "Resolve the conflict.",
     }
 }
 

@@ -52,15 +52,15 @@ declare_rules! {
         code: ServerProperties,
         severity: Error,
         message: "metadata.log.dir is empty, so Kafka would write to the root directory.",
-        help: "Give it a path, or remove the line.",
+        help: "Set a path, or remove the line.",
     }
 
     fn path_with_secret(key: &str) {
         name: "node/path-with-secret",
         code: ServerProperties,
         severity: Error,
-        message: "{key} has a password or a key in its path, so it has probably taken in the next \
-            line.",
+        message: "{key} has a password or a key in its path, so the next line was probably \
+                  joined to it.",
         help: "Remove the \\ at its end, or begin the next item with a dash.",
     }
 
@@ -68,7 +68,8 @@ declare_rules! {
         name: "node/path-with-variable",
         code: ServerProperties,
         severity: Error,
-        message: "{key} has the path {path}, in which no provider has replaced the variable.",
+        message: "{key} has the path {path}, with a variable that no config provider has \
+                  expanded.",
         help: "Set the variable, and list its provider in config.providers.",
     }
 }

@@ -21,7 +21,8 @@ declare_rules! {
         name: "inputs/behind-ignored-fault",
         code: NotChecked,
         severity: Note,
-        message: "not checked: the ignored fault in this line keeps the other rules from a node.",
+        message: "not checked: the rest of a node, because the ignored error in this line stops \
+                  its check.",
         advice: "Fix the ignored error, so that the rest of the node can be checked.",
     }
 }
@@ -166,7 +167,7 @@ impl Finding {
 
     /// Takes all out of the message that it quotes, since some of it comes from a Secret.
     pub(crate) fn hide_values(&mut self) {
-        const WHY: &str = "Its values depend on a Secret, and are not shown.";
+        const WHY: &str = "The values depend on a Secret, and are not shown.";
         let Some(quoting) = self.quoting.take() else {
             self.message = WHY.into();
             return;

@@ -17,7 +17,7 @@ declare_rules! {
         name: "deployment/bash-refuses",
         code: CommandFails,
         severity: Error,
-        message: "bash ends with a syntax error in the command that begins here.",
+        message: "bash fails with a syntax error in the command that begins here.",
         help: "Close each quote, if and brace, and put a command on both sides of each &&.",
     }
 
@@ -25,8 +25,9 @@ declare_rules! {
         name: "deployment/sh-refuses",
         code: CommandFails,
         severity: Error,
-        message: "sh ends with a syntax error in the command that begins here. It is not bash in \
-            this image: run bash if the script needs that, and close each quote, if and brace.",
+        message: "sh fails with a syntax error in the command that begins here. In this image, \
+                  sh is not bash: run bash if the script needs it, and close each quote, if and \
+                  brace.",
         advice: "Test the script with sh -n, or run it with bash.",
     }
 }

@@ -53,8 +53,8 @@ pub(crate) enum Stop {
 /// Whether a command succeeds.
 pub(super) type Status = Result<bool, Stop>;
 
-pub(super) const SYNTAX: Stop = Stop::NotFollowed("a form of the shell");
-pub(super) const EXPANSION: Stop = Stop::NotFollowed("an expansion");
-pub(super) const PROGRAM: Stop = Stop::NotFollowed("a program");
-pub(super) const OWN_VARIABLE: Stop = Stop::NotFollowed("a variable of the shell itself");
+pub(super) const SYNTAX: Stop = Stop::NotFollowed("a shell construct");
+pub(super) const EXPANSION: Stop = Stop::NotFollowed("a shell expansion");
+pub(super) const PROGRAM: Stop = Stop::NotFollowed("an external program");
+pub(super) const OWN_VARIABLE: Stop = Stop::NotFollowed("a special shell variable");
 pub(super) const UNSET: Stop = Stop::NotFollowed("a variable without a value");

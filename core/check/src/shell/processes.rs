@@ -22,16 +22,16 @@ declare_rules! {
         name: "deployment/image-lacks",
         code: CommandFails,
         severity: Error,
-        message: "its command runs {program}, which this image lacks.",
-        help: "Give the path that the image has, or take another image.",
+        message: "the command runs {program}, which this image lacks.",
+        help: "Use the program's path in this image, or use another image.",
     }
 
     fn not_executable(script: &str) {
         name: "deployment/not-executable",
         code: CommandFails,
         severity: Error,
-        message: "its command runs {script}, which is mounted with mode 0644.",
-        help: "Give its volume defaultMode: 0755, or put bash before the path.",
+        message: "the command runs {script}, which is mounted with mode 0644.",
+        help: "Set defaultMode: 0755 on its volume, or put bash before the path.",
     }
 }
 
@@ -60,7 +60,7 @@ impl Interpreter<'_, '_> {
             return Ok(None);
         }
         let script = mounted::script(self.setting.mounts, path, &self.place, self.files);
-        let script = script.ok_or(Stop::NotFollowed("a script outside the files"))?;
+        let script = script.ok_or(Stop::NotFollowed("a script outside these files"))?;
         self.charge(script.text.len())?;
         self.trace.scripts.push(script.clone());
         Ok(Some(script))
@@ -131,7 +131,7 @@ impl Interpreter<'_, '_> {
         if names.any(|name| {
             (name.starts_with("KAFKA_") || name == "CLUSTER_ID") && self.may_be_given(name)
         }) {
-            return Err(Stop::NotFollowed("a variable without export"));
+            return Err(Stop::NotFollowed("an unexported variable"));
         }
         Ok(Call {
             arguments: arguments.into(),

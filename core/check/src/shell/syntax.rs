@@ -167,7 +167,7 @@ impl<'a> Parser<'a> {
             self.peek();
             runs_after = match self.rest.as_bytes() {
                 [b'&', b'&', ..] | [b'|', b'|', ..] => Some(self.take(2) == "&&"),
-                [b'&', ..] => return Err(Stop::NotFollowed("a job in the background")),
+                [b'&', ..] => return Err(Stop::NotFollowed("a background job")),
                 [b'|', ..] => return Err(Stop::NotFollowed("a pipeline")),
                 [] | [b'\n', ..] => None,
                 _ if self.takes(";") => None,

@@ -39,7 +39,7 @@ impl Interpreter<'_, '_> {
             let expanded = self.expand(word)?;
             let is_whole = program == "[[" || (program == "export" && word.is_assignment());
             if expanded.may_split && !is_whole && !(is_shown && program == "echo") {
-                return Err(Stop::NotFollowed("a value without quotes"));
+                return Err(Stop::NotFollowed("an unquoted value"));
             }
             let has_quotes = word.parts.iter().any(|(_, is_quoted)| *is_quoted);
             if is_whole || has_quotes || !expanded.value.text.is_empty() {

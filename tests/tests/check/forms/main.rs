@@ -92,7 +92,7 @@ fn example(context: &Context) {
     let note = "Note: line 4: cluster id 5L6g3nShT-eMCtK--X86sw is a sample from documentation, ";
     run.assert_code(0).assert_stderr_contains(note);
     assert_eq!(run.stderr.lines().count(), 1, "{run}");
-    run.assert_stdout("4 nodes checked: nothing is wrong.\n");
+    run.assert_stdout("4 nodes checked: no errors found.\n");
 }
 
 fn findings(context: &Context) {
@@ -359,7 +359,7 @@ fn scram_files(context: &Context) {
     context.write("nodes", format!("--node-id 1 --log-dir /d {file}"));
     let run = context.run(&["check", &context.path("nodes")]);
     run.assert_code(0)
-        .assert_stdout("1 node checked: nothing is wrong. No file of credentials was read.\n");
+        .assert_stdout("1 node checked: no errors found. Credential files were not read.\n");
 }
 
 fn refused(context: &Context) {
@@ -443,7 +443,7 @@ fn standard_input(context: &Context) {
     let lines = format!("--node-id 1 \\\n  --log-dir /d -t {CLUSTER} # one node\n");
     let run = invocation.stdin(lines.into_bytes()).run();
     run.assert_code(0);
-    run.assert_stdout("1 node checked: nothing is wrong.\n");
+    run.assert_stdout("1 node checked: no errors found.\n");
 }
 
 /// Checks a pipe that the command line names, as in `check <(…)`.
@@ -453,6 +453,6 @@ fn pipe(context: &Context) {
     for arguments in [&["check", "/dev/stdin"][..], &["check", "--", "/dev/stdin"]] {
         let run = context.invocation(arguments).under(piped).run();
         run.assert_code(0);
-        run.assert_stdout("1 node checked: nothing is wrong.\n");
+        run.assert_stdout("1 node checked: no errors found.\n");
     }
 }

@@ -21,7 +21,7 @@ declare_rules! {
         code: NotChecked,
         severity: Note,
         message: "not checked: Compose does not accept this file alone, and it has several \
-            possible bases.",
+                  possible base files.",
         help: "Run check with {arguments}.",
     }
 }

@@ -37,8 +37,8 @@ declare_rules! {
         name: "inputs/keys-without-node",
         code: NotChecked,
         severity: Note,
-        message: "not checked: the file has keys of a node, but no known workload in these files \
-            runs it.",
+        message: "not checked: the file has Kafka node settings, but no known workload in these \
+                  files uses it.",
         advice: "Pass the workload that uses this file. If the file is input to a template, check the \
                  rendered output.",
     }

@@ -13,9 +13,9 @@ declare_rules! {
         name: "container/class-not-in-image",
         code: FileNotMounted,
         severity: Error,
-        message: "{key} names a class that is none of Kafka's, and the image has only Kafka's \
-            jars.",
-        help: "Remove it, or mount the plugin's jar.",
+        message: "{key} names a class that is not part of Kafka, and the image has only Kafka's \
+                  jars.",
+        help: "Remove the class, or mount the plugin's jar.",
     }
 }
 

@@ -13,25 +13,25 @@ declare_rules! {
         name: "container/cluster-id-no-uuid",
         code: StartScript,
         severity: Error,
-        message: "the image's start script ends: before Kafka 3.7, {name} has to be a UUID in 22 \
-            characters of base64.",
-        help: "krabka-format random-uuid prints one.",
+        message: "the image's start script fails: before Kafka 3.7, {name} must be a \
+                  22-character base64 UUID.",
+        help: "Generate one with krabka-format random-uuid.",
     }
 
     fn cluster_id_with_blank(name: &str) {
         name: "container/cluster-id-with-blank",
         code: StartScript,
         severity: Error,
-        message: "the image's start script ends: it splits {name} at its blank.",
-        help: "krabka-format random-uuid prints an id.",
+        message: "the image's start script fails: {name} contains whitespace.",
+        help: "Generate an id with krabka-format random-uuid.",
     }
 
     fn cluster_id_not_known(name: &str) {
         name: "container/cluster-id-not-known",
         code: NotChecked,
         severity: Note,
-        message: "not checked: whether this image takes such an id in {name}.",
-        help: "For a new cluster, krabka-format random-uuid prints one.",
+        message: "not checked: whether this image accepts this form of id in {name}.",
+        help: "For a new cluster, generate an id with krabka-format random-uuid.",
     }
 }
 

@@ -20,7 +20,7 @@ declare_rules! {
         name: "container/file-not-mounted",
         code: FileNotMounted,
         severity: Error,
-        message: "{what} that this line names is neither in the image nor on a mount.",
+        message: "{what} in this line is neither in the image nor on a mount.",
         help: "Correct the path, or mount the file.",
     }
 
@@ -28,7 +28,7 @@ declare_rules! {
         name: "container/file-not-among-keys",
         code: FileNotMounted,
         severity: Error,
-        message: "{what} that this line names is none of the keys that are mounted there.",
+        message: "{what} in this line is not one of the keys that are mounted there.",
         help: "Correct the path, or add the key.",
     }
 
@@ -36,16 +36,16 @@ declare_rules! {
         name: "container/no-server-section",
         code: FileNotMounted,
         severity: Error,
-        message: "the JAAS file that this line names has no section KafkaServer.",
-        help: "Add one.",
+        message: "the JAAS file in this line has no KafkaServer section.",
+        help: "Add that section.",
     }
 
     fn file_not_beside(what: Words) {
         name: "container/file-not-beside",
         code: NotChecked,
         severity: Note,
-        message: "not checked: {what} that this line names cannot be read in the mounted \
-            directory. Without it, the node does not start.",
+        message: "not checked: {what} in this line cannot be read in the mounted directory. \
+                  Without it, the node does not start.",
         advice: "Correct the path. If the file is generated, create it before the check.",
     }
 
@@ -53,7 +53,7 @@ declare_rules! {
         name: "container/file-not-known",
         code: NotChecked,
         severity: Note,
-        message: "not checked: whether the container has {what} that this line names.",
+        message: "not checked: whether {what} in this line exists in the container.",
         advice: "Verify that the image or a mount provides the file, then accept the note.",
     }
 
@@ -61,8 +61,8 @@ declare_rules! {
         name: "container/certificates-not-mounted",
         code: NotChecked,
         severity: Note,
-        message: "not checked: where the stores for TLS come from. Nothing is mounted at \
-            /opt/bitnami/kafka/config/certs.",
+        message: "not checked: where the TLS keystore and truststore come from. Nothing is \
+                  mounted at /opt/bitnami/kafka/config/certs.",
         advice: "Mount the keystore and the truststore in that directory.",
     }
 }
@@ -95,7 +95,7 @@ pub(super) fn review(subject: &Subject<'_>, jvm: &Jvm<'_>, into: &mut Vec<Config
         }
     };
     for file in &jvm.agent_files {
-        need("a file of an agent", file.value, &file.place);
+        need("a Java agent's file", file.value, &file.place);
     }
     let needed = &subject.review.needed_files;
     if let Some(file) = jvm.jaas_file.as_ref().filter(|_| needed.has_jaas_file) {
@@ -120,14 +120,14 @@ pub(super) fn review(subject: &Subject<'_>, jvm: &Jvm<'_>, into: &mut Vec<Config
         return;
     }
     for store in &needed.stores {
-        need("the store", &store.path, &store.place);
+        need("the keystore or truststore", &store.path, &store.place);
     }
     let advertised = subject.value("KAFKA_ADVERTISED_LISTENERS");
     if is_script && advertised.is_some_and(|listeners| listeners.contains("SSL://")) {
         for name in CREDENTIALS {
             if let Some(file) = subject.value(name) {
                 let path = format!("/etc/kafka/secrets/{file}");
-                need("the file with a password", &path, &subject.place_of(name));
+                need("the password file", &path, &subject.place_of(name));
             }
         }
     }

@@ -19,41 +19,42 @@ declare_rules! {
         name: "container/option-in-quotes",
         code: JavaOptions,
         severity: Error,
-        message: "{name} has quotation marks, so Java takes the quoted word for its main class.",
-        help: "Remove them.",
+        message: "{name} contains quotation marks, so Java reads the quoted word as the main \
+                  class.",
+        help: "Remove the quotation marks.",
     }
 
     fn word_without_dash(name: Words, number: usize) {
         name: "container/word-without-dash",
         code: JavaOptions,
         severity: Error,
-        message: "word {number} of {name} does not begin with a dash, so Java takes it for its \
-            main class.",
-        help: "Write each option without a blank in it.",
+        message: "word {number} of {name} does not begin with a dash, so Java reads it as the \
+                  main class.",
+        help: "Write each option without a space in it.",
     }
 
     fn option_malformed(name: Words, flag: Words) {
         name: "container/option-malformed",
         code: JavaOptions,
         severity: Error,
-        message: "Java refuses the form of {flag} in {name}.",
-        help: "Write as in -Xmx512m, -XX:+UseG1GC or -XX:MaxRAMPercentage=75, with blanks between \
-            the options.",
+        message: "Java refuses the syntax of {flag} in {name}.",
+        help: "Write options like -Xmx512m, -XX:+UseG1GC or -XX:MaxRAMPercentage=75, separated \
+               by spaces.",
     }
 
     fn option_gone(name: Words, flag: Words) {
         name: "container/option-gone",
         code: JavaOptions,
         severity: Error,
-        message: "the image's Java refuses {flag} in {name}, which is an option of Java 8.",
-        help: "Remove it.",
+        message: "the image's Java refuses the Java 8 option {flag} in {name}.",
+        help: "Remove the option.",
     }
 
     fn option_not_known(name: Words, number: usize) {
         name: "container/option-not-known",
         code: NotChecked,
         severity: Note,
-        message: "not checked: whether Java takes word {number} of {name}.",
+        message: "not checked: whether Java accepts word {number} of {name}.",
         advice: "Try the option with java -version in the image, then accept the note.",
     }
 
@@ -61,15 +62,15 @@ declare_rules! {
         name: "container/two-collectors",
         code: JavaOptions,
         severity: Error,
-        message: "Java refuses {second} beside {first}.",
-        help: "Choose one collector.",
+        message: "Java refuses {second} together with {first}.",
+        help: "Choose one garbage collector.",
     }
 
     fn collector_beside_default(name: Words) {
         name: "container/collector-beside-default",
         code: JavaOptions,
         severity: Error,
-        message: "Java refuses {name} beside UseG1GC, which Kafka's script adds.",
+        message: "Java refuses {name} together with UseG1GC, which Kafka's script adds.",
         help: "Choose the collector in KAFKA_JVM_PERFORMANCE_OPTS.",
     }
 
@@ -77,8 +78,8 @@ declare_rules! {
         name: "container/heap-inverted",
         code: JavaOptions,
         severity: Error,
-        message: "Java refuses an -Xms above its -Xmx.",
-        help: "Give both the same size.",
+        message: "Java refuses an -Xms larger than -Xmx.",
+        help: "Set both to the same size.",
     }
 }
 

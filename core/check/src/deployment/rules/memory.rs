@@ -13,16 +13,16 @@ declare_rules! {
         name: "container/heap-tiny",
         code: JavaOptions,
         severity: Error,
-        message: "no node starts with this -Xmx, which counts in bytes if it has no unit.",
-        help: "Write as in -Xmx1g.",
+        message: "this -Xmx is too small for a node to start. A value without a unit is in bytes.",
+        help: "Use a size such as -Xmx1g.",
     }
 
     fn heap_below_buffer() {
         name: "container/heap-below-buffer",
         code: JavaOptions,
         severity: Error,
-        message: "the heap cannot hold the cleaner's buffer, which has 128 MiB by default, so the \
-            broker ends with OutOfMemoryError.",
+        message: "the heap is too small for the log cleaner's buffer (128 MiB by default), so \
+                  the broker fails with OutOfMemoryError.",
         help: "Raise -Xmx, or lower log.cleaner.dedupe.buffer.size.",
     }
 
@@ -30,7 +30,7 @@ declare_rules! {
         name: "container/heap-small",
         code: NotChecked,
         severity: Note,
-        message: "not checked: whether the node runs in so small a heap.",
+        message: "not checked: whether the node runs with such a small heap.",
         help: "Raise -Xmx.",
     }
 
@@ -38,15 +38,15 @@ declare_rules! {
         name: "container/limit-too-small",
         code: MemoryLimit,
         severity: Error,
-        message: "the node is killed at its start under this limit of memory.",
-        help: "Give it 1 GiB or more.",
+        message: "the node is OOM-killed at startup with this memory limit.",
+        help: "Raise the limit to at least 1 GiB.",
     }
 
     fn limit_small() {
         name: "container/limit-small",
         code: NotChecked,
         severity: Note,
-        message: "not checked: whether the node runs under so small a limit of memory.",
+        message: "not checked: whether the node runs with such a low memory limit.",
         advice: "Raise the memory limit to 1 GiB or more, or test the node under load.",
     }
 
@@ -54,7 +54,7 @@ declare_rules! {
         name: "container/heap-above-limit",
         code: HeapAboveLimit,
         severity: Note,
-        message: "-Xmx is above this limit of memory, so the node is killed if its heap grows.",
+        message: "-Xmx exceeds this memory limit, so the node is OOM-killed if its heap grows.",
         help: "Lower -Xmx.",
     }
 }

@@ -17,7 +17,7 @@ declare_rules! {
         name: "container/mount-not-judged",
         code: NotChecked,
         severity: Note,
-        message: "not checked: what the files that are mounted at {target} do to the start.",
+        message: "not checked: how the files mounted at {target} affect startup.",
         advice: "Verify that the mount hides no file that the image needs, then accept the note.",
     }
 
@@ -27,7 +27,7 @@ declare_rules! {
         severity: Error,
         message: "the mount at {target} hides {hidden}, without which the container does not \
             start.",
-        help: "Mount it elsewhere.",
+        help: "Use a different mount path.",
     }
 }
 

@@ -23,7 +23,7 @@ declare_rules! {
         name: "container/port-of-listener",
         code: PortTaken,
         severity: Error,
-        message: "{user} takes port {port}, so the listener {name} cannot open it.",
+        message: "{user} uses port {port}, so the listener {name} cannot bind to it.",
         help: "Choose another port.",
     }
 
@@ -31,8 +31,8 @@ declare_rules! {
         name: "container/port-of-jmx",
         code: PortTaken,
         severity: Error,
-        message: "an agent and JMX both take port {port}.",
-        help: "Give each its own.",
+        message: "a Java agent and JMX both use port {port}.",
+        help: "Give each its own port.",
     }
 }
 
@@ -52,7 +52,10 @@ pub(super) fn review(subject: &Subject<'_>, jvm: &Jvm<'_>, into: &mut Vec<Config
         of_jmx.push(Stated { value, place });
     }
     let jmx = of_jmx.iter().map(|port| (Words("JMX"), port));
-    let agents = jvm.agent_ports.iter().map(|port| (Words("an agent"), port));
+    let agents = jvm
+        .agent_ports
+        .iter()
+        .map(|port| (Words("a Java agent"), port));
     for (user, stated) in jmx.chain(agents) {
         let Ok(port) = stated.value.trim().parse::<u16>() else {
             into.push(ConfigFinding::new(&stated.place, port_no_number(user)));

@@ -20,15 +20,15 @@ declare_rules! {
         name: "container/value-needs",
         code: NotChecked,
         severity: Note,
-        message: "not checked: the value of {name}, which needs {variable}.",
-        advice: "Supply the named variable or object to the check.",
+        message: "not checked: the value of {name}, because {variable} is not available.",
+        help: "Set the variable in the environment or in .env.",
     }
 
     fn variable_not_known(name: &str) {
         name: "container/variable-not-known",
         code: NotChecked,
         severity: Note,
-        message: "not checked: what the variable {name} does to the node.",
+        message: "not checked: the effect of the variable {name} on the node.",
         advice: "Compare the name with the image's documentation. If it is right, accept the note.",
     }
 
@@ -37,15 +37,16 @@ declare_rules! {
         code: NotChecked,
         severity: Note,
         message: "not checked: {name} sets no key that Kafka is known to read.",
-        help: "Correct it, or remove it.",
+        help: "Correct the name, or remove the variable.",
     }
 
     fn variable_beside_file(name: &str) {
         name: "container/variable-beside-file",
         code: NotChecked,
         severity: Note,
-        message: "not checked: {name} sets no key, since the command gives Kafka a file.",
-        help: "Put the key there.",
+        message: "not checked: {name} sets no key, since the command passes a configuration file \
+                  to Kafka.",
+        help: "Set the key in that file.",
     }
 }
 

@@ -20,8 +20,8 @@ declare_rules! {
         name: "container/named-user-refused",
         code: UserRefused,
         severity: Error,
-        message: "the image names its user {name}, so Kubernetes cannot tell that it is not root, \
-            and does not start it.",
+        message: "the image has the non-numeric user {name}, so Kubernetes cannot verify \
+                  runAsNonRoot and does not start the container.",
         help: "Add runAsUser: {uid}.",
     }
 
@@ -30,14 +30,14 @@ declare_rules! {
         code: UserRefused,
         severity: Error,
         message: "Kubernetes does not start a container with runAsNonRoot and runAsUser: 0.",
-        help: "Remove one.",
+        help: "Remove one of the two settings.",
     }
 
     fn user_not_known() {
         name: "container/user-not-known",
         code: NotChecked,
         severity: Note,
-        message: "not checked: whether the image gives its user by number, as runAsNonRoot needs.",
+        message: "not checked: whether the image has a numeric user, as runAsNonRoot requires.",
         help: "Add runAsUser.",
     }
 
@@ -45,8 +45,8 @@ declare_rules! {
         name: "container/root-read-only",
         code: NotWritable,
         severity: Error,
-        message: "{purpose} in {path}, which this makes read-only.",
-        help: "Remove it, or mount a writable volume there.",
+        message: "{purpose} in {path}, which this setting makes read-only.",
+        help: "Remove the setting, or mount a writable volume there.",
     }
 
     fn mount_read_only(purpose: Words, path: &str) {
@@ -61,7 +61,7 @@ declare_rules! {
         name: "container/user-cannot-write",
         code: NotWritable,
         severity: Error,
-        message: "{purpose} in {path}, which is closed to this user.",
+        message: "{purpose} in {path}, which this user cannot write to.",
         help: "Run the container as the image's user, {uid}.",
     }
 
@@ -69,7 +69,7 @@ declare_rules! {
         name: "container/group-cannot-write",
         code: NotWritable,
         severity: Error,
-        message: "{purpose} in {path}, which is open only to the group 0.",
+        message: "{purpose} in {path}, which only group 0 can write to.",
         help: "Run the container with that group.",
     }
 
@@ -85,7 +85,8 @@ declare_rules! {
         name: "container/write-not-known",
         code: NotChecked,
         severity: Note,
-        message: "not checked: {purpose} in {path}, which may be closed to the container's user.",
+        message: "not checked: {purpose} in {path}, which may not be writable by the container's \
+                  user.",
         advice: "Verify that the container's user can write to this path.",
     }
 
@@ -94,15 +95,15 @@ declare_rules! {
         code: NotChecked,
         severity: Note,
         message: "not checked: {purpose} in a relative path.",
-        help: "Give the whole path.",
+        help: "Use an absolute path.",
     }
 
     fn claim_of_root(uid: Detail<'_>) {
         name: "container/claim-of-root",
         code: VolumeOfRoot,
         severity: Note,
-        message: "a new claim belongs to root in most storage classes, so the node cannot write \
-            to it.",
+        message: "a new PVC belongs to root in most storage classes, so the node cannot write to \
+                  it.",
         help: "Set fsGroup: {uid} in the pod's securityContext.",
     }
 
@@ -110,26 +111,26 @@ declare_rules! {
         name: "container/host-path-of-root",
         code: VolumeOfRoot,
         severity: Note,
-        message: "a new hostPath belongs to root, whatever fsGroup says, so the node cannot write \
-            to it.",
-        help: "Give the directory to the user {uid}.",
+        message: "a new hostPath belongs to root, regardless of fsGroup, so the node cannot \
+                  write to it.",
+        help: "Change the directory's owner to user {uid}.",
     }
 
     fn directory_of_root(uid: Detail<'_>) {
         name: "container/directory-of-root",
         code: VolumeOfRoot,
         severity: Note,
-        message: "this directory is missing, and Docker on Linux creates it for root, so the node \
-            cannot write to it.",
-        help: "Create it for the user {uid}.",
+        message: "this directory is missing, and Docker on Linux creates it as root, so the node \
+                  cannot write to it.",
+        help: "Create the directory, owned by user {uid}.",
     }
 
     fn lost_and_found(path: &str) {
         name: "container/lost-and-found",
         code: LostAndFound,
         severity: Note,
-        message: "the log directory {path} is the root of this claim. On ext4, that has \
-            lost+found, on which a broker stops.",
+        message: "the log directory {path} is the root of this PVC. On ext4 it contains \
+                  lost+found, which keeps a broker from starting.",
         help: "For a new node, add a subPath.",
     }
 }
@@ -191,7 +192,7 @@ fn writes<'a>(subject: &'a Subject<'_>) -> Vec<Write<'a>> {
             && subject.mounts.targets().contains(&own_file);
         if subject.key_source == KeySource::Script && !is_given {
             writes.push(Write {
-                purpose: Words("the start script writes the node's keys"),
+                purpose: Words("the start script writes the node's configuration"),
                 path: traits.config.path,
                 place: subject.place.clone(),
             });
@@ -212,7 +213,7 @@ fn writes<'a>(subject: &'a Subject<'_>) -> Vec<Write<'a>> {
             .entry(key)
             .map_or(subject.place, |entry| &entry.place);
         writes.push(Write {
-            purpose: Words("the node keeps its records"),
+            purpose: Words("the node stores its data"),
             path,
             place: place.clone(),
         });

@@ -14,8 +14,8 @@ declare_rules! {
         name: "images/flag-beside-voters",
         code: StartScript,
         severity: Error,
-        message: "the image's start script ends: it formats with --standalone or \
-            --initial-controllers, which Kafka refuses beside controller.quorum.voters.",
+        message: "the image's start script fails: it formats with --standalone or \
+                  --initial-controllers, which Kafka refuses if controller.quorum.voters is set.",
         help: "Set KAFKA_KRAFT_VERSION=0.",
     }
 
@@ -23,8 +23,8 @@ declare_rules! {
         name: "images/only-dynamic",
         code: StartScript,
         severity: Error,
-        message: "the image's start script ends: it formats with --standalone or \
-            --initial-controllers, which Kafka refuses beside controller.quorum.voters.",
+        message: "the image's start script fails: it formats with --standalone or \
+                  --initial-controllers, which Kafka refuses if controller.quorum.voters is set.",
         help: "Set KAFKA_KRAFT_VERSION=0, which the images read from 4.2 on.",
     }
 
@@ -32,8 +32,8 @@ declare_rules! {
         name: "images/may-be-dynamic",
         code: StartScriptVaries,
         severity: Note,
-        message: "the start script of this image may format a dynamic quorum in spite of the \
-            voters, which Kafka refuses from 4.1.1 on.",
+        message: "the image's start script may format a dynamic quorum although \
+                  controller.quorum.voters is set, which Kafka refuses from 4.1.1 on.",
         help: "Set KAFKA_KRAFT_VERSION=0, which the images read from 4.2 on.",
     }
 }

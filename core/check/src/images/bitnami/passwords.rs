@@ -11,8 +11,8 @@ declare_rules! {
         name: "images/default-password",
         code: DefaultPassword,
         severity: Note,
-        message: "{name} is not set, so a login has this image's default password, which \
-            everybody knows.",
+        message: "{name} is not set, so a login uses this image's publicly known default \
+                  password.",
         help: "Set the variable.",
     }
 

@@ -21,16 +21,16 @@ declare_rules! {
         name: "images/lists-differ",
         code: StartScript,
         severity: Error,
-        message: "the image's start script ends: KAFKA_CLIENT_USERS and KAFKA_CLIENT_PASSWORDS \
-            differ in length.",
-        advice: "Give one password for each user.",
+        message: "the image's start script fails: KAFKA_CLIENT_USERS and KAFKA_CLIENT_PASSWORDS \
+                  differ in length.",
+        advice: "List one password for each user.",
     }
 
     fn not_one_of(name: &str, allowed: Words) {
         name: "images/not-one-of",
         code: StartScript,
         severity: Error,
-        message: "the image's start script ends: {name} must be one of: {allowed}.",
+        message: "the image's start script fails: {name} must be one of: {allowed}.",
         advice: "Set the variable to one of the listed values.",
     }
 }

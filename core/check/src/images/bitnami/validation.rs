@@ -10,26 +10,26 @@ declare_rules! {
         name: "images/both-modes",
         code: StartScript,
         severity: Error,
-        message: "the image's start script ends: a node with roles may have \
-            KAFKA_CFG_ZOOKEEPER_CONNECT only in a migration.",
-        help: "Remove it.",
+        message: "the image's start script fails: a KRaft node may set \
+                  KAFKA_CFG_ZOOKEEPER_CONNECT only during a migration.",
+        help: "Remove the variable.",
     }
 
     fn several_controller_listeners() {
         name: "images/several-controller-listeners",
         code: StartScript,
         severity: Error,
-        message: "the image's start script ends: it takes only one name in \
-            KAFKA_CFG_CONTROLLER_LISTENER_NAMES.",
-        help: "Give one, or mount a server.properties.",
+        message: "the image's start script fails: it accepts only one name in \
+                  KAFKA_CFG_CONTROLLER_LISTENER_NAMES.",
+        help: "List one name, or mount a server.properties.",
     }
 
     fn colons_in_host() {
         name: "images/colons-in-host",
         code: StartScript,
         severity: Error,
-        message: "the image's start script ends: it finds no port behind the host [::] in \
-            KAFKA_CFG_LISTENERS.",
+        message: "the image's start script fails: it cannot parse the port after the host [::] \
+                  in KAFKA_CFG_LISTENERS.",
         help: "Leave the host empty.",
     }
 }

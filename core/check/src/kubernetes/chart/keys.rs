@@ -311,7 +311,8 @@ impl<'a> Init<'a> {
     }
 
     fn add_passwords(&mut self, script: &Script) {
-        const PASSWORD: &str = "passwords from Secrets among the files, without the signs of sed";
+        const PASSWORD: &str = "passwords from Secrets among these files, without characters \
+                                that are special to sed";
         for (_, placeholder, name) in PASSWORDS.into_iter().filter(|(step, ..)| script.has(*step)) {
             match self
                 .password(name, script)

@@ -27,8 +27,8 @@ declare_rules! {
         name: "deployment/chart-script-unknown",
         code: NotChecked,
         severity: Note,
-        message: "not checked: this init container, whose script is not that of Bitnami's chart \
-            26 to 32, or has further steps.",
+        message: "not checked: this init container, whose script is not from versions 26 to 32 \
+                  of Bitnami's chart, or has extra steps.",
         advice: "Copy the generated server.properties out of a pod, and check that file.",
     }
 }
@@ -112,7 +112,7 @@ impl InitContainer<'_> {
                 .entries
                 .extend(mounted::in_manifest(&keys, pod.expansion)?),
             None if self.has_unread_keys(pod) => {
-                init.gap("the Secret with further keys");
+                init.gap("the Secret with additional settings");
                 is_complete = false;
             }
             None => {}

@@ -18,7 +18,8 @@ declare_rules! {
         name: "command/version-later",
         code: Usage,
         severity: Error,
-        message: "--kafka-version names a release whose levels this program does not know.",
+        message: "this krabka-format release does not know the feature levels of the version in \
+                  --kafka-version.",
         help: "{advice}",
         advice: "Upgrade krabka-format, or format with Kafka's own tool.",
     }

@@ -16,8 +16,8 @@ declare_rules! {
         name: "command/other-ids",
         code: ClusterIdMismatch,
         severity: Error,
-        message: "{path} has other ids than this command: it belongs to node {node_id} of cluster \
-            {cluster_id}.",
+        message: "the ids in {path} do not match this command: it belongs to node {node_id} of \
+                  cluster {cluster_id}.",
         advice: "Check that the right disk is mounted. If it is, use the ids in its meta.properties.",
     }
 }

@@ -25,7 +25,7 @@ declare_rules! {
         name: "listeners/port-too-large",
         code: ServerProperties,
         severity: Error,
-        message: "{key} has the port {port} for {name}, but ports end at 65535.",
+        message: "{key} has the port {port} for {name}, but the highest port is 65535.",
         advice: "Choose a port up to 65535.",
     }
 
@@ -53,8 +53,8 @@ declare_rules! {
         severity: Error,
         message: "requirement failed: controller.listener.names must not contain an explicitly \
             set inter.broker.listener.name configuration value when process.roles=controller'",
-        advice: "Remove inter.broker.listener.name from this controller, or name the brokers' \
-                 listener.",
+        advice: "Remove inter.broker.listener.name from this controller, or set it to the \
+                 brokers' listener.",
     }
 
     fn inter_broker_not_advertised(advertised: &str) {
@@ -82,7 +82,7 @@ declare_rules! {
         severity: Error,
         message: "requirement failed: controller.listener.names must contain at least one value \
             appearing in the 'listeners' configuration when running the KRaft controller role",
-        advice: "Add the listener that controller.listener.names names to listeners.",
+        advice: "Add the listener from controller.listener.names to listeners.",
     }
 
     fn controller_lacks_one() {

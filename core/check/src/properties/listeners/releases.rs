@@ -29,7 +29,7 @@ declare_rules! {
         message: "requirement failed: The advertised.listeners config must not contain KRaft \
             controller listeners from controller.listener.names when process.roles contains the \
             broker role.",
-        help: "Remove them there: Kafka allows them from 3.9 on.",
+        help: "Remove them from advertised.listeners: Kafka allows them only from 3.9 on.",
     }
 
     fn controller_advertises() {

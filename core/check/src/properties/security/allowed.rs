@@ -21,7 +21,7 @@ declare_rules! {
         code: SystemProperty,
         severity: Error,
         message: "Kafka opens the URL of {key} only if the system property {property} lists it.",
-        help: "Add -D{property}=URL to KAFKA_OPTS, with commas between several.",
+        help: "Add -D{property}=URL to KAFKA_OPTS. Separate several URLs with commas.",
     }
 
     fn module_not_allowed(key: &str, property: Words) {
@@ -29,8 +29,8 @@ declare_rules! {
         code: SystemProperty,
         severity: Error,
         message: "Kafka refuses the login module of {key}, which the system property {property} \
-            lacks.",
-        help: "Add it there, or use another module.",
+                  does not list.",
+        help: "Add the module to that property, or use another module.",
     }
 
     fn module_disallowed(key: &str, property: Words) {
@@ -38,7 +38,7 @@ declare_rules! {
         code: SystemProperty,
         severity: Error,
         message: "Kafka refuses the login module of {key}, unless the system property {property} \
-            is set and lacks it.",
+                  is set and does not list it.",
         help: "Use another module, or set that property in KAFKA_OPTS.",
     }
 

@@ -21,17 +21,17 @@ declare_rules! {
         code: ServerProperties,
         severity: Error,
         message: "super.users: expected a string in format principalType:principalName.",
-        help: "Write User:NAME for each, with semicolons between them.",
+        help: "Write each principal as User:NAME, separated by semicolons.",
     }
 
     fn no_super_user(listener: &str, who: Words, effect: Words) {
         name: "security/no-super-user",
         code: SuperUserMissing,
         severity: Note,
-        message: "on the listener {listener} this node is {who}, which super.users lacks. \
-            {effect}.",
-        help: "Let the nodes log in there, and name them in super.users, with semicolons between \
-            them.",
+        message: "on the listener {listener} this node is {who}, which is not in super.users. \
+                  {effect}.",
+        help: "Make the nodes authenticate on that listener, and list them in super.users, \
+               separated by semicolons.",
     }
 
     /// Once the cluster has run, the other voters may have a leader already.
@@ -47,11 +47,10 @@ declare_rules! {
 }
 
 // What happens to a controller that is no super user.
-const NO_ELECTION: Words = Words(
-    "Voters that start together cannot elect a leader, whatever the access control entries allow",
-);
+const NO_ELECTION: Words =
+    Words("Voters that start together cannot elect a leader, regardless of ACLs");
 const NO_BROKER: Words =
-    Words("Unless an access control entry allows it, a broker with this name cannot register");
+    Words("Unless an ACL allows it, a broker with this principal cannot register");
 
 const AUTHORIZER: &str = "authorizer.class.name";
 const STANDARD: &str = "org.apache.kafka.metadata.authorizer.StandardAuthorizer";
@@ -99,7 +98,7 @@ pub(super) fn review(
     if text(file, AUTHORIZER)?.as_deref() != Some(STANDARD) {
         return Ok(());
     }
-    into.leave_out("what the access control entries allow");
+    into.leave_out("what the ACLs allow");
     let list = text(file, SUPER_USERS)?.unwrap_or_default();
     let super_users = list.split(';').map(trim).filter(|user| !user.is_empty());
     let super_users: Vec<&str> = super_users.collect();

@@ -54,8 +54,8 @@ declare_rules! {
         name: "security/class-unknown",
         code: ClassNotKnown,
         severity: Note,
-        message: "{key} names {class}, which is none of the classes that Kafka has for such a key.",
-        help: "Check its spelling, or that a plugin has it.",
+        message: "{key} names {class}, which is not one of Kafka's classes for this setting.",
+        help: "Check the spelling, or verify that a plugin provides the class.",
     }
 }
 
@@ -135,7 +135,7 @@ pub(super) fn review_login_module(
     if module.starts_with("com.sun.security.") || is_in_kafkas_package(module) {
         review_class(file, key, module, into);
     } else {
-        into.leave_out("login modules that are not Kafka's");
+        into.leave_out("third-party login modules");
     }
 }
 

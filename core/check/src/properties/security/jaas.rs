@@ -32,7 +32,7 @@ struct LoginOption {
 /// The reason why Kafka refuses a line.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, derive_more::Display)]
 pub(super) enum Malformed {
-    #[display("Login module not specified in JAAS config. Begin with the name of its class.")]
+    #[display("Login module not specified in JAAS config. Begin with the module's class name.")]
     NoModule,
     #[display(
         "Invalid login module control flag in JAAS config. Write 'required' after the class, and \
@@ -45,11 +45,14 @@ pub(super) enum Malformed {
     )]
     NoValue { number: usize },
     #[display(
-        "JAAS config entry not terminated by semi-colon. End it with one, and each of its earlier \
-         lines with a backslash."
+        "JAAS config entry not terminated by semi-colon. End the entry with a semicolon, and \
+         each of its earlier lines with a backslash."
     )]
     NoSemicolon,
-    #[display("JAAS config goes on after the semi-colon, but should be 1 module. Remove the rest.")]
+    #[display(
+        "JAAS config continues after the semi-colon, but should be 1 module. Remove the \
+               rest."
+    )]
     MoreModules,
 }
 

@@ -31,7 +31,7 @@ pub(crate) fn review(
     let listeners = listeners.unwrap_or_default();
     classes::review(file, &listeners, into);
     if !file.is_complete || !listeners.iter().any(|listener| listener.is_bound) {
-        into.leave_out("the security of listeners");
+        into.leave_out("listener security");
     }
     let Some(node) = node else {
         return;

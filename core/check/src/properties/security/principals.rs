@@ -23,8 +23,8 @@ declare_rules! {
         name: "security/invalid-pattern",
         code: ServerProperties,
         severity: Error,
-        message: "{key}: the pattern in `{rule}` has a bracket without its partner.",
-        help: "In a file of properties, write each \\ twice.",
+        message: "{key}: the pattern in `{rule}` has an unmatched bracket.",
+        help: "In a properties file, write each \\ twice.",
     }
 }
 

@@ -28,8 +28,8 @@ declare_rules! {
         name: "security/no-mechanism",
         code: ListenerUnusable,
         severity: StrictNote,
-        message: "the listener {listener} has no mechanism, so nobody can log in.",
-        help: "Name one in sasl.enabled.mechanisms.",
+        message: "the listener {listener} has no SASL mechanism, so nobody can log in.",
+        help: "List one in sasl.enabled.mechanisms.",
     }
 
     fn inter_broker_mechanism_not_enabled() {
@@ -56,8 +56,8 @@ declare_rules! {
         name: "security/own-mechanism-not-enabled",
         code: ListenerUnusable,
         severity: StrictNote,
-        message: "the listener {listener} lacks the mechanism {own}, with which this node logs in \
-            at the controllers.",
+        message: "the listener {listener} lacks the mechanism {own}, which this node uses to log \
+                  in to the controllers.",
         help: "Set sasl.mechanism.controller.protocol to one of {enabled}.",
     }
 
@@ -67,14 +67,14 @@ declare_rules! {
         severity: StrictNote,
         message: "the listener {listener} is used between nodes, but its login entry lacks \
             username or password.",
-        help: "Add both.",
+        help: "Set both username and password.",
     }
 
     fn own_login_not_accepted(listener: &str) {
         name: "security/own-login-not-accepted",
         code: ListenerUnusable,
         severity: StrictNote,
-        message: "the listener {listener} refuses the login of this node itself.",
+        message: "the listener {listener} refuses this node's own login.",
         help: "Add user_NAME=\"PASSWORD\" to the login entry, with the values of its username and \
             password.",
     }
@@ -84,10 +84,10 @@ declare_rules! {
         name: "security/scram-user-missing",
         code: ListenerUnusable,
         severity: StrictNote,
-        message: "the listener {listener} refuses the login of this node itself, since the \
-            cluster has no {mechanism} credential for the username of its login entry.",
-        help: "A new cluster gets one from format --add-scram. Otherwise, use PLAIN on this \
-            listener until kafka-configs has added it.",
+        message: "the listener {listener} refuses this node's own login, since the cluster has \
+                  no {mechanism} credential for the username of its login entry.",
+        help: "For a new cluster, format with --add-scram. Otherwise, use PLAIN on this listener \
+               until you have added the credential with kafka-configs.",
     }
 
     /// Once the cluster has run, the other voters may have a leader that knows the users.
@@ -96,8 +96,8 @@ declare_rules! {
         code: ScramBetweenVoters,
         severity: ErrorAtFirstStart,
         message: "the voters log in to each other with {mechanism} on the listener {listener}, \
-            but a controller knows the users of SCRAM only after an election, even those of \
-            --add-scram. So voters that start together elect no leader.",
+                  but a controller loads SCRAM users only after an election, even those from \
+                  --add-scram. Voters that start together therefore elect no leader.",
         help: "Use PLAIN in sasl.mechanism.controller.protocol, or certificates.",
     }
 
@@ -125,8 +125,8 @@ declare_rules! {
         severity: Error,
         message: "the listener {listener} uses GSSAPI, for which the node needs \
             sasl.kerberos.service.name or a serviceName in the login entry.",
-        help: "If Kerberos is not meant, name the mechanisms: GSSAPI is the default of \
-            sasl.enabled.mechanisms and sasl.mechanism.controller.protocol.",
+        help: "If you do not use Kerberos, set sasl.enabled.mechanisms and \
+               sasl.mechanism.controller.protocol: both default to GSSAPI.",
     }
 
     fn unless_in_jaas_file(missing: &Problem) {
@@ -142,8 +142,9 @@ declare_rules! {
         name: "security/jaas-file-not-known",
         code: LoginNotSeen,
         severity: Note,
-        message: "the listener {listener} has no key with a login entry for {mechanism}. The node \
-            starts only if its Java options name a JAAS file with one. The key would be {key}.",
+        message: "the listener {listener} has no JAAS setting for {mechanism}. The node starts \
+                  only if its Java options point to a JAAS file with a login entry. The missing \
+                  key is {key}.",
         advice: "Set the named key, or verify that the node's Java options name a JAAS file.",
     }
 
@@ -151,9 +152,9 @@ declare_rules! {
         name: "security/jaas-file-not-named",
         code: LoginMissing,
         severity: Error,
-        message: "the listener {listener} has no key with a login entry for {mechanism}. Neither \
-            KAFKA_OPTS nor other Java options here have -Djava.security.auth.login.config=FILE. \
-            The key would be {key}.",
+        message: "the listener {listener} has no JAAS setting for {mechanism}. Neither \
+                  KAFKA_OPTS nor other Java options here have \
+                  -Djava.security.auth.login.config=FILE. The missing key is {key}.",
         advice: "Set the named key, or add -Djava.security.auth.login.config=FILE to KAFKA_OPTS.",
     }
 
@@ -161,8 +162,8 @@ declare_rules! {
         name: "security/jaas-file-unreadable",
         code: NamedFileUnreadable,
         severity: Error,
-        message: "the listener {listener} has no key with a login entry for {mechanism}. The JAAS \
-            file is unreadable: {why}. The key would be {key}.",
+        message: "the listener {listener} has no JAAS setting for {mechanism}. The JAAS file is \
+                  unreadable: {why}. The missing key is {key}.",
         advice: "Correct the path or the permissions of the JAAS file, or set the named key.",
     }
 
@@ -170,8 +171,8 @@ declare_rules! {
         name: "security/jaas-section-missing",
         code: LoginMissing,
         severity: Error,
-        message: "the listener {listener} has no key with a login entry for {mechanism}. {path} \
-            has no section KafkaServer or {section}. The key would be {key}.",
+        message: "the listener {listener} has no JAAS setting for {mechanism}. {path} has no \
+                  section KafkaServer or {section}. The missing key is {key}.",
         advice: "Add a KafkaServer section to the JAAS file, or set the named key.",
     }
 }

@@ -25,15 +25,15 @@ declare_rules! {
         code: TlsStore,
         severity: Error,
         message: "the listener {listener} has an empty {key}.",
-        help: "Give it a path, or remove it.",
+        help: "Set a path, or remove the key.",
     }
 
     fn store_not_granted(key: &str) {
         name: "security/store-not-granted",
         code: NotChecked,
         severity: Note,
-        message: "not checked: the file of {key}, which the sandbox or the WASI runtime does not \
-            grant.",
+        message: "not checked: the file in {key}, which is not accessible in the sandbox or the \
+                  WASI runtime.",
         advice: "Grant the file's directory to the runtime, or run the native program without \
                  --sandbox.",
     }
@@ -42,7 +42,7 @@ declare_rules! {
         name: "security/store-unreadable",
         code: NamedFileUnreadable,
         severity: Error,
-        message: "the listener {listener} needs the file of {key}: {error}",
+        message: "the listener {listener} needs the file in {key}: {error}",
         advice: "Correct the path of the store, and let the node's user read it.",
     }
 
@@ -50,7 +50,8 @@ declare_rules! {
         name: "security/no-key-for-nodes",
         code: TlsKeyMissing,
         severity: Error,
-        message: "the listener {listener} has TLS, but no key, so no node can connect to it.",
+        message: "the listener {listener} uses TLS but has no private key, so no node can \
+                  connect to it.",
         help: "Set ssl.keystore.location and ssl.keystore.password, or ssl.keystore.key for PEM.",
     }
 
@@ -58,7 +59,8 @@ declare_rules! {
         name: "security/no-key-for-clients",
         code: ListenerUnusable,
         severity: StrictNote,
-        message: "the listener {listener} has TLS, but no key, so no client can connect to it.",
+        message: "the listener {listener} uses TLS but has no private key, so no client can \
+                  connect to it.",
         help: "Set ssl.keystore.location and ssl.keystore.password, or ssl.keystore.key for PEM.",
     }
 }

@@ -54,7 +54,7 @@ declare_rules! {
         severity: Error,
         message: "{key} must be {order} {other}",
         meaning: "two related settings, such as a minimum and a maximum, contradict each other.",
-        advice: "Change one of the two settings. A setting that is absent counts with its default.",
+        advice: "Change one of the two settings. An unset setting has its default value.",
     }
 
     fn acks_out_of_range() {

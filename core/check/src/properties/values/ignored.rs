@@ -34,7 +34,7 @@ declare_rules! {
         name: "values/too-new",
         code: UnknownKey,
         severity: Note,
-        message: "Kafka {release} ignores {key}, which comes with Kafka {first}.",
+        message: "Kafka {release} ignores {key}, which was added in Kafka {first}.",
         advice: "Remove the key, or upgrade Kafka.",
     }
 
@@ -42,7 +42,7 @@ declare_rules! {
         name: "values/of-topics",
         code: UnknownKey,
         severity: Note,
-        message: "{key} is a key of topics, which a node ignores.",
+        message: "{key} is a topic-level setting, which a node ignores.",
         advice: "Set the key on a topic, or use the corresponding broker setting.",
     }
 
@@ -50,7 +50,7 @@ declare_rules! {
         name: "values/of-topics-with-default",
         code: UnknownKey,
         severity: Note,
-        message: "{key} is a key of topics, which a node ignores.",
+        message: "{key} is a topic-level setting, which a node ignores.",
         help: "Did you mean {meant}?",
     }
 
@@ -59,8 +59,8 @@ declare_rules! {
         code: UnknownKey,
         severity: Note,
         message: "Kafka ignores the unknown key {key}.",
-        help: "Did you mean {meant}? A node that has run without it {harm}, so remove the key \
-            there.",
+        help: "Did you mean {meant}? A node that has run without it {harm}, so remove the key on \
+               such a node.",
     }
 
     fn misspelled(key: &str, meant: &str) {

@@ -41,8 +41,8 @@ declare_rules! {
         name: "values/refused-later",
         code: NotChecked,
         severity: Note,
-        message: "not checked: whether this early release takes the value. Kafka {release} does \
-            not: {fault}",
+        message: "not checked: whether this older Kafka version accepts the value. Kafka \
+                  {release} does not: {fault}",
         advice: "Choose a value that the later version accepts too.",
     }
 }

@@ -159,7 +159,7 @@ fn notes_a_key_that_was_probably_meant_otherwise() {
         ),
         ("max.message.bytes=1", "Did you mean message.max.bytes?"),
         ("retention.ms=1", "Did you mean log.retention.ms?"),
-        ("log.remote.copy.lag.ms=1", "which comes with Kafka 4.4."),
+        ("log.remote.copy.lag.ms=1", "which was added in Kafka 4.4."),
     ] {
         let found = found("4.3.1", &[line]).concat();
         assert!(
