@@ -10,19 +10,19 @@ pub(super) const CONTAINERS: Section = Section {
     rows: &[
         ExplainedCodes {
             codes: &[Code::HostUnknown],
-            meaning: "The host of a voter or a listener is no name of its container.",
-            help: "Write the name of its service, or `POD.SERVICE`.",
+            meaning: "The host of a voter or a listener does not resolve to its container.",
+            help: "Use the service name, or `POD.SERVICE`.",
         },
         ExplainedCodes {
             codes: &[Code::HostUnlikely],
-            meaning: "A note: the host is no name of a service, but may be that of the machine \
-                      that publishes the port.",
-            help: "Write the name of the service.",
+            meaning: "A note: the host is not a service name, but may be the machine that \
+                      publishes the port.",
+            help: "Use the service name.",
         },
         ExplainedCodes {
             codes: &[Code::NoCommonNetwork],
-            meaning: "A node names another one with which it shares no network.",
-            help: "Put all nodes into one network.",
+            meaning: "A node must connect to another node, but they share no network.",
+            help: "Attach all nodes to the same network.",
         },
         ExplainedCodes {
             codes: &[Code::DirectoryShared],
@@ -32,9 +32,10 @@ pub(super) const CONTAINERS: Section = Section {
         },
         ExplainedCodes {
             codes: &[Code::VolumeOfRoot],
-            meaning: "A note: Docker creates a volume for root if the image lacks its path.",
-            help: "For a new node, mount it where the note says. Otherwise, give it to the image's \
-                   user.",
+            meaning: "A note: if the mount path does not exist in the image, Docker creates the \
+                      volume with root as its owner.",
+            help: "For a new node, mount the volume where the note says. Otherwise, `chown` it \
+                   to the image's user.",
         },
         ExplainedCodes {
             codes: &[Code::VolumeHidden],
@@ -45,85 +46,89 @@ pub(super) const CONTAINERS: Section = Section {
         },
         ExplainedCodes {
             codes: &[Code::LostAndFound],
-            meaning: "A note: a log directory is the root of a claim. On ext4, a broker stops on \
-                      `lost+found` there.",
-            help: "For a new node, mount the claim with a `subPath`. For one that has run, change no \
-                   path, since it would start empty.",
+            meaning: "A note: a log directory is the root of a PVC. On ext4, it contains \
+                      `lost+found`, which stops a broker.",
+            help: "For a new node, mount the PVC with a `subPath`. Do not change the paths of a \
+                   node that has run: it would start empty.",
         },
         ExplainedCodes {
             codes: &[Code::NotWritable],
-            meaning: "The start script or the node cannot write: a mount or the root is read-only, or \
-                      the user is not the [image's](CONFIGURATION.md#the-images).",
+            meaning: "The start script or the node cannot write: a mount or the root file system \
+                      is read-only, or the container does not run as the [image's \
+                      user](CONFIGURATION.md#the-images).",
             help: "Run the container as the image's user, and mount a writable volume at the named \
                    path.",
         },
         ExplainedCodes {
             codes: &[Code::UserRefused],
-            meaning: "With `runAsNonRoot`, Kubernetes needs the number of a user other than root.",
-            help: "Set `runAsUser` to the number of the image's user.",
+            meaning: "With `runAsNonRoot`, Kubernetes needs a numeric, non-root user id.",
+            help: "Set `runAsUser` to the uid of the image's user.",
         },
         ExplainedCodes {
             codes: &[Code::ImageHidden],
             meaning: "A mount hides Kafka itself, or the start script.",
-            help: "Mount only the directory for data, or single files.",
+            help: "Mount only the data directory, or individual files.",
         },
         ExplainedCodes {
             codes: &[Code::FileNotMounted],
             meaning: "The container lacks a key store, a JAAS file or an agent that the node opens.",
-            help: "Mount the file, and name its path in the container.",
+            help: "Mount the file, and configure the path that it has inside the container.",
         },
         ExplainedCodes {
             codes: &[Code::JavaOptions],
-            meaning: "Java refuses its options, or their heap is too small for the node.",
-            help: "Correct the variable. In the list form of Compose, quotation marks behind the `=` \
-                   are a part of the value.",
+            meaning: "The JVM rejects its options, or the heap is too small for the node.",
+            help: "Correct the variable. In Compose's list syntax, quotes after the `=` are part \
+                   of the value.",
         },
         ExplainedCodes {
             codes: &[Code::MemoryLimit],
-            meaning: "The container's limit of memory is below what a node takes at its start.",
+            meaning: "The container's memory limit is too low for a node to start.",
             help: "Raise the limit. In Kubernetes, `512m` is half a byte: write `512Mi`.",
         },
         ExplainedCodes {
             codes: &[Code::HeapAboveLimit],
             meaning: "A note: the node starts, but its heap may grow beyond the container's limit.",
-            help: "Give the heap at most half of the limit.",
+            help: "Set `-Xmx` to at most half of the limit.",
         },
         ExplainedCodes {
             codes: &[Code::ImageWithdrawn],
-            meaning: "A note: users report that the registry no longer has this tag. No registry was asked.",
+            meaning: "A note: users report that the registry no longer has this tag. `check` \
+                      does not contact the registry.",
             help: "If the pull fails, use `bitnamilegacy/kafka` or a mirror.",
         },
         ExplainedCodes {
             codes: &[Code::PortTaken],
-            meaning: "JMX, an agent, another node or another service has the port.",
-            help: "Give each its own port.",
+            meaning: "The port is already in use by JMX, an agent, another node or another \
+                      service.",
+            help: "Use a separate port for each.",
         },
         ExplainedCodes {
             codes: &[Code::ProbeFails],
-            meaning: "A probe, or a health check that a service waits for, asks an address at which \
-                      the node does not answer, or runs a tool that the image lacks.",
-            help: "Give it the host and the port of a broker's listener, and name the tool as [the \
-                   image](CONFIGURATION.md#the-images) has it.",
+            meaning: "A probe, or a health check that a service waits for, connects to an \
+                      address where the node does not respond, or runs a tool that the image \
+                      lacks.",
+            help: "Use the host and port of a broker listener, and the tool's [name in that \
+                   image](CONFIGURATION.md#the-images).",
         },
         ExplainedCodes {
             codes: &[Code::NeverHealthy],
             meaning: "A note: a health check runs a tool that the image lacks, but nothing waits for it.",
-            help: "Name the tool as the image has it.",
+            help: "Use the tool's [name in that image](CONFIGURATION.md#the-images).",
         },
         ExplainedCodes {
             codes: &[Code::ManifestFile],
-            meaning: "Kubernetes refuses the manifest, or it is beyond the \
+            meaning: "Kubernetes rejects the manifest, or it exceeds the \
                       [limits](CONFIGURATION.md#limits) of `check`.",
             help: "Correct the line.",
         },
         ExplainedCodes {
             codes: &[Code::ServiceMismatch],
-            meaning: "The Service of these pods does not lead from this host and port to the node.",
+            meaning: "The pods' Service does not route this host and port to the node.",
             help: "Correct the Service, or the host.",
         },
         ExplainedCodes {
             codes: &[Code::ServiceUnclear],
-            meaning: "A note: a Service leads to a controller only once its pod is ready, which \
+            meaning: "A note: a Service routes to a controller only once its pod is ready, which \
                       may be too late.",
             help: "Set `publishNotReadyAddresses: true`.",
         },
@@ -131,31 +136,34 @@ pub(super) const CONTAINERS: Section = Section {
             codes: &[Code::NameNeedsReadiness],
             meaning: "A majority of the voters cannot be reached until their pods are ready, and no \
                       pod is ready until there is a leader.",
-            help: "Set what the message names.",
+            help: "Set `publishNotReadyAddresses: true` on the Service, or `podManagementPolicy: \
+                   Parallel` on the StatefulSet, as the message says.",
         },
         ExplainedCodes {
             codes: &[Code::ServiceVariable],
-            meaning: "A Service named `kafka` gives each pod `KAFKA_PORT`, on which \
-                      Confluent's start script ends.",
+            meaning: "A Service named `kafka` sets `KAFKA_PORT` in each pod, which makes \
+                      Confluent's start script exit.",
             help: "Set `enableServiceLinks: false`, or rename the Service.",
         },
         ExplainedCodes {
             codes: &[Code::FormatMismatch],
-            meaning: "The init container formats for another broker, release, node, directory or \
-                      quorum than the node after it has. Or its image, user, files or flags keep it \
-                      from formatting for that node.",
+            meaning: "The init container and its node disagree on the broker (Kafka or krabka), \
+                      the metadata.version, an id, a directory or the quorum. Or the init \
+                      container's image, user, files or flags prevent it from formatting for the \
+                      node.",
             help: "Correct the arguments of the init container.",
         },
         ExplainedCodes {
             codes: &[Code::FoundingUnguarded],
-            meaning: "A note: the init container names first voters at each start, so a majority of \
-                      empty volumes starts a new cluster.",
+            meaning: "A note: the init container sets initial controllers at each start, so a \
+                      majority of empty volumes bootstraps a new cluster.",
             help: "Add [`--found-until` and `--replaced-nodes`](KUBERNETES.md#lost-volumes).",
         },
         ExplainedCodes {
             codes: &[Code::FormatDiffers],
-            meaning: "A note: the format differs from its node, which starts and loses nothing that is seeded.",
-            help: "Correct them nevertheless.",
+            meaning: "A note: the format flags differ from the node's configuration. The node \
+                      still starts, and loses no bootstrap records.",
+            help: "Correct the arguments of the init container.",
         },
     ],
 };

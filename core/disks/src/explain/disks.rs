@@ -5,31 +5,29 @@ use krabka_format_formatter::Code;
 use super::{ExplainedCodes, Section};
 
 pub(super) const FILES_THAT_DUMP_READS: Section = Section {
-    title: "Files that dump reads",
-    introduction: "After these errors, `dump` ends with exit code 3, or with 0 for some files \
-                   that are [not\n\
-                   read](DUMP.md#verdicts). If a file of a node is damaged, [`doctor \
-                   --deep`](DOCTOR.md) has the remedy. Do\n\
-                   not copy a single segment from another replica, since the segments of two \
-                   replicas can begin at\n\
-                   different offsets.",
+    title: "Errors from dump",
+    introduction: "`dump` exits with 3 after these errors, or with 0 for some files that are \
+                   [not read](DUMP.md#verdicts).\nIf a node has a corrupt file, [`doctor \
+                   --deep`](DOCTOR.md) prints the remedy. Do not copy a single\nsegment from \
+                   another replica: the segments of two replicas can begin at different offsets.",
     rows: &[
         ExplainedCodes {
             codes: &[Code::BatchLength],
             meaning: "The length field of the batch is below 14, Kafka's minimum.",
-            help: "The bytes are damaged, unless `dump` also reports `zeros` at the same \
-                   position.",
+            help: "The file is corrupt, unless `dump` also reports `zeros` at the same position.",
         },
         ExplainedCodes {
             codes: &[Code::TornBatch, Code::TrailingBytes],
-            meaning: "The file ends inside its last batch, or with too few bytes for another.",
-            help: "After a crash, the node cuts this batch off its last segment. After a clean \
-                   shutdown, it does not, and loses later writes. Run `dump --verify` on the \
-                   whole log directory, and see `torn-after-clean-shutdown`.",
+            meaning: "The last batch is truncated, or the file ends with too few bytes to form a \
+                      batch.",
+            help: "After a crash, the node removes this batch from its last segment. After a \
+                   clean shutdown, the node keeps it and loses later writes. Run `dump --verify` \
+                   on the whole log directory, and see `torn-after-clean-shutdown`.",
         },
         ExplainedCodes {
             codes: &[Code::SkippedBytes, Code::NoBatchFollows],
-            meaning: "Bytes are damaged up to the next valid batch, or to the end.",
+            meaning: "The file is corrupt from this position to the next valid batch, or to its \
+                      end.",
             help: "Run `doctor --deep`.",
         },
         ExplainedCodes {
@@ -42,46 +40,47 @@ pub(super) const FILES_THAT_DUMP_READS: Section = Section {
             codes: &[Code::GaveUp],
             meaning: "The search for the next valid batch gave up: too many bytes looked like a \
                       batch, but had a wrong checksum.",
-            help: "The file is not a log, or was made to mislead.",
+            help: "Check the path. The file is not a log, or was crafted to look like one.",
         },
         ExplainedCodes {
             codes: &[Code::Magic, Code::ShortBatch],
-            meaning: "The batch has an invalid magic number, or less than its header of 61 bytes.",
-            help: "The bytes are damaged.",
+            meaning: "The batch has an invalid magic number, or is shorter than the 61-byte \
+                      header.",
+            help: "The file is corrupt. Run `doctor --deep`.",
         },
         ExplainedCodes {
             codes: &[Code::LongBatch],
-            meaning: "The batch is longer than the limit of this program.",
-            help: "The length is damaged, the topic has very large messages, or the file is a \
+            meaning: "The batch exceeds the [size limit](DUMP.md#memory) of `dump`.",
+            help: "The length is corrupt, the topic has very large messages, or the file is a \
                    snapshot of a very large cluster.",
         },
         ExplainedCodes {
             codes: &[Code::Checksum],
-            meaning: "The checksum does not match the bytes.",
+            meaning: "The batch's checksum does not match its contents.",
             help: "Run `doctor --deep`.",
         },
         ExplainedCodes {
             codes: &[Code::Offset, Code::LeaderEpoch],
             meaning: "The offset of a batch does not follow the previous batch, or its leader \
                       epoch is lower.",
-            help: "The field is damaged, or the file was put together from several logs.",
+            help: "The field is corrupt, or the file was concatenated from several logs.",
         },
         ExplainedCodes {
             codes: &[Code::Record, Code::ControlRecord, Code::MetadataRecord],
             meaning: "A record cannot be decoded.",
-            help: "The bytes are damaged, a defective client wrote them, or the file is not a \
-                   metadata log.",
+            help: "The file is corrupt, a defective client wrote the record, or the file is not \
+                   a metadata log.",
         },
         ExplainedCodes {
             codes: &[Code::RecordOffset, Code::LastOffset],
-            meaning: "The offset of a record does not fit the previous record, or the header of \
-                      the batch.",
+            meaning: "The offset of a record is inconsistent with the previous record or with \
+                      the batch header.",
             help: "A defective client wrote the batch.",
         },
         ExplainedCodes {
             codes: &[Code::RecordVersion, Code::ControlRecordType],
-            meaning: "A record has a version, or a control record a type, that this program does \
-                      not know.",
+            meaning: "The record version or the control record type is unknown to this \
+                      krabka-format release.",
             help: "Use a newer krabka-format.",
         },
         ExplainedCodes {
@@ -98,7 +97,7 @@ pub(super) const FILES_THAT_DUMP_READS: Section = Section {
         ExplainedCodes {
             codes: &[Code::BootstrapRecords],
             meaning: "`bootstrap.records.bin` or `bootstrap.json` cannot be decoded. In `info`, \
-                      the file can also be a damaged checkpoint, or a file that no formatter \
+                      the file can also be a corrupt checkpoint, or a file that no formatter \
                       wrote.",
             help: "No node reads `bootstrap.json`. For the other files, format a new directory \
                    with the same flags and ids, move the old bootstrap files away, and put the \
@@ -106,8 +105,8 @@ pub(super) const FILES_THAT_DUMP_READS: Section = Section {
         },
         ExplainedCodes {
             codes: &[Code::FilesDisagree],
-            meaning: "The files of a directory do not belong together, or a file or some records \
-                      are missing.",
+            meaning: "The files in a directory are inconsistent, or a file or some records are \
+                      missing.",
             help: "The message names the first difference. If the node cannot vote, set \
                    `directory.id` in `meta.properties` to the directory id that the message has \
                    for the voter.",
@@ -119,7 +118,7 @@ pub(super) const FILES_THAT_DUMP_READS: Section = Section {
         },
         ExplainedCodes {
             codes: &[Code::DamagedPartitions],
-            meaning: "In some partitions, the segments do not follow each other, or there are no \
+            meaning: "Some partitions have segments that are out of sequence, or have no \
                       segments.",
             help: "The lines before this message name the partitions.",
         },
@@ -137,19 +136,20 @@ pub(super) const FILES_THAT_DUMP_READS: Section = Section {
         },
         ExplainedCodes {
             codes: &[Code::RecordType],
-            meaning: "`bootstrap.records.bin` or `bootstrap.json` has a record of krabka that \
-                      `dump` does not decode, or a log has a record type of a later Kafka.",
+            meaning: "`bootstrap.records.bin` or `bootstrap.json` has a krabka record that \
+                      `dump` does not decode, or a log has a record type from a newer Kafka \
+                      version.",
             help: "This program cannot verify the record. It has verified the other records.",
         },
         ExplainedCodes {
             codes: &[Code::NoRecords],
-            meaning: "The file holds no records: it is an index or a checkpoint of offsets.",
+            meaning: "The file contains no records: it is an index or an offset checkpoint.",
             help: "No action is needed.",
         },
         ExplainedCodes {
             codes: &[Code::UnknownFile],
             meaning: "The file does not belong in a log directory.",
-            help: "Name a segment, a snapshot or a log directory.",
+            help: "Pass a segment, a snapshot or a log directory.",
         },
         ExplainedCodes {
             codes: &[Code::NothingInIt],
@@ -170,7 +170,7 @@ pub(super) const FILES_THAT_DUMP_READS: Section = Section {
         },
         ExplainedCodes {
             codes: &[Code::NoWholeBatch],
-            meaning: "No whole batch lies within `--max-bytes`.",
+            meaning: "No complete batch fits within `--max-bytes`.",
             help: "Raise `--max-bytes`.",
         },
         ExplainedCodes {
@@ -200,45 +200,52 @@ pub(super) const FILES_THAT_DUMP_READS: Section = Section {
         },
         ExplainedCodes {
             codes: &[Code::MoreFaults],
-            meaning: "A file has more faults than `dump` lists.",
-            help: "Repair the listed faults first.",
+            meaning: "A file has more errors than `dump` lists.",
+            help: "Fix the listed errors first.",
         },
     ],
 };
 
 pub(super) const WHAT_DOCTOR_FINDS: Section = Section {
-    title: "What doctor finds",
-    introduction: "Each finding of [`doctor`](DOCTOR.md) has its own remedy. It also uses the \
-                   codes of a format and of `dump`.",
+    title: "Findings from doctor",
+    introduction: "[`doctor`](DOCTOR.md) prints a remedy with each finding. It also uses the \
+                   codes of formatting and of `dump`.",
     rows: &[
         ExplainedCodes {
             codes: &[Code::NodeRunning],
             meaning: "A node has locked the directories.",
-            help: "Stop the node, keep it from restarting, and ask again.",
+            help: "Stop the node, keep it from restarting, and run the command again.",
         },
         ExplainedCodes {
             codes: &[Code::ForeignName],
-            meaning: "Kafka cannot parse a name in a log directory or in a partition.",
-            help: "Run the command of the finding, which first looks for records in the entry. Do \
-                   not delete it.",
+            meaning: "Kafka stops at startup on a name that it cannot parse. Either a \
+                      subdirectory of a log directory, such as `lost+found` or a backup, is not \
+                      named TOPIC-PARTITION, or a file in a partition has one of Kafka's \
+                      extensions but no offset in its name.",
+            help: "Do not delete the entry: it may contain records. Run `doctor` on the log \
+                   directories, then the `repair` command that it prints, which searches the \
+                   entry for records before moving it. fsck recreates `lost+found`, so on new \
+                   nodes point `log.dirs` at a subdirectory of the mount. Do not just change \
+                   `log.dirs` on a node that has data: it would start empty.",
         },
         ExplainedCodes {
             codes: &[Code::RecordsElsewhere],
-            meaning: "An entry has [records that the node does not \
+            meaning: "A file or directory contains [records that the node does not \
                       serve](DOCTOR.md#records-in-the-wrong-place).",
-            help: "Keep it. If the records can come back, the finding has the command. It needs \
+            help: "Keep it. If the records can be restored, `doctor` prints the command, with \
                    `--accept-old-records` if they may have been deleted.",
         },
         ExplainedCodes {
             codes: &[Code::LogDirectoryBelow],
-            meaning: "A log directory of this node or of another node lies inside the given one.",
+            meaning: "The directory contains a log directory of this node or of another node.",
             help: "Correct `log.dirs`, `metadata.log.dir` or the mount.",
         },
         ExplainedCodes {
             codes: &[Code::NotSearched],
-            meaning: "An entry is unreadable, packed, or beyond the [limits of the \
-                      search](RECOVERY.md#the-search-for-records).",
-            help: "Add `--deep`, ask as root, or unpack it where it is.",
+            meaning: "A file or directory was not searched for records. It is unreadable, \
+                      compressed, or exceeds the [search \
+                      limits](RECOVERY.md#the-search-for-records).",
+            help: "Add `--deep`, run `doctor` as root, or unpack the file in place.",
         },
         ExplainedCodes {
             codes: &[Code::OutdatedCopy],
@@ -247,28 +254,33 @@ pub(super) const WHAT_DOCTOR_FINDS: Section = Section {
         },
         ExplainedCodes {
             codes: &[Code::SetAside],
-            meaning: "Repairs have [set things aside](DOCTOR.md#the-folder-of-things-set-aside).",
-            help: "Remove the folder only if the note says that it can go.",
+            meaning: "Earlier repairs moved files into the [repair \
+                      folder](DOCTOR.md#the-folder-of-things-set-aside).",
+            help: "Remove the repair folder only if the note says that this is safe.",
         },
         ExplainedCodes {
             codes: &[Code::AsideName],
-            meaning: "Old releases of Kafka stop on the folder of a repair of version 0.3.0.",
-            help: "Run the command, which renames it.",
+            meaning: "The repair folder has the name that krabka-format 0.3.0 used, which stops \
+                      older Kafka versions.",
+            help: "Run the command that `doctor` prints. It renames the repair folder.",
         },
         ExplainedCodes {
             codes: &[Code::SharedSegment],
             meaning: "The empty last segments of two partitions are hard links to one file.",
-            help: "Run the command, and keep tools that link equal files away from log directories.",
+            help: "Run the command that `doctor` prints. Exclude log directories from tools that \
+                   deduplicate files with hard links.",
         },
         ExplainedCodes {
             codes: &[Code::ClonedDirectory],
             meaning: "Another broker has registered this directory id.",
-            help: "Give the node its former id, or give a new node new, empty directories.",
+            help: "Set `node.id` to its previous value. For a new node, use new, empty \
+                   directories.",
         },
         ExplainedCodes {
             codes: &[Code::NoAccess, Code::OwnedByRoot],
-            meaning: "The user of the node cannot use a file.",
-            help: "Give the file to the node's user, and run `doctor` as that user.",
+            meaning: "The node's user cannot read or write a file or directory, for example \
+                      because root created it.",
+            help: "`chown` it to the node's user, and run `doctor` as that user.",
         },
         ExplainedCodes {
             codes: &[
@@ -277,23 +289,26 @@ pub(super) const WHAT_DOCTOR_FINDS: Section = Section {
                 Code::PartitionMetadata,
                 Code::QuorumState,
             ],
-            meaning: "Kafka refuses this small file, or the file lacks an entry.",
-            help: "Run the command of the finding. For a voter's `quorum-state`, follow its \
-                   steps: the file has a vote.",
+            meaning: "An offset checkpoint, `leader-epoch-checkpoint`, `partition.metadata` or \
+                      `quorum-state` is corrupt, missing or incomplete.",
+            help: "Run the command that `doctor` prints. For a voter's `quorum-state`, follow \
+                   the printed steps: the file records the node's vote.",
         },
         ExplainedCodes {
             codes: &[Code::NotAVoter, Code::DirectoryIdChanged],
-            meaning: "The directory id is not that of the latest voter set, or of the partitions.",
-            help: "If the disk is the old one, the command puts the former id back. For a new \
-                   disk, `quorum` prints the steps.",
+            meaning: "The directory id differs from the id in the latest voter set, or in the \
+                      partition assignments.",
+            help: "If this is the original disk, run the command that `doctor` prints to restore \
+                   the previous id. For a new disk, `quorum` prints the steps.",
         },
         ExplainedCodes {
             codes: &[Code::SeedLost],
-            meaning: "Apache Kafka runs on a directory that was formatted without \
-                      `--kafka-layout`. The cluster [lacks the seeded \
-                      records](FORMAT.md#how-apache-kafka-starts-from-these-files).",
-            help: "Before the first start, format new directories with the flag. Later, add the \
-                   records with Kafka's tools.",
+            meaning: "Apache Kafka runs on a directory that was formatted for krabka. The \
+                      cluster [lacks the bootstrap \
+                      records](FORMAT.md#how-apache-kafka-starts-from-these-files), such as \
+                      SCRAM users, ACLs and feature levels.",
+            help: "Before the first start, format new directories with `--kafka-version`. After \
+                   it, add the records with Kafka's tools.",
         },
         ExplainedCodes {
             codes: &[
@@ -301,15 +316,16 @@ pub(super) const WHAT_DOCTOR_FINDS: Section = Section {
                 Code::RecordNotSupported,
                 Code::SettingRefused,
             ],
-            meaning: "The release of `--kafka-version` [refuses](UPGRADE-KAFKA.md) \
-                      a feature level, a record of the metadata log, or a stored setting.",
-            help: "Stay with the release that has last run, and do there what the finding says.",
+            meaning: "The Kafka version in `--kafka-version` [rejects](UPGRADE-KAFKA.md) a \
+                      feature level, a metadata record or a stored setting.",
+            help: "Stay on the Kafka version that last ran, and follow the finding's steps on \
+                   that version.",
         },
         ExplainedCodes {
             codes: &[Code::VotersChanged],
             meaning: "`controller.quorum.voters` differs from the voters that the node \
                       last ran with.",
-            help: "Put the former voters back. Do not delete `quorum-state`.",
+            help: "Restore the previous `controller.quorum.voters`. Do not delete `quorum-state`.",
         },
         ExplainedCodes {
             codes: &[
@@ -318,21 +334,24 @@ pub(super) const WHAT_DOCTOR_FINDS: Section = Section {
                 Code::MetadataLogCut,
                 Code::MetadataLogGap,
             ],
-            meaning: "The metadata log lacks records.",
+            meaning: "Metadata records are missing: a snapshot is corrupt or missing, or the \
+                      metadata log is truncated or has a gap.",
             help: "Follow the finding's [steps](DOCTOR.md#a-damaged-node-of-a-cluster). If all \
                    nodes are stopped, [restore the cluster](RESTORE.md).",
         },
         ExplainedCodes {
             codes: &[Code::DuplicatePartition, Code::StrayPartition],
-            meaning: "A partition is there twice, or the metadata does not assign it to the node.",
-            help: "Run the command, if the finding has one: it keeps the copy with all records. \
-                   Delete neither.",
+            meaning: "The node has two copies of a partition, which stops Kafka. Or the metadata \
+                      does not assign the partition to this node, so Kafka does not serve it.",
+            help: "If `doctor` prints a command, run it: it keeps the copy with all records. Do \
+                   not delete either copy.",
         },
         ExplainedCodes {
             codes: &[Code::PartitionMissing, Code::DiskMissing],
-            meaning: "A replica, or its whole log directory, is gone.",
-            help: "Check the mounts. If it is gone for good, [keep the node \
-                   down](DOCTOR.md#a-damaged-node-of-a-cluster) until others lead its partitions.",
+            meaning: "A replica, or its whole log directory, is missing.",
+            help: "Check the mounts. If the data is permanently lost, [keep the node \
+                   down](DOCTOR.md#a-damaged-node-of-a-cluster) until other brokers lead its \
+                   partitions.",
         },
         ExplainedCodes {
             codes: &[
@@ -341,89 +360,94 @@ pub(super) const WHAT_DOCTOR_FINDS: Section = Section {
                 Code::SegmentsOverlap,
                 Code::StartBeyondEnd,
             ],
-            meaning: "The segments do not fit each other, or the checkpoints.",
+            meaning: "A partition ends before its checkpointed offset, has missing or \
+                      overlapping segments, or has a log start offset beyond its end.",
             help: "Follow the finding. With other replicas, [keep the node \
                    down](DOCTOR.md#a-damaged-node-of-a-cluster) until they lead.",
         },
         ExplainedCodes {
             codes: &[Code::CutAtStart, Code::DamagedBatch],
-            meaning: "A batch is damaged. Kafka cuts the log there, or does not notice it.",
+            meaning: "A batch is corrupt. Kafka either truncates the log there at startup, or \
+                      does not notice the corruption.",
             help: "Copy the disk, and follow the finding. With other replicas, [keep the node \
                    down](DOCTOR.md#a-damaged-node-of-a-cluster) until they lead.",
         },
         ExplainedCodes {
             codes: &[Code::WrongIndex],
-            meaning: "An index does not fit its segment.",
-            help: "Run the command of the finding. Kafka builds the index again.",
+            meaning: "An index does not match its segment.",
+            help: "Run the command that `doctor` prints. Kafka then rebuilds the index.",
         },
         ExplainedCodes {
             codes: &[Code::AbortedRecordsServed],
             meaning: "A transaction index is missing or incomplete, so consumers with \
                       `read_committed` get aborted records.",
-            help: "Run the command of the finding, before consumers read the partition.",
+            help: "Run the command that `doctor` prints before consumers read the partition.",
         },
         ExplainedCodes {
             codes: &[Code::CleanerDies],
             meaning: "A `cleaner-offset-checkpoint` lists a partition of another log directory. \
-                      That ends the log cleaner of Kafka 4.1 and later.",
-            help: "Run the command of the finding.",
+                      This crashes the log cleaner in Kafka 4.1 and later.",
+            help: "Run the command that `doctor` prints.",
         },
         ExplainedCodes {
             codes: &[Code::StrayDirectory],
             meaning: "An earlier start has renamed a partition to `-stray`. Its records are still \
                       there.",
-            help: "Keep it. If its records can come back, the finding has the command.",
+            help: "Keep the directory. If its records can be restored, `doctor` prints the \
+                   command.",
         },
     ],
 };
 
 pub(super) const WHAT_QUORUM_FINDS: Section = Section {
-    title: "What quorum finds",
+    title: "Findings from quorum",
     introduction: "[`quorum`](DOCTOR.md#no-leader-is-elected) also uses the codes of `doctor`.",
     rows: &[
         ExplainedCodes {
             codes: &[Code::FoundedSeparately],
-            meaning: "The nodes began with different voters, have no voter in common, or share \
-                      none of the committed records.",
-            help: "Do not start these nodes together. Give `quorum` only the disks of the cluster \
-                   that has the data.",
+            meaning: "The nodes were bootstrapped with different voters, have no voter in \
+                      common, or share no committed records.",
+            help: "Do not start these nodes together. Run `quorum` only on the disks of the \
+                   cluster that has the data.",
         },
         ExplainedCodes {
             codes: &[Code::LogsConflict],
             meaning: "Two logs have different records at the same offset and epoch, or the most \
                       up-to-date one lacks committed records.",
-            help: "Start none of them. Copy the disks, and compare their metadata with `dump \
-                   --state`.",
+            help: "Do not start these nodes. Copy the disks, and compare their metadata with \
+                   `dump --state`.",
         },
         ExplainedCodes {
             codes: &[Code::EmptyMajority],
-            meaning: "Voters without records can elect one of themselves. Do not start them.",
+            meaning: "The voters with empty logs can elect a leader among themselves. Do not \
+                      start them.",
             help: "[Restore the cluster](RESTORE.md) from the voters that have records.",
         },
         ExplainedCodes {
             codes: &[Code::ReportUnusable],
-            meaning: "A given file is damaged, too large, or not this release's `quorum --json` for \
-                      one directory.",
-            help: "Run `quorum --json` on that node again, with this release.",
+            meaning: "A report is corrupt, too large, or not the output of `quorum --json` for \
+                      one node in a supported format.",
+            help: "Run `quorum --json` on that node again, with this krabka-format release.",
         },
         ExplainedCodes {
             codes: &[Code::UncommittedTail],
-            meaning: "A note: a leader with the most up-to-date log cuts these records. Nothing \
-                      shows that they were committed.",
-            help: "Give the disks of all voters: another one may show a commit.",
+            meaning: "A note: these records are truncated once the node with the most up-to-date \
+                      log leads. There is no evidence that they were committed.",
+            help: "Pass the disks of all voters: another disk may show that the records were \
+                   committed.",
         },
         ExplainedCodes {
             codes: &[Code::BrokerWithoutDisk],
-            meaning: "A note: the disk of a registered broker was not given, or is empty. \
-                      Starting it empty can erase the other replicas.",
-            help: "Give its disk or its report too. If it is lost, [restore the \
+            meaning: "A note: the disk of a registered broker was not passed, or is empty. \
+                      Starting the broker with an empty disk can erase the other replicas.",
+            help: "Pass the broker's disk or report too. If the disk is lost, [restore the \
                    cluster](RESTORE.md) before the broker starts.",
         },
         ExplainedCodes {
             codes: &[Code::ObserverAhead],
-            meaning: "A note: an observer has records that no given voter has.",
-            help: "Give the disks of all voters. If those are lost, [a restore](RESTORE.md) can \
-                   take the log of the observer.",
+            meaning: "A note: an observer has records that none of the inspected voters has.",
+            help: "Pass the disks of all voters. If they are lost, [a restore](RESTORE.md) can \
+                   use the observer's log.",
         },
     ],
 };

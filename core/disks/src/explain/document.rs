@@ -10,19 +10,19 @@ use super::{SECTIONS, Section, causes};
 
 const HEAD: &str = "\
 <!-- Generated from core/disks/src/explain by `make troubleshooting`. -->
-# Troubleshooting
+# Codes
 
-Each note and each error has a code. With `--codes`, each message ends with its code in brackets.
-With `--json`, the field `code` has the code. `krabka-format explain CODE` prints its row.
+Every error and note has a code. `--codes` appends it to the message in brackets, and `--json` reports it
+in the `code` field. `krabka-format explain CODE` prints the explanation from this page.
 ";
 
 const LOGGED: &str = "
 ## What Kafka logs
 
-[`doctor`](DOCTOR.md#start-from-the-log) knows these texts in the log of a failed start. `…` separates texts of one
-entry of the log.
+[`doctor`](DOCTOR.md#start-from-the-log) recognizes these patterns in the log of a failed start. Parts
+separated by `…` must all occur in the same log entry.
 
-| texts | meaning | codes |
+| Patterns | Meaning | Codes |
 |---|---|---|
 ";
 
@@ -46,7 +46,7 @@ fn section(section: &Section) -> String {
     if !section.introduction.is_empty() {
         text.extend([section.introduction, "\n\n"]);
     }
-    text.push_str("| code | meaning | what helps |\n|---|---|---|\n");
+    text.push_str("| Code | Meaning | What to do |\n|---|---|---|\n");
     for row in section.rows {
         let codes = listed(row.codes);
         text.extend(["| ", &codes, " | ", row.meaning, " | ", row.help, " |\n"]);

@@ -6,14 +6,14 @@ use super::{ExplainedCodes, Section};
 
 pub(super) const OTHER_PROCESSES: Section = Section {
     title: "Other processes",
-    introduction: "These errors end the run with exit code 4. A retry can help when the other \
-                   process has ended.",
+    introduction: "These errors have exit code 4. A retry can help once the other process has \
+                   exited.",
     rows: &[
         ExplainedCodes {
             codes: &[Code::Locked],
             meaning: "Another process has locked the log directory. The message names the process \
                       if the system shows it.",
-            help: "Wait until that process has ended.",
+            help: "Wait for that process to exit.",
         },
         ExplainedCodes {
             codes: &[Code::ConcurrentChange, Code::ConcurrentFormat],
@@ -22,8 +22,8 @@ pub(super) const OTHER_PROCESSES: Section = Section {
         },
         ExplainedCodes {
             codes: &[Code::Vanished],
-            meaning: "An entry cannot be created. Either its directory was removed during the \
-                      run, or the directory takes no new entries, as in `/proc`.",
+            meaning: "A file or directory cannot be created. Its parent was removed during the \
+                      run, or does not allow new entries, like `/proc`.",
             help: "Run the command again.",
         },
     ],
@@ -31,8 +31,7 @@ pub(super) const OTHER_PROCESSES: Section = Section {
 
 pub(super) const THE_OPERATING_SYSTEM: Section = Section {
     title: "The operating system",
-    introduction: "These errors end the run with exit code 4. After a run that formats, the last \
-                   line says whether a\n\
+    introduction: "These errors have exit code 4. When formatting, the last line says whether a \
                    retry can help.",
     rows: &[
         ExplainedCodes {
@@ -42,24 +41,23 @@ pub(super) const THE_OPERATING_SYSTEM: Section = Section {
         },
         ExplainedCodes {
             codes: &[Code::StaleHandle],
-            meaning: "The file system no longer knows the directory, as after a change on an NFS \
-                      server.",
+            meaning: "The file handle is stale, for example after a change on an NFS server.",
             help: "Run the command again.",
         },
         ExplainedCodes {
             codes: &[Code::InputOutput],
-            meaning: "The device failed.",
+            meaning: "The device reported an I/O error.",
             help: "Read the system log (`dmesg`).",
         },
         ExplainedCodes {
             codes: &[Code::TimedOut, Code::NotConnected, Code::NoDevice],
-            meaning: "The file system does not answer, or its device is gone.",
+            meaning: "The file system is not responding, or its device is gone.",
             help: "Check the network, the mount and the device.",
         },
         ExplainedCodes {
             codes: &[Code::NoSpace],
             meaning: "There are no free blocks or no free inodes.",
-            help: "`df` shows the blocks, and `df -i` the inodes.",
+            help: "Check the free space with `df`, and the free inodes with `df -i`.",
         },
         ExplainedCodes {
             codes: &[Code::QuotaExceeded],
@@ -72,18 +70,18 @@ pub(super) const THE_OPERATING_SYSTEM: Section = Section {
                 Code::FileTooLarge,
                 Code::OutOfMemory,
             ],
-            meaning: "The process reached a limit.",
+            meaning: "The process reached its limit on open files, file size or memory.",
             help: "Raise `ulimit -n`, `ulimit -f` or the memory limit.",
         },
         ExplainedCodes {
             codes: &[Code::Busy],
-            meaning: "Something else uses the file or directory.",
+            meaning: "The file or directory is in use.",
             help: "Find the process with `fuser`.",
         },
         ExplainedCodes {
             codes: &[Code::MountPoint],
-            meaning: "Something is mounted on a file of the formatter, or on a path that a repair \
-                      has to move.",
+            meaning: "A path that the formatter must write, or that a repair must move, is a \
+                      mount point.",
             help: "Unmount it.",
         },
         ExplainedCodes {
@@ -103,8 +101,8 @@ pub(super) const THE_OPERATING_SYSTEM: Section = Section {
         },
         ExplainedCodes {
             codes: &[Code::FileSystemDamaged],
-            meaning: "The file system reports that it is damaged.",
-            help: "Run its check (`fsck`).",
+            meaning: "The file system reports corruption.",
+            help: "Run `fsck`.",
         },
         ExplainedCodes {
             codes: &[Code::TooManyDirectories],
@@ -132,29 +130,29 @@ pub(super) const THE_OPERATING_SYSTEM: Section = Section {
                 Code::NameTooLong,
                 Code::InvalidName,
             ],
-            meaning: "The system refused the path for this reason.",
+            meaning: "The operating system rejected the path, for the reason that the code names.",
             help: "Correct the path.",
         },
         ExplainedCodes {
             codes: &[Code::NotARegularFile],
-            meaning: "The path is a pipe, a device or a socket, or a symbolic link inside a log \
+            meaning: "The path is a pipe, a device, a socket, or a symlink inside a log \
                       directory.",
             help: "Correct the path.",
         },
         ExplainedCodes {
             codes: &[Code::TooManyLinks],
-            meaning: "The path has too many symbolic links, or a loop of them.",
-            help: "Correct the links.",
+            meaning: "The path has too many symlinks, or a symlink loop.",
+            help: "Correct the symlinks.",
         },
         ExplainedCodes {
             codes: &[Code::DanglingLink],
-            meaning: "A symbolic link leads to nothing.",
+            meaning: "The target of a symlink does not exist.",
             help: "Mount or create its target.",
         },
         ExplainedCodes {
             codes: &[Code::OtherFault],
             meaning: "The system reported an error that has no code here.",
-            help: "The message has the text of the system.",
+            help: "See the operating system's error text in the message.",
         },
         ExplainedCodes {
             codes: &[Code::NoEntropy],
@@ -171,7 +169,7 @@ pub(super) const THE_OPERATING_SYSTEM: Section = Section {
 
 pub(super) const THE_SANDBOX: Section = Section {
     title: "The sandbox",
-    introduction: "These errors end the run with exit code 4.",
+    introduction: "These errors have exit code 4.",
     rows: &[
         ExplainedCodes {
             codes: &[Code::NoSandbox],
@@ -192,17 +190,17 @@ pub(super) const THE_SANDBOX: Section = Section {
         ExplainedCodes {
             codes: &[Code::SandboxTime],
             meaning: "The guest ran for too long.",
-            help: "Run the command again when the machine has less to do.",
+            help: "Run the command again when the machine is less busy.",
         },
         ExplainedCodes {
             codes: &[Code::SandboxLimit],
-            meaning: "The guest reached a [bound](SANDBOX.md#bounds).",
-            help: "Give fewer paths or credentials, or leave out `--sandbox`.",
+            meaning: "The guest reached a [sandbox limit](SANDBOX.md#bounds).",
+            help: "Pass fewer paths or credentials, or omit `--sandbox`.",
         },
         ExplainedCodes {
             codes: &[Code::SandboxDefect],
             meaning: "The guest made an invalid call, or crashed.",
-            help: "Please report it. See [SECURITY.md](../SECURITY.md).",
+            help: "Please report this bug. See the [security policy](../SECURITY.md).",
         },
     ],
 };

@@ -6,10 +6,11 @@ use super::{ExplainedCodes, Section};
 
 pub(super) const NOTES: Section = Section {
     title: "Notes",
-    introduction: "A note does not change the exit code or the written files, unless\n\
-                   [`--strict`](CLI.md#warnings-and---strict) refuses it as a warning. But `info` reports\n\
-                   `metadata-log-elsewhere` and `not-migrated` as problems, and ends with exit \
-                   code 3.\n\
+    introduction: "By default, a note changes neither the exit code nor the files written. With \
+                   `--strict`, a format fails\non notes that are \
+                   [warnings](CLI.md#warnings-and---strict), and `check` fails on notes that \
+                   something\ndoes not work or was not checked. `info` treats \
+                   `metadata-log-elsewhere` and `not-migrated` as errors,\nand exits with 3. \
                    With `--ignore-formatted`, `bootstrap-records` and `files-disagree` are notes \
                    too.",
     rows: &[
@@ -17,17 +18,17 @@ pub(super) const NOTES: Section = Section {
             codes: &[Code::ClusterIdRespelled],
             meaning: "The written cluster id is spelled differently than the given or stored one. \
                       Apache Kafka compares ids as text.",
-            help: "Give all nodes the written \
-                   [spelling](KAFKA.md#cluster-ids-and-existing-disks).",
+            help: "Use the [spelling that was written](KAFKA.md#cluster-ids-and-existing-disks) \
+                   on all nodes.",
         },
         ExplainedCodes {
             codes: &[Code::ClusterIdText],
-            meaning: "With `--kafka-layout`, a new node gets a cluster id that is mere text.",
-            help: "Check it for a typing error, and give all nodes the same text.",
+            meaning: "The cluster id of a new Kafka node is not a UUID.",
+            help: "Check it for typos, and use exactly the same text on all nodes.",
         },
         ExplainedCodes {
             codes: &[Code::VotersRecordMissing],
-            meaning: "An earlier release wrote the zero checkpoint for \
+            meaning: "An older krabka-format release wrote the zero checkpoint for \
                       `--no-initial-controllers`. A krabka controller does not start from it; a \
                       broker-only node does.",
             help: "Replace the bootstrap files as the message says.",
@@ -41,8 +42,8 @@ pub(super) const NOTES: Section = Section {
         },
         ExplainedCodes {
             codes: &[Code::MetadataLogMissing],
-            meaning: "There are partitions, but no metadata log that knows them.",
-            help: "Bring back `__cluster_metadata-0`, or follow the steps of the message.",
+            meaning: "The node has partitions, but no metadata log that describes them.",
+            help: "Restore `__cluster_metadata-0`, or follow the steps in the message.",
         },
         ExplainedCodes {
             codes: &[Code::NewClusterBesidePartitions],
@@ -53,31 +54,31 @@ pub(super) const NOTES: Section = Section {
         },
         ExplainedCodes {
             codes: &[Code::FoundingOver],
-            meaning: "The time of `--found-until` has passed, so an empty directory was formatted \
-                      as a joiner.",
+            meaning: "The `--found-until` deadline has passed, so an empty directory was \
+                      formatted to join the existing quorum.",
             help: "See [lost volumes](KUBERNETES.md#lost-volumes).",
         },
         ExplainedCodes {
             codes: &[Code::StartNotChecked],
-            meaning: "`dump --verify` judges files, not a start.",
+            meaning: "`dump --verify` checks files, not whether the node starts.",
             help: "Run `doctor`.",
         },
         ExplainedCodes {
             codes: &[Code::HoldsData],
             meaning: "The directories belong to another node, and may hold its data.",
-            help: "Keep them.",
+            help: "Do not delete the directories.",
         },
         ExplainedCodes {
             codes: &[Code::TornAfterCleanShutdown],
-            meaning: "The last segment of a partition is torn, and the log directory has \
-                      `.kafka_cleanshutdown`. Kafka acknowledges writes behind the torn batch, \
-                      and loses them.",
+            meaning: "The last batch of a partition is truncated, but the log directory has \
+                      `.kafka_cleanshutdown`. Kafka acknowledges writes after the truncated \
+                      batch, and loses them.",
             help: "Move `.kafka_cleanshutdown` out of the log directory before the node starts.",
         },
         ExplainedCodes {
             codes: &[Code::ClusterIdGenerated],
             meaning: "A new cluster id was generated, and the quorum has other nodes.",
-            help: "Give the printed id to the other nodes with `--cluster-id`.",
+            help: "Pass the printed id to the other nodes with `--cluster-id`.",
         },
         ExplainedCodes {
             codes: &[Code::ClusterIdSample],
@@ -99,12 +100,12 @@ pub(super) const NOTES: Section = Section {
             codes: &[Code::VotersOnOwnMachine],
             meaning: "The host of a voter means a different machine on each node, as `localhost` \
                       does.",
-            help: "Give a host that the other voters can resolve.",
+            help: "Use a host that the other voters can resolve.",
         },
         ExplainedCodes {
             codes: &[Code::VoterWithoutHost, Code::VoterWithoutPort],
             meaning: "The host of a voter is neither a name nor an address, or its port is 0.",
-            help: "Give the address of the controller listener.",
+            help: "Use the address of the controller listener.",
         },
         ExplainedCodes {
             codes: &[Code::CredentialWithoutUser],
@@ -113,31 +114,30 @@ pub(super) const NOTES: Section = Section {
         },
         ExplainedCodes {
             codes: &[Code::PrincipalWithoutType],
-            meaning: "The principal of an access control entry has no type.",
+            meaning: "The principal of an ACL has no type.",
             help: "Write `User:alice` instead of `alice`.",
         },
         ExplainedCodes {
             codes: &[Code::EntryForNoHost],
-            meaning: "The host of an access control entry matches no client.",
-            help: "Give an IP address, or `*`.",
+            meaning: "The host of an ACL matches no client.",
+            help: "Use an IP address, or `*`.",
         },
         ExplainedCodes {
             codes: &[Code::EntryForAddressRange],
-            meaning: "The host of an access control entry is a range of addresses, which only \
-                      Kafka 4.4 and newer support.",
-            help: "Give single addresses, or `*`.",
+            meaning: "The host of an ACL is an address range, which needs Kafka 4.4 or later.",
+            help: "Use individual addresses, or `*`.",
         },
         ExplainedCodes {
             codes: &[Code::EntryWithoutResource],
-            meaning: "The resource of an access control entry has no name, for example because a \
-                      variable of the shell is not set. With `Prefixed`, the entry applies to \
-                      every resource of the type.",
-            help: "Give the name, or `*` for all resources.",
+            meaning: "The resource name of an ACL is empty, for example because a shell variable \
+                      is not set. With `Prefixed`, the ACL applies to every resource of that \
+                      type.",
+            help: "Set the name, or use `*` for all resources.",
         },
         ExplainedCodes {
             codes: &[Code::EntryForNoCluster],
-            meaning: "The cluster resource of an access control entry does not exist. The only \
-                      cluster resource is `kafka-cluster`.",
+            meaning: "The cluster resource of an ACL does not exist. The only cluster resource \
+                      is `kafka-cluster`.",
             help: "Use `resource=Cluster:kafka-cluster`.",
         },
         ExplainedCodes {
@@ -151,7 +151,7 @@ pub(super) const NOTES: Section = Section {
         ExplainedCodes {
             codes: &[Code::MetadataLogElsewhere],
             meaning: "A data directory holds a metadata log, so a broker refuses to start.",
-            help: "Name that directory with `--metadata-log-dir`. If there are two metadata logs, \
+            help: "Pass that directory as `--metadata-log-dir`. If there are two metadata logs, \
                    keep both: move one out of the log directories, as the message says.",
         },
         ExplainedCodes {
@@ -162,17 +162,18 @@ pub(super) const NOTES: Section = Section {
         },
         ExplainedCodes {
             codes: &[Code::LogDirectoryUnreadable, Code::NotLookedAt],
-            meaning: "A log directory is [unreadable](CLI.md#directory-states), or its \
-                      `meta.properties` is a symbolic link. So its state is unknown.",
+            meaning: "The state of a log directory is unknown: it is \
+                      [unreadable](CLI.md#directory-states), or its `meta.properties` is a \
+                      symlink.",
             help: "Repair the file or directory that the message names, then run the command \
                    again.",
         },
         ExplainedCodes {
             codes: &[Code::LayoutDiffers],
-            meaning: "The directory was formatted for krabka, and the command has \
-                      `--kafka-layout`, or the other way round.",
-            help: "Give or leave out `--kafka-layout` as in the first run. Another layout needs \
-                   new directories.",
+            meaning: "The directory was formatted for krabka, but the command formats for Apache \
+                      Kafka, or vice versa.",
+            help: "Pass or omit `--kafka-version` to match the first run. Changing the layout \
+                   requires new directories.",
         },
         ExplainedCodes {
             codes: &[Code::DirectoryIdDiffers],
@@ -185,14 +186,15 @@ pub(super) const NOTES: Section = Section {
             meaning: "The metadata log directory was formatted like a data directory: it has no \
                       feature levels, voters or credentials, so its node would start with \
                       defaults.",
-            help: "If the metadata log directory is another one, name it with \
-                   `--metadata-log-dir`. Otherwise, keep it, and format new directories.",
+            help: "If the metadata log is in another directory, pass that as \
+                   `--metadata-log-dir`. Otherwise, keep this directory, and format new ones.",
         },
         ExplainedCodes {
             codes: &[Code::VotersDiffer],
             meaning: "The directory was formatted with other voters.",
-            help: "The old voters stay. Keep the directory, which may hold data: other voters \
-                   need new directories, or `kafka-metadata-quorum` on the running cluster.",
+            help: "The stored voters are unchanged. Keep the directory, which may contain data. \
+                   To change the voters, use `kafka-metadata-quorum` on the running cluster, or \
+                   format new directories.",
         },
         ExplainedCodes {
             codes: &[Code::QuorumDiffers],
@@ -208,7 +210,8 @@ pub(super) const NOTES: Section = Section {
         },
         ExplainedCodes {
             codes: &[Code::FeatureLevelDiffers],
-            meaning: "The directory was formatted with another feature level or release.",
+            meaning: "The directory was formatted with a different feature level or \
+                      metadata.version.",
             help: "Start the cluster, then change the level with `kafka-features`.",
         },
         ExplainedCodes {
@@ -219,16 +222,16 @@ pub(super) const NOTES: Section = Section {
         },
         ExplainedCodes {
             codes: &[Code::AccessControlEntriesNotSeeded, Code::RecordsNotSeeded],
-            meaning: "The formatted directory lacks the given entries, or a Rust program's \
-                      records.",
-            help: "Add them through the running cluster, entries with `kafka-acls`.",
+            meaning: "The formatted directory lacks the requested ACLs, or the records passed \
+                      through the Rust API.",
+            help: "Add them to the running cluster. For ACLs, use `kafka-acls`.",
         },
         ExplainedCodes {
             codes: &[Code::SeedWithoutEffect],
-            meaning: "Credentials and entries are not added: the directory is formatted, and its \
-                      first records are missing or unreadable. In `check`, only a joining node \
-                      has them.",
-            help: "Add them with Kafka's tools. In `check`, give them to the first controllers.",
+            meaning: "SCRAM credentials and ACLs are not added: the directory is already \
+                      formatted, and its bootstrap records are missing or unreadable. In \
+                      `check`, only a joining node has the credentials or ACLs.",
+            help: "Add them with Kafka's tools. In `check`, pass them to the initial controllers.",
         },
         ExplainedCodes {
             codes: &[Code::NewerFormat],
@@ -239,10 +242,10 @@ pub(super) const NOTES: Section = Section {
         },
         ExplainedCodes {
             codes: &[Code::NeedsLaterKafka],
-            meaning: "A node of the release in `--release-version` does not start with a \
-                      requested feature level. A dynamic quorum is kraft.version 1.",
-            help: "Nothing, if all nodes run a later Kafka. Otherwise, format new directories \
-                   without the flag.",
+            meaning: "The Kafka version that matches `--release-version` does not start with a \
+                      requested feature level. A dynamic quorum implies kraft.version 1.",
+            help: "No action is needed if all nodes run a newer Kafka version. Otherwise, format \
+                   new directories without the flag.",
         },
         ExplainedCodes {
             codes: &[Code::InsideLogDirectory],
@@ -267,7 +270,7 @@ pub(super) const NOTES: Section = Section {
         },
         ExplainedCodes {
             codes: &[Code::ScramFileExposed],
-            meaning: "Every user of the machine can read the file of credentials.",
+            meaning: "The credentials file is world-readable.",
             help: "`chmod 600` the file.",
         },
         ExplainedCodes {
@@ -278,33 +281,34 @@ pub(super) const NOTES: Section = Section {
         },
         ExplainedCodes {
             codes: &[Code::RefusedUnstableValue],
-            meaning: "The given release or feature level exists, but is not stable yet.",
+            meaning: "The requested metadata.version or feature level exists, but is not stable \
+                      yet.",
             help: "Add `--unstable-feature-versions-enable` on a test cluster.",
         },
         ExplainedCodes {
             codes: &[Code::StableInLaterKrabka],
-            meaning: "The refused release or feature level is stable in a [later \
+            meaning: "The rejected metadata.version or feature level is stable in a [newer \
                       krabka](CLI.md#the-version-of-krabka).",
-            help: "If all nodes run such a krabka, name it with `--krabka-version` or \
+            help: "If all nodes run that krabka version, pass `--krabka-version` or set \
                    `KRABKA_VERSION`.",
         },
         ExplainedCodes {
             codes: &[Code::RefusedForTheRelease],
-            meaning: "The release is too old for the given feature level, or for SCRAM \
-                      credentials.",
-            help: "Give a newer `--release-version`.",
+            meaning: "The metadata.version is too old for the requested feature level, or for \
+                      SCRAM credentials.",
+            help: "Pass a newer `--release-version`.",
         },
         ExplainedCodes {
             codes: &[Code::OffsetNotInName],
-            meaning: "The name of the file does not say at which offset the file begins or ends, \
-                      so offsets are not checked against the name.",
+            meaning: "The file name contains no offset, so offsets are not checked against the \
+                      name.",
             help: "Keep the name that the node gave the file.",
         },
         ExplainedCodes {
             codes: &[Code::ObserverLeftOut],
-            meaning: "A krabka node has a metadata log, and also snapshots from a time as a mere \
-                      broker. `--state` prints the state of the log.",
-            help: "For the other state, name the directory `observer` alone.",
+            meaning: "A krabka node has a metadata log, and also snapshots from when it was only \
+                      a broker. `--state` prints the state of the log.",
+            help: "For the state of the snapshots, pass only the `observer` directory.",
         },
         ExplainedCodes {
             codes: &[Code::PartitionLog],
@@ -315,20 +319,19 @@ pub(super) const NOTES: Section = Section {
         ExplainedCodes {
             codes: &[Code::TopicNotFound],
             meaning: "The files that were read have no record that creates the topic.",
-            help: "Name the file with that record before the other files, or name the whole log \
-                   directory.",
+            help: "Pass the file with that record first, or pass the whole log directory.",
         },
         ExplainedCodes {
             codes: &[Code::KeyRepeated],
-            meaning: "A credential or an access control entry has several values for one key. \
-                      Only the last one counts.",
-            help: "Give one `--add-scram` or `--add-acl` for each value.",
+            meaning: "A credential or an ACL repeats a key. Only the last value is used.",
+            help: "Pass a separate `--add-scram` or `--add-acl` for each value.",
         },
         ExplainedCodes {
             codes: &[Code::ListAsOneValue],
-            meaning: "A path, a principal or a resource looks like a list, or has stray blanks. \
-                      It counts as one name.",
-            help: "Separate log directories with commas. Give one `--add-acl` for each name.",
+            meaning: "A path, a principal or a resource looks like a list, or has stray spaces. \
+                      It is treated as a single name.",
+            help: "Separate log directories with commas. Pass a separate `--add-acl` for each \
+                   name.",
         },
         ExplainedCodes {
             codes: &[Code::TimeWithoutZone],
@@ -339,7 +342,7 @@ pub(super) const NOTES: Section = Section {
             codes: &[Code::TimeNotMilliseconds],
             meaning: "The number in `--since` or `--until` looks like seconds, or is far from the \
                       present. It is taken as milliseconds.",
-            help: "Append `000` to seconds, or give a date.",
+            help: "Append `000` to seconds, or pass a date.",
         },
     ],
 };

@@ -5,35 +5,36 @@ use krabka_format_formatter::Code;
 use super::{ExplainedCodes, Section};
 
 pub(super) const A_REPAIR: Section = Section {
-    title: "A repair",
-    introduction: "A refused [repair](DOCTOR.md#remedies) moves nothing. A running node gives \
-                   `locked`.",
+    title: "Errors from repair",
+    introduction: "A refused [repair](DOCTOR.md#remedies) moves nothing. If the node is running, \
+                   the code is `locked`.",
     rows: &[
         ExplainedCodes {
             codes: &[Code::FindingGone],
             meaning: "The disks do not have the finding that the command was printed for. They \
-                      are another node's, the node has run since, or something else has mended or \
-                      changed the fault.",
-            help: "Run `doctor` again, and use its command. For `--old-log`, check `KEPT`, or ask \
-                   `quorum` for a new plan.",
+                      belong to another node, the node has run since, or the problem was fixed \
+                      or has changed.",
+            help: "Run `doctor` again, and use the command that it prints. For `--old-log`, \
+                   check `KEPT`, or run `quorum` for a new plan.",
         },
         ExplainedCodes {
             codes: &[Code::MountNotConfirmed],
             meaning: "The node lacks a disk, and the empty directory may be its mount point.",
-            help: "Mount the old disk. If it is lost, mount a new one, and give `--mounted=yes`.",
+            help: "Mount the old disk. If it is lost, mount a new one, and pass `--mounted=yes`.",
         },
         ExplainedCodes {
             codes: &[Code::StopNotConfirmed],
-            meaning: "krabka has run on the directories, or they have no file of Apache Kafka. \
-                      krabka takes no lock, so `repair` cannot see whether it runs.",
-            help: "Stop the node, and give `--stopped=yes`.",
+            meaning: "krabka has run on the directories, or they contain no files from Apache \
+                      Kafka. krabka takes no lock, so `repair` cannot detect whether it is \
+                      running.",
+            help: "Stop the node, and pass `--stopped=yes`.",
         },
         ExplainedCodes {
             codes: &[Code::RepairRecord],
-            meaning: "The record of an earlier run of this command is damaged, or names more log \
-                      directories than were given.",
-            help: "Give all log directories. Otherwise, move the folder of the record away, and \
-                   run `doctor` again.",
+            meaning: "The record of an earlier run of this repair is corrupt, or lists more log \
+                      directories than were passed.",
+            help: "Pass all log directories. Otherwise, move the directory with that record \
+                   away, and run `doctor` again.",
         },
     ],
 };

@@ -5,24 +5,26 @@ use krabka_format_formatter::Code;
 use super::{ExplainedCodes, Section};
 
 pub(super) const A_RESTORE: Section = Section {
-    title: "A restore",
+    title: "Errors and notes from restore",
     introduction: "A refused [restore](RESTORE.md) changes no log directory.",
     rows: &[
         ExplainedCodes {
             codes: &[Code::LeaderLacksRecords, Code::ReplicasDiffer],
-            meaning: "A shorter, damaged or empty replica could lead, and the others would be \
-                      cut. With the first code, the disks show that records were lost.",
-            help: "Start no node, and run `restore`.",
+            meaning: "A shorter, corrupt or empty replica could become leader, and the other \
+                      replicas would be truncated. With `leader-lacks-records`, the disks show \
+                      that records were lost.",
+            help: "Do not start any node. Run `restore`.",
         },
         ExplainedCodes {
             codes: &[Code::UncleanStop],
             meaning: "A broker with replicas was killed, or has lost power.",
-            help: "If all nodes are stopped, give `quorum` all their disks.",
+            help: "If all nodes are stopped, run `quorum` on all their disks.",
         },
         ExplainedCodes {
             codes: &[Code::KitUnusable],
-            meaning: "The folder is no kit, lies in a log directory, or has a file that is \
-                      damaged, too large, left from an earlier restore or of a later release.",
+            meaning: "The directory is not a kit, or is inside a log directory. Or one of its \
+                      files is corrupt, too large, left over from an earlier restore, or from a \
+                      newer krabka-format release.",
             help: "Copy the kit again, or collect into a new one.",
         },
         ExplainedCodes {
@@ -38,34 +40,36 @@ pub(super) const A_RESTORE: Section = Section {
         ExplainedCodes {
             codes: &[Code::LossNotAccepted],
             meaning: "The plan takes readable records out of service.",
-            help: "Read which, and plan again with the printed `--accept-loss`.",
+            help: "Review the listed records, and run `restore plan` again with the printed \
+                   `--accept-loss`.",
         },
         ExplainedCodes {
             codes: &[Code::NodeUnfit],
-            meaning: "The directories are not those of this node, are not all of them, or have a \
-                      fault that a restore does not mend.",
-            help: "Check the machine and the mounts, and ask `doctor`.",
+            meaning: "The directories belong to another node, some of the node's directories are \
+                      missing, or they have an error that a restore does not fix.",
+            help: "Check the machine and the mounts, and run `doctor`.",
         },
         ExplainedCodes {
             codes: &[Code::NodeChanged],
             meaning: "The node has run since its disks were collected or restored.",
-            help: "If the restored cluster runs, nothing is needed. Otherwise collect and \
-                      plan again.",
+            help: "If the restored cluster is running, no action is needed. Otherwise, run \
+                   `restore collect` and `restore plan` again.",
         },
         ExplainedCodes {
             codes: &[Code::RestorePending],
             meaning: "The node has applied a plan, and has not started.",
-            help: "Go on with that plan, or take it back with `restore apply --undo`.",
+            help: "Continue with that plan, or revert it with `restore apply --undo`.",
         },
         ExplainedCodes {
             codes: &[Code::ReplicaSetAside],
-            meaning: "A damaged replica or metadata log, or a tail that Kafka would cut, goes \
-                      into `__cluster_metadata-999`.",
-            help: "`dump` reads it there. `doctor` says when that folder can go.",
+            meaning: "A corrupt replica or metadata log, or a tail that Kafka would truncate, is \
+                      moved to the repair folder, `__cluster_metadata-999`.",
+            help: "`dump` can read it there. `doctor` reports when the repair folder can be \
+                   removed.",
         },
         ExplainedCodes {
             codes: &[Code::OpenTransaction],
-            meaning: "A transaction has no marker in the replica that leads.",
+            meaning: "A transaction has no commit or abort marker in the leader replica.",
             help: "`finish.sh` finds out whether a coordinator will end it.",
         },
         ExplainedCodes {
@@ -77,25 +81,25 @@ pub(super) const A_RESTORE: Section = Section {
         ExplainedCodes {
             codes: &[Code::CleanupNotSuspended],
             meaning: "A note: `--restore-from` keeps retention settings that may be out of date, \
-                      and Kafka deletes records by them.",
+                      and Kafka deletes records according to them.",
             help: "Use `restore`, which suspends retention and compaction.",
         },
         ExplainedCodes {
             codes: &[Code::SourceUnfit, Code::SourceInUse],
-            meaning: "The source is damaged, empty or no metadata log directory of Apache Kafka, \
-                      or its node runs.",
-            help: "Stop the node, and copy it again. Or ask `quorum` without this disk.",
+            meaning: "The source is corrupt, empty or not an Apache Kafka metadata log \
+                      directory, or its node is running.",
+            help: "Stop the node, and copy the source again. Or run `quorum` without this disk.",
         },
         ExplainedCodes {
             codes: &[Code::SourceBehind],
             meaning: "A survivor has later records than the source.",
-            help: "Take the log of that survivor.",
+            help: "Use that survivor's log as the source.",
         },
         ExplainedCodes {
             codes: &[Code::NodesUnaccounted],
-            meaning: "A voter or a registered broker is not exactly one of survivor and lost, or \
-                      the disks of this node contradict that.",
-            help: "Give `quorum` every disk that is left, and use its commands.",
+            meaning: "A voter or a registered broker is listed as both surviving and lost, or as \
+                      neither. Or this node's disks contradict the lists.",
+            help: "Run `quorum` on all remaining disks, and use the commands that it prints.",
         },
         ExplainedCodes {
             codes: &[Code::SurvivorsCanElect],
@@ -104,24 +108,25 @@ pub(super) const A_RESTORE: Section = Section {
         },
         ExplainedCodes {
             codes: &[Code::VotersBehind],
-            meaning: "A majority of the voters lacks records that another node has, as backups or \
-                      old disks do. They would elect a leader without those records.",
-            help: "Start no node. Run `restore`, which takes the latest log.",
+            meaning: "A majority of the voters lacks records that another node has, as happens \
+                      with backups or old disks. They would elect a leader without those records.",
+            help: "Do not start any node. Run `restore`, which uses the most recent log.",
         },
         ExplainedCodes {
             codes: &[Code::OtherPlan],
-            meaning: "The source, the reports in `--reports`, the flags or the version of the \
-                      program are not those of the plan. The run would write another log than \
-                      the other nodes get.",
-            help: "Copy the source and all reports again. If you plan anew, begin again on every \
-                   node, with empty directories.",
+            meaning: "The source, the reports in `--reports`, the flags or the krabka-format \
+                      release differ from the plan. This node would get a different log from the \
+                      other nodes.",
+            help: "Copy the source and all reports again. If you make a new plan, start over on \
+                   every node, with empty directories.",
         },
         ExplainedCodes {
             codes: &[Code::RestoresDiffer],
             meaning: "Two nodes have different restored logs. One would erase what the cluster \
                       has acknowledged with the other.",
-            help: "If no node has started, restore all of them again, by one plan and with one \
-                   version. Otherwise, give `quorum` only the disks of the cluster that has run.",
+            help: "If no node has started, restore all nodes again with the same plan and \
+                   krabka-format release. Otherwise, run `quorum` only on the disks of the \
+                   cluster that has run.",
         },
         ExplainedCodes {
             codes: &[Code::FormattedNotRestored],
@@ -131,8 +136,8 @@ pub(super) const A_RESTORE: Section = Section {
         },
         ExplainedCodes {
             codes: &[Code::RestoreUnsound],
-            meaning: "The written log does not pass the rules of `doctor`. No directory was \
-                      published.",
+            meaning: "The restored log fails the checks of `doctor`. No directory was marked as \
+                      formatted.",
             help: "See whether the source has changed, or the new disk is faulty.",
         },
         ExplainedCodes {
@@ -142,25 +147,27 @@ pub(super) const A_RESTORE: Section = Section {
         },
         ExplainedCodes {
             codes: &[Code::RestoredEmpty],
-            meaning: "A note: a restored node has not started yet, and has no partitions. The log \
-                      lets it lead none of them.",
-            help: "Nothing.",
+            meaning: "A note: a restored node has not started yet, and has no partitions. The \
+                      restored metadata does not let it lead any partition.",
+            help: "No action is needed.",
         },
         ExplainedCodes {
             codes: &[Code::ReplicasLost],
-            meaning: "A note: these partitions have lost every sound replica that was in sync.",
+            meaning: "A note: these partitions have no intact replica left from their ISR.",
             help: "See [what is lost](RESTORE.md#what-is-lost).",
         },
         ExplainedCodes {
             codes: &[Code::ReplicasNotCompared],
-            meaning: "A note: the restore has not seen all partitions of these brokers. One that has \
-                      lost records may lead, and the others then drop theirs.",
-            help: "Ask each broker with `quorum --json --log-dir` and all its log directories, and \
-                   plan again.",
+            meaning: "A note: the restore has not inspected all partitions of these brokers. A \
+                      replica that has lost records may become leader, and the other replicas \
+                      then drop those records too.",
+            help: "On each broker, run `quorum --json --log-dir` with all its log directories. \
+                   Then plan again.",
         },
         ExplainedCodes {
             codes: &[Code::TopicKept, Code::TopicNotKept],
-            meaning: "A note: a survivor has partitions that the source does not know.",
+            meaning: "A note: a survivor has partitions that are missing from the source's \
+                      metadata.",
             help: "See [topics that the source lacks](RESTORE.md#topics-that-the-source-lacks).",
         },
         ExplainedCodes {
@@ -171,9 +178,9 @@ pub(super) const A_RESTORE: Section = Section {
         },
         ExplainedCodes {
             codes: &[Code::NotRestored],
-            meaning: "A note: with `--ignore-formatted`, a metadata log directory that is restored \
-                      already stays as it is.",
-            help: "Nothing, if this is the same restore again.",
+            meaning: "A note: with `--ignore-formatted`, an already restored metadata log \
+                      directory is left unchanged.",
+            help: "No action is needed if this is a rerun of the same restore.",
         },
     ],
 };

@@ -6,7 +6,7 @@ use super::{ExplainedCodes, Section};
 
 pub(super) const THE_COMMAND_LINE: Section = Section {
     title: "The command line",
-    introduction: "These errors end the run with exit code 2, 4 or 5. The run changes nothing.",
+    introduction: "These errors have exit code 2, 4 or 5. Nothing is written.",
     rows: &[
         ExplainedCodes {
             codes: &[Code::Usage],
@@ -15,8 +15,8 @@ pub(super) const THE_COMMAND_LINE: Section = Section {
         },
         ExplainedCodes {
             codes: &[Code::ReleaseRequired],
-            meaning: "`--kafka-layout` is given without a release.",
-            help: "Add `--release-version` with the lowest release that the brokers run.",
+            meaning: "`--kafka-layout` was passed without a version.",
+            help: "Pass `--kafka-version` with the oldest Kafka version that the nodes run.",
         },
         ExplainedCodes {
             codes: &[Code::InvalidCredential, Code::ScramFileInvalid],
@@ -25,7 +25,7 @@ pub(super) const THE_COMMAND_LINE: Section = Section {
         },
         ExplainedCodes {
             codes: &[Code::ScramFileUnreadable],
-            meaning: "The file of credentials cannot be read.",
+            meaning: "The credentials file cannot be read.",
             help: "Check the path and the permissions.",
         },
         ExplainedCodes {
@@ -35,13 +35,13 @@ pub(super) const THE_COMMAND_LINE: Section = Section {
         },
         ExplainedCodes {
             codes: &[Code::InvalidAccessControlEntry],
-            meaning: "An access control entry is malformed.",
-            help: "See [Access control entries](CLI.md#access-control-entries).",
+            meaning: "An ACL is malformed.",
+            help: "See the [ACL syntax](CLI.md#access-control-entries).",
         },
         ExplainedCodes {
             codes: &[Code::UnknownRelease, Code::UnknownFeature],
-            meaning: "There is no such release or feature, or it is not stable yet. For \
-                      `doctor -c`, the node's Kafka is none that this program knows.",
+            meaning: "The version or feature does not exist, or is not stable yet. For `doctor \
+                      -c`, the node's Kafka version is unknown to this krabka-format release.",
             help: "The message lists the choices.",
         },
         ExplainedCodes {
@@ -57,7 +57,8 @@ pub(super) const THE_COMMAND_LINE: Section = Section {
         ExplainedCodes {
             codes: &[Code::UnknownFeatureLevel, Code::UnknownMetadataVersion],
             meaning: "The feature has no such level, or the level is not stable yet.",
-            help: "`krabka-format version-mapping` prints the levels of a release.",
+            help: "`krabka-format version-mapping` prints the feature levels of a \
+                   metadata.version.",
         },
         ExplainedCodes {
             codes: &[Code::RepeatedFeature, Code::RepeatedVoter],
@@ -76,7 +77,7 @@ pub(super) const THE_COMMAND_LINE: Section = Section {
         },
         ExplainedCodes {
             codes: &[Code::ScramUnsupported],
-            meaning: "The release has no SCRAM credentials in its metadata log.",
+            meaning: "The metadata.version does not support SCRAM credentials.",
             help: "Use 3.5-IV2 or newer.",
         },
         ExplainedCodes {
@@ -93,7 +94,7 @@ pub(super) const THE_COMMAND_LINE: Section = Section {
             codes: &[Code::VoterDirectoryIdMismatch],
             meaning: "`--directory-id` is not the id that `--initial-controllers` has for this \
                       node.",
-            help: "Give the same id in both flags.",
+            help: "Use the same id in both flags.",
         },
         ExplainedCodes {
             codes: &[Code::RecordTooLong],
@@ -106,27 +107,25 @@ pub(super) const THE_COMMAND_LINE: Section = Section {
 
 pub(super) const LOG_DIRECTORIES: Section = Section {
     title: "Log directories",
-    introduction: "These errors end the run with exit code 3, except for `not-formatted`. The run \
-                   changes nothing.",
+    introduction: "These errors have exit code 3, except for `not-formatted`. Nothing is written.",
     rows: &[
         ExplainedCodes {
             codes: &[Code::NestedLogDirectories],
-            meaning: "The command names two log directories, and one of them lies inside the \
-                      other.",
+            meaning: "One log directory is inside another.",
             help: "Put them side by side. [Kafka has exceptions](KAFKA.md#nested-directories).",
         },
         ExplainedCodes {
             codes: &[Code::ForeignDirectory],
-            meaning: "The directory has no `meta.properties`, but holds files that the formatter \
-                      did not write. Without `--kafka-layout`, the `bootstrap.checkpoint` of an \
-                      interrupted run counts as such a file.",
+            meaning: "The directory has no `meta.properties`, but contains files that the \
+                      formatter did not write. When formatting for krabka, this includes the \
+                      `bootstrap.checkpoint` of an interrupted run.",
             help: "Check the path. A node's data may be in a subdirectory. For a new node on a \
                    mounted volume, use a new subdirectory.",
         },
         ExplainedCodes {
             codes: &[Code::MetaPropertiesLinked],
-            meaning: "`meta.properties` is a symbolic link.",
-            help: "Replace the link with the file itself.",
+            meaning: "`meta.properties` is a symlink.",
+            help: "Replace the symlink with the file itself.",
         },
         ExplainedCodes {
             codes: &[Code::BrokerDirectory],
@@ -140,16 +139,16 @@ pub(super) const LOG_DIRECTORIES: Section = Section {
         },
         ExplainedCodes {
             codes: &[Code::ClusterIdMismatch],
-            meaning: "A directory belongs to another cluster, or with `--kafka-layout` spells the \
-                      cluster id differently. In `check`, a line of the file has another cluster \
-                      id than the first line, or none.",
+            meaning: "A directory belongs to another cluster or, for Apache Kafka, spells the \
+                      cluster id differently. In `check`, the nodes have different cluster ids, \
+                      or one of them has none.",
             help: "Check the mounts and `--cluster-id`.",
         },
         ExplainedCodes {
             codes: &[Code::NodeIdMismatch],
             meaning: "A directory belongs to another node.",
-            help: "Check the mounts and `--node-id`. Kafka's text speaks of removing all data: \
-                   give a new node new directories instead.",
+            help: "Check the mounts and `--node-id`. Do not remove all data, as Kafka's message \
+                   suggests: use new directories for a new node.",
         },
         ExplainedCodes {
             codes: &[Code::ReservedDirectoryId],
@@ -173,24 +172,25 @@ pub(super) const LOG_DIRECTORIES: Section = Section {
             codes: &[Code::DirectoryIdTaken],
             meaning: "Another log directory already has the id that is requested for the metadata \
                       log directory.",
-            help: "Give another id.",
+            help: "Use a different directory id.",
         },
         ExplainedCodes {
             codes: &[Code::AlreadyFormatted],
-            meaning: "The directory is formatted.",
+            meaning: "The directory is already formatted.",
             help: "Add `--ignore-formatted` to leave it as it is.",
         },
         ExplainedCodes {
             codes: &[Code::NodeNotReplaced],
-            meaning: "A log directory is empty after the time of `--found-until`, and \
-                      `--replaced-nodes` lacks this node. Nothing was written.",
-            help: "See [lost volumes](KUBERNETES.md#lost-volumes) before you name the node.",
+            meaning: "A log directory is empty after the `--found-until` deadline, and the node \
+                      is not in `--replaced-nodes`. Nothing was written.",
+            help: "Read [lost volumes](KUBERNETES.md#lost-volumes) before you list the node in \
+                   `--replaced-nodes`.",
         },
         ExplainedCodes {
             codes: &[Code::MisplacedMetadataLog],
             meaning: "A data directory holds a metadata log, but another directory is to become \
                       the metadata log directory. No broker starts with these directories.",
-            help: "Name the data directory with `--metadata-log-dir`.",
+            help: "Pass the data directory as `--metadata-log-dir`.",
         },
         ExplainedCodes {
             codes: &[Code::NotFormatted],
@@ -202,13 +202,13 @@ pub(super) const LOG_DIRECTORIES: Section = Section {
 
 pub(super) const NODES_THAT_DO_NOT_FORM_ONE_CLUSTER: Section = Section {
     title: "Nodes that do not form one cluster",
-    introduction: "If there is such an error, `check` ends with exit code 3.",
+    introduction: "`check` exits with 3 after these errors.",
     rows: &[
         ExplainedCodes {
             codes: &[Code::ClusterIdMissing],
             meaning: "The first command line has no cluster id, so its node would generate a new \
                       one.",
-            help: "Generate an id with `krabka-format random-uuid`, and give it to all nodes.",
+            help: "Generate an id with `krabka-format random-uuid`, and pass it to all nodes.",
         },
         ExplainedCodes {
             codes: &[Code::NodeIdRepeated],
@@ -217,35 +217,35 @@ pub(super) const NODES_THAT_DO_NOT_FORM_ONE_CLUSTER: Section = Section {
         },
         ExplainedCodes {
             codes: &[Code::NoFirstVoter],
-            meaning: "All nodes join a quorum, but no node starts the quorum. In `doctor -c`, a \
+            meaning: "All nodes join a quorum, but no node bootstraps it. In `doctor -c`, a \
                       controller has neither stored nor configured voters.",
-            help: "Give one node `--standalone`, or the first controllers \
-                   `--initial-controllers`.",
+            help: "Pass `--standalone` to one node, or `--initial-controllers` to all initial \
+                   controllers.",
         },
         ExplainedCodes {
             codes: &[Code::QuorumModesMixed],
             meaning: "The nodes have different quorum modes.",
             help: "Use one mode. Only nodes with `--no-initial-controllers` may join nodes with \
-                   `--standalone` or `--initial-controllers`. With `--kafka-layout`, such nodes \
-                   may also join a static quorum.",
+                   `--standalone` or `--initial-controllers`. In Apache Kafka, such nodes may \
+                   also join a static quorum.",
         },
         ExplainedCodes {
             codes: &[Code::SeveralStandalone],
             meaning: "Several nodes have `--standalone`. Each of these nodes would start its own \
                       cluster.",
-            help: "Keep `--standalone` on one node, and give the others \
-                   `--no-initial-controllers`.",
+            help: "Keep `--standalone` on one node, and pass `--no-initial-controllers` to the \
+                   others.",
         },
         ExplainedCodes {
             codes: &[Code::VoterSetsDiffer],
-            meaning: "The nodes have different `--initial-controllers`, or record different names \
-                      of the controller listener.",
-            help: "Give all nodes the same list, and the same `--controller-listener-name`.",
+            meaning: "The nodes have different `--initial-controllers` or controller listener \
+                      names.",
+            help: "Pass the same list and the same `--controller-listener-name` to all nodes.",
         },
         ExplainedCodes {
             codes: &[Code::VoterWithoutNode],
-            meaning: "The file that `check` reads has no line for one of the voters.",
-            help: "Add a line for the voter, or remove the voter from `--initial-controllers`.",
+            meaning: "A voter has no matching node in the files that `check` read.",
+            help: "Add the voter's configuration or command line, or correct the voter list.",
         },
         ExplainedCodes {
             codes: &[Code::VoterAddressRepeated],
@@ -260,16 +260,16 @@ pub(super) const NODES_THAT_DO_NOT_FORM_ONE_CLUSTER: Section = Section {
         },
         ExplainedCodes {
             codes: &[Code::LayoutsMixed],
-            meaning: "Only some of the nodes have `--kafka-layout`.",
-            help: "Give `--kafka-layout` to all nodes if they run Apache Kafka, and to none if \
+            meaning: "Some nodes are formatted for Apache Kafka, and others for krabka.",
+            help: "Pass `--kafka-version` to all nodes if they run Apache Kafka, and to none if \
                    they run krabka.",
         },
         ExplainedCodes {
             codes: &[Code::FeaturesMismatch, Code::SeedsMismatch],
-            meaning: "Nodes without `--no-initial-controllers` differ in features, releases, \
-                      credentials or access control entries. Or a joining node with \
-                      `--kafka-layout` has a later release.",
-            help: "Give them the same flags.",
+            meaning: "Nodes without `--no-initial-controllers` differ in feature levels, \
+                      metadata.version, credentials or ACLs. Or a joining Kafka node has a newer \
+                      metadata.version.",
+            help: "Pass the same flags to these nodes.",
         },
     ],
 };
@@ -281,17 +281,17 @@ pub(super) const KAFKA_STORAGE: Section = Section {
     rows: &[
         ExplainedCodes {
             codes: &[Code::ServerProperties],
-            meaning: "Kafka refuses the configuration, or a path in it is plainly an accident.",
+            meaning: "Kafka rejects the configuration, or a path in it is clearly a mistake.",
             help: "Correct the key that the message names.",
         },
         ExplainedCodes {
             codes: &[Code::StartScript],
-            meaning: "The start script of the image ends before it starts Kafka.",
+            meaning: "The image's start script exits before it starts Kafka.",
             help: "Set or remove the variable that the message names.",
         },
         ExplainedCodes {
             codes: &[Code::CommandFails],
-            meaning: "The command of a container ends before it starts its node.",
+            meaning: "The container's command exits before it starts the node.",
             help: "Correct the line that the message names. In Apache's and Bitnami's images, `sh` is \
                    not bash.",
         },
@@ -299,30 +299,30 @@ pub(super) const KAFKA_STORAGE: Section = Section {
             codes: &[Code::RefusalWaived],
             meaning: "A check has failed, but the command [continues](KAFKA.md#at-every-start), \
                       since Kafka's tool may accept this, or a rerun does not need it.",
-            help: "Correct what the note names before you format a new node.",
+            help: "Fix the problem in the note before you format a new node.",
         },
         ExplainedCodes {
             codes: &[Code::ComposeFile],
-            meaning: "Compose refuses the file, or it is beyond the \
+            meaning: "Compose rejects the file, or it exceeds the \
                       [limits](CONFIGURATION.md#limits) of `check`.",
             help: "Correct the line. `docker compose config` shows what Compose reads.",
         },
         ExplainedCodes {
             codes: &[Code::NotChecked],
             meaning: "A value, a node or a file cannot be resolved before the node runs, so the \
-                      rules that need it were left out. `--strict` then fails.",
-            help: "Set the variable that it names, or run `doctor -c` on the node.",
+                      rules that need it were skipped. This fails `--strict`.",
+            help: "Set the variable that the note names, or run `doctor -c` on the node.",
         },
         ExplainedCodes {
             codes: &[Code::ValueAsTyped],
-            meaning: "Java takes quotes, a trailing comment or a byte order mark as text, and \
-                      drops a single backslash.",
-            help: "Remove them, or write `/`.",
+            meaning: "Java treats quotes, a trailing comment and a byte order mark as literal \
+                      text, and drops a single backslash.",
+            help: "Remove those characters. In paths, write `/` instead of a backslash.",
         },
         ExplainedCodes {
             codes: &[Code::RepeatedKey],
-            meaning: "Two lines of a file give one key different values. The later one counts.",
-            help: "Remove the line that is not meant.",
+            meaning: "A file sets the same key to different values. The last value is used.",
+            help: "Remove the unwanted line.",
         },
         ExplainedCodes {
             codes: &[Code::ConflictMarkers],
@@ -331,20 +331,20 @@ pub(super) const KAFKA_STORAGE: Section = Section {
         },
         ExplainedCodes {
             codes: &[Code::UnknownKey, Code::RemovedKey],
-            meaning: "Kafka ignores the key. It is misspelt, or belongs to topics or to another \
-                      release.",
+            meaning: "Kafka ignores the key. It is misspelt, is a topic setting, or belongs to \
+                      another Kafka version.",
             help: "Correct the key, or remove it. If a plugin reads it, no action is needed. A node \
                    that has run must keep its id, its log directories and its voters.",
         },
         ExplainedCodes {
             codes: &[Code::StartScriptVaries],
-            meaning: "Some start scripts of such an image end with these variables. The tag does not \
-                      tell which script this image has.",
+            meaning: "In some builds of this image, the start script fails with these variables. \
+                      The tag does not identify the build.",
             help: "Set the variable that the note names. If the node starts, no action is needed.",
         },
         ExplainedCodes {
             codes: &[Code::VariableNotRead],
-            meaning: "The variable has the name that another image reads, so it has no effect.",
+            meaning: "The variable is named for a different image, so it has no effect.",
             help: "Remove it, or rename it. A node that has run must keep its ids, its log \
                    directories and its voters.",
         },
@@ -356,31 +356,33 @@ pub(super) const KAFKA_STORAGE: Section = Section {
         },
         ExplainedCodes {
             codes: &[Code::ValueRefused],
-            meaning: "Kafka refuses a value that `format` does not need. Or some releases refuse \
-                      it, and the node's Kafka is not known, or is a vendor's build.",
-            help: "Correct the value. `check --kafka-version` judges it for one \
-                   release.",
+            meaning: "Kafka rejects a value that `format` does not need. Or only some Kafka \
+                      versions reject it, and the node's version is unknown or a vendor's build.",
+            help: "Correct the value. To check it against a specific version, run `check \
+                   --kafka-version VERSION`.",
         },
         ExplainedCodes {
             codes: &[Code::ForeignKept],
-            meaning: "The directory was formatted around other files.",
+            meaning: "The directory was formatted although it contains other files, which were \
+                      kept.",
             help: "Check the path. `doctor -c` says whether the node starts.",
         },
         ExplainedCodes {
             codes: &[Code::TemporaryLogDirectory],
             meaning: "`check`: a log directory is under `/tmp`, which the system may empty.",
-            help: "Use a disk that lasts.",
+            help: "Use persistent storage.",
         },
         ExplainedCodes {
             codes: &[Code::ListenerNamesDiffer],
-            meaning: "`check`: a node asks a controller for a listener that it does not have.",
+            meaning: "`check`: a node uses a controller listener name that the controller does \
+                      not have.",
             help: "Use the same `controller.listener.names` in all files.",
         },
         ExplainedCodes {
             codes: &[Code::LocalhostAmongHosts],
             meaning: "`check`: `localhost` is one of several hosts. It means a different machine \
                       on each node.",
-            help: "Give a host that the other nodes can resolve.",
+            help: "Use a host that the other nodes can resolve.",
         },
     ],
 };

@@ -5,45 +5,48 @@ use krabka_format_formatter::Code;
 use super::{ExplainedCodes, Section};
 
 pub(super) const SECURITY_AND_SEVERAL_NODES: Section = Section {
-    title: "Security, and several nodes",
-    introduction: "[CONFIGURATION.md](CONFIGURATION.md#security) has the rules.",
+    title: "Security and cluster configuration",
+    introduction: "See the [security rules](CONFIGURATION.md#security) of `check`.",
     rows: &[
         ExplainedCodes {
             codes: &[Code::LoginMissing, Code::LoginNotSeen],
-            meaning: "A listener has SASL, but no key has a login entry for one of its \
-                      mechanisms. The second code is a note: a JAAS file may have the entry, and \
-                      the Java options are not known.",
-            help: "Set `listener.name.LISTENER.MECHANISM.sasl.jaas.config`, in small letters. \
-                   Run `doctor` with the node's `KAFKA_OPTS`.",
+            meaning: "A SASL listener has no JAAS entry for one of its mechanisms. \
+                      `login-not-seen` is a note: the JVM options are unknown, so a JAAS file \
+                      may have the entry.",
+            help: "Set `listener.name.LISTENER.MECHANISM.sasl.jaas.config`, in lowercase. Run \
+                   `doctor` with the node's `KAFKA_OPTS`.",
         },
         ExplainedCodes {
             codes: &[Code::LoginMalformed],
-            meaning: "Kafka cannot parse a JAAS line. The message has no part of it.",
+            meaning: "Kafka cannot parse a JAAS entry. The entry is not printed, because it may \
+                      contain secrets.",
             help: "Write `CLASS required NAME=\"VALUE\";`.",
         },
         ExplainedCodes {
             codes: &[Code::LoginRefused],
-            meaning: "The node cannot log in at its own controller.",
-            help: "Enable its mechanism on the listener, and give the login entry its user. A \
-                   user of SCRAM has to be in the metadata log.",
+            meaning: "The node cannot authenticate to its own controller.",
+            help: "Enable the node's mechanism on the listener, and add its user to the JAAS \
+                   entry. A SCRAM user must be in the metadata log.",
         },
         ExplainedCodes {
             codes: &[Code::ScramBetweenVoters],
-            meaning: "Several voters log in to each other with SCRAM. A controller knows the \
-                      users only after an election, so voters that start together elect no leader.",
+            meaning: "Voters authenticate to each other with SCRAM. A controller loads SCRAM \
+                      users only after an election, so voters that start together cannot elect a \
+                      leader.",
             help: "Use PLAIN or certificates between the controllers.",
         },
         ExplainedCodes {
             codes: &[Code::SystemProperty, Code::SystemPropertyNotSeen],
             meaning: "Kafka uses this OAuth URL or login module only if a system property allows \
-                      it. The second code is a note: the Java options or the release are not known.",
+                      it. `system-property-not-seen` is a note: the JVM options or the Kafka \
+                      version are unknown.",
             help: "Add the option that the message names to `KAFKA_OPTS`.",
         },
         ExplainedCodes {
             codes: &[Code::TlsStore],
-            meaning: "The keys of a key store or a trust store contradict each other, or one is \
-                      missing.",
-            help: "Give a file and its password, or PEM without the store's password.",
+            meaning: "The key store or trust store settings are contradictory or incomplete.",
+            help: "Configure either a store file and its password, or PEM without a store \
+                   password.",
         },
         ExplainedCodes {
             codes: &[Code::TlsKeyMissing],
@@ -64,18 +67,19 @@ pub(super) const SECURITY_AND_SEVERAL_NODES: Section = Section {
         },
         ExplainedCodes {
             codes: &[Code::NodeLockedOut, Code::SuperUserMissing],
-            meaning: "The authorizer refuses the nodes themselves. The second code is a note: \
-                      access control entries or other principals may let them in.",
-            help: "Name the nodes in `super.users`, with semicolons between them.",
+            meaning: "The authorizer denies requests from the cluster's own nodes. \
+                      `super-user-missing` is a note: ACLs or other principals may grant access.",
+            help: "Add the nodes' principals to `super.users`, separated by semicolons.",
         },
         ExplainedCodes {
             codes: &[Code::ClassRemoved],
-            meaning: "This release of Kafka lacks the class, or it needs ZooKeeper.",
-            help: "Use the successor that the message names.",
+            meaning: "The class does not exist in this Kafka version, or requires ZooKeeper.",
+            help: "Use the replacement that the message names.",
         },
         ExplainedCodes {
             codes: &[Code::ClassNotKnown],
-            meaning: "A note: the class is in a package of Kafka, but the release may lack it.",
+            meaning: "A note: the class is in a Kafka package, but may not exist in this Kafka \
+                      version.",
             help: "Check its spelling.",
         },
         ExplainedCodes {
@@ -86,14 +90,15 @@ pub(super) const SECURITY_AND_SEVERAL_NODES: Section = Section {
         },
         ExplainedCodes {
             codes: &[Code::AddressAdvertisedTwice],
-            meaning: "`check`: two nodes advertise one host and port.",
+            meaning: "`check`: two nodes advertise the same host and port.",
             help: "Give each node its own address in `advertised.listeners`.",
         },
         ExplainedCodes {
             codes: &[Code::ClientsMissBrokers],
-            meaning: "A note of `check`: the clients of a listener cannot reach every broker, \
-                      for its address or its protocol.",
-            help: "Give each broker its own address, and all the same protocol.",
+            meaning: "A note from `check`: clients cannot reach every broker through a listener, \
+                      because of its addresses or protocols.",
+            help: "Advertise a unique address for each broker, and use the same protocol on all \
+                   brokers.",
         },
         ExplainedCodes {
             codes: &[Code::TooFewBrokers],
@@ -102,19 +107,20 @@ pub(super) const SECURITY_AND_SEVERAL_NODES: Section = Section {
         },
         ExplainedCodes {
             codes: &[Code::NoVolume],
-            meaning: "A note of `check`: a log directory is lost with its container or its pod.",
+            meaning: "A note from `check`: a log directory is not on a persistent volume, so it \
+                      is lost with its container or pod.",
             help: "Follow the note. Do not mount a volume at a path that the image lacks.",
         },
         ExplainedCodes {
             codes: &[Code::VotersNotConfigured],
-            meaning: "`doctor`: the disk is that of a static quorum, but the configuration has \
+            meaning: "`doctor`: the disk belongs to a static quorum, but the configuration has \
                       only bootstrap servers.",
-            help: "Set `controller.quorum.voters` again, as it was.",
+            help: "Restore the previous `controller.quorum.voters`.",
         },
         ExplainedCodes {
             codes: &[Code::VoterAddressesChanged],
-            meaning: "`doctor`: the controllers of a dynamic quorum have other addresses in the \
-                      configuration than in the log.",
+            meaning: "`doctor`: the configured controller addresses of a dynamic quorum differ \
+                      from those in the metadata log.",
             help: "Give the controllers their former addresses, or [restore the \
                    cluster](RESTORE.md) with `--new-addresses`.",
         },

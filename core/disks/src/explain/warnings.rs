@@ -5,8 +5,8 @@ use krabka_format_formatter::Code;
 use super::{ExplainedCodes, Section};
 
 pub(super) const WARNINGS: Section = Section {
-    title: "Likely mistakes in a format",
-    introduction: "[CLI.md](CLI.md#warnings-and---strict) lists all warnings that `--strict` refuses.",
+    title: "Formatting warnings",
+    introduction: "`--strict` fails on these and [other warnings](CLI.md#warnings-and---strict).",
     rows: &[
         ExplainedCodes {
             codes: &[Code::StrictRefusal],
@@ -15,8 +15,8 @@ pub(super) const WARNINGS: Section = Section {
         },
         ExplainedCodes {
             codes: &[Code::FormattedFor],
-            meaning: "A first format names neither Kafka nor krabka, so it writes krabka's files. \
-                      Apache Kafka may ignore the users, ACLs and feature levels in them.",
+            meaning: "The command specifies neither Kafka nor krabka, so it writes krabka's \
+                      files. Apache Kafka may ignore the users, ACLs and feature levels in them.",
             help: "Add `--kafka-version` or `--krabka-version`. For Kafka, format new directories \
                    before the node starts.",
         },
@@ -38,7 +38,8 @@ pub(super) const WARNINGS: Section = Section {
             codes: &[Code::NewDirectory],
             meaning: "A node that has already run gets a new log directory. It may be the mount \
                       point of a disk that is not mounted.",
-            help: "Check the mounts. For a new disk, name the node in `--replaced-nodes` for one run.",
+            help: "Check the mounts. For a new disk, list the node in `--replaced-nodes` for one \
+                   run.",
         },
         ExplainedCodes {
             codes: &[Code::OwnerMismatch],
@@ -50,8 +51,8 @@ pub(super) const WARNINGS: Section = Section {
             codes: &[Code::CredentialsIgnored],
             meaning: "SCRAM credentials or ACLs will have no effect. The node is not an initial \
                       controller or already has a metadata log, or a later credential replaces one.",
-            help: "Give each credential once to every initial controller. In a running cluster, use \
-                   `kafka-configs` and `kafka-acls`.",
+            help: "Pass each credential once to every initial controller. In a running cluster, \
+                   use `kafka-configs` and `kafka-acls`.",
         },
     ],
 };

@@ -5,8 +5,8 @@ use super::{ASK_CHECK, ASK_DISKS, KEEP_FILES};
 causes! {
     // The file, and the roles
     Ends FileNotMounted, "Utils.loadProps…NoSuchFileException" | "Utils.loadProps…FileNotFoundException",
-        "Kafka does not find its server.properties.",
-        "Correct the path. Kafka 4 has it in config, no longer in config/kraft.";
+        "Kafka cannot find its server.properties.",
+        "Correct the path. In Kafka 4, the file is in config, not in config/kraft.";
     Ends ServerProperties,
         "Setting default values of environment variables…Missing required configuration"
             | "KafkaDockerWrapper…Missing required configuration",
@@ -17,14 +17,14 @@ causes! {
     Ends ServerProperties,
         "Missing required configuration…zookeeper.connect" | "Missing required configuration \"process.roles"
             | "appears to be for a legacy cluster" | "ZooKeeperClientTimeoutException",
-        "Kafka has got no process.roles. The file is one for ZooKeeper, or the variables have the names \
-         of another image.",
-        "For a new cluster, set the keys of KRaft. One that has run with ZooKeeper needs a migration \
-         before Kafka 4.", ASK_CHECK;
+        "process.roles is not set. The configuration is for ZooKeeper, or the variables are \
+         named for a different image.",
+        "For a new cluster, set the KRaft keys. A cluster that has run with ZooKeeper needs a \
+         migration before Kafka 4.", ASK_CHECK;
     Ends ServerProperties,
         "must be included in the set of voters" | "must not be included in the set of voters",
-        "node.id and process.roles do not fit controller.quorum.voters, which lists exactly the \
-         controllers.",
+        "node.id and process.roles do not match controller.quorum.voters, which must list all \
+         controllers and no other node.",
         "Correct the list. A node that has run must keep its id.", ASK_CHECK;
     Ends ServerProperties,
         "must contain a parseable set of" | "Each entry should be in the form" | "Failed to parse voter ID",
@@ -34,37 +34,40 @@ causes! {
 
     // Listeners
     Ends ServerProperties, "cannot use the nonroutable meta-address",
-        "The node would advertise 0.0.0.0. Kafka advertises a listener as it is bound, unless \
-         advertised.listeners has it. Kafka 3.9.0 does so for the controller's listener too.",
-        "Leave the host empty in listeners, and name a real host in advertised.listeners.";
+        "The node would advertise 0.0.0.0. Kafka advertises a listener's bind address unless \
+         advertised.listeners overrides it. Kafka 3.9.0 also does this for the controller \
+         listener.",
+        "Leave the host empty in listeners, and set a real host in advertised.listeners.";
     Ends ServerProperties, "inter.broker.listener.name must be a listener name",
-        "The listener between brokers is not advertised. Its default name is PLAINTEXT.",
+        "The inter-broker listener is not advertised. Its default name is PLAINTEXT.",
         "Set inter.broker.listener.name to a name in advertised.listeners.", ASK_CHECK;
     Ends ServerProperties,
         "No security protocol defined for listener" | "not found in listener.security.protocol.map"
             | "Invalid security protocol",
         "A listener has no valid entry in listener.security.protocol.map.",
-        "Give each listener an entry NAME:PROTOCOL, the controller's too, also on a broker.";
+        "Add a NAME:PROTOCOL entry for each listener. Brokers also need an entry for the \
+         controller listener.";
     Ends ServerProperties, "to a broker endpoint",
-        "A listener does not parse. A variable in it may be empty, or was not replaced.",
+        "A listener does not parse. It may contain an empty or unexpanded variable.",
         "Write NAME://HOST:PORT, with commas between the listeners.", ASK_CHECK;
     Ends ServerProperties,
         "Each listener must have a different" | "two listeners on the same port",
-        "Two listeners have the same name or the same port.", "Give each its own.";
+        "Two listeners have the same name or the same port.", "Give each listener a unique name and \
+                                                               port.";
     Ends ServerProperties,
         "controller.listener.names must" | "must only contain KRaft controller listeners"
             | "must not contain KRaft controller listeners" | "advertised.listeners config must be empty"
             | "advertised.listeners listener names must be" | "at least one broker advertised listener"
             | "at least one advertised listener",
-        "listeners, advertised.listeners and controller.listener.names do not fit each other, or the \
-         node's roles.", ASK_CHECK;
+        "listeners, advertised.listeners and controller.listener.names are inconsistent with \
+         each other or with the node's roles.", ASK_CHECK;
     Ends ServerProperties, "port out of range" | "invalid port number",
-        "A listener's port is above 65535.", "Correct it.";
+        "A listener's port is above 65535.", "Correct the port.";
 
     // Values
     Ends SettingRefused, "fetchLogConfig…Invalid value" | "LogConfig.fromProps…Invalid value",
-        "A topic has a stored setting that this release of Kafka refuses.",
-        "Start the earlier release again, and change the setting there.", ASK_DISKS, KEEP_FILES;
+        "A topic has a stored setting that this Kafka version rejects.",
+        "Start the previous Kafka version again, and change the setting there.", ASK_DISKS, KEEP_FILES;
     Ends ServerProperties, "Missing required configuration",
         "A key that Kafka needs is not set.", ASK_CHECK;
     Ends ServerProperties,
@@ -73,5 +76,5 @@ causes! {
             | "KafkaConfig…NumberFormatException" | "IllegalArgumentException: requirement failed"
             | "Invalid rule" | "PatternSyntaxException" | "principalType:principalName"
             | "No enum constant" | "Malformed \\uxxxx encoding",
-        "Kafka refuses a value of its configuration.", ASK_CHECK;
+        "Kafka rejects a configuration value.", ASK_CHECK;
 }

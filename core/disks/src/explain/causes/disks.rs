@@ -6,12 +6,12 @@ causes! {
     // Identity
     Ends ClusterIdMismatch,
         "Invalid cluster.id in" | "doesn't match stored clusterId" | "Mismatched cluster IDs",
-        "A log directory belongs to another cluster id than the one that the node was given. A script \
-         may draw a new id at each start.",
-        "Give the node the id that krabka-format info shows for its disks.", ASK_DISKS, KEEP_IDENTITY;
+        "The cluster id of a log directory differs from the configured one. A script may be \
+         generating a new id at each start.",
+        "Configure the cluster id that krabka-format info shows for the node's disks.", ASK_DISKS, KEEP_IDENTITY;
     Ends NodeIdMismatch, "doesn't match previous node id" | "doesn't match stored node.id",
-        "A log directory belongs to another node id than the configured one.",
-        "Give the node its former id, or mount its own volume.", ASK_DISKS, KEEP_IDENTITY;
+        "The node id of a log directory differs from the configured one.",
+        "Set node.id to its previous value, or mount the node's own volume.", ASK_DISKS, KEEP_IDENTITY;
     Ends ClusterIdMismatch | NodeIdMismatch, "BrokerMetadata is not consistent across log.dirs",
         "The log directories belong to different clusters or nodes.", ASK_DISKS, KEEP_IDENTITY;
     Ends NotFormatted | DiskMissing | BrokerDirectory | MetaPropertiesLinked,
@@ -25,8 +25,8 @@ causes! {
         "Start the node with its KRaft configuration, which sets process.roles.", KEEP_IDENTITY;
     Ends NotMigrated | MetaProperties,
         "Unexpected version in meta.properties" | "Expected version 1, but found",
-        "A log directory is that of a broker with ZooKeeper.",
-        "Such a cluster needs Kafka's migration to KRaft.", ASK_DISKS, KEEP_IDENTITY;
+        "A log directory belongs to a ZooKeeper-mode broker.",
+        "Migrate the cluster from ZooKeeper to KRaft.", ASK_DISKS, KEEP_IDENTITY;
     Ends DuplicateDirectoryId, "Duplicate directory ID",
         "Two log directories have the same id: one is a copy of the other, or the same volume.",
         ASK_DISKS, KEEP_IDENTITY;
@@ -35,88 +35,90 @@ causes! {
     Ends MetaProperties | NotARegularFile,
         "Error while reading meta.properties file" | "ID not found in" | "MetaProperties$Builder"
             | "Encountered I/O error in metadata log directory",
-        "A meta.properties is damaged, or cannot be read.", ASK_DISKS, KEEP_IDENTITY;
+        "A meta.properties file is corrupt or unreadable.", ASK_DISKS, KEEP_IDENTITY;
 
     // The top level of a log directory
     Ends ForeignName | LostAndFound, "lost+found…is not in the form",
         "A log directory is the root of a file system, and a broker stops on its lost+found.",
-        "That folder may hold records.", ASK_DISKS,
+        "lost+found may contain records.", ASK_DISKS,
         "Do not just change log.dirs on a node that has data: it would start empty.";
     Ends ForeignName | NestedLogDirectories | AsideName, "is not in the form of topic-partition",
-        "A log directory has a folder that is no partition.", ASK_DISKS, KEEP_FILES;
+        "A log directory contains a subdirectory that is not a partition.", ASK_DISKS, KEEP_FILES;
     Ends MetadataLogElsewhere, "Found unexpected metadata location",
-        "The metadata log is in another directory than the configuration says.",
+        "The metadata log is not in the configured directory.",
         "metadata.log.dir, or the order of log.dirs, may have changed.", ASK_DISKS, KEEP_FILES;
     Ends DuplicatePartition, "Duplicate log directories" | "DirectoryNotEmptyException",
         "The node has two copies of a partition.", ASK_DISKS,
-        "Do not delete either before that: the longer one may not be the newer one.";
+        "Do not delete either copy before that: the longer copy may not be the newer one.";
 
     // The quorum's own files
     Ends VotersChanged, "is different from the voter set read from the state file",
         "controller.quorum.voters differs from the voters with which the node has run.",
-        "Put the former voters back.", ASK_QUORUM,
+        "Restore the previous controller.quorum.voters.", ASK_QUORUM,
         "Do not delete quorum-state: the new voters can then elect a leader without the metadata.";
     Ends VoterSetsDiffer | VotersChanged, "is not one of the voters",
-        "The leader is missing in this node's controller.quorum.voters.",
+        "The leader is missing from this node's controller.quorum.voters.",
         "Give all nodes the same list. Kafka does not support adding a voter to a static quorum.",
         ASK_QUORUM, KEEP_FILES;
     Ends QuorumState,
         "Error while reading the Quorum status" | "FileQuorumStateStore…Exception"
             | "FileBasedStateStore…Exception" | "Illegal leader Id",
-        "The file quorum-state is damaged.", ASK_DISKS,
-        "Do not delete it on a voter before that: it has the node's vote.";
+        "The quorum-state file is corrupt.", ASK_DISKS,
+        "Do not delete a voter's quorum-state before that: the file records the node's vote.";
     Ends BootstrapRecords,
         "No FeatureLevelRecord for metadata.version" | "BootstrapDirectory…Exception"
             | "BootstrapMetadata…Exception",
-        "The file with the cluster's first records is damaged, or is for another release.", ASK_DISKS,
+        "The file with the bootstrap records is corrupt, or was written for a different Kafka \
+         version.", ASK_DISKS,
         KEEP_FILES;
 
     // Releases
     Ends LevelNotSupported | RecordNotSupported,
         "No MetadataVersion with" | "but this controller only supports" | "Unknown metadata id"
             | "Can't read version" | "which is not supported by this" | "Unsupported metadata.version",
-        "The metadata has a feature level or a record that this release of Kafka does not support.",
-        "Start the release that has last run on the disks. krabka-format doctor --kafka-version VERSION \
-         says which ones can.", KEEP_FILES;
+        "The metadata has a feature level or a record that this Kafka version does not support.",
+        "Start the Kafka version that last ran on these disks. To check another version, run \
+         krabka-format doctor --kafka-version VERSION.", KEEP_FILES;
 
     // Small files of logs
     Ends EpochCheckpoint | QuorumState, "invalid partition leader epoch entry",
-        "A log, or the file quorum-state, has a leader epoch that cannot be.", ASK_DISKS, KEEP_FILES;
+        "A log or the quorum-state file has an invalid leader epoch.", ASK_DISKS, KEEP_FILES;
     Ends EpochCheckpoint,
         "leader-epoch-checkpoint…Malformed line" | "leader-epoch-checkpoint…entries in checkpoint file"
             | "leader-epoch-checkpoint…Unrecognised version"
             | "LeaderEpochCheckpointFile$Formatter…NumberFormatException",
-        "The leader-epoch-checkpoint of a log is damaged.", ASK_DISKS, KEEP_FILES;
+        "A leader-epoch-checkpoint file is corrupt.", ASK_DISKS, KEEP_FILES;
     Ends OffsetCheckpoint | EpochCheckpoint,
         "Malformed line in checkpoint file" | "entries in checkpoint file" | "Unrecognised version"
             | "CheckpointFile…Illegal Capacity",
-        "A checkpoint file is damaged.", ASK_DISKS, KEEP_FILES;
+        "A checkpoint file is corrupt.", ASK_DISKS, KEEP_FILES;
     Ends PartitionMetadata,
         "in partition metadata file" | "PartitionMetadataReadBuffer…Exception"
             | "InconsistentTopicIdException" | "does not have a topic ID",
-        "The partition.metadata of a log is missing or damaged, or has another topic's id.", ASK_DISKS, KEEP_FILES;
+        "A partition.metadata file is missing or corrupt, or has another topic's id.", ASK_DISKS, KEEP_FILES;
     Ends ForeignName,
         "offsetFromFile…NumberFormatException" | "Snapshots.parse…NumberFormatException"
             | "LogLoader…NumberFormatException",
-        "A file in a log has a suffix of Kafka's files, but no offset in its name.", ASK_DISKS, KEEP_FILES;
+        "A file in a partition has one of Kafka's file extensions, but its name is not an offset.", ASK_DISKS, KEEP_FILES;
     Ends WrongIndex, "Unexpected aborted transaction version" | "CorruptIndexException",
-        "An index is damaged.", ASK_DISKS, KEEP_FILES;
+        "An index is corrupt.", ASK_DISKS, KEEP_FILES;
     Ends IsADirectory | ForeignName | NotARegularFile, "Is a directory",
-        "A directory is in the place of a file. Docker creates one for a mounted file that is missing.",
-        "If it lies in a log directory:", ASK_DISKS, KEEP_FILES;
+        "Kafka expected a file, but found a directory. Docker creates a directory if the source \
+         of a bind mount is missing.",
+        "If the path is inside a log directory:", ASK_DISKS, KEEP_FILES;
     Ends NotADirectory, "FileAlreadyExistsException" | "Not a directory",
-        "A file, or a link that leads nowhere, is in the place of a directory.", ASK_DISKS, KEEP_FILES;
+        "Kafka expected a directory, but found a file or a dangling symlink.", ASK_DISKS, KEEP_FILES;
 
     // Snapshots and segments
     Ends SnapshotMissing, "Inconsistent snapshot state",
-        "The metadata log lacks the snapshot with its first records.", ASK_DISKS, KEEP_FILES;
+        "The snapshot that covers the start of the metadata log is missing.", ASK_DISKS, KEEP_FILES;
     Ends DamagedBatch | RecordConflict | SegmentsOverlap, "Split operation is only permitted",
-        "A segment has offsets that do not fit its name.", ASK_DISKS, KEEP_FILES;
+        "The offsets in a segment do not match its file name.", ASK_DISKS, KEEP_FILES;
     Ends SnapshotDamaged | TornAfterCleanShutdown | DamagedBatch | BootstrapRecords,
         "CorruptRecordException",
-        "A snapshot or a segment is damaged.", ASK_DISKS, KEEP_FILES;
+        "A snapshot or a segment is corrupt.", ASK_DISKS, KEEP_FILES;
     Ends RecordConflict | MetadataLogGap | SnapshotDamaged,
         "Unable to apply" | "Error loading metadata log record" | "Found duplicate TopicRecord"
             | "but no topic with that ID was found" | "must be greater than the last offset",
-        "A record of the metadata log does not fit the earlier ones.", ASK_DISKS, KEEP_FILES;
+        "A record in the metadata log conflicts with earlier records.", ASK_DISKS, KEEP_FILES;
 }

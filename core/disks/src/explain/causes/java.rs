@@ -6,33 +6,35 @@ const OPTIONS: &str = "Correct KAFKA_HEAP_OPTS, KAFKA_OPTS or KAFKA_JVM_PERFORMA
 causes! {
     // Java itself
     Ends JavaUnfit, "UnsupportedClassVersionError",
-        "This Java is too old for Kafka, or for a plugin.",
-        "A node of Kafka 4 needs Java 17 or later. Set JAVA_HOME.";
+        "The Java version is too old for Kafka or for a plugin.",
+        "Kafka 4 needs Java 17 or later. Set JAVA_HOME.";
     Ends JavaUnfit,
         "java: not found" | "java: command not found" | "bin/java: No such file or directory",
-        "The start script finds no Java.", "Install Java 17 or later, or correct JAVA_HOME.";
+        "The start script cannot find Java.", "Install Java 17 or later, or correct JAVA_HOME.";
     Ends JavaUnfit, "CgroupInfo.getMountPoint()" | "CgroupV2Subsystem.getInstance",
-        "This Java cannot read the control groups of the machine.",
+        "This Java version cannot read the machine's cgroups.",
         "Use an image with a later Java, or add -XX:-UseContainerSupport to KAFKA_OPTS.";
     Ends JavaUnfit, "A fatal error has been detected…SIG" | "Illegal instruction",
         "Java has crashed.",
-        "Use a later image, built for this processor. The file hs_err_pid*.log has the details.";
+        "Use a newer image, built for this CPU architecture. See hs_err_pid*.log for details.";
     Ends JavaUnfit, "caught a segfault" | "Segfault detected",
         "The native build of Kafka has crashed.", "Start it again, or use the image with a JVM.";
     Ends JavaUnfit, "UnsatisfiedLinkError",
         "Java cannot load a native library, such as one for compression.",
-        "Kafka unpacks them into java.io.tmpdir, which has to be writable and not mounted noexec.";
+        "Kafka unpacks native libraries into java.io.tmpdir, which must be writable and not \
+         mounted noexec.";
 
     // Memory and threads
     Ends JavaOptions, "SkimpyOffsetMap…OutOfMemoryError",
-        "The heap cannot hold the log cleaner's buffer, which has 128 MiB by default.",
+        "The heap is too small for the log cleaner's buffer, which is 128 MiB by default.",
         "Raise -Xmx, or lower log.cleaner.dedupe.buffer.size.";
     Ends OutOfMemory, "Map failed",
         "The process cannot map another index file.",
         "Raise vm.max_map_count: each segment takes two mappings.";
     Ends OutOfMemory, "unable to create native thread" | "pthread_create failed",
         "The process cannot start a thread.",
-        "Raise its limit of processes or of memory. An old Docker refuses threads to a new Java.";
+        "Raise the process limit or the memory limit. Old Docker versions also prevent recent \
+         Java versions from creating threads.";
     Ends OutOfMemory | MemoryLimit,
         "insufficient memory for the Java Runtime" | "Could not reserve enough space"
             | "Cannot allocate memory" | "error='Not enough space'",
@@ -43,47 +45,49 @@ causes! {
 
     // Options
     Ends NotWritable, "Error opening log file" | "Invalid -Xlog option",
-        "Java cannot write its log of garbage collections.",
+        "Java cannot write its GC log.",
         "Set LOG_DIR to a directory that the node's user can write to.";
     Ends FileNotMounted | JavaOptions, "Error opening zip file or JAR manifest missing",
         "The jar of a -javaagent is missing.", "Correct its path in KAFKA_OPTS, or mount it.";
     Ends PortTaken, "Port already in use" | "JavaAgent.premain…BindException",
-        "The port of JMX or of an agent is taken.",
-        "Give each its own port. Kafka's tools read JMX_PORT and KAFKA_OPTS too, and fail likewise \
-         beside a running node.";
+        "The port for JMX or a Java agent is already in use.",
+        "Use a separate port for each. Kafka's tools also read JMX_PORT and KAFKA_OPTS, so they \
+         fail in the same way next to a running node.";
     Ends HostUnknown, "Local host name unknown" | "InetAddress.getLocalHost…UnknownHostException",
-        "The machine's own name does not resolve.",
+        "The machine's hostname does not resolve.",
         "Add it to /etc/hosts, or give each listener a host.";
     Ends JavaOptions, "processing of -javaagent failed" | "Exception thrown by the agent",
-        "A Java agent, or JMX, refuses its configuration.", OPTIONS;
+        "JMX or a Java agent rejects its configuration.", OPTIONS;
     Quotes ImageHidden,
         "Could not find or load main class kafka." | "Classpath is empty",
-        "The start script does not find Kafka's jars.",
-        "Use a binary release, in a path without blanks. No mount may hide its folder libs.";
+        "The start script cannot find Kafka's jars.",
+        "Use a binary distribution of Kafka, in a path without spaces. Check that no mount hides \
+         its libs directory.";
     Ends JavaOptions,
         "Unrecognized VM option" | "Improperly specified VM option" | "Invalid maximum heap size"
             | "Invalid initial heap size" | "Initial heap size set to a larger value"
             | "Too small maximum heap" | "Too small initial heap"
             | "Multiple garbage collectors selected" | "Missing +/- setting for VM option"
             | "Unrecognized option: -Xlog" | "Unrecognized option: --add-",
-        "Java refuses its options.", OPTIONS;
+        "The JVM rejects its options.", OPTIONS;
     Quotes JavaOptions,
         "Unrecognized option" | "Could not find or load main class"
             | "Could not create the Java Virtual Machine" | "Error occurred during initialization of",
-        "Java refuses its options. One may have a blank or quotation marks.", OPTIONS;
+        "The JVM rejects its options. An option may contain a space or quotes.", OPTIONS;
 
     // Classes
     Ends ClassRemoved,
         "ClassNotFoundException: kafka.security.auth" | "\"connectString\" is null"
             | "AclAuthorizer.configure" | "Authorizer for KRaft is not",
-        "The authorizer is one for ZooKeeper.",
+        "The configured authorizer requires ZooKeeper.",
         "Set authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer.";
     Ends ClassNotKnown | ClassRemoved,
         "ClassNotFoundException" | "NoClassDefFoundError" | ": Class …could not be found"
             | "Could not load config provider",
-        "A key names a class that this Kafka lacks.",
+        "Kafka cannot find a configured class.",
         "Correct or remove the key, or add the plugin's jar to the class path.";
     Ends ClassNotKnown, "NoSuchMethodError" | "NoSuchFieldError" | "AbstractMethodError",
-        "The class path has jars for different releases.",
-        "Remove the jars of an earlier Kafka, and use plugins that were built for this one.";
+        "The class path contains jars of incompatible versions.",
+        "Remove the jars of older Kafka versions, and use plugins that were built for this \
+         version.";
 }

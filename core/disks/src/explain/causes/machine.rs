@@ -7,11 +7,11 @@ const AVOID_WINDOWS: &str = "To keep this from recurring, run Kafka on a Linux f
 causes! {
     // Ports and addresses
     Ends PortTaken, "Address already in use" | "Address in use",
-        "Another process, or another listener, has the port.",
+        "The port is already in use by another process or listener.",
         "Stop that process (ss -ltnp shows it), or choose another port.";
     Ends HostUnknown,
         "Cannot assign requested address" | "Can't assign requested address" | "Address not available",
-        "A listener's host is no address of this machine or container.",
+        "A listener's host is not an address of this machine or container.",
         "Leave the host empty in listeners. The address for clients belongs in advertised.listeners.";
     Ends HostUnknown, "Unresolved address" | "UnresolvedAddressException",
         "A listener's host does not resolve.",
@@ -20,19 +20,20 @@ causes! {
     // File systems
     Ends NoSpace, "No space left on device" | "Disk quota exceeded",
         "A file system is full.",
-        "Enlarge the volume, or free room outside the log directories. Do not delete segments.",
+        "Enlarge the volume, or free up space outside the log directories. Do not delete \
+         segments.",
         ASK_DISKS;
     Ends NoSpace | InputOutput, "InternalError…unsafe memory access",
         "Java cannot access a memory-mapped file, such as an index. The disk is full or failing, or the \
          file was truncated while in use.",
         "Check the free space with df, and enlarge a full volume. Do not delete segments.", ASK_DISKS;
     Ends TooManyOpenFiles, "Too many open files",
-        "The process may open no more files.", "Raise ulimit -n, or LimitNOFILE, to 100000 or more.";
+        "The process has reached its open file limit.", "Raise ulimit -n, or LimitNOFILE, to 100000 or more.";
     Ends InputOutput, "Input/output error" | "Stale file handle" | "Structure needs cleaning",
-        "The disk or its file system fails.",
-        "The system's log says what failed. Copy the disk before any repair.", ASK_DISKS;
+        "The disk or its file system is failing.",
+        "See the system log for details. Copy the disk before any repair.", ASK_DISKS;
     Ends NodeRunning | DirectoryShared, "Failed to acquire lock on file" | "Could not acquire lock on",
-        "Another node runs on this log directory.",
+        "Another node is using this log directory.",
         "Stop it, or give each node its own directory. Do not delete .lock: two nodes would then write \
          to the same files.";
     Ends ReadOnly | NotWritable, "Read-only file system",
@@ -51,6 +52,6 @@ causes! {
         "AccessDeniedException" | "Permission denied" | "Operation not permitted"
             | "is not a readable log directory" | "Failed to create data directory",
         "The node's user may not read or write this path.",
-        "Give it to that user: with chown, or with fsGroup in Kubernetes. A new volume, and the files \
-         of a format as root, belong to root.", KEEP_FILES;
+        "Change the owner to that user with chown, or set fsGroup in Kubernetes. Root owns new \
+         volumes, and the files of a format that ran as root.", KEEP_FILES;
 }

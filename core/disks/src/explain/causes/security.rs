@@ -20,13 +20,13 @@ causes! {
         "keystore password was incorrect" | "Keystore was tampered with" | "Cannot recover key"
             | "Given final block not properly padded",
         "The password of a key store, a trust store or a key is wrong.",
-        "Try it with keytool -list. Look for quotation marks or a newline in the value.";
+        "Test the password with keytool -list. Look for quotes or a newline in the value.";
     Ends TlsStore,
         "Failed to load SSL keystore" | "Failed to load PEM SSL keystore" | "Invalid PEM keystore configs"
             | "Invalid PEM truststore configs" | "Invalid keystore format"
             | "trustAnchors parameter must be non-empty",
-        "A key store or a trust store is empty, damaged, or of another type than its key says.",
-        "Check ssl.keystore.type and ssl.truststore.type. A key in PEM has to be PKCS #8.";
+        "A key store or a trust store is empty, corrupt, or not of the configured type.",
+        "Check ssl.keystore.type and ssl.truststore.type. A PEM key must be in PKCS #8 format.";
     Ends TlsStore,
         "SSL private key can be specified only" | "SSL private key is specified, but"
             | "Both SSL key store location" | "SSL certificate chain is specified, but"
@@ -34,39 +34,42 @@ causes! {
             | "SSL key store is specified, but" | "SSL trust store certs can be specified only"
             | "Both SSL trust store location" | "SSL trust store password cannot be specified"
             | "SSL trust store is not specified, but",
-        "The keys of a key store or a trust store contradict each other, or one is missing.", ASK_CHECK;
+        "The key store or trust store settings are contradictory or incomplete.", ASK_CHECK;
 
     // Handshakes
     Ends TlsHandshake, "No name matching" | "No subject alternative",
-        "A node's certificate lacks the host at which the other nodes reach it.",
-        "Issue it with the hosts of the voters and of advertised.listeners as alternative names.";
+        "A node's certificate does not cover the hostname that other nodes connect to.",
+        "Reissue the certificate with the voter hosts and the hosts in advertised.listeners as \
+         subject alternative names.";
     Ends TlsHandshake,
         "CertificateExpiredException" | "CertificateNotYetValidException" | "certificate_expired",
-        "A certificate is not valid at this time.", "Renew it, or correct the clock.";
+        "A certificate has expired or is not yet valid.", "Renew it, or correct the clock.";
     Ends TlsHandshake,
         "PKIX path building failed" | "PKIX path validation failed" | "alert: certificate_unknown"
             | "alert: bad_certificate" | "alert: certificate_required" | "alert: unknown_ca"
             | "Extended key usage does not permit",
         "The nodes do not accept each other's certificates.",
-        "Each trust store needs the authority of all nodes. With ssl.client.auth, a node's certificate \
-         has to serve as a client's too.";
+        "Each trust store needs the CA of every node. With ssl.client.auth, a node's certificate \
+         must also be valid for client authentication.";
     Ends TlsKeyMissing | TlsHandshake, "A client SSLEngine created with the provided settings",
         "The node cannot connect to itself with its key store and its trust store.",
-        "Give the listener between brokers a private key, and a trust store that accepts it.";
+        "Configure a private key for the inter-broker listener, and a trust store that accepts \
+         its certificate.";
     Ends TlsHandshake | TlsKeyMissing | ListenerProtocolsDiffer,
         "failed authentication due to: SSL handshake failed",
-        "TLS between this node and another one fails.",
+        "The TLS handshake with another node fails.",
         "The other node's log may have the reason.", ASK_CHECK;
 
     // Login entries
     Ends LoginMissing, "Could not find a 'KafkaServer'" | "Could not find a 'KafkaClient'",
-        "A listener has SASL, but no login entry for one of its mechanisms.",
+        "A SASL listener has no JAAS entry for one of its mechanisms.",
         "Set listener.name.LISTENER.MECHANISM.sasl.jaas.config for each mechanism. The default \
          mechanism is GSSAPI.", ASK_CHECK;
     Ends LoginMissing, "No serviceName defined",
         "A listener uses Kerberos, but has no service name.",
-        "If Kerberos is not meant, set sasl.enabled.mechanisms, sasl.mechanism.controller.protocol and \
-         sasl.mechanism.inter.broker.protocol: their default is GSSAPI.";
+        "If you do not use Kerberos, set sasl.enabled.mechanisms, \
+         sasl.mechanism.controller.protocol and sasl.mechanism.inter.broker.protocol: they \
+         default to GSSAPI.";
     Ends NamedFileUnreadable | FileNotMounted,
         "java.lang.SecurityException…No such file or directory"
             | "java.lang.SecurityException…Permission denied"
@@ -75,10 +78,10 @@ causes! {
     Quotes LoginMalformed,
         "JAAS config entry not terminated" | "Value not specified for key" | "module control flag"
             | "Login module not specified" | "java.lang.SecurityException…Configuration Error",
-        "A login entry does not parse.",
+        "A JAAS entry does not parse.",
         "Write CLASS required NAME=\"VALUE\"; with the quotation marks and the semicolon.";
     Ends ClassNotKnown, "No LoginModule found" | "unable to find LoginModule class",
-        "A login entry names a module that Java does not find.",
+        "Java cannot find the login module of a JAAS entry.",
         "Correct its name, or add its jar to the class path.";
     Ends SystemProperty,
         "LoginModule is not allowed" | "org.apache.kafka.sasl.oauthbearer.allowed.urls",
@@ -87,29 +90,30 @@ causes! {
 
     // Logins between nodes
     Ends LoginRefused | ScramBetweenVoters, "invalid credentials with SASL mechanism SCRAM",
-        "Another node does not know this node's user of SCRAM, or its password.",
-        "A new cluster gets the user from format --add-scram. Between voters, use PLAIN or \
-         certificates: they know those users only after an election.";
+        "Another node rejects this node's SCRAM user or password.",
+        "For a new cluster, create the user with format --add-scram. Between voters, use PLAIN \
+         or certificates: controllers load SCRAM users only after an election.";
     Ends LoginRefused, "Unsupported SASL mechanism" | "not enabled in the server",
-        "Another node's listener lacks the mechanism with which this node logs in.",
+        "This node's SASL mechanism is not enabled on another node's listener.",
         "Add the value of sasl.mechanism.controller.protocol to that listener's \
          sasl.enabled.mechanisms.";
     Ends ListenerProtocolsDiffer,
         "Unexpected handshake request" | "NetworkReceive.readFrom…OutOfMemoryError",
-        "Two nodes, or a client and a node, speak different security protocols on one listener.",
+        "Two nodes, or a client and a node, use different security protocols on the same \
+         listener.",
         "Give all nodes the same listener.security.protocol.map.", ASK_CHECK;
     Refuses LoginRefused, "Could not login",
-        "The node's login entry lacks the username or the password with which it logs in itself.",
-        "Add both.", ASK_CHECK;
+        "The node's JAAS entry lacks the username or the password for its own connections.",
+        "Add username and password to the entry.", ASK_CHECK;
     Ends LoginRefused,
         "Invalid username or password" | "failed authentication due to",
-        "The node cannot log in at another node, or at itself.",
-        "Its login entry needs a username and a password that the other node's entry lists.", ASK_CHECK;
+        "The node cannot authenticate to another node or to itself.",
+        "Its JAAS entry needs a username and a password that the other node's entry lists.", ASK_CHECK;
 
     // The authorizer
     Refuses NodeLockedOut | SuperUserMissing,
         "CLUSTER_AUTHORIZATION_FAILED" | "ClusterAuthorizationException",
-        "The authorizer refuses the nodes themselves.",
-        "Name the nodes' principal in super.users, with semicolons between several. Without a login, \
-         it is User:ANONYMOUS.";
+        "The authorizer denies requests from the cluster's own nodes.",
+        "Add the nodes' principals to super.users, separated by semicolons. Without \
+         authentication, the principal is User:ANONYMOUS.";
 }
