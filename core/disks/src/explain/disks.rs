@@ -360,7 +360,7 @@ pub(super) const WHAT_DOCTOR_FINDS: Section = Section {
                 Code::SegmentsOverlap,
                 Code::StartBeyondEnd,
             ],
-            meaning: "A partition ends before its checkpointed offset, has missing or \
+            meaning: "A partition is stale, ends before its recorded end offset, has missing or \
                       overlapping segments, or has a log start offset beyond its end.",
             help: "Follow the finding. With other replicas, [keep the node \
                    down](DOCTOR.md#a-damaged-node-of-a-cluster) until they lead.",
